@@ -290,7 +290,9 @@ function assumption(
   if (!node || varies.length > 0) return undefined;
   const negated = text.startsWith('!');
   const name = negated ? text.slice(1) : text;
-  if (!it.asked.isAskedAgain(node) && !(it.turns.length > 0 && isGiven(it, node, name))) return undefined;
+  const isCount = node.type === T.MemberExpression && /^(length|size)$/.test(memberName(node) ?? '');
+  if (!isCount && !it.asked.isAskedAgain(node) && !(it.turns.length > 0 && isGiven(it, node, name)))
+    return undefined;
   const holds = state.fact('assumption', name)?.holds ?? (equalsAnother(state, name) ? false : undefined);
   if (holds !== undefined)
     return holds !== negated ? { yes: state, no: undefined } : { yes: undefined, no: state };
@@ -317,12 +319,16 @@ export function someOrNone(
   items: Value,
   loops: number,
 ): { some: State | undefined; none: State | undefined } | undefined {
-  if (loops === 0 || items.kind !== 'unknown' || items.varies.length > 0) return undefined;
-  const isIn = (name: string): boolean => items.text === name || items.text.startsWith(`${name}.`);
-  if (!it.frames.some(({ fn }) => fn && givenNames(it, fn).some(isIn))) return undefined;
+  if (items.kind !== 'unknown' || items.varies.length > 0) return undefined;
   const id = `items(${items.text})`;
-  const holds = state.fact('assumption', id)?.holds;
-  if (holds !== undefined) return holds ? { some: state, none: undefined } : { some: undefined, none: state };
+  // Whether there are any may have been asked before.
+  const known = [id, `${items.text}.length`, `${items.text}.size`].flatMap(
+    (name) => state.fact('assumption', name) ?? [],
+  );
+  const [decided] = known;
+  if (decided) return decided.holds ? { some: state, none: undefined } : { some: undefined, none: state };
+  const isIn = (name: string): boolean => items.text === name || items.text.startsWith(`${name}.`);
+  if (loops === 0 || !it.frames.some(({ fn }) => fn && givenNames(it, fn).some(isIn))) return undefined;
   const of = (isSo: boolean): State => state.withFact(id, { is: 'assumption', holds: isSo });
   return { some: of(true), none: of(false) };
 }

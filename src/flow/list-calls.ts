@@ -191,16 +191,13 @@ export function callList(
       for (const value of added) givenBack(it, state, value, node);
       const home = own.home ?? homeOfReceiver(it, node);
       if (home !== undefined) for (const value of added) if (value.plain) it.seen.put(home, value);
+      // What a function puts into a list of its own outside of loops is there once.
+      const isOwn = !own.many && home !== undefined && isOfFunction(it, home) && it.turns.length === 0;
+      const keyed = isOwn && name === 'set' && first && added[0] ? withKey(own, first, added[0]) : undefined;
+      if (keyed) return [valued(mutated(it, own, state, node, keyed, added), own)];
       const items = [...own.items];
       for (const value of added) if (!items.some((i) => i.key === value.key)) items.push(value);
-      // What is put there once, outside of loops, is there once.
-      const isExact =
-        !own.many &&
-        own.entries !== true &&
-        home !== undefined &&
-        isOfFunction(it, home) &&
-        it.turns.length === 0 &&
-        items.length === own.items.length + added.length;
+      const isExact = isOwn && own.entries !== true && items.length === own.items.length + added.length;
       gathered(items);
       // What is in the list is there under another name, too.
       const shared = givenLists(it, state, args, node);
@@ -324,6 +321,20 @@ export function callList(
       ),
     ),
   ];
+}
+
+/** A Map whose keys are all known, with a constant under a constant key; undefined for anything else. */
+function withKey(own: ListValue, key: Value, value: Value): ListValue | undefined {
+  const keys = own.keys ?? (own.items.length === 0 ? [] : undefined);
+  if (own.entries !== true || !keys || key.kind !== 'literal' || value.kind !== 'literal') return undefined;
+  const others = keys.flatMap((known, index) => (known.key === key.key ? [] : [index]));
+  const items = [...others.flatMap((index) => own.items[index] ?? []), value];
+  const map = {
+    ...list(items, false),
+    entries: true,
+    keys: [...others.flatMap((index) => keys[index] ?? []), key],
+  };
+  return { ...map, key: `${map.key}${map.keys.map((known) => known.key).join()}` };
 }
 
 /** What a Map gives whose keys are known; undefined where it cannot be told. */

@@ -165,7 +165,7 @@ export function callNative(
       // Whoever has the promise of a function that was kept hears of its rejection.
       const isInView = it.executing.includes(promiseId);
       // An error that a promise is fulfilled with is nobody's but whose who waits for it, and looks at what it gives.
-      const isTaken = value.kind === 'promise' && value.fulfilled && value.value.kind === 'error';
+      const isTaken = value.fulfilled && value.value.kind === 'error';
       const told = !isInView
         ? it.tell(state, errorsIn(value), 'hands-on', node)
         : isTaken

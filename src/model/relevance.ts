@@ -65,7 +65,9 @@ export function relevanceIn(
   text: string,
   isForeign: (name: TSESTree.Node) => boolean,
 ): Relevance {
-  const names = new Set(mentioned(text).flatMap((client) => [...tellingNamesOf(client)]));
+  const [client, ...others] = mentioned(text);
+  const names = new Set(client && tellingNamesOf(client));
+  for (const other of others) for (const name of tellingNamesOf(other)) names.add(name);
   const found = new Set<TSESTree.Node>();
   const functions = spread(index, names, found, isForeign);
   for (const name of memberNames) names.add(name);

@@ -507,8 +507,11 @@ export function holdsOf(value: Value, depth = 8): readonly string[] {
 }
 
 /** The errors that a value holds, by their ids. */
-export const errorsIn = (value: Value): readonly string[] =>
-  holdsOf(value).flatMap((hold) => (hold.startsWith('e:') ? [hold.slice(2)] : []));
+export function errorsIn(value: Value): readonly string[] {
+  const holds = holdsOf(value);
+  // Most values hold nothing.
+  return holds.length === 0 ? none : holds.flatMap((hold) => (hold.startsWith('e:') ? [hold.slice(2)] : []));
+}
 /** The errors of the rejected promises that a value is or has in it, by their ids. */
 export function rejectionsIn(value: Value, depth = 4): readonly string[] {
   switch (value.kind) {

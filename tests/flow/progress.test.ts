@@ -85,3 +85,46 @@ export async function publish(messages) {
     ]);
   });
 });
+
+describe('a handler that asks how far the attempt had come', () => {
+  const publish = (steps: { before: string; sent: string; isOpen: string }): string => `
+import { Kafka } from 'kafkajs';
+const producer = new Kafka({ brokers: ['broker:9092'] }).producer({
+  transactionalId: 't', idempotent: true, maxInFlightRequests: 1,
+});
+export async function publish(rows) {
+  ${steps.before}
+  const transaction = await producer.transaction();
+  try {
+    for (const row of rows) {
+      await transaction.send({ topic: 'rows', messages: [{ value: row }] });
+    }
+    ${steps.sent}
+    await transaction.commit();
+  } catch (error) {
+    if (${steps.isOpen}) await transaction.abort().catch(() => undefined);
+    throw error;
+  }
+}
+`;
+
+  it.each([
+    ["const steps = ['open'];", "steps.push('commit');", "steps.at(-1) !== 'commit'"],
+    ['let done = 0;', 'done |= 4;', '(done & 4) === 0'],
+    [
+      "const progress = new Map(); progress.set('state', 'open');",
+      "progress.set('state', 'ending');",
+      "progress.get('state') === 'open'",
+    ],
+  ])('knows which operation has failed: %s', (before, sent, isOpen) => {
+    expect(reports(publish({ before, sent, isOpen }))).toEqual([]);
+  });
+
+  it.each([
+    // It counts failures, or was changed before anything was tried.
+    ['let failures = 0;', 'failures = 0;', '++failures < rows.length'],
+    ['let tries = rows.length; tries += 1;', '', 'tries > 3'],
+  ])('does not know it by something else: %s', (before, sent, isOpen) => {
+    expect(reports(publish({ before, sent, isOpen }))).not.toEqual([]);
+  });
+});
