@@ -133,8 +133,8 @@ export const MUTANTS = [
     ],
     [
       'a loop over items always has one',
-      'else if (has.none && !isEndless(from)) outcomes.push(valued(has.none, undefinedValue));',
-      '',
+      'else if (has.none && !isEndless(from))',
+      'else if (has.none && s !== start && !isEndless(from))',
     ],
     ['an endless loop loses no error', 'for (const s of seen.values()) swallowed(it, s, state);', ''],
   ]),
@@ -156,8 +156,8 @@ export const MUTANTS = [
     ],
     [
       'an if without an else goes one way',
-      'node.alternate ? statement(it, node.alternate, s) : [valued(s, undefinedValue)],',
-      'node.alternate ? statement(it, node.alternate, s) : [],',
+      'alternate ? statement(it, alternate, s) : [valued(s, undefinedValue)],',
+      'alternate ? statement(it, alternate, s) : [],',
     ],
     ['a value that a handler returns tells nobody', ": it.tell(next, [id], 'returns', node);", ': next;'],
   ]),
@@ -375,7 +375,7 @@ export const MUTANTS = [
     ['nothing is disposed of', "if (disposer?.kind !== 'function')", 'if (disposer)'],
   ]),
   ...inFile('flow/item-loops.ts', [
-    ['every loop is about its items', 'known = arrives ||', 'known = true || arrives ||'],
+    ['every loop is about its items', 'return arrives ||', 'return true || arrives ||'],
   ]),
   ...inFile('flow/list-calls.ts', [
     ['nobody knows what a field has got', 'if (value.plain) it.seen.put(home, value);', ';'],
@@ -383,7 +383,7 @@ export const MUTANTS = [
   ...inFile('flow/bounds.ts', [
     [
       'no loop has a bound',
-      'return [...counted].some((name) => compared.has(name)) || namesInDeadline(scope, keys);',
+      'return partsOf(origins, scope).some(takesNext) || progress.decidesIn(scope, DEEPEST);',
       'return false;',
     ],
   ]),
@@ -478,7 +478,7 @@ export const MUTANTS = [
   ...inFile('flow/comparisons.ts', [
     [
       'who counts what was sent has not heard of failures',
-      'const s = judging(before, accountedFor(it, before, node));',
+      'const s = isKnown ? before : judging(before, accountedFor(it, before, node));',
       'const s = before;',
     ],
   ]),
@@ -562,5 +562,31 @@ export const MUTANTS = [
       "if (name === 'Object.values') return value;",
       "if (name === 'Object.values') return unknown(key);",
     ],
+  ]),
+  ...inFile('flow/dependence.ts', [
+    ['no condition is computed from an error', 'isComputedFrom(id) ||', ''],
+    ['no condition asks what a handler has changed', '(handler && isLeftBy(handler))', 'false'],
+    [
+      'a last operand depends on all before it',
+      'errors.length === 0 || answer.isTraced === true',
+      'errors.length === 0',
+    ],
+  ]),
+  ...inFile('flow/steering.ts', [
+    ['a condition for the log steers', '.every((branch) => isIdle(origins, branch))', '.every(() => false)'],
+  ]),
+  ...inFile('flow/aliases.ts', [['a list has one name', 'const MOST_NAMES = 6;', 'const MOST_NAMES = 1;']]),
+  ...inFile('flow/last-turn.ts', [
+    ['a loop runs out behind its last attempt', 'turn ? literal(!turn.holds) : value', 'value'],
+    ['a counter is read before its step', 'constant += factor * counter.by;', 'constant += 0;'],
+  ]),
+  ...inFile('flow/optional.ts', [
+    ['who has no callback swallows', 'if (it.handling.length === 0) return false;', 'return false;'],
+  ]),
+  ...inFile('flow/records.ts', [
+    ['another time-out makes other records', 'DELIVERY_OPTIONS.has(name)', 'false'],
+  ]),
+  ...inFile('model/exhaustive.ts', [
+    ['every switch has a way past its cases', 'cases.size > 1 &&', 'false &&'],
   ]),
 ];

@@ -15,3 +15,6 @@ export const TOPIC_OFFSETS: ArgumentShape = {
     fields: { topic: ANY, partitions: { is: 'list', item: objectOf('partition', 'offset') } },
   },
 };
+
+/** What a send is told of how to deliver, beside its records (kafkajs: ProducerRecord; @platformatic/kafka: ProduceOptions). */
+export const DELIVERY_OPTIONS: ReadonlySet<string> = new Set(['acks', 'timeout', 'compression']);

@@ -23,7 +23,9 @@ export function textInQuestion(analysis: Analysis, change: Change): string {
   for (const statement of ast.body) {
     if (kept.has(statement)) continue;
     const [start, end] = statement.range;
-    blanked += text.slice(from, start) + text.slice(start, end).replace(/[^\r\n\u2028\u2029]/g, ' ');
+    blanked +=
+      text.slice(from, start) +
+      text.slice(start, end).replace(/[^\r\n\u2028\u2029]+/g, ({ length }) => ' '.repeat(length));
     from = end;
   }
   return blanked + text.slice(from);

@@ -55,15 +55,15 @@ export function analyse(
       : index.functions.filter((fn) => relevance.functions.has(fn));
   const base = settledVariables(it, enter(it, undefined));
   enterMade(it, base);
-  const later: FunctionNode[] = [];
+  const later = new Set<FunctionNode>();
   for (const fn of functions) {
     if (it.entered.has(fn) && it.made.has(fn)) continue;
     if (isEntry(origins, fn)) enter(it, fn, base);
-    else later.push(fn);
+    else later.add(fn);
   }
   handOutFields(it, base);
   enterHandedOut(it, base);
-  for (const fn of later) if (!it.entered.has(fn)) enter(it, fn, base);
+  for (const fn of later) enterCallersFirst(it, fn, later, base);
   enterHandedOut(it, base);
   callForms(it);
   enterThoseThatPut(it, base);
@@ -109,12 +109,25 @@ function isEntry(origins: Origins, fn: FunctionNode): boolean {
       parent.kind === 'get'
     );
   }
-  if (fn.type === T.FunctionDeclaration) return true;
-  if (parent.type === T.VariableDeclarator) return true;
+  if (fn.type === T.FunctionDeclaration || parent.type === T.VariableDeclarator)
+    return !origins.isNamedCallback(fn);
   if (parent.type === T.PropertyDefinition)
     return !(parent.key.type === T.PrivateIdentifier || parent.accessibility === 'private');
   if (parent.type === T.AssignmentExpression || parent.type === T.ExportDefaultDeclaration) return true;
   return false;
+}
+
+/** Enters a function by itself only if those around it and those that name it do not lead there: what they do with its errors counts. */
+function enterCallersFirst(it: Interpreter, fn: FunctionNode, waiting: Set<FunctionNode>, base: State): void {
+  if (!waiting.delete(fn) || it.entered.has(fn)) return;
+  const { parent } = fn;
+  const isMember = parent.type === T.MethodDefinition || parent.type === T.PropertyDefinition;
+  const name = isMember ? staticName(parent.key, parent.computed)?.replace(/^#/, '') : undefined;
+  for (const use of name === undefined ? it.origins.usesOf(fn) : (it.origins.index.names.get(name) ?? [])) {
+    const caller = enclosingFunction(use);
+    if (caller) enterCallersFirst(it, caller, waiting, base);
+  }
+  if (!it.entered.has(fn)) enter(it, fn, base);
 }
 
 /** Enters functions that calls at the top level have made, with what they were given. */

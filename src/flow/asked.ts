@@ -1,7 +1,8 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
 import { someNode, type Bindings } from '../model/bindings.js';
+import { isCount, mirrored, stepAt } from '../model/counters.js';
 import type { FileIndex } from '../model/file-index.js';
-import { memberName, unwrapped } from '../model/syntax.js';
+import { unwrapped } from '../model/syntax.js';
 import { textOf, type Value } from '../model/value.js';
 import type { Variable } from './interpreter.js';
 import type { State } from './state.js';
@@ -19,16 +20,13 @@ interface CountTest {
   readonly isForNone: boolean;
 }
 
-const MIRRORED: Readonly<Record<string, string>> = { '<': '>', '>': '<', '<=': '>=', '>=': '<=' };
-
 /** What a comparison of a count with 0 or 1 asks; undefined for any other. */
 export function countTest(node: TSESTree.Node): CountTest | undefined {
   if (node.type !== T.BinaryExpression) return undefined;
   const isLeft = node.left.type === T.Literal;
   const [of, limit] = isLeft ? [node.right, node.left] : [node.left, node.right];
-  const operator = (isLeft ? MIRRORED[node.operator] : undefined) ?? node.operator;
-  if (of.type !== T.MemberExpression || limit.type !== T.Literal) return undefined;
-  if (!/^(length|size)$/.test(memberName(of) ?? '')) return undefined;
+  const operator = isLeft ? mirrored(node.operator) : node.operator;
+  if (!isCount(of) || limit.type !== T.Literal) return undefined;
   const test = `${operator.replace(/^([!=]=)=$/, '$1')}${String(limit.value)}`;
   if (test === '>0' || test === '>=1' || test === '!=0') return { of, isForNone: false };
   return test === '==0' || test === '<1' || test === '<=0' ? { of, isForNone: true } : undefined;
@@ -118,16 +116,14 @@ export class AskedConditions {
   }
 
   /** What a constant asks that only keeps the answer: `const isEmpty = rows.length === 0`. */
-  #explained(asked: Asked | undefined): Asked | undefined {
-    if (asked?.of.type !== T.Identifier || asked.isCompared) return asked;
-    const variable = this.bindings.variableOf(asked.of);
-    const node = variable?.defs[0]?.node;
-    if (!variable || node?.type !== T.VariableDeclarator || node.id.type !== T.Identifier) return asked;
-    let answer = node.init;
+  #explained(asked: Asked | undefined, depth = 3): Asked | undefined {
+    if (asked?.of.type !== T.Identifier || asked.isCompared || depth === 0) return asked;
+    const given = this.bindings.initialiserOf(this.bindings.variableOf(asked.of));
+    let answer = given;
     while (answer?.type === T.UnaryExpression && answer.operator === '!') answer = answer.argument;
-    const isKept = answer?.type === T.BinaryExpression || answer !== node.init;
-    const kept = answer && isKept && !this.bindings.isReassigned(variable) ? askedBy(answer) : undefined;
-    return kept ?? asked;
+    const isKept = answer?.type !== T.CallExpression || answer !== given;
+    const kept = answer && isKept ? this.#explained(askedBy(answer), depth - 1) : undefined;
+    return kept && this.#isSteady(kept) ? kept : asked;
   }
 
   /** The comparisons of one chain or switch are told from each other by what they ask: they count as one. */
@@ -155,7 +151,7 @@ export class AskedConditions {
 /** Whether a variable gets other values after it has got one: `let decision;` may be followed by one assignment. */
 const isReassignedTwice = ({ references }: Variable): boolean => {
   const writes = references.filter((reference) => reference.isWrite() && reference.init !== true);
-  return writes.length > 1 || writes.some(({ identifier: { parent } }) => parent.type === T.UpdateExpression);
+  return writes.length > 1 || writes.some(({ identifier }) => stepAt(identifier));
 };
 
 /** The order that is there just where another one is not. */

@@ -1,10 +1,14 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { shapeOf } from '../model/api.js';
+import { stepOf } from '../model/counters.js';
 import { type Value, literal, native, textOf, unknown, variesOf } from '../model/value.js';
 import { branch } from './conditions.js';
 import { composed, evaluate, evaluateAll } from './expressions.js';
 import type { Interpreter } from './interpreter.js';
+import { toldBy } from './optional.js';
 import { type Outcome, chain, valued } from './outcome.js';
 import { bind } from './patterns.js';
+import { takenCareOf } from './producers.js';
 import { contains } from './sites.js';
 import type { State } from './state.js';
 
@@ -14,35 +18,31 @@ export function assignment(
   state: State,
 ): readonly Outcome[] {
   const { left, right, operator } = node;
-  if (operator === '=') {
-    const counter = countedUp(node);
-    return chain(evaluate(it, right, state), (s, sum) =>
-      chain(counter ? evaluate(it, counter, s) : [valued(s, sum)], (t, before) => {
-        const value = counter ? counted(it, node, before) : flagged(it, left, sum);
-        return chain(bind(it, left, value, t), (after) => [valued(after, value)]);
-      }),
-    );
+  const step = stepOf(node);
+  if (operator === '=' && !step) {
+    return chain(evaluate(it, right, state), (s, assigned) => {
+      const value = flagged(it, left, assigned);
+      return chain(bind(it, left, value, givenUp(it, s, left, value)), (after) => [valued(after, value)]);
+    });
   }
   if (operator === '??=' || operator === '||=' || operator === '&&=') {
     return chain(evaluate(it, left, state), (s, value) => {
       const { yes, no } = branch(it, s, value, left);
       const set = operator === '&&=' ? yes : no;
       const keep = operator === '&&=' ? no : yes;
-      return [
-        ...(keep ? kept(it, keep, left, value, operator) : []),
-        ...(set
-          ? chain(evaluate(it, right, set), (after, assigned) =>
-              chain(bind(it, left, assigned, after), (end) => [valued(end, assigned)]),
-            )
-          : []),
-      ];
+      const assigned = set
+        ? chain(evaluate(it, right, set), (after, given) =>
+            chain(bind(it, left, given, after), (end) => [valued(end, given)]),
+          )
+        : [];
+      return [...(keep ? kept(it, toldBy(keep, assigned), left, value, operator) : []), ...assigned];
     });
   }
-  return evaluateAll(it, [left, right], state, (s, values) => {
+  return evaluateAll(it, [left, step?.by ?? right], state, (s, values) => {
     const made = composed(it, operator, values);
     // The same text each time, so that a counter settles.
     const value: Value =
-      operator === '+=' && values[1]?.kind === 'literal' && typeof values[1].value === 'number'
+      step?.isUp === true && values[1]?.kind === 'literal' && typeof values[1].value === 'number'
         ? counted(it, node, values[0] as Value)
         : made.kind === 'unknown'
           ? unknown(`${operator}@${it.idOf(node)}`, made.varies, made.holds)
@@ -60,7 +60,8 @@ export function counted(
   const counts =
     value.kind === 'native' ||
     (value.kind === 'literal' && typeof value.value === 'number' && value.value >= 0);
-  if (node.operator !== '--' && counts && it.handling.length > 0) return native('positive', [literal(1)]);
+  if (node.operator !== '--' && counts && (countsHandled(it, node) || countsResults(it, node)))
+    return native('positive', [literal(1)]);
   if (value.kind === 'native' && value.name === 'positive' && node.operator !== '--') return value;
   const target = node.type === T.UpdateExpression ? node.argument : node.left;
   return unknown(`count(${it.idOf(target)})`, variesOf(value));
@@ -77,6 +78,9 @@ function flagged(it: Interpreter, left: TSESTree.Node, value: Value): Value {
   if (!handling || !tells || left.type !== T.Identifier) return value;
   const declared = it.origins.bindings.variableOf(left)?.identifiers[0];
   if (!declared || contains(handling.node, declared)) return value;
+  // The variables of a function that the handler calls end before anybody could ask.
+  const { fn, handlers } = it.frame;
+  if (fn && handlers === it.handling.length && contains(fn, declared)) return value;
   return native('something', [unknown(textOf(value), variesOf(value), [], handling.errors)]);
 }
 
@@ -93,11 +97,22 @@ function kept(
   return chain(bind(it, left, some, state), (s) => [valued(s, some)]);
 }
 
-/** The counter in `x = x + 1`, which is another way to write `x += 1`. */
-function countedUp({ left, right }: TSESTree.AssignmentExpression): TSESTree.Identifier | undefined {
-  if (left.type !== T.Identifier || right.type !== T.BinaryExpression || right.operator !== '+')
-    return undefined;
-  const { left: counter, right: step } = right;
-  const isStep = step.type === T.Literal && typeof step.value === 'number' && step.value > 0;
-  return counter.type === T.Identifier && counter.name === left.name && isStep ? counter : undefined;
+/** Whether a step is taken once for what is being handled, and not for each turn of a loop in the handler. */
+function countsHandled(it: Interpreter, step: TSESTree.Node): boolean {
+  const handler = it.handling.at(-1)?.node;
+  return handler !== undefined && !it.loops.some((loop) => contains(loop, step) && !contains(loop, handler));
+}
+
+/** Whether a step is taken for some of the results of a `Promise.allSettled`, on a condition. */
+function countsResults(it: Interpreter, { parent: statement }: TSESTree.Node): boolean {
+  const branch = statement?.parent?.type === T.BlockStatement ? statement.parent : statement;
+  return it.settledBy.size > 0 && it.turns.length > 0 && branch?.parent?.type === T.IfStatement;
+}
+
+/** A handler that puts nothing, or what it has got elsewhere, in the place of a producer has replaced that: nobody uses it again. */
+function givenUp(it: Interpreter, state: State, place: TSESTree.Node, value: Value): State {
+  if (it.handling.length === 0 || value.kind === 'api') return state;
+  const held = it.origins.valueOf(place);
+  const before = held.kind === 'promise' ? held.value : held;
+  return before.kind === 'api' && shapeOf(before).kind === 'producer' ? takenCareOf(it, state) : state;
 }

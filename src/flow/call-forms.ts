@@ -128,7 +128,7 @@ function discardsHandle(
   const getters = Object.entries(typeOf(client, owner.type).members).flatMap(([name, found]) =>
     found.is === 'value' && kindOf(client, found.type) === 'transaction' ? [name] : [],
   );
-  return isDiscarded(node) && !getters.some((name) => mentions(it, name));
+  return isDiscarded(it.origins.bindings, node) && !getters.some((name) => mentions(it, name));
 }
 
 const mentions = (it: Interpreter, name: string): boolean =>

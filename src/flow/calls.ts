@@ -1,6 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { foreignOperationOf } from '../clients/index.js';
 import { isNamed } from '../model/settings.js';
+import { isRecorder } from '../model/sinks.js';
 import { enclosingClass, memberName, unwrapped } from '../model/syntax.js';
 import {
   type FunctionValue,
@@ -88,7 +89,12 @@ export function call(it: Interpreter, node: TSESTree.CallExpression, state: Stat
           ? chain(evaluate(it, callee.property, s), (after, key) =>
               key.kind === 'literal'
                 ? member(it, after, owner, String(key.value), callee)
-                : [valued(after, unknown(`${textOf(owner)}[]`))],
+                : [
+                    valued(
+                      owner.kind === 'api' ? after : escape(it, after, owner),
+                      unknown(`${textOf(owner)}[]`),
+                    ),
+                  ],
             )
           : member(it, s, owner, name, callee);
       return chain(found, (after, value) => {
@@ -308,6 +314,13 @@ export function callback(
       }),
     );
   }
+  const written = node.arguments.at(-1);
+  if (
+    first?.kind === 'error' &&
+    written?.type === T.MemberExpression &&
+    isRecorder(spelledPath(written), it.settings)
+  )
+    return [valued(received(it, state, first, written).state, undefinedValue)];
   if (fn.kind === 'native') {
     return dispatch(it, state, fn, args, node, undefined).map((o) =>
       o.how === 'value' ? { ...o, value: undefinedValue } : o,

@@ -1,6 +1,7 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import type { TSESTree } from '@typescript-eslint/utils';
 import type { MethodMember } from '../clients/index.js';
 import { resultOf, shapeOf } from '../model/api.js';
+import { isAwaited } from '../model/syntax.js';
 import {
   type MemberValue,
   type Value,
@@ -151,9 +152,6 @@ export function callMember(
 /** Whether what is given last, of which nobody knows what it is, can be nothing but a callback. */
 const isTrailing = ({ operation }: MethodMember, args: readonly Value[]): boolean =>
   args.at(-1)?.kind === 'unknown' && (args.length > 1 || operation === 'commit' || operation === 'abort');
-
-/** Whether the call itself is waited for where it stands. */
-const isAwaited = (node: TSESTree.Node): boolean => node.parent?.type === T.AwaitExpression;
 
 /** Somebody must wait for the promise of the operation. */
 const isOwed = (method: MethodMember): boolean =>

@@ -1,8 +1,10 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { memberName, unwrapped } from '../model/syntax.js';
+import { isCount, mirrored } from '../model/counters.js';
+import { memberName, unwrapped, type ClassNode } from '../model/syntax.js';
 import { type Value, errorsIn, literal, textOf, truthOf, union, unknown, variesOf } from '../model/value.js';
 import { isCanonicalName } from '../taxonomy/index.js';
 import { OPPOSITES, comparisonText, countTest } from './asked.js';
+import { spelledPath } from './calls.js';
 import { declaredCategory } from './declared-errors.js';
 import { answersOf, askedOfOwn, fieldEquals, record } from './error-tests.js';
 import { fieldIn, isInstance, splitBy } from './errors.js';
@@ -25,7 +27,11 @@ export function binary(it: Interpreter, node: TSESTree.BinaryExpression, state: 
     return chain(evaluate(it, count.of, state), (s, value) => [valued(s, truthAs(value, count.isForNone))]);
   return evaluateAll(it, [node.left, node.right], state, (before, values) => {
     const [left, right] = values as [Value, Value];
-    const s = judging(before, accountedFor(it, before, node));
+    // The state of a machine that is compared with a named one is no count.
+    const isKnown =
+      values.every(({ kind }) => kind === 'literal' || kind === 'nil') &&
+      ![node.left, node.right].some(isCount);
+    const s = isKnown ? before : judging(before, accountedFor(it, before, node));
     switch (node.operator) {
       case '===':
       case '==':
@@ -69,37 +75,11 @@ export function binary(it: Interpreter, node: TSESTree.BinaryExpression, state: 
       case '<':
       case '>':
       case '<=':
-      case '>=':
-        if (isPositive(left) && right.kind === 'literal' && typeof right.value === 'number') {
-          const than = right.value;
-          if (node.operator === '>' ? than < 1 : node.operator === '>=' && than <= 1)
-            return [valued(s, literal(true))];
-          if (node.operator === '<' ? than <= 1 : node.operator === '<=' && than < 1)
-            return [valued(s, literal(false))];
-        }
-        if (
-          left.kind === 'literal' &&
-          right.kind === 'literal' &&
-          typeof left.value === 'number' &&
-          typeof right.value === 'number'
-        ) {
-          const [a, b] = [left.value, right.value];
-          return [
-            valued(
-              s,
-              literal(
-                node.operator === '<'
-                  ? a < b
-                  : node.operator === '>'
-                    ? a > b
-                    : node.operator === '<='
-                      ? a <= b
-                      : a >= b,
-              ),
-            ),
-          ];
-        }
+      case '>=': {
+        const answer = ordered(left, node.operator, right) ?? ordered(right, mirrored(node.operator), left);
+        if (answer !== undefined) return [valued(s, literal(answer))];
         break;
+      }
       default:
     }
     const opposite = OPPOSITES[node.operator];
@@ -110,6 +90,16 @@ export function binary(it: Interpreter, node: TSESTree.BinaryExpression, state: 
       ),
     ];
   });
+}
+
+/** What `<`, `<=`, `>` or `>=` says of a value and a number; undefined where that is not known. */
+function ordered(left: Value, operator: string, right: Value): boolean | undefined {
+  if (right.kind !== 'literal' || typeof right.value !== 'number') return undefined;
+  const limit = right.value;
+  const holds = (n: number): boolean =>
+    n === limit ? operator.endsWith('=') : operator.startsWith(n < limit ? '<' : '>');
+  if (isPositive(left)) return holds(1) === holds(Number.MAX_VALUE) ? holds(1) : undefined;
+  return left.kind === 'literal' && typeof left.value === 'number' ? holds(left.value) : undefined;
 }
 
 /** The truth of a value, or its opposite, as a value. */
@@ -155,6 +145,7 @@ function instanceOf(
       record(it, node, source, name, 'instanceof', answers);
     return answersOf(answers);
   }
+  if (isOwnError(left) && (name === 'Error' || name === 'Object')) return [valued(state, literal(true))];
   if (left.kind === 'native' && right.kind === 'native')
     return [valued(state, literal(left.name === right.name.replace(/^class:/, '')))];
   if (isOwnError(left) && right.kind === 'member') return [valued(state, literal(false))];
@@ -162,10 +153,28 @@ function instanceOf(
   if (isBuiltIn(left) && name !== undefined && name !== 'Object' && !isStandardName(name))
     return [valued(state, literal(false))];
   if (left.kind === 'native' && right.kind === 'class')
-    return [valued(state, literal(left.name === `new:${it.idOf(right.node)}`))];
+    return [valued(state, literal(isSubclass(it, it.errorClasses.get(left.name), right.node)))];
   if (left.kind === 'nil') return [valued(state, literal(false))];
+  // What was made of a class out of view is one of it.
+  if (
+    left.kind === 'unknown' &&
+    left.text.startsWith(`new ${spelledPath(spelled).join('.')}(`) &&
+    !it.seen.derivationOf(left)
+  )
+    return [valued(state, literal(true))];
   if (left.kind === 'native' && name === 'Error') return [valued(state, literal(true))];
   return [valued(state, unknown(`${textOf(left)} instanceof ${name ?? '?'}`))];
+}
+
+/** Whether a class of the file is another one, or extends it. */
+function isSubclass(it: Interpreter, cls: ClassNode | undefined, of: ClassNode): boolean {
+  const line = new Set(cls && [cls]);
+  // A set is gone through to its end, with what is added meanwhile.
+  for (const one of line) {
+    const base = it.origins.baseOf(one);
+    if (base?.kind === 'class') line.add(base.node);
+  }
+  return line.has(of);
 }
 
 /** Compares two values: gives true and false, each with what it tells of an error. */
@@ -185,12 +194,13 @@ export function equal(
       return [valued(state, literal(loose || left.value === right.value))];
     const value = left.kind === 'nil' ? right : left;
     if (value.kind === 'unknown' || (value.kind === 'api' && value.maybe)) {
-      return [valued(state, unknown(comparisonText(left, right), variesOf(value)))];
+      return [valued(state, unknown(comparisonText(left, right), variesOf(value), [], judgedIn(value)))];
     }
     return [valued(state, literal(false))];
   }
   if (left.kind === 'literal' && right.kind === 'literal')
     return [valued(state, literal(left.value === right.value))];
+  if (areNamedConstants(it, left, right)) return [valued(state, literal(textOf(left) === textOf(right)))];
   if (isOwnName(left) && right.kind === 'literal' && !isStandardName(right.value))
     return [valued(state, literal(false))];
   if ((left.kind === 'error' || left.kind === 'api') && left.key === right.key)
@@ -206,6 +216,19 @@ export function equal(
   return [
     valued(state, unknown(comparisonText(left, right), union(variesOf(left), variesOf(right)), [], judged)),
   ];
+}
+
+/** Whether two values are members of one enumeration out of view, `Action.Retry` and `Action.Stop`: other names are other values. */
+function areNamedConstants({ seen }: Interpreter, left: Value, right: Value): boolean {
+  const [a, b] = [seen.derivationOf(left), seen.derivationOf(right)];
+  return (
+    a !== undefined &&
+    b !== undefined &&
+    /^\.[A-Z]/.test(a.by) &&
+    /^\.[A-Z]/.test(b.by) &&
+    a.from[0]?.key === b.from[0]?.key &&
+    variesOf(left).length === 0
+  );
 }
 
 const isPositive = (value: Value): boolean => value.kind === 'native' && value.name === 'positive';

@@ -1,6 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { someNode } from '../model/bindings.js';
-import { type FunctionNode, memberName, unwrapped } from '../model/syntax.js';
+import { isCount, mirrored, stepAt } from '../model/counters.js';
+import { type FunctionNode, unwrapped, isLoop, isAwaited, isComparison } from '../model/syntax.js';
 import {
   type Value,
   errorsIn,
@@ -10,20 +11,27 @@ import {
   truthOf,
   undefinedValue,
   union,
+  type Unknown,
 } from '../model/value.js';
+import { placesOf, storedIn } from './aliases.js';
 import { askedBy, countTest, equalsAnother } from './asked.js';
 import { equal } from './comparisons.js';
+import { dependedOn, traced } from './dependence.js';
 import { askedOfOwn, record } from './error-tests.js';
 import { type ErrorSource, type Split, fieldIn, splitBy } from './errors.js';
 import { evaluate } from './expressions.js';
 import type { Interpreter, Variable } from './interpreter.js';
+import { byTurn } from './last-turn.js';
+import { isOptional, toldBy } from './optional.js';
 import { type Outcome, chain, merged, valued } from './outcome.js';
 import { heldOpen } from './promises.js';
 import { askedOfTurn } from './rounds.js';
+import { contains } from './sites.js';
 import type { State } from './state.js';
 import { toldByProgress } from './progress.js';
+import { steers } from './steering.js';
 import { notFound } from './transactions.js';
-import { judging } from './unseen-calls.js';
+import { judging, judgedIn, feedsRecorder } from './unseen-calls.js';
 import { distinct } from './statements.js';
 
 /** The two ways a condition can go, and the ways in which evaluating it throws. */
@@ -85,17 +93,27 @@ export function logical(it: Interpreter, node: TSESTree.LogicalExpression, state
     }
     const { yes, no } = branch(it, s, value, node.left);
     const [keep, other] = node.operator === '||' ? [yes, no] : [no, yes];
-    const kept = node.operator === '&&' && truthOf(value) === undefined ? literal(false) : value;
-    return merged([
-      ...(keep ? [valued(keep, kept)] : []),
-      ...(other
-        ? node.operator === '||'
-          ? otherwise(it, taken, () => evaluate(it, node.right, other))
-          : evaluate(it, node.right, other)
-        : []),
-    ]);
+    const second = (from: State): readonly Outcome[] => traced(it, node.right, from);
+    const rest = !other
+      ? []
+      : node.operator === '||'
+        ? otherwise(it, taken, () => second(other))
+        : second(other);
+    // What has decided a condition is not asked anew when the answer is: `const givesUp = isLast || !error.retriable`.
+    const isAnswer =
+      node.operator === '&&' ||
+      (value.kind === 'unknown' && (isComparison(node.left) || rest.some((o) => isVerdict(o.value))));
+    const kept = isAnswer && truthOf(value) === undefined ? literal(node.operator === '||') : value;
+    const past = keep && other && isOptional(it, node.left, node.right) ? toldBy(keep, rest) : keep;
+    return merged([...(past ? [valued(past, kept)] : []), ...rest]);
   });
 }
+
+/** Whether a value is a truth value, or says something of an error. */
+const isVerdict = (value: Value): boolean =>
+  value.kind === 'literal'
+    ? typeof value.value === 'boolean'
+    : value.kind === 'error-field' || judgedIn(value).length > 0;
 
 /** Evaluates a condition and goes both ways it can go. */
 export function condition(it: Interpreter, raw: TSESTree.Node, state: State): Branches {
@@ -147,13 +165,16 @@ export function condition(it: Interpreter, raw: TSESTree.Node, state: State): Br
   const yes: State[] = [];
   const no: State[] = [];
   const failed: Outcome[] = [];
-  for (const outcome of evaluate(it, node, state)) {
+  const answers = evaluate(it, node, state);
+  const isNumber = node.type === T.Identifier || node.type === T.UpdateExpression;
+  for (const outcome of isNumber ? byTurn(it, node, answers) : answers) {
     if (outcome.how !== 'value') {
       failed.push(outcome);
       continue;
     }
-    const branches = countedCall(it, node, branch(it, outcome.state, outcome.value, node));
-    const isShared = branches.yes && branches.no && (asksForShared(it, node) || asksForLastTurn(it, node));
+    const asked = it.origins.bindings.spelledOut(node);
+    const branches = countedCall(it, asked, branch(it, outcome.state, outcome.value, node));
+    const isShared = branches.yes && branches.no && (asksForShared(it, asked) || asksForLastTurn(it, asked));
     if (branches.yes) yes.push(isShared ? heldOpen(branches.yes) : branches.yes);
     if (branches.no) no.push(isShared ? heldOpen(branches.no) : branches.no);
   }
@@ -185,12 +206,8 @@ function asksForShared(
  */
 function countedCall(it: Interpreter, node: TSESTree.Node, branches: Branched): Branched {
   const { yes, no } = branches;
-  if (!yes || !no || !asksForShared(it, node, isCounted)) return branches;
-  const { parent } = node;
-  const then = parent?.type === T.IfStatement ? lastOf(parent.consequent) : undefined;
-  // Who throws then counts attempts.
-  if (then?.type === T.ThrowStatement) return branches;
-  const isLeft = then?.type === T.ReturnStatement;
+  if (!yes || !no || !asksForShared(it, node, isCounted) || isRepeated(it, node)) return branches;
+  const isLeft = !isTrueAtLast(it, node);
   const id = `last(${it.idOf(node)})`;
   if (yes.fact('assumption', id)) return { yes: undefined, no: undefined };
   const last = (isLeft ? no : yes).withFact(id, { is: 'assumption', holds: true });
@@ -207,27 +224,32 @@ function countedCall(it: Interpreter, node: TSESTree.Node, branches: Branched): 
 
 /** Whether a variable is what calls are counted with. */
 const isCounted = ({ references }: Variable): boolean =>
-  references.some(
-    ({ identifier: { parent } }) =>
-      parent.type === T.UpdateExpression ||
-      (parent.type === T.AssignmentExpression && /^[+-]=$/.test(parent.operator)),
-  );
+  references.some(({ identifier }) => stepAt(identifier));
 
-/** A statement, or the last one of a block. */
-const lastOf = (node: TSESTree.Statement): TSESTree.Statement | undefined =>
-  node.type === T.BlockStatement ? node.body.at(-1) : node;
+/** Whether a node stands in a function that calls itself, or in a loop that waits: what is counted there are attempts, or items one after the other. */
+const isRepeated = (it: Interpreter, node: TSESTree.Node): boolean =>
+  it.frames.some(({ fn }) => fn && contains(fn, node) && it.origins.selfCallsOf(fn).length > 0) ||
+  it.loops.some((loop) => contains(loop, node) && someNode(loop, it.sourceCode.visitorKeys, isAwaited));
+
+/** Whether a condition on a counter is true when the counting has come to its end, and not while it goes on. */
+function isTrueAtLast(it: Interpreter, node: TSESTree.Node): boolean {
+  if (node.type === T.UnaryExpression) return !isTrueAtLast(it, node.argument);
+  if (node.type !== T.BinaryExpression) return false;
+  if (!/^[<>]/.test(node.operator)) return node.operator.startsWith('=');
+  const isFirst = asksForShared(it, node.left, isCounted);
+  const isDown = asksForShared(it, isFirst ? node.left : node.right, ({ references }) =>
+    references.some(({ identifier }) => stepAt(identifier)?.isUp === false),
+  );
+  return (isFirst ? node.operator : mirrored(node.operator)).startsWith(isDown ? '<' : '>');
+}
 
 /** Whether a condition in a loop compares where that is with how much there is, `index === rows.length - 1`: the last turn ends what is open. */
 const asksForLastTurn = (it: Interpreter, node: TSESTree.Node): boolean =>
   it.loops.length > 0 &&
-  node.type === T.BinaryExpression &&
-  /^(===?|!==?|[<>]=?)$/.test(node.operator) &&
+  isComparison(node) &&
+  !isLoop(node.parent) &&
   [node.left, node.right].every((side) => unwrapped(side).type !== T.Literal) &&
-  someNode(
-    node,
-    it.sourceCode.visitorKeys,
-    (at) => at.type === T.MemberExpression && /^(length|size)$/.test(memberName(at) ?? ''),
-  );
+  someNode(node, it.sourceCode.visitorKeys, isCount);
 
 /** The states in which a value is truthy and falsy. */
 export function branch(
@@ -254,7 +276,9 @@ export function branch(
   let base = state;
   if (value.kind === 'unknown') {
     if (node) it.askedOfUnseen.add(node);
-    for (const entry of node ? union(value.judged, toldByProgress(it, state, node)) : value.judged) {
+    const implied = node ? union(toldByProgress(it, state, node), dependedOn(it, state, node, value)) : [];
+    const judged = union(value.judged, implied);
+    for (const entry of node && judged.length > 0 && !matters(it, node) ? [] : judged) {
       const { error: id, isText } = judgement(entry);
       const fact = base.fact('error', id);
       if (fact) base = base.withFact(id, isText ? { ...fact, sorted: true } : { ...fact, judged: true });
@@ -268,16 +292,30 @@ export function branch(
     const assumed = assumption(it, base, value.text, value.varies, node);
     if (assumed !== undefined) return assumed;
   }
-  const target = node ? unwrapped(node) : undefined;
-  const variable = target?.type === T.Identifier ? it.origins.bindings.variableOf(target) : undefined;
-  if (value.kind === 'api' && variable) {
+  const [place] = value.kind === 'api' && node ? placesOf(it, node) : [];
+  if (value.kind === 'api' && place) {
     return {
-      yes: base.set(variable, { ...value, maybe: false, key: value.key.replace(/\?$/, '') }),
-      no: notFound(base, [value]).set(variable, undefinedValue),
+      yes: storedIn(it, base, [place], { ...value, maybe: false, key: value.key.replace(/\?$/, '') }),
+      no:
+        place.in === 'variable' && place.path.length === 0
+          ? notFound(base, [value]).set(place.variable, undefinedValue)
+          : base,
     };
   }
   return { yes: base, no: base };
 }
+
+/** Whether a condition decides on more than a text for the log, there or in the handler that has called its function. */
+const matters = (it: Interpreter, node: TSESTree.Node): boolean =>
+  steers(it.origins, node) &&
+  !it.frames.some(
+    ({ fn, call, handlers }) =>
+      call &&
+      fn?.async === false &&
+      handlers > 0 &&
+      handlers === it.handling.length &&
+      feedsRecorder(it, call),
+  );
 
 /** Conditions on the same unknown value that are asked more than once, by a loop's turns, too, are decided once on each way. */
 function assumption(
@@ -290,8 +328,12 @@ function assumption(
   if (!node || varies.length > 0) return undefined;
   const negated = text.startsWith('!');
   const name = negated ? text.slice(1) : text;
-  const isCount = node.type === T.MemberExpression && /^(length|size)$/.test(memberName(node) ?? '');
-  if (!isCount && !it.asked.isAskedAgain(node) && !(it.turns.length > 0 && isGiven(it, node, name)))
+  // Whether there is anything is asked again by a loop that goes through it.
+  if (
+    !(isCount(node) && it.turns.length === 0) &&
+    !it.asked.isAskedAgain(node) &&
+    !(it.turns.length > 0 && isGiven(it, node, name))
+  )
     return undefined;
   const holds = state.fact('assumption', name)?.holds ?? (equalsAnother(state, name) ? false : undefined);
   if (holds !== undefined)
@@ -322,9 +364,7 @@ export function someOrNone(
   if (items.kind !== 'unknown' || items.varies.length > 0) return undefined;
   const id = `items(${items.text})`;
   // Whether there are any may have been asked before.
-  const known = [id, `${items.text}.length`, `${items.text}.size`].flatMap(
-    (name) => state.fact('assumption', name) ?? [],
-  );
+  const known = countsOf(items).flatMap((name) => state.fact('assumption', name) ?? []);
   const [decided] = known;
   if (decided) return decided.holds ? { some: state, none: undefined } : { some: undefined, none: state };
   const isIn = (name: string): boolean => items.text === name || items.text.startsWith(`${name}.`);
@@ -332,6 +372,13 @@ export function someOrNone(
   const of = (isSo: boolean): State => state.withFact(id, { is: 'assumption', holds: isSo });
   return { some: of(true), none: of(false) };
 }
+
+/** The names under which it is decided whether a value has items. */
+export const countsOf = ({ text }: Unknown): readonly string[] => [
+  `items(${text})`,
+  `${text}.length`,
+  `${text}.size`,
+];
 
 /** The parameters of a function, as the texts of their values begin. */
 function givenNames(it: Interpreter, fn: FunctionNode): readonly string[] {

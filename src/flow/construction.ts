@@ -208,11 +208,11 @@ function constructed(
 }
 
 /** A promise that is rejected with an error has only handed it on: nobody has got it before somebody waits for the promise. */
-function unseenIn(state: State, made: Value, node: TSESTree.Node): State {
+export function unseenIn(state: State, made: Value, node?: TSESTree.Node): State {
   if (made.kind !== 'promise' || made.fulfilled) return state;
   return errorsIn(made.value).reduce((next, id) => {
     const fact = next.fact('error', id);
-    return fact?.handler && contains(node, fact.handler)
+    return fact?.handler && (!node || contains(node, fact.handler))
       ? next.withFact(id, { ...fact, handler: undefined })
       : next;
   }, state);

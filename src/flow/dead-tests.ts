@@ -1,5 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { enclosingFunction, isFunction, type FunctionNode } from '../model/syntax.js';
+import type { Origins } from '../model/origins.js';
+import { enclosingFunction, isFunction, type FunctionNode, memberName } from '../model/syntax.js';
 import { speaksOfKafka } from './errors.js';
 import type { Interpreter, TestRecord } from './interpreter.js';
 
@@ -46,8 +47,9 @@ export function deadTests(it: Interpreter): void {
 /** Whether the error of something else than the client can come to a test. */
 function isAskedOfOthers({ askedOfUnseen, origins, entered }: Interpreter, { node }: TestRecord): boolean {
   if (askedOfUnseen.has(node)) return true;
+  if (catchesOwnWork(origins, enclosingFunction(node))) return true;
   const fn = askedBy(node);
-  if (!fn) return false;
+  if (!fn || origins.isNamedCallback(fn)) return false;
   const calls = origins.callsOf(fn);
   if (!calls) return true;
   return calls.some((call) => {
@@ -63,4 +65,12 @@ function askedBy(node: TSESTree.Node): FunctionNode | undefined {
     if (isFunction(at)) return at.parent.type === T.CallExpression ? undefined : at;
   }
   return undefined;
+}
+
+/** Whether a function takes the rejection of one of the file, `work().catch(...)`: whatever fails in there comes to it. */
+function catchesOwnWork(origins: Origins, handler: FunctionNode | undefined): boolean {
+  const callee = handler?.parent.type === T.CallExpression ? handler.parent.callee : undefined;
+  const work =
+    callee?.type === T.MemberExpression && memberName(callee) === 'catch' ? callee.object : undefined;
+  return work?.type === T.CallExpression && origins.valueOf(work.callee).kind === 'function';
 }

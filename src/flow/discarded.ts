@@ -1,5 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { isFunction, memberName } from '../model/syntax.js';
+import type { Bindings } from '../model/bindings.js';
+import { isFunction, memberName, isAwaited } from '../model/syntax.js';
 
 /** The call of a promise's method that a call is followed by: `.catch(log)`. */
 function chainedCall(node: TSESTree.Node): { name: string; call: TSESTree.CallExpression } | undefined {
@@ -15,7 +16,7 @@ function chainedCall(node: TSESTree.Node): { name: string; call: TSESTree.CallEx
 /**
  * Whether nobody gets what a call gives: it is neither kept nor handed on, nor does a handler of its promise take it.
  */
-export function isDiscarded(node: TSESTree.Node): boolean {
+export function isDiscarded(bindings: Bindings, node: TSESTree.Node): boolean {
   const { parent } = node;
   switch (parent?.type) {
     case T.ExpressionStatement:
@@ -24,12 +25,23 @@ export function isDiscarded(node: TSESTree.Node): boolean {
     case T.ChainExpression:
     case T.TSAsExpression:
     case T.TSNonNullExpression:
-      return isDiscarded(parent);
+      return isDiscarded(bindings, parent);
+    case T.VariableDeclarator: {
+      // A promise that is only waited for.
+      const reads =
+        bindings.variableOf(parent.id)?.references.filter((reference) => reference.isRead()) ?? [];
+      return (
+        node.type === T.CallExpression &&
+        reads.length > 0 &&
+        reads.every(({ identifier }) => isAwaited(identifier) && isDiscarded(bindings, identifier))
+      );
+    }
     case T.UnaryExpression:
       return parent.operator === 'void';
     case T.MemberExpression: {
       const chained = chainedCall(node);
-      if (chained?.name === 'catch' || chained?.name === 'finally') return isDiscarded(chained.call);
+      if (chained?.name === 'catch' || chained?.name === 'finally')
+        return isDiscarded(bindings, chained.call);
       const handler = chained?.name === 'then' ? chained.call.arguments[0] : undefined;
       return (
         handler !== undefined &&

@@ -47,6 +47,25 @@ export function lookedUp(
   return rest ? [...outcomes, valued(rest, undefinedValue)] : outcomes;
 }
 
+/** What `typeof` says of a field of an error: each type with the errors that have it. */
+export function typesOf(
+  it: Interpreter,
+  state: State,
+  { error, layer, name, key }: ErrorField,
+): readonly Outcome[] {
+  const source = it.sourceOf(error);
+  if (!source?.table) return [valued(state, unknown(`typeof ${key}`))];
+  return [...new Set(source.table.variants.map((v) => typeof fieldIn(v, layer, name)))].flatMap((type) => {
+    const { yes } = splitBy(
+      state,
+      source,
+      `typeof ${layer} ${name} ${type}`,
+      (v) => typeof fieldIn(v, layer, name) === type,
+    );
+    return yes ? [valued(yes, literal(type))] : [];
+  });
+}
+
 export function answersOf({ yes, no }: { yes: State | undefined; no: State | undefined }): Outcome[] {
   return [...(yes ? [valued(yes, literal(true))] : []), ...(no ? [valued(no, literal(false))] : [])];
 }
@@ -143,6 +162,7 @@ export function record(
     client: source.table.client,
     operation: 'abort',
     call: source.node,
+    deed: node,
     rows: new Set(),
     detail: '',
     quoted: { spelling },

@@ -1,5 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { childrenOf, isFunction, staticName, unwrapped } from '../model/syntax.js';
+import { childrenOf, isFunction, staticName, unwrapped, isAwaited, isComparison } from '../model/syntax.js';
 import {
   type Value,
   classValue,
@@ -14,14 +14,19 @@ import {
   union,
   unknown,
   variesOf,
+  unnamed,
 } from '../model/value.js';
+import { placesOf, storedIn } from './aliases.js';
 import { assignment, counted } from './assignments.js';
 import { call } from './calls.js';
 import { checked } from './checked-values.js';
 import { binary } from './comparisons.js';
 import { condition, logical } from './conditions.js';
 import { construct } from './construction.js';
+import { traced } from './dependence.js';
+import { typesOf } from './error-tests.js';
 import type { Interpreter } from './interpreter.js';
+import { byTurn } from './last-turn.js';
 import { stranded } from './leaving.js';
 import { memberExpression } from './members.js';
 import { closure, named } from './names.js';
@@ -123,7 +128,7 @@ function allSimple(
 function templateOf(it: Interpreter, node: TSESTree.TemplateLiteral, values: readonly Value[]): Value {
   return values.length === 0
     ? literal(node.quasis[0]?.value.cooked ?? '', { node })
-    : composed(it, '`', values);
+    : composed(it, '`', values, node.quasis.map(({ value }) => value.raw).join('$'));
 }
 
 export function evaluate(it: Interpreter, node: TSESTree.Node, state: State): readonly Outcome[] {
@@ -153,7 +158,11 @@ export function evaluate(it: Interpreter, node: TSESTree.Node, state: State): re
       ]);
     case T.TaggedTemplateExpression:
       return evaluateAll(it, node.quasi.expressions, state, (s, values) => [
-        valued(s, composed(it, 'tag', values)),
+        // A tag that is waited for does something with what it gets, as a query does.
+        valued(
+          isAwaited(node) ? values.reduce((at, value) => escape(it, at, value), s) : s,
+          composed(it, 'tag', values),
+        ),
       ]);
     case T.Identifier:
       stranded(it, state);
@@ -184,21 +193,21 @@ export function evaluate(it: Interpreter, node: TSESTree.Node, state: State): re
     case T.UpdateExpression:
       return chain(evaluate(it, node.argument, state), (s, value) =>
         chain(bind(it, node.argument, counted(it, node, value), s), (after) => [
-          valued(after, unknown(`count(${it.idOf(node)})`)),
+          valued(after, unknown(`count(${it.idOf(node)})`, union(variesOf(value), it.turns.slice(-1)))),
         ]),
       );
     case T.UnaryExpression:
       return unary(it, node, state);
     case T.BinaryExpression:
-      return binary(it, node, state);
+      return isComparison(node) ? byTurn(it, node, binary(it, node, state)) : binary(it, node, state);
     case T.LogicalExpression:
       return logical(it, node, state);
     case T.ConditionalExpression: {
       const { yes, no, thrown: failed } = condition(it, node.test, state);
       return merged([
         ...failed,
-        ...yes.flatMap((s) => evaluate(it, node.consequent, s)),
-        ...no.flatMap((s) => evaluate(it, node.alternate, s)),
+        ...yes.flatMap((s) => traced(it, node.consequent, s)),
+        ...no.flatMap((s) => traced(it, node.alternate, s)),
       ]);
     }
     case T.SequenceExpression: {
@@ -241,10 +250,11 @@ export function evaluate(it: Interpreter, node: TSESTree.Node, state: State): re
 
 function explained(it: Interpreter, node: TSESTree.Node, value: Value): Value {
   const known = it.origins.valueOf(node);
-  return known.kind === 'unknown' ? value : known;
+  return known.plain ? value : known;
 }
 
-export function composed(it: Interpreter, head: string, values: readonly Value[]): Value {
+/** What an operator or a template makes of values; `around` is the template's own text. */
+export function composed(it: Interpreter, head: string, values: readonly Value[], around = ''): Value {
   let varies: readonly string[] = [];
   let holds: readonly string[] = [];
   let judged: readonly string[] = [];
@@ -257,7 +267,7 @@ export function composed(it: Interpreter, head: string, values: readonly Value[]
     );
   }
   return it.seen.derived(
-    unknown(`${head}(${values.map(textOf).join()})`, varies, holds, judged),
+    unknown(`${head}(${values.map(textOf).join()})${around}`, varies, holds, judged),
     head,
     ...values,
   );
@@ -284,7 +294,12 @@ function unary(it: Interpreter, node: TSESTree.UnaryExpression, state: State): r
           valued(isSideChain(it, node.argument) ? s : dropped(it, s, value, node.argument), undefinedValue),
         ];
       case 'typeof':
+        if (value.kind === 'error-field') return typesOf(it, s, value);
         return [valued(s, typeNameOf(value) ?? unknown(`typeof ${textOf(value)}`))];
+      case '+':
+        return [valued(s, composed(it, 'Number', [value]))];
+      case 'delete':
+        return [valued(storedIn(it, s, placesOf(it, node.argument), undefinedValue), literal(true))];
       case '-':
         return [
           valued(
@@ -305,9 +320,7 @@ function objectExpression(
   node: TSESTree.ObjectExpression,
   state: State,
 ): readonly Outcome[] {
-  const values = node.properties.map((p) =>
-    p.type === T.SpreadElement ? p.argument : isFunction(p.value) || p.kind !== 'init' ? p.value : p.value,
-  );
+  const values = node.properties.map((p) => (p.type === T.SpreadElement ? p.argument : p.value));
   return evaluateAll(it, values, state, (s, got) => [valued(s, objectOf(it, node, got))]);
 }
 
@@ -322,14 +335,15 @@ function objectOf(it: Interpreter, node: TSESTree.ObjectExpression, got: readonl
     if (property.type === T.SpreadElement) {
       texts.push(`...${textOf(value)}`);
       if (value.kind === 'object') for (const [name, v] of value.fields) fields.set(name, v);
+      else if (value.kind === 'unknown' || !value.plain) fields.set(unnamed(index), value);
       if (value.kind !== 'object' || value.open) open = true;
       continue;
     }
     const name = staticName(property.key, property.computed);
     texts.push(`${name ?? '?'}:${textOf(value)}`);
-    if (name === undefined) open = true;
-    else if (property.kind === 'init') fields.set(name, value);
-    else open = true;
+    const isNamed = name !== undefined && property.kind === 'init';
+    fields.set(isNamed ? name : unnamed(index), value);
+    open ||= !isNamed;
   }
   const keyed = filledByKey(node, got);
   if (keyed) return keyed;

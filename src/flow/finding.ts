@@ -1,6 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import type { ClientId } from '../clients/index.js';
-import type { FunctionNode } from '../model/syntax.js';
+import { type FunctionNode, isFunction } from '../model/syntax.js';
 import type { Operation, RowId } from '../taxonomy/index.js';
 
 /** What went wrong, in the words of the rules. */
@@ -168,7 +168,12 @@ function isSilenced(finding: Finding, findings: readonly Finding[]): boolean {
           findings.some((f) => f.kind === 'swallowed' && within(f.node, finding.node))) ||
         // A call that drops the promise of the function it is given.
         findings.some(
-          (f) => f.kind === 'floating' && f.node === finding.node.parent && isArgument(finding.node, f.node),
+          (f) =>
+            f.kind === 'floating' &&
+            (isArgument(finding.node, f.node) ||
+              (isFunction(finding.node) &&
+                !isFunction(f.node) &&
+                (f.call === finding.call || f.node === finding.call))),
         )
       );
     case 'defunct-reuse':
@@ -185,7 +190,9 @@ function isSilenced(finding: Finding, findings: readonly Finding[]): boolean {
           within(f.node, finding.node),
       );
     case 'dead-test':
-      return findings.some((f) => f.kind === 'abortable-test' && within(finding.node, f.node));
+      return findings.some(
+        (f) => f.kind === 'abortable-test' && (f.deed === finding.node || within(finding.node, f.node)),
+      );
     default:
       return false;
   }

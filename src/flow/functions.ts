@@ -1,5 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { type FunctionNode, isFunction } from '../model/syntax.js';
+import { type FunctionNode, isFunction, isSamePlace } from '../model/syntax.js';
 import {
   type FunctionValue,
   type Value,
@@ -15,7 +15,7 @@ import {
   unknown,
   variesOf,
 } from '../model/value.js';
-import { evaluate } from './expressions.js';
+import { traced } from './dependence.js';
 import type { Frame, Interpreter } from './interpreter.js';
 import { type Outcome, chain, merged, thrown, valued } from './outcome.js';
 import { believed, bind, typed } from './patterns.js';
@@ -77,6 +77,7 @@ export function callFunction(
     ignored: handled?.ignored ?? false,
     yields,
     work,
+    args,
   });
   if (handled) it.handling.push({ errors: handled.errors, node: fn });
   if (recursion !== undefined) it.turns.push(recursion);
@@ -92,7 +93,7 @@ export function callFunction(
       chain(bound, (s) =>
         fn.body.type === T.BlockStatement
           ? block(it, fn.body.body, s)
-          : evaluate(it, fn.body, s).map((o) =>
+          : traced(it, fn.body, s).map((o) =>
               o.how === 'value'
                 ? { ...o, how: 'return' as const, state: told(it, o.state, o.value, fn.body) }
                 : o,
@@ -149,16 +150,26 @@ function changingParameters(it: Interpreter, fn: FunctionNode): ReadonlySet<numb
   for (const use of it.origins.selfCallsOf(fn)) {
     for (const [index, parameter] of fn.params.entries()) {
       const argument = use.arguments[index];
-      const isSame =
-        parameter.type === T.Identifier &&
-        argument?.type === T.Identifier &&
-        argument.name === parameter.name;
+      const isSame = argument !== undefined && isPassedOn(it, parameter, argument);
       // A constant, the state of a machine or a flag, is what it is in whichever call.
       const isConstant = argument !== undefined && it.origins.valueOf(argument).kind === 'literal';
       if (!isSame && !isConstant) changing.add(index);
     }
   }
   return changing;
+}
+
+/** Whether an argument is what a parameter has got: by its name, or put together again as the parameter has taken it apart. */
+function isPassedOn(it: Interpreter, parameter: TSESTree.Node, given: TSESTree.Node): boolean {
+  const argument = it.origins.bindings.spelledOut(given);
+  if (parameter.type === T.AssignmentPattern) return isPassedOn(it, parameter.left, argument);
+  if (parameter.type !== T.ObjectPattern || argument.type !== T.ObjectExpression)
+    return isSamePlace(parameter, argument);
+  return argument.properties.every(
+    (part) =>
+      part.type === T.Property &&
+      parameter.properties.some((own) => own.type === T.Property && isPassedOn(it, own.value, part.value)),
+  );
 }
 
 /** The instance of a class that `this` is in a function analysed by itself. */

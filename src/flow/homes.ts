@@ -1,6 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { memberName, unwrapped } from '../model/syntax.js';
+import { unwrapped } from '../model/syntax.js';
 import type { InstanceValue } from '../model/value.js';
+import { placesOf } from './aliases.js';
 import type { Interpreter, Variable } from './interpreter.js';
 
 /** The name of a variable, or of a field of a class's instances, as what a list is in. */
@@ -30,17 +31,10 @@ export function homeOfReceiver(
 ): string | undefined {
   const called = unwrapped(callee);
   if (called.type !== T.MemberExpression) return undefined;
-  const receiver = unwrapped(called.object);
-  if (receiver.type === T.Identifier) {
-    const variable = it.origins.bindings.variableOf(receiver);
-    return variable && homeOf(it, variable);
-  }
-  const { self } = it.frame;
-  const field = receiver.type === T.MemberExpression ? memberName(receiver) : undefined;
-  return receiver.type === T.MemberExpression &&
-    receiver.object.type === T.ThisExpression &&
-    self?.kind === 'instance' &&
-    field !== undefined
-    ? homeOf(it, self, field)
+  const home = placesOf(it, called.object).at(-1);
+  const [field, ...deeper] = home?.path ?? [];
+  if (home?.in === 'variable') return field === undefined ? homeOf(it, home.variable) : undefined;
+  return home?.in === 'this' && home.self?.kind === 'instance' && deeper.length === 0
+    ? homeOf(it, home.self, field)
     : undefined;
 }

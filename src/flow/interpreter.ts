@@ -9,6 +9,7 @@ import { isBoundedLoop } from './bounds.js';
 import type { Courses, StepKind } from './courses.js';
 import type { ErrorSource } from './errors.js';
 import { Findings } from './finding.js';
+import type { Counting } from './last-turn.js';
 import type { Outcome } from './outcome.js';
 import { created } from './producers.js';
 import { surfaced } from './promises.js';
@@ -32,6 +33,8 @@ export interface Frame {
   readonly yields: { readonly values: Value[]; readonly waiting: State[] } | undefined;
   /** The functions that it was given, by where they stand. */
   readonly work: string;
+  /** What `arguments` is. */
+  readonly args?: readonly Value[];
   /** The statement being executed, where somebody records. */
   at?: TSESTree.Node;
 }
@@ -180,6 +183,8 @@ export class Interpreter {
   readonly endingWith: Map<TSESTree.Node, readonly Variable[]>;
   /** Whether the turns of loops over items are about these. */
   readonly aboutItems = new Map<TSESTree.Node, boolean>();
+  /** How loops count their turns, where they do. */
+  readonly countings = new Map<LoopNode, Counting | undefined>();
   /** The variables that a loop changes. */
   readonly updatedIn: Map<TSESTree.Node, ReadonlySet<Variable>>;
   /** The values that an entry was given, as the texts of unknown ones. */
@@ -243,19 +248,21 @@ export class Interpreter {
   hasHolder(producer: string): boolean {
     return this.isHeld(producer, this);
   }
+  readonly #bounded = new Map<TSESTree.Node, boolean>();
   isBounded(node: TSESTree.Node): boolean {
     if (this.unbounded.has(node)) return false;
-    return this.helpers.has(node) || isBoundedLoop(node, this.sourceCode.visitorKeys);
+    if (this.helpers.has(node)) return true;
+    let known = this.#bounded.get(node);
+    if (known === undefined) this.#bounded.set(node, (known = isBoundedLoop(this.origins, node)));
+    return known;
   }
 
   /** The errors being handled, and those that a handler has given to a caller who has them in hand. */
   inHand(state: State): readonly string[] {
     let all: readonly string[] = [];
     for (const { errors } of this.handling) all = union(all, errors);
-    return union(
-      all,
-      state.factsOf('error').flatMap(([id, fact]) => (fact.lent ? [id] : [])),
-    );
+    for (const { id, fact } of state.facts) if (fact.is === 'error' && fact.lent) all = union(all, [id]);
+    return all;
   }
 
   /** The errors in hand that nobody has been told of. */

@@ -1,35 +1,43 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { someNode } from '../model/bindings.js';
+import { indexLoopOf } from '../model/counters.js';
 import { isPause, isRecorder } from '../model/sinks.js';
-import { isFunction } from '../model/syntax.js';
+import { isFunction, type LoopNode, isComparison } from '../model/syntax.js';
 import { spelledPath } from './calls.js';
 import type { Interpreter, Variable } from './interpreter.js';
-
-type ItemLoop = TSESTree.ForOfStatement | TSESTree.ForInStatement;
-
-const COMPARING: ReadonlySet<string> = new Set(['===', '!==', '==', '!=', '<', '<=', '>', '>=']);
+import { contains } from './sites.js';
 
 /**
  * Whether the turns of a loop are about what it goes through. Those of one that goes through pauses or numbers of attempts, to wait for
  * them, to write them down or to compare them, do the same again: it repeats.
  */
-export function isAboutItems(it: Interpreter, loop: ItemLoop): boolean {
+export function isAboutItems(it: Interpreter, loop: LoopNode): boolean {
   let known = it.aboutItems.get(loop);
-  if (known === undefined) {
-    // What arrives one after the other is other work each time, whoever looks at it.
-    const arrives = loop.type === T.ForOfStatement && loop.await;
-    const items = it.sourceCode.scopeManager?.getDeclaredVariables(loop.left) ?? [];
-    known = arrives || items.length === 0 || items.some((item) => isWorkedOn(it, item, loop));
-    it.aboutItems.set(loop, known);
-  }
+  if (known === undefined) it.aboutItems.set(loop, (known = worksOnItems(it, loop)));
   return known;
 }
 
-const isWorkedOn = (it: Interpreter, { references }: Variable, loop: ItemLoop, depth = 3): boolean =>
+function worksOnItems(it: Interpreter, loop: LoopNode): boolean {
+  if (loop.type === T.ForOfStatement || loop.type === T.ForInStatement) {
+    // What arrives one after the other is other work each time, whoever looks at it.
+    const arrives = loop.type === T.ForOfStatement && loop.await;
+    const items = it.sourceCode.scopeManager?.getDeclaredVariables(loop.left) ?? [];
+    return arrives || items.length === 0 || items.some((item) => isWorkedOn(it, item, loop));
+  }
+  const index = indexLoopOf(loop)?.index;
+  const uses = (index && it.origins.bindings.variableOf(index)?.references) ?? [];
+  const inBody = uses.filter(({ identifier }) => contains(loop.body, identifier));
+  // Who sets the index back comes to the same item again.
+  return (
+    !inBody.some((use) => use.isWrite()) && inBody.some(({ identifier }) => isWork(it, identifier, loop, 3))
+  );
+}
+
+const isWorkedOn = (it: Interpreter, { references }: Variable, loop: LoopNode, depth = 3): boolean =>
   references.some((reference) => reference.isRead() && isWork(it, reference.identifier, loop, depth));
 
 /** Whether something that is read in a loop goes into what is done in it, or decides on it. */
-function isWork(it: Interpreter, read: TSESTree.Node, loop: ItemLoop, depth: number): boolean {
+function isWork(it: Interpreter, read: TSESTree.Node, loop: LoopNode, depth: number): boolean {
   let at = read;
   // What is given to a call that waits for something, `wait(send(item))`, is more than a time.
   let isGiven = false;
@@ -45,7 +53,7 @@ function isWork(it: Interpreter, read: TSESTree.Node, loop: ItemLoop, depth: num
         break;
       }
       case T.BinaryExpression:
-        if (COMPARING.has(parent.operator)) return decides(it, parent);
+        if (isComparison(parent)) return decides(it, parent);
         break;
       case T.VariableDeclarator: {
         const variable =

@@ -1,4 +1,5 @@
 import type { TSESTree } from '@typescript-eslint/utils';
+import { hashOf } from '../model/hash.js';
 import {
   absent,
   type ListValue,
@@ -14,12 +15,16 @@ import {
   undefinedValue,
   unknown,
   variesOf,
+  union,
 } from '../model/value.js';
 import { dispatch, taken } from './calls.js';
 import { branch } from './conditions.js';
+import { unseenIn } from './construction.js';
 import type { Interpreter } from './interpreter.js';
+import { isAboutItems } from './item-loops.js';
 import { type Outcome, chain, merged, valued } from './outcome.js';
 import { another } from './producers.js';
+import { ofItems, recordsIn } from './records.js';
 import type { State } from './state.js';
 import { dropped } from './statements.js';
 import { advanced } from './turns.js';
@@ -51,7 +56,7 @@ export function iterate(
   const known = items.items.length > 0 ? items.items.slice(0, 8) : items.many ? [any] : [];
   const turns = items.many ? [id] : [];
   // A reduction carries what one turn leaves behind into the next, which is for another item.
-  const each = (name === 'reduce' && items.many ? [...known, any] : known).map((item) =>
+  const each = (name === 'reduce' && items.many && known.length < 2 ? [...known, any] : known).map((item) =>
     changingWith(item, turns),
   );
   let outcomes: readonly Outcome[] = [
@@ -76,7 +81,8 @@ export function iterate(
             case 'flatMap':
               return [
                 valued(
-                  after,
+                  // The next item is begun before this one has failed.
+                  unseenIn(after, value),
                   list(
                     [
                       ...(so.kind === 'list' ? so.items : []),
@@ -150,8 +156,11 @@ export function iterate(
               ...o,
               value: it.seen.derived(
                 unknown(
-                  `${name}(${textOf(any)})@${id}`,
-                  variesOf(any).filter((v) => v !== id),
+                  `${name}(${textOf(any)})@${name === 'filter' ? id : hashOf(ofItems(recordsIn(o.value).key))}`,
+                  union(
+                    variesOf(any).filter((v) => v !== id),
+                    itemLoopsOf(it, o.value),
+                  ),
                 ),
                 'items',
                 o.value,
@@ -164,6 +173,10 @@ export function iterate(
   });
   return merged([...done, ...end]);
 }
+
+/** The loops over items with which a value changes. What is only made anew at each attempt, a time or an id, is the same record. */
+const itemLoopsOf = (it: Interpreter, value: Value): readonly string[] =>
+  variesOf(value).filter((id) => it.loops.some((loop) => it.idOf(loop) === id && isAboutItems(it, loop)));
 
 /** A promise that a reduction hands to its next turn, owed under another name: so it shows whether that turn waits for it. */
 function carriedOn(state: State, value: Value): { state: State; value: Value } {

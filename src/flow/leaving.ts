@@ -23,6 +23,9 @@ export function leave(it: Interpreter, outcome: Outcome): void {
   for (const [id, fact] of state.factsOf('error')) {
     const source = it.sourceOf(id);
     if (source?.table?.operation !== 'abort' || !isHeard(fact)) continue;
+    // A guard that fails itself is a guard.
+    if (!told.includes(id) && [id, ...(fails ? fact.during : [])].some((e) => state.fact('error', e)?.judged))
+      continue;
     // Closing the producer deals with both, whichever of the two it was that led there.
     if (!told.includes(id) && state.fact('producer', source.producer ?? '')?.state === 'closed') continue;
     // The abort's error reaches somebody; the error it was to clean up after does not. Of several, one was told of, and is why it was called.
@@ -158,7 +161,7 @@ function leftOpen(it: Interpreter, state: State, fails: boolean): void {
   for (const [id, fact] of state.factsOf('transaction')) {
     if (!fact.begun || !isLeftOpen(it, state, fact, fact.producer)) continue;
     // A test ends with its hooks.
-    if (closesInTestHook(it.sourceCode)) continue;
+    if (closesInTestHook(it.origins)) continue;
     reportOpen(it, state, id, fact, fails ? 'throws' : 'returns');
   }
 }

@@ -10,7 +10,6 @@ import {
   errorsIn,
   growing,
   holdsOf,
-  iteratedOf,
   list,
   literal,
   native,
@@ -20,7 +19,10 @@ import {
   union,
   unknown,
   variesOf,
+  pairsOf,
+  varyingWith,
 } from '../model/value.js';
+import { isInView, placesOf, storedIn, type Place } from './aliases.js';
 import { askedOfOwn, lookedUp, record } from './error-tests.js';
 import { fieldIs, splitBy, testOf } from './errors.js';
 import { homeOfReceiver, isOfFunction } from './homes.js';
@@ -28,10 +30,11 @@ import type { Interpreter } from './interpreter.js';
 import { iterate, iterators } from './iteration.js';
 import { type Outcome, merged, valued } from './outcome.js';
 import { givenBack } from './producers.js';
+import { settled } from './promises.js';
 import { requeued } from './sends.js';
 import type { State } from './state.js';
 import { notFound } from './transactions.js';
-import { escape, failuresOf, givenLists, judging, textsIn } from './unseen-calls.js';
+import { escape, failuresOf, givenLists, judging, textsIn, judgedBy } from './unseen-calls.js';
 
 /** A member of a list: its length, an item, or a method. */
 export function listMember(state: State, owner: ListValue, name: string): readonly Outcome[] {
@@ -187,7 +190,10 @@ export function callList(
     case 'add':
     case 'unshift':
     case 'set': {
-      const added = (name === 'set' ? args.slice(1) : args).map((value) => growing(value));
+      const isSpread = node.arguments.some(({ type }) => type === T.SpreadElement);
+      const added = (name === 'set' ? args.slice(1) : args).flatMap((value) =>
+        isSpread && value.kind === 'list' && !value.plain ? value.items : [growing(value)],
+      );
       for (const value of added) givenBack(it, state, value, node);
       const home = own.home ?? homeOfReceiver(it, node);
       if (home !== undefined) for (const value of added) if (value.plain) it.seen.put(home, value);
@@ -197,10 +203,20 @@ export function callList(
       if (keyed) return [valued(mutated(it, own, state, node, keyed, added), own)];
       const items = [...own.items];
       for (const value of added) if (!items.some((i) => i.key === value.key)) items.push(value);
-      const isExact = isOwn && own.entries !== true && items.length === own.items.length + added.length;
+      const isExact =
+        isOwn && !isSpread && own.entries !== true && items.length === own.items.length + added.length;
       gathered(items);
       // What is in the list is there under another name, too.
-      const shared = givenLists(it, state, args, node);
+      const filled = givenLists(it, state, args, node);
+      // Keys are not kept.
+      const shared =
+        name === 'set' &&
+        first &&
+        (!isOwn || errorsIn(first).length > 0) &&
+        first.kind !== 'error-field' &&
+        first.kind !== 'unknown'
+          ? escape(it, filled, first, 'field')
+          : filled;
       return [
         valued(
           mutated(
@@ -230,6 +246,15 @@ export function callList(
       const after = first ? judging(state, errorsIn(first)) : state;
       // Who asks a collection of which nothing is known may get something; whether it is there, the program may ask.
       const takes = name === 'pop' || name === 'shift';
+      if (takes && !own.many && !own.plain) {
+        const at = name === 'pop' ? own.items.length - 1 : 0;
+        return [
+          valued(
+            mutated(it, own, after, node, list(own.items.toSpliced(at, 1), false), []),
+            own.items[at] ?? undefinedValue,
+          ),
+        ];
+      }
       if (own.items.length === 0 && own.many) {
         const something = it.origins.valueOf(node);
         if (!takes) return [valued(after, something)];
@@ -254,14 +279,30 @@ export function callList(
         drains && own.drained !== true ? mutated(it, own, after, node, drainedOf(own, it.turns), []) : after;
       return merged([
         ...known.map((value) => valued(rest, value)),
-        ...(name === 'get' || own.many ? [valued(notFound(rest, items), absent('among others'))] : []),
+        // Where nothing is left to take out, all was taken before.
+        ...(name === 'get' || own.many
+          ? [
+              valued(
+                notFound(drains ? judgedBy(settled(rest, holdsOf(own)), own) : rest, items),
+                absent('among others'),
+              ),
+            ]
+          : []),
       ]);
     }
-    case 'slice':
-    case 'toSpliced':
     case 'concat':
-    case 'reverse':
+      return [valued(state, flattened(own, [own, ...args]))];
     case 'flat':
+      return [valued(state, flattened(own, own.items))];
+    case 'slice': {
+      if (!first || !own.plain) return [valued(state, own)];
+      // Other bounds give other items.
+      const piece = args.flatMap(variesOf).reduce<Value>(varyingWith, own);
+      return [valued(state, { ...piece, key: `${piece.key}.slice(${args.map(textOf).join()})` })];
+    }
+    case 'toSpliced':
+    case 'toReversed':
+    case 'reverse':
     case 'sort':
     case 'toSorted':
       return [valued(state, own)];
@@ -292,7 +333,15 @@ export function callList(
     case 'values':
       return [valued(state, { ...own, entries: false })];
     case 'entries':
-      return [valued(state, list(iteratedOf(own), own.many, own.varies))];
+      return [valued(state, list(pairsOf(own), own.many, own.varies))];
+    case 'delete': {
+      if (own.entries === true || (first?.kind !== 'api' && first?.kind !== 'function')) break;
+      const rest = list(
+        own.items.filter(({ key }) => key !== first.key),
+        own.many,
+      );
+      return [valued(mutated(it, own, state, node, rest, []), unknown(`delete@${id}`))];
+    }
     case 'clear':
       return [valued(mutated(it, own, state, node, list([], false), []), undefinedValue)];
     default:
@@ -321,6 +370,21 @@ export function callList(
       ),
     ),
   ];
+}
+
+/** A list of some values, with the items of those that are lists in their place. What is unknown may be one. */
+function flattened(own: ListValue, parts: readonly Value[]): ListValue {
+  const all = parts.flatMap((part) => (part.kind === 'list' ? part.items : [part]));
+  const items = all.filter((item, index) => all.findIndex(({ key }) => key === item.key) === index).slice(-8);
+  const isExact =
+    !own.many &&
+    items.length === all.length &&
+    parts.every((part) => (part.kind === 'list' ? !part.many : part.kind !== 'unknown'));
+  return {
+    ...own,
+    ...list(items, !isExact, own.varies),
+    perhapsEmpty: own.perhapsEmpty === true && items.length === own.items.length,
+  };
 }
 
 /** A Map whose keys are all known, with a constant under a constant key; undefined for anything else. */
@@ -373,16 +437,12 @@ function gathered(items: Value[]): void {
  * that have it. What holds something of a client, or an error, goes out of view instead.
  */
 function filledPart(
-  it: Interpreter,
   state: State,
-  holder: TSESTree.MemberExpression,
+  { variable, path: [name, ...deeper] }: Place & { in: 'variable' },
   value: ListValue,
 ): State | undefined {
-  const root = unwrapped(holder.object);
-  const variable = root.type === T.Identifier ? it.origins.bindings.variableOf(root) : undefined;
-  const owner = variable && state.get(variable);
-  const name = memberName(holder);
-  if (!variable || owner?.kind !== 'object' || name === undefined || holdsOf(value).length > 0)
+  const owner = state.get(variable);
+  if (owner?.kind !== 'object' || name === undefined || deeper.length > 0 || holdsOf(value).length > 0)
     return undefined;
   const changed = object(owner.text, new Map(owner.fields).set(name, value), owner.open, owner.varies);
   const replaced = (held: Value): Value =>
@@ -402,7 +462,7 @@ function filledPart(
     const other = replaced(held);
     if (other !== held) next = next.withFact(id, { is: 'cell', value: other });
   }
-  return next.set(variable, changed);
+  return next;
 }
 
 /**
@@ -425,7 +485,10 @@ export function withItem(
   if (!it.origins.bindings.isLocal(variable) || !owner.items.some(({ key }) => key === item.key))
     return undefined;
   const items = owner.items.map((one) => (one.key === item.key ? changed : one));
-  return state.set(variable, { ...owner, ...list(items, owner.many, owner.varies) });
+  return storedIn(it, state, placesOf(it, collection), {
+    ...owner,
+    ...list(items, owner.many, owner.varies),
+  });
 }
 
 /** The variable whose item an expression gives: `x.get(key)`, `x[key]`, `x[key] ??= []`. */
@@ -453,29 +516,15 @@ function mutated(
   added: readonly Value[],
 ): State {
   const callee = unwrapped(node.callee);
-  const holder = callee.type === T.MemberExpression ? unwrapped(callee.object) : undefined;
-  if (holder?.type === T.Identifier) {
-    const variable = it.origins.bindings.variableOf(holder);
-    if (variable) {
-      const owner = variable.scope.variableScope.block;
-      const inView =
-        it.frames.some((f) => (f.fn ?? it.sourceCode.ast) === owner) &&
-        (it.origins.bindings.isLocal(variable) || it.frames.length === 1);
-      const next = inView ? state : added.reduce<State>((s, v) => escape(it, s, v), state);
-      return next.set(variable, value);
-    }
-  }
-  const filled =
-    (holder?.type === T.MemberExpression ? filledPart(it, state, holder, value) : undefined) ??
-    (holder && withItem(it, state, holder, own, value));
-  if (filled) return filled;
-  const { self } = it.frame;
-  const field =
-    holder?.type === T.MemberExpression && holder.object.type === T.ThisExpression
-      ? memberName(holder)
+  const places = callee.type === T.MemberExpression ? placesOf(it, callee.object) : [];
+  const home = places.at(-1);
+  const kept =
+    home?.in === 'variable'
+      ? home.path.length === 0 && isInView(it, home.variable)
+        ? state
+        : filledPart(state, home, value)
       : undefined;
-  const next = added.reduce<State>((s, v) => escape(it, s, v), state);
-  return self?.kind === 'instance' && field !== undefined
-    ? next.withFact(`${self.id}.${field}`, { is: 'cell', value })
-    : next;
+  const among =
+    kept ?? (callee.type === T.MemberExpression ? withItem(it, state, callee.object, own, value) : undefined);
+  return storedIn(it, among ?? added.reduce<State>((s, v) => escape(it, s, v), state), places, value);
 }

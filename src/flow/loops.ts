@@ -1,5 +1,6 @@
-import { AST_NODE_TYPES as T } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { apiOf, shapeOf } from '../model/api.js';
+import { indexLoopOf, stepOf } from '../model/counters.js';
 import type { LoopNode } from '../model/syntax.js';
 import {
   type Value,
@@ -12,20 +13,27 @@ import {
   unknown,
   variesOf,
   varyingWith,
+  literal,
 } from '../model/value.js';
 import { condition, someOrNone } from './conditions.js';
+import { listedIn } from './dependence.js';
 import { evaluate } from './expressions.js';
 import type { Interpreter } from './interpreter.js';
+import { isAboutItems } from './item-loops.js';
+import { uncounted } from './last-turn.js';
 import { swallowed } from './leaving.js';
+import { named } from './names.js';
+import { toldBy } from './optional.js';
 import { type Outcome, chain, merged, valued } from './outcome.js';
 import { bind } from './patterns.js';
 import { another } from './producers.js';
-import { awaited, surfaced } from './promises.js';
+import { awaited } from './promises.js';
 import { goingThrough, goneThrough } from './rounds.js';
 import { withOthers } from './transactions.js';
 import type { State } from './state.js';
 import { distinct, statement } from './statements.js';
 import { advanced, beginning } from './turns.js';
+import { judging } from './unseen-calls.js';
 
 /**
  * In how many states that differ a loop's next turn is followed. Those after one turn come first, so that beyond it there are only
@@ -65,6 +73,8 @@ export function loop(it: Interpreter, node: LoopNode, before: State): readonly O
   const again = (s: State): void => {
     arrive(turned(s));
   };
+  // That there is nothing to go through does not go with an error among the results that the turns would look up.
+  const skipped = (s: State): State => judging(s, listedIn(s, node.body));
   const body = (s: State): void => {
     for (const outcome of statement(it, node.body, s)) {
       const mine = outcome.label === undefined || outcome.label === label;
@@ -100,7 +110,9 @@ export function loop(it: Interpreter, node: LoopNode, before: State): readonly O
         case T.WhileStatement:
           if (node.test) {
             const { yes, no, thrown: failed } = condition(it, node.test, s);
-            outcomes.push(...failed, ...no.map((n) => valued(n, undefinedValue)));
+            outcomes.push(...failed);
+            if (s === start && it.handling.length > 0 && no.length === 1 && indexLoopOf(node)) [none] = no;
+            else outcomes.push(...no.map((n) => valued(s === start ? skipped(n) : n, undefinedValue)));
             yes.forEach(body);
           } else body(s);
           break;
@@ -112,7 +124,8 @@ export function loop(it: Interpreter, node: LoopNode, before: State): readonly O
           const decided = s === start ? someOrNone(it, s, from, it.turns.length - 1) : undefined;
           const has = decided ?? { some: s, none: s };
           if (s === start && it.handling.length > 0) none = has.none;
-          else if (has.none && !isEndless(from)) outcomes.push(valued(has.none, undefinedValue));
+          else if (has.none && !isEndless(from))
+            outcomes.push(valued(s === start ? skipped(has.none) : has.none, undefinedValue));
           if ((from.kind === 'list' && !from.many) || !has.some) break;
           each(has.some, unknown(`each(${textOf(from)})`), from, body);
         }
@@ -161,7 +174,7 @@ export function loop(it: Interpreter, node: LoopNode, before: State): readonly O
         ? node.left.type === T.VariableDeclaration
           ? node.left.declarations[0].id
           : node.left
-        : undefined;
+        : indexLoopOf(node)?.index;
     for (const got of arrived) {
       const bound = got.how === 'value' && target ? bind(it, target, got.value, got.state) : [got];
       for (const b of bound) {
@@ -203,7 +216,9 @@ export function loop(it: Interpreter, node: LoopNode, before: State): readonly O
           : evaluate(it, node.init, state)
         : [valued(state, undefinedValue)];
       for (const o of start) {
-        if (o.how === 'value') enter(o.state, undefined);
+        const positions = o.how === 'value' ? positionsOf(it, node, o.state) : undefined;
+        if (positions) through(o.state, positions, undefinedValue);
+        else if (o.how === 'value') enter(o.state, undefined);
         else outcomes.push(o);
       }
     } else if (node.type === T.ForOfStatement || node.type === T.ForInStatement) {
@@ -235,7 +250,25 @@ export function loop(it: Interpreter, node: LoopNode, before: State): readonly O
     // An endless loop is never left: what its turns have lost is lost.
     for (const s of seen.values()) swallowed(it, s, state);
   }
-  return merged(outcomes.map((o) => ({ ...o, state: goneThrough(o.state, node) })));
+  return merged(outcomes.map((o) => ({ ...o, state: goneThrough(uncounted(it, o.state, node), node) })));
+}
+
+/** The positions that a loop counts through, one by one from the first, where the items of its list are known. */
+function positionsOf(
+  it: Interpreter,
+  node: TSESTree.ForStatement,
+  state: State,
+): readonly Value[] | undefined {
+  const { index, list: read } = indexLoopOf(node) ?? {};
+  const counter = index && it.origins.bindings.variableOf(index);
+  const by = node.update && stepOf(node.update)?.by;
+  if (!counter || read?.type !== T.Identifier || node.init?.type !== T.VariableDeclaration) return undefined;
+  if (state.get(counter)?.key !== literal(0).key || (by && it.origins.valueOf(by).key !== literal(1).key))
+    return undefined;
+  const items = named(it, read, state);
+  if (items?.kind !== 'list' || items.many || items.items.length > 8 || !isAboutItems(it, node))
+    return undefined;
+  return items.items.map((_, position) => literal(position));
 }
 
 const isEndless = (from: Value): boolean => from.kind === 'list' && from.endless === true;
@@ -249,11 +282,3 @@ const severalOf = (from: Value, known: readonly Value[], loop: string): readonly
   const varying = known.map((item) => varyingWith(item, loop));
   return [...varying, ...varying];
 };
-
-/** A state in which everybody has been told of what those who went another way have been told of. */
-function toldBy(state: State, others: readonly Outcome[]): State {
-  const told = others.flatMap((o) =>
-    o.how === 'value' ? o.state.factsOf('error').flatMap(([id, fact]) => (fact.surfaced ? [id] : [])) : [],
-  );
-  return surfaced(state, [...new Set(told)]);
-}

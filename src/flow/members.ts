@@ -24,9 +24,11 @@ import {
   union,
   unknown,
   variesOf,
+  varyingWith,
 } from '../model/value.js';
 import { lookedUp, record } from './error-tests.js';
-import { hasField, hasLayer, splitBy } from './errors.js';
+import { hasField, hasLayer, splitBy, type ErrorSource } from './errors.js';
+import { functionsIn } from './handed-out.js';
 import { homeOf } from './homes.js';
 import { evaluate } from './expressions.js';
 import { callFunction } from './functions.js';
@@ -37,7 +39,7 @@ import { type Outcome, chain, thrown, valued } from './outcome.js';
 import { settledByHand } from './promises.js';
 import type { State } from './state.js';
 import { hasEnded, isActive } from './transactions.js';
-import { judgedIn } from './unseen-calls.js';
+import { judgedIn, judging, escape } from './unseen-calls.js';
 
 export function memberExpression(
   it: Interpreter,
@@ -51,11 +53,19 @@ export function memberExpression(
     const name = memberName(node);
     if (name !== undefined) return member(it, s, owner, name, node);
     return chain(evaluate(it, node.property, s), (after, key) => {
-      if (key.kind === 'literal' && variesOf(key).length === 0)
+      if (key.kind === 'literal' && (variesOf(key).length === 0 || (owner.kind === 'list' && !owner.many)))
         return member(it, after, owner, String(key.value), node);
       if (owner.kind === 'list' && owner.items.length > 0) {
         const items = owner.keyed === true ? [...owner.items, absent('among others')] : owner.items;
-        return items.map((item) => valued(after, changingWith(item, variesOf(key))));
+        // Who reads by a key that is not known may come to the other items, too.
+        const others = (item: Value): readonly string[] =>
+          errorsIn(owner).filter((error) => !errorsIn(item).includes(error));
+        return items.map((item) =>
+          valued(
+            judging(after, others(item)),
+            variesOf(key).reduce(varyingWith, changingWith(item, variesOf(key))),
+          ),
+        );
       }
       // Nothing was put into an object that was just made.
       if (owner.kind === 'object' && !owner.open && owner.fields.size === 0)
@@ -66,10 +76,14 @@ export function memberExpression(
           : undefined;
       if (found) return found;
       // What the program looks up by an error, or has put on it under a name of its own, judges the error.
-      const judged = union(judgedIn(key), union(errorsIn(key), owner.kind === 'error' ? [owner.error] : []));
+      const judged = union(
+        [key, owner].flatMap(judgedIn),
+        union(errorsIn(key), owner.kind === 'error' ? [owner.error] : []),
+      );
       return [
         valued(
-          after,
+          // Which of its functions is taken, and what that then does, is out of view.
+          functionsIn(owner).length > 0 ? escape(it, after, owner) : after,
           it.seen.derived(
             unknown(
               `${textOf(owner)}[${textOf(key)}]`,
@@ -225,6 +239,7 @@ export function member(
           `${textOf(owner)}.${name}`,
           variesOf(owner),
           holdsOf(owner).filter((h) => !h.startsWith('a:')),
+          /^(message|stack)$/.test(name) ? [] : judgedIn(owner),
         ),
         `.${name}`,
         owner,
@@ -278,6 +293,21 @@ function errorMember(it: Interpreter, state: State, owner: ErrorValue, name: str
       // What the program has put on errors, it judges them by.
       if (it.origins.isPutOnErrors(name) && !hasField(source.table, name))
         return [valued(state, unknown(`${owner.key}.${name}`, [], holds, [owner.error]))];
-      return [valued(state, errorField(owner.error, owner.layer, name))];
+      if (hasField(source.table, name)) return [valued(state, errorField(owner.error, owner.layer, name))];
+      return openField(state, source, owner, name);
   }
+}
+
+/** A field that is not the same for all errors of a variant, `broker` or `retryCount`: anything where there is one. */
+function openField(
+  state: State,
+  source: ErrorSource,
+  { error, layer, key }: ErrorValue,
+  name: string,
+): readonly Outcome[] {
+  const { yes, no } = splitBy(state, source, `open ${name}`, (v) => v.open?.includes(name) === true);
+  return [
+    ...(yes ? [valued(yes, unknown(`${key}.${name}`, [], [`e:${error}`]))] : []),
+    ...(no ? [valued(no, errorField(error, layer, name))] : []),
+  ];
 }

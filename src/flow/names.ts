@@ -1,6 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { promisified } from '../model/origins.js';
-import { type FunctionNode, childrenOf, isFunction, staticName } from '../model/syntax.js';
+import { type FunctionNode, childrenOf, isFunction, staticName, type LoopNode } from '../model/syntax.js';
 import {
   type FunctionValue,
   type Unknown,
@@ -10,9 +10,11 @@ import {
   union,
   unknown,
   variesOf,
+  list,
 } from '../model/value.js';
 import { homeOf } from './homes.js';
 import type { Interpreter, Variable } from './interpreter.js';
+import { contains } from './sites.js';
 import type { State } from './state.js';
 
 /** Whether a variable's declaration alone says what function it holds: it is written there. */
@@ -46,6 +48,11 @@ export function closure(it: Interpreter, node: FunctionNode, state: State): Func
 export function named(it: Interpreter, node: TSESTree.Identifier, state: State): Value | undefined {
   const variable = it.origins.bindings.variableOf(node);
   if (!variable || variable.defs.length === 0) {
+    const args =
+      node.name === 'arguments'
+        ? it.frames.findLast(({ fn, call }) => fn === variable?.scope.block && call !== fn)?.args
+        : undefined;
+    if (args) return list(args, false);
     const known = it.origins.globalValue(node.name);
     return known.kind === 'unknown' && !variable && isOutOfScope(it, node) ? undefined : known;
   }
@@ -72,7 +79,7 @@ function partOfParameter(it: Interpreter, { identifiers: [name] }: Variable, val
 }
 
 /** The variables that a loop changes from turn to turn. */
-function updatedIn(it: Interpreter, loop: TSESTree.Node): ReadonlySet<Variable> {
+function updatedIn(it: Interpreter, loop: LoopNode): ReadonlySet<Variable> {
   let known = it.updatedIn.get(loop);
   if (!known) {
     const set = new Set<Variable>();
@@ -85,7 +92,8 @@ function updatedIn(it: Interpreter, loop: TSESTree.Node): ReadonlySet<Variable> 
             ? at.left
             : undefined;
       const variable = target?.type === T.Identifier ? it.origins.bindings.variableOf(target) : undefined;
-      if (variable) set.add(variable);
+      // What each turn declares anew carries nothing over to the next.
+      if (variable && !contains(loop.body, variable.scope.block)) set.add(variable);
       stack.push(...childrenOf(at, it.sourceCode.visitorKeys));
     }
     it.updatedIn.set(loop, (known = set));

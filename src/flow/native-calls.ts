@@ -20,6 +20,7 @@ import {
   union,
   unknown,
   variesOf,
+  changingWith,
 } from '../model/value.js';
 import { callOwn, dispatch, spelledPath, taken } from './calls.js';
 import { branch } from './conditions.js';
@@ -75,7 +76,7 @@ export function callNative(
       const failed = failuresOut(it, next, args, node).map((o) =>
         own?.kind === 'promise' ? valued(o.state, promise(false, o.value)) : o,
       );
-      return [valued(next, own ?? unknown(`@${id}`)), ...failed];
+      return [valued(next, own ? changingWith(own, it.turns.toSorted()) : unknown(`@${id}`)), ...failed];
     }
     case 'require':
       return [valued(state, it.origins.valueOf(node))];
@@ -193,7 +194,7 @@ export function callNative(
       if (first?.kind !== 'function')
         return [
           valued(
-            given.reduce<State>((s, a) => escape(it, s, a), state),
+            args.reduce<State>((s, a) => escape(it, s, a), state),
             timer,
           ),
         ];
@@ -259,6 +260,8 @@ export function callNative(
       }
       if (second?.kind === 'function')
         return iterate(it, state, list([], true), second, 'map', args, node, unknown(`each@${id}`, [id]));
+      // A copy has the same items.
+      if (first?.kind === 'unknown' && !second) return [valued(state, first)];
       break;
     case 'Error':
     case 'AggregateError':

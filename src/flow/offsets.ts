@@ -1,7 +1,9 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { profileOf } from '../clients/index.js';
+import { isWritten, someNode } from '../model/bindings.js';
+import { stepAt } from '../model/counters.js';
 import { recordTypeOf } from '../model/record-types.js';
-import { staticName } from '../model/syntax.js';
+import { staticName, isSamePlace } from '../model/syntax.js';
 import { textOf, type ObjectValue, type Value } from '../model/value.js';
 import type { Interpreter } from './interpreter.js';
 import type { CallSighting, Sightings } from './sightings.js';
@@ -17,9 +19,22 @@ export function rawOffsets(it: Interpreter): void {
     if (member.is !== 'method' || member.operation !== 'sendOffsets') continue;
     records ??= new Records(it);
     if (member.record === 'taken') addedTwice(it, records, sighting);
-    else for (const arg of sighting.args) search(it, records, sighting, arg, DEPTH);
+    else if (!advancesInPlace(it)) for (const arg of sighting.args) search(it, records, sighting, arg, DEPTH);
   }
 }
+
+/** Whether the file makes an offset the next one where it is kept, `position.offset += 1`: which of them have been is not followed. */
+const advancesInPlace = ({ origins, sourceCode }: Interpreter): boolean =>
+  (origins.index.names.get('offset') ?? []).some(({ parent: field }) => {
+    if (field?.type !== T.MemberExpression || !isWritten(field)) return false;
+    const has = (node: TSESTree.Node, test: (part: TSESTree.Node) => boolean): boolean =>
+      someNode(node, sourceCode.visitorKeys, test);
+    const isSum = (node: TSESTree.Node): boolean =>
+      node.type === T.BinaryExpression &&
+      node.operator === '+' &&
+      has(node, (part) => isSamePlace(part, field));
+    return stepAt(field) !== undefined || has(field.parent, isSum);
+  });
 
 /** What lists that are sent as positions are in, where other functions may have put something into them. */
 export function homesOfOffsets({ seen }: Interpreter): ReadonlySet<string> {
@@ -138,9 +153,6 @@ const CONVERSIONS: ReadonlySet<string> = new Set([
   '.valueOf()',
 ]);
 
-/** Conversions that give a string. */
-const TO_STRING: ReadonlySet<string> = new Set(['String', '`', '.toString()']);
-
 /** `offset + ''` is the offset as a text. */
 const isEmptyText = (value: Value | undefined): boolean => value?.kind === 'literal' && value.value === '';
 
@@ -177,7 +189,10 @@ class Records {
     }
     for (const { by, from } of seen.derivations) {
       const [owner] = from;
-      if (owner && CONTENTS.has(by)) this.#read.add(this.#nameOf(owner));
+      if (!owner || !CONTENTS.has(by)) continue;
+      const made = seen.derivationOf(owner);
+      const among = made?.from[0] && isItem(made.by) ? this.itemsOf(made.from[0]) : [];
+      for (const record of [owner, ...among]) this.#read.add(this.#nameOf(record));
     }
   }
 
@@ -195,7 +210,7 @@ class Records {
     if (!derivation) return false;
     const [first, second, ...rest] = derivation.from;
     if (!first) return false;
-    if (TO_STRING.has(derivation.by)) return second === undefined && this.isAppendedTo(first);
+    if (CONVERSIONS.has(derivation.by)) return second === undefined && this.isAppendedTo(first);
     return (
       derivation.by === '+' &&
       rest.length === 0 &&

@@ -1,7 +1,15 @@
 import type { TSESTree } from '@typescript-eslint/utils';
 import { type ClientId, type MethodMember, profileOf } from '../clients/index.js';
 import { resultOf, shapeOf } from '../model/api.js';
-import { type MemberValue, type Value, textOf, undefinedValue, union, variesOf } from '../model/value.js';
+import {
+  type MemberValue,
+  type Value,
+  textOf,
+  undefinedValue,
+  union,
+  variesOf,
+  object,
+} from '../model/value.js';
 import type { Operation } from '../taxonomy/index.js';
 import { withDeclared } from './declared-errors.js';
 import { abort, commit } from './endings.js';
@@ -9,6 +17,7 @@ import { type VariantTable, variantTable } from './errors.js';
 import { errorIdOf } from './failures.js';
 import type { Interpreter } from './interpreter.js';
 import { closed } from './producers.js';
+import { recordsIn } from './records.js';
 import { isMomentary, partsOf, plainSend, send, sendOffsets, sendOutside } from './sends.js';
 import type { State } from './state.js';
 import { begin } from './transactions.js';
@@ -52,7 +61,10 @@ export function operate(
   const { operation } = method;
   const owner = callee.owner;
   const isVoid = method.returns === undefined && NOTHING_GIVEN.has(operation);
-  const result = isVoid ? undefinedValue : resultOf(callee, method, it.idOf(node));
+  const made = isVoid ? undefinedValue : resultOf(callee, method, it.idOf(node));
+  // A program may ask whether it has a send's result, to know how far it has come.
+  const isReceipt = operation === 'send' && (method.style === 'promise' || method.style === 'either');
+  const result = isReceipt ? object(textOf(made), new Map(), true) : made;
   if (!owner) return [{ state: before, ok: true, value: result }];
   const style = callee.promisified ? 'callback' : method.style;
   const onTransaction = shapeOf(owner).kind === 'transaction';
@@ -60,7 +72,8 @@ export function operate(
   if (!onTransaction && owner.varies) it.changing.set(producer, owner.varies);
   const { operationsOn } = profileOf(callee.client).behaviour;
   const transaction = onTransaction ? owner.id : operationsOn === 'producer' ? `tx:${owner.id}` : undefined;
-  const parts = operation === 'send' ? partsOf(args) : [];
+  const given = operation === 'send' ? args.map(recordsIn) : args;
+  const parts = operation === 'send' ? partsOf(given) : [];
   const deed: Deed = {
     node,
     client: callee.client,
@@ -71,14 +84,14 @@ export function operate(
     producer,
     producerShared: owner.shared,
     takesFunction: isUncalled(method, args),
-    text: args
+    text: given
       .filter((a) => a.kind !== 'function')
       .map(textOf)
       .join(),
     parts,
     // A record of nothing but the time, chance or a count is another one at each turn.
     varies: union(
-      args.reduce<readonly string[]>((all, a) => union(all, variesOf(a)), it.changing.get(producer) ?? []),
+      given.reduce<readonly string[]>((all, a) => union(all, variesOf(a)), it.changing.get(producer) ?? []),
       isMomentary(parts) ? [...it.turns].sort() : [],
     ),
   };

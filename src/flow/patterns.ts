@@ -13,15 +13,19 @@ import {
   undefinedValue,
   unknown,
   variesOf,
+  truthOf,
+  changingWith,
 } from '../model/value.js';
+import { isInView, placesOf, storedIn } from './aliases.js';
 import { checked } from './checked-values.js';
+import { flaggedIn } from './dependence.js';
 import { evaluate } from './expressions.js';
 import type { Interpreter, Variable } from './interpreter.js';
 import { withItem } from './list-calls.js';
 import { member } from './members.js';
 import { type Outcome, chain, valued } from './outcome.js';
 import type { State } from './state.js';
-import { escape } from './unseen-calls.js';
+import { escape, isFailureStatus } from './unseen-calls.js';
 
 /** Gives a value to a pattern or target. */
 export function bind(it: Interpreter, target: TSESTree.Node, value: Value, state: State): readonly Outcome[] {
@@ -110,43 +114,61 @@ export function bind(it: Interpreter, target: TSESTree.Node, value: Value, state
               : [valued(escape(it, after, value), value)],
           );
         }
-        if (owner.kind === 'object' && name !== undefined) {
-          const root = unwrapped(target.object);
-          const variable = root.type === T.Identifier ? it.origins.bindings.variableOf(root) : undefined;
-          // A step that the program has come to is what it says there, whoever else may say another one later.
-          const isStep = value.kind === 'literal' && typeof value.value === 'string';
-          if (variable && (s.get(variable) || isStep)) {
-            const filled = object(owner.text, new Map(owner.fields).set(name, value), owner.open);
-            const after = s.set(variable, filled);
-            // Of an object that the program has not written down here others know, too.
-            return [valued(owner.open ? escape(it, after, value, 'field') : after, value)];
-          }
-        }
-        if (owner.kind === 'list') {
-          const root = unwrapped(target.object);
-          const variable = root.type === T.Identifier ? it.origins.bindings.variableOf(root) : undefined;
-          if (variable && s.get(variable) && it.origins.bindings.isLocal(variable))
-            return [valued(s.set(variable, withOneMore(owner, value)), value)];
-        }
-        if (owner.kind === 'object') {
-          const root = unwrapped(target.object);
-          const variable = root.type === T.Identifier ? it.origins.bindings.variableOf(root) : undefined;
-          const filled = underKey(owner, value);
-          if (variable && s.get(variable) && filled && it.origins.bindings.isLocal(variable))
-            return [valued(s.set(variable, filled), value)];
-          if (variable && s.get(variable))
-            return [valued(escape(it, s.set(variable, it.origins.changeable(owner)), value), value)];
-        }
+        if (owner.kind === 'list' && name === 'length' && truthOf(value) === false)
+          return [valued(storedIn(it, s, placesOf(it, target.object), list([], false)), value)];
+        const changed = changedInVariable(it, s, target, owner, value);
+        if (changed) return [valued(changed, value)];
         const put = underKey(owner, value);
         const after = put && withItem(it, s, target.object, owner, put);
         if (after) return [valued(after, value)];
-        if (name === 'exitCode') return [valued(it.tell(s, it.inHand(s), 'exits', target), value)];
-        return [valued(escape(it, s, value), value)];
+        if (name === 'exitCode')
+          return [
+            valued(it.tell(s, [...it.inHand(s), ...flaggedIn(it, s, target.parent)], 'exits', target), value),
+          ];
+        if (name !== undefined && isFailureStatus(name, [value]))
+          return [valued(it.tell(s, it.inHand(s), 'hands-on', target), value)];
+        const known =
+          owner.kind === 'object' && name !== undefined ? storedIn(it, s, placesOf(it, target), value) : s;
+        return [valued(escape(it, known, value), value)];
       });
     }
     default:
       return [valued(escape(it, state, value), value)];
   }
+}
+
+/** The state after `x.name = value` or `x[key] = value` of an object or list in a variable; undefined for anything else. */
+function changedInVariable(
+  it: Interpreter,
+  state: State,
+  target: TSESTree.MemberExpression,
+  owner: Value,
+  value: Value,
+): State | undefined {
+  const { bindings } = it.origins;
+  const variable = bindings.variableOf(unwrapped(target.object));
+  if (!variable || (owner.kind !== 'object' && owner.kind !== 'list')) return undefined;
+  const places = placesOf(it, target.object);
+  const name = memberName(target);
+  // A step that the program has come to is what it says there, whoever else may say another one later.
+  const isStep = value.kind === 'literal' && typeof value.value === 'string';
+  if (owner.kind === 'object' && name !== undefined && (state.get(variable) || isStep)) {
+    const after = storedIn(
+      it,
+      state,
+      places,
+      object(owner.text, new Map(owner.fields).set(name, value), owner.open),
+    );
+    // Of an object that the program has not written down here others know, too.
+    return owner.open ? escape(it, after, value, 'field') : after;
+  }
+  if (!state.get(variable)) return undefined;
+  const filled = owner.kind === 'list' ? withOneMore(owner, value) : underKey(owner, value);
+  if (filled && places.every((place) => place.in === 'variable' && bindings.isLocal(place.variable)))
+    return storedIn(it, state, places, filled);
+  return owner.kind === 'object'
+    ? escape(it, storedIn(it, state, places, it.origins.changeable(owner)), value)
+    : undefined;
 }
 
 /** The methods by which a list of which nothing is known gives another one. */
@@ -184,14 +206,7 @@ function setField(state: State, id: string, name: string, value: Value): State {
 
 /** Assigns a variable; one that code out of view can read takes what it gets out of view. */
 function assign(it: Interpreter, variable: Variable, value: Value, state: State): State {
-  const { bindings } = it.origins;
-  const owner = variable.scope.variableScope.block;
-  const inView = it.frames.some((f) => (f.fn ?? it.sourceCode.ast) === owner);
-  const next =
-    inView && (bindings.isLocal(variable) || it.frames.length === 1)
-      ? state
-      : escape(it, state, value, 'field');
-  return next.set(variable, value);
+  return (isInView(it, variable) ? state : escape(it, state, value, 'field')).set(variable, value);
 }
 
 /** What an argument is by the parameter's type, where the argument itself says nothing. */
@@ -220,5 +235,7 @@ export function typed(
 ): Value {
   if (!annotation || value.kind !== 'unknown' || value.holds.length > 0) return value;
   const typed = it.origins.typed(typeExpressionOf(annotation.typeAnnotation), `typed:${it.idOf(at)}`);
-  return typed?.kind === 'api' || (typed?.kind === 'promise' && typed.value.kind === 'api') ? typed : value;
+  return typed?.kind === 'api' || (typed?.kind === 'promise' && typed.value.kind === 'api')
+    ? changingWith(typed, value.text.endsWith(')') ? it.turns.toSorted() : value.varies)
+    : value;
 }

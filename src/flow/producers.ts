@@ -23,7 +23,7 @@ export function created(it: Interpreter, state: State, value: Value): State {
  * The state in which a producer that is closed or replaced has dealt with the errors that handlers took. Of an error whose handler
  * was left before that, without keeping it, nobody has heard.
  */
-function takenCareOf(it: Interpreter, state: State): State {
+export function takenCareOf(it: Interpreter, state: State): State {
   let next = state;
   for (const [id, fact] of state.factsOf('error')) {
     if (!fact.handler || fact.surfaced) continue;

@@ -1,6 +1,10 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { isAddedTo, isWritten, someNode } from '../model/bindings.js';
-import { isFunction, isLoop, memberName, unwrapped } from '../model/syntax.js';
+import { isWritten, someNode } from '../model/bindings.js';
+import { isCount, stepAt } from '../model/counters.js';
+import { isRecorder } from '../model/sinks.js';
+import { isFunction, isLoop, memberName, unwrapped, wrapped } from '../model/syntax.js';
+import { spelledPath } from './calls.js';
+import { readBy } from './dependence.js';
 import type { Interpreter, Variable } from './interpreter.js';
 import { contains } from './sites.js';
 import type { State } from './state.js';
@@ -30,9 +34,7 @@ export function accountedFor(
 /** What is counted: the things in `x.length`, or the number itself. */
 function countedIn(side: TSESTree.Node): TSESTree.Node {
   const node = unwrapped(side);
-  return node.type === T.MemberExpression && /^(length|size)$/.test(memberName(node) ?? '')
-    ? unwrapped(node.object)
-    : node;
+  return isCount(node) ? unwrapped(node.object) : node;
 }
 
 /** Whether what is counted grows only where an operation has not failed. */
@@ -59,17 +61,21 @@ const isFilter = (node: TSESTree.Node): boolean =>
 export function toldByProgress(it: Interpreter, state: State, node: TSESTree.Node): readonly string[] {
   const { node: handler, errors = [] } = it.handling.at(-1) ?? {};
   const asks = (attempt: TSESTree.Node, shrinks = false): boolean =>
-    someNode(node, it.sourceCode.visitorKeys, (at) => {
-      const variable = at.type === T.Identifier ? it.origins.bindings.variableOf(at) : undefined;
-      const uses = variable?.references.map(({ identifier }) => identifier) ?? [];
-      return (
-        uses.some((use) => isStep(it, use, attempt) && (!shrinks || isTakenFrom(use))) &&
-        // What the handler changes, too, counts failures.
-        !uses.some((use) => handler !== undefined && contains(handler, use) && isWritten(use))
-      );
-    });
-  if (handler?.type === T.CatchClause && contains(handler, node))
-    return asks(handler.parent.block) ? errors : [];
+    readBy(it, state, node.type === T.SwitchCase ? node.parent.discriminant : node).some(
+      ({ root: variable }) => {
+        const uses = variable?.references.map(({ identifier }) => identifier) ?? [];
+        return (
+          uses.some((use) => isStep(it, use, attempt) && (!shrinks || isTakenFrom(use))) &&
+          // What the handler changes, too, counts failures.
+          !uses.some((use) => handler !== undefined && contains(handler, use) && isWritten(use))
+        );
+      },
+    );
+  if (handler?.type === T.CatchClause) return asks(handler.parent.block) ? errors : [];
+  // `attempt().catch(handler)`
+  const chained = handler?.parent?.type === T.CallExpression ? handler.parent.callee : undefined;
+  if (chained?.type === T.MemberExpression && memberName(chained) === 'catch' && asks(chained.object))
+    return errors;
   const ended = endedBy(node);
   // Who asks in a loop for what is left goes on with that.
   const isNextRound = (failed: TSESTree.Node): boolean =>
@@ -92,11 +98,14 @@ function endedBy(node: TSESTree.Node): TSESTree.TryStatement | undefined {
 /** Whether a variable is changed there, after something else was called in the same attempt. */
 const isStep = (it: Interpreter, use: TSESTree.Node, attempt: TSESTree.Node): boolean =>
   contains(attempt, use) &&
-  (isWritten(use) || isAddedTo(use)) &&
+  (isWritten(use) || it.origins.bindings.isAddedToAt(use)) &&
   someNode(
     attempt,
     it.sourceCode.visitorKeys,
-    (call) => call.type === T.CallExpression && call.range[1] <= reachedAt(use),
+    (call) =>
+      call.type === T.CallExpression &&
+      !isRecorder(spelledPath(call.callee), it.settings) &&
+      (call.range[1] <= reachedAt(use) || call === use.parent),
   );
 
 /** Where control comes to a node: what a `for` does after each turn stands before its body. */
@@ -108,17 +117,10 @@ function reachedAt(node: TSESTree.Node): number {
 
 /** Whether less is left there of what a variable has: `left.pop()`, `open -= 1`, `--open`. */
 function isTakenFrom(use: TSESTree.Node): boolean {
-  const { parent } = use;
-  switch (parent?.type) {
-    case T.MemberExpression:
-      return /^(pop|shift|delete|splice|clear)$/.test(memberName(parent) ?? '');
-    case T.UpdateExpression:
-      return parent.operator === '--';
-    case T.AssignmentExpression:
-      return parent.operator === '-=';
-    default:
-      return false;
-  }
+  const { parent } = wrapped(use);
+  return parent?.type === T.MemberExpression
+    ? /^(pop|shift|delete|splice|clear)$/.test(memberName(parent) ?? '')
+    : stepAt(use)?.isUp === false;
 }
 
 /** Whether a variable is changed on the way that a handler is not on, after something was called there. */

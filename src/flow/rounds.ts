@@ -1,10 +1,13 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { indexLoopOf, stepAt } from '../model/counters.js';
 import { hashOf } from '../model/hash.js';
 import { memberName, unwrapped } from '../model/syntax.js';
-import { type Value, textOf } from '../model/value.js';
+import { type Value, textOf, union, type Unknown } from '../model/value.js';
+import { spelledPath } from './calls.js';
+import { readBy } from './dependence.js';
 import type { Interpreter, Variable } from './interpreter.js';
 import { contains } from './sites.js';
-import type { FailedSend, LeftBehind, State } from './state.js';
+import type { FailedSend, LeftBehind, SentRecords, State } from './state.js';
 
 /** The methods that take nothing out of a collection. */
 const KEEPING =
@@ -155,3 +158,55 @@ export const askedOfTurn = (it: Interpreter, state: State): State =>
   it.loops.length === 0
     ? state
     : changedFailures(state, (failed) => (failed.again ? past(failed, undefined) : failed));
+
+/** The state after items were taken out of a list of which nothing is known: the next turn finds others where these were. */
+export function shortened(it: Interpreter, state: State, { text }: Unknown): State {
+  const loop = it.turns.at(-1);
+  if (loop === undefined) return state;
+  const gone = <Records extends SentRecords>(records: Records): Records =>
+    [`${text}[`, `${text}.slice(`, `${text}.at(`, `${text}.0`].some((read) => records.text.includes(read))
+      ? { ...records, varies: union(records.varies, [loop]), hash: hashOf(`${records.text}-`) }
+      : records;
+  let next = changedFailures(state, gone);
+  for (const [id, fact] of next.factsOf('doubt'))
+    next = next.withFact(id, { ...fact, sent: fact.sent.map(gone) });
+  for (const [, { failed, producer }] of next.factsOf('transaction')) {
+    const fact = next.fact('producer', producer);
+    const last = failed.find(({ error }) => error === fact?.error);
+    if (fact && last) next = next.withFact(producer, { ...fact, varies: last.varies });
+  }
+  return next;
+}
+
+/**
+ * Whether a loop comes to the records of a failed send again because the failure has kept its position from moving on:
+ * `try { await send(rows[at]); at++; } catch {}`, or the handler sets the position back.
+ */
+export function isStalled(
+  it: Interpreter,
+  state: State,
+  { at, error }: FailedSend,
+  loop: TSESTree.Node,
+): boolean {
+  const handler = state.fact('error', error)?.handler;
+  if (handler?.type !== T.CatchClause || !('test' in loop) || !contains(loop, handler)) return false;
+  const { block } = handler.parent;
+  if (!contains(block, at)) return false;
+  const steps = readBy(it, state, at)
+    .flatMap(({ root }) => root?.references ?? [])
+    .flatMap((use) =>
+      use.isWrite() && use.init !== true && contains(loop, use.identifier) ? [use.identifier] : [],
+    );
+  const isSkipped = (step: TSESTree.Node): boolean => contains(block, step) && step.range[0] > at.range[1];
+  const isTakenBack = (step: TSESTree.Node): boolean =>
+    stepAt(step)?.isUp === false && step.parent?.parent?.parent === handler.body;
+  const isPosition = readBy(it, state, at).some(
+    ({ root, node: { parent } }) =>
+      steps.some((step) => it.origins.bindings.variableOf(step) === root) &&
+      (parent?.type === T.MemberExpression ||
+        (parent?.type === T.CallExpression && /^(slice|at)$/.test(spelledPath(parent.callee).at(-1) ?? ''))),
+  );
+  return (
+    isPosition && (steps.every(isSkipped) || (indexLoopOf(loop) !== undefined && steps.some(isTakenBack)))
+  );
+}

@@ -8,6 +8,7 @@ import { defunctRows, errorIdOf, failures, isSeen, refused, without } from './fa
 import type { Interpreter } from './interpreter.js';
 import type { Deed, Ended } from './operations.js';
 import { boundAllows, failedProducer, isAgain, repeatAllows } from './producers.js';
+import { ofItems } from './records.js';
 import { report, rowsOf } from './reports.js';
 import { siteAmong } from './sites.js';
 import type { FailedSend, State } from './state.js';
@@ -138,9 +139,6 @@ const isSorted = (state: State, error: string): boolean => state.fact('error', e
 /** The same text is the same records, and so are those of the items of one list, by whichever callback or loop they are sent. */
 const isSameRecords = (a: string, b: string): boolean => a === b || ofItems(a) === ofItems(b);
 
-/** A text without the turns with which its values change. */
-const ofItems = (text: string): string => text.replaceAll(/\|[\d,]+\|/g, '||');
-
 export const isMomentary = (parts: readonly string[]): boolean => {
   const unknowns = parts.filter((p) => !p.startsWith('='));
   return (
@@ -169,9 +167,8 @@ function isPiecemeal(it: Interpreter, failed: FailedSend, deed: Deed): boolean {
   if (!it.handling.some((h) => h.errors.includes(failed.error))) return false;
   const isPart = (part: string): boolean =>
     failed.parts.includes(part) ||
-    failed.parts.some(
-      (whole) =>
-        part === `each(${whole})` || part.startsWith(`each(${whole}).`) || part.startsWith(`${whole}.slice(`),
+    failed.parts.some((whole) =>
+      [`each(${whole})`, `${whole}[`, `${whole}.slice(`].some((piece) => part.startsWith(piece)),
     );
   return deed.parts.some((part) => !part.startsWith('=')) && deed.parts.every(isPart);
 }

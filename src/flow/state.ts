@@ -247,6 +247,10 @@ function entryOf(id: string, fact: Fact): Entry {
   return digest(to, fact) ? { id, fact, a: to.a, b: to.b } : { id, fact, a: 0, b: 0 };
 }
 
+/** What a search has found. To read a list at -1 is to look for a property of that name, which is slow. */
+const found = <Item>(items: readonly Item[], at: number): Item | undefined =>
+  at < 0 ? undefined : items[at];
+
 /** Everything known at a point of the program on one way to it. Immutable. */
 export class State {
   static readonly empty = new State([], [], 0, 0);
@@ -285,12 +289,12 @@ export class State {
   }
 
   get(variable: Variable): Value | undefined {
-    return this.slots[this.#slot(variable)]?.value;
+    return found(this.slots, this.#slot(variable))?.value;
   }
 
   set(variable: Variable, value: Value): State {
     const at = this.#slot(variable);
-    const before = this.slots[at];
+    const before = found(this.slots, at);
     if (before?.value.key === value.key) return this;
     const slot = slotOf(variable, value);
     const slots = this.slots.slice();
@@ -345,20 +349,20 @@ export class State {
   }
 
   fact<K extends Fact['is']>(kind: K, id: string): Extract<Fact, { is: K }> | undefined {
-    return this.entries[this.#entry(kind, id)]?.fact as Extract<Fact, { is: K }> | undefined;
+    return found(this.entries, this.#entry(kind, id))?.fact as Extract<Fact, { is: K }> | undefined;
   }
 
   /** All facts of a kind with their ids. */
   factsOf<K extends Fact['is']>(kind: K): (readonly [string, Extract<Fact, { is: K }>])[] {
-    const found: (readonly [string, Extract<Fact, { is: K }>])[] = [];
+    const facts: (readonly [string, Extract<Fact, { is: K }>])[] = [];
     for (const { id, fact } of this.entries)
-      if (fact.is === kind) found.push([id, fact as Extract<Fact, { is: K }>]);
-    return found;
+      if (fact.is === kind) facts.push([id, fact as Extract<Fact, { is: K }>]);
+    return facts;
   }
 
   withFact(id: string, fact: Fact): State {
     const at = this.#entry(fact.is, id);
-    const before = this.entries[at];
+    const before = found(this.entries, at);
     if (before?.fact === fact) return this;
     const entry = entryOf(id, fact);
     const entries = this.entries.slice();
@@ -374,7 +378,7 @@ export class State {
 
   withoutFact(kind: Fact['is'], id: string): State {
     const at = this.#entry(kind, id);
-    const before = this.entries[at];
+    const before = found(this.entries, at);
     if (!before) return this;
     const entries = this.entries.slice();
     entries.splice(at, 1);

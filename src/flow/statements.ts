@@ -1,8 +1,10 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { isExhaustive } from '../model/exhaustive.js';
 import { isFunction, isOnceGuard, memberName, unwrapped } from '../model/syntax.js';
 import { type Value, classValue, debtOf, errorsIn, isContinued, undefinedValue } from '../model/value.js';
 import { equal } from './comparisons.js';
 import { branch, condition } from './conditions.js';
+import { flaggedIn, traced } from './dependence.js';
 import { disposed, isUsing, withHolders } from './disposal.js';
 import { evaluate } from './expressions.js';
 import { tryStatement } from './handlers.js';
@@ -10,6 +12,7 @@ import { givenToField } from './instances.js';
 import type { Interpreter, Variable } from './interpreter.js';
 import { lostRejection } from './leaving.js';
 import { loop } from './loops.js';
+import { isOptional, toldBy } from './optional.js';
 import { type Outcome, chain, isSame, merged, thrown, valued } from './outcome.js';
 import { bind } from './patterns.js';
 import { report } from './reports.js';
@@ -128,24 +131,11 @@ function execute(it: Interpreter, node: TSESTree.Node, state: State): readonly O
       return leaving(it, node, block(it, node.body, state));
     case T.Program:
       return block(it, node.body, state);
-    case T.IfStatement: {
-      const { yes, no, thrown: failed } = condition(it, node.test, state);
-      // Whoever comes second finds done what the first has done: there is nothing new on that way.
-      const first = yes.length > 0 && no.length > 0 && isOnceGuard(node);
-      return merged([
-        ...failed,
-        ...rejoined(
-          state,
-          first ? [] : yes.flatMap((s) => statement(it, node.consequent, s)),
-          no.flatMap((s) =>
-            node.alternate ? statement(it, node.alternate, s) : [valued(s, undefinedValue)],
-          ),
-        ),
-      ]);
-    }
+    case T.IfStatement:
+      return ifStatement(it, node, state);
     case T.ReturnStatement: {
       if (!node.argument) return [{ how: 'return', state, value: undefinedValue, label: undefined }];
-      return evaluate(it, node.argument, state).map((o) =>
+      return traced(it, node.argument, state).map((o) =>
         o.how === 'value' ? { ...o, how: 'return' as const, state: told(it, o.state, o.value, node) } : o,
       );
     }
@@ -212,6 +202,26 @@ function classBody(
   return outcomes;
 }
 
+function ifStatement(it: Interpreter, node: TSESTree.IfStatement, state: State): readonly Outcome[] {
+  const { test, consequent, alternate } = node;
+  const { yes, no, thrown: failed } = condition(it, test, state);
+  const isUndecided = yes.length > 0 && no.length > 0;
+  // Whoever comes second finds done what the first has done: there is nothing new on that way.
+  const taken = isUndecided && isOnceGuard(node) ? [] : yes.flatMap((s) => statement(it, consequent, s));
+  const passing = !isUndecided ? no : isOptional(it, test, consequent) ? no.map((s) => toldBy(s, taken)) : no;
+  const passed = passing.flatMap((s) =>
+    alternate ? statement(it, alternate, s) : [valued(s, undefinedValue)],
+  );
+  return merged([
+    ...failed,
+    ...rejoined(
+      state,
+      taken,
+      isUndecided && !alternate && it.askedOfUnseen.has(test) && isExhaustive(it.origins, node) ? [] : passed,
+    ),
+  ]);
+}
+
 /** The two ways on from a condition: where they come to the same, it does not matter what an error's text has said in between. */
 function rejoined(before: State, yes: readonly Outcome[], no: readonly Outcome[]): readonly Outcome[] {
   const asked = before
@@ -252,7 +262,7 @@ export function told(it: Interpreter, state: State, value: Value, node: TSESTree
   const given = errorsIn(value);
   const handled = it.handling.slice(from).flatMap(({ errors }) => errors);
   const lent = it.inHand(state).filter((id) => state.fact('error', id)?.lent === true);
-  let next = state;
+  let next = it.tell(state, flaggedIn(it, state, node), 'returns', node);
   for (const id of new Set([...handled, ...lent]))
     next = given.includes(id) && it.frames.length > 1 ? lend(next, id) : it.tell(next, [id], 'returns', node);
   return next;
@@ -306,6 +316,7 @@ function switchStatement(it: Interpreter, node: TSESTree.SwitchStatement, state:
       left = merged(next.map((s) => valued(s, undefinedValue))).map((o) => o.state);
     }
     const fallback = node.cases.findIndex((clause) => !clause.test);
+    if (subject.value.kind === 'unknown' && isExhaustive(it.origins, node)) continue;
     for (const s of left) {
       if (fallback < 0) outcomes.push(valued(s, undefinedValue));
       else run(fallback, s);

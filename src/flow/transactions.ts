@@ -68,7 +68,9 @@ export function begin(it: Interpreter, before: State, deed: Deed, result: Value)
       const started = freshTransaction({ ...deed, transaction }, deed.node);
       it.begun.push({ transaction, node: deed.node, frames: [...it.frames], turns: [...it.turns] });
       // What follows from a handle that is thrown away, or from a callback that is not called, is said of the call itself.
-      const unusable = (behaviour.operationsOn === 'handle' && isDiscarded(deed.node)) || deed.takesFunction;
+      const unusable =
+        (behaviour.operationsOn === 'handle' && isDiscarded(it.origins.bindings, deed.node)) ||
+        deed.takesFunction;
       ready = ready.withFact(transaction, unusable ? { ...started, begun: undefined, held: true } : started);
       for (const [debt, fact] of ready.factsOf('debt'))
         if (fact.transaction === transaction) ready = ready.withoutFact('debt', debt);

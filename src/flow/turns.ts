@@ -1,18 +1,18 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { profileOf } from '../clients/index.js';
-import { memberName } from '../model/syntax.js';
+import { memberName, isLoop } from '../model/syntax.js';
 import { fixedSince, holdsOf } from '../model/value.js';
 import type { Interpreter } from './interpreter.js';
 import { isHeard } from './leaving.js';
 import { another, over } from './producers.js';
 import { isAboutItems } from './item-loops.js';
-import { comingRound, goneOn, untaken } from './rounds.js';
+import { comingRound, goneOn, untaken, isStalled } from './rounds.js';
 import { contains } from './sites.js';
 import type { State, TransactionFact } from './state.js';
 
 /** Whether each turn of a loop is about another item. */
 const goesThroughItems = (it: Interpreter, node: TSESTree.Node): boolean =>
-  node.type === T.ForOfStatement || node.type === T.ForInStatement
+  isLoop(node)
     ? isAboutItems(it, node)
     : node.type === T.CallExpression &&
       node.callee.type === T.MemberExpression &&
@@ -40,7 +40,7 @@ export function advanced(
       failed: fact.failed.map((f) =>
         f.past
           ? comingRound(it, f, node)
-          : f.varies.includes(loop) && !f.requeued
+          : f.varies.includes(loop) && !f.requeued && !isStalled(it, state, f, node)
             ? goneOn(it, state, f, node)
             : f.via
               ? f

@@ -1,6 +1,15 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { isAddedTo, isWritten } from '../model/bindings.js';
-import { isRecorder, isRescue } from '../model/sinks.js';
+import { isWritten, isMutator } from '../model/bindings.js';
+import {
+  isRecorder,
+  isRescue,
+  isAssertion,
+  isGuard,
+  isTaking,
+  isUnreachable,
+  isRenewal,
+} from '../model/sinks.js';
+import { isAwaited } from '../model/syntax.js';
 import {
   PATTERN,
   byText,
@@ -21,16 +30,19 @@ import {
   union,
   unknown,
   variesOf,
+  type Unknown,
 } from '../model/value.js';
 import { calledBack, spelledPath } from './calls.js';
-import { someOrNone } from './conditions.js';
+import { isOwnError } from './comparisons.js';
+import { someOrNone, countsOf } from './conditions.js';
 import type { Interpreter, Variable } from './interpreter.js';
-import { handOut } from './handed-out.js';
+import { handOut, functionsIn } from './handed-out.js';
 import { iterate, iterators } from './iteration.js';
 import { type Outcome, merged, thrown, valued } from './outcome.js';
 import { givenBack } from './producers.js';
 import { heldOpen, settled, surfaced } from './promises.js';
 import { asksHowItWent } from './results.js';
+import { shortened } from './rounds.js';
 import type { State } from './state.js';
 import { dropped } from './statements.js';
 
@@ -42,13 +54,30 @@ export const judgedIn = (value: Value): readonly string[] =>
       ? value.args.flatMap(judgedIn)
       : [];
 
-/** What a function holds: what it has captured, and the errors in variables around it that may have others by the time it is called. */
-function heldBy(it: Interpreter, state: State, fn: FunctionValue): readonly string[] {
-  const errors = (it.sourceCode.scopeManager?.acquire(fn.node)?.through ?? []).flatMap(({ resolved }) => {
-    const value = resolved && state.get(resolved);
-    return value ? errorsIn(value).map((error) => `e:${error}`) : [];
-  });
-  return union(holdsOf(fn), errors);
+/** What a value holds, with the errors and the local things of a client that its functions reach through the variables around them. */
+function heldBy(it: Interpreter, state: State, value: Value): readonly string[] {
+  let holds = holdsOf(value);
+  if (value.plain) return holds;
+  const functions = new Set(
+    functionsIn(value.kind === 'promise' ? value.value : value).map(({ node }) => node),
+  );
+  // A set is gone through to its end, with what is added meanwhile.
+  for (const fn of functions) {
+    for (const { resolved } of it.sourceCode.scopeManager?.acquire(fn)?.through ?? []) {
+      if (!resolved) continue;
+      const isLocal = it.origins.bindings.isLocal(resolved);
+      const reached = state.get(resolved) ?? (isLocal ? it.origins.variableValue(resolved) : undefined);
+      if (!reached) continue;
+      if (isLocal && reached.kind === 'function') functions.add(reached.node);
+      holds = union(
+        holds,
+        holdsOf(reached).filter(
+          (hold) => hold.startsWith('e:') || (isLocal && state.fact('transaction', hold.slice(2))),
+        ),
+      );
+    }
+  }
+  return holds;
 }
 
 /** The methods by which the language asks something of a text or of a list, and keeps nothing. */
@@ -61,6 +90,7 @@ const asksText = (owner: Value | undefined, name: string): owner is Value =>
   askingMethods.test(name) &&
   (owner.kind === 'literal' ||
     owner.kind === 'list' ||
+    owner.kind === 'error-field' ||
     (owner.kind === 'unknown' && (owner.text.startsWith(PATTERN) || errorsIn(owner).length > 0)));
 
 /** The errors whose text is in values, as what judges by it, and those that have judged them already. */
@@ -71,7 +101,7 @@ export const textsIn = (values: readonly Value[]): readonly string[] => [
 /** Takes a value out of view: whoever has it can tell of an error, end a transaction, wait for a promise. */
 export function escape(it: Interpreter, state: State, value: Value, how: 'given' | 'field' = 'given'): State {
   handOut(it, state, value);
-  const holds = value.kind === 'function' ? heldBy(it, state, value) : holdsOf(value);
+  const holds = heldBy(it, state, value);
   if (holds.length === 0) return state;
   // Whoever gets a promise hears of its rejection.
   let next = judgedBy(settled(state, holds), value);
@@ -91,7 +121,7 @@ export function escape(it: Interpreter, state: State, value: Value, how: 'given'
         const errors = [...next.factsOf('error')]
           .map(([e]) => e)
           .filter((e) => it.sourceOf(e)?.producer === id);
-        if (it.inHand(next).length > 0) next = it.tell(next, errors, 'hands-on', it.place);
+        if (it.inHand(next).length > 0) next = judging(it.tell(next, errors, 'hands-on', it.place), errors);
       }
     }
   }
@@ -107,7 +137,10 @@ const transactionsOpen = (state: State): ReadonlySet<string> =>
 
 /** An error of the application's own, as a rejected promise. */
 export const rejection = (it: Interpreter, state: State, node: TSESTree.Node): Outcome =>
-  valued(state, promise(false, unknown(`own@${it.idOf(node)}`)));
+  valued(interrupted(it, state), promise(false, unknown(`own@${it.idOf(node)}`)));
+
+/** Nothing in view proves that a handler's call out of view fails: what then becomes of the errors in hand is nobody's mistake. */
+const interrupted = (it: Interpreter, state: State): State => judging(state, it.inHand(state));
 
 const pureMethods =
   /^(map|filter|forEach|reduce|reduceRight|join|split|slice|trim|trimEnd|trimStart|padStart|padEnd|push|pop|shift|unshift|toString|toFixed|includes|indexOf|startsWith|endsWith|has|get|set|add|delete|clear|find|findIndex|findLast|some|every|keys|values|entries|concat|sort|toSorted|flat|flatMap|replace|replaceAll|toISOString|getTime|toLowerCase|toUpperCase|test|match|exec|valueOf|at|charAt|charCodeAt|localeCompare|splice|reverse|toJSON|now|bind|hasOwnProperty|repeat|substring|substr|subarray|readInt32BE|lastOffset|firstOffset)$/;
@@ -182,12 +215,8 @@ function sinkOf(it: Interpreter, node: TSESTree.CallExpression | TSESTree.NewExp
 
 /** Whether a function is what a recorder has given: `const end = histogram.startTimer()`, `const log = debug('app')`. */
 function isGivenByRecorder(it: Interpreter, callee: TSESTree.Node): boolean {
-  const variable = callee.type === T.Identifier ? it.origins.bindings.variableOf(callee) : undefined;
-  const [definition, ...others] = variable?.defs ?? [];
-  if (!variable || others.length > 0 || it.origins.bindings.isReassigned(variable)) return false;
-  const { node } = definition ?? {};
-  if (node?.type !== T.VariableDeclarator || node.id.type !== T.Identifier) return false;
-  return node.init?.type === T.CallExpression && isRecorder(spelledPath(node.init.callee), it.settings);
+  const given = it.origins.bindings.initialiserOf(it.origins.bindings.variableOf(callee));
+  return given?.type === T.CallExpression && isRecorder(spelledPath(given.callee), it.settings);
 }
 
 /** Whether what a call gives is used: a logger gives another one, `winston.createLogger()` and `logger.child()`, or nothing that matters. */
@@ -224,6 +253,25 @@ export function givenLists(
   return next;
 }
 
+/** The state after a method of what may be a list was called: what was decided of how many items it has may be past. */
+function resized(it: Interpreter, state: State, owner: Unknown, method: string): State {
+  if (!isMutator(method)) return state;
+  const next = countsOf(owner).reduce((s, name) => s.withoutFact('assumption', name), state);
+  return /^(shift|pop|splice)$/.test(method) ? shortened(it, next, owner) : next;
+}
+
+/** Whether a call gives something else each time: it takes the next of something, or is told nothing that it could make it of. */
+function readsAnew(name: string, args: readonly Value[], node: TSESTree.Node): boolean {
+  if (isTaking(name)) return true;
+  if (/^(to[A-Z]|build|create|make|serialize|encode|format)/.test(name)) return false;
+  const isRemote = isAwaited(node);
+  const isConstant = (value: Value): boolean =>
+    value.kind === 'object'
+      ? isRemote && [...value.fields.values()].every(isConstant)
+      : /^(literal|nil|api|function)$/.test(value.kind);
+  return args.every(isConstant) && (isRemote || !/^get[A-Z]/.test(name));
+}
+
 /** A call that cannot be seen into. */
 export function opaque(
   it: Interpreter,
@@ -233,8 +281,12 @@ export function opaque(
   node: TSESTree.CallExpression | TSESTree.NewExpression,
   owner: Value | undefined,
 ): readonly Outcome[] {
-  const { path, isRecorded, records } = sinkOf(it, node);
+  const sink = sinkOf(it, node);
+  // What measures a promise, and is waited for, hands it on.
+  const isWrapper = sink.isRecorded && isAwaited(node) && args.some(({ kind }) => kind === 'promise');
+  const { path, isRecorded, records } = isWrapper ? { ...sink, isRecorded: false, records: false } : sink;
   const name = path.at(-1) ?? '';
+  if (isUnreachable(name)) return [];
   const ownerText = owner ? textOf(owner) : undefined;
   // What is taken off is not called.
   const functions = /^(off|remove(\w*Listener)?|unsubscribe)$/.test(name)
@@ -242,6 +294,7 @@ export function opaque(
     : args.filter((a): a is FunctionValue => a.kind === 'function');
   // A method that the profile does not know may do anything with what it is called on.
   let next = owner?.kind === 'api' ? escape(it, state, owner) : state;
+  if (owner?.kind === 'unknown') next = resized(it, next, owner, name);
   const given: string[] = [];
   if (!records) {
     if (!(owner && pureMethods.test(name))) it.unseenCalls++;
@@ -257,9 +310,23 @@ export function opaque(
       given.push(...errorsIn(arg), ...failuresOf(it, state, arg));
       // A pattern, or a text, that is asked keeps nothing.
       if (arg.kind !== 'function' && !asksText(owner, name)) next = escape(it, next, arg);
+      // Steps that somebody out of view takes may end the transaction: `series([send, commit], done)`.
+      if (arg.kind !== 'function' && functionsIn(arg).some((step) => touchesOpen(it, state, step)))
+        next = heldOpen(next);
     }
+    if (path.some(isAssertion))
+      next = judging(
+        next,
+        args.flatMap((arg) => [...errorsIn(arg), ...judgedIn(arg)]),
+      );
     const errors = it.inHand(next);
-    if (errors.length > 0 && (isRescue(path, it.settings) || isFailureStatus(name, args)))
+    if (owner?.kind === 'instance' && isRenewal(name)) next = judging(next, errors);
+    if (
+      errors.length > 0 &&
+      (isRescue(path, it.settings) ||
+        isFailureStatus(name, args) ||
+        (given.length === 0 && args.some(isNewError)))
+    )
       next = it.tell(next, errors, 'hands-on', node);
   }
   // What a logger gives is nothing.
@@ -274,13 +341,18 @@ export function opaque(
     owner ? variesOf(owner) : [],
   );
   // What is read anew at each turn is another thing at each turn.
-  const reads =
-    args.every((a) => a.kind === 'literal' || a.kind === 'api' || a.kind === 'function') &&
-    !/^(to[A-Z]|build|create|make|serialize|encode|format|get[A-Z])/.test(name);
-  if (reads && !(owner && /^(map|filter|slice|toString|trim|join)$/.test(name)))
+  if (
+    it.turns.length > 0 &&
+    readsAnew(name, args, node) &&
+    !(owner && /^(map|filter|slice|toString|trim|join)$/.test(name))
+  )
     varies = union(varies, it.turns);
   const text = `${ownerText === undefined ? textOf(callee) : `${ownerText}.${name}`}(${args.map(textOf).join()})`;
-  const judged = records ? [] : asksText(owner, name) ? textsIn([owner, ...args]) : [...new Set(given)];
+  const judged = records
+    ? []
+    : asksText(owner, name)
+      ? textsIn([owner, ...args])
+      : union([...new Set(given)], judgedIn(callee));
   const result = it.seen.derived(
     unknown(text, varies, holds, judged),
     owner ? `.${name}()` : `${name}()`,
@@ -292,10 +364,10 @@ export function opaque(
     node.type === T.CallExpression && callee.kind === 'unknown' ? it.origins.producerByForm(node) : undefined;
   if (formed) return [valued(it.created(next, formed, node), formed)];
   // Who waits for `get` or `set` asks no Map, but something that can fail.
-  const isAwaited = functions.length === 0 && node.parent.type === T.AwaitExpression;
+  const isRemote = functions.length === 0 && isAwaited(node);
   // So does what is called for each item, where it is out of view.
   const callsUnseen = iterators.has(name) && args[0]?.kind === 'unknown';
-  const pure = records || (owner !== undefined && !isAwaited && !callsUnseen && pureMethods.test(name));
+  const pure = records || (owner !== undefined && !isRemote && !callsUnseen && pureMethods.test(name));
   // That a call out of view throws while a promise is still pending is nothing one can see.
   const fails = pure ? [] : failuresOut(it, next, args, node);
   // What is made of a promise is rejected when the promise is, as far as one can tell.
@@ -303,7 +375,9 @@ export function opaque(
     ? undefined
     : args.find((a): a is PromiseValue => a.kind === 'promise' && !a.fulfilled);
   const isAsked =
-    !records && args.some(({ kind }) => kind === 'promise' || kind === 'function') && asksHowItWent(it, node);
+    !records &&
+    args.some(({ kind }) => kind === 'promise' || kind === 'function') &&
+    (isGuard(name) || asksHowItWent(it, node));
   if (isAsked) for (const arg of args) for (const id of workedOn(it, state, arg)) it.askedElsewhere.add(id);
   if (rejected && functions.length === 0)
     return [valued(next, isAsked ? result : promise(false, rejected.value))];
@@ -373,6 +447,7 @@ function calledUnseen(
   }
   const called = calledBack(it, state, fn, node).map((o) => {
     if (o.how !== 'value') return o;
+    if (isGuard(sinkOf(it, node).path.at(-1) ?? '')) return valued(escape(it, o.state, o.value), result);
     // Whether the unseen function waits for the promise is its own matter, unless its result is waited for.
     return o.value.kind === 'promise' && node.parent.type !== T.ExpressionStatement
       ? o
@@ -381,14 +456,14 @@ function calledUnseen(
   // Who waits for what is done with an asynchronous function waits for the function.
   const isDone =
     fn.node.async &&
-    node.parent.type === T.AwaitExpression &&
+    isAwaited(node) &&
     called.some((o) => o.how === 'value' && o.value.kind === 'promise' && o.value.fulfilled);
   return isDone ? called : [valued(state, result), ...called];
 }
 
 /** The transactions that a promise is of, or that a function works on. */
 const workedOn = (it: Interpreter, state: State, value: Value): readonly string[] =>
-  (value.kind === 'function' ? heldBy(it, state, value) : holdsOf(value)).flatMap((hold) => {
+  heldBy(it, state, value).flatMap((hold) => {
     const id = hold.slice(2);
     if (hold.startsWith('a:')) return [id, `tx:${id}`];
     const debt = hold.startsWith('p:') ? state.fact('debt', debtOf(id)) : undefined;
@@ -406,7 +481,7 @@ export function failuresOut(
   const failure = unknown(`own@${it.idOf(node)}`);
   if (args.some((arg) => holdsOf(arg).some((hold) => hold.startsWith('a:'))))
     it.thrownByHolders.add(failure.text);
-  return [thrown(heldOpen(withoutDebts(state)), failure)];
+  return [thrown(heldOpen(withoutDebts(interrupted(it, state))), failure)];
 }
 
 /** Whether a method calls what it is given later, and takes nothing that it gives. */
@@ -426,7 +501,7 @@ function forgotten(it: Interpreter, state: State, functions: readonly FunctionVa
         if (known.kind === 'literal' || known.kind === 'nil')
           next = next.set(resolved, unknown(`${resolved.name}@${it.idOf(fn.node)}`));
         else next = next.set(resolved, it.origins.changeable(known));
-      } else if (isAddedTo(identifier)) {
+      } else if (it.origins.bindings.isAddedToAt(identifier)) {
         next = next.set(resolved, it.origins.changeable(known));
       }
     }
@@ -493,9 +568,18 @@ export function judging(state: State, errors: readonly string[]): State {
   return next;
 }
 
-const isFailureStatus = (name: string, args: readonly Value[]): boolean =>
-  /^(status|sendStatus|code|writeHead|setStatus)$/.test(name) &&
-  args.some((a) => a.kind === 'literal' && typeof a.value === 'number' && a.value >= 400);
+/** Whether a method or a field of a response is given an HTTP status that says that the request has failed. */
+export const isFailureStatus = (name: string, args: readonly Value[]): boolean =>
+  /^(status|statusCode|sendStatus|code|writeHead|setStatus|throw)$/.test(name) &&
+  args.some((a) =>
+    a.kind === 'literal'
+      ? typeof a.value === 'number' && a.value >= 400
+      : /\.(INTERNAL_SERVER_ERROR|BAD_GATEWAY|SERVICE_UNAVAILABLE|GATEWAY_TIMEOUT)$/.test(textOf(a)),
+  );
+
+/** Who is given an error that the handler has made hears of the failure, as who catches one does. */
+const isNewError = (value: Value): boolean =>
+  isOwnError(value) || (value.kind === 'unknown' && /^new [\w.]*(Error|Exception)\(/.test(value.text));
 
 /** Whether a function works on a transaction that is open now: it, or a function that it calls, has it or its producer. */
 export function touchesOpen(

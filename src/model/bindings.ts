@@ -1,5 +1,14 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { childrenOf, memberName, type FunctionNode } from './syntax.js';
+import {
+  childrenOf,
+  memberName,
+  type FunctionNode,
+  enclosingClass,
+  isFunction,
+  staticName,
+  wrapped,
+  unwrapped,
+} from './syntax.js';
 
 type Variable = TSESLint.Scope.Variable;
 
@@ -96,14 +105,66 @@ export class Bindings {
   }
 
   readonly #changed = new Map<Variable, boolean>();
-  /** Assigned to elsewhere than where it is declared, or what it holds is added to in place. */
+  /** Assigned to elsewhere than where it is declared, or what it holds is added to in place, under whatever name. */
   isChanged(variable: Variable): boolean {
     let known = this.#changed.get(variable);
     if (known === undefined) {
-      known = this.isReassigned(variable) || variable.references.some((r) => isAddedTo(r.identifier));
+      known = this.isReassigned(variable) || variable.references.some((r) => this.isAddedToAt(r.identifier));
       this.#changed.set(variable, known);
     }
     return known;
+  }
+
+  /** Whether what an expression gives is changed in place, there or under the name that it gets there. */
+  isAddedToAt(node: TSESTree.Node, asked?: Set<Variable>): boolean {
+    const alias = this.#aliasOf(wrapped(node));
+    if (!alias) return isAddedTo(node);
+    if (asked?.has(alias) === true) return false;
+    const all = (asked ?? new Set<Variable>()).add(alias);
+    return alias.references.some(({ identifier }) => this.isAddedToAt(identifier, all));
+  }
+
+  /** The only expression that a variable is ever given: by its declaration, or by one assignment in the same block. */
+  initialiserOf(variable: Variable | undefined): TSESTree.Node | undefined {
+    const declarator = variable?.defs[0]?.node;
+    if (!variable || declarator?.type !== T.VariableDeclarator || declarator.id.type !== T.Identifier)
+      return undefined;
+    if (declarator.init) return this.isReassigned(variable) ? undefined : declarator.init;
+    const [write, ...others] = variable.references.filter((reference) => reference.isWrite());
+    const assignment = write?.identifier.parent;
+    if (others.length > 0 || assignment?.type !== T.AssignmentExpression || assignment.operator !== '=')
+      return undefined;
+    return assignment.parent.parent === declarator.parent.parent ? assignment.right : undefined;
+  }
+
+  /** The expression that a name stands for, where it has only one; any other expression itself. */
+  spelledOut(node: TSESTree.Node): TSESTree.Node {
+    return unwrapped(this.initialiserOf(this.variableOf(unwrapped(node))) ?? node);
+  }
+
+  /** The variable that gets what an expression gives: by its declaration, or as a parameter of a function or method of the file. */
+  #aliasOf(node: TSESTree.Node): Variable | undefined {
+    const { parent } = node;
+    if (parent?.type === T.VariableDeclarator)
+      return parent.init === node ? this.variableOf(parent.id) : undefined;
+    if (parent?.type !== T.CallExpression || parent.callee === node) return undefined;
+    const called = this.#declarationOf(parent.callee);
+    if (!called || !isFunction(called)) return undefined;
+    const parameter = called.params[parent.arguments.findIndex((argument) => argument === node)];
+    return parameter && this.variableOf(parameter.type === T.AssignmentPattern ? parameter.left : parameter);
+  }
+
+  /** What `name` or `this.name` is declared as. */
+  #declarationOf(node: TSESTree.Node): TSESTree.Node | null | undefined {
+    if (node.type === T.MemberExpression && node.object.type === T.ThisExpression) {
+      const element = enclosingClass(node)?.body.body.find(
+        (one) => 'key' in one && staticName(one.key, one.computed) === memberName(node),
+      );
+      return element && 'value' in element ? element.value : undefined;
+    }
+    const [definition] = this.variableOf(node)?.defs ?? [];
+    if (definition?.node.type === T.VariableDeclarator) return definition.node.init;
+    return (definition?.type as string | undefined) === 'FunctionName' ? definition?.node : undefined;
   }
 
   readonly #shared = new Map<Variable, boolean>();
@@ -120,19 +181,24 @@ export class Bindings {
 
 const adders = new Set(['push', 'unshift', 'add', 'set', 'splice', 'delete', 'clear', 'pop', 'shift']);
 
+/** Whether a method of a list, a Set or a Map changes it in place. */
+export const isMutator = (name: string): boolean => adders.has(name);
+
 /** Whether what an expression gives is changed in place there: `x.push(...)`, `x.y.z = ...`, `x[y]++`, `delete x.y`. */
 export function isAddedTo(expression: TSESTree.Node): boolean {
   let access: TSESTree.Node = expression;
-  for (let { parent } = access; parent; { parent } = access) {
-    if (parent.type !== T.MemberExpression || parent.object !== access) break;
-    access = parent;
-  }
+  for (
+    let at = wrapped(access);
+    at.parent?.type === T.MemberExpression && at.parent.object === at;
+    at = wrapped(access)
+  )
+    access = at.parent;
   if (access === expression || access.type !== T.MemberExpression) return false;
   if (isWritten(access)) return true;
   const { parent } = access;
   const name = memberName(access);
   return (
-    parent.type === T.CallExpression && parent.callee === access && name !== undefined && adders.has(name)
+    parent.type === T.CallExpression && parent.callee === access && name !== undefined && isMutator(name)
   );
 }
 

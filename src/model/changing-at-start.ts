@@ -84,17 +84,12 @@ function nameChanges(origins: Origins, name: TSESTree.Identifier, changes: Readi
   const { bindings } = origins;
   const variable = bindings.variableOf(name);
   const [definition] = variable?.defs ?? [];
+  const given = bindings.initialiserOf(variable);
+  if (given) return changes(given);
   if (!variable || !definition || bindings.isReassigned(variable)) return false;
   const { node } = definition;
-  if (node.type === T.VariableDeclarator) {
-    // `const { pid } = process`
-    if (node.id.type !== T.Identifier) {
-      const value = origins.variableValue(variable);
-      return value.kind === 'native' && OF_THE_PROCESS.has(value.name);
-    }
-    return changes(node.init);
-  }
-  if (node.type === T.ImportSpecifier) {
+  // `const { pid } = process`
+  if (node.type === T.VariableDeclarator || node.type === T.ImportSpecifier) {
     const value = origins.variableValue(variable);
     return value.kind === 'native' && OF_THE_PROCESS.has(value.name);
   }

@@ -106,7 +106,8 @@ export class FileIndex {
         this.conditions.push(node.test);
         break;
       case T.LogicalExpression:
-        if (node.operator === '??') this.conditions.push(node.left);
+        if (node.operator === '??' || node.parent.type === T.ExpressionStatement)
+          this.conditions.push(node.left);
         break;
       case T.SwitchStatement:
         this.switches.push(node);

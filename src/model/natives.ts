@@ -162,15 +162,13 @@ export const isPure = (name: string): boolean =>
   name === 'pure' ||
   name === 'sleep' ||
   name === 'random' ||
-  /^(Object|Array|JSON|Math|Date|Number|String|Boolean|BigInt|Symbol|Buffer|Reflect|console|Map|Set|crypto)(\.|$)/.test(
+  /^(?!Object\.(create|define)|Reflect\.(set|define|apply))(Object|Array|JSON|Math|Date|Number|String|Boolean|BigInt|Symbol|Buffer|Reflect|console|Map|Set|crypto)(\.|$)/.test(
     name,
   );
 
 /** Whether what a pure function gives has its arguments, or parts of them, in it. */
 export const keepsArguments = (name: string): boolean =>
-  /^(Object\.(fromEntries|values|entries|groupBy|create|defineProperty)|Array|Reflect|Map|Set)(\.|$)/.test(
-    name,
-  );
+  /^(Object\.(fromEntries|values|entries|groupBy)|Array|Reflect|Map|Set)(\.|$)/.test(name);
 
 /** A policy of cockatiel that a call builds, or undefined when the call runs one. */
 export function policyOf(callee: NativeValue, args: readonly Value[]): Value | undefined {

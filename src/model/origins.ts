@@ -5,7 +5,7 @@ import { profileOf, type ClientId } from '../clients/index.js';
 import { apiMemberOf, apiOf, moduleValue, resultOf, type ModuleLookup } from './api.js';
 import { NO_SETTINGS, type Settings } from './settings.js';
 import { passedTo, WRAPPER_CLASS, wrapperInstance } from './wrapper-modules.js';
-import { Bindings, isAddedTo, isWritten, walk } from './bindings.js';
+import { Bindings, isWritten, walk } from './bindings.js';
 import { FileIndex } from './file-index.js';
 import { nativeExport, nativeGlobal, nativeMember, policyOf } from './natives.js';
 import { relevanceIn, type Relevance } from './relevance.js';
@@ -183,7 +183,7 @@ export class Origins {
    */
   producerByForm(node: TSESTree.CallExpression): Value | undefined {
     const callee = unwrapped(node.callee);
-    const [config] = node.arguments;
+    const config = node.arguments[0] && this.bindings.spelledOut(node.arguments[0]);
     const name = callee.type === T.MemberExpression ? memberName(callee) : undefined;
     if (name === undefined || config?.type !== T.ObjectExpression) return undefined;
     for (const client of this.#clients) {
@@ -911,7 +911,13 @@ export class Origins {
       const isGiven =
         (parent.type === T.CallExpression || parent.type === T.NewExpression) &&
         parent.arguments.includes(node);
-      if (isGiven || isWritten(node) || isAddedTo(node)) changed.add(name);
+      if (isGiven || isWritten(node) || this.bindings.isAddedToAt(node)) changed.add(name);
+    }
+    // `const { queue } = this; queue.push(...)`
+    for (const variable of this.bindings.declared) {
+      const property = variable.identifiers[0]?.parent;
+      const name = property?.type === T.Property ? staticName(property.key, property.computed) : undefined;
+      if (name !== undefined && this.bindings.isChanged(variable)) changed.add(name);
     }
     this.#changed = changed;
     return changed;
@@ -1356,6 +1362,19 @@ export class Origins {
       calls.push(parent);
     }
     return calls;
+  }
+
+  /** Whether a function has its name only to be given to one call: it is as if it stood there. */
+  isNamedCallback(fn: FunctionNode): boolean {
+    const name = fn.parent.type === T.VariableDeclarator ? fn.parent.id : fn.id;
+    const variable = name ? this.bindings.variableOf(name) : undefined;
+    if (!variable || this.isExported(variable)) return false;
+    const [use, ...others] = variable.references.filter((reference) => reference.isRead());
+    return (
+      others.length === 0 &&
+      use?.identifier.parent.type === T.CallExpression &&
+      use.identifier.parent.callee !== use.identifier
+    );
   }
 
   /** The calls of a function within itself. */

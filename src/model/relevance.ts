@@ -19,6 +19,11 @@ const memberNames: ReadonlySet<string> = new Set(
   profiles.flatMap((client) => methodNames(client, (m) => m.operation !== undefined || m.role !== undefined)),
 );
 
+/** A send alone is no transaction: whoever gives a function one to send in has begun it, by another name. */
+const sendNames: ReadonlySet<string> = new Set(
+  profiles.flatMap((client) => methodNames(client, ({ operation }) => operation === 'send')),
+);
+
 /** Making and closing a producer goes wrong for no transaction; all else concerns one that is begun where it is done. */
 const isTelling = ({ operation }: MethodMember): boolean =>
   operation !== undefined && operation !== 'create' && operation !== 'close';
@@ -58,7 +63,7 @@ export interface Relevance {
  * Finds the functions in whose text the name of such a member stands, and those in whose text the name of one of these, or of a
  * value made of such a member, stands.
  *
- * @param isForeign - Whether a name is that of a member of something that is no client's, where it says nothing of Kafka.
+ * @param isForeign - Whether a send's name is that of a member of something that is no client's, where it says nothing of Kafka.
  */
 export function relevanceIn(
   index: FileIndex,
@@ -86,7 +91,7 @@ function spread(
   // A set is gone through to its end, with what is added meanwhile.
   for (const name of names) {
     for (const node of index.names.get(name) ?? []) {
-      if (isForeign?.(node) === true) continue;
+      if (sendNames.has(name) && isForeign?.(node) === true) continue;
       for (let at = node.parent; at && !found.has(at); at = at.parent) {
         if (isFunction(at) && hasBody(at)) {
           found.add(at);

@@ -7,9 +7,9 @@ import { isNamed, NO_SETTINGS, type Settings } from './settings.js';
 const levels =
   /^(log|error|warn|warning|info|debug|trace|fatal|verbose|silly|notice|critical|alert|emerg|child|http|dir|table|timeEnd)$/;
 const recorders =
-  /^(captureException|captureMessage|captureError|recordException|recordError|noticeError|trackException|trackError|logError|logException|logWarning|reportError|increment|inc|dec|decrement|observe|gauge|histogram|timing|mark|setAttribute|setAttributes|setStatus|addEvent|setTag|setExtra|startTimer|countError|addBreadcrumb)$/;
+  /^(captureException|captureMessage|captureError|recordException|recordError|noticeError|trackException|trackError|logError|logException|logWarning|reportError|labels|increment|inc|dec|decrement|observe|gauge|histogram|timing|mark|setAttribute|setAttributes|setStatus|addEvent|setTag|setExtra|startTimer|countError|addBreadcrumb)$/;
 const channels =
-  /(log|logger|console|sentry|bugsnag|rollbar|honeybadger|raygun|newrelic|datadog|statsd|apm|tracer|span|telemetry|metric|metrics|counter|gauge|histogram|monitor|monitoring|stats|pino|winston|bunyan|debug)s?$/i;
+  /((?<!cata|back|dia|change|\bb)log|logger|console|stderr|stdout|sentry|bugsnag|rollbar|honeybadger|raygun|newrelic|datadog|statsd|apm|tracer|span|telemetry|metric|metrics|counter|gauge|histogram|monitor|monitoring|stats|pino|winston|bunyan|debug)s?$/i;
 const receivers =
   /(sub|subject|subscriber|observer|controller|deferred|stream|sink|job|task|handlers?|hooks?|callbacks?|listeners?|events?|done|promise|request|response|reply|res|spinner)$/i;
 const bare =
@@ -37,3 +37,25 @@ export const isRescue = (path: readonly string[], settings: Settings = NO_SETTIN
   /(shut.?down|exit|restart|reconnect|recreate|reset|terminate|close|stop|crash|die|panic|bail|fail|fatal|abortProcess|unhealthy|replace|rebuild|reject|raise|escalate|recover|kill)/i.test(
     path.at(-1) ?? '',
   );
+
+/** Whether a function throws for what it does not accept, by its name: `assertAll(results)`, `rethrowIfFatal(error)`. */
+export const isAssertion = (name: string): boolean =>
+  /^(assert|ensure|check|verify|expect|require|unwrap|raise|invariant|exit|die|panic|bail)(?![a-z])|[tT]hrow/.test(
+    name,
+  );
+
+/** Whether a function marks what is never reached, by its name. */
+export const isUnreachable = (name: string): boolean =>
+  /^(assertNever|assertUnreachable|unreachable|absurd)$/.test(name);
+
+/** Whether a function keeps the failure of what it is given to itself, by its name: `ignoreErrors(transaction.abort())`. */
+export const isGuard = (name: string): boolean =>
+  /^(ignor|swallow|suppress|quiet|silent|safe|bestEffort)/.test(name);
+
+/** Whether a function takes the next things out of something, by its name. */
+export const isTaking = (name: string): boolean =>
+  /^(splice|take|poll|pull|dequeue|claim|receive|consume|drain|next)(?![a-z])/.test(name);
+
+/** Whether a method that a class inherits from out of view stops it or gives it another producer, by its name. */
+export const isRenewal = (name: string): boolean =>
+  /^(stop|shut.?down|restart|reconnect|recreate|renew|recover)/i.test(name);

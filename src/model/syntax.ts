@@ -46,6 +46,25 @@ export function unwrapped(node: TSESTree.Node): TSESTree.Node {
   }
 }
 
+/** An expression with the type assertions and the like around it: its parent is what uses the value. */
+export function wrapped(node: TSESTree.Node): TSESTree.Node {
+  let outer = node;
+  while (outer.parent && unwrapped(outer.parent) !== outer.parent) outer = outer.parent;
+  return outer;
+}
+
+/** Whether an expression is waited for where it stands. */
+export const isAwaited = (node: TSESTree.Node): boolean => wrapped(node).parent?.type === T.AwaitExpression;
+
+/** Whether two expressions spell the same variable, or the same member of one or of `this`. */
+export function isSamePlace(one: TSESTree.Node, other: TSESTree.Node): boolean {
+  const [a, b] = [unwrapped(one), unwrapped(other)];
+  if (a.type === T.Identifier) return b.type === T.Identifier && a.name === b.name;
+  if (a.type === T.ThisExpression) return b.type === T.ThisExpression;
+  if (a.type !== T.MemberExpression || b.type !== T.MemberExpression) return false;
+  return memberName(a) !== undefined && memberName(a) === memberName(b) && isSamePlace(a.object, b.object);
+}
+
 /** The name of a property key or member that does not depend on a run-time value; `#x` for private names. */
 export function staticName(key: TSESTree.Node, computed: boolean): string | undefined {
   if (key.type === T.PrivateIdentifier) return `#${key.name}`;
@@ -106,7 +125,7 @@ const isNode = (value: unknown): value is TSESTree.Node =>
  * field, and the rest gives it the truth value that the test asks for.
  */
 export function isOnceGuard({ test, consequent, alternate, parent }: TSESTree.IfStatement): boolean {
-  if (alternate || parent.type !== T.BlockStatement || !isFunction(parent.parent)) return false;
+  if (alternate || parent.type !== T.BlockStatement || isLoop(parent.parent)) return false;
   const only =
     consequent.type === T.BlockStatement && consequent.body.length === 1 ? consequent.body[0] : consequent;
   if (only?.type !== T.ReturnStatement || only.argument) return false;
@@ -142,3 +161,9 @@ export function constructorOf(node: ConstructorNode): FunctionNode | undefined {
   const method = node.body.body.find((m) => m.type === T.MethodDefinition && m.kind === 'constructor');
   return method?.type === T.MethodDefinition && isFunction(method.value) ? method.value : undefined;
 }
+
+/** Whether a node asks for equality or order. */
+export const isComparison = (
+  node: TSESTree.Node,
+): node is TSESTree.BinaryExpression & { operator: '<' | '>' | '<=' | '>=' | '==' | '===' | '!=' | '!==' } =>
+  node.type === T.BinaryExpression && /^([<>]=?|[!=]==?)$/.test(node.operator);

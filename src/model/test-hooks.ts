@@ -1,6 +1,8 @@
-import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { profiles } from '../clients/index.js';
-import { childrenOf, isFunction, memberName, unwrapped } from './syntax.js';
+import { someNode } from './bindings.js';
+import type { Origins } from './origins.js';
+import { memberName, unwrapped } from './syntax.js';
 
 /** Hooks by which the test runners (node:test, Mocha, Jest, Vitest, tap) run something when a test has ended, however it did. */
 const HOOKS: ReadonlySet<string> = new Set([
@@ -12,24 +14,28 @@ const HOOKS: ReadonlySet<string> = new Set([
   'teardown',
 ]);
 
-const known = new WeakMap<TSESLint.SourceCode, boolean>();
+const known = new WeakMap<Origins, boolean>();
 
 /** Whether the file has a test hook that closes something by a name that a client has for closing a producer. */
-export function closesInTestHook(sourceCode: TSESLint.SourceCode): boolean {
-  const before = known.get(sourceCode);
-  if (before !== undefined) return before;
-  const keys = sourceCode.visitorKeys;
-  const closes = (node: TSESTree.Node): boolean =>
-    (node.type === T.MemberExpression && closing().has(memberName(node) ?? '')) ||
-    childrenOf(node, keys).some(closes);
-  const stack: TSESTree.Node[] = [sourceCode.ast];
-  let found = false;
-  for (let node = stack.pop(); node && !found; node = stack.pop()) {
-    if (node.type === T.CallExpression && HOOKS.has(calledName(node.callee) ?? ''))
-      found = node.arguments.some((argument) => isFunction(argument) && closes(argument));
-    stack.push(...childrenOf(node, keys));
+export function closesInTestHook(origins: Origins): boolean {
+  let found = known.get(origins);
+  if (found === undefined) {
+    const seen = new Set<TSESTree.Node>();
+    const closes = (expression: TSESTree.Node): boolean => {
+      const value = origins.valueOf(expression);
+      if (value.kind !== 'function' || seen.has(value.node)) return false;
+      seen.add(value.node);
+      return someNode(value.node, origins.sourceCode.visitorKeys, (node) =>
+        node.type === T.MemberExpression
+          ? closing().has(memberName(node) ?? '')
+          : node.type === T.CallExpression && closes(node.callee),
+      );
+    };
+    found = origins.index.calls.some(
+      (call) => HOOKS.has(calledName(call.callee) ?? '') && call.arguments.some(closes),
+    );
+    known.set(origins, found);
   }
-  known.set(sourceCode, found);
   return found;
 }
 

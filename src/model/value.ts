@@ -24,6 +24,8 @@ export interface Unknown extends Known {
   readonly judged: readonly string[];
   /** Identifiers of what may be inside (errors, transactions, producers, promises). */
   readonly holds: readonly string[];
+  /** `judged` is complete: whatever else the expression reads that gives this value has only led to it. */
+  readonly isTraced?: boolean;
   /** Some of the values that it may be, where several met. */
   readonly joins?: readonly Value[];
 }
@@ -188,9 +190,7 @@ export const union = (a: readonly string[], b: readonly string[]): readonly stri
 const LONGEST_TEXT = 120;
 const shorten = (text: string): string => {
   if (text.length <= LONGEST_TEXT) return text;
-  let hash = 0x811c9dc5;
-  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
-  return `${text.slice(0, 40)}#${(hash >>> 0).toString(36)}${String(text.length)}`;
+  return `${text.slice(0, 40)}#${(hashOf(text) >>> 0).toString(36)}${String(text.length)}`;
 };
 
 /** What the texts of regular expressions start with. */
@@ -329,17 +329,25 @@ export const object = (
   varies: readonly string[] = none,
 ): ObjectValue => {
   let all = varies;
-  for (const value of fields.values()) all = union(all, variesOf(value));
+  let keys = '';
+  let plain = true;
+  for (const [name, value] of fields) {
+    all = union(all, variesOf(value));
+    keys += `${keys && ','}${name}=${value.key}`;
+    plain &&= isInert(value);
+  }
   return {
     kind: 'object',
     text: shorten(text),
     fields,
     open,
     varies: all,
-    key: bounded(`{${[...fields].map(([name, value]) => `${name}=${value.key}`).join()}${open ? '…' : ''}}`),
-    plain: [...fields.values()].every(isInert),
+    key: bounded(`{${keys}${open ? '…' : ''}}`),
+    plain,
   };
 };
+/** The name of the field for what an object has under names that are not known: a spread, a computed key, an accessor. */
+export const unnamed = (position: number): string => `...${position}`;
 export const list = (items: readonly Value[], many: boolean, varies: readonly string[] = none): ListValue => {
   let all = varies;
   for (const value of items) all = union(all, variesOf(value));
@@ -369,7 +377,8 @@ export function partsOfObject(name: string, of: Value): ListValue | undefined {
   if (of.kind === 'object') {
     const parts = [...of.fields].map(([key, value]) => {
       if (name === 'Object.values') return value;
-      return name === 'Object.keys' ? literal(key) : list([literal(key), value], false);
+      const known = key.startsWith('...') ? unknown(`key(${of.text})`) : literal(key);
+      return name === 'Object.keys' ? known : list([known, value], false);
     });
     return list(parts, of.open, of.varies);
   }
@@ -480,7 +489,7 @@ export function holdsOf(value: Value, depth = 8): readonly string[] {
     case 'error-field':
       return [`e:${value.error}`];
     case 'api':
-      return value.producer === undefined ? [`a:${value.id}`] : [`a:${value.id}`];
+      return [`a:${value.id}`];
     case 'member':
       return value.owner ? [`a:${value.owner.id}`] : none;
     case 'promise':
@@ -508,9 +517,12 @@ export function holdsOf(value: Value, depth = 8): readonly string[] {
 
 /** The errors that a value holds, by their ids. */
 export function errorsIn(value: Value): readonly string[] {
+  if (value.kind === 'error') return [value.error];
   const holds = holdsOf(value);
   // Most values hold nothing.
-  return holds.length === 0 ? none : holds.flatMap((hold) => (hold.startsWith('e:') ? [hold.slice(2)] : []));
+  return holds.length === 0
+    ? none
+    : holds.filter((hold) => hold.startsWith('e:')).map((hold) => hold.slice(2));
 }
 /** The errors of the rejected promises that a value is or has in it, by their ids. */
 export function rejectionsIn(value: Value, depth = 4): readonly string[] {
@@ -543,8 +555,13 @@ const isEmptyObject = (value: Value): boolean =>
   value.kind === 'object' && value.fields.size === 0 && !value.open;
 
 /** A thing of a client's that is another one at each turn of some loops; any other value as it is. */
-export const changingWith = (value: Value, loops: readonly string[]): Value =>
-  value.kind === 'api' && loops.length > 0 ? { ...value, varies: union(value.varies ?? none, loops) } : value;
+export function changingWith(value: Value, loops: readonly string[]): Value {
+  if (loops.length === 0 || value.plain) return value;
+  if (value.kind === 'promise') return { ...value, value: changingWith(value.value, loops) };
+  // An entry of a Map.
+  if (value.kind === 'list') return { ...value, items: value.items.map((item) => changingWith(item, loops)) };
+  return value.kind === 'api' ? { ...value, varies: union(value.varies ?? none, loops) } : value;
+}
 
 /** A value that a loop has come by when it was run before: its turns from now on change it no more. */
 export const fixedSince = (value: Value, loop: string): Value =>

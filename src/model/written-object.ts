@@ -169,12 +169,10 @@ export function sourceOf(origins: Origins, name: TSESTree.Identifier): TSESTree.
 
 function givenTo(origins: Origins, variable: TSESLint.Scope.Variable): TSESTree.Node | undefined {
   const [definition] = variable.defs;
-  if (!definition || origins.bindings.isReassigned(variable) || isChanged(origins, variable))
-    return undefined;
+  if (!definition || isChanged(origins, variable)) return undefined;
   const { node } = definition;
-  if (node.type === T.VariableDeclarator)
-    return node.id.type === T.Identifier ? (node.init ?? undefined) : undefined;
-  if (!isFunction(node)) return undefined;
+  if (!isFunction(node)) return origins.bindings.initialiserOf(variable);
+  if (origins.bindings.isReassigned(variable)) return undefined;
   const args = argumentsOf(origins, node, variable);
   return args.length === 1 ? args[0] : undefined;
 }

@@ -5,7 +5,7 @@ const program = (made: string, given: string, asked: string): string => `
 import { Kafka } from 'kafkajs';
 import { fill } from './fill.js';
 const kafka = new Kafka({ brokers: ['b'] });
-const own = (list) => list.set ? list.set(1, 1) : list.push(1);
+const own = (list) => list.set ? list.set('a', 1) : list.push(1);
 export async function publish(value) {
   const kept = ${made};
   ${given}

@@ -1,36 +1,9 @@
-import type { TSESLint } from '@typescript-eslint/utils';
-import { parseForESLint } from '@typescript-eslint/parser';
-import { SourceCode } from 'eslint';
 import { describe, expect, it } from 'vitest';
 import { moduleShapeOf } from '../../src/clients/index.js';
 import { FileIndex } from '../../src/model/file-index.js';
 import { Origins } from '../../src/model/origins.js';
 import { relevanceIn, type Relevance } from '../../src/model/relevance.js';
-import { childrenOf } from '../../src/model/syntax.js';
-
-/** A file as ESLint gives it to rules. */
-function sourceOf(text: string): TSESLint.SourceCode {
-  const { ast, scopeManager, visitorKeys } = parseForESLint(text, {
-    range: true,
-    loc: true,
-    tokens: true,
-    comment: true,
-  });
-  const source = new SourceCode({
-    text,
-    ast,
-    scopeManager,
-    visitorKeys,
-  } as never) as unknown as TSESLint.SourceCode;
-  const stack = [source.ast as Parameters<typeof childrenOf>[0]];
-  for (let node = stack.pop(); node; node = stack.pop()) {
-    for (const child of childrenOf(node, source.visitorKeys)) {
-      (child as { parent: unknown }).parent = node;
-      stack.push(child);
-    }
-  }
-  return source;
-}
+import { sourceOf } from '../source-of.js';
 
 const namesOf = ({ functions }: Relevance): string[] =>
   [...functions].flatMap(({ id }) => (id ? [id.name] : []));

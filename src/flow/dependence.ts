@@ -1,0 +1,241 @@
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { isWritten, someNode, walk } from '../model/bindings.js';
+import { isCount, stepAt } from '../model/counters.js';
+import { isRecorder } from '../model/sinks.js';
+import { memberName, unwrapped, wrapped, isComparison } from '../model/syntax.js';
+import { byText, errorsIn, type Unknown, union, unknown } from '../model/value.js';
+import { sourceOf } from './aliases.js';
+import { spelledPath } from './calls.js';
+import { evaluate } from './expressions.js';
+import type { Interpreter, Variable } from './interpreter.js';
+import { type Outcome, valued } from './outcome.js';
+import { contains } from './sites.js';
+import type { State } from './state.js';
+
+/*
+ * A condition that the analysis cannot decide goes both ways. That proves something only where the answer does not depend on the error:
+ * otherwise the program may take just the right way for each row. So such a condition judges the error, and nothing is reported for it.
+ */
+
+/** A variable or `this` where it is used, with the fields that are taken of it there. */
+interface Access {
+  /** Undefined for `this`. */
+  readonly root: Variable | undefined;
+  readonly path: readonly string[];
+  /** The root with its fields. */
+  readonly node: TSESTree.Node;
+}
+
+/**
+ * The errors on which an undecided condition depends: it is computed from them (data dependence), or from what their handlers have
+ * changed (control dependence).
+ *
+ * @param answer - What the condition has given.
+ */
+export function dependedOn(
+  it: Interpreter,
+  state: State,
+  condition: TSESTree.Node,
+  answer: Unknown,
+): readonly string[] {
+  const errors = state
+    .factsOf('error')
+    .filter(([id, { handler, judged }]) => handler && !judged && it.sourceOf(id)?.table);
+  if (errors.length === 0 || answer.isTraced === true) return [];
+  const node = condition.type === T.SwitchCase ? condition.parent.discriminant : condition;
+  const reads = readBy(it, state, node);
+  const hasLimit = isThreshold(it, it.origins.bindings.spelledOut(node));
+  const isComputedFrom = (error: string): boolean =>
+    reads.some((read) => {
+      const value = read.root && state.get(read.root);
+      if (!value || !errorsIn(value).includes(error)) return false;
+      if (value.kind === 'error' || value.kind === 'error-field')
+        return !answer.judged.includes(byText(error)) && !isText(read);
+      if (value.kind === 'object' && read.path[0] !== undefined) return false;
+      return (
+        !hasLimit &&
+        (value.kind !== 'unknown' || (!answer.judged.includes(byText(error)) && !sourceOf(it, read.root)))
+      );
+    });
+  const isLeftBy = (handler: TSESTree.Node): boolean =>
+    !hasLimit &&
+    !it.handling.some((active) => active.node === handler) &&
+    changedBy(it, handler).some(
+      // In the same loop, what a handler counts or keeps is about the next turn.
+      (change) =>
+        reads.some((read) => overlap(change, read)) &&
+        (stops(change) || !it.loops.some((loop) => contains(loop, handler))),
+    );
+  return errors.flatMap(([id, { handler }]) =>
+    isComputedFrom(id) || (handler && isLeftBy(handler)) ? [id] : [],
+  );
+}
+
+/**
+ * Evaluates what becomes the value of something larger as it is: a last operand, a branch of `?:`, a function's result. Of
+ * `error.retriable && attempt < 3` only the second part is undecided, and that does not depend on the error.
+ */
+export function traced(it: Interpreter, node: TSESTree.Node, state: State): readonly Outcome[] {
+  return evaluate(it, node, state).map((o) => {
+    const { value } = o;
+    if (
+      o.how !== 'value' ||
+      value.kind !== 'unknown' ||
+      value.isTraced === true ||
+      o.state.factsOf('error').length === 0
+    )
+      return o;
+    const judged = union(value.judged, dependedOn(it, o.state, node, value));
+    return valued(o.state, {
+      ...value,
+      ...unknown(value.text, value.varies, value.holds, judged),
+      isTraced: true,
+    });
+  });
+}
+
+/** The errors whose handlers have set a status that some code behind them reads: `catch { ok = false; } return ok;`. */
+export function flaggedIn(it: Interpreter, state: State, code: TSESTree.Node): readonly string[] {
+  return state.factsOf('error').flatMap(([id, { handler, surfaced }]) => {
+    if (surfaced || !handler || handler.range[1] > code.range[0]) return [];
+    const isStatus = ({ node: { parent } }: Access): boolean =>
+      parent?.type === T.AssignmentExpression &&
+      parent.operator === '=' &&
+      it.origins.valueOf(parent.right).kind === 'literal';
+    const flags = changedBy(it, handler).filter(isStatus);
+    return flags.some((flag) => readBy(it, state, code).some((read) => read.root && overlap(flag, read)))
+      ? [id]
+      : [];
+  });
+}
+
+/** The errors in the lists that some code reads. */
+export function listedIn(state: State, code: TSESTree.Node): readonly string[] {
+  return state.variables.flatMap(({ variable, value }) =>
+    value.kind === 'list' &&
+    !value.plain &&
+    variable.references.some(({ identifier }) => contains(code, identifier) && isIndexed(identifier))
+      ? errorsIn(value)
+      : [],
+  );
+}
+
+function isIndexed(list: TSESTree.Node): boolean {
+  const { parent } = wrapped(list);
+  return parent?.type === T.MemberExpression && parent.computed;
+}
+
+/** What an expression reads, by whatever constants and parameters. */
+export function readBy(it: Interpreter, state: State, expression: TSESTree.Node): readonly Access[] {
+  const reads: Access[] = [];
+  const expressions = new Set([expression]);
+  // A set is gone through to its end, with what is added meanwhile.
+  for (const node of expressions) {
+    for (const access of accessesIn(it, node)) {
+      reads.push(access);
+      const { root } = access;
+      const kind = root && state.get(root)?.kind;
+      if (
+        !root ||
+        !it.origins.bindings.isLocal(root) ||
+        kind === 'error' ||
+        kind === 'api' ||
+        kind === 'function'
+      )
+        continue;
+      const source = sourceOf(it, root);
+      if (source && isText({ ...access, path: source.path })) continue;
+      if (
+        source &&
+        (kind !== 'object' || access.path.length === 0 || source.node.type !== T.ObjectExpression)
+      )
+        expressions.add(source.node);
+    }
+  }
+  return reads;
+}
+
+const accesses = new WeakMap<TSESTree.Node, readonly Access[]>();
+
+function accessesIn(it: Interpreter, code: TSESTree.Node): readonly Access[] {
+  const known = accesses.get(code);
+  if (known) return known;
+  const found: Access[] = [];
+  walk(code, it.sourceCode.visitorKeys, (at) => {
+    const root = it.origins.bindings.variableOf(at);
+    if (root ? root.defs.length === 0 : at.type !== T.ThisExpression) return;
+    const path: string[] = [];
+    let node = wrapped(at);
+    for (
+      let { parent } = node;
+      parent?.type === T.MemberExpression && parent.object === node;
+      { parent } = node
+    ) {
+      const name = memberName(parent);
+      if (name === undefined || isCalled(parent) || isCount(parent)) break;
+      path.push(name);
+      node = wrapped(parent);
+    }
+    found.push({ root, path, node });
+  });
+  accesses.set(code, found);
+  return found;
+}
+
+const isCalled = (node: TSESTree.Node): boolean =>
+  node.parent?.type === T.CallExpression && node.parent.callee === node;
+
+/** Whether only the text of an error is read, which every error has. */
+const isText = ({ path, node: { parent } }: Access): boolean =>
+  path.includes('message') ||
+  path.includes('stack') ||
+  parent?.type === T.TemplateLiteral ||
+  (parent?.type === T.CallExpression && spelledPath(parent.callee).join() === 'String');
+
+/** What a handler assigns, or tells something by a method that is no logger's. What changes an item changes its list. */
+function changedBy(it: Interpreter, handler: TSESTree.Node): readonly Access[] {
+  if (handler.type === T.CallExpression) return [];
+  return accessesIn(it, handler).flatMap((access) => {
+    const { root, node, path } = access;
+    const member =
+      node.parent?.type === T.MemberExpression && node.parent.object === node ? node.parent : undefined;
+    const isTold =
+      member !== undefined &&
+      (root !== undefined || path.length > 0) &&
+      isCalled(member) &&
+      wrapped(member.parent).parent?.type === T.ExpressionStatement &&
+      !isRecorder(spelledPath(member), it.settings);
+    if ((!isTold && !isWritten(member ?? node)) || stepAt(node)?.isUp === false) return [];
+    const loop = root?.defs[0]?.parent?.parent;
+    return loop?.type === T.ForOfStatement ? [access, ...accessesIn(it, loop.right)] : [access];
+  });
+}
+
+/** Whether a change is one by which a loop is told to end: `job.running = false`, `controller.abort()`. */
+const stops = ({ node: { parent }, path }: Access): boolean =>
+  parent?.type === T.MemberExpression
+    ? /^(abort|stop|cancel)$/.test(memberName(parent) ?? '')
+    : path.length > 0 &&
+      parent?.type === T.AssignmentExpression &&
+      parent.operator === '=' &&
+      parent.right.type === T.Literal;
+
+const overlap = (a: Access, b: Access): boolean =>
+  a.root === b.root && a.path.every((name, index) => (b.path[index] ?? name) === name);
+
+/** Whether a condition asks if a number has reached a limit, and not if there is anything: it lets the first failure pass. */
+function isThreshold(it: Interpreter, node: TSESTree.Node): boolean {
+  if (!isComparison(node)) return false;
+  const sides = [node.left, node.right].map(unwrapped);
+  if (sides.some((side) => side.type === T.Literal && side.value === 0)) return false;
+  return (
+    /^[<>]/.test(node.operator) ||
+    someNode(
+      node,
+      it.sourceCode.visitorKeys,
+      (at) =>
+        isCount(at) ||
+        it.origins.bindings.variableOf(at)?.references.some(({ identifier }) => stepAt(identifier)) === true,
+    )
+  );
+}

@@ -1,0 +1,64 @@
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { isSamePlace, memberName, unwrapped, wrapped } from './syntax.js';
+
+/** A change of a number by what it was: `n++`, `n -= 1`, `n = n * 2`. */
+export interface Step {
+  readonly counter: TSESTree.Node;
+  readonly isUp: boolean;
+  /** By how much; undefined for `++` and `--`. */
+  readonly by: TSESTree.Node | undefined;
+}
+
+/** The step that an expression takes, however it is spelled; undefined for any other node. */
+export function stepOf(node: TSESTree.Node): Step | undefined {
+  if (node.type === T.UpdateExpression)
+    return { counter: unwrapped(node.argument), isUp: node.operator === '++', by: undefined };
+  if (node.type !== T.AssignmentExpression) return undefined;
+  const counter = unwrapped(node.left);
+  if (/^[-+*]=$/.test(node.operator)) return { counter, isUp: node.operator !== '-=', by: node.right };
+  const sum = unwrapped(node.right);
+  if (node.operator !== '=' || sum.type !== T.BinaryExpression || !/^[-+*]$/.test(sum.operator))
+    return undefined;
+  if (isSamePlace(counter, sum.left)) return { counter, isUp: sum.operator !== '-', by: sum.right };
+  return sum.operator !== '-' && isSamePlace(counter, sum.right)
+    ? { counter, isUp: true, by: sum.left }
+    : undefined;
+}
+
+/** The step whose counter a node is. */
+export function stepAt(use: TSESTree.Node): Step | undefined {
+  const { parent } = wrapped(use);
+  const step = parent && stepOf(parent);
+  return step?.counter === use ? step : undefined;
+}
+
+/** Whether a node reads how many items something has. */
+export function isCount(node: TSESTree.Node): node is TSESTree.MemberExpression {
+  const name = node.type === T.MemberExpression ? memberName(node) : undefined;
+  return name === 'length' || name === 'size';
+}
+
+/** The operator that says the same when the operands change places. */
+export const mirrored = (operator: string): string =>
+  operator.replace(/^[<>](?==?$)/, (order) => (order === '<' ? '>' : '<'));
+
+/** A loop that goes through a list by position. */
+export interface IndexLoop {
+  readonly index: TSESTree.Identifier;
+  readonly list: TSESTree.Node;
+}
+
+/** What `for (...; i < list.length; i++)` goes through; undefined for any other node. */
+export function indexLoopOf(node: TSESTree.Node): IndexLoop | undefined {
+  if (node.type !== T.ForStatement || node.test?.type !== T.BinaryExpression || !node.update)
+    return undefined;
+  const { left, right, operator } = node.test;
+  const [index, count] = operator === '>' ? [right, left] : [left, right];
+  const step = /^[<>]$/.test(operator) ? stepOf(node.update) : undefined;
+  return step?.isUp === true &&
+    index.type === T.Identifier &&
+    isSamePlace(step.counter, index) &&
+    isCount(count)
+    ? { index, list: count.object }
+    : undefined;
+}

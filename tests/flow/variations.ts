@@ -1,0 +1,59 @@
+import { expect, it } from 'vitest';
+import { lint } from '../lint.js';
+
+const UNSEEN = `import { library, classify, policy, sleep, _ } from './elsewhere.js';`;
+
+/** A producer of kafkajs, a guarded abort, and a transaction that is handled rightly. */
+export const KAFKAJS = `${UNSEEN}
+import { Kafka, KafkaJSError, KafkaJSNumberOfRetriesExceeded } from 'kafkajs';
+const kafka = new Kafka({ brokers: ['b'] });
+const make = () => kafka.producer({ transactionalId: 't', idempotent: true, maxInFlightRequests: 1 });
+let producer = make();
+const undo = (tx) => tx.abort().catch(console.warn);
+async function write(messages) {
+  const tx = await producer.transaction();
+  try {
+    await tx.send({ topic: 't', messages });
+  } catch (error) {
+    await undo(tx);
+    throw error;
+  }
+  await tx.commit();
+}`;
+
+/** A producer of node-rdkafka with its operations promisified. */
+export const RDKAFKA = `${UNSEEN}
+import { promisify } from 'node:util';
+import Kafka from 'node-rdkafka';
+const { ERRORS } = Kafka.CODES;
+const producer = new Kafka.Producer({ 'transactional.id': 't' });
+const init = promisify(producer.initTransactions.bind(producer));
+const begin = promisify(producer.beginTransaction.bind(producer));
+const commit = promisify(producer.commitTransaction.bind(producer));
+const abort = promisify(producer.abortTransaction.bind(producer));`;
+
+/** A program with some of its parts left open. */
+type Template = (...parts: string[]) => string;
+
+function itFinds(
+  title: string,
+  rules: readonly string[],
+  program: Template,
+  variations: readonly string[][],
+): void {
+  for (const parts of variations) {
+    it(`${title}: ${parts.join(' ').replaceAll(/\s+/g, ' ')}`, () => {
+      expect([...new Set(lint(program(...parts), 'program.ts').map(({ rule }) => rule))]).toEqual(rules);
+    });
+  }
+}
+
+/** Tests that no rule reports any of the variations of a program. */
+export function itLeavesAlone(program: Template, variations: readonly string[][]): void {
+  itFinds('is left alone', [], program, variations);
+}
+
+/** Tests that one rule, and no other, reports each of the variations of a program. */
+export function itReports(rule: string, program: Template, variations: readonly string[][]): void {
+  itFinds(`is reported by ${rule}`, [rule], program, variations);
+}
