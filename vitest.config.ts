@@ -10,5 +10,7 @@ export default defineConfig({
     hookTimeout: 60_000,
     // By itself it leaves one of two cores idle.
     maxWorkers: 2,
+    // Runs and analyses leave much short-lived garbage: with Node's own young generation they take a quarter longer.
+    execArgv: ['--max-semi-space-size=64'],
   },
 });
