@@ -1,5 +1,4 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { spelledPath } from '../flow/calls.js';
 import {
   enclosingClass,
   enclosingFunction,
@@ -7,6 +6,7 @@ import {
   staticName,
   unwrapped,
   type FunctionNode,
+  spelledPath,
 } from '../model/syntax.js';
 import { ownFunction } from './handler-deeds.js';
 import { enclosingTry } from './statements.js';

@@ -1,5 +1,4 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { spelledPath } from '../flow/calls.js';
 import {
   enclosingFunction,
   isFunction,
@@ -7,6 +6,7 @@ import {
   memberName,
   unwrapped,
   type FunctionNode,
+  spelledPath,
 } from '../model/syntax.js';
 import { someNode } from '../model/bindings.js';
 import type { Operation } from '../taxonomy/index.js';

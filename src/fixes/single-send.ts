@@ -1,5 +1,4 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { spelledPath } from '../flow/calls.js';
 import { contains } from '../flow/sites.js';
 import { someNode } from '../model/bindings.js';
 import {
@@ -10,6 +9,7 @@ import {
   unwrapped,
   type FunctionNode,
   type LoopNode,
+  spelledPath,
 } from '../model/syntax.js';
 import type { Operation } from '../taxonomy/index.js';
 import type { Candidate, Situation } from './candidate.js';

@@ -239,11 +239,11 @@ function execute(
 
 /** Whether code that can run later, outside of the entry being executed, holds the producer and could end its transaction. */
 function hasHolder(it: Interpreter, producer: string): boolean {
-  const made = it.origins.madeAt(producer);
+  const made = it.origins.producers.madeAt(producer);
   if (!made) return true;
   // What goes on with a transaction that an earlier call has begun leaves its own to later calls of what ends it.
   const isContinued = it.continued.has(producer);
-  for (const call of it.origins.enders(producer)) {
+  for (const call of it.origins.producers.enders(producer)) {
     let at: TSESTree.Node | undefined = call;
     let inside = false;
     while (at) {

@@ -11,8 +11,8 @@ import {
   type FunctionNode,
   isSamePlace,
   isComparison,
+  spelledPath,
 } from '../model/syntax.js';
-import { spelledPath } from './calls.js';
 import { contains } from './sites.js';
 import { steers } from './steering.js';
 

@@ -2,7 +2,7 @@ import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { foreignOperationOf } from '../clients/index.js';
 import { isNamed } from '../model/settings.js';
 import { isRecorder } from '../model/sinks.js';
-import { enclosingClass, memberName, unwrapped } from '../model/syntax.js';
+import { enclosingClass, memberName, unwrapped, spelledPath } from '../model/syntax.js';
 import {
   type FunctionValue,
   type Value,
@@ -32,23 +32,6 @@ import { takenFrom } from './rounds.js';
 import type { State } from './state.js';
 import { dropped } from './statements.js';
 import { escape, givenLists, opaque } from './unseen-calls.js';
-
-/** The names a callee is spelled with: `this.logger.error` is `['this', 'logger', 'error']`. */
-export function spelledPath(node: TSESTree.Node): string[] {
-  const at = unwrapped(node);
-  switch (at.type) {
-    case T.Identifier:
-      return [at.name];
-    case T.ThisExpression:
-      return ['this'];
-    case T.MemberExpression:
-      return [...spelledPath(at.object), memberName(at) ?? '?'];
-    case T.CallExpression:
-      return [...spelledPath(at.callee)];
-    default:
-      return ['?'];
-  }
-}
 
 /** The method of a base class in the file that `super.name` is. */
 function inheritedMethod(it: Interpreter, callee: TSESTree.MemberExpression): FunctionValue | undefined {

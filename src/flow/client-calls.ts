@@ -1,6 +1,7 @@
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { MethodMember } from '../clients/index.js';
 import { resultOf, shapeOf } from '../model/api.js';
+import { madeFor } from '../model/factories.js';
 import { isAwaited } from '../model/syntax.js';
 import {
   type MemberValue,
@@ -95,7 +96,7 @@ export function callMember(
     return merged([valued(going, value), ...fails]);
   }
   if (operation === 'create') {
-    const result = resultOf(callee, member, it.idOf(node));
+    const result = madeFor(it.origins, resultOf(callee, member, it.idOf(node)), it.frame.call);
     it.operations.add(node);
     return [valued(it.created(going, result, node), result)];
   }

@@ -1,15 +1,15 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { isCount, mirrored } from '../model/counters.js';
-import { memberName, unwrapped, type ClassNode } from '../model/syntax.js';
+import { memberName, unwrapped, type ClassNode, spelledPath } from '../model/syntax.js';
 import { type Value, errorsIn, literal, textOf, truthOf, union, unknown, variesOf } from '../model/value.js';
 import { isCanonicalName } from '../taxonomy/index.js';
 import { OPPOSITES, comparisonText, countTest } from './asked.js';
-import { spelledPath } from './calls.js';
 import { declaredCategory } from './declared-errors.js';
 import { answersOf, askedOfOwn, fieldEquals, record } from './error-tests.js';
-import { fieldIn, isInstance, splitBy } from './errors.js';
+import { fieldIn, isInstance, splitBy, hasField } from './errors.js';
 import { composed, evaluate, evaluateAll } from './expressions.js';
 import type { Interpreter } from './interpreter.js';
+import { member } from './members.js';
 import { type Outcome, chain, valued } from './outcome.js';
 import type { State } from './state.js';
 import { accountedFor } from './progress.js';
@@ -48,6 +48,11 @@ export function binary(it: Interpreter, node: TSESTree.BinaryExpression, state: 
       case 'in':
         if (right.kind === 'error' && left.kind === 'literal') {
           const source = it.sourceOf(right.error);
+          // What is no field of the tables is there where reading it gives something.
+          if (source?.table && !hasField(source.table, String(left.value)))
+            return member(it, s, right, String(left.value), node).map((o) =>
+              valued(o.state, literal(o.value.kind !== 'nil' && o.value.kind !== 'error-field')),
+            );
           if (source?.table)
             return answersOf(
               splitBy(

@@ -1,6 +1,7 @@
 import type { TSESTree } from '@typescript-eslint/utils';
 import { apiOf } from '../model/api.js';
-import { constructorOf } from '../model/syntax.js';
+import { madeFor } from '../model/factories.js';
+import { constructorOf, spelledPath } from '../model/syntax.js';
 import {
   type FunctionValue,
   type ListValue,
@@ -19,7 +20,7 @@ import {
   variesOf,
 } from '../model/value.js';
 import { WRAPPER_CLASS } from '../model/wrapper-modules.js';
-import { executed, markOf, owing, spelledPath } from './calls.js';
+import { executed, markOf, owing } from './calls.js';
 import { evaluate, evaluateAll } from './expressions.js';
 import { callFunction } from './functions.js';
 import { initialised } from './instances.js';
@@ -75,7 +76,7 @@ function constructed(
   switch (callee.kind) {
     case 'member':
       if (callee.member.is === 'class') {
-        const made = apiOf(callee.client, callee.member.constructs, id);
+        const made = madeFor(it.origins, apiOf(callee.client, callee.member.constructs, id), it.frame.call);
         if (callee.member.operation === 'create') it.operations.add(node);
         return [valued(it.created(state, made, node), made)];
       }

@@ -2,10 +2,9 @@ import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { isWritten, someNode, walk } from '../model/bindings.js';
 import { isCount, stepAt } from '../model/counters.js';
 import { isRecorder } from '../model/sinks.js';
-import { memberName, unwrapped, wrapped, isComparison } from '../model/syntax.js';
+import { memberName, unwrapped, wrapped, isComparison, spelledPath } from '../model/syntax.js';
 import { byText, errorsIn, type Unknown, union, unknown } from '../model/value.js';
 import { sourceOf } from './aliases.js';
-import { spelledPath } from './calls.js';
 import { evaluate } from './expressions.js';
 import type { Interpreter, Variable } from './interpreter.js';
 import { type Outcome, valued } from './outcome.js';
@@ -38,9 +37,7 @@ export function dependedOn(
   condition: TSESTree.Node,
   answer: Unknown,
 ): readonly string[] {
-  const errors = state
-    .factsOf('error')
-    .filter(([id, { handler, judged }]) => handler && !judged && it.sourceOf(id)?.table);
+  const errors = state.factsOf('error').filter(([id, { judged }]) => !judged && it.sourceOf(id)?.table);
   if (errors.length === 0 || answer.isTraced === true) return [];
   const node = condition.type === T.SwitchCase ? condition.parent.discriminant : condition;
   const reads = readBy(it, state, node);

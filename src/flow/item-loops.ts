@@ -2,8 +2,7 @@ import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { someNode } from '../model/bindings.js';
 import { indexLoopOf } from '../model/counters.js';
 import { isPause, isRecorder } from '../model/sinks.js';
-import { isFunction, type LoopNode, isComparison } from '../model/syntax.js';
-import { spelledPath } from './calls.js';
+import { isFunction, type LoopNode, isComparison, spelledPath } from '../model/syntax.js';
 import type { Interpreter, Variable } from './interpreter.js';
 import { contains } from './sites.js';
 

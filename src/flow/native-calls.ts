@@ -1,6 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { isPure, isRandom, keepsArguments, policyOf } from '../model/natives.js';
 import { promisified } from '../model/origins.js';
+import { spelledPath } from '../model/syntax.js';
 import {
   type NativeValue,
   type ObjectValue,
@@ -22,7 +23,7 @@ import {
   variesOf,
   changingWith,
 } from '../model/value.js';
-import { callOwn, dispatch, spelledPath, taken } from './calls.js';
+import { callOwn, dispatch, taken } from './calls.js';
 import { branch } from './conditions.js';
 import { record } from './error-tests.js';
 import { findsBy, splitBy } from './errors.js';

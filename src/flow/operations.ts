@@ -151,5 +151,7 @@ export function isTransactional(
   of: { readonly client: ClientId; readonly producer: string },
 ): boolean {
   if (profileOf(of.client).behaviour.operationsOn === 'handle') return true;
-  return state.fact('transaction', `tx:${of.producer}`) !== undefined || it.origins.begins(of.producer);
+  return (
+    state.fact('transaction', `tx:${of.producer}`) !== undefined || it.origins.producers.begins(of.producer)
+  );
 }

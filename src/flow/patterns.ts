@@ -234,7 +234,7 @@ export function typed(
   at: TSESTree.Node,
 ): Value {
   if (!annotation || value.kind !== 'unknown' || value.holds.length > 0) return value;
-  const typed = it.origins.typed(typeExpressionOf(annotation.typeAnnotation), `typed:${it.idOf(at)}`);
+  const typed = it.origins.types.valueOf(typeExpressionOf(annotation.typeAnnotation), `typed:${it.idOf(at)}`);
   return typed?.kind === 'api' || (typed?.kind === 'promise' && typed.value.kind === 'api')
     ? changingWith(typed, value.text.endsWith(')') ? it.turns.toSorted() : value.varies)
     : value;

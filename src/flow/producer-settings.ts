@@ -25,7 +25,7 @@ export function producerSettings(it: Interpreter): void {
   }
   if (unseen.size === 0) return;
   // Transactions begin on a producer that comes from somewhere: one that the file makes for them, and that begins none here, may be it.
-  for (const id of it.origins.created()) {
+  for (const id of it.origins.producers.created()) {
     const producer = begun.has(id) ? undefined : making(it, id, 0);
     const begin = producer && unseen.get(producer.client);
     if (begin) judgeIds(it, producer, begin);
@@ -62,7 +62,7 @@ type Creation = TSESTree.CallExpression | TSESTree.NewExpression;
 
 function making(it: Interpreter, id: string, depth = 4): Making | undefined {
   const { origins } = it;
-  const node = origins.creationOf(id);
+  const node = origins.producers.creationOf(id);
   // A property of the thing that made it: `client.producer`.
   if (!node)
     return id.includes('.') && depth > 0
@@ -120,7 +120,7 @@ function settingsAt(
 
 /** The settings of the object that makes producers. */
 function ofKafka(it: Interpreter, { id }: ApiValue): WrittenObject | undefined {
-  const node = it.origins.creationOf(id);
+  const node = it.origins.producers.creationOf(id);
   if (node?.type !== T.NewExpression) return undefined;
   const [argument] = node.arguments;
   return argument ? settingsAt(it, argument, []).written : EMPTY;

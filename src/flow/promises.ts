@@ -2,6 +2,7 @@ import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { walkOwn } from '../model/origins.js';
 import { isNamed } from '../model/settings.js';
 import { isRecorder } from '../model/sinks.js';
+import { spelledPath } from '../model/syntax.js';
 import {
   type PromiseValue,
   type Value,
@@ -17,7 +18,7 @@ import {
   unknown,
   variesOf,
 } from '../model/value.js';
-import { dispatch, spelledPath } from './calls.js';
+import { dispatch } from './calls.js';
 import { callFunction } from './functions.js';
 import { received } from './handlers.js';
 import type { Interpreter } from './interpreter.js';

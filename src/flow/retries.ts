@@ -2,7 +2,6 @@ import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import {
   debtOf,
   errorsIn,
-  holdsOf,
   literal,
   native,
   object,
@@ -22,7 +21,7 @@ import { failedAfterCommit, received } from './handlers.js';
 import type { Interpreter } from './interpreter.js';
 import { awaited } from './promises.js';
 import { advanced } from './turns.js';
-import { escape } from './unseen-calls.js';
+import { escape, judging } from './unseen-calls.js';
 import { isInstance, splitBy } from './errors.js';
 import { chain, merged, thrown, valued, type Outcome } from './outcome.js';
 import type { State } from './state.js';
@@ -43,7 +42,7 @@ function repeat(
   it: Interpreter,
   state: State,
   node: CallNode,
-  bounded: boolean,
+  bounded: boolean | 'once',
   attempt: (state: State) => readonly Outcome[],
   decide: (state: State, error: Value) => Decision,
 ): readonly Outcome[] {
@@ -81,7 +80,7 @@ function repeat(
         const { again, stop } = decide(outcome.state, outcome.value);
         for (const next of again) {
           const isOwn = errorsIn(outcome.value).length === 0;
-          arrive(advanced(it, isOwn ? failedAfterCommit(next) : next, id, node));
+          if (bounded !== 'once') arrive(advanced(it, isOwn ? failedAfterCommit(next) : next, id, node));
           if (bounded) outcomes.push(thrown(next, outcome.value));
         }
         outcomes.push(...stop);
@@ -106,6 +105,15 @@ export const isRetryHelper = (name: string): boolean => name.startsWith('retry:'
 const option = (options: Value | undefined, name: string): Value | undefined =>
   options?.kind === 'object' ? options.fields.get(name) : undefined;
 
+/** The predicate of some options. Options out of view may have one. */
+const predicateOf = (options: Value | undefined, name: string): Value | undefined =>
+  option(options, name) ?? (options?.kind === 'unknown' ? options : undefined);
+
+/** Whether options allow no second attempt. */
+const triesOnce = (options: Value | undefined): boolean =>
+  option(options, 'retries')?.key === literal(0).key ||
+  option(options, 'numOfAttempts')?.key === literal(1).key;
+
 const isEndless = (value: Value | undefined): boolean =>
   (value?.kind === 'unknown' && /Infinity|MAX_SAFE_INTEGER|MAX_VALUE|INFINITELY/.test(value.text)) ||
   (value?.kind === 'literal' &&
@@ -123,10 +131,7 @@ function asks(
   if (predicate?.kind !== 'function') {
     if (predicate === undefined || predicate.kind === 'nil') return always(state);
     // A predicate out of view judges the error.
-    const judged = holdsOf(error).reduce((s, h) => {
-      const fact = h.startsWith('e:') ? s.fact('error', h.slice(2)) : undefined;
-      return fact ? s.withFact(h.slice(2), { ...fact, judged: true }) : s;
-    }, state);
+    const judged = judging(state, errorsIn(error));
     return { again: [judged], stop: [thrown(judged, error)] };
   }
   const again: State[] = [];
@@ -211,11 +216,12 @@ export function retryHelper(
   const id = it.idOf(node);
   const retries =
     option(options, 'retries') ?? option(options, 'numOfAttempts') ?? option(options, 'maxAttempts');
-  const bounded = !isEndless(retries) && !isEndless(option(options, 'forever'));
+  const bounded =
+    !isEndless(retries) && !isEndless(option(options, 'forever')) && (triesOnce(options) ? 'once' : true);
   switch (name) {
     case 'retry:p-retry': {
       const failed = option(options, 'onFailedAttempt');
-      const should = option(options, 'shouldRetry');
+      const should = predicateOf(options, 'shouldRetry');
       return repeat(
         it,
         state,
@@ -275,7 +281,7 @@ export function retryHelper(
           : o,
       );
     case 'retry:exponential-backoff': {
-      const ask = option(options, 'retry');
+      const ask = predicateOf(options, 'retry');
       return repeat(
         it,
         state,
@@ -286,7 +292,7 @@ export function retryHelper(
       );
     }
     default: {
-      const ask = option(options, 'retryIf');
+      const ask = predicateOf(options, 'retryIf');
       return repeat(
         it,
         state,

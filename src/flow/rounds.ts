@@ -1,9 +1,8 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { indexLoopOf, stepAt } from '../model/counters.js';
 import { hashOf } from '../model/hash.js';
-import { memberName, unwrapped } from '../model/syntax.js';
+import { memberName, unwrapped, spelledPath } from '../model/syntax.js';
 import { type Value, textOf, union, type Unknown } from '../model/value.js';
-import { spelledPath } from './calls.js';
 import { readBy } from './dependence.js';
 import type { Interpreter, Variable } from './interpreter.js';
 import { contains } from './sites.js';

@@ -2,8 +2,7 @@ import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { isMutator } from '../model/bindings.js';
 import type { Origins } from '../model/origins.js';
 import { isPause, isRecorder, isAssertion, isRescue } from '../model/sinks.js';
-import { isFunction, unwrapped } from '../model/syntax.js';
-import { spelledPath } from './calls.js';
+import { isFunction, unwrapped, spelledPath } from '../model/syntax.js';
 
 /** Whether a condition decides on more than what is written down and how long is waited. */
 export function steers(origins: Origins, condition: TSESTree.Node, depth = 3): boolean {

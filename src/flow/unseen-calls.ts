@@ -9,7 +9,7 @@ import {
   isUnreachable,
   isRenewal,
 } from '../model/sinks.js';
-import { isAwaited } from '../model/syntax.js';
+import { isAwaited, spelledPath } from '../model/syntax.js';
 import {
   PATTERN,
   byText,
@@ -32,7 +32,7 @@ import {
   variesOf,
   type Unknown,
 } from '../model/value.js';
-import { calledBack, spelledPath } from './calls.js';
+import { calledBack } from './calls.js';
 import { isOwnError } from './comparisons.js';
 import { someOrNone, countsOf } from './conditions.js';
 import type { Interpreter, Variable } from './interpreter.js';

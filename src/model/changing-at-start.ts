@@ -38,7 +38,7 @@ export function changesAtStart(origins: Origins, expression: TSESTree.Node, dept
     case T.TemplateLiteral:
       return node.expressions.some(changes);
     case T.BinaryExpression:
-      return node.operator === '+' && (changes(node.left) || changes(node.right));
+      return /^[-+*/%|]$/.test(node.operator) && (changes(node.left) || changes(node.right));
     case T.UnaryExpression:
     case T.AwaitExpression:
     case T.SpreadElement:
@@ -91,6 +91,12 @@ function nameChanges(origins: Origins, name: TSESTree.Identifier, changes: Readi
   // `const { pid } = process`
   if (node.type === T.VariableDeclarator || node.type === T.ImportSpecifier) {
     const value = origins.variableValue(variable);
+    if (
+      node.type === T.VariableDeclarator &&
+      node.id.type === T.ArrayPattern &&
+      node.init?.type === T.CallExpression
+    )
+      return origins.valueOf(node.init).kind !== 'list' && changes(node.init);
     return value.kind === 'native' && OF_THE_PROCESS.has(value.name);
   }
   if (!isFunction(node)) return false;
@@ -103,7 +109,9 @@ function callChanges(origins: Origins, node: TSESTree.CallExpression, changes: R
   if (callee.kind === 'native') {
     if (isRandom(callee.name)) return true;
     return (
-      /^(String|Number|Buffer\.from|JSON\.stringify|pure)$/.test(callee.name) && changes(node.arguments[0])
+      /^(String|Number|Math\.(floor|round|ceil|trunc)|Buffer\.from|JSON\.stringify|pure)$/.test(
+        callee.name,
+      ) && changes(node.arguments[0])
     );
   }
   if (callee.kind === 'function') {

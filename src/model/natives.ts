@@ -92,6 +92,9 @@ export function nativeMember(owner: string, name: string): string | undefined {
     return 'process.exit';
   }
   if (owner === 'process' && name === 'nextTick') return 'later';
+  if (owner === 'globalThis') return nativeGlobal(name);
+  if ((owner === 'process.hrtime' && name === 'bigint') || (owner === 'performance' && name === 'now'))
+    return 'random';
   if (globals.has(owner)) return `${owner}.${name}`;
   return undefined;
 }
@@ -133,6 +136,8 @@ const globalFunctions: Readonly<Record<string, string>> = {
   structuredClone: 'pure',
   encodeURIComponent: 'pure',
   require: 'require',
+  globalThis: 'globalThis',
+  performance: 'performance',
   TypeError: 'Error',
   RangeError: 'Error',
   SyntaxError: 'Error',

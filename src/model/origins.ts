@@ -1,8 +1,11 @@
+import { DeclaredTypes } from './declared-types.js';
+import { madeFor } from './factories.js';
 import { handedTo } from './handlers.js';
 import { isFieldName, isLent } from './own-errors.js';
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
 import { profileOf, type ClientId } from '../clients/index.js';
 import { apiMemberOf, apiOf, moduleValue, resultOf, type ModuleLookup } from './api.js';
+import { ProducerSurvey } from './producer-survey.js';
 import { NO_SETTINGS, type Settings } from './settings.js';
 import { passedTo, WRAPPER_CLASS, wrapperInstance } from './wrapper-modules.js';
 import { Bindings, isWritten, walk } from './bindings.js';
@@ -21,13 +24,7 @@ import {
   type ConstructorNode,
   type FunctionNode,
 } from './syntax.js';
-import {
-  fieldsOf,
-  typeExpressionOf,
-  typeTagsOf,
-  type TypeExpression,
-  type TypeTag,
-} from './type-expression.js';
+import { typeExpressionOf } from './type-expression.js';
 import {
   anyNumberOf,
   api,
@@ -56,11 +53,12 @@ export class Origins {
   readonly bindings: Bindings;
   readonly index: FileIndex;
   readonly relevance: Relevance;
-  /** Calls of each function of the file by its name or member name, to find what a parameter can be. */
+  readonly types: DeclaredTypes;
+  readonly producers = new ProducerSurvey(this);
   readonly #exportedNames = new Set<string>();
   readonly #prototypes = new Map<FunctionNode, Map<string, TSESTree.Expression>>();
   /** The classes that fill fields by names that they compute. */
-  readonly #filledByKey = new Set<ConstructorNode>();
+  readonly filledByKey = new Set<ConstructorNode>();
   readonly #assignedFields = new Map<ConstructorNode, Map<string, TSESTree.Expression[]>>();
   readonly #busy = new Set<object>();
   /** The values of calls, of which a chain would otherwise be evaluated anew at each of its links. */
@@ -68,7 +66,6 @@ export class Origins {
   /** How often a value was asked for while it was being made. */
   #circles = 0;
   readonly #variables = new Map<Variable, Value>();
-  readonly #typedefs = new Map<string, TypeExpression>();
   /**
    * Asked for the value of an expression, a declared name or a type's name that the text does not explain (the type checker's
    * turn); `id` names the value where the node does not.
@@ -82,6 +79,7 @@ export class Origins {
   ) {
     this.bindings = new Bindings(sourceCode);
     this.index = new FileIndex(sourceCode);
+    this.types = new DeclaredTypes(this);
     this.#survey();
     // What a file does not tell of a value, the type checker may.
     const isForeign = settings.types ? (): boolean => false : (name: TSESTree.Node) => this.#isForeign(name);
@@ -121,13 +119,6 @@ export class Origins {
       const [source] = parent?.type === T.CallExpression ? parent.arguments : [];
       if (source?.type === T.Literal) this.#noteClient(String(source.value));
     }
-    for (const comment of this.sourceCode.getAllComments()) {
-      if (comment.value.includes('@')) this.#hasTags = true;
-      if (!comment.value.includes('@typedef')) continue;
-      for (const tag of typeTagsOf(comment.value)) {
-        if (tag.tag === 'typedef' && tag.name !== undefined) this.#typedefs.set(tag.name, tag.type);
-      }
-    }
   }
 
   #surveyAssignment(node: TSESTree.AssignmentExpression): void {
@@ -136,7 +127,7 @@ export class Origins {
     const name = memberName(left);
     if (name === undefined) {
       const owner = left.object.type === T.ThisExpression ? this.constructorAround(node) : undefined;
-      if (owner) this.#filledByKey.add(owner);
+      if (owner) this.filledByKey.add(owner);
       return;
     }
     this.#surveyPrototype(left, name, right);
@@ -346,7 +337,7 @@ export class Origins {
     if (raw !== node && (raw.type === T.TSAsExpression || raw.type === T.TSTypeAssertion)) {
       const inner = this.valueOf(node);
       if (inner.kind !== 'unknown') return inner;
-      return this.typed(typeExpressionOf(raw.typeAnnotation), `@${this.bindings.idOf(raw)}`) ?? inner;
+      return this.types.valueOf(typeExpressionOf(raw.typeAnnotation), `@${this.bindings.idOf(raw)}`) ?? inner;
     }
     switch (node.type) {
       case T.Literal:
@@ -408,7 +399,7 @@ export class Origins {
           }
           const name = staticName(property.key, property.computed);
           if (name === undefined) open = true;
-          else if (property.kind === 'get') fields.set(name, this.#returned(property.value as FunctionNode));
+          else if (property.kind === 'get') fields.set(name, this.returned(property.value as FunctionNode));
           else fields.set(name, this.valueOf(property.value));
         }
         return object(`@${this.bindings.idOf(node)}`, fields, open);
@@ -435,7 +426,7 @@ export class Origins {
             // What the file itself puts into it tells more than its type.
             const isFilled = this.index.names.has(isMap ? 'set' : 'add');
             const type = isFilled ? undefined : node.typeArguments?.params[isMap ? 1 : 0];
-            const item = this.typed(typeExpressionOf(type), `item:${this.bindings.idOf(node)}`);
+            const item = this.types.valueOf(typeExpressionOf(type), `item:${this.bindings.idOf(node)}`);
             return { ...list(item && item.kind !== 'nil' ? [item] : [], true), entries: isMap };
           }
           return isMap && from.entries !== true ? mapOf(from) : from;
@@ -519,7 +510,7 @@ export class Origins {
         }
         return this.#explained(node);
       case 'function':
-        return this.#returned(callee.node);
+        return madeFor(this, this.returned(callee.node), node);
       case 'native': {
         const first = node.arguments[0];
         if (callee.name === 'returns') return callee.args[0] ?? this.#opaque(node);
@@ -543,7 +534,7 @@ export class Origins {
         }
         const made = callee.name === 'Array.from' ? node.arguments[1] : undefined;
         const maker = made && this.valueOf(made);
-        if (maker?.kind === 'function') return list([this.#returned(maker.node)], true);
+        if (maker?.kind === 'function') return list([this.returned(maker.node)], true);
         if (callee.name.startsWith('cockatiel.')) {
           return (
             policyOf(
@@ -569,7 +560,7 @@ export class Origins {
       const [mapper] = node.arguments;
       if (name === 'map' && mapper) {
         const fn = this.valueOf(mapper);
-        if (fn.kind === 'function') return list([this.#returned(fn.node)], true);
+        if (fn.kind === 'function') return list([this.returned(fn.node)], true);
       }
       if (name === 'freeze' && node.arguments[0]) return this.valueOf(node.arguments[0]);
     }
@@ -638,7 +629,7 @@ export class Origins {
   }
 
   /** What a call of a function of the file gives. */
-  #returned(fn: FunctionNode): Value {
+  returned(fn: FunctionNode): Value {
     if (this.#busy.has(fn)) {
       this.#circles++;
       return this.#opaque(fn);
@@ -646,7 +637,10 @@ export class Origins {
     this.#busy.add(fn);
     try {
       const tagged = fn.returnType
-        ? this.typed(typeExpressionOf(fn.returnType.typeAnnotation), `returned:${this.bindings.idOf(fn)}`)
+        ? this.types.valueOf(
+            typeExpressionOf(fn.returnType.typeAnnotation),
+            `returned:${this.bindings.idOf(fn)}`,
+          )
         : undefined;
       const values: Value[] = [];
       if (fn.body.type !== T.BlockStatement) values.push(this.valueOf(fn.body));
@@ -706,14 +700,14 @@ export class Origins {
       }
       if (element.type === T.MethodDefinition) {
         return element.kind === 'get'
-          ? this.#returned(element.value as FunctionNode)
+          ? this.returned(element.value as FunctionNode)
           : this.valueOf(element.value);
       }
       const value = element.value ? this.valueOf(element.value) : undefined;
       const isChanged = !element.readonly && this.#changedMembers().has(name);
       if (value && value.kind !== 'nil' && !(isChanged && value.kind === 'literal'))
         return isChanged ? this.changeable(value) : value;
-      typed = this.typed(typeExpressionOf(element.typeAnnotation?.typeAnnotation), id);
+      typed = this.types.valueOf(typeExpressionOf(element.typeAnnotation?.typeAnnotation), id);
     }
     // `this` of a static method is the class.
     const values = (this.#assignedFields.get(cls)?.get(name) ?? []).map((assigned) => this.valueOf(assigned));
@@ -816,7 +810,7 @@ export class Origins {
           const { parameter: inner } = parameter;
           const target = inner.type === T.AssignmentPattern ? inner.left : inner;
           if (target.name !== name) continue;
-          typed = this.typed(typeExpressionOf(target.typeAnnotation?.typeAnnotation), id);
+          typed = this.types.valueOf(typeExpressionOf(target.typeAnnotation?.typeAnnotation), id);
           if (inner.type === T.AssignmentPattern) values.push(this.valueOf(inner.right));
         }
         continue;
@@ -828,13 +822,13 @@ export class Origins {
       )
         continue;
       if (element.type === T.MethodDefinition) {
-        if (element.kind === 'get') values.push(this.#returned(element.value as FunctionNode));
+        if (element.kind === 'get') values.push(this.returned(element.value as FunctionNode));
         else if (element.kind === 'method' && isFunction(element.value))
           values.push(this.functionValue(element.value));
       } else if (element.type === T.PropertyDefinition || element.type === T.AccessorProperty) {
         typed =
-          this.typed(typeExpressionOf(element.typeAnnotation?.typeAnnotation), id) ??
-          this.#taggedType(element, id);
+          this.types.valueOf(typeExpressionOf(element.typeAnnotation?.typeAnnotation), id) ??
+          this.types.tagged(element, id);
         if (element.value) values.push(this.valueOf(element.value));
       }
     }
@@ -923,18 +917,6 @@ export class Origins {
     return changed;
   }
 
-  #taggedType(node: TSESTree.Node, id: string): Value | undefined {
-    const tag = this.#tagsBefore(node).find((t) => t.tag === 'type');
-    return tag && this.typed(tag.type, id);
-  }
-
-  /** Some comment of the file may have a tag. */
-  #hasTags = false;
-  #tagsBefore(node: TSESTree.Node): TypeTag[] {
-    const comment = this.#hasTags ? this.sourceCode.getCommentsBefore(node).at(-1) : undefined;
-    return comment?.value.includes('@') === true ? typeTagsOf(comment.value) : [];
-  }
-
   /** What a variable holds, whenever it is read. */
   variableValue(variable: Variable): Value {
     const known = this.#variables.get(variable);
@@ -980,8 +962,8 @@ export class Origins {
         case 'Variable': {
           const declarator = node as TSESTree.VariableDeclarator;
           if (declarator.id.type === T.Identifier) {
-            typed ??= this.typed(typeExpressionOf(declarator.id.typeAnnotation?.typeAnnotation), id);
-            typed ??= this.#taggedType(declarator.parent, id);
+            typed ??= this.types.valueOf(typeExpressionOf(declarator.id.typeAnnotation?.typeAnnotation), id);
+            typed ??= this.types.tagged(declarator.parent, id);
           }
           if (declarator.init)
             values.push(
@@ -1189,10 +1171,12 @@ export class Origins {
       const bare = parameter.type === T.TSParameterProperty ? parameter.parameter : parameter;
       const target = bare.type === T.AssignmentPattern ? bare.left : bare;
       const annotation = 'typeAnnotation' in target ? target.typeAnnotation?.typeAnnotation : undefined;
-      const tagged = annotation ? undefined : this.#tagOfParameter(fn, target, index);
+      const tagged = annotation ? undefined : this.types.tagOfParameter(fn, target, index);
       const typed =
-        this.typed(annotation ? typeExpressionOf(annotation) : (tagged ?? { is: 'other' }), `param:${id}`) ??
-        (index === 0 ? (passedTo(this, fn) ?? handedTo(this, fn)) : undefined);
+        this.types.valueOf(
+          annotation ? typeExpressionOf(annotation) : (tagged ?? { is: 'other' }),
+          `param:${id}`,
+        ) ?? (index === 0 ? (passedTo(this, fn) ?? handedTo(this, fn)) : undefined);
       const fallback = bare.type === T.AssignmentPattern ? this.valueOf(bare.right) : undefined;
       if (typed) {
         const found = this.destructured(target, typed, variable);
@@ -1214,92 +1198,15 @@ export class Origins {
     const bare = parameter.type === T.TSParameterProperty ? parameter.parameter : parameter;
     const target = bare.type === T.AssignmentPattern ? bare.left : bare;
     const annotation = 'typeAnnotation' in target ? target.typeAnnotation?.typeAnnotation : undefined;
-    const tagged = annotation ? undefined : this.#tagOfParameter(fn, target, fn.params.indexOf(parameter));
+    const tagged = annotation
+      ? undefined
+      : this.types.tagOfParameter(fn, target, fn.params.indexOf(parameter));
     const id = `param:${this.bindings.idOf(parameter)}`;
     return (
-      this.typed(annotation ? typeExpressionOf(annotation) : (tagged ?? { is: 'other' }), id) ??
+      this.types.valueOf(annotation ? typeExpressionOf(annotation) : (tagged ?? { is: 'other' }), id) ??
       (parameter === fn.params[0] ? handedTo(this, fn) : undefined) ??
       this.#argumentValue(fn, fn.params.indexOf(parameter))
     );
-  }
-
-  readonly #givenBy = new Map<string, TSESTree.CallExpression | TSESTree.NewExpression>();
-  #made: Map<string, TSESTree.Node> | undefined;
-  #ended: Map<string, TSESTree.Node[]> | undefined;
-  readonly #begun = new Set<string>();
-  #surveyProducers(): void {
-    this.#made = new Map<string, TSESTree.Node>();
-    this.#ended = new Map<string, TSESTree.Node[]>();
-    const ofUnknown: (TSESTree.CallExpression | TSESTree.NewExpression)[] = [];
-    for (const node of this.index.calls) {
-      if (!this.#mayConcernProducer(node)) continue;
-      const value = this.valueOf(node);
-      const given = value.kind === 'promise' ? value.value : value;
-      if (given.kind === 'api' && given.id === this.bindings.idOf(node)) {
-        this.#givenBy.set(given.id, node);
-        if (given === value) this.#made.set(given.id, node);
-      }
-      const callee = unwrapped(node.callee);
-      if (callee.type !== T.MemberExpression && callee.type !== T.Identifier) continue;
-      const called = this.valueOf(callee);
-      if (called.kind === 'unknown') ofUnknown.push(node);
-      this.#surveyCall(node, called);
-    }
-    for (const node of ofUnknown) this.#surveyFilled(node);
-  }
-
-  /** Notes what a call does to a producer. */
-  #surveyCall(node: TSESTree.Node, called: Value | undefined): void {
-    if (called?.kind !== 'member' || called.member.is !== 'method' || !called.owner) return;
-    const { operation } = called.member;
-    const { id } = called.owner;
-    if (operation === 'begin' || operation === 'init' || operation === 'commit' || operation === 'abort')
-      this.#begun.add(id);
-    if (operation === 'abort' || operation === 'close')
-      this.#ended?.set(id, [...(this.#ended.get(id) ?? []), node]);
-  }
-
-  /** Notes what `this.name()` does where the class takes its producer's methods over by their names, in a loop. */
-  #surveyFilled(node: TSESTree.CallExpression | TSESTree.NewExpression): void {
-    const callee = unwrapped(node.callee);
-    if (callee.type !== T.MemberExpression || callee.object.type !== T.ThisExpression) return;
-    const owner = this.constructorAround(node);
-    const name = memberName(callee);
-    if (!owner || name === undefined || !this.#filledByKey.has(owner)) return;
-    for (const [, made] of this.#made ?? []) {
-      const value = this.constructorAround(made) === owner ? this.valueOf(made) : undefined;
-      if (value?.kind === 'api') this.#surveyCall(node, apiMemberOf(value, name));
-    }
-  }
-
-  /** Whether a call may make a producer or do an operation: it makes an instance, or its callee has a name by which that is done. */
-  #mayConcernProducer({ type, callee }: TSESTree.CallExpression | TSESTree.NewExpression): boolean {
-    if (type === T.NewExpression || this.settings.modules.length > 0 || this.lastResort) return true;
-    const called = unwrapped(callee);
-    const name =
-      called.type === T.Identifier
-        ? called.name
-        : called.type === T.MemberExpression
-          ? memberName(called)
-          : undefined;
-    return name === undefined || this.relevance.names.has(name.replace(/^#/, ''));
-  }
-
-  /** The things of a client's API that calls in the file give. */
-  created(): Iterable<string> {
-    if (!this.#made) this.#surveyProducers();
-    return this.#givenBy.keys();
-  }
-
-  /** The call or `new` in the file that gives a thing of a client's API, awaited or not. */
-  creationOf(id: string): TSESTree.CallExpression | TSESTree.NewExpression | undefined {
-    const node = this.bindings.thingOf(id) as Partial<TSESTree.Node> | undefined;
-    if (node?.type !== T.CallExpression && node?.type !== T.NewExpression) return undefined;
-    const value = this.valueOf(node as TSESTree.CallExpression | TSESTree.NewExpression);
-    const given = value.kind === 'promise' ? value.value : value;
-    return given.kind === 'api' && given.id === id
-      ? (node as TSESTree.CallExpression | TSESTree.NewExpression)
-      : undefined;
   }
 
   /** What the class's own code gives a field: its initialiser and what is assigned to it. */
@@ -1312,35 +1219,6 @@ export class Origins {
         : [],
     );
     return [...initial, ...(this.#assignedFields.get(cls)?.get(name) ?? [])];
-  }
-
-  /** Where a producer of the file is made, or undefined when it comes from elsewhere or is exported. */
-  madeAt(producer: string): TSESTree.Node | undefined {
-    if (!this.#made) this.#surveyProducers();
-    const node = this.#made?.get(producer);
-    if (!node) return undefined;
-    // A producer that the file hands out has a holder out of view.
-    for (let at: TSESTree.Node | undefined = node.parent; at; at = at.parent) {
-      if (at.type === T.VariableDeclarator) {
-        const variable = at.id.type === T.Identifier ? this.bindings.variableOf(at.id) : undefined;
-        return variable && this.isExported(variable) ? undefined : node;
-      }
-      if (isFunction(at) || at.type === T.ReturnStatement) return undefined;
-      if (at.type === T.AssignmentExpression || at.type === T.PropertyDefinition) return node;
-    }
-    return node;
-  }
-
-  /** Whether the file begins or ends transactions of a producer somewhere. */
-  begins(producer: string): boolean {
-    if (!this.#made) this.#surveyProducers();
-    return this.#begun.has(producer);
-  }
-
-  /** The calls in the file that abort a producer's transaction or close it. */
-  enders(producer: string): readonly TSESTree.Node[] {
-    if (!this.#ended) this.#surveyProducers();
-    return this.#ended?.get(producer) ?? [];
   }
 
   /** Calls of a function by its name, when every use of the name is a call; undefined when unseen code can call it. */
@@ -1451,288 +1329,6 @@ export class Origins {
       // What others construct they give something else.
       shared: isOpen || values.some((v) => v.kind === 'api' && v.shared),
     });
-  }
-
-  #tagOfParameter(fn: FunctionNode, target: TSESTree.Node, index: number): TypeExpression | undefined {
-    if (!this.#hasTags) return undefined;
-    const inline = this.sourceCode.getCommentsBefore(target).at(-1);
-    if (inline?.value.includes('@type') === true) return typeTagsOf(inline.value)[0]?.type;
-    let at: TSESTree.Node = fn;
-    let tags: TypeTag[] = [];
-    for (let steps = 0; steps < 4 && tags.length === 0; steps++) {
-      tags = this.#tagsBefore(at);
-      const parent: TSESTree.Node = at.parent;
-      if (
-        parent.type === T.BlockStatement ||
-        parent.type === T.Program ||
-        parent.type === T.ClassBody ||
-        parent.type === T.CallExpression
-      ) {
-        break;
-      }
-      at = parent;
-    }
-    const own = tags.filter((t) => t.tag === 'param' && t.name?.includes('.') !== true);
-    const found = target.type === T.Identifier ? own.find((t) => t.name === target.name) : own[index];
-    // `@param {object} deps`, with a tag of its own for each property: `@param {Producer} deps.producer`.
-    const prefix = `${found?.name ?? ''}.`;
-    const fields = tags.filter((t) => t.tag === 'param' && found?.name && t.name?.startsWith(prefix));
-    if (fields.length === 0) return found?.type;
-    return {
-      is: 'object',
-      fields: new Map(
-        fields.map(({ name = '', type }) => [name.slice(prefix.length), { type, optional: false }]),
-      ),
-    };
-  }
-
-  /** The value of a type, or undefined when the type says nothing about Kafka. `id` names the value. */
-  typed(type: TypeExpression, id: string): Value | undefined {
-    const value = this.#typed(type, id, 0);
-    return value?.kind === 'unknown' || value?.kind === 'nil' ? undefined : value;
-  }
-
-  #typed(type: TypeExpression, id: string, depth: number): Value | undefined {
-    if (depth > 8) return undefined;
-    const next = (inner: TypeExpression, name = id): Value | undefined => this.#typed(inner, name, depth + 1);
-    switch (type.is) {
-      case 'nothing':
-        return undefinedValue;
-      case 'import':
-        return this.#typeExport(type.module, type.path, id);
-      case 'union': {
-        const parts = type.parts.map((part) => next(part));
-        const telling = parts.find((part) => part !== undefined && part.kind !== 'nil');
-        return telling?.kind === 'api' && parts.some((part) => part?.kind === 'nil')
-          ? api(telling.client, telling.type, telling.id, { ...telling, maybe: true })
-          : telling;
-      }
-      case 'list': {
-        const item = next(type.item, `${id}[]`);
-        return item && list([item], true);
-      }
-      case 'tuple': {
-        const items = type.items.map((item, index) => next(item, `${id}[${String(index)}]`));
-        return items.some((item) => item && item.kind !== 'nil')
-          ? list(
-              items.map((item, index) => item ?? unknown(`${id}[${String(index)}]`)),
-              false,
-            )
-          : undefined;
-      }
-      case 'index': {
-        const owner = next(type.object);
-        return owner && this.memberOf(owner, type.key);
-      }
-      case 'typeof': {
-        const value = type.at ? this.valueOf(type.at) : undefined;
-        return type.path
-          .slice(1)
-          .reduce<Value | undefined>((at, name) => at && this.memberOf(at, name), value);
-      }
-      case 'object':
-        return this.#objectType(type.fields, id, depth);
-      case 'function': {
-        const result = next(type.returns, `${id}()`);
-        return result && result.kind !== 'nil' ? native('returns', [result]) : undefined;
-      }
-      case 'constructor': {
-        const made = next(type.makes);
-        return made && made.kind !== 'nil' ? native('constructs', [made]) : undefined;
-      }
-      case 'name':
-        return this.#namedType(type, id, depth);
-      default:
-        return undefined;
-    }
-  }
-
-  #objectType(
-    fields: ReadonlyMap<string, { type: TypeExpression; optional: boolean }>,
-    id: string,
-    depth: number,
-  ): Value | undefined {
-    const values = new Map<string, Value>();
-    for (const [name, field] of fields) {
-      const value = this.#typed(field.type, `${id}.${name}`, depth + 1);
-      if (value && value.kind !== 'nil') values.set(name, value);
-    }
-    return values.size === 0 ? undefined : object(id, values, true);
-  }
-
-  #namedType(type: Extract<TypeExpression, { is: 'name' }>, id: string, depth: number): Value | undefined {
-    const [head, ...rest] = type.path;
-    const first = type.args[0];
-    const next = (inner: TypeExpression | undefined): Value | undefined =>
-      inner && this.#typed(inner, id, depth + 1);
-    if (head === undefined) return undefined;
-    const given = rest.length === 0 ? this.#typeArguments.at(-1)?.get(head) : undefined;
-    if (given) {
-      const inner = this.#typeArguments.pop();
-      const value = next(given);
-      if (inner) this.#typeArguments.push(inner);
-      return value;
-    }
-    const variable = type.at ? this.bindings.variableOf(type.at) : this.#moduleVariable(head);
-    const [definition] = variable?.defs ?? [];
-    if (definition) {
-      const { node, parent } = definition;
-      if ((definition.type as string) === 'ImportBinding') {
-        if (node.type === T.TSImportEqualsDeclaration) {
-          const reference = node.moduleReference;
-          return reference.type === T.TSExternalModuleReference
-            ? this.#typeExport(reference.expression.value, rest, id)
-            : undefined;
-        }
-        if (parent?.type !== T.ImportDeclaration) return undefined;
-        const module = parent.source.value;
-        if (node.type !== T.ImportSpecifier) return this.#typeExport(module, rest, id);
-        const name = node.imported.type === T.Identifier ? node.imported.name : node.imported.value;
-        return this.#typeExport(module, [name, ...rest], id) ?? (type.at && this.lastResort?.(type.at, id));
-      }
-      if (node.type === T.TSTypeAliasDeclaration) {
-        return this.#withTypeArguments(node.typeParameters, type.args, () =>
-          next(typeExpressionOf(node.typeAnnotation)),
-        );
-      }
-      if (node.type === T.TSInterfaceDeclaration) {
-        return this.#withTypeArguments(node.typeParameters, type.args, () => {
-          const inherited = node.extends.flatMap(({ expression, typeArguments }) => {
-            if (expression.type !== T.Identifier) return [];
-            const args = typeArguments?.params.map(typeExpressionOf) ?? [];
-            return next({ is: 'name', path: [expression.name], args, at: expression }) ?? [];
-          });
-          const thing = inherited.find(({ kind }) => kind === 'api');
-          if (thing) return thing;
-          const own = this.#objectType(fieldsOf(node.body.body), id, depth);
-          const fields = [...inherited, ...(own ? [own] : [])].flatMap((value) =>
-            value.kind === 'object' ? [...value.fields] : [],
-          );
-          return fields.length === 0 ? undefined : object(id, new Map(fields), true);
-        });
-      }
-      if (isClass(node)) return instance(node, id);
-      if (node.type === T.TSTypeParameter) return next(typeExpressionOf(node.constraint));
-      // `const { Kafka } = require('kafkajs')` also names the type in JSDoc.
-      const value = variable && this.variableValue(variable);
-      if (value) return this.#instanceType(value, rest, id);
-      return undefined;
-    }
-    const typedef = this.#typedefs.get(head);
-    if (typedef) return next(typedef);
-    switch (head) {
-      case 'Promise':
-      case 'PromiseLike': {
-        const inner = next(first);
-        return inner && promise(true, inner);
-      }
-      case 'Awaited': {
-        const inner = next(first);
-        return inner?.kind === 'promise' ? inner.value : inner;
-      }
-      case 'ReturnType': {
-        const inner = next(first);
-        return inner && this.#resultType(inner, id);
-      }
-      case 'InstanceType': {
-        const inner = next(first);
-        return inner && this.#instanceType(inner, [], id);
-      }
-      case 'Readonly':
-      case 'Required':
-      case 'NonNullable':
-      case 'Omit':
-      case 'Pick':
-        return next(first);
-      case 'Partial': {
-        const inner = next(first);
-        return inner?.kind === 'api'
-          ? api(inner.client, inner.type, inner.id, { ...inner, maybe: true })
-          : inner;
-      }
-      case 'Array':
-      case 'ReadonlyArray':
-      case 'Set':
-      case 'ReadonlySet':
-      case 'Iterable':
-      case 'AsyncIterable': {
-        const inner = next(first);
-        return inner && list([inner], true);
-      }
-      case 'Map':
-      case 'ReadonlyMap':
-      case 'WeakMap':
-      case 'Record': {
-        const inner = next(type.args[1]);
-        return inner && { ...list([inner], true), entries: head !== 'Record', named: head === 'Record' };
-      }
-      default:
-        return undefined;
-    }
-  }
-
-  /** The arguments of the generic types being looked into, innermost last. */
-  readonly #typeArguments: ReadonlyMap<string, TypeExpression>[] = [];
-
-  /** Looks into a generic type with what its parameters stand for: what they are given, or else their defaults. */
-  #withTypeArguments<Result>(
-    parameters: TSESTree.TSTypeParameterDeclaration | undefined,
-    args: readonly TypeExpression[],
-    look: () => Result,
-  ): Result {
-    const given = (parameters?.params ?? []).flatMap(({ name, default: otherwise }, index) => {
-      const type = args[index] ?? (otherwise && typeExpressionOf(otherwise));
-      return type ? [[name.name, type] as const] : [];
-    });
-    this.#typeArguments.push(new Map(given));
-    try {
-      return look();
-    } finally {
-      this.#typeArguments.pop();
-    }
-  }
-
-  #moduleVariable(name: string): Variable | undefined {
-    for (const scope of this.sourceCode.scopeManager?.scopes ?? []) {
-      if ((scope.type as string) !== 'module' && (scope.type as string) !== 'global') continue;
-      const found = scope.set.get(name);
-      if (found && found.defs.length > 0) return found;
-    }
-    return undefined;
-  }
-
-  #resultType(callee: Value, id: string): Value | undefined {
-    if (callee.kind === 'member' && callee.member.is === 'method') {
-      const result = resultOf(callee, callee.member, id);
-      const shared =
-        result.kind === 'api'
-          ? api(result.client, result.type, result.id, { ...result, shared: true })
-          : result;
-      return callee.member.style === 'promise' || callee.member.style === 'either'
-        ? promise(true, shared)
-        : shared;
-    }
-    if (callee.kind === 'native' && callee.name === 'returns') return callee.args[0];
-    return callee.kind === 'function' ? this.#returned(callee.node) : undefined;
-  }
-
-  #instanceType(value: Value, path: readonly string[], id: string): Value | undefined {
-    let at: Value | undefined = value;
-    for (const name of path) at = at && this.memberOf(at, name);
-    if (at?.kind === 'member' && at.member.is === 'class')
-      return apiOf(at.client, at.member.constructs, id, { shared: true });
-    if (at?.kind === 'class') return instance(at.node, id);
-    return undefined;
-  }
-
-  #typeExport(module: string, path: readonly string[], id: string): Value | undefined {
-    const found = this.lookup(module);
-    if (!found) return undefined;
-    const wrapped = found.wrapper?.typed(path.join('.'), id);
-    if (wrapped) return wrapped;
-    const names = path[0] === 'default' ? path.slice(1) : path;
-    const type = found.shape.types[names.join('.')];
-    return type === undefined ? undefined : apiOf(found.client, type, id, { shared: true });
   }
 }
 

@@ -167,3 +167,20 @@ export const isComparison = (
   node: TSESTree.Node,
 ): node is TSESTree.BinaryExpression & { operator: '<' | '>' | '<=' | '>=' | '==' | '===' | '!=' | '!==' } =>
   node.type === T.BinaryExpression && /^([<>]=?|[!=]==?)$/.test(node.operator);
+
+/** The names a callee is spelled with: `this.logger.error` is `['this', 'logger', 'error']`. */
+export function spelledPath(node: TSESTree.Node): string[] {
+  const at = unwrapped(node);
+  switch (at.type) {
+    case T.Identifier:
+      return [at.name];
+    case T.ThisExpression:
+      return ['this'];
+    case T.MemberExpression:
+      return [...spelledPath(at.object), memberName(at) ?? '?'];
+    case T.CallExpression:
+      return [...spelledPath(at.callee)];
+    default:
+      return ['?'];
+  }
+}

@@ -1,6 +1,15 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
 import type { Origins } from './origins.js';
-import { isFunction, memberName, staticName, unwrapped, type FunctionNode } from './syntax.js';
+import { isRecorder } from './sinks.js';
+import {
+  isFunction,
+  memberName,
+  staticName,
+  unwrapped,
+  type FunctionNode,
+  wrapped,
+  spelledPath,
+} from './syntax.js';
 
 /** Where a property is given its value: in an object, or by an assignment. */
 export interface WrittenProperty {
@@ -223,27 +232,30 @@ const isChanged = (origins: Origins, variable: TSESLint.Scope.Variable, depth = 
 
 /** Whether what an expression gives may be changed where it stands: a property is set, or somebody gets it who may set one. */
 function changesAt(origins: Origins, node: TSESTree.Node, depth = DEEPEST): boolean {
-  let at = node;
-  let parent = node.parent as TSESTree.Node;
-  while (parent.type === T.MemberExpression && parent.object === at) {
-    at = parent;
-    parent = parent.parent;
-  }
-  if (parent.type === T.AssignmentExpression && parent.left === at) return at !== node;
-  if (parent.type === T.UnaryExpression) return parent.operator === 'delete';
-  if (parent.type !== T.CallExpression) return false;
-  const index = parent.arguments.findIndex((argument) => argument === node);
+  if (origins.bindings.isAddedToAt(node)) return true;
+  const given = wrapped(node);
+  const { parent } = given;
+  if (parent?.type !== T.CallExpression) return false;
+  const index = parent.arguments.findIndex((argument) => argument === given);
   return index >= 0 && changesArgument(origins, parent, index, depth);
 }
 
 /** `Object.assign(target, ...)` and `setDefaults(target)` do, `kafka.producer(target)` does not. */
 function changesArgument(
   origins: Origins,
-  { callee }: TSESTree.CallExpression,
+  { callee, parent }: TSESTree.CallExpression,
   index: number,
   depth: number,
 ): boolean {
-  if (callee.type === T.MemberExpression) return memberName(callee) === 'assign' && index === 0;
+  if (callee.type === T.MemberExpression) {
+    if (memberName(callee) === 'assign') return index === 0;
+    // What is called for nothing that it gives does something to what it gets.
+    return (
+      parent.type === T.ExpressionStatement &&
+      origins.valueOf(callee).kind === 'unknown' &&
+      !isRecorder(spelledPath(callee), origins.settings)
+    );
+  }
   if (callee.type !== T.Identifier) return false;
   const called = origins.valueOf(callee);
   const parameter = called.kind === 'function' ? called.node.params[index] : undefined;
