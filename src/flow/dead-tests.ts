@@ -1,4 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { someNode } from '../model/bindings.js';
 import type { Origins } from '../model/origins.js';
 import { enclosingFunction, isFunction, type FunctionNode, memberName } from '../model/syntax.js';
 import { speaksOfKafka } from './errors.js';
@@ -67,10 +68,18 @@ function askedBy(node: TSESTree.Node): FunctionNode | undefined {
   return undefined;
 }
 
-/** Whether a function takes the rejection of one of the file, `work().catch(...)`: whatever fails in there comes to it. */
+/** Whether a function takes the rejection of one of the file, `work().catch(...)`: what fails there beside the client comes to it, too. */
 function catchesOwnWork(origins: Origins, handler: FunctionNode | undefined): boolean {
   const callee = handler?.parent.type === T.CallExpression ? handler.parent.callee : undefined;
   const work =
     callee?.type === T.MemberExpression && memberName(callee) === 'catch' ? callee.object : undefined;
-  return work?.type === T.CallExpression && origins.valueOf(work.callee).kind === 'function';
+  const called = work?.type === T.CallExpression ? origins.valueOf(work.callee) : undefined;
+  return (
+    called?.kind === 'function' &&
+    someNode(
+      called.node,
+      origins.sourceCode.visitorKeys,
+      (node) => node.type === T.CallExpression && origins.valueOf(node.callee).kind !== 'member',
+    )
+  );
 }

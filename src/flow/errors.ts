@@ -210,7 +210,7 @@ export function namesAbortable(spelling: string | number): boolean {
 /** What programs call flags of Kafka's errors, rightly or not. */
 const FLAG_LIKE = /^(?:is)?(?:retr[iy]able|fatal|abortable|fenced|txnrequiresabort)$/i;
 /** The errors of each library have names of their own, and kafkajs has those of the protocol as `type`. */
-const NAME_LIKE = /^(?:KafkaJS|PLT_KFK_|ERR__)/;
+const NAME_LIKE = /^(?:KafkaJS|LibrdKafka|PLT_KFK_|ERR__)/;
 const TYPE_LIKE = /^[A-Z]+(?:_[A-Z]+)+$/;
 /** Below it are the codes of gRPC, above it, up to those of HTTP, hardly anything but the codes of Kafka's protocol. */
 const FIRST_TELLING_CODE = 40;
@@ -223,6 +223,7 @@ export function speaksOfKafka(property: string, spelling: string, isConstant: bo
   return (
     isConstant ||
     property === 'instanceof' ||
+    property === 'throws' ||
     isFlag(property) ||
     FLAG_LIKE.test(property) ||
     isCanonicalName(spelling) ||

@@ -280,5 +280,6 @@ const MOST_TWICE = 2;
 const severalOf = (from: Value, known: readonly Value[], loop: string): readonly Value[] => {
   if (from.kind !== 'list' || !from.many || known.length > MOST_TWICE) return known;
   const varying = known.map((item) => varyingWith(item, loop));
-  return [...varying, ...varying];
+  // Another function like one would have captured other things.
+  return [...varying, ...varying.filter(({ kind }) => kind !== 'function')];
 };

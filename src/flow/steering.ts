@@ -1,13 +1,15 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { isMutator } from '../model/bindings.js';
+import { isMutator, someNode } from '../model/bindings.js';
 import type { Origins } from '../model/origins.js';
 import { isPause, isRecorder, isAssertion, isRescue } from '../model/sinks.js';
-import { isFunction, unwrapped, spelledPath } from '../model/syntax.js';
+import { isFunction, unwrapped, spelledPath, isAwaited } from '../model/syntax.js';
 
 /** Whether a condition decides on more than what is written down and how long is waited. */
 export function steers(origins: Origins, condition: TSESTree.Node, depth = 3): boolean {
   for (let at = condition; at.parent && !isFunction(at.parent); at = at.parent) {
     const { parent } = at;
+    const chooses = parent.type === T.ConditionalExpression || parent.type === T.LogicalExpression;
+    if (chooses && someNode(parent, origins.sourceCode.visitorKeys, isAwaited)) return true;
     if (parent.type === T.IfStatement)
       return ![parent.consequent, parent.alternate].every((branch) => isIdle(origins, branch));
     if (parent.type === T.CallExpression && parent.callee !== at && isIdle(origins, parent)) return false;

@@ -399,10 +399,13 @@ export function opaque(
           owner,
         ),
       );
+    // Nothing of one list is not the same records as nothing of another.
+    const ofOwner = (o: Outcome): Outcome =>
+      o.value.kind === 'list' ? { ...o, value: { ...o.value, key: `${o.value.key}${textOf(owner)}` } } : o;
     const has = someOrNone(it, next, owner, it.turns.length) ?? { some: next, none: undefined };
     return merged([
       ...(has.some ? through(has.some, list([], true, variesOf(owner))) : []),
-      ...(has.none ? through(has.none, list([], false)) : []),
+      ...(has.none ? through(has.none, list([], false)).map(ofOwner) : []),
     ]);
   }
   const deferred = isLater(name);

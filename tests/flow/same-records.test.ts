@@ -125,6 +125,17 @@ export async function run(rows, options) {
 
   itLeavesAlone(program, [
     [
+      `while (rows.length > 0) {
+        await write(rows.slice(0, 50).map((row) => ({ value: row })));
+        rows.splice(0, 50);
+        try {
+          await library.beat();
+        } catch (error) {
+          console.warn(error);
+        }
+      }`,
+    ],
+    [
       `const tx = await producer.transaction();
       return new library.Writable({
         write(r, _e, cb) {
