@@ -1,5 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { someNode } from '../model/bindings.js';
+import { contains } from '../flow/sites.js';
+import { someNode, isWritten } from '../model/bindings.js';
 import type { LoopNode } from '../model/syntax.js';
 import type { Situation } from './candidate.js';
 import { replaced, type Change, type Edit } from './change.js';
@@ -59,7 +60,7 @@ export function withoutLoop(situation: Situation, loop: LoopNode): Unlooped | un
   const retry: Retry = { situation, loop, attempt, handler, name: named.name, controls };
   const work = workOf(retry);
   const cleaned = cleanedHandler(retry);
-  if (!work) return undefined;
+  if (!work || work.statements.some((statement) => needsTurn(retry, statement))) return undefined;
   const edits = [...named.binding, ...work.edits, ...cleaned.edits];
   if (!cleaned.isRethrow && mentionsControls(retry, handler.body, cleaned.edits)) return undefined;
   const declarations = declarationsOf(retry);
@@ -78,6 +79,19 @@ export function withoutLoop(situation: Situation, loop: LoopNode): Unlooped | un
       (!cleaned.isRethrow && edits.some(({ range }) => hasComment(sourceCode, range))),
     runsAtLeastOnce: runsAtLeastOnce(retry),
   };
+}
+
+/** Whether some work uses what the loop changes from turn to turn, as a position: it is not the same without the loop. */
+function needsTurn(
+  { situation: { sourceCode, analysis }, loop, attempt }: Retry,
+  work: TSESTree.Node,
+): boolean {
+  return someNode(work, sourceCode.visitorKeys, (node) => {
+    const variable = analysis.origins.bindings.variableOf(node);
+    if (!variable || contains(attempt, variable.scope.block)) return false;
+    const isOnlySet = isWritten(node) && node.parent?.parent?.type === T.ExpressionStatement;
+    return !isOnlySet && variable.references.some((use) => use.isWrite() && contains(loop, use.identifier));
+  });
 }
 
 const workRange = (block: TSESTree.BlockStatement, statements: StatementList): TSESTree.Range => [

@@ -5,6 +5,32 @@ import { kafkajs } from '../rules/clients.js';
 new RuleTester().run('what no-transactional-send-retry offers', noTransactionalSendRetry, {
   valid: [],
   invalid: [
+    ...[
+      'await transaction.send(batches[at]); at++;',
+      'await transaction.send({ ...batches[0], timeout: 1000 * at++ }); break;',
+    ].map((work) => ({
+      name: `leaves a loop whose counter the work needs: ${work}`,
+      code: kafkajs(`
+export async function publish(batches) {
+  const transaction = await producer.transaction();
+  try {
+    for (let at = 0; at < 3; ) {
+      try {
+        ${work}
+      } catch (error) {
+        console.warn(error);
+      }
+    }
+  } catch (error) {
+    await transaction.abort().catch(() => {});
+    throw error;
+  }
+  await transaction.commit();
+}
+`),
+      output: null,
+      errors: [{ messageId: 'loop', suggestions: [] }],
+    })),
     {
       name: 'takes a loop away that counts down before it throws',
       code: kafkajs(`
