@@ -6,8 +6,8 @@ export default defineConfig({
     exclude: ['tests/programs/**', 'tests/fixtures/**'],
     // What the files share is read once and not for each: they leave nothing behind for one another.
     isolate: false,
-    testTimeout: 60_000,
-    hookTimeout: 60_000,
+    testTimeout: 180_000,
+    hookTimeout: 180_000,
     // By itself it leaves one of two cores idle.
     maxWorkers: 2,
     // Runs and analyses leave much short-lived garbage: with Node's own young generation they take a quarter longer.

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { onceByKey } from '../src/clients/error-shapes.js';
 import { rules } from '../src/rules/index.js';
 import { lint, type Report } from './lint.js';
 
@@ -23,8 +24,8 @@ const labelsOf = (folder: string): [string, readonly Label[]][] =>
 const covers = ({ rule, lines: [first, last] }: Label, report: { rule: string; line: number }): boolean =>
   rule === report.rule && first <= report.line && report.line <= last;
 
-const reportsOf = (folder: string, file: string): Report[] =>
-  lint(readFileSync(path.join(folderOf(folder), file), 'utf8'), file);
+const linted = onceByKey((file: string) => lint(readFileSync(file, 'utf8'), path.basename(file)));
+const reportsOf = (folder: string, file: string): Report[] => linted(path.join(folderOf(folder), file));
 
 /** Lints a program of the corpus and compares the reports with its labels. */
 function judge(

@@ -128,7 +128,11 @@ const variantsByRow = onceByKey((client: ClientId): ReadonlyMap<ErrorVariant['ro
  * How a row shows up in a client. Source: the profile's variants, so that a spelling that is not among them never occurs
  * there.
  */
-export function spellingsOf(row: RowId, client: ClientId): Spellings {
+export const spellingsOf = (row: RowId, client: ClientId): Spellings => spellingsByClient(client)(row);
+
+const spellingsByClient = onceByKey((client: ClientId) => onceByKey((row: RowId) => spelled(row, client)));
+
+function spelled(row: RowId, client: ClientId): Spellings {
   const layers = (variantsByRow(client).get(row) ?? []).flatMap((variant) => [
     ...variant.layers,
     ...(variant.inner ?? []),

@@ -1,5 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { someNode } from './bindings.js';
+import { walk } from './bindings.js';
 import type { Origins } from './origins.js';
 import { memberName, staticName, unwrapped, isSamePlace } from './syntax.js';
 
@@ -20,18 +20,30 @@ export function isExhaustive(
         : subject.type === T.Identifier
           ? subject.name
           : undefined;
-    const { ast, visitorKeys } = origins.sourceCode;
     answer =
       cases.size > 1 &&
       !cases.has(undefined) &&
-      someNode(ast, visitorKeys, (type) => {
-        if (type.type !== T.TSUnionType && type.type !== T.TSEnumDeclaration) return false;
+      choicesIn(origins).some((type) => {
         const members = new Set(membersOf(origins, type, tag, 5));
         return members.size === cases.size && [...members].every((member) => cases.has(member));
       });
     known.set(node, answer);
   }
   return answer;
+}
+
+const choices = new WeakMap<Origins, readonly TSESTree.Node[]>();
+
+/** The unions and enums of a file. */
+function choicesIn(origins: Origins): readonly TSESTree.Node[] {
+  const before = choices.get(origins);
+  if (before) return before;
+  const found: TSESTree.Node[] = [];
+  walk(origins.sourceCode.ast, origins.sourceCode.visitorKeys, (node) => {
+    if (node.type === T.TSUnionType || node.type === T.TSEnumDeclaration) found.push(node);
+  });
+  choices.set(origins, found);
+  return found;
 }
 
 /** What a switch or a chain of `else if` compares, and with what. */

@@ -51,7 +51,7 @@ describe.each(folders)('the maps of the %s programs', (folder) => {
     .filter((file) => /\.[cm]?[jt]sx?$/.test(file))
     .filter((_, index) => isWhole || index % 2 === 0);
 
-  it.each(files)('%s: a cell is wrong where an error-handling rule reports, and nowhere else', (file) => {
+  it.each(files)('%s: every cell says what happens, and is wrong just where a rule reports', (file) => {
     const code = readFileSync(path.join(programs, folder, file), 'utf8');
     const map = mapOf(code, file);
     const reports = lint(code, file, 'strict').map(({ line, column, rule, message }) => ({
@@ -64,11 +64,6 @@ describe.each(folders)('the maps of the %s programs', (folder) => {
     const others = reports.filter((r) => !isInCell(r.rule)).map((r) => r.text);
     expect(map ? reportsInCells(map) : []).toEqual([...new Set(handling)].sort());
     expect(map ? map.others.map(spelled).sort() : []).toEqual(others.sort());
-  });
-
-  it.each(files)('%s: every cell says what happens', (file) => {
-    const map = mapOf(readFileSync(path.join(programs, folder, file), 'utf8'), file);
-
     expect(map?.complete ?? true).toBe(!INCOMPLETE.has(file));
   });
 });

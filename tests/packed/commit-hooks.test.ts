@@ -96,7 +96,7 @@ describe.skipIf(!hasPreCommit)('the pre-commit framework', () => {
   beforeAll(async () => {
     folder = await realpath(await mkdtemp(path.join(tmpdir(), 'hooks-')));
     repository = path.join(folder, '../', `${path.basename(folder)}-repository`);
-    env = { PRE_COMMIT_HOME: `${folder}-home` };
+    env = { PRE_COMMIT_HOME: `${folder}-home`, npm_config_prefer_offline: 'true', npm_config_audit: 'false' };
     // This repository as it stands, for pre-commit only takes what is committed.
     await succeeds(
       `mkdir ${repository} && git ls-files -z --cached --others --exclude-standard | xargs -0 cp --parents -t ${repository}`,
