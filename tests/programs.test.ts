@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { onceByKey } from '../src/clients/error-shapes.js';
+import { onceByKey } from '../src/memo.js';
 import { rules } from '../src/rules/index.js';
 import { lint, type Report } from './lint.js';
 

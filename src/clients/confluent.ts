@@ -1,7 +1,8 @@
+import { onceByKey } from '../memo.js';
 import type { Operation } from '../taxonomy/index.js';
 import { TOPIC_OFFSETS } from './argument-shapes.js';
 import { LIBRDKAFKA_CODES } from './codes/librdkafka.js';
-import { chainsOf, onceByKey, UNKNOWN_VARIANT, withoutDoubles } from './error-shapes.js';
+import { chainsOf, UNKNOWN_VARIANT, withoutDoubles } from './error-shapes.js';
 import type {
   ApiType,
   ArgumentShape,

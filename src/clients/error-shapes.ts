@@ -30,15 +30,3 @@ export function withoutDoubles(variants: readonly ErrorVariant[]): readonly Erro
   }
   return [...seen.values()];
 }
-
-/** Computes a value for a key at the first call with it. */
-export function onceByKey<K, V>(compute: (key: K) => V): (key: K) => V {
-  const values = new Map<K, V>();
-  return (key) => {
-    const known = values.get(key);
-    if (known !== undefined) return known;
-    const value = compute(key);
-    values.set(key, value);
-    return value;
-  };
-}

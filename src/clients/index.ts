@@ -1,5 +1,5 @@
+import { onceByKey } from '../memo.js';
 import { isRowId, OPERATIONS, type Operation, type RowId } from '../taxonomy/index.js';
-import { onceByKey } from './error-shapes.js';
 import { confluent } from './confluent.js';
 import { kafkajs } from './kafkajs.js';
 import { platformatic } from './platformatic.js';

@@ -1,7 +1,8 @@
+import { onceByKey } from '../memo.js';
 import { rowsRaisedBy, type Operation, type Row, type RowId } from '../taxonomy/index.js';
 import { TOPIC_OFFSETS } from './argument-shapes.js';
 import { KAFKAJS_ERRORS, UNKNOWN_CODE } from './codes/kafkajs.js';
-import { chainsOf, onceByKey, TYPE_ERROR, UNKNOWN_VARIANT, withoutDoubles } from './error-shapes.js';
+import { chainsOf, TYPE_ERROR, UNKNOWN_VARIANT, withoutDoubles } from './error-shapes.js';
 import { NEST_MODULES, NEST_TYPES } from './nestjs.js';
 import type {
   ApiType,

@@ -1,7 +1,8 @@
+import { onceByKey } from '../memo.js';
 import { rowsRaisedBy, type Operation, type Row, type RowId } from '../taxonomy/index.js';
 import { objectOf } from './argument-shapes.js';
 import { PLATFORMATIC_ERRORS } from './codes/platformatic.js';
-import { chainsOf, onceByKey, TYPE_ERROR, UNKNOWN_VARIANT, withoutDoubles } from './error-shapes.js';
+import { chainsOf, TYPE_ERROR, UNKNOWN_VARIANT, withoutDoubles } from './error-shapes.js';
 import type {
   ApiType,
   ArgumentShape,

@@ -1,7 +1,8 @@
+import { onceByKey } from '../memo.js';
 import { rows, rowsRaisedBy, type Operation, type Row, type RowId } from '../taxonomy/index.js';
 import { objectOf } from './argument-shapes.js';
 import { LIBRDKAFKA_CODES, type LibrdkafkaConstant } from './codes/librdkafka.js';
-import { onceByKey, TYPE_ERROR, UNKNOWN_VARIANT, withoutDoubles } from './error-shapes.js';
+import { TYPE_ERROR, UNKNOWN_VARIANT, withoutDoubles } from './error-shapes.js';
 import { handlingOf, HEALED_BY_ABORT, READ_AS, type Handling, type Request } from './librdkafka-handling.js';
 import type {
   ApiType,

@@ -1,4 +1,5 @@
 import { AST_NODE_TYPES as T, AST_TOKEN_TYPES, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
+import { oncePer } from '../memo.js';
 import { inOrder, type Change, type Piece } from './change.js';
 
 type Source = Readonly<TSESLint.SourceCode>;
@@ -13,22 +14,13 @@ export interface Layout {
   readonly semicolon: ';' | '';
 }
 
-const layouts = new WeakMap<object, Layout>();
-
 /** How a file is written, as most of it is. */
-export function layoutOf(source: Source): Layout {
-  let layout = layouts.get(source);
-  if (!layout) {
-    layout = {
-      indent: indentOf(source),
-      newline: source.text.includes('\r\n') ? '\r\n' : '\n',
-      quote: quoteOf(source),
-      semicolon: endsWithSemicolons(source) ? ';' : '',
-    };
-    layouts.set(source, layout);
-  }
-  return layout;
-}
+export const layoutOf = oncePer((source: Source): Layout => ({
+  indent: indentOf(source),
+  newline: source.text.includes('\r\n') ? '\r\n' : '\n',
+  quote: quoteOf(source),
+  semicolon: endsWithSemicolons(source) ? ';' : '',
+}));
 
 /** The step in indentation that most lines take that are deeper than the one before. */
 function indentOf(source: Source): string {

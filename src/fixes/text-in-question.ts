@@ -49,7 +49,7 @@ const isDispensable = (statement: Statement): boolean =>
 
 /** The statements that stay; undefined where all do. */
 function statementsInQuestion({ origins, interpreter }: Analysis, change: Change): Statements | undefined {
-  const { sourceCode, settings, index, bindings } = origins;
+  const { sourceCode, settings, bindings } = origins;
   const { body } = sourceCode.ast;
   // A wrapper's members have names of their own, and what was not executed to its end has not shown what it does.
   if (settings.modules.length > 0 || interpreter.exhausted) return undefined;
@@ -71,19 +71,18 @@ function statementsInQuestion({ origins, interpreter }: Analysis, change: Change
   for (const { node } of interpreter.seen.calls) working.push(at(node.range[0]));
   for (const node of interpreter.operations) working.push(at(node.range[0]));
   const kept: (Statement | undefined)[] = body.filter((statement) => !isDispensable(statement));
+  const written = new Set<string>();
   for (const { range, pieces } of change) {
     for (const statement of body)
       if (statement.range[0] <= range[1] && range[0] <= statement.range[1]) working.push(statement);
     for (const piece of pieces) {
       const text = typeof piece === 'string' ? piece : sourceCode.text.slice(...piece);
-      for (const [name] of text.matchAll(/[\p{ID_Start}$_][\p{ID_Continue}$]*/gu)) {
-        for (const node of index.names.get(name) ?? []) {
-          const variable = bindings.variableOf(node);
-          if (variable && !bindings.isLocal(variable)) kept.push(at(variable.identifiers[0]?.range[0] ?? 0));
-        }
-      }
+      for (const name of text.match(/[\p{ID_Start}$_][\p{ID_Continue}$]*/gu) ?? []) written.add(name);
     }
   }
+  for (const variable of bindings.declared)
+    if (written.has(variable.name) && !bindings.isLocal(variable))
+      kept.push(at(variable.identifiers[0]?.range[0] ?? 0));
 
   const uses = new Links();
   const users = new Links();

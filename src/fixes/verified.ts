@@ -1,7 +1,8 @@
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 import { analyse, analysisOf, type Analysis } from '../flow/analysis.js';
 import type { Finding, FindingKind } from '../flow/finding.js';
-import { ChangedText, isConsistent, type Change } from './change.js';
+import { oncePer } from '../memo.js';
+import { ChangedText, isConsistent, type Change, inOrder } from './change.js';
 import { keepsItsParser, reparsed } from './reparsed.js';
 import { textInQuestion } from './text-in-question.js';
 
@@ -31,8 +32,8 @@ const without = (is: Verdict['is']): Verdict => ({ is, brings: new Set() });
  */
 const MOST_PER_FILE = { tokens: 10_000, steps: 50_000 };
 
-const spent = new WeakMap<object, { tokens: number; steps: number }>();
-const verdicts = new WeakMap<Finding, Map<string, Verdict>>();
+const costOf = oncePer<Source, [], typeof MOST_PER_FILE>(() => ({ tokens: 0, steps: 0 }));
+const verdictsOn = oncePer<Finding, [], Map<string, Verdict>>(() => new Map());
 
 /**
  * Changes the text, analyses it anew, and compares.
@@ -47,23 +48,22 @@ export function verdictOn(change: Change, finding: Finding, context: Context): V
   if (!isConsistent(change)) return without('useless');
   const analysis = analysisOf(sourceCode, context);
   if (!analysis) return without('unknown');
-  const changed = new ChangedText(textInQuestion(analysis, change), change);
-  let known = verdicts.get(finding);
-  if (!known) verdicts.set(finding, (known = new Map<string, Verdict>()));
-  let verdict = known.get(changed.text);
-  if (!verdict) known.set(changed.text, (verdict = judged(changed, finding, context)));
+  const known = verdictsOn(finding);
+  const key = JSON.stringify(inOrder(change));
+  let verdict = known.get(key);
+  if (!verdict) known.set(key, (verdict = judged(change, finding, analysis, context)));
   return verdict;
 }
 
-function judged(changed: ChangedText, finding: Finding, context: Context): Verdict {
+function judged(change: Change, finding: Finding, analysis: Analysis, context: Context): Verdict {
   const { sourceCode } = context;
-  const before = baseline(context);
+  const before = baselineOf(analysis, context);
   if (!before) return without('unknown');
-  const cost = spent.get(sourceCode) ?? { tokens: 0, steps: 0 };
+  const cost = costOf(sourceCode);
   if (cost.tokens > MOST_PER_FILE.tokens || cost.steps > MOST_PER_FILE.steps) return without('useless');
-  spent.set(sourceCode, cost);
+  const changed = new ChangedText(textInQuestion(analysis, change), change);
   const source = reparsed(changed.text, context);
-  if (!source) return without(isReadable(context) ? 'useless' : 'unknown');
+  if (!source) return without(isReadable(sourceCode, context) ? 'useless' : 'unknown');
   const after = analyse(source, context);
   cost.tokens += source.ast.tokens.length;
   cost.steps += after.interpreter.steps;
@@ -101,29 +101,14 @@ function broughtBy(after: Analysis, old: Marks, now: Marks): ReadonlySet<Finding
 }
 
 /** The analysis to compare with: without types, which a changed text has not, and of what the same parser has read. */
-function baseline(context: Context): Analysis | undefined {
-  const { sourceCode } = context;
-  const analysis = analysisOf(sourceCode, context);
-  if (!analysis || !(analysis.origins.settings.types || keepsItsParser(context))) return analysis;
-  let comparable = baselines.get(sourceCode);
-  if (!comparable) {
-    const source = keepsItsParser(context) ? reparsed(sourceCode.text, context) : sourceCode;
-    if (!source) return undefined;
-    baselines.set(sourceCode, (comparable = analyse(source, context)));
-  }
-  return comparable;
-}
-const baselines = new WeakMap<object, Analysis>();
+const baselineOf = oncePer((analysis: Analysis, context: Context): Analysis | undefined => {
+  if (!analysis.origins.settings.types && !keepsItsParser(context)) return analysis;
+  const source = keepsItsParser(context) ? reparsed(context.sourceCode.text, context) : context.sourceCode;
+  return source && analyse(source, context);
+});
 
-const readable = new WeakMap<object, boolean>();
 /** Whether the file's own text can be parsed again. */
-function isReadable(context: Context): boolean {
-  const { sourceCode } = context;
-  let known = readable.get(sourceCode);
-  if (known === undefined)
-    readable.set(sourceCode, (known = reparsed(sourceCode.text, context) !== undefined));
-  return known;
-}
+const isReadable = oncePer(({ text }: Source, context: Context) => reparsed(text, context) !== undefined);
 
 interface Mark {
   readonly nodes: Set<TSESTree.Node>;
@@ -150,9 +135,8 @@ const markOf = ({ kind, node }: Finding, place: (offset: number) => number | und
 
 /** Whether every name that the change keeps still stands for the same variable. */
 function bindsTheSame(before: Source, after: Source, changed: ChangedText): boolean {
-  const declarations = new Map<number, number | undefined>();
-  for (const [identifier, declaration] of referencesIn(before)) declarations.set(identifier, declaration);
-  for (const [identifier, declaration] of referencesIn(after)) {
+  const declarations = declarationsIn(before);
+  for (const [identifier, declaration] of declarationsIn(after)) {
     const old = changed.oldOffset(identifier);
     if (old === undefined) continue;
     const meant = declaration === undefined ? undefined : changed.oldPlace(declaration);
@@ -161,12 +145,11 @@ function bindsTheSame(before: Source, after: Source, changed: ChangedText): bool
   return true;
 }
 
-/** Where each name is read or written, and where it is declared. */
-function* referencesIn(source: Source): Generator<[number, number | undefined]> {
-  for (const scope of source.scopeManager?.scopes ?? []) {
-    for (const { identifier, resolved } of scope.references) {
-      const declaration = resolved?.identifiers[0] ?? resolved?.defs[0]?.name;
-      yield [identifier.range[0], declaration?.range[0]];
-    }
-  }
-}
+/** Where each name is declared, by where it is read or written. */
+const declarationsIn = oncePer((source: Source): ReadonlyMap<number, number | undefined> => {
+  const declarations = new Map<number, number | undefined>();
+  for (const scope of source.scopeManager?.scopes ?? [])
+    for (const { identifier, resolved } of scope.references)
+      declarations.set(identifier.range[0], (resolved?.identifiers[0] ?? resolved?.defs[0]?.name)?.range[0]);
+  return declarations;
+});

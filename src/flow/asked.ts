@@ -1,4 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
+import { oncePer } from '../memo.js';
 import { someNode, type Bindings } from '../model/bindings.js';
 import { isCount, mirrored, stepAt } from '../model/counters.js';
 import type { FileIndex } from '../model/file-index.js';
@@ -149,10 +150,10 @@ export class AskedConditions {
 }
 
 /** Whether a variable gets other values after it has got one: `let decision;` may be followed by one assignment. */
-const isReassignedTwice = ({ references }: Variable): boolean => {
+const isReassignedTwice = oncePer(({ references }: Variable): boolean => {
   const writes = references.filter((reference) => reference.isWrite() && reference.init !== true);
   return writes.length > 1 || writes.some(({ identifier }) => stepAt(identifier));
-};
+});
 
 /** The order that is there just where another one is not. */
 export const OPPOSITES: Readonly<Record<string, string>> = { '<=': '>', '>=': '<' };

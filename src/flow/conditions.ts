@@ -1,6 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { someNode } from '../model/bindings.js';
-import { isCount, mirrored, stepAt } from '../model/counters.js';
+import { isCount, mirrored, stepAt, isCounter } from '../model/counters.js';
 import { type FunctionNode, unwrapped, isLoop, isAwaited, isComparison } from '../model/syntax.js';
 import {
   type Value,
@@ -206,7 +206,7 @@ function asksForShared(
  */
 function countedCall(it: Interpreter, node: TSESTree.Node, branches: Branched): Branched {
   const { yes, no } = branches;
-  if (!yes || !no || !asksForShared(it, node, isCounted) || isRepeated(it, node)) return branches;
+  if (!yes || !no || !asksForShared(it, node, isCounter) || isRepeated(it, node)) return branches;
   const isLeft = !isTrueAtLast(it, node);
   const id = `last(${it.idOf(node)})`;
   if (yes.fact('assumption', id)) return { yes: undefined, no: undefined };
@@ -222,10 +222,6 @@ function countedCall(it: Interpreter, node: TSESTree.Node, branches: Branched): 
   return isLeft ? { yes: kept(yes), no: last } : { yes: last, no: kept(no) };
 }
 
-/** Whether a variable is what calls are counted with. */
-const isCounted = ({ references }: Variable): boolean =>
-  references.some(({ identifier }) => stepAt(identifier));
-
 /** Whether a node stands in a function that calls itself, or in a loop that waits: what is counted there are attempts, or items one after the other. */
 const isRepeated = (it: Interpreter, node: TSESTree.Node): boolean =>
   it.frames.some(({ fn }) => fn && contains(fn, node) && it.origins.selfCallsOf(fn).length > 0) ||
@@ -236,7 +232,7 @@ function isTrueAtLast(it: Interpreter, node: TSESTree.Node): boolean {
   if (node.type === T.UnaryExpression) return !isTrueAtLast(it, node.argument);
   if (node.type !== T.BinaryExpression) return false;
   if (!/^[<>]/.test(node.operator)) return node.operator.startsWith('=');
-  const isFirst = asksForShared(it, node.left, isCounted);
+  const isFirst = asksForShared(it, node.left, isCounter);
   const isDown = asksForShared(it, isFirst ? node.left : node.right, ({ references }) =>
     references.some(({ identifier }) => stepAt(identifier)?.isUp === false),
   );

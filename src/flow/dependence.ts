@@ -1,6 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { oncePer } from '../memo.js';
 import { isWritten, someNode, walk } from '../model/bindings.js';
-import { isCount, stepAt } from '../model/counters.js';
+import { isCount, stepAt, isCounter } from '../model/counters.js';
 import { isRecorder } from '../model/sinks.js';
 import { memberName, unwrapped, wrapped, isComparison, spelledPath } from '../model/syntax.js';
 import { byText, errorsIn, type Unknown, union, unknown } from '../model/value.js';
@@ -41,7 +42,7 @@ export function dependedOn(
   if (errors.length === 0 || answer.isTraced === true) return [];
   const node = condition.type === T.SwitchCase ? condition.parent.discriminant : condition;
   const reads = readBy(it, state, node);
-  const hasLimit = isThreshold(it, it.origins.bindings.spelledOut(node));
+  const hasLimit = (): boolean => isThreshold(it, it.origins.bindings.spelledOut(node));
   const isComputedFrom = (error: string): boolean =>
     reads.some((read) => {
       const value = read.root && state.get(read.root);
@@ -50,13 +51,13 @@ export function dependedOn(
         return !answer.judged.includes(byText(error)) && !isText(read);
       if (value.kind === 'object' && read.path[0] !== undefined) return false;
       return (
-        !hasLimit &&
+        !hasLimit() &&
         (value.kind !== 'unknown' || (!answer.judged.includes(byText(error)) && !sourceOf(it, read.root)))
       );
     });
   const isLeftBy = (handler: TSESTree.Node): boolean =>
-    !hasLimit &&
     !it.handling.some((active) => active.node === handler) &&
+    !hasLimit() &&
     changedBy(it, handler).some(
       // In the same loop, what a handler counts or keeps is about the next turn.
       (change) =>
@@ -128,7 +129,7 @@ export function readBy(it: Interpreter, state: State, expression: TSESTree.Node)
   const expressions = new Set([expression]);
   // A set is gone through to its end, with what is added meanwhile.
   for (const node of expressions) {
-    for (const access of accessesIn(it, node)) {
+    for (const access of accessesIn(node, it)) {
       reads.push(access);
       const { root } = access;
       const kind = root && state.get(root)?.kind;
@@ -152,11 +153,7 @@ export function readBy(it: Interpreter, state: State, expression: TSESTree.Node)
   return reads;
 }
 
-const accesses = new WeakMap<TSESTree.Node, readonly Access[]>();
-
-function accessesIn(it: Interpreter, code: TSESTree.Node): readonly Access[] {
-  const known = accesses.get(code);
-  if (known) return known;
+const accessesIn = oncePer((code: TSESTree.Node, it: Interpreter): readonly Access[] => {
   const found: Access[] = [];
   walk(code, it.sourceCode.visitorKeys, (at) => {
     const root = it.origins.bindings.variableOf(at);
@@ -175,9 +172,8 @@ function accessesIn(it: Interpreter, code: TSESTree.Node): readonly Access[] {
     }
     found.push({ root, path, node });
   });
-  accesses.set(code, found);
   return found;
-}
+});
 
 const isCalled = (node: TSESTree.Node): boolean =>
   node.parent?.type === T.CallExpression && node.parent.callee === node;
@@ -192,7 +188,7 @@ const isText = ({ path, node: { parent } }: Access): boolean =>
 /** What a handler assigns, or tells something by a method that is no logger's. What changes an item changes its list. */
 function changedBy(it: Interpreter, handler: TSESTree.Node): readonly Access[] {
   if (handler.type === T.CallExpression) return [];
-  return accessesIn(it, handler).flatMap((access) => {
+  return accessesIn(handler, it).flatMap((access) => {
     const { root, node, path } = access;
     const member =
       node.parent?.type === T.MemberExpression && node.parent.object === node ? node.parent : undefined;
@@ -204,7 +200,7 @@ function changedBy(it: Interpreter, handler: TSESTree.Node): readonly Access[] {
       !isRecorder(spelledPath(member), it.settings);
     if ((!isTold && !isWritten(member ?? node)) || stepAt(node)?.isUp === false) return [];
     const loop = root?.defs[0]?.parent?.parent;
-    return loop?.type === T.ForOfStatement ? [access, ...accessesIn(it, loop.right)] : [access];
+    return loop?.type === T.ForOfStatement ? [access, ...accessesIn(loop.right, it)] : [access];
   });
 }
 
@@ -227,12 +223,9 @@ function isThreshold(it: Interpreter, node: TSESTree.Node): boolean {
   if (sides.some((side) => side.type === T.Literal && side.value === 0)) return false;
   return (
     /^[<>]/.test(node.operator) ||
-    someNode(
-      node,
-      it.sourceCode.visitorKeys,
-      (at) =>
-        isCount(at) ||
-        it.origins.bindings.variableOf(at)?.references.some(({ identifier }) => stepAt(identifier)) === true,
-    )
+    someNode(node, it.sourceCode.visitorKeys, (at) => {
+      const variable = it.origins.bindings.variableOf(at);
+      return variable ? isCounter(variable) : isCount(at);
+    })
   );
 }

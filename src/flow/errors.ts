@@ -8,6 +8,7 @@ import {
   type ErrorLayer,
   type ErrorVariant,
 } from '../clients/index.js';
+import { oncePer } from '../memo.js';
 import {
   categoryOf,
   isCanonicalName,
@@ -156,16 +157,13 @@ export const fieldIn = (
   name: string,
 ): string | number | boolean | undefined => layersAt(variant, layer)[0]?.fields[name];
 
-const fieldNames = new WeakMap<VariantTable, ReadonlySet<string>>();
+const fieldNamesOf = oncePer(
+  ({ variants }: VariantTable): ReadonlySet<string> =>
+    new Set(variants.flatMap(({ layers }) => layers.flatMap(({ fields }) => Object.keys(fields)))),
+);
+
 /** Whether some error of a table has a field of that name. */
-export function hasField(table: VariantTable, name: string): boolean {
-  let names = fieldNames.get(table);
-  if (!names) {
-    const layers = table.variants.flatMap((variant) => variant.layers);
-    fieldNames.set(table, (names = new Set(layers.flatMap(({ fields }) => Object.keys(fields)))));
-  }
-  return names.has(name);
-}
+export const hasField = (table: VariantTable, name: string): boolean => fieldNamesOf(table).has(name);
 
 const canonicalNamesOf = (variant: ErrorVariant): readonly string[] =>
   variant.row === 'unknown' || variant.row === 'local' ? [] : [variant.row, ...supersOf(variant.row)];

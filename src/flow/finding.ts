@@ -1,5 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import type { ClientId } from '../clients/index.js';
+import { onceByKey } from '../memo.js';
 import { type FunctionNode, isFunction } from '../model/syntax.js';
 import type { Operation, RowId } from '../taxonomy/index.js';
 
@@ -125,12 +126,13 @@ export const isSpokenForBy = ({ kind, error }: Finding, other: Finding): boolean
 
 /** One mistake, one report: keeps the more specific of findings that stand for the same mistake. */
 export function arbitrated(findings: readonly Finding[]): Finding[] {
-  const heard = findings.filter((finding) => !isSilenced(finding, findings));
+  const ofKind = onceByKey((kind: FindingKind) => findings.filter((f) => f.kind === kind));
+  const heard = findings.filter((finding) => !isSilenced(finding, ofKind));
   // Only what is reported itself can stand for others.
-  const reported = new Set<Finding>();
-  for (const finding of [...heard.filter(isTelling), ...heard.filter((f) => !isTelling(f))]) {
-    if (![...reported].some((other) => isSameMistake(other, finding))) reported.add(finding);
-  }
+  const speakers: Finding[] = [];
+  for (const finding of [...heard.filter(isTelling), ...heard.filter((f) => !isTelling(f))])
+    if (!speakers.some((other) => isSameMistake(other, finding))) speakers.push(finding);
+  const reported = new Set(speakers);
   return heard.filter((finding) => reported.has(finding));
 }
 
@@ -143,56 +145,48 @@ const leadsTo = ({ entries: all }: Finding, { entries = new Set() }: Finding): b
   [...entries].every((entry) => all?.has(entry) !== false);
 
 /** Whether a finding of another kind speaks of the mistake. */
-function isSilenced(finding: Finding, findings: readonly Finding[]): boolean {
+function isSilenced(finding: Finding, ofKind: (kind: FindingKind) => readonly Finding[]): boolean {
   const stronger = yieldsTo[finding.kind];
   if (stronger && finding.error !== undefined) {
     const isStronger = (f: Finding): boolean =>
-      stronger.includes(f.kind) &&
       f.error === finding.error &&
       // What one handler does is one mistake, whoever calls its function.
       (f.node === finding.node || leadsTo(f, finding));
-    if (findings.some(isStronger)) return true;
+    if (stronger.some((kind) => ofKind(kind).some(isStronger))) return true;
   }
   switch (finding.kind) {
     case 'unguarded-abort':
-      return findings.some((f) => f.kind === 'abort-after-commit' && f.deed === finding.deed);
+      return ofKind('abort-after-commit').some((f) => f.deed === finding.deed);
     case 'swallowed':
       // A promise that is left to itself is the mistake, not what its handler does.
-      return findings.some(
-        (f) => f.kind === 'floating' && f.detail === 'dropped' && within(finding.node, f.node),
-      );
+      return ofKind('floating').some((f) => f.detail === 'dropped' && within(finding.node, f.node));
     case 'floating':
       return (
         // A chain that goes on to the end and whose errors a handler takes: that handler is the mistake.
-        (finding.detail === 'continued' &&
-          findings.some((f) => f.kind === 'swallowed' && within(f.node, finding.node))) ||
+        (finding.detail === 'continued' && ofKind('swallowed').some((f) => within(f.node, finding.node))) ||
         // A call that drops the promise of the function it is given.
-        findings.some(
+        ofKind('floating').some(
           (f) =>
-            f.kind === 'floating' &&
-            (isArgument(finding.node, f.node) ||
-              (isFunction(finding.node) &&
-                !isFunction(f.node) &&
-                (f.call === finding.call || f.node === finding.call))),
+            isArgument(finding.node, f.node) ||
+            (isFunction(finding.node) &&
+              !isFunction(f.node) &&
+              (f.call === finding.call || f.node === finding.call)),
         )
       );
     case 'defunct-reuse':
       // Doing it all again is the mistake, whichever error it is after.
-      return findings.some((f) => f.kind === 'replay' && f.node === finding.node);
+      return ofKind('replay').some((f) => f.node === finding.node);
     case 'resend':
       // What repeats a send is the loop, unless the send stands in a handler inside of it.
-      return findings.some(
+      return ofKind('resend').some(
         (f) =>
-          f.kind === 'resend' &&
           f.error === finding.error &&
           f.call === finding.call &&
           f.node !== finding.node &&
           within(f.node, finding.node),
       );
     case 'dead-test':
-      return findings.some(
-        (f) => f.kind === 'abortable-test' && (f.deed === finding.node || within(finding.node, f.node)),
-      );
+      return ofKind('abortable-test').some((f) => f.deed === finding.node || within(finding.node, f.node));
     default:
       return false;
   }

@@ -1,5 +1,5 @@
 import type { Value } from '../model/value.js';
-import type { State } from './state.js';
+import type { Fact, State } from './state.js';
 
 /** One way in which control leaves an expression or statement, with the state on that way. */
 export interface Outcome {
@@ -10,6 +10,8 @@ export interface Outcome {
   readonly value: Value;
   readonly label: string | undefined;
 }
+
+export const isNormal = ({ how }: Outcome): boolean => how === 'value';
 
 /** How many of each way to leave are kept: many that go on must not hide that one returns, nor many errors another one. */
 const MOST = 80;
@@ -25,7 +27,7 @@ export const isSame = (a: Outcome, b: Outcome): boolean =>
 export function merged(outcomes: readonly Outcome[]): readonly Outcome[] {
   const { length } = outcomes;
   if (length < 2) return outcomes;
-  if (length > FEW) return mergedByKey(outcomes);
+  if (length > FEW) return limited(mergedByHash(outcomes));
   // Most outcomes differ: a list is made only where two are the same.
   let kept: Outcome[] | undefined;
   for (let i = 1; i < length; i++) {
@@ -39,42 +41,52 @@ export function merged(outcomes: readonly Outcome[]): readonly Outcome[] {
       continue;
     }
     kept ??= outcomes.slice(0, i);
-    const known = kept[at] as Outcome;
-    const state = known.state.joinedWith(outcome.state);
-    if (state !== known.state) kept[at] = { how: known.how, state, value: known.value, label: known.label };
+    kept[at] = joined(kept[at] as Outcome, outcome);
   }
   return kept ?? outcomes;
 }
 
 const FEW = 24;
 
+function joined(known: Outcome, other: Outcome): Outcome {
+  const state = known.state.joinedWith(other.state);
+  return state === known.state ? known : { how: known.how, state, value: known.value, label: known.label };
+}
+
+function mergedByHash(outcomes: readonly Outcome[]): readonly Outcome[] {
+  const kept: Outcome[] = [];
+  const places = new Map<number, number[]>();
+  for (const outcome of outcomes) {
+    const alike = places.get(outcome.state.hash);
+    const at = alike?.find((place) => isSame(kept[place] as Outcome, outcome));
+    if (at !== undefined) kept[at] = joined(kept[at] as Outcome, outcome);
+    else if (alike) alike.push(kept.push(outcome) - 1);
+    else places.set(outcome.state.hash, [kept.push(outcome) - 1]);
+  }
+  return kept;
+}
+
 /** How control leaves; that a promise is rejected is a way of its own, as a throw is before it is one. */
 const wayOf = ({ how, value }: Outcome): Outcome['how'] | 'rejected' =>
   how === 'value' && value.kind === 'promise' && !value.fulfilled ? 'rejected' : how;
 
-/** The errors that a handler has taken, and of which nobody has heard, on a way: of each one way is kept. */
-const takenIn = ({ state }: Outcome): string[] =>
-  state.factsOf('error').flatMap(([id, { handler, surfaced }]) => (handler && !surfaced ? [id] : []));
+/** Whether a fact is of an error that a handler has taken, and of which nobody has heard: of each one way is kept. */
+const isTaken = (fact: Fact): boolean => fact.is === 'error' && fact.handler !== undefined && !fact.surfaced;
 
-function mergedByKey(outcomes: readonly Outcome[]): readonly Outcome[] {
-  const byKey = new Map<string, Outcome>();
+/** Of very many outcomes the first of each way, and those that show something new. */
+function limited(outcomes: readonly Outcome[]): readonly Outcome[] {
+  if (outcomes.length <= MOST) return outcomes;
   const counts = { value: 0, throw: 0, return: 0, break: 0, continue: 0, rejected: 0 };
-  const met = new Set<string>();
-  for (const outcome of outcomes) {
-    const key = `${outcome.how}|${outcome.label ?? ''}|${outcome.value.plain ? '' : outcome.value.key}|${outcome.state.key}`;
-    const known = byKey.get(key);
-    if (!known) {
-      const way = wayOf(outcome);
-      const what = `${way}|${outcome.label ?? ''}|${outcome.value.plain ? '' : outcome.value.key}`;
-      const telling = [what, ...takenIn(outcome).map((error) => `${what}|${error}`)];
-      if (counts[way]++ < MOST || !telling.every((one) => met.has(one))) byKey.set(key, outcome);
-      for (const one of telling) met.add(one);
-      continue;
-    }
-    const state = known.state.joinedWith(outcome.state);
-    if (state !== known.state) byKey.set(key, { ...known, state });
-  }
-  return byKey.size === outcomes.length ? outcomes : [...byKey.values()];
+  const met = new Map<string, Set<string>>();
+  return outcomes.filter((outcome) => {
+    const way = wayOf(outcome);
+    const what = `${way}|${outcome.label ?? ''}|${outcome.value.plain ? '' : outcome.value.key}`;
+    let errors = met.get(what);
+    const before = errors?.size;
+    if (!errors) met.set(what, (errors = new Set()));
+    for (const { id, fact } of outcome.state.facts) if (isTaken(fact)) errors.add(id);
+    return counts[way]++ < MOST || errors.size !== before;
+  });
 }
 
 /** Goes on from every normal completion and keeps the others. */

@@ -62,7 +62,8 @@ export function toldByProgress(it: Interpreter, state: State, node: TSESTree.Nod
   const asks = (attempt: TSESTree.Node, shrinks = false): boolean =>
     readBy(it, state, node.type === T.SwitchCase ? node.parent.discriminant : node).some(
       ({ root: variable }) => {
-        const uses = variable?.references.map(({ identifier }) => identifier) ?? [];
+        if (!variable || !it.origins.bindings.isChanged(variable)) return false;
+        const uses = variable.references.map(({ identifier }) => identifier);
         return (
           uses.some((use) => isStep(it, use, attempt) && (!shrinks || isTakenFrom(use))) &&
           // What the handler changes, too, counts failures.

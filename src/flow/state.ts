@@ -269,6 +269,11 @@ export class State {
     return (this.#key ??= `${this.a}.${this.b}`);
   }
 
+  /** A number that states with the same key share. */
+  get hash(): number {
+    return this.a;
+  }
+
   /** Whether the other state has the same key. */
   matches(other: State): boolean {
     return this === other || (this.a === other.a && this.b === other.b);
@@ -387,11 +392,11 @@ export class State {
 
   /** Joins two states with the same key: plain values that differ become unknown. */
   joinedWith(other: State): State {
-    if (other === this) return this;
+    if (other.slots === this.slots && other.entries === this.entries) return this;
     let slots: Slot[] | undefined;
     for (const [index, slot] of this.slots.entries()) {
       const { variable, value } = slot;
-      if (!value.plain) continue;
+      if (!value.plain || other.slots[index] === slot) continue;
       const theirs = other.get(variable);
       if (!theirs || theirs.key === value.key) continue;
       const both = joined(value, theirs, String(placeOf(variable)));
@@ -399,8 +404,8 @@ export class State {
       slots ??= this.slots.slice();
       slots[index] = slotOf(variable, both);
     }
-    for (const slot of other.slots) {
-      if (!slot.value.plain || this.#slot(slot.variable) >= 0) continue;
+    for (const [index, slot] of other.slots.entries()) {
+      if (!slot.value.plain || this.slots[index] === slot || this.#slot(slot.variable) >= 0) continue;
       slots ??= this.slots.slice();
       slots.push(slot);
     }

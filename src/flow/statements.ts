@@ -13,7 +13,7 @@ import type { Interpreter, Variable } from './interpreter.js';
 import { lostRejection } from './leaving.js';
 import { loop } from './loops.js';
 import { isOptional, toldBy } from './optional.js';
-import { type Outcome, chain, isSame, merged, thrown, valued } from './outcome.js';
+import { type Outcome, chain, isSame, merged, thrown, valued, isNormal } from './outcome.js';
 import { bind } from './patterns.js';
 import { report } from './reports.js';
 import type { State } from './state.js';
@@ -26,17 +26,21 @@ export function block(
   state: State,
 ): readonly Outcome[] {
   let outcomes: readonly Outcome[] = [valued(state, undefinedValue)];
+  // The ways that have left the block are set aside, or each further statement would go through all of them.
+  const left: (readonly Outcome[])[] = [];
   for (const [index, next] of statements.entries()) {
-    if (!outcomes.some((o) => o.how === 'value')) return outcomes;
-    if (isUsing(next))
-      return chain(outcomes, (s) =>
-        chain(statement(it, next, s), (after) =>
-          disposed(it, next, block(it, statements.slice(index + 1), after)),
-        ),
-      );
+    if (!outcomes.some(isNormal)) break;
+    if (!outcomes.every(isNormal)) {
+      left.push(outcomes.filter((o) => !isNormal(o)));
+      outcomes = outcomes.filter(isNormal);
+    }
     outcomes = chain(outcomes, (s) => statement(it, next, s));
+    if (isUsing(next)) {
+      outcomes = chain(outcomes, (s) => disposed(it, next, block(it, statements.slice(index + 1), s)));
+      break;
+    }
   }
-  return outcomes;
+  return left.length === 0 ? outcomes : merged(outcomes.concat(...left.reverse()));
 }
 
 /** The variables that end with a block and that no inner function can still change. */
@@ -217,7 +221,7 @@ function ifStatement(it: Interpreter, node: TSESTree.IfStatement, state: State):
     ...rejoined(
       state,
       taken,
-      isUndecided && !alternate && it.askedOfUnseen.has(test) && isExhaustive(it.origins, node) ? [] : passed,
+      isUndecided && !alternate && it.askedOfUnseen.has(test) && isExhaustive(node, it.origins) ? [] : passed,
     ),
   ]);
 }
@@ -280,6 +284,7 @@ function switchStatement(it: Interpreter, node: TSESTree.SwitchStatement, state:
     let current: readonly Outcome[] = [valued(s, undefinedValue)];
     for (const clause of node.cases.slice(from)) {
       current = chain(current, (after) => block(it, clause.consequent, after));
+      if (!current.some(isNormal)) break;
     }
     for (const o of current) {
       outcomes.push(o.how === 'break' && o.label === undefined ? valued(o.state, undefinedValue) : o);
@@ -316,7 +321,7 @@ function switchStatement(it: Interpreter, node: TSESTree.SwitchStatement, state:
       left = merged(next.map((s) => valued(s, undefinedValue))).map((o) => o.state);
     }
     const fallback = node.cases.findIndex((clause) => !clause.test);
-    if (subject.value.kind === 'unknown' && isExhaustive(it.origins, node)) continue;
+    if (subject.value.kind === 'unknown' && isExhaustive(node, it.origins)) continue;
     for (const s of left) {
       if (fallback < 0) outcomes.push(valued(s, undefinedValue));
       else run(fallback, s);

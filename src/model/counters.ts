@@ -1,4 +1,5 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
+import { oncePer } from '../memo.js';
 import { isSamePlace, memberName, unwrapped, wrapped } from './syntax.js';
 
 /** A change of a number by what it was: `n++`, `n -= 1`, `n = n * 2`. */
@@ -31,6 +32,11 @@ export function stepAt(use: TSESTree.Node): Step | undefined {
   const step = parent && stepOf(parent);
   return step?.counter === use ? step : undefined;
 }
+
+/** Whether something is counted with a variable. */
+export const isCounter = oncePer(({ references }: TSESLint.Scope.Variable) =>
+  references.some(({ identifier }) => stepAt(identifier)),
+);
 
 /** Whether a node reads how many items something has. */
 export function isCount(node: TSESTree.Node): node is TSESTree.MemberExpression {

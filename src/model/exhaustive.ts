@@ -1,17 +1,12 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { oncePer } from '../memo.js';
 import { walk } from './bindings.js';
 import type { Origins } from './origins.js';
 import { memberName, staticName, unwrapped, isSamePlace } from './syntax.js';
 
-const known = new WeakMap<TSESTree.Node, boolean>();
-
 /** Whether the cases of a switch, or of the chain that ends with an `if`, are just the members of an enum or of a union that the file declares: no value passes them all. */
-export function isExhaustive(
-  origins: Origins,
-  node: TSESTree.SwitchStatement | TSESTree.IfStatement,
-): boolean {
-  let answer = known.get(node);
-  if (answer === undefined) {
+export const isExhaustive = oncePer(
+  (node: TSESTree.SwitchStatement | TSESTree.IfStatement, origins: Origins): boolean => {
     const { subject, tests } = casesOf(node);
     const cases = new Set(tests.map(caseName));
     const tag =
@@ -20,31 +15,25 @@ export function isExhaustive(
         : subject.type === T.Identifier
           ? subject.name
           : undefined;
-    answer =
+    return (
       cases.size > 1 &&
       !cases.has(undefined) &&
       choicesIn(origins).some((type) => {
         const members = new Set(membersOf(origins, type, tag, 5));
         return members.size === cases.size && [...members].every((member) => cases.has(member));
-      });
-    known.set(node, answer);
-  }
-  return answer;
-}
-
-const choices = new WeakMap<Origins, readonly TSESTree.Node[]>();
+      })
+    );
+  },
+);
 
 /** The unions and enums of a file. */
-function choicesIn(origins: Origins): readonly TSESTree.Node[] {
-  const before = choices.get(origins);
-  if (before) return before;
+const choicesIn = oncePer((origins: Origins): readonly TSESTree.Node[] => {
   const found: TSESTree.Node[] = [];
   walk(origins.sourceCode.ast, origins.sourceCode.visitorKeys, (node) => {
     if (node.type === T.TSUnionType || node.type === T.TSEnumDeclaration) found.push(node);
   });
-  choices.set(origins, found);
   return found;
-}
+});
 
 /** What a switch or a chain of `else if` compares, and with what. */
 function casesOf(node: TSESTree.SwitchStatement | TSESTree.IfStatement): {

@@ -1,4 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
+import { onceByKey, oncePer } from '../memo.js';
 import { hasBody, type ClassNode, type FunctionNode } from './syntax.js';
 
 /** What `export` and `import` declarations are to the survey of a file. */
@@ -30,13 +31,12 @@ const CLOSED: ReadonlySet<string> = new Set([
 type Part = TSESTree.Node | (TSESTree.Node | null)[] | null | undefined;
 type Keys = Readonly<Record<string, readonly string[] | undefined>>;
 
-const opened = new WeakMap<Keys, Map<string, readonly string[]>>();
 /** For each type of node met so far, the parts that are gone into. */
-function partsWith(keys: Keys): Map<string, readonly string[]> {
-  let parts = opened.get(keys);
-  if (!parts) opened.set(keys, (parts = new Map<string, readonly string[]>()));
-  return parts;
-}
+const partsWith = oncePer((keys: Keys) =>
+  onceByKey((type: string): readonly string[] =>
+    CLOSED.has(type) ? [] : (keys[type] ?? []).filter((key) => !TYPE_PARTS.has(key)),
+  ),
+);
 
 /**
  * The nodes of a file by what they are, in the order of the text, from one walk over its tree. What stands in types alone is
@@ -54,22 +54,11 @@ export class FileIndex {
   readonly switches: TSESTree.SwitchStatement[] = [];
   /** Where each name stands: as an identifier, a private name, or the text of a string. */
   readonly names = new Map<string, TSESTree.Node[]>();
-  readonly #keys: Keys;
-  readonly #parts: Map<string, readonly string[]>;
+  readonly #partsOf: (type: string) => readonly string[];
 
   constructor({ ast, visitorKeys }: Readonly<TSESLint.SourceCode>) {
-    this.#keys = visitorKeys;
-    this.#parts = partsWith(visitorKeys);
+    this.#partsOf = partsWith(visitorKeys);
     this.#visit(ast);
-  }
-
-  #partsOf(type: string): readonly string[] {
-    let parts = this.#parts.get(type);
-    if (!parts) {
-      parts = CLOSED.has(type) ? [] : (this.#keys[type] ?? []).filter((key) => !TYPE_PARTS.has(key));
-      this.#parts.set(type, parts);
-    }
-    return parts;
   }
 
   #visit(node: TSESTree.Node): void {

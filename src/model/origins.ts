@@ -1,3 +1,4 @@
+import { onceByKey } from '../memo.js';
 import { DeclaredTypes } from './declared-types.js';
 import { madeFor } from './factories.js';
 import { handedTo } from './handlers.js';
@@ -283,14 +284,12 @@ export class Origins {
     return this.#exportedNames.has(variable.name);
   }
 
-  #put: ReadonlySet<string> | undefined;
   /** Whether the program may put a field of that name on errors: something of the file writes it, or its classes have it. */
-  isPutOnErrors(name: string): boolean {
-    this.#put ??= new Set(
-      this.index.members.flatMap((node) => (isWritten(node) ? (memberName(node) ?? []) : [])),
-    );
-    return this.#put.has(name) || this.index.names.get(name)?.some(isFieldName) === true;
-  }
+  readonly isPutOnErrors = onceByKey(
+    (name: string): boolean =>
+      this.index.members.some((node) => isWritten(node) && memberName(node) === name) ||
+      this.index.names.get(name)?.some(isFieldName) === true,
+  );
 
   /** Whether something other than a class's own code writes members of that name. */
   isWrittenFromOutside(name: string): boolean {

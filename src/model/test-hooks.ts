@@ -1,5 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { profiles } from '../clients/index.js';
+import { oncePer } from '../memo.js';
 import { someNode } from './bindings.js';
 import type { Origins } from './origins.js';
 import { memberName, unwrapped } from './syntax.js';
@@ -14,30 +15,23 @@ const HOOKS: ReadonlySet<string> = new Set([
   'teardown',
 ]);
 
-const known = new WeakMap<Origins, boolean>();
-
 /** Whether the file has a test hook that closes something by a name that a client has for closing a producer. */
-export function closesInTestHook(origins: Origins): boolean {
-  let found = known.get(origins);
-  if (found === undefined) {
-    const seen = new Set<TSESTree.Node>();
-    const closes = (expression: TSESTree.Node): boolean => {
-      const value = origins.valueOf(expression);
-      if (value.kind !== 'function' || seen.has(value.node)) return false;
-      seen.add(value.node);
-      return someNode(value.node, origins.sourceCode.visitorKeys, (node) =>
-        node.type === T.MemberExpression
-          ? closing().has(memberName(node) ?? '')
-          : node.type === T.CallExpression && closes(node.callee),
-      );
-    };
-    found = origins.index.calls.some(
-      (call) => HOOKS.has(calledName(call.callee) ?? '') && call.arguments.some(closes),
+export const closesInTestHook = oncePer((origins: Origins): boolean => {
+  const seen = new Set<TSESTree.Node>();
+  const closes = (expression: TSESTree.Node): boolean => {
+    const value = origins.valueOf(expression);
+    if (value.kind !== 'function' || seen.has(value.node)) return false;
+    seen.add(value.node);
+    return someNode(value.node, origins.sourceCode.visitorKeys, (node) =>
+      node.type === T.MemberExpression
+        ? closing().has(memberName(node) ?? '')
+        : node.type === T.CallExpression && closes(node.callee),
     );
-    known.set(origins, found);
-  }
-  return found;
-}
+  };
+  return origins.index.calls.some(
+    (call) => HOOKS.has(calledName(call.callee) ?? '') && call.arguments.some(closes),
+  );
+});
 
 function calledName(node: TSESTree.Node): string | undefined {
   const callee = unwrapped(node);

@@ -5,8 +5,8 @@ import {
   type ErrorLayer,
   type ErrorVariant,
 } from '../../../src/clients/index.js';
-import { onceByKey } from '../../../src/clients/error-shapes.js';
 import { variantTable } from '../../../src/flow/errors.js';
+import { onceByKey } from '../../../src/memo.js';
 import { analysisOfText, type LanguageOptions } from '../comparison/analysed.js';
 import { explored, placeOf, type Call, type Explored } from '../comparison/explored.js';
 import { byEffect, groupsOf, type Groups } from '../comparison/groups.js';

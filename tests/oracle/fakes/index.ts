@@ -1,5 +1,5 @@
+import { onceByKey } from '../../../src/memo.js';
 import type { BackEnd } from '../back-end.js';
-import { onceByKey } from '../../../src/clients/error-shapes.js';
 import { fakeConfluent } from './confluent.js';
 import { fakeKafkajs } from './kafkajs.js';
 import { fakeNestjs } from './nestjs.js';
