@@ -311,7 +311,11 @@ export const MUTANTS = [
     ],
   ]),
   ...inFile('flow/finding.ts', [
-    ['one mistake is said twice', 'if (findings.some(isStronger)) return true;', ''],
+    [
+      'one mistake is said twice',
+      'if (stronger.some((kind) => ofKind(kind).some(isStronger))) return true;',
+      '',
+    ],
   ]),
   ...inFile('flow/finding.ts', [
     [

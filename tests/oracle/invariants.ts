@@ -212,20 +212,19 @@ const isStatus = ({ outcome, value }: Trace['entries'][number]): boolean =>
 
 /** Numbers for the calls of a run: those of one operation on one line that ended alike have the same. */
 function kindsOf(deeds: readonly Deed[]): ReadonlyMap<Deed, number> {
-  const numbers = new Map<string, number>();
-  const variants = new Map<ErrorVariant | undefined, number>();
-  const numberIn = <T>(map: Map<T, number>, key: T): number => {
-    let number = map.get(key);
-    if (number === undefined) map.set(key, (number = map.size));
-    return number;
-  };
-  return new Map(
-    deeds.map((deed) => {
-      const { operation, line, outcome, fault } = deed;
-      const kind = `${operation} ${line ?? ''} ${outcome} ${numberIn(variants, fault?.variant)}`;
-      return [deed, numberIn(numbers, kind) + 1];
-    }),
-  );
+  const firsts: Deed[] = [];
+  const kinds = new Map<Deed, number>();
+  for (const deed of deeds) {
+    const at = firsts.findIndex(
+      ({ operation, line, outcome, fault }) =>
+        line === deed.line &&
+        operation === deed.operation &&
+        outcome === deed.outcome &&
+        fault?.variant === deed.fault?.variant,
+    );
+    kinds.set(deed, at < 0 ? firsts.push(deed) : at + 1);
+  }
+  return kinds;
 }
 
 /** After how many turns of a loop its next ones show nothing new. */
@@ -263,7 +262,7 @@ export function violationsOf(trace: Trace): Violation[] {
     if (!keys) known.set(invariant, (keys = new Set()));
     if (keys.has(key)) return;
     keys.add(key);
-    found.push({ invariant, deed, error, ...(lesser && { isLesser: true }) });
+    found.push({ invariant, deed, error, isLesser: lesser });
   };
   const hasEnded = trace.entries.every(({ outcome }) => outcome !== 'pending') || trace.exit !== undefined;
 
@@ -390,21 +389,17 @@ export function violationsOf(trace: Trace): Violation[] {
     }
     if (deed.operation !== 'abort' && deed.operation !== 'close' && !isPlain(deed)) {
       for (const cause of disabling) {
+        if (cause.producer !== deed.producer || !isAfter(deed, cause)) continue;
         // Of several errors that leave a producer unusable the last one stands for all.
         const isLast = !disabling.some(
           (other) => other.producer === cause.producer && isAfter(other, cause) && isAfter(deed, other),
         );
-        if (cause.producer === deed.producer && isAfter(deed, cause))
-          breaks(
-            'unusable-producer',
-            deed,
-            cause,
-            isOver ||
-              !isLast ||
-              isLesser(cause) ||
-              isInVain(deed, cause) ||
-              isBehindOther(deeds, deed, cause),
-          );
+        breaks(
+          'unusable-producer',
+          deed,
+          cause,
+          isOver || !isLast || isLesser(cause) || isInVain(deed, cause) || isBehindOther(deeds, deed, cause),
+        );
       }
     }
     if (isEnd(deed) && !profileOf(deed.client).behaviour.commitFlushes) {

@@ -191,7 +191,12 @@ export async function run(
     : () => undefined;
   const release = takeRejections(recorder);
   const { now } = Date;
-  if (virtual) Date.now = () => clock.now;
+  const { stackTraceLimit } = Error;
+  if (virtual) {
+    Date.now = () => clock.now;
+    // Nobody reads the stacks of the many errors that a run makes.
+    Error.stackTraceLimit = 0;
+  }
   let running: Running;
   try {
     const plain: Plain = (value, name) => driver.plain?.(value, name) ?? value;
@@ -239,6 +244,7 @@ export async function run(
     return recorder;
   } finally {
     Date.now = now;
+    Error.stackTraceLimit = stackTraceLimit;
     release();
     restore();
   }

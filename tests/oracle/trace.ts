@@ -34,7 +34,7 @@ export interface Deed {
   /** What it failed with. */
   error: unknown;
   /** Which call of its operation it is among those that can be made to fail, counted from 1; undefined for one that cannot. */
-  occurrence?: number;
+  occurrence: number | undefined;
   /** The fault that made it fail; undefined for an error of the client's own. */
   fault: Fault | undefined;
   /** When it began and ended, in the order of everything that a run records. */
@@ -182,9 +182,15 @@ export class Recorder implements Trace {
   }
 
   /** Records that a call is made. */
-  begin(start: DeedStart): Deed {
+  begin({ client, operation, producer, transaction, records }: DeedStart): Deed {
+    // Field by field: V8 gives each object that extends a spread a shape of its own, which makes every read of it slow.
     const deed: Deed = {
-      ...start,
+      client,
+      operation,
+      producer,
+      transaction,
+      records,
+      occurrence: undefined,
       line: this.lineOf(),
       outcome: 'pending',
       error: undefined,

@@ -139,7 +139,7 @@ export async function explored<C extends Call>({
     const { invariant, deed, error } = violation;
     const isLesser = isOddNow || violation.isLesser === true;
     const key = `${invariant} ${deed ? placeOf(deed) : ''} ${error ? placeOf(error) : ''} ${isLesser} ${isLater} ${idOf(error?.fault?.variant)}`;
-    if (!shown.has(key)) shown.set(key, { ...violation, isLater, isLesser });
+    if (!shown.has(key)) shown.set(key, { invariant, deed, error, isLater, isLesser });
   };
   const runOf = async (call: C, faults: readonly Fault[]): Promise<KnownRun> => {
     const done = known?.find(call, faults);

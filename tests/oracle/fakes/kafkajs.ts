@@ -50,7 +50,7 @@ function producerOf(context: RunContext, settings: Readonly<Record<string, unkno
   let isOngoing = false;
   /** A program that is given its producer need not connect it. */
   let isConnected = true;
-  const own = { client: 'kafkajs', producer } as const;
+  const client = 'kafkajs';
 
   /** src/producer/messageProducer.js, validateConnectionStatus */
   const disconnected = () => (isConnected ? undefined : new KafkaJSError('The producer is disconnected'));
@@ -59,7 +59,7 @@ function producerOf(context: RunContext, settings: Readonly<Record<string, unkno
     if (open !== undefined && state === 'transacting') recorder.aside('sent-outside', producer);
     return promised(
       context,
-      { ...own, operation: 'send', transaction: undefined, records: fingerprintsOf(request) },
+      { client, producer, operation: 'send', transaction: undefined, records: fingerprintsOf(request) },
       { refuse: disconnected, value: () => META },
     );
   };
@@ -73,7 +73,7 @@ function producerOf(context: RunContext, settings: Readonly<Record<string, unkno
       const asks = isOngoing || context.asksAlways;
       return promised(
         context,
-        { ...own, operation, transaction, records: [] },
+        { client, producer, operation, transaction, records: [] },
         {
           refuse,
           // A transaction that nothing was sent in ends without a broker.
@@ -93,7 +93,7 @@ function producerOf(context: RunContext, settings: Readonly<Record<string, unkno
     const send = (request: unknown) =>
       promised(
         context,
-        { ...own, operation: 'send', transaction, records: fingerprintsOf(request) },
+        { client, producer, operation: 'send', transaction, records: fingerprintsOf(request) },
         {
           refuse: () => refuse() ?? disconnected(),
           // Nothing waits for a send: the transaction may end before it reaches the broker, and then the next one gets it.
@@ -111,7 +111,7 @@ function producerOf(context: RunContext, settings: Readonly<Record<string, unkno
       sendOffsets: (offsets: unknown) =>
         promised(
           context,
-          { ...own, operation: 'sendOffsets', transaction, records: [fingerprintOf(offsets)] },
+          { client, producer, operation: 'sendOffsets', transaction, records: [fingerprintOf(offsets)] },
           {
             refuse,
             value: () => {
@@ -137,7 +137,7 @@ function producerOf(context: RunContext, settings: Readonly<Record<string, unkno
       isConnected = false;
       return promised(
         context,
-        { ...own, operation: 'close', transaction: undefined, records: [] },
+        { client, producer, operation: 'close', transaction: undefined, records: [] },
         { value: () => undefined },
       );
     },
@@ -155,7 +155,7 @@ function producerOf(context: RunContext, settings: Readonly<Record<string, unkno
         recorder.aside('misunderstood', producer, 'callback');
       return promised(
         context,
-        { ...own, operation: 'begin', transaction: undefined, records: [] },
+        { client, producer, operation: 'begin', transaction: undefined, records: [] },
         {
           refuse: () => {
             if (!transactional)

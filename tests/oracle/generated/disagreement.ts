@@ -21,19 +21,27 @@ export function analysisOfProgram({ text }: GeneratedProgram): Analysis {
   return analysis;
 }
 
+const knownGroups = new Map<string, Groups>();
+
 /** The errors of the client, put together where the program's tests do not tell them apart, as they are or as a cause. */
 function groupsOfProgram({ dialect, tests, text }: GeneratedProgram, isWithLocal: boolean): Groups {
   const ways = text.includes('cause: ') ? [false, true] : [false];
-  return groupsOf(
-    dialect.client,
-    dialect.style,
-    (_, variant, operation) =>
-      [
-        reactionTo(dialect.client, operation, variant).kind,
-        ...tests.flatMap((test) => ways.map((isCause) => answerOf(test, dialect, variant, isCause))),
-      ].join(),
-    isWithLocal,
-  );
+  const key = JSON.stringify([dialect.client, dialect.style, tests, ways, isWithLocal]);
+  const groups =
+    knownGroups.get(key) ??
+    groupsOf(
+      dialect.client,
+      dialect.style,
+      (_, variant, operation) =>
+        [
+          reactionTo(dialect.client, operation, variant).kind,
+          ...tests.flatMap((test) => ways.map((isCause) => answerOf(test, dialect, variant, isCause))),
+        ].join(),
+      isWithLocal,
+    );
+  // More tests than one hardly come together again.
+  if (tests.length < 2) knownGroups.set(key, groups);
+  return groups;
 }
 
 /** A thing whose every field is a text of its own, but for those that it has. */
