@@ -298,12 +298,12 @@ export const MUTANTS = [
       'isOwn ? failedAfterCommit(next) : next, id, node));\n          if',
       'next, id, node));\n          if',
     ],
+    ['a retry helper tries once', "if (bound !== 'once')", 'if (false)'],
     [
-      'a retry helper tries once',
-      'arrive(advanced(it, isOwn ? failedAfterCommit(next) : next, id, node));\n          if (bounded)',
-      'if (bounded)',
+      'a retry helper never gives up',
+      "if (bound !== 'endless') outcomes.push(thrown(next, outcome.value));",
+      '',
     ],
-    ['a retry helper never gives up', 'if (bounded) outcomes.push(thrown(next, outcome.value));', ''],
     [
       'every retry helper has a bound',
       'value.value === Infinity || value.value === true',

@@ -14,6 +14,7 @@ import { callFunction, selfOf } from './functions.js';
 import { functionsIn } from './handed-out.js';
 import { baseState, entryArguments, hasGivenFields, initialised } from './instances.js';
 import { Interpreter, OutOfSteps } from './interpreter.js';
+import { subscribedOutside } from './observables.js';
 import { block } from './statements.js';
 import { nameOf } from './homes.js';
 import { homesOfOffsets, rawOffsets } from './offsets.js';
@@ -193,7 +194,8 @@ function enter(
   it.entered.add(fn);
   return execute(it, fn, base, () => {
     const callee = made ?? func(fn, it.idOf(fn), { self: selfOf(it, fn) });
-    return callFunction(it, baseState(it, base, callee.self), callee, entryArguments(it, fn), fn);
+    const start = baseState(it, base, callee.self);
+    return subscribedOutside(it, callFunction(it, start, callee, entryArguments(it, fn), fn));
   });
 }
 

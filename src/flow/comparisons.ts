@@ -18,7 +18,7 @@ import { judgedIn, judging, textsIn } from './unseen-calls.js';
 export function binary(it: Interpreter, node: TSESTree.BinaryExpression, state: State): readonly Outcome[] {
   if (node.operator === 'instanceof') {
     return evaluateAll(it, [node.left, node.right], state, (s, [left, right]) =>
-      instanceOf(it, s, left as Value, right as Value, node),
+      instanceOf(it, s, left as Value, right as Value, node, unwrapped(node.right)),
     );
   }
   if (node.left.type === T.PrivateIdentifier) return [valued(state, unknown(`@${it.idOf(node)}`))];
@@ -116,24 +116,23 @@ function truthAs(value: Value, isOpposite: boolean): Value {
     : value;
 }
 
-function instanceOf(
+/** Asks whether a value is an instance of a class, which is spelled at a node of its own. */
+export function instanceOf(
   it: Interpreter,
   state: State,
   left: Value,
   right: Value,
-  node: TSESTree.BinaryExpression,
+  node: TSESTree.Node,
+  spelled: TSESTree.Node,
 ): readonly Outcome[] {
-  const spelled = unwrapped(node.right);
   const name =
     right.kind === 'member' && right.member.is === 'error-class'
       ? right.member.name
-      : right.kind === 'native' && right.name === 'Error' && spelled.type === T.Identifier
+      : spelled.type === T.Identifier
         ? spelled.name
-        : spelled.type === T.Identifier
-          ? spelled.name
-          : spelled.type === T.MemberExpression
-            ? memberName(spelled)
-            : undefined;
+        : spelled.type === T.MemberExpression
+          ? memberName(spelled)
+          : undefined;
   if (left.kind === 'error' && name !== undefined) {
     const source = it.sourceOf(left.error);
     if (!source?.table) {

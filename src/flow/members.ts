@@ -206,8 +206,6 @@ export function member(
           if (name === 'cause' && (options === undefined || options.kind === 'error'))
             return [valued(state, undefinedValue)];
         }
-        if (/^(rxjs|cockatiel)/.test(owner.name))
-          return [valued(state, native(`${owner.name}.${name}`, owner.args))];
       }
       break;
     }

@@ -1,5 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { isPure, isRandom, keepsArguments, policyOf } from '../model/natives.js';
+import { builtBy, isBuilder } from '../model/libraries.js';
+import { isPure, isRandom, keepsArguments } from '../model/natives.js';
 import { promisified } from '../model/origins.js';
 import { spelledPath } from '../model/syntax.js';
 import {
@@ -31,7 +32,9 @@ import type { Interpreter } from './interpreter.js';
 import { received } from './handlers.js';
 import { iterate } from './iteration.js';
 import { callList } from './list-calls.js';
+import { observe } from './observables.js';
 import { type Outcome, thrown, valued } from './outcome.js';
+import { runPolicy } from './policies.js';
 import {
   allSettled,
   callPromise,
@@ -42,8 +45,8 @@ import {
   settledItems,
   together,
 } from './promises.js';
-import { isRetryHelper, observe, retryHelper, runPolicy } from './retries.js';
 import { paired } from './results.js';
+import { retryHelper } from './retry-helpers.js';
 import type { State } from './state.js';
 import { escape, failuresOut, judgedBy, opaque, meanwhile } from './unseen-calls.js';
 
@@ -64,12 +67,11 @@ export function callNative(
     return callList(it, state, own, name.slice(5), args, node);
   if (name.startsWith('promise.') && own?.kind === 'promise')
     return callPromise(it, state, own, name.slice(8), args, node);
-  if (isRetryHelper(name)) return retryHelper(it, state, name, args, node);
-  if (name.startsWith('cockatiel.')) {
-    const policy = policyOf(callee, args);
-    if (policy) return [valued(state, policy)];
-    return runPolicy(it, state, callee, args, node);
-  }
+  const built = isBuilder(callee) ? builtBy(callee, args, node) : undefined;
+  if (built) return [valued(state, built)];
+  if (name.startsWith('retry:') || name.startsWith('retried:'))
+    return retryHelper(it, state, callee, args, node);
+  if (name.startsWith('cockatiel.')) return runPolicy(it, state, callee, args, node);
   if (name.startsWith('rxjs.')) return observe(it, state, callee, args, node);
   switch (name) {
     case 'returns': {

@@ -257,8 +257,8 @@ export function told(it: Interpreter, state: State, value: Value, node: TSESTree
   if (it.frame.ignored) return state;
   const from = it.frame.handlers;
   if (value.kind === 'nil' && value.value === undefined) return state;
-  if (value.kind === 'native' && (value.name === 'rxjs.EMPTY' || value.name === 'rxjs.source:of'))
-    return state;
+  if (value.kind === 'native' && /^rxjs\.source:(EMPTY|of)$/.test(value.name))
+    return told(it, state, value.args[0] ?? undefinedValue, node);
   if (value.kind === 'promise') {
     const { fulfilled, value: inner } = value;
     if (!fulfilled || (inner.kind === 'nil' && inner.value === undefined)) return state;

@@ -1,4 +1,6 @@
-import { native, undefinedValue, type NativeValue, type Value } from './value.js';
+/** Several exports that do the same. */
+const alike = (name: string, exports: string): Record<string, string> =>
+  Object.fromEntries(exports.split(' ').map((one) => [one, name]));
 
 /**
  * Functions of the platform and of libraries that the analysis knows, by module and export. A name stands for what the
@@ -29,7 +31,11 @@ const byModule: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     exit: 'process.exit',
     abort: 'process.exit',
   },
-  'p-retry': { default: 'retry:p-retry', AbortError: 'class:AbortError' },
+  'p-retry': {
+    default: 'retry:p-retry',
+    makeRetriable: 'retry-decorator:p-retry',
+    AbortError: 'class:AbortError',
+  },
   'async-retry': { default: 'retry:async-retry' },
   'promise-retry': { default: 'retry:promise-retry' },
   // Promises that are never rejected, of pairs.
@@ -40,6 +46,8 @@ const byModule: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'ts-retry-promise': {
     retry: 'retry:ts-retry-promise',
     retryDecorator: 'retry-decorator:ts-retry-promise',
+    customizeRetry: 'customize:retry:ts-retry-promise',
+    customizeDecorator: 'customize:retry-decorator:ts-retry-promise',
     NotRetryableError: 'class:NotRetryableError',
   },
   cockatiel: {
@@ -50,22 +58,28 @@ const byModule: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     wrap: 'cockatiel.wrap',
   },
   rxjs: {
-    from: 'rxjs.from',
-    defer: 'rxjs.defer',
-    of: 'rxjs.of',
-    throwError: 'rxjs.throwError',
-    lastValueFrom: 'rxjs.valueFrom',
-    firstValueFrom: 'rxjs.valueFrom',
-    retry: 'rxjs.retry',
-    catchError: 'rxjs.catchError',
-    concatMap: 'rxjs.map',
-    mergeMap: 'rxjs.map',
-    switchMap: 'rxjs.map',
-    exhaustMap: 'rxjs.map',
-    map: 'rxjs.map',
-    tap: 'rxjs.tap',
-    finalize: 'rxjs.finalize',
-    EMPTY: 'rxjs.EMPTY',
+    from: 'rxjs.source:from',
+    defer: 'rxjs.source:defer',
+    of: 'rxjs.source:of',
+    throwError: 'rxjs.source:throwError',
+    EMPTY: 'rxjs.source:EMPTY',
+    ...alike('rxjs.source:timer', 'timer interval'),
+    ...alike('rxjs.source:all', 'concat merge forkJoin zip combineLatest'),
+    ...alike('rxjs.valueFrom', 'lastValueFrom firstValueFrom'),
+    retry: 'rxjs.operator:retry',
+    retryWhen: 'rxjs.operator:retryWhen',
+    catchError: 'rxjs.operator:catchError',
+    tap: 'rxjs.operator:tap',
+    finalize: 'rxjs.operator:finalize',
+    ...alike('rxjs.operator:map', 'map concatMap mergeMap switchMap exhaustMap'),
+    ...alike('rxjs.operator:scan', 'scan reduce'),
+    ...alike('rxjs.operator:with', 'concatWith mergeWith'),
+    ...alike('rxjs.operator:filter', 'filter takeWhile skipWhile first last'),
+    // These let an error pass as it is.
+    ...alike(
+      'rxjs.operator:passing',
+      'delay delayWhen timeout take takeLast takeUntil toArray count ignoreElements defaultIfEmpty endWith mapTo bufferCount bufferTime concatAll mergeAll',
+    ),
   },
 };
 
@@ -83,8 +97,7 @@ export function nativeMember(owner: string, name: string): string | undefined {
   if (owner.startsWith('module:')) {
     return nativeExport(owner.slice('module:'.length), name);
   }
-  if (owner.startsWith('retry:') && name === 'AbortError') return 'class:AbortError';
-  if (owner.startsWith('retry:') && name === 'default') return owner;
+  if (owner.startsWith('retry:')) return nativeExport(owner.slice('retry:'.length), name);
   if (
     owner === 'process' &&
     (name === 'exit' || name === 'abort' || name === 'reallyExit' || name === 'kill')
@@ -174,26 +187,6 @@ export const isPure = (name: string): boolean =>
 /** Whether what a pure function gives has its arguments, or parts of them, in it. */
 export const keepsArguments = (name: string): boolean =>
   /^(Object\.(fromEntries|values|entries|groupBy)|Array|Reflect|Map|Set)(\.|$)/.test(name);
-
-/** A policy of cockatiel that a call builds, or undefined when the call runs one. */
-export function policyOf(callee: NativeValue, args: readonly Value[]): Value | undefined {
-  switch (callee.name) {
-    case 'cockatiel.retry':
-      return native('cockatiel.policy', [args[0] ?? undefinedValue, args[1] ?? undefinedValue]);
-    case 'cockatiel.handleType':
-    case 'cockatiel.handleWhen':
-      return native(callee.name, args);
-    case 'cockatiel.wrap':
-      return (
-        args.find((a) => a.kind === 'native' && a.name === 'cockatiel.policy') ??
-        native('cockatiel.plain', args)
-      );
-    default:
-      return /\.(orType|orWhen)$/.test(callee.name)
-        ? native('cockatiel.either', [...callee.args, ...args])
-        : undefined;
-  }
-}
 
 /** Whether the methods of an object of the platform do not fail for what they are given. */
 export const isSafeObject = (name: string): boolean =>

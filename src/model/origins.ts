@@ -2,6 +2,7 @@ import { onceByKey } from '../memo.js';
 import { DeclaredTypes } from './declared-types.js';
 import { madeFor } from './factories.js';
 import { handedTo } from './handlers.js';
+import { builtBy, isBuilder, libraryMemberOf } from './libraries.js';
 import { isFieldName, isLent } from './own-errors.js';
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
 import { profileOf, type ClientId } from '../clients/index.js';
@@ -11,7 +12,7 @@ import { NO_SETTINGS, type Settings } from './settings.js';
 import { passedTo, WRAPPER_CLASS, wrapperInstance } from './wrapper-modules.js';
 import { Bindings, isWritten, walk } from './bindings.js';
 import { FileIndex } from './file-index.js';
-import { nativeExport, nativeGlobal, nativeMember, policyOf } from './natives.js';
+import { nativeExport, nativeGlobal, nativeMember } from './natives.js';
 import { relevanceIn, type Relevance } from './relevance.js';
 import {
   constructorOf,
@@ -534,14 +535,14 @@ export class Origins {
         const made = callee.name === 'Array.from' ? node.arguments[1] : undefined;
         const maker = made && this.valueOf(made);
         if (maker?.kind === 'function') return list([this.returned(maker.node)], true);
-        if (callee.name.startsWith('cockatiel.')) {
+        if (isBuilder(callee))
           return (
-            policyOf(
+            builtBy(
               callee,
               node.arguments.map((a) => this.valueOf(a)),
+              node,
             ) ?? this.#opaque(node)
           );
-        }
         break;
       }
       default:
@@ -670,12 +671,8 @@ export class Origins {
       case 'class':
         return this.#staticMember(owner.node, name);
       case 'native': {
-        if (owner.args.length > 0)
-          return /^(rxjs|cockatiel)/.test(owner.name)
-            ? native(`${owner.name}.${name}`, owner.args)
-            : undefined;
-        const known = nativeMember(owner.name, name);
-        return known === undefined ? undefined : native(known);
+        const known = owner.args.length === 0 ? nativeMember(owner.name, name) : undefined;
+        return known === undefined ? libraryMemberOf(owner, name) : native(known);
       }
       case 'list':
         return /^\d+$/.test(name) && !owner.many ? owner.items[Number(name)] : undefined;

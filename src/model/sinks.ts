@@ -59,3 +59,7 @@ export const isTaking = (name: string): boolean =>
 /** Whether a method that a class inherits from out of view stops it or gives it another producer, by its name. */
 export const isRenewal = (name: string): boolean =>
   /^(stop|shut.?down|restart|reconnect|recreate|renew|recover)/i.test(name);
+
+/** Whether a value is a length of time, by its name. */
+export const isDuration = (name: string): boolean =>
+  /delay|interval|backoff|pause|wait|millis|ms\b/i.test(name);
