@@ -1,7 +1,9 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { shapeOf } from '../model/api.js';
 import { stepOf } from '../model/counters.js';
+import { callsForRenewal } from '../model/recovery.js';
 import { type Value, literal, native, textOf, unknown, variesOf } from '../model/value.js';
+import { isInView } from './aliases.js';
 import { branch } from './conditions.js';
 import { composed, evaluate, evaluateAll } from './expressions.js';
 import type { Interpreter } from './interpreter.js';
@@ -109,9 +111,19 @@ function countsResults(it: Interpreter, { parent: statement }: TSESTree.Node): b
   return it.settledBy.size > 0 && it.turns.length > 0 && branch?.parent?.type === T.IfStatement;
 }
 
-/** A handler that puts nothing, or what it has got elsewhere, in the place of a producer has replaced that: nobody uses it again. */
+/**
+ * A handler that puts nothing, or what it has got elsewhere, in the place of a producer has replaced that: nobody uses it again.
+ * So has one that leaves a flag for a later call to do it.
+ */
 function givenUp(it: Interpreter, state: State, place: TSESTree.Node, value: Value): State {
   if (it.handling.length === 0 || value.kind === 'api') return state;
+  const variable = it.origins.bindings.variableOf(place);
+  if (
+    value.kind === 'literal' &&
+    !(variable && isInView(it, variable)) &&
+    callsForRenewal(it.origins, place, value.value)
+  )
+    return takenCareOf(it, state);
   const held = it.origins.valueOf(place);
   const before = held.kind === 'promise' ? held.value : held;
   return before.kind === 'api' && shapeOf(before).kind === 'producer' ? takenCareOf(it, state) : state;

@@ -1,12 +1,22 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { isCount, mirrored } from '../model/counters.js';
 import { memberName, unwrapped, type ClassNode, spelledPath } from '../model/syntax.js';
-import { type Value, errorsIn, literal, textOf, truthOf, union, unknown, variesOf } from '../model/value.js';
+import {
+  type Value,
+  errorsIn,
+  literal,
+  textOf,
+  truthOf,
+  union,
+  unknown,
+  variesOf,
+  errorField,
+} from '../model/value.js';
 import { isCanonicalName } from '../taxonomy/index.js';
 import { OPPOSITES, comparisonText, countTest } from './asked.js';
 import { declaredCategory } from './declared-errors.js';
-import { answersOf, askedOfOwn, fieldEquals, record } from './error-tests.js';
-import { fieldIn, isInstance, splitBy, hasField } from './errors.js';
+import { answersOf, askedOfOwn, fieldEquals, record, presenceOf } from './error-tests.js';
+import { isInstance, splitBy, hasField } from './errors.js';
 import { composed, evaluate, evaluateAll } from './expressions.js';
 import type { Interpreter } from './interpreter.js';
 import { member } from './members.js';
@@ -54,14 +64,7 @@ export function binary(it: Interpreter, node: TSESTree.BinaryExpression, state: 
               valued(o.state, literal(o.value.kind !== 'nil' && o.value.kind !== 'error-field')),
             );
           if (source?.table)
-            return answersOf(
-              splitBy(
-                s,
-                source,
-                `has ${right.layer} ${String(left.value)}`,
-                (v) => fieldIn(v, right.layer, String(left.value)) !== undefined,
-              ),
-            );
+            return answersOf(presenceOf(it, s, errorField(right.error, right.layer, String(left.value))));
         }
         if (right.kind === 'object' && left.kind === 'literal') {
           const has = right.fields.has(String(left.value));
@@ -202,8 +205,10 @@ export function equal(
     }
     return [valued(state, literal(false))];
   }
-  if (left.kind === 'literal' && right.kind === 'literal')
+  if (left.kind === 'literal' && right.kind === 'literal') {
+    if (left.value === right.value) it.metByDefault.add(node).add(spelled);
     return [valued(state, literal(left.value === right.value))];
+  }
   if (areNamedConstants(it, left, right)) return [valued(state, literal(textOf(left) === textOf(right)))];
   if (isOwnName(left) && right.kind === 'literal' && !isStandardName(right.value))
     return [valued(state, literal(false))];

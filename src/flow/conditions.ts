@@ -1,6 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { someNode } from '../model/bindings.js';
 import { isCount, mirrored, stepAt, isCounter } from '../model/counters.js';
+import { whenClosing } from '../model/recovery.js';
 import { type FunctionNode, unwrapped, isLoop, isAwaited, isComparison } from '../model/syntax.js';
 import {
   type Value,
@@ -17,13 +18,14 @@ import { placesOf, storedIn } from './aliases.js';
 import { askedBy, countTest, equalsAnother } from './asked.js';
 import { equal } from './comparisons.js';
 import { dependedOn, traced } from './dependence.js';
-import { askedOfOwn, record } from './error-tests.js';
+import { askedOfOwn, record, presenceOf } from './error-tests.js';
 import { type ErrorSource, type Split, fieldIn, splitBy } from './errors.js';
 import { evaluate } from './expressions.js';
 import type { Interpreter, Variable } from './interpreter.js';
 import { byTurn } from './last-turn.js';
 import { isOptional, toldBy } from './optional.js';
 import { type Outcome, chain, merged, valued } from './outcome.js';
+import { takenCareOf } from './producers.js';
 import { heldOpen } from './promises.js';
 import { askedOfTurn } from './rounds.js';
 import { contains } from './sites.js';
@@ -79,14 +81,7 @@ export function logical(it: Interpreter, node: TSESTree.LogicalExpression, state
         return merged([...(yes ? [valued(yes, value)] : []), ...(no ? evaluate(it, node.right, no) : [])]);
       }
       if (value.kind === 'error-field') {
-        const source = it.sourceOf(value.error);
-        if (!source?.table) return merged([valued(s, value), ...evaluate(it, node.right, s)]);
-        const { yes, no } = splitBy(
-          s,
-          source,
-          `has ${value.layer} ${value.name}`,
-          (v) => fieldIn(v, value.layer, value.name) !== undefined,
-        );
+        const { yes, no } = presenceOf(it, s, value);
         return merged([...(yes ? [valued(yes, value)] : []), ...(no ? evaluate(it, node.right, no) : [])]);
       }
       return [valued(s, value)];
@@ -173,12 +168,27 @@ export function condition(it: Interpreter, raw: TSESTree.Node, state: State): Br
       continue;
     }
     const asked = it.origins.bindings.spelledOut(node);
-    const branches = countedCall(it, asked, branch(it, outcome.state, outcome.value, node));
+    const branches = whileClosing(
+      it,
+      asked,
+      countedCall(it, asked, branch(it, outcome.state, outcome.value, node)),
+    );
     const isShared = branches.yes && branches.no && (asksForShared(it, asked) || asksForLastTurn(it, asked));
     if (branches.yes) yes.push(isShared ? heldOpen(branches.yes) : branches.yes);
     if (branches.no) no.push(isShared ? heldOpen(branches.no) : branches.no);
   }
   return { yes: distinct(yes), no: distinct(no), thrown: failed };
+}
+
+/** The ways on from a handler's `if (this.stopping)`: where the producer is being closed, that takes care of the error. */
+function whileClosing(it: Interpreter, node: TSESTree.Node, branches: Branched): Branched {
+  const { yes, no } = branches;
+  if (!yes || !no || it.handling.length === 0) return branches;
+  const isClosing = whenClosing(node, it.origins);
+  return {
+    yes: isClosing === true ? takenCareOf(it, yes) : yes,
+    no: isClosing === false ? takenCareOf(it, no) : no,
+  };
 }
 
 /**

@@ -1,9 +1,17 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { someNode } from '../model/bindings.js';
 import type { Origins } from '../model/origins.js';
-import { enclosingFunction, isFunction, type FunctionNode, memberName } from '../model/syntax.js';
+import {
+  enclosingFunction,
+  isFunction,
+  type FunctionNode,
+  memberName,
+  isComparison,
+  wrapped,
+} from '../model/syntax.js';
 import { speaksOfKafka } from './errors.js';
 import type { Interpreter, TestRecord } from './interpreter.js';
+import { feedsRecorder } from './unseen-calls.js';
 
 /**
  * Whether a test asks once more that a flag is not set which errors of the operation can have, and none of those that come here has:
@@ -16,13 +24,28 @@ function isSpareGuard({ node, property, sources }: TestRecord): boolean {
   );
 }
 
+/** Whether a field is read for its value, with something in reserve, `error.statusCode || 500`, or for the log: no handling depends on it. */
+function isOnlyRead(it: Interpreter, { node, property, spelling }: TestRecord): boolean {
+  if (spelling !== property) return false;
+  if (feedsRecorder(it, node)) return true;
+  let whole = wrapped(node);
+  for (let { parent } = whole; parent?.type === T.LogicalExpression; { parent } = whole) {
+    if ([parent.left, parent.right].some(isComparison)) return false;
+    whole = parent;
+  }
+  const isAsked =
+    whole.parent?.type === T.UnaryExpression ||
+    it.origins.index.conditions.some((test) => test === whole || test === node);
+  return whole.type === T.LogicalExpression && !isAsked && !speaksOfKafka(property, spelling, false);
+}
+
 /** Error tests that were never true for any error that reached them, nor can be for one that has come from elsewhere. */
 export function deadTests(it: Interpreter): void {
   if (it.exhausted || it.leftOut) return;
   for (const test of it.tests.values()) {
-    if (test.everTrue || it.askedOfHolders.has(test.node)) continue;
+    if (test.everTrue || it.askedOfHolders.has(test.node) || it.metByDefault.has(test.node)) continue;
     const [source] = test.sources;
-    if (!source?.table || isSpareGuard(test)) continue;
+    if (!source?.table || isSpareGuard(test) || isOnlyRead(it, test)) continue;
     // An error that is not Kafka's may have what it asks for.
     if (isAskedOfOthers(it, test) && !speaksOfKafka(test.property, test.spelling, test.isConstant)) continue;
     it.findings.add({

@@ -3,7 +3,7 @@ import { oncePer } from '../memo.js';
 import { isWritten, someNode, walk } from '../model/bindings.js';
 import { isCount, stepAt, isCounter } from '../model/counters.js';
 import { isRecorder } from '../model/sinks.js';
-import { memberName, unwrapped, wrapped, isComparison, spelledPath } from '../model/syntax.js';
+import { memberName, unwrapped, wrapped, isComparison, spelledPath, isCalled } from '../model/syntax.js';
 import { byText, errorsIn, type Unknown, union, unknown } from '../model/value.js';
 import { sourceOf } from './aliases.js';
 import { evaluate } from './expressions.js';
@@ -174,9 +174,6 @@ const accessesIn = oncePer((code: TSESTree.Node, it: Interpreter): readonly Acce
   });
   return found;
 });
-
-const isCalled = (node: TSESTree.Node): boolean =>
-  node.parent?.type === T.CallExpression && node.parent.callee === node;
 
 /** Whether only the text of an error is read, which every error has. */
 const isText = ({ path, node: { parent } }: Access): boolean =>

@@ -7,10 +7,23 @@ import {
   textOf,
   undefinedValue,
   unknown,
+  type ErrorValue,
+  errorValue,
+  holdsOf,
+  nil,
 } from '../model/value.js';
 import { canBeTrue } from './conditions.js';
 import { declaredCategory } from './declared-errors.js';
-import { type ErrorSource, type Split, fieldIn, fieldIs, namesAbortable, splitBy, testOf } from './errors.js';
+import {
+  type ErrorSource,
+  type Split,
+  fieldIn,
+  fieldIs,
+  namesAbortable,
+  splitBy,
+  testOf,
+  findsBy,
+} from './errors.js';
 import type { Interpreter } from './interpreter.js';
 import { type Outcome, valued } from './outcome.js';
 import { siteFrom } from './sites.js';
@@ -45,6 +58,55 @@ export function lookedUp(
     rest = no;
   }
   return rest ? [...outcomes, valued(rest, undefinedValue)] : outcomes;
+}
+
+/** The states in which an error has a field, and those in which it has not. */
+export function presenceOf(
+  it: Interpreter,
+  state: State,
+  { error, layer, name }: ErrorField,
+): Omit<Split, 'could'> {
+  const source = it.sourceOf(error);
+  if (!source) return { yes: state, no: state };
+  return splitBy(state, source, `has ${layer} ${name}`, (v) => fieldIn(v, layer, name) !== undefined);
+}
+
+/** Whether a field is of one type with all errors that have it, so that a conversion to that type changes nothing. */
+export const isOfType = (it: Interpreter, { error, layer, name }: ErrorField, type: string): boolean =>
+  it
+    .sourceOf(error)
+    ?.table?.variants.every((v) => [type, 'undefined'].includes(typeof fieldIn(v, layer, name))) === true;
+
+/** What `error.findBy(name, value)` of Platformatic's errors gives: the error itself, one inside of it, or null. */
+export function foundBy(
+  it: Interpreter,
+  state: State,
+  own: ErrorValue,
+  [name, wanted]: readonly Value[],
+  node: TSESTree.Node,
+): readonly Outcome[] {
+  const { error, layer } = own;
+  const source = it.sourceOf(error);
+  if (!source?.table || name?.kind !== 'literal' || wanted?.kind !== 'literal')
+    return [valued(state, unknown(`find@${it.idOf(node)}`, [], holdsOf(own), source?.table ? [error] : []))];
+  const field = String(name.value);
+  const test = testOf({ layer, name: field }, wanted.value);
+  const found = splitBy(state, source, `finds ${test}`, (v) => findsBy(v, layer, field, wanted.value));
+  const mask = state.fact('error', error)?.mask ?? 0n;
+  const before = it.foundIn.get(error) ?? [];
+  // Several errors may be inside: that one was found which is like this says nothing of the others.
+  const isBeside =
+    found.could !== 0n && before.some((could) => could !== found.could && (mask & ~could) === 0n);
+  const yes = found.yes ?? (isBeside ? state : undefined);
+  const no = found.no ?? (isBeside ? state : undefined);
+  record(it, wanted.node ?? node, source, String(wanted.value), field, { ...found, yes }, wanted.value);
+  if (!before.includes(found.could)) it.foundIn.set(error, [...before, found.could]);
+  const itself = yes && splitBy(yes, source, test, (v) => fieldIs(v, layer, field, wanted.value));
+  return [
+    ...(itself?.yes ? [valued(itself.yes, own)] : []),
+    ...(itself?.no ? [valued(itself.no, errorValue(error, -1))] : []),
+    ...(no ? [valued(no, nil(null))] : []),
+  ];
 }
 
 /** What `typeof` says of a field of an error: each type with the errors that have it. */
@@ -85,14 +147,8 @@ export function fieldEquals(
     return [valued(state, unknown(`${field.key}===${textOf(other)}`))];
   }
   if (other.kind === 'nil' && other.missing === undefined) {
-    return answersOf(
-      splitBy(
-        state,
-        source,
-        `lacks ${field.layer} ${field.name}`,
-        (v) => fieldIn(v, field.layer, field.name) === undefined,
-      ),
-    );
+    const { yes, no } = presenceOf(it, state, field);
+    return answersOf({ yes: no, no: yes });
   }
   if (other.kind === 'nil') {
     record(it, spelled, source, other.missing ?? '', field.name, undefined, undefined, true);

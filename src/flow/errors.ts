@@ -151,11 +151,21 @@ const layersAt = (variant: ErrorVariant, layer: number): readonly ErrorLayer[] =
 export const hasLayer = (variant: ErrorVariant, layer: number): boolean =>
   layersAt(variant, layer).length > 0;
 
+/** The name of an error's class, as one of its fields. */
+export const CLASS_NAME = 'constructor.name';
+
+const fieldOf = ({ classes, fields }: ErrorLayer, name: string): string | number | boolean | undefined =>
+  name === CLASS_NAME ? classes[0] : fields[name];
+
+/** An error's field; of the errors inside, that of the first that has one. */
 export const fieldIn = (
   variant: ErrorVariant,
   layer: number,
   name: string,
-): string | number | boolean | undefined => layersAt(variant, layer)[0]?.fields[name];
+): string | number | boolean | undefined =>
+  layersAt(variant, layer)
+    .map((one) => fieldOf(one, name))
+    .find((value) => value !== undefined);
 
 const fieldNamesOf = oncePer(
   ({ variants }: VariantTable): ReadonlySet<string> =>
@@ -170,11 +180,11 @@ const canonicalNamesOf = (variant: ErrorVariant): readonly string[] =>
 
 /** Whether the error's field has the value. Canonical names of KIP-1050 are understood with every client. */
 export function fieldIs(variant: ErrorVariant, layer: number, name: string, value: unknown): boolean {
-  if (layersAt(variant, layer).some((l) => l.fields[name] === value)) return true;
+  if (layersAt(variant, layer).some((l) => fieldOf(l, name) === value)) return true;
   if (isDeclared(variant, name, value)) return true;
   return (
     typeof value === 'string' &&
-    (name === 'name' || name === 'type' || name === 'code') &&
+    (name === 'name' || name === 'type' || name === 'code' || name === CLASS_NAME) &&
     isCanonicalName(value) &&
     canonicalNamesOf(variant)[0] === value
   );

@@ -116,6 +116,8 @@ export class Interpreter {
   readonly changing = new Map<string, readonly string[]>();
   /** Tests that something was asked with, of which nobody knows what it is: the error of another library, say. */
   readonly askedOfUnseen = new Set<TSESTree.Node>();
+  /** Comparisons that were true of a constant, such as the default that a program takes for a field which an error lacks. */
+  readonly metByDefault = new Set<TSESTree.Node>();
   /** What calls out of view throw that have a client's thing: it may be an error of the client, of whatever operation. */
   readonly thrownByHolders = new Set<string>();
   /** The errors of the application's own that may be such. */

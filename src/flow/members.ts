@@ -1,7 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { apiMemberOf, shapeOf } from '../model/api.js';
 import { givenAs } from '../model/own-errors.js';
-import { memberName } from '../model/syntax.js';
+import { memberName, isCalled } from '../model/syntax.js';
 import {
   absent,
   type ErrorField,
@@ -27,7 +27,7 @@ import {
   varyingWith,
 } from '../model/value.js';
 import { lookedUp, record } from './error-tests.js';
-import { hasField, hasLayer, splitBy, type ErrorSource } from './errors.js';
+import { hasField, hasLayer, splitBy, type ErrorSource, CLASS_NAME } from './errors.js';
 import { functionsIn } from './handed-out.js';
 import { homeOf } from './homes.js';
 import { evaluate } from './expressions.js';
@@ -38,7 +38,7 @@ import { listMember } from './list-calls.js';
 import { type Outcome, chain, thrown, valued } from './outcome.js';
 import { settledByHand } from './promises.js';
 import type { State } from './state.js';
-import { hasEnded, isActive } from './transactions.js';
+import { hasEnded, isActive, current } from './transactions.js';
 import { judgedIn, judging, escape } from './unseen-calls.js';
 
 export function memberExpression(
@@ -108,8 +108,7 @@ function partOf(
   node: TSESTree.Node,
 ): Value {
   const table = it.sourceOf(error)?.table;
-  const isCalled = node.parent?.type === T.CallExpression && node.parent.callee === node;
-  return table && !isCalled && !hasField(table, field)
+  return table && !isCalled(node) && !hasField(table, field)
     ? errorField(error, layer, `${field}.${name}`)
     : unknown(`${key}.${name}`, [], [`e:${error}`]);
 }
@@ -182,6 +181,9 @@ export function member(
     }
     case 'native': {
       if (owner.name === 'deferred') return member(it, state, settledByHand(state, owner), name, node);
+      const [error] = owner.args;
+      if (owner.name === 'error.constructor' && name === 'name' && error?.kind === 'error')
+        return [valued(state, errorField(error.error, error.layer, CLASS_NAME))];
       const own = ownErrorMember(it, owner, name);
       if (own) return [valued(state, own)];
       if (owner.args.length > 0) {
@@ -228,7 +230,8 @@ export function member(
   const known =
     it.origins.memberOf(owner, name) ??
     (owner.kind === 'unknown' && node.type === T.MemberExpression ? it.origins.exportedAs(node) : undefined);
-  if (known) return [valued(state, known)];
+  if (known)
+    return [valued(state, known.kind === 'api' && owner.kind === 'api' ? current(state, known) : known)];
   return [
     valued(
       state,
@@ -273,11 +276,11 @@ function errorMember(it: Interpreter, state: State, owner: ErrorValue, name: str
       ];
     }
     case 'errors': {
+      const inner = list([errorValue(owner.error, -1)], true);
+      // The errors inside are not told apart by their depth: one may have others, or be the last.
+      if (owner.layer < 0) return [valued(state, inner), valued(state, absent('among others'))];
       const { yes, no } = splitBy(state, source, 'errors', (v) => hasLayer(v, -1));
-      return [
-        ...(yes ? [valued(yes, list([errorValue(owner.error, -1)], true))] : []),
-        ...(no ? [valued(no, undefinedValue)] : []),
-      ];
+      return [...(yes ? [valued(yes, inner)] : []), ...(no ? [valued(no, undefinedValue)] : [])];
     }
     case 'message':
     case 'stack':

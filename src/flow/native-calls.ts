@@ -13,7 +13,6 @@ import {
   list,
   literal,
   native,
-  nil,
   object,
   partsOfObject,
   promise,
@@ -25,9 +24,9 @@ import {
   changingWith,
 } from '../model/value.js';
 import { callOwn, dispatch, taken } from './calls.js';
+import { equal } from './comparisons.js';
 import { branch } from './conditions.js';
-import { record } from './error-tests.js';
-import { findsBy, splitBy } from './errors.js';
+import { foundBy, isOfType } from './error-tests.js';
 import type { Interpreter } from './interpreter.js';
 import { received } from './handlers.js';
 import { iterate } from './iteration.js';
@@ -44,11 +43,12 @@ import {
   settlingOthers,
   settledItems,
   together,
+  firstOf,
 } from './promises.js';
 import { paired } from './results.js';
 import { retryHelper } from './retry-helpers.js';
 import type { State } from './state.js';
-import { escape, failuresOut, judgedBy, opaque, meanwhile } from './unseen-calls.js';
+import { escape, failuresOut, judgedBy, opaque, meanwhile, leftToRemedy } from './unseen-calls.js';
 
 /** Calls a function of the platform or a library that the analysis knows. */
 export function callNative(
@@ -143,9 +143,10 @@ export function callNative(
         ),
       ];
     case 'Promise.all':
+      return [valued(state, together(settledItems(state, first)))];
     case 'Promise.race':
     case 'Promise.any':
-      return [valued(state, together(settledItems(state, first)))];
+      return [valued(state, firstOf(it, state, settledItems(state, first), node))];
     case 'Promise.allSettled':
       return [allSettled(it, state, settledItems(state, first), node)];
     case 'resolve':
@@ -197,7 +198,7 @@ export function callNative(
       if (first?.kind !== 'function')
         return [
           valued(
-            args.reduce<State>((s, a) => escape(it, s, a), state),
+            args.reduce<State>((s, a) => escape(it, s, a), leftToRemedy(it, state, args, node)),
             timer,
           ),
         ];
@@ -221,7 +222,7 @@ export function callNative(
       const escaped = given.reduce<State>((s, a) => escape(it, s, a), escape(it, state, first));
       const handled = it.inHand(escaped);
       const later = it.courses?.told(it, escaped, handled, 'hands-on', node) ?? escaped;
-      return [valued(heldOpen(later), timer)];
+      return [valued(heldOpen(leftToRemedy(it, later, args, node)), timer)];
     }
     case 'sleep':
       return [valued(state, promise(true, second ?? undefinedValue))];
@@ -270,39 +271,21 @@ export function callNative(
     case 'AggregateError':
       return [valued(state, native(name, args))];
     case 'error.findBy':
-      if (own?.kind === 'error' && first?.kind === 'literal' && second) {
-        const source = it.sourceOf(own.error);
-        if (source?.table) {
-          const wanted = second.kind === 'literal' ? second.value : undefined;
-          if (wanted === undefined)
-            return [valued(state, unknown(`find@${id}`, [], [`e:${own.error}`], [own.error]))];
-          const found = splitBy(
-            state,
-            source,
-            `finds ${String(own.layer)} ${String(first.value)} ${typeof wanted}:${String(wanted)}`,
-            (v) => findsBy(v, own.layer, String(first.value), wanted),
-          );
-          const mask = state.fact('error', own.error)?.mask ?? 0n;
-          const before = it.foundIn.get(own.error) ?? [];
-          // Several errors may be inside: that one was found which is like this says nothing of the others.
-          const isBeside =
-            found.could !== 0n && before.some((could) => could !== found.could && (mask & ~could) === 0n);
-          const yes = found.yes ?? (isBeside ? state : undefined);
-          const no = found.no ?? (isBeside ? state : undefined);
-          record(
-            it,
-            second.kind === 'literal' && second.node ? second.node : node,
-            source,
-            String(wanted),
-            String(first.value),
-            { ...found, yes },
-            wanted,
-          );
-          it.foundIn.set(own.error, [...before, found.could]);
-          return [...(yes ? [valued(yes, { ...own })] : []), ...(no ? [valued(no, nil(null))] : [])];
-        }
-      }
-      return [valued(state, unknown(`find@${id}`, [], own ? holdsOf(own) : []))];
+      if (own?.kind === 'error') return foundBy(it, state, own, args, node);
+      break;
+    case 'String':
+    case 'Number':
+      if (first?.kind === 'error-field' && isOfType(it, first, name.toLowerCase()))
+        return [valued(state, first)];
+      break;
+    case 'Object.is':
+      if (first && second) return equal(it, state, first, second, node, node.arguments[1] ?? node);
+      break;
+    case 'process.emit':
+      // The listeners of a signal shut down.
+      if (first?.kind === 'literal' && /^SIG(TERM|INT)$/.test(String(first.value)))
+        return [valued(it.tell(state, it.inHand(state), 'exits', node), undefinedValue)];
+      break;
     case 'error.toString':
     case 'error.toJSON':
       return [valued(state, unknown(`text(${own?.key ?? ''})`, [], own ? holdsOf(own) : []))];

@@ -19,6 +19,7 @@ import {
 import { isInView, placesOf, storedIn } from './aliases.js';
 import { checked } from './checked-values.js';
 import { flaggedIn } from './dependence.js';
+import { presenceOf } from './error-tests.js';
 import { evaluate } from './expressions.js';
 import type { Interpreter, Variable } from './interpreter.js';
 import { withItem } from './list-calls.js';
@@ -38,6 +39,13 @@ export function bind(it: Interpreter, target: TSESTree.Node, value: Value, state
       );
     }
     case T.AssignmentPattern:
+      if (value.kind === 'error-field') {
+        const { yes, no } = presenceOf(it, state, value);
+        return [
+          ...(yes ? bind(it, target.left, value, yes) : []),
+          ...(no ? bind(it, target, undefinedValue, no) : []),
+        ];
+      }
       if (value.kind === 'nil' || value.kind === 'unknown') {
         return chain(evaluate(it, target.right, state), (s, fallback) =>
           bind(it, target.left, value.kind === 'nil' ? fallback : value, s),

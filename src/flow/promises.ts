@@ -23,6 +23,7 @@ import { callFunction } from './functions.js';
 import { received } from './handlers.js';
 import type { Interpreter } from './interpreter.js';
 import { type Outcome, chain, merged, thrown, valued } from './outcome.js';
+import { contains } from './sites.js';
 import type { State } from './state.js';
 import { escape, feedsRecorder } from './unseen-calls.js';
 
@@ -82,7 +83,7 @@ export const settledItems = (state: State, value: Value | undefined): Value | un
       )
     : value;
 
-/** `Promise.all` and the like: rejected as soon as one is. */
+/** `Promise.all`: rejected as soon as one is. */
 export function together(value: Value | undefined): Value {
   if (value?.kind !== 'list')
     return promise(
@@ -101,6 +102,19 @@ export function together(value: Value | undefined): Value {
     ),
     owes,
   );
+}
+
+/** `Promise.race` and `Promise.any`: whoever waits for the first of several sends has not waited for the others, unless a loop does it again. */
+export function firstOf(it: Interpreter, state: State, value: Value | undefined, node: TSESTree.Node): Value {
+  const all = together(value);
+  if (value?.kind !== 'list' || all.kind !== 'promise' || !all.fulfilled) return all;
+  const sends = value.items.flatMap((item) => {
+    const owed = item.kind === 'promise' ? item.owes.map(debtOf) : [];
+    return owed.find((id) => state.fact('debt', id)?.operation === 'send') ?? [];
+  });
+  const isSeveral = new Set(sends).size > 1 || (value.many && sends.length === value.items.length);
+  const isDraining = it.loops.some((loop) => loop.type !== T.ForOfStatement && contains(loop, node));
+  return isSeveral && !isDraining ? promise(true, all.value) : all;
 }
 
 export function allSettled(

@@ -1,7 +1,7 @@
 import type { TSESTree } from '@typescript-eslint/utils';
 import { profileOf } from '../clients/index.js';
 import { kindOf } from '../model/api.js';
-import { holdsOf, type ApiValue, type Value } from '../model/value.js';
+import { holdsOf, type ApiValue, type Value, api, undefinedValue } from '../model/value.js';
 import { isDiscarded } from './discarded.js';
 import { errorIdOf, failures, without } from './failures.js';
 import type { Interpreter } from './interpreter.js';
@@ -159,4 +159,13 @@ export function withOthers(it: Interpreter, state: State, first: State, item: Va
     next = before ? next.withFact(id, before) : next.withoutFact('transaction', id);
   }
   return next;
+}
+
+/** What a producer gives as its transaction, `producer.transaction`: the one that was begun on it in view, until that has ended. */
+export function current(state: State, given: ApiValue): Value {
+  const { client, type, producer } = given;
+  const begun = state.factsOf('transaction').findLast(([, fact]) => fact.begun && fact.producer === producer);
+  if (!begun) return given;
+  const [id, fact] = begun;
+  return fact.state === 'ended' ? undefinedValue : api(client, type, id, { producer: fact.producer });
 }

@@ -1,5 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { isWritten, isMutator } from '../model/bindings.js';
+import { remediesIn } from '../model/recovery.js';
 import {
   isRecorder,
   isRescue,
@@ -9,7 +10,7 @@ import {
   isUnreachable,
   isRenewal,
 } from '../model/sinks.js';
-import { isAwaited, spelledPath } from '../model/syntax.js';
+import { isAwaited, spelledPath, isCalled } from '../model/syntax.js';
 import {
   PATTERN,
   byText,
@@ -32,6 +33,7 @@ import {
   variesOf,
   type Unknown,
 } from '../model/value.js';
+import { sourceOf } from './aliases.js';
 import { calledBack } from './calls.js';
 import { isOwnError } from './comparisons.js';
 import { someOrNone, countsOf } from './conditions.js';
@@ -175,6 +177,7 @@ export function feedsRecorder(
       case T.ObjectExpression:
       case T.ArrayExpression:
       case T.BinaryExpression:
+      case T.UnaryExpression:
       case T.AwaitExpression:
       case T.ConditionalExpression:
       case T.LogicalExpression:
@@ -213,10 +216,17 @@ function sinkOf(it: Interpreter, node: TSESTree.CallExpression | TSESTree.NewExp
   return sink;
 }
 
-/** Whether a function is what a recorder has given: `const end = histogram.startTimer()`, `const log = debug('app')`. */
+/** Whether a function is a recorder's, `const { error } = logger`, or what one has given, `const end = histogram.startTimer()`. */
 function isGivenByRecorder(it: Interpreter, callee: TSESTree.Node): boolean {
-  const given = it.origins.bindings.initialiserOf(it.origins.bindings.variableOf(callee));
-  return given?.type === T.CallExpression && isRecorder(spelledPath(given.callee), it.settings);
+  const variable = it.origins.bindings.variableOf(callee);
+  const source = variable?.defs[0]?.node.type === T.VariableDeclarator ? sourceOf(it, variable) : undefined;
+  return (
+    source !== undefined &&
+    isRecorder(
+      [...spelledPath(source.node), ...source.path].filter((name) => name !== 'bind'),
+      it.settings,
+    )
+  );
 }
 
 /** Whether what a call gives is used: a logger gives another one, `winston.createLogger()` and `logger.child()`, or nothing that matters. */
@@ -272,6 +282,23 @@ function readsAnew(name: string, args: readonly Value[], node: TSESTree.Node): b
   return args.every(isConstant) && (isRemote || !/^get[A-Z]/.test(name));
 }
 
+/** A handler that has a function called which ends the process, or closes or replaces the producer, has handed its errors on to that. */
+export function leftToRemedy(
+  it: Interpreter,
+  state: State,
+  args: readonly Value[],
+  node: TSESTree.Node,
+): State {
+  const isRemedy = (arg: Value): boolean =>
+    arg.kind === 'function'
+      ? remediesIn(arg.node, it.origins).size > 0
+      : arg.kind === 'native' && arg.name === 'process.exit';
+  const errors = it.inHand(state);
+  return errors.length > 0 && args.some(isRemedy)
+    ? judging(it.tell(heldOpen(state), errors, 'hands-on', node), errors)
+    : state;
+}
+
 /** A call that cannot be seen into. */
 export function opaque(
   it: Interpreter,
@@ -295,6 +322,7 @@ export function opaque(
   // A method that the profile does not know may do anything with what it is called on.
   let next = owner?.kind === 'api' ? escape(it, state, owner) : state;
   if (owner?.kind === 'unknown') next = resized(it, next, owner, name);
+  next = leftToRemedy(it, next, functions, node);
   const given: string[] = [];
   if (!records) {
     if (!(owner && pureMethods.test(name))) it.unseenCalls++;
@@ -381,15 +409,14 @@ export function opaque(
   if (isAsked) for (const arg of args) for (const id of workedOn(it, state, arg)) it.askedElsewhere.add(id);
   if (rejected && functions.length === 0)
     return [valued(next, isAsked ? result : promise(false, rejected.value))];
-  if (functions.length === 0) return merged([valued(next, result), ...fails]);
-  if (owner && iterators.has(name) && functions[0] && args[0] === functions[0]) {
-    const [fn] = functions;
+  const [step] = args;
+  if (owner && iterators.has(name) && (step?.kind === 'function' || step?.kind === 'member')) {
     const through = (from: State, items: ListValue): readonly Outcome[] =>
       iterate(
         it,
         from,
         items,
-        fn,
+        step,
         name,
         args,
         node,
@@ -408,6 +435,7 @@ export function opaque(
       ...(has.none ? through(has.none, list([], false)).map(ofOwner) : []),
     ]);
   }
+  if (functions.length === 0) return merged([valued(next, result), ...fails]);
   const deferred = isLater(name);
   if (deferred) for (const fn of functions) it.calledLater.add(fn.node);
   // A function that works on a transaction that is open here is called here; any other is an entry of its own.
@@ -436,8 +464,11 @@ function calledUnseen(
   result: Value,
   deferred: boolean,
 ): readonly Outcome[] {
-  if (!deferred && fn.node.async && node.parent.type === T.ExpressionStatement) {
-    // A function that is only registered runs later, if at all, and whoever has it waits for it.
+  if (
+    !deferred &&
+    ((fn.node.async && node.parent.type === T.ExpressionStatement) || givesFunction(it, node))
+  ) {
+    // A function that is only registered, or wrapped, runs later, if at all, and whoever has it waits for it.
     for (const o of calledBack(it, state, fn, node))
       if (o.value.kind === 'promise' && !o.value.fulfilled)
         it.courses?.told(it, o.state, errorsIn(o.value.value), 'hands-on', node);
@@ -462,6 +493,13 @@ function calledUnseen(
     isAwaited(node) &&
     called.some((o) => o.how === 'value' && o.value.kind === 'promise' && o.value.fulfilled);
   return isDone ? called : [valued(state, result), ...called];
+}
+
+/** Whether what a call gives is called in turn: `const send = throttle(sendNow)`. */
+function givesFunction(it: Interpreter, call: TSESTree.Node): boolean {
+  const variable =
+    call.parent?.type === T.VariableDeclarator ? it.origins.bindings.variableOf(call.parent.id) : undefined;
+  return isCalled(call) || variable?.references.some(({ identifier }) => isCalled(identifier)) === true;
 }
 
 /** The transactions that a promise is of, or that a function works on. */

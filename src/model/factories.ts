@@ -45,6 +45,9 @@ function ownerOf(node: TSESTree.Node): string | undefined {
   switch (parent?.type) {
     case T.AwaitExpression:
       return ownerOf(parent);
+    // What is used where it is made is nobody else's.
+    case T.MemberExpression:
+      return /^(then|catch|finally)$/.test(memberName(parent) ?? '') ? undefined : `use ${node.range[0]}`;
     case T.VariableDeclarator:
       return nameOf(parent.id);
     case T.AssignmentExpression:

@@ -1172,7 +1172,8 @@ export class Origins {
         this.types.valueOf(
           annotation ? typeExpressionOf(annotation) : (tagged ?? { is: 'other' }),
           `param:${id}`,
-        ) ?? (index === 0 ? (passedTo(this, fn) ?? handedTo(this, fn)) : undefined);
+        ) ??
+        (index === 0 ? (passedTo(this, fn) ?? handedTo(this, fn) ?? this.#fulfilledWith(fn)) : undefined);
       const fallback = bare.type === T.AssignmentPattern ? this.valueOf(bare.right) : undefined;
       if (typed) {
         const found = this.destructured(target, typed, variable);
@@ -1187,6 +1188,15 @@ export class Origins {
       }
     }
     return undefined;
+  }
+
+  /** The thing of a client that a function gets as the handler of its promise: `client.connect().then((producer) => ...)`. */
+  #fulfilledWith(fn: FunctionNode): Value | undefined {
+    const callee =
+      fn.parent.type === T.CallExpression && fn.parent.arguments[0] === fn ? fn.parent.callee : undefined;
+    if (callee?.type !== T.MemberExpression || memberName(callee) !== 'then') return undefined;
+    const given = this.valueOf(callee.object);
+    return given.kind === 'promise' && given.value.kind === 'api' ? given.value : undefined;
   }
 
   /** What the type of a pattern parameter says. */

@@ -7,7 +7,7 @@ import { isNamed, NO_SETTINGS, type Settings } from './settings.js';
 const levels =
   /^(log|error|warn|warning|info|debug|trace|fatal|verbose|silly|notice|critical|alert|emerg|child|http|dir|table|timeEnd)$/;
 const recorders =
-  /^(captureException|captureMessage|captureError|recordException|recordError|noticeError|trackException|trackError|logError|logException|logWarning|reportError|labels|increment|inc|dec|decrement|observe|gauge|histogram|timing|mark|setAttribute|setAttributes|setStatus|addEvent|setTag|setExtra|startTimer|countError|addBreadcrumb)$/;
+  /^(captureException|captureMessage|captureError|recordException|recordError|noticeError|trackException|trackError|logError|logException|logWarning|reportError|labels|increment|inc|dec|decrement|observe|gauge|histogram|timing|mark|setAttribute|setAttributes|setStatus|addEvent|setTag|setExtra|startTimer|countError|addBreadcrumb|emitWarning)$/;
 const channels =
   /((?<!cata|back|dia|change|\bb)log|logger|console|stderr|stdout|sentry|bugsnag|rollbar|honeybadger|raygun|newrelic|datadog|statsd|apm|tracer|span|telemetry|metric|metrics|counter|gauge|histogram|monitor|monitoring|stats|pino|winston|bunyan|debug)s?$/i;
 const receivers =

@@ -56,6 +56,10 @@ export function wrapped(node: TSESTree.Node): TSESTree.Node {
 /** Whether an expression is waited for where it stands. */
 export const isAwaited = (node: TSESTree.Node): boolean => wrapped(node).parent?.type === T.AwaitExpression;
 
+/** Whether an expression is what a call calls. */
+export const isCalled = (node: TSESTree.Node): boolean =>
+  node.parent?.type === T.CallExpression && node.parent.callee === node;
+
 /** Whether two expressions spell the same variable, or the same member of one or of `this`. */
 export function isSamePlace(one: TSESTree.Node, other: TSESTree.Node): boolean {
   const [a, b] = [unwrapped(one), unwrapped(other)];

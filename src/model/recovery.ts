@@ -1,0 +1,99 @@
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { oncePer } from '../memo.js';
+import { walk } from './bindings.js';
+import type { Origins } from './origins.js';
+import { enclosingFunction, isSamePlace, memberName, wrapped } from './syntax.js';
+import type { Literal } from './value.js';
+
+/*
+ * A handler need not recover by itself: it may leave a function for that, or a flag, and it may find that the producer is being closed
+ * already. That code is not on the handler's way, so its text is asked.
+ */
+
+/** What gets rid of a producer that an error has made unusable. */
+type Remedy = 'create' | 'close' | 'exit';
+
+/** The remedies that some code calls, by itself or through functions of the file. */
+export const remediesIn = oncePer((code: TSESTree.Node, origins: Origins): ReadonlySet<Remedy> => {
+  const remedies = new Set<Remedy>();
+  const reached = new Set([code]);
+  // A set is gone through to its end, with what is added meanwhile.
+  for (const part of reached) {
+    walk(part, origins.sourceCode.visitorKeys, (node) => {
+      if (node.type !== T.CallExpression && node.type !== T.NewExpression) return;
+      const called = origins.valueOf(node.callee);
+      const operation =
+        called.kind === 'member' && 'operation' in called.member ? called.member.operation : undefined;
+      if (operation === 'create' || operation === 'close') remedies.add(operation);
+      else if (called.kind === 'native' && called.name === 'process.exit') remedies.add('exit');
+      else if (called.kind === 'function') reached.add(called.node);
+    });
+  }
+  return remedies;
+});
+
+/** Whether the file makes a new producer, or ends the process, where it finds a constant in a flag: `if (this.broken) await this.renew()`. */
+export function callsForRenewal(origins: Origins, flag: TSESTree.Node, constant: Literal['value']): boolean {
+  return placesLike(origins, flag)
+    .flatMap((read) => guardedBy(origins, read, constant))
+    .some((code) => {
+      const remedies = remediesIn(code, origins);
+      return remedies.has('create') || remedies.has('exit');
+    });
+}
+
+/** The truth value that a flag has once a function that closes the producer for good has set it; undefined for anything else. */
+export const whenClosing = oncePer((flag: TSESTree.Node, origins: Origins): boolean | undefined => {
+  for (const place of placesLike(origins, flag)) {
+    const { parent } = place;
+    const fn = enclosingFunction(place);
+    if (parent?.type !== T.AssignmentExpression || parent.right.type !== T.Literal) continue;
+    if (!fn || fn === enclosingFunction(flag) || typeof parent.right.value !== 'boolean') continue;
+    const remedies = remediesIn(fn, origins);
+    if (remedies.size > 0 && !remedies.has('create') && parent.parent.parent === fn.body)
+      return parent.right.value;
+  }
+  return undefined;
+});
+
+/** Where the file names the same variable or field. */
+function placesLike({ bindings, index }: Origins, place: TSESTree.Node): readonly TSESTree.Node[] {
+  if (place.type !== T.MemberExpression)
+    return bindings.variableOf(place)?.references.map(({ identifier }) => identifier) ?? [];
+  const names = index.names.get(memberName(place)?.replace(/^#/, '') ?? '') ?? [];
+  return names.flatMap(({ parent }) => (parent && isSamePlace(parent, place) ? [parent] : []));
+}
+
+/** The code that a condition lets run when a part of it gives a constant. */
+function guardedBy(
+  origins: Origins,
+  part: TSESTree.Node,
+  constant: Literal['value'],
+): readonly TSESTree.Node[] {
+  const node = wrapped(part);
+  const { parent } = node;
+  switch (parent?.type) {
+    case T.UnaryExpression:
+      return guardedBy(origins, parent, !constant);
+    case T.LogicalExpression:
+      return guardedBy(origins, parent, constant);
+    case T.BinaryExpression: {
+      const other = origins.valueOf(parent.left === node ? parent.right : parent.left);
+      if (other.kind !== 'literal' || !/^[!=]=/.test(parent.operator)) return [];
+      return guardedBy(origins, parent, (other.value === constant) === parent.operator.startsWith('='));
+    }
+    case T.ConditionalExpression:
+      return [constant ? parent.consequent : parent.alternate];
+    case T.IfStatement: {
+      const { consequent, alternate, parent: around } = parent;
+      if (constant) return [consequent];
+      if (alternate) return [alternate];
+      const last = consequent.type === T.BlockStatement ? consequent.body.at(-1) : consequent;
+      return last?.type === T.ReturnStatement && around.type === T.BlockStatement
+        ? around.body.slice(around.body.indexOf(parent) + 1)
+        : [];
+    }
+    default:
+      return [];
+  }
+}
