@@ -33,6 +33,16 @@ export function countTest(node: TSESTree.Node): CountTest | undefined {
   return test === '==0' || test === '<1' || test === '<=0' ? { of, isForNone: true } : undefined;
 }
 
+/** `x == null`, `x === undefined`, `null !== x` and the like. */
+export function emptinessTest(node: TSESTree.Node): { of: TSESTree.Node; negated: boolean } | undefined {
+  if (node.type !== T.BinaryExpression || !/^[!=]==?$/.test(node.operator)) return undefined;
+  const isEmpty = (n: TSESTree.Node): boolean =>
+    (n.type === T.Literal && n.value === null && !('regex' in n)) ||
+    (n.type === T.Identifier && n.name === 'undefined');
+  const of = isEmpty(node.right) ? node.left : isEmpty(node.left) ? node.right : undefined;
+  return of ? { of, negated: node.operator.startsWith('!') } : undefined;
+}
+
 /** What a condition, or the case of a switch, asks; undefined where it is more than one thing's truth or equality. */
 export function askedBy(node: TSESTree.Node): Asked | undefined {
   const at = unwrapped(node);
@@ -41,8 +51,8 @@ export function askedBy(node: TSESTree.Node): Asked | undefined {
     case T.MemberExpression:
       return { of: at, isCompared: false };
     case T.BinaryExpression: {
-      const count = countTest(at);
-      if (count) return { of: count.of, isCompared: false };
+      const plain = countTest(at) ?? emptinessTest(at);
+      if (plain) return { of: plain.of, isCompared: false };
       const [constant, other] = at.left.type === T.Literal ? [at.left, at.right] : [at.right, at.left];
       return (
         (constant.type === T.Literal && /^[!=]==?$/.test(at.operator) ? comparedIn(other) : undefined) ?? {

@@ -1,7 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { shapeOf } from '../model/api.js';
 import { stepOf } from '../model/counters.js';
-import { callsForRenewal } from '../model/recovery.js';
+import { callsForRenewal, remediesIn } from '../model/recovery.js';
 import { type Value, literal, native, textOf, unknown, variesOf } from '../model/value.js';
 import { isInView } from './aliases.js';
 import { branch } from './conditions.js';
@@ -37,7 +37,10 @@ export function assignment(
             chain(bind(it, left, given, after), (end) => [valued(end, given)]),
           )
         : [];
-      return [...(keep ? kept(it, toldBy(keep, assigned), left, value, operator) : []), ...assigned];
+      // `this.renewal ??= this.renew()` finds the remedy under way.
+      const isRemedied = it.handling.length > 0 && remediesIn(right, it.origins).size > 0;
+      const past = keep && (isRemedied ? takenCareOf(it, keep) : toldBy(keep, assigned));
+      return [...(past ? kept(it, past, left, value, operator) : []), ...assigned];
     });
   }
   return evaluateAll(it, [left, step?.by ?? right], state, (s, values) => {
@@ -119,9 +122,9 @@ function givenUp(it: Interpreter, state: State, place: TSESTree.Node, value: Val
   if (it.handling.length === 0 || value.kind === 'api') return state;
   const variable = it.origins.bindings.variableOf(place);
   if (
-    value.kind === 'literal' &&
+    (value.kind === 'literal' || value.kind === 'nil') &&
     !(variable && isInView(it, variable)) &&
-    callsForRenewal(it.origins, place, value.value)
+    callsForRenewal(it.origins, place, value.value ?? false)
   )
     return takenCareOf(it, state);
   const held = it.origins.valueOf(place);

@@ -19,6 +19,7 @@ import {
 } from '../model/value.js';
 import { callMember } from './client-calls.js';
 import { settlement } from './construction.js';
+import { looksForOthers } from './error-tests.js';
 import { evaluate, evaluateAll } from './expressions.js';
 import { callFunction } from './functions.js';
 import { received } from './handlers.js';
@@ -131,6 +132,13 @@ function dispatchAfter(
       if (callee.absent === 'alone') return opaque(it, state, unknown('found'), args, node, undefined);
       return [thrown(state, unknown('TypeError'))];
     default: {
+      if (
+        owner &&
+        args[0] &&
+        (owner.kind === 'error-field' || args[0].kind === 'error-field') &&
+        looksForOthers(it, owner, spelledPath(node.callee).at(-1) ?? '', args[0])
+      )
+        return [valued(state, literal(false))];
       if (isPipedOutOfView(node, args))
         return callNative(
           it,

@@ -1,8 +1,16 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { shapeOf } from '../model/api.js';
 import { someNode } from '../model/bindings.js';
 import { isCount, mirrored, stepAt, isCounter } from '../model/counters.js';
-import { whenClosing } from '../model/recovery.js';
-import { type FunctionNode, unwrapped, isLoop, isAwaited, isComparison } from '../model/syntax.js';
+import { whenRemedied } from '../model/recovery.js';
+import {
+  type FunctionNode,
+  unwrapped,
+  isLoop,
+  isAwaited,
+  isComparison,
+  isSamePlace,
+} from '../model/syntax.js';
 import {
   type Value,
   errorsIn,
@@ -15,12 +23,13 @@ import {
   type Unknown,
 } from '../model/value.js';
 import { placesOf, storedIn } from './aliases.js';
-import { askedBy, countTest, equalsAnother } from './asked.js';
+import { askedBy, countTest, equalsAnother, emptinessTest } from './asked.js';
 import { equal } from './comparisons.js';
 import { dependedOn, traced } from './dependence.js';
 import { askedOfOwn, record, presenceOf } from './error-tests.js';
 import { type ErrorSource, type Split, fieldIn, splitBy } from './errors.js';
 import { evaluate } from './expressions.js';
+import { fieldOf } from './instances.js';
 import type { Interpreter, Variable } from './interpreter.js';
 import { byTurn } from './last-turn.js';
 import { isOptional, toldBy } from './optional.js';
@@ -168,7 +177,7 @@ export function condition(it: Interpreter, raw: TSESTree.Node, state: State): Br
       continue;
     }
     const asked = it.origins.bindings.spelledOut(node);
-    const branches = whileClosing(
+    const branches = whileRemedied(
       it,
       asked,
       countedCall(it, asked, branch(it, outcome.state, outcome.value, node)),
@@ -180,15 +189,12 @@ export function condition(it: Interpreter, raw: TSESTree.Node, state: State): Br
   return { yes: distinct(yes), no: distinct(no), thrown: failed };
 }
 
-/** The ways on from a handler's `if (this.stopping)`: where the producer is being closed, that takes care of the error. */
-function whileClosing(it: Interpreter, node: TSESTree.Node, branches: Branched): Branched {
+/** The ways on from a handler's `if (this.stopping)`: where the producer is being closed or replaced, that takes care of the error. */
+function whileRemedied(it: Interpreter, node: TSESTree.Node, branches: Branched): Branched {
   const { yes, no } = branches;
-  if (!yes || !no || it.handling.length === 0) return branches;
-  const isClosing = whenClosing(node, it.origins);
-  return {
-    yes: isClosing === true ? takenCareOf(it, yes) : yes,
-    no: isClosing === false ? takenCareOf(it, no) : no,
-  };
+  const truth = it.handling.length > 0 ? whenRemedied(node, it.origins) : undefined;
+  if (truth === undefined) return branches;
+  return truth ? { yes: yes && takenCareOf(it, yes), no } : { yes, no: no && takenCareOf(it, no) };
 }
 
 /**
@@ -265,7 +271,8 @@ export function branch(
   node: TSESTree.Node | undefined,
 ): Branched {
   const truth = truthOf(value);
-  if (truth === true) return { yes: state, no: undefined };
+  if (truth === true)
+    return { yes: state, no: node && mayBeUnset(it, state, value, node) ? heldOpen(state) : undefined };
   if (truth === false) return { yes: undefined, no: state };
   if (value.kind === 'error-field') {
     const source = it.sourceOf(value.error);
@@ -309,6 +316,22 @@ export function branch(
     };
   }
   return { yes: base, no: base };
+}
+
+/** Whether what the text says of a variable or field is there only at times, and nothing on this way shows that it is now. */
+function mayBeUnset(it: Interpreter, state: State, value: Value, node: TSESTree.Node): boolean {
+  const isHandle =
+    value.kind === 'api' && shapeOf(value).kind === 'transaction' && !state.fact('transaction', value.id);
+  if (!(isHandle || /^(promise|object|list|instance)$/.test(value.kind)) || state.factsOf('error').length > 0)
+    return false;
+  const [place] = placesOf(it, node);
+  const isSet =
+    place?.in === 'variable'
+      ? state.get(place.variable) !== undefined
+      : place?.in !== 'this' ||
+        place.self?.kind !== 'instance' ||
+        state.fact('cell', fieldOf(place.self, place.path[0] ?? '')) !== undefined;
+  return !isSet && (isHandle || it.origins.index.assignments.some(({ left }) => isSamePlace(left, node)));
 }
 
 /** Whether a condition decides on more than a text for the log, there or in the handler that has called its function. */
@@ -398,14 +421,4 @@ function givenNames(it: Interpreter, fn: FunctionNode): readonly string[] {
     it.givenTo.set(fn, names);
   }
   return names;
-}
-
-/** `x == null`, `x === undefined`, `null !== x` and the like. */
-function emptinessTest(node: TSESTree.Node): { of: TSESTree.Node; negated: boolean } | undefined {
-  if (node.type !== T.BinaryExpression || !/^[!=]==?$/.test(node.operator)) return undefined;
-  const isEmpty = (n: TSESTree.Node): boolean =>
-    (n.type === T.Literal && n.value === null && !('regex' in n)) ||
-    (n.type === T.Identifier && n.name === 'undefined');
-  const of = isEmpty(node.right) ? node.left : isEmpty(node.left) ? node.right : undefined;
-  return of ? { of, negated: node.operator.startsWith('!') } : undefined;
 }

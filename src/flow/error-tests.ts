@@ -11,6 +11,7 @@ import {
   errorValue,
   holdsOf,
   nil,
+  PATTERN,
 } from '../model/value.js';
 import { canBeTrue } from './conditions.js';
 import { declaredCategory } from './declared-errors.js';
@@ -28,6 +29,7 @@ import type { Interpreter } from './interpreter.js';
 import { type Outcome, valued } from './outcome.js';
 import { siteFrom } from './sites.js';
 import type { State } from './state.js';
+import { feedsRecorder } from './unseen-calls.js';
 
 /**
  * What a table says of an error by one of its fields: for each of the table's keys the errors that have it, and the rest.
@@ -107,6 +109,35 @@ export function foundBy(
     ...(itself?.no ? [valued(itself.no, errorValue(error, -1))] : []),
     ...(no ? [valued(no, nil(null))] : []),
   ];
+}
+
+/** Whether a method looks in an error's name for what no error of the client has there: `error.name.startsWith('Sequelize')`. */
+export function looksForOthers(it: Interpreter, owner: Value, method: string, given: Value): boolean {
+  const [field, wanted] = method === 'test' ? [given, owner] : [owner, given];
+  if (
+    field.kind !== 'error-field' ||
+    !field.name.endsWith('name') ||
+    !/^(test|includes|startsWith|endsWith)$/.test(method)
+  )
+    return false;
+  const node = textOf(wanted).startsWith(PATTERN)
+    ? (it.origins.bindings.thingOf(textOf(wanted).slice(PATTERN.length)) as
+        TSESTree.RegExpLiteral | undefined)
+    : undefined;
+  const text = wanted.kind === 'literal' ? String(wanted.value) : node?.regex.pattern;
+  const table = it.sourceOf(field.error)?.table;
+  // Only plain words are looked for: a program's pattern is never run.
+  if (!table || text === undefined || !/^[\w|^$()]+$/.test(text)) return false;
+  const names = table.variants
+    .flatMap(({ row, layers }) => [row, ...layers.flatMap(({ classes }) => classes)])
+    .join()
+    .toLowerCase();
+  return (
+    text
+      .toLowerCase()
+      .match(/\w+/g)
+      ?.every((word) => !names.includes(word)) === true
+  );
 }
 
 /** What `typeof` says of a field of an error: each type with the errors that have it. */
@@ -211,7 +242,7 @@ export function record(
     property === 'abortable' ||
     declared === 'producer-abortable' ||
     namesAbortable(typeof value === 'number' ? value : spelling);
-  if (!abortable) return;
+  if (!abortable || feedsRecorder(it, node)) return;
   it.findings.add({
     kind: 'abortable-test',
     node: siteFrom(it, it.handling.findLast((h) => h.errors.includes(source.id))?.node, node),

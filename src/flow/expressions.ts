@@ -63,7 +63,8 @@ export function evaluateAll(
           ...(value.kind === 'list' && !value.many
             ? value.items
             : [
-                value.kind === 'list' && (value.items[0] ?? value.home) !== undefined
+                value.kind === 'promise' ||
+                (value.kind === 'list' && (value.items[0] ?? value.home) !== undefined)
                   ? value
                   : unknown(`...${textOf(value)}`, variesOf(value), holdsOf(value)),
               ]),
@@ -180,7 +181,9 @@ export function evaluate(it: Interpreter, node: TSESTree.Node, state: State): re
       return chain(evaluate(it, node.argument, state), (s, value) => {
         const generator = it.frames.findLast((f) => f.yields);
         const fresh = value.kind === 'api' && it.makers.get(value.id) === generator?.fn;
-        generator?.yields?.values.push(fresh ? { ...value, fresh } : value);
+        // A rejection ends the way that it is on, and no other.
+        if (value.kind !== 'promise' || value.fulfilled)
+          generator?.yields?.values.push(fresh ? { ...value, fresh } : value);
         const settled =
           value.kind === 'promise' ? awaited(it, s, value) : [valued(escape(it, s, value), value)];
         return chain(settled, (after) => {
@@ -193,7 +196,14 @@ export function evaluate(it: Interpreter, node: TSESTree.Node, state: State): re
     case T.UpdateExpression:
       return chain(evaluate(it, node.argument, state), (s, value) =>
         chain(bind(it, node.argument, counted(it, node, value), s), (after) => [
-          valued(after, unknown(`count(${it.idOf(node)})`, union(variesOf(value), it.turns.slice(-1)))),
+          valued(
+            after,
+            it.seen.derived(
+              unknown(`count(${it.idOf(node)})`, union(variesOf(value), it.turns.slice(-1))),
+              node.prefix || it.turns.length > 0 ? node.operator : 'Number',
+              value,
+            ),
+          ),
         ]),
       );
     case T.UnaryExpression:

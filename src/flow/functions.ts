@@ -86,7 +86,7 @@ export function callFunction(
     let bound: readonly Outcome[] = [valued(start, undefinedValue)];
     for (const [index, parameter] of fn.params.entries()) {
       const value =
-        parameter.type === T.RestElement ? list(args.slice(index), false) : (args[index] ?? undefinedValue);
+        parameter.type === T.RestElement ? list(args.slice(index), false) : argumentAt(args, index);
       bound = chain(bound, (s) => bind(it, parameter, believed(it, parameter, value), s));
     }
     outcomes = merged(
@@ -122,6 +122,14 @@ export function callFunction(
     return valued(after, value.kind === 'promise' ? value : promise(true, value));
   });
   return merged(result);
+}
+
+/** What a parameter gets. Where the arguments end with the spread of what is not known, there may be any number of them. */
+function argumentAt(args: readonly Value[], index: number): Value {
+  const last = args.at(-1);
+  if (index < args.length || last?.kind !== 'unknown' || !last.text.startsWith('...'))
+    return args[index] ?? undefinedValue;
+  return unknown(`${last.text.slice(3)}[${index}]`, last.varies, last.holds);
 }
 
 /** An error that a function has caught and gives back as a value is its caller's from then on: the call is where it arrives. */

@@ -138,6 +138,7 @@ export const entryArguments = (it: Interpreter, fn: FunctionNode): Value[] =>
       const variable = it.origins.bindings.variableOf(target);
       if (variable) return it.origins.variableValue(variable);
     }
+    if (target.type === T.RestElement) return unknown(`...arguments:${it.idOf(parameter)}`);
     return it.origins.patternValue(fn, parameter) ?? unknown(`argument:${it.idOf(parameter)}`);
   });
 

@@ -42,21 +42,25 @@ export function listMember(state: State, owner: ListValue, name: string): readon
     return [...owner.items, ...(owner.named === true ? [] : [absent('among others')])].map((item) =>
       valued(state, owner.named === true ? underName(item, name) : item),
     );
-  if (name === 'length' || name === 'size') {
-    return [
-      valued(
-        state,
-        owner.drained === true || owner.perhapsEmpty === true || (owner.many && owner.items.length === 0)
-          ? unknown(`length(${owner.key})`, owner.drained === true ? owner.varies : [])
-          : literal(owner.items.length),
-      ),
-    ];
-  }
+  if (name === 'length' || name === 'size') return [valued(state, lengthOf(state, owner))];
   if (/^\d+$/.test(name)) {
     const item = owner.many ? owner.items[0] : owner.items[Number(name)];
     return [valued(state, item ?? (owner.many ? unknown(`item(${owner.key})`) : undefinedValue))];
   }
   return [valued(state, native(`list.${name}`, [owner]))];
+}
+
+/**
+ * How many items a list has. Where plain ones stand for any number, it is only known that there are some; after an error they are
+ * counted as they are, since the count may be what tells of it.
+ */
+function lengthOf(
+  state: State,
+  { items, many, plain, drained, perhapsEmpty, key, varies }: ListValue,
+): Value {
+  if (drained === true || perhapsEmpty === true || (many && items.length === 0))
+    return unknown(`length(${key})`, drained === true ? varies : []);
+  return many && plain && state.factsOf('error').length === 0 ? native('positive') : literal(items.length);
 }
 
 /** What a thing of which there is one for each name is under one of them. */
@@ -360,9 +364,11 @@ export function callList(
       it.seen.derived(unknown(`each(${own.key})`, union(own.varies, [id])), 'each', own),
     );
   }
+  // A method that no list has shows a library's chain or a stream, which takes the promises over.
+  const isForeign = !(name in Array.prototype || name in Set.prototype);
   return [
     valued(
-      state,
+      isForeign ? judgedBy(settled(state, holdsOf(own)), own) : state,
       unknown(
         `${own.key}.${name}@${id}`,
         own.varies,

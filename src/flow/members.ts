@@ -93,6 +93,7 @@ export function memberExpression(
             ),
             '[]',
             owner,
+            key,
           ),
         ),
       ];

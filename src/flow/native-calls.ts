@@ -2,7 +2,6 @@ import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { builtBy, isBuilder } from '../model/libraries.js';
 import { isPure, isRandom, keepsArguments } from '../model/natives.js';
 import { promisified } from '../model/origins.js';
-import { spelledPath } from '../model/syntax.js';
 import {
   type NativeValue,
   type ObjectValue,
@@ -23,7 +22,7 @@ import {
   variesOf,
   changingWith,
 } from '../model/value.js';
-import { callOwn, dispatch, taken } from './calls.js';
+import { dispatch } from './calls.js';
 import { equal } from './comparisons.js';
 import { branch } from './conditions.js';
 import { foundBy, isOfType } from './error-tests.js';
@@ -37,18 +36,18 @@ import { runPolicy } from './policies.js';
 import {
   allSettled,
   callPromise,
-  heldOpen,
   settled,
   settledByHand,
-  settlingOthers,
   settledItems,
   together,
   firstOf,
+  contenders,
 } from './promises.js';
 import { paired } from './results.js';
 import { retryHelper } from './retry-helpers.js';
 import type { State } from './state.js';
-import { escape, failuresOut, judgedBy, opaque, meanwhile, leftToRemedy } from './unseen-calls.js';
+import { callLater } from './timers.js';
+import { escape, failuresOut, judgedBy, opaque } from './unseen-calls.js';
 
 /** Calls a function of the platform or a library that the analysis knows. */
 export function callNative(
@@ -146,7 +145,9 @@ export function callNative(
       return [valued(state, together(settledItems(state, first)))];
     case 'Promise.race':
     case 'Promise.any':
-      return [valued(state, firstOf(it, state, settledItems(state, first), node))];
+      return contenders(settledItems(state, first), name === 'Promise.any').map((some) =>
+        valued(state, firstOf(it, state, some, node)),
+      );
     case 'Promise.allSettled':
       return [allSettled(it, state, settledItems(state, first), node)];
     case 'resolve':
@@ -190,40 +191,8 @@ export function callNative(
       ];
     case 'retry-again':
       return [thrown(state, native('retry-again', first ? [first] : []))];
-    case 'later': {
-      // What a timer calls is followed as if it were called at once: nothing else happens to the transaction until then.
-      const timer = unknown(`timer@${id}`);
-      const path = spelledPath(node.callee).at(-1) ?? '';
-      const given = args.slice(/^set(Timeout|Interval)$/.test(path) ? 2 : 1);
-      if (first?.kind !== 'function')
-        return [
-          valued(
-            args.reduce<State>((s, a) => escape(it, s, a), leftToRemedy(it, state, args, node)),
-            timer,
-          ),
-        ];
-      const { unseenCalls } = it;
-      const settlesOthers = settlingOthers(it);
-      it.calledLater.add(first.node);
-      const called = meanwhile(it, state, first.node, (s) => callOwn(it, s, first, given, node, undefined));
-      // A timer that hands on what comes of it leaves nothing to itself; what an asynchronous function throws has nobody else.
-      const tells = first.node.async ? settlesOthers() : it.unseenCalls > unseenCalls;
-      const outcomes = called.flatMap((o) =>
-        o.how === 'value'
-          ? [
-              valued(
-                tells ? settled(o.state, holdsOf(o.value)) : taken(it, o.state, o.value, first.node, node),
-                timer,
-              ),
-            ]
-          : [],
-      );
-      if (outcomes.length > 0) return outcomes;
-      const escaped = given.reduce<State>((s, a) => escape(it, s, a), escape(it, state, first));
-      const handled = it.inHand(escaped);
-      const later = it.courses?.told(it, escaped, handled, 'hands-on', node) ?? escaped;
-      return [valued(heldOpen(leftToRemedy(it, later, args, node)), timer)];
-    }
+    case 'later':
+      return callLater(it, state, args, node);
     case 'sleep':
       return [valued(state, promise(true, second ?? undefinedValue))];
     case 'process.exit':

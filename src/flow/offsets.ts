@@ -4,7 +4,7 @@ import { isWritten, someNode } from '../model/bindings.js';
 import { stepAt } from '../model/counters.js';
 import { recordTypeOf } from '../model/record-types.js';
 import { staticName, isSamePlace } from '../model/syntax.js';
-import { textOf, type ObjectValue, type Value } from '../model/value.js';
+import { textOf, type ObjectValue, type Value, literal } from '../model/value.js';
 import type { Interpreter } from './interpreter.js';
 import type { CallSighting, Sightings } from './sightings.js';
 
@@ -215,7 +215,7 @@ class Records {
       derivation.by === '+' &&
       rest.length === 0 &&
       second?.kind === 'literal' &&
-      typeof second.value === 'number' &&
+      Number(second.value) > 0 &&
       this.#isDigits(first)
     );
   }
@@ -225,6 +225,7 @@ class Records {
     const derivation = this.seen.derivationOf(value);
     const [owner] = derivation?.from ?? [];
     if (!derivation || !owner) return false;
+    if (derivation.by === 'String' || derivation.by === '.toString()') return this.isOwnOffset(owner);
     if (BATCH_OFFSETS.has(derivation.by)) return owner.kind === 'unknown';
     return derivation.by === '.offset' && (this.#typed.has(this.#nameOf(owner)) || this.#isHandedOver(owner));
   }
@@ -249,12 +250,27 @@ class Records {
     if (!derivation) return false;
     if (derivation.by === '=') return derivation.from.some((same) => this.#isHandedOver(same));
     if (derivation.by === '.message' || derivation.by === 'record') return true;
-    const [list] = derivation.from;
-    if (!isItem(derivation.by) || list === undefined) return false;
-    return (
-      this.seen.derivationOf(list)?.by === '.messages' ||
-      this.itemsOf(list).some((item) => item.key !== value.key && this.has(item))
-    );
+    // `last(messages)`, by itself or as a library's method.
+    const isLast = /^\.?last\(\)$/.test(derivation.by);
+    const list = derivation.from.at(isLast ? -1 : 0);
+    if (!(isLast || isItem(derivation.by)) || list === undefined) return false;
+    return this.#isBatch(list) || this.itemsOf(list).some((item) => item.key !== value.key && this.has(item));
+  }
+
+  /** Whether a list has the records of a batch: as they are, in reverse, or the last of them. */
+  #isBatch(list: Value): boolean {
+    const { by = '', from: [whole, start] = [] } = this.seen.derivationOf(list) ?? {};
+    const isCopy =
+      /^\.(reverse|toReversed)\(\)$/.test(by) ||
+      (by === '.slice()' && (!start || start.key === literal(-1).key));
+    return by === '.messages' || (isCopy && whole !== undefined && this.#isBatch(whole));
+  }
+
+  /** Whether a value is the item behind another one, `messages[index + 1]`: its offset is that one's next. */
+  #isFollowing(item: Value): boolean {
+    const { by, from: [, position] = [] } = this.seen.derivationOf(item) ?? {};
+    const sum = by === '[]' && position ? this.seen.derivationOf(position) : undefined;
+    return sum?.by === '+' && sum.from[1]?.key === literal(1).key;
   }
 
   /** The items of a list, those that other functions put into it, and those of one that a program has made of others. */
@@ -289,7 +305,7 @@ class Records {
     const { by, from } = derivation;
     const [first, ...rest] = from;
     if (!first) return false;
-    if (by === '.offset')
+    if (by === '.offset' && !this.#isFollowing(first))
       return this.has(first) || this.#madeOf(first).some((made) => this.isOwnOffset(made));
     if (isItem(by)) return this.itemsOf(first).some((item) => this.isOwnOffset(item));
     if (by === '.lastOffset()') return first.kind === 'unknown' && rest.length === 0;

@@ -1,7 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { someNode } from '../model/bindings.js';
 import { stepOf } from '../model/counters.js';
-import { isSamePlace, memberName, unwrapped } from '../model/syntax.js';
+import { isSamePlace, unwrapped, spelledPath } from '../model/syntax.js';
 import type { Interpreter } from './interpreter.js';
 import type { Outcome } from './outcome.js';
 import { surfaced } from './promises.js';
@@ -35,8 +35,8 @@ export function isOptional(it: Interpreter, test: TSESTree.Node, code: TSESTree.
     if (node.type === T.LogicalExpression) return isUsed(node.left) || isUsed(node.right);
     if (node.type === T.BinaryExpression)
       return /^[!=]=/.test(node.operator) && (isUsed(node.left) || isUsed(node.right));
-    // A response that has been sent takes no status any more.
-    if (node.type === T.MemberExpression && memberName(node) === 'headersSent') return true;
+    // A response that has been sent takes no status any more, and what is not connected need not be closed.
+    if (/^(headersSent|isConnected)$/.test(spelledPath(node).at(-1) ?? '')) return true;
     return someNode(code, it.sourceCode.visitorKeys, (at) =>
       at.type === T.CallExpression
         ? isSamePlace(at.callee, node)

@@ -1,4 +1,4 @@
-import type { Value } from '../model/value.js';
+import { type Value, either } from '../model/value.js';
 import type { Fact, State } from './state.js';
 
 /** One way in which control leaves an expression or statement, with the state on that way. */
@@ -50,7 +50,10 @@ const FEW = 24;
 
 function joined(known: Outcome, other: Outcome): Outcome {
   const state = known.state.joinedWith(other.state);
-  return state === known.state ? known : { how: known.how, state, value: known.value, label: known.label };
+  const value = either(known.value, other.value);
+  return state === known.state && value === known.value
+    ? known
+    : { how: known.how, state, value, label: known.label };
 }
 
 function mergedByHash(outcomes: readonly Outcome[]): readonly Outcome[] {

@@ -17,6 +17,7 @@ import {
   union,
   unknown,
   variesOf,
+  errorsIn,
 } from '../model/value.js';
 import { dispatch } from './calls.js';
 import { callFunction } from './functions.js';
@@ -25,7 +26,7 @@ import type { Interpreter } from './interpreter.js';
 import { type Outcome, chain, merged, thrown, valued } from './outcome.js';
 import { contains } from './sites.js';
 import type { State } from './state.js';
-import { escape, feedsRecorder } from './unseen-calls.js';
+import { escape, feedsRecorder, judging } from './unseen-calls.js';
 
 /** What has become of a promise by now whose `resolve` and `reject` the program keeps; any other value is itself. */
 export function settledByHand(state: State, value: Value): Value {
@@ -85,6 +86,8 @@ export const settledItems = (state: State, value: Value | undefined): Value | un
 
 /** `Promise.all`: rejected as soon as one is. */
 export function together(value: Value | undefined): Value {
+  // One promise stands for those that code out of view has made with a function: `_.map(rows, send)`.
+  if (value?.kind === 'promise') return value;
   if (value?.kind !== 'list')
     return promise(
       true,
@@ -102,6 +105,23 @@ export function together(value: Value | undefined): Value {
     ),
     owes,
   );
+}
+
+/**
+ * The promises among which a race is decided: all of them, or those before which no deadline has struck.
+ *
+ * @param isAny - No rejection decides while another promise may be fulfilled.
+ */
+export function contenders(value: Value | undefined, isAny: boolean): readonly (Value | undefined)[] {
+  if (value?.kind !== 'list') return [value];
+  const loses = (item: Value): item is PromiseValue =>
+    item.kind === 'promise' && !item.fulfilled && (isAny || errorsIn(item).length === 0);
+  if (!value.items.some(loses) || value.items.every(loses)) return [value];
+  const rest = list(
+    value.items.map((item) => (loses(item) ? promise(true, unknown('late'), item.owes) : item)),
+    value.many,
+  );
+  return isAny ? [rest] : [value, rest];
 }
 
 /** `Promise.race` and `Promise.any`: whoever waits for the first of several sends has not waited for the others, unless a loop does it again. */
@@ -123,6 +143,7 @@ export function allSettled(
   value: Value | undefined,
   node: TSESTree.Node,
 ): Outcome {
+  if (value?.kind === 'promise') return allSettled(it, state, list([value], true), node);
   if (value?.kind !== 'list') return valued(state, together(value));
   let owes: readonly string[] = [];
   let next = state;
@@ -186,15 +207,12 @@ function handle(
       ? callFunction(it, start, handler, [value], node, rejected ? { errors } : undefined)
       : handler.kind === 'native' || handler.kind === 'member'
         ? dispatch(it, start, handler, [value], node, undefined)
-        : ((): readonly Outcome[] => {
-            const argument = node.arguments[rejected ? node.arguments.length - 1 : 0];
-            return [
-              valued(
-                argument && isRecorder(spelledPath(argument), it.settings) ? start : escape(it, start, value),
-                unknown(`handled@${it.idOf(node)}`),
-              ),
-            ];
-          })();
+        : [
+            valued(
+              isGivenAway(it, handler, node, rejected) ? handedOn(it, start, value) : start,
+              unknown(`handled@${it.idOf(node)}`),
+            ),
+          ];
   it.settling.length = mark;
   // Whoever has the promise that the handler settles waits, and so does whoever a handler tells that it is done.
   const tells = it.unseenCalls > unseen || isGivenAway(it, handler, node, rejected);
@@ -221,6 +239,13 @@ function handle(
     return { ...o, value: promise(true, o.value, owes) };
   });
 }
+
+/** A handler out of view may throw again, and so judges what it gets. It cannot bring back what an abort's error has replaced. */
+const handedOn = (it: Interpreter, state: State, value: Value): State =>
+  judging(
+    escape(it, state, value),
+    errorsIn(value).filter((id) => it.sourceOf(id)?.table?.operation !== 'abort'),
+  );
 
 /** Whoever is told of a failure needs nobody to wait for the chain that goes on to the end. */
 const endingHeard = (state: State, owes: readonly string[]): State =>
@@ -317,10 +342,10 @@ export function callPromise(
       );
     }
     default:
-      // An unknown method of a promise gives one that is rejected when the promise is.
+      // An unknown method of a promise takes it over, and gives one that is rejected when the promise is.
       return [
         valued(
-          state,
+          settled(state, holdsOf(inner)),
           inner.fulfilled || /^(rejects|resolves|to[A-Z])/.test(name) ? unknown(`promise.${name}`) : inner,
         ),
       ];

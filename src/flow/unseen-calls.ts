@@ -1,6 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { isWritten, isMutator } from '../model/bindings.js';
-import { remediesIn } from '../model/recovery.js';
+import { remediesIn, isRemediedOn } from '../model/recovery.js';
 import {
   isRecorder,
   isRescue,
@@ -37,7 +37,7 @@ import { sourceOf } from './aliases.js';
 import { calledBack } from './calls.js';
 import { isOwnError } from './comparisons.js';
 import { someOrNone, countsOf } from './conditions.js';
-import type { Interpreter, Variable } from './interpreter.js';
+import type { Interpreter } from './interpreter.js';
 import { handOut, functionsIn } from './handed-out.js';
 import { iterate, iterators } from './iteration.js';
 import { type Outcome, merged, thrown, valued } from './outcome.js';
@@ -342,7 +342,11 @@ export function opaque(
       if (arg.kind !== 'function' && functionsIn(arg).some((step) => touchesOpen(it, state, step)))
         next = heldOpen(next);
     }
-    if (path.some(isAssertion))
+    // Whoever gets an error with its transaction decides what becomes of both.
+    if (
+      path.some(isAssertion) ||
+      args.some((arg) => arg.kind === 'api' && failuresOf(it, state, arg).length > 0)
+    )
       next = judging(
         next,
         args.flatMap((arg) => [...errorsIn(arg), ...judgedIn(arg)]),
@@ -353,6 +357,7 @@ export function opaque(
       errors.length > 0 &&
       (isRescue(path, it.settings) ||
         isFailureStatus(name, args) ||
+        (name === 'emit' && args[0]?.kind === 'literal' && isRemediedOn(it.origins, String(args[0].value))) ||
         (given.length === 0 && args.some(isNewError)))
     )
       next = it.tell(next, errors, 'hands-on', node);
@@ -464,10 +469,7 @@ function calledUnseen(
   result: Value,
   deferred: boolean,
 ): readonly Outcome[] {
-  if (
-    !deferred &&
-    ((fn.node.async && node.parent.type === T.ExpressionStatement) || givesFunction(it, node))
-  ) {
+  if (!deferred && ((fn.node.async && node.parent.type === T.ExpressionStatement) || isPutOff(it, node))) {
     // A function that is only registered, or wrapped, runs later, if at all, and whoever has it waits for it.
     for (const o of calledBack(it, state, fn, node))
       if (o.value.kind === 'promise' && !o.value.fulfilled)
@@ -495,10 +497,11 @@ function calledUnseen(
   return isDone ? called : [valued(state, result), ...called];
 }
 
-/** Whether what a call gives is called in turn: `const send = throttle(sendNow)`. */
-function givesFunction(it: Interpreter, call: TSESTree.Node): boolean {
+/** Whether a call keeps a function for later: on a stack of disposals, or in another function, `const send = throttle(sendNow)`. */
+function isPutOff(it: Interpreter, call: TSESTree.CallExpression | TSESTree.NewExpression): boolean {
+  if (/^(defer|adopt)$/.test(sinkOf(it, call).path.at(-1) ?? '')) return true;
   const variable =
-    call.parent?.type === T.VariableDeclarator ? it.origins.bindings.variableOf(call.parent.id) : undefined;
+    call.parent.type === T.VariableDeclarator ? it.origins.bindings.variableOf(call.parent.id) : undefined;
   return isCalled(call) || variable?.references.some(({ identifier }) => isCalled(identifier)) === true;
 }
 
@@ -548,37 +551,6 @@ function forgotten(it: Interpreter, state: State, functions: readonly FunctionVa
     }
   }
   return next;
-}
-
-/** Executes what is called later: until then the file's functions may have changed the variables that several of them share. */
-export function meanwhile(
-  it: Interpreter,
-  state: State,
-  fn: TSESTree.Node,
-  execute: (state: State) => readonly Outcome[],
-): readonly Outcome[] {
-  const { bindings } = it.origins;
-  let later = state;
-  const changed: { readonly variable: Variable; readonly before: Value; readonly then: Value }[] = [];
-  for (const { variable, value: before } of state.variables) {
-    if (!bindings.isCaptured(variable) || !bindings.isChanged(variable)) continue;
-    const then =
-      before.kind === 'literal' || before.kind === 'nil'
-        ? unknown(`${variable.name}@${it.idOf(fn)}`)
-        : it.origins.changeable(before);
-    if (then.key === before.key) continue;
-    later = later.set(variable, then);
-    changed.push({ variable, before, then });
-  }
-  if (changed.length === 0) return execute(state);
-  // What goes on at once finds them as they were.
-  return execute(later).map((o) => ({
-    ...o,
-    state: changed.reduce(
-      (s, { variable, before, then }) => (s.get(variable)?.key === then.key ? s.set(variable, before) : s),
-      o.state,
-    ),
-  }));
 }
 
 export const withoutDebts = (state: State): State =>

@@ -3,7 +3,7 @@ import { oncePer } from '../memo.js';
 import { walk } from './bindings.js';
 import type { Origins } from './origins.js';
 import { enclosingFunction, isSamePlace, memberName, wrapped } from './syntax.js';
-import type { Literal } from './value.js';
+import { type Literal, truthOf, literal } from './value.js';
 
 /*
  * A handler need not recover by itself: it may leave a function for that, or a flag, and it may find that the producer is being closed
@@ -42,19 +42,38 @@ export function callsForRenewal(origins: Origins, flag: TSESTree.Node, constant:
     });
 }
 
-/** The truth value that a flag has once a function that closes the producer for good has set it; undefined for anything else. */
-export const whenClosing = oncePer((flag: TSESTree.Node, origins: Origins): boolean | undefined => {
+/**
+ * The truth value that a flag has while a remedy is under way: a function has set it that closes the producer for good, or one that asks
+ * for it first so as not to run twice. Undefined for anything else.
+ */
+export const whenRemedied = oncePer((flag: TSESTree.Node, origins: Origins): boolean | undefined => {
   for (const place of placesLike(origins, flag)) {
     const { parent } = place;
     const fn = enclosingFunction(place);
-    if (parent?.type !== T.AssignmentExpression || parent.right.type !== T.Literal) continue;
-    if (!fn || fn === enclosingFunction(flag) || typeof parent.right.value !== 'boolean') continue;
+    if (
+      !fn ||
+      parent?.type !== T.AssignmentExpression ||
+      parent.left !== place ||
+      parent.parent.parent !== fn.body
+    )
+      continue;
     const remedies = remediesIn(fn, origins);
-    if (remedies.size > 0 && !remedies.has('create') && parent.parent.parent === fn.body)
-      return parent.right.value;
+    const truth = truthOf(origins.valueOf(parent.right));
+    if (remedies.size === 0) continue;
+    if (fn !== enclosingFunction(flag)) {
+      if (!remedies.has('create') && truth !== undefined) return truth;
+    } else if (place.range[0] > flag.range[0]) return truth ?? true;
   }
   return undefined;
 });
+
+/** Whether the file listens to an event with a function that has a remedy. */
+export const isRemediedOn = (origins: Origins, event: string): boolean =>
+  (origins.index.names.get(event) ?? []).some(({ parent }) => {
+    const given = parent?.type === T.CallExpression ? parent.arguments[1] : undefined;
+    const listener = given && origins.valueOf(given);
+    return listener?.kind === 'function' && remediesIn(listener.node, origins).size > 0;
+  });
 
 /** Where the file names the same variable or field. */
 function placesLike({ bindings, index }: Origins, place: TSESTree.Node): readonly TSESTree.Node[] {
@@ -76,7 +95,14 @@ function guardedBy(
     case T.UnaryExpression:
       return guardedBy(origins, parent, !constant);
     case T.LogicalExpression:
-      return guardedBy(origins, parent, constant);
+      return [
+        ...(parent.left === node && Boolean(constant) === (parent.operator === '&&') ? [parent.right] : []),
+        ...guardedBy(origins, parent, constant),
+      ];
+    case T.AssignmentExpression:
+      return !constant && (parent.operator === '??=' || parent.operator === '||=') ? [parent.right] : [];
+    case T.SwitchStatement:
+      return parent.cases.filter(({ test }) => test && origins.valueOf(test).key === literal(constant).key);
     case T.BinaryExpression: {
       const other = origins.valueOf(parent.left === node ? parent.right : parent.left);
       if (other.kind !== 'literal' || !/^[!=]=/.test(parent.operator)) return [];

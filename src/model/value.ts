@@ -661,6 +661,21 @@ export function joined(a: Value, b: Value, name: string): Value {
   return { ...met, joins: joins.slice(0, MOST_ITEMS) };
 }
 
+/** What an expression gives that is one plain value on one way and another on another: the first, without what is not true of both. */
+export function either(a: Value, b: Value): Value {
+  if (a === b || a.kind === 'unknown' || a.key === b.key) return a;
+  if (a.kind === 'list') return a.items.length > 0 ? a : b.kind === 'list' ? joined(a, b, a.key) : b;
+  if (a.kind !== 'object') return b.kind === 'unknown' ? b : joined(a, b, `${a.key},${b.key}`);
+  const theirs = b.kind === 'object' ? b.fields : undefined;
+  const fields = [...a.fields].map(([name, field]): [string, Value] => [
+    name,
+    either(field, theirs?.get(name) ?? unknown(`${textOf(b)}.${name}`)),
+  ]);
+  const isOpen =
+    a.open || b.kind !== 'object' || b.open || [...b.fields.keys()].some((name) => !a.fields.has(name));
+  return object(a.text, new Map(fields), isOpen, a.varies);
+}
+
 /** true, false, or undefined where both are possible. */
 export function truthOf(value: Value): boolean | undefined {
   switch (value.kind) {

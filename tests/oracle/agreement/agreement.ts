@@ -1,4 +1,5 @@
 import * as parser from '@typescript-eslint/parser';
+import { LIBRDKAFKA_CODES } from '../../../src/clients/codes/librdkafka.js';
 import {
   type ClientId,
   type CallStyle,
@@ -46,8 +47,12 @@ export const languageOf = (filename: string): LanguageOptions => ({
   parserOptions: { ecmaFeatures: { jsx: /\.[jt]sx$/.test(filename) } },
 });
 
-/** Words and numbers of a text. */
-const tokensOf = (text: string): ReadonlySet<string> => new Set(text.match(/[\w$]+|-\d+/g));
+/** Words and numbers of a text, and the codes of the constants that it names. */
+function tokensOf(text: string): ReadonlySet<string> {
+  const tokens = new Set(text.match(/[\w$]+|-\d+/g));
+  for (const [name, code] of Object.entries(LIBRDKAFKA_CODES)) if (tokens.has(name)) tokens.add(String(code));
+  return tokens;
+}
 
 /** What a program that uses these words can see of an error. */
 function looksTo(tokens: ReadonlySet<string>): (error: Error, variant: ErrorVariant) => string {

@@ -232,7 +232,7 @@ const SMALL: Readonly<Record<string, unknown>> = {
   'p-timeout': Object.assign(pTimeout, { default: pTimeout, TimeoutError: class extends Error {} }),
   'async-mutex': { Mutex, Semaphore: Mutex, withTimeout: (mutex: unknown) => mutex },
   'p-queue': { __esModule: true, default: PQueue },
-  'p-limit': { __esModule: true, default: pLimit },
+  'p-limit': Object.assign(pLimit, { default: pLimit }),
   fastq: { __esModule: true, default: fastq },
   bluebird,
   async: asyncLibrary,
