@@ -440,7 +440,7 @@ export const MUTANTS = [
     ],
     ['an unseen callback is none', '(isCallable(last) || isTrailing(method, args))', 'isCallable(last)'],
   ]),
-  ...inFile('flow/native-calls.ts', [
+  ...inFile('flow/timers.ts', [
     [
       'nothing changes until a timer comes',
       'const called = meanwhile(it, state, first.node, (s) => callOwn(it, s, first, given, node, undefined));',
@@ -462,13 +462,13 @@ export const MUTANTS = [
     ],
     [
       'a list is never empty',
-      'owner.drained === true || owner.perhapsEmpty === true || (owner.many && owner.items.length === 0)',
-      'owner.perhapsEmpty === true || (owner.many && owner.items.length === 0)',
+      'drained === true || perhapsEmpty === true || (many && items.length === 0)',
+      'perhapsEmpty === true || (many && items.length === 0)',
     ],
     [
       'what a loop fills has something',
-      'owner.drained === true || owner.perhapsEmpty === true || (owner.many && owner.items.length === 0)',
-      'owner.drained === true || (owner.many && owner.items.length === 0)',
+      'drained === true || perhapsEmpty === true || (many && items.length === 0)',
+      'drained === true || (many && items.length === 0)',
     ],
   ]),
   ...inFile('flow/asked.ts', [

@@ -1,4 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { apiMemberOf } from '../model/api.js';
 import { isCount, mirrored } from '../model/counters.js';
 import { memberName, unwrapped, type ClassNode, spelledPath } from '../model/syntax.js';
 import {
@@ -11,6 +12,7 @@ import {
   unknown,
   variesOf,
   errorField,
+  holdsOf,
 } from '../model/value.js';
 import { isCanonicalName } from '../taxonomy/index.js';
 import { OPPOSITES, comparisonText, countTest } from './asked.js';
@@ -66,6 +68,12 @@ export function binary(it: Interpreter, node: TSESTree.BinaryExpression, state: 
           if (source?.table)
             return answersOf(presenceOf(it, s, errorField(right.error, right.layer, String(left.value))));
         }
+        if (
+          right.kind === 'api' &&
+          left.kind === 'literal' &&
+          it.origins.relevance.names.has(String(left.value))
+        )
+          return [valued(s, literal(apiMemberOf(right, String(left.value)) !== undefined))];
         if (right.kind === 'object' && left.kind === 'literal') {
           const has = right.fields.has(String(left.value));
           if (has || !right.open) return [valued(s, literal(has))];
@@ -212,8 +220,14 @@ export function equal(
   if (areNamedConstants(it, left, right)) return [valued(state, literal(textOf(left) === textOf(right)))];
   if (isOwnName(left) && right.kind === 'literal' && !isStandardName(right.value))
     return [valued(state, literal(false))];
-  if ((left.kind === 'error' || left.kind === 'api') && left.key === right.key)
+  if (
+    left.kind === 'object'
+      ? left === right
+      : (left.kind === 'error' || left.kind === 'api') && left.key === right.key
+  )
     return [valued(state, literal(true))];
+  if (isOwnHandle(state, left, right) || isOwnHandle(state, right, left))
+    return [valued(state, literal(false))];
   if ((isPositive(left) && isZero(right)) || (isPositive(right) && isZero(left)))
     return [valued(state, literal(false))];
   const judged = union(
@@ -225,6 +239,13 @@ export function equal(
   return [
     valued(state, unknown(comparisonText(left, right), union(variesOf(left), variesOf(right)), [], judged)),
   ];
+}
+
+/** Whether a value is a transaction that was begun on this way and given to nobody, so that another value is not it. */
+function isOwnHandle(state: State, value: Value, other: Value): boolean {
+  if (value.kind !== 'api' || holdsOf(other).includes(`a:${value.id}`)) return false;
+  const fact = state.fact('transaction', value.id);
+  return fact?.begun !== undefined && !fact.held;
 }
 
 /** Whether two values are members of one enumeration out of view, `Action.Retry` and `Action.Stop`: other names are other values. */
@@ -253,7 +274,8 @@ const isBuiltIn = (value: Value): boolean =>
 /** The name of an error of the language's own classes. */
 const isOwnName = (value: Value): boolean => value.kind === 'native' && value.name === 'own-name';
 
-const isStandardName = (name: unknown): boolean =>
+/** Whether a name is that of one of the language's own classes of errors. */
+export const isStandardName = (name: unknown): boolean =>
   typeof name === 'string' && /^(|Aggregate|Eval|Range|Reference|Syntax|Type|URI)Error$/.test(name);
 
 const isZero = (value: Value): boolean => value.kind === 'literal' && value.value === 0;

@@ -21,6 +21,7 @@ import {
   undefinedValue,
   union,
   type Unknown,
+  EITHER,
 } from '../model/value.js';
 import { placesOf, storedIn } from './aliases.js';
 import { askedBy, countTest, equalsAnother, emptinessTest } from './asked.js';
@@ -272,7 +273,7 @@ export function branch(
 ): Branched {
   const truth = truthOf(value);
   if (truth === true)
-    return { yes: state, no: node && mayBeUnset(it, state, value, node) ? heldOpen(state) : undefined };
+    return { yes: state, no: node && mayBeUnset(it, state, value, node) ? state : undefined };
   if (truth === false) return { yes: undefined, no: state };
   if (value.kind === 'error-field') {
     const source = it.sourceOf(value.error);
@@ -301,6 +302,7 @@ export function branch(
       if (transaction !== undefined && open && !(isText && open.state === 'must-abort'))
         base = base.withFact(transaction, { ...open, held: true });
     }
+    if (node) base = askedOfEither(base, value);
     if (value.varies.length > 0) base = askedOfTurn(it, base);
     const assumed = assumption(it, base, value.text, value.varies, node);
     if (assumed !== undefined) return assumed;
@@ -318,12 +320,13 @@ export function branch(
   return { yes: base, no: base };
 }
 
-/** Whether what the text says of a variable or field is there only at times, and nothing on this way shows that it is now. */
+/** Whether what the text says of an expression is there only at times, and nothing on this way shows that it is now. */
 function mayBeUnset(it: Interpreter, state: State, value: Value, node: TSESTree.Node): boolean {
-  const isHandle =
-    value.kind === 'api' && shapeOf(value).kind === 'transaction' && !state.fact('transaction', value.id);
-  if (!(isHandle || /^(promise|object|list|instance)$/.test(value.kind)) || state.factsOf('error').length > 0)
-    return false;
+  if (!/^(api|promise|object|list|instance|native)$/.test(value.kind) || !state.isIdle) return false;
+  // What is looked up, how much there is of any number, a property of the platform.
+  if (node.type === T.CallExpression || (value.kind === 'native' && node.type === T.MemberExpression))
+    return true;
+  const isHandle = value.kind === 'api' && shapeOf(value).kind === 'transaction';
   const [place] = placesOf(it, node);
   const isSet =
     place?.in === 'variable'
@@ -332,6 +335,14 @@ function mayBeUnset(it: Interpreter, state: State, value: Value, node: TSESTree.
         place.self?.kind !== 'instance' ||
         state.fact('cell', fieldOf(place.self, place.path[0] ?? '')) !== undefined;
   return !isSet && (isHandle || it.origins.index.assignments.some(({ left }) => isSamePlace(left, node)));
+}
+
+/** The first question about one of a few values can go both ways. What a further one says may follow from that, so it proves no open end. */
+function askedOfEither(state: State, { text }: Unknown): State {
+  if (!text.includes(EITHER) || state.isIdle) return state;
+  return state.fact('assumption', EITHER)
+    ? heldOpen(state)
+    : state.withFact(EITHER, { is: 'assumption', holds: true });
 }
 
 /** Whether a condition decides on more than a text for the log, there or in the handler that has called its function. */

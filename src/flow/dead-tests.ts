@@ -9,6 +9,7 @@ import {
   isComparison,
   wrapped,
 } from '../model/syntax.js';
+import { isStandardName } from './comparisons.js';
 import { speaksOfKafka } from './errors.js';
 import type { Interpreter, TestRecord } from './interpreter.js';
 import { feedsRecorder } from './unseen-calls.js';
@@ -47,7 +48,11 @@ export function deadTests(it: Interpreter): void {
     const [source] = test.sources;
     if (!source?.table || isSpareGuard(test) || isOnlyRead(it, test)) continue;
     // An error that is not Kafka's may have what it asks for.
-    if (isAskedOfOthers(it, test) && !speaksOfKafka(test.property, test.spelling, test.isConstant)) continue;
+    if (
+      (test.spelling !== 'Error' && isStandardName(test.spelling)) ||
+      (isAskedOfOthers(it, test) && !isForProducer(it, test))
+    )
+      continue;
     it.findings.add({
       kind: 'dead-test',
       node: test.node,
@@ -67,6 +72,14 @@ export function deadTests(it: Interpreter): void {
     });
   }
 }
+
+/** What a group's coordinator answers a consumer's heartbeat with. */
+const OF_GROUP = /REBALANCE_IN_PROGRESS|UNKNOWN_MEMBER_ID|ILLEGAL_GENERATION|NOT_COORDINATOR_FOR_GROUP/;
+
+/** Whether a test can be meant for the errors of a producer alone. */
+const isForProducer = ({ origins }: Interpreter, { property, spelling, isConstant }: TestRecord): boolean =>
+  speaksOfKafka(property, spelling, isConstant) &&
+  !(OF_GROUP.test(spelling) && origins.index.names.has('heartbeat'));
 
 /** Whether the error of something else than the client can come to a test. */
 function isAskedOfOthers({ askedOfUnseen, origins, entered }: Interpreter, { node }: TestRecord): boolean {

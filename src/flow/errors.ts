@@ -219,7 +219,7 @@ export function namesAbortable(spelling: string | number): boolean {
 const FLAG_LIKE = /^(?:is)?(?:retr[iy]able|fatal|abortable|fenced|txnrequiresabort)$/i;
 /** The errors of each library have names of their own, and kafkajs has those of the protocol as `type`. */
 const NAME_LIKE = /^(?:KafkaJS|LibrdKafka|PLT_KFK_|ERR__)/;
-const TYPE_LIKE = /^[A-Z]+(?:_[A-Z]+)+$/;
+const TYPE_LIKE = /KAFKA|BROKER|PRODUCER|TRANSACTION|TXN|FENC|EPOCH|COORDINATOR|LEADER|GROUP_/;
 /** Below it are the codes of gRPC, above it, up to those of HTTP, hardly anything but the codes of Kafka's protocol. */
 const FIRST_TELLING_CODE = 40;
 /** librdkafka's own codes are below it. */

@@ -378,6 +378,8 @@ function typeNameOf(value: Value): Value | undefined {
       return literal(value.value === null ? 'object' : 'undefined');
     case 'literal':
       return literal(typeof value.value);
+    case 'member':
+      return literal(value.member.is === 'codes' ? 'object' : 'function');
     case 'function':
     case 'class':
       return literal('function');

@@ -15,14 +15,13 @@ import {
   unknown,
   variesOf,
 } from '../model/value.js';
-import { traced } from './dependence.js';
 import type { Frame, Interpreter } from './interpreter.js';
 import { type Outcome, chain, merged, thrown, valued } from './outcome.js';
 import { believed, bind, typed } from './patterns.js';
 import { requeued } from './sends.js';
 import { contains } from './sites.js';
 import type { State } from './state.js';
-import { block, told } from './statements.js';
+import { block, returning } from './statements.js';
 import { advanced } from './turns.js';
 
 const DEEPEST = 26;
@@ -91,13 +90,7 @@ export function callFunction(
     }
     outcomes = merged(
       chain(bound, (s) =>
-        fn.body.type === T.BlockStatement
-          ? block(it, fn.body.body, s)
-          : traced(it, fn.body, s).map((o) =>
-              o.how === 'value'
-                ? { ...o, how: 'return' as const, state: told(it, o.state, o.value, fn.body) }
-                : o,
-            ),
+        fn.body.type === T.BlockStatement ? block(it, fn.body.body, s) : returning(it, fn.body, s, fn.body),
       ),
     );
   } finally {

@@ -51,16 +51,13 @@ export function listMember(state: State, owner: ListValue, name: string): readon
 }
 
 /**
- * How many items a list has. Where plain ones stand for any number, it is only known that there are some; after an error they are
+ * How many items a list has. Where they stand for any number, it is only known that there are some; after an error they are
  * counted as they are, since the count may be what tells of it.
  */
-function lengthOf(
-  state: State,
-  { items, many, plain, drained, perhapsEmpty, key, varies }: ListValue,
-): Value {
+function lengthOf(state: State, { items, many, drained, perhapsEmpty, key, varies }: ListValue): Value {
   if (drained === true || perhapsEmpty === true || (many && items.length === 0))
     return unknown(`length(${key})`, drained === true ? varies : []);
-  return many && plain && state.factsOf('error').length === 0 ? native('positive') : literal(items.length);
+  return many && state.factsOf('error').length === 0 ? native('positive') : literal(items.length);
 }
 
 /** What a thing of which there is one for each name is under one of them. */
@@ -164,7 +161,7 @@ export function callList(
       }
       // What was put into it on this way is there.
       if (
-        first?.kind === 'literal' &&
+        (first?.kind === 'literal' || first?.kind === 'nil') &&
         own.perhapsEmpty !== true &&
         own.items.some((i) => i.key === first.key)
       )
@@ -311,6 +308,9 @@ export function callList(
     case 'toSorted':
       return [valued(state, own)];
     case 'splice': {
+      // What is taken out to be waited for is not followed one by one.
+      if (own.items.some(({ kind }) => kind === 'promise'))
+        return [valued(mutated(it, own, state, node, list([], true), []), own)];
       if (!own.many) break;
       // Other items at each turn, as those are that are taken out one by one.
       const taken = it.seen.derived(

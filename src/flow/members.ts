@@ -1,7 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { apiMemberOf, shapeOf } from '../model/api.js';
 import { givenAs } from '../model/own-errors.js';
-import { memberName, isCalled } from '../model/syntax.js';
+import { memberName, isCalled, type FunctionNode } from '../model/syntax.js';
 import {
   absent,
   type ErrorField,
@@ -161,6 +161,7 @@ export function member(
       const cell = state.fact('cell', `${owner.id}.${name}`);
       if (cell) return [valued(state, cell.value)];
       const method = it.origins.methodOf(owner.node, name);
+      if (method && isPlaceholder(it, method.node)) return [valued(state, unknown(`${owner.key}.${name}`))];
       if (method) {
         const value = func(method.node, it.idOf(method.node), { self: owner });
         return method.getter ? callFunction(it, state, value, [], node) : [valued(state, value)];
@@ -248,6 +249,15 @@ export function member(
       ),
     ),
   ];
+}
+
+/** Whether a method does nothing but throw that a subclass has to override it, as an abstract one does in JavaScript. */
+function isPlaceholder(it: Interpreter, { body }: FunctionNode): boolean {
+  const first = body.type === T.BlockStatement ? body.body[0] : undefined;
+  return (
+    first?.type === T.ThrowStatement &&
+    /implement|overrid|abstract|subclass/i.test(it.sourceCode.getText(first))
+  );
 }
 
 /** What the program's own error has as a field: what its constructor was given, or something by which the program judges what it holds. */

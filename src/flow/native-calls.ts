@@ -33,16 +33,9 @@ import { callList } from './list-calls.js';
 import { observe } from './observables.js';
 import { type Outcome, thrown, valued } from './outcome.js';
 import { runPolicy } from './policies.js';
-import {
-  allSettled,
-  callPromise,
-  settled,
-  settledByHand,
-  settledItems,
-  together,
-  firstOf,
-  contenders,
-} from './promises.js';
+import { evicted } from './producers.js';
+import { allSettled, callPromise, settled, settledByHand, settledItems, together } from './promises.js';
+import { raced } from './races.js';
 import { paired } from './results.js';
 import { retryHelper } from './retry-helpers.js';
 import type { State } from './state.js';
@@ -63,7 +56,14 @@ export function callNative(
   const [own] = callee.args;
   const id = it.idOf(node);
   if (name.startsWith('list.') && own?.kind === 'list')
-    return callList(it, state, own, name.slice(5), args, node);
+    return callList(
+      it,
+      /^list\.(delete|clear)$/.test(name) ? evicted(it, state, node) : state,
+      own,
+      name.slice(5),
+      args,
+      node,
+    );
   if (name.startsWith('promise.') && own?.kind === 'promise')
     return callPromise(it, state, own, name.slice(8), args, node);
   const built = isBuilder(callee) ? builtBy(callee, args, node) : undefined;
@@ -145,8 +145,8 @@ export function callNative(
       return [valued(state, together(settledItems(state, first)))];
     case 'Promise.race':
     case 'Promise.any':
-      return contenders(settledItems(state, first), name === 'Promise.any').map((some) =>
-        valued(state, firstOf(it, state, some, node)),
+      return raced(it, state, settledItems(state, first), name === 'Promise.any', node).map((won) =>
+        valued(state, won),
       );
     case 'Promise.allSettled':
       return [allSettled(it, state, settledItems(state, first), node)];
@@ -246,6 +246,9 @@ export function callNative(
     case 'Number':
       if (first?.kind === 'error-field' && isOfType(it, first, name.toLowerCase()))
         return [valued(state, first)];
+      break;
+    case 'Array.isArray':
+      if (first?.kind === 'nil' || first?.kind === 'literal') return [valued(state, literal(false))];
       break;
     case 'Object.is':
       if (first && second) return equal(it, state, first, second, node, node.arguments[1] ?? node);

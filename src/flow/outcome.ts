@@ -46,7 +46,8 @@ export function merged(outcomes: readonly Outcome[]): readonly Outcome[] {
   return kept ?? outcomes;
 }
 
-const FEW = 24;
+/** Up to how many outcomes it is cheapest to go through them all. */
+export const FEW = 24;
 
 function joined(known: Outcome, other: Outcome): Outcome {
   const state = known.state.joinedWith(other.state);

@@ -1,4 +1,4 @@
-import type { TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import type { ClientId } from '../clients/index.js';
 import { kindOf } from '../model/api.js';
 import { type Value, errorsIn } from '../model/value.js';
@@ -188,6 +188,23 @@ export function isAgain(it: Interpreter, state: State, deed: Deed, { error, via 
   return deed.operation === 'commit'
     ? fact?.commitError === error
     : fact?.failed.some((f) => f.error === error && f.offsets && f.text === deed.text) === true;
+}
+
+/** A handler that takes something out of a cache of producers has given its own up: the next look-up makes another one. */
+export function evicted(
+  it: Interpreter,
+  state: State,
+  { callee }: TSESTree.CallExpression | TSESTree.NewExpression,
+): State {
+  if (it.handling.length === 0 || callee.type !== T.MemberExpression) return state;
+  const isProducer = (value: Value): boolean =>
+    value.kind === 'promise'
+      ? isProducer(value.value)
+      : value.kind === 'api' && kindOf(value.client, value.type) === 'producer';
+  const cache = it.origins.valueOf(callee.object);
+  if (cache.kind !== 'list' || cache.entries !== true || !it.origins.storedIn(callee.object).some(isProducer))
+    return state;
+  return state.factsOf('producer').reduce((s, [id]) => s.withoutFact('producer', id), takenCareOf(it, state));
 }
 
 /** Reports a producer that goes back into a pool or cache after an error made it unusable. */

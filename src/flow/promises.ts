@@ -24,7 +24,6 @@ import { callFunction } from './functions.js';
 import { received } from './handlers.js';
 import type { Interpreter } from './interpreter.js';
 import { type Outcome, chain, merged, thrown, valued } from './outcome.js';
-import { contains } from './sites.js';
 import type { State } from './state.js';
 import { escape, feedsRecorder, judging } from './unseen-calls.js';
 
@@ -105,36 +104,6 @@ export function together(value: Value | undefined): Value {
     ),
     owes,
   );
-}
-
-/**
- * The promises among which a race is decided: all of them, or those before which no deadline has struck.
- *
- * @param isAny - No rejection decides while another promise may be fulfilled.
- */
-export function contenders(value: Value | undefined, isAny: boolean): readonly (Value | undefined)[] {
-  if (value?.kind !== 'list') return [value];
-  const loses = (item: Value): item is PromiseValue =>
-    item.kind === 'promise' && !item.fulfilled && (isAny || errorsIn(item).length === 0);
-  if (!value.items.some(loses) || value.items.every(loses)) return [value];
-  const rest = list(
-    value.items.map((item) => (loses(item) ? promise(true, unknown('late'), item.owes) : item)),
-    value.many,
-  );
-  return isAny ? [rest] : [value, rest];
-}
-
-/** `Promise.race` and `Promise.any`: whoever waits for the first of several sends has not waited for the others, unless a loop does it again. */
-export function firstOf(it: Interpreter, state: State, value: Value | undefined, node: TSESTree.Node): Value {
-  const all = together(value);
-  if (value?.kind !== 'list' || all.kind !== 'promise' || !all.fulfilled) return all;
-  const sends = value.items.flatMap((item) => {
-    const owed = item.kind === 'promise' ? item.owes.map(debtOf) : [];
-    return owed.find((id) => state.fact('debt', id)?.operation === 'send') ?? [];
-  });
-  const isSeveral = new Set(sends).size > 1 || (value.many && sends.length === value.items.length);
-  const isDraining = it.loops.some((loop) => loop.type !== T.ForOfStatement && contains(loop, node));
-  return isSeveral && !isDraining ? promise(true, all.value) : all;
 }
 
 export function allSettled(

@@ -279,6 +279,11 @@ export class State {
     return this === other || (this.a === other.a && this.b === other.b);
   }
 
+  /** Whether no operation has left anything behind on this way. */
+  get isIdle(): boolean {
+    return this.entries.every(({ fact }) => fact.is === 'cell' || fact.is === 'assumption');
+  }
+
   /** What the variables hold. */
   get variables(): readonly { readonly variable: Variable; readonly value: Value }[] {
     return this.slots;

@@ -1,7 +1,16 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { isExhaustive } from '../model/exhaustive.js';
 import { isFunction, isOnceGuard, memberName, unwrapped } from '../model/syntax.js';
-import { type Value, classValue, debtOf, errorsIn, isContinued, undefinedValue } from '../model/value.js';
+import {
+  type Value,
+  classValue,
+  debtOf,
+  errorsIn,
+  isContinued,
+  undefinedValue,
+  union,
+  unknown,
+} from '../model/value.js';
 import { equal } from './comparisons.js';
 import { branch, condition } from './conditions.js';
 import { flaggedIn, traced } from './dependence.js';
@@ -13,7 +22,7 @@ import type { Interpreter, Variable } from './interpreter.js';
 import { lostRejection } from './leaving.js';
 import { loop } from './loops.js';
 import { isOptional, toldBy } from './optional.js';
-import { type Outcome, chain, isSame, merged, thrown, valued, isNormal } from './outcome.js';
+import { type Outcome, chain, isSame, merged, thrown, valued, isNormal, FEW } from './outcome.js';
 import { bind } from './patterns.js';
 import { report } from './reports.js';
 import type { State } from './state.js';
@@ -26,11 +35,11 @@ export function block(
   state: State,
 ): readonly Outcome[] {
   let outcomes: readonly Outcome[] = [valued(state, undefinedValue)];
-  // The ways that have left the block are set aside, or each further statement would go through all of them.
+  // Where many ways have left the block they are set aside, or each further statement would go through all of them.
   const left: (readonly Outcome[])[] = [];
   for (const [index, next] of statements.entries()) {
     if (!outcomes.some(isNormal)) break;
-    if (!outcomes.every(isNormal)) {
+    if (outcomes.length > FEW) {
       left.push(outcomes.filter((o) => !isNormal(o)));
       outcomes = outcomes.filter(isNormal);
     }
@@ -139,9 +148,7 @@ function execute(it: Interpreter, node: TSESTree.Node, state: State): readonly O
       return ifStatement(it, node, state);
     case T.ReturnStatement: {
       if (!node.argument) return [{ how: 'return', state, value: undefinedValue, label: undefined }];
-      return traced(it, node.argument, state).map((o) =>
-        o.how === 'value' ? { ...o, how: 'return' as const, state: told(it, o.state, o.value, node) } : o,
-      );
+      return returning(it, node.argument, state, node);
     }
     case T.ThrowStatement:
       return chain(evaluate(it, node.argument, state), (s, v) => [
@@ -252,8 +259,29 @@ function rejoined(before: State, yes: readonly Outcome[], no: readonly Outcome[]
   return [...joined, ...left];
 }
 
+/** Returns what an expression gives. Whoever asks of what a handler has given, and cannot be answered, asks of its error. */
+export function returning(
+  it: Interpreter,
+  expression: TSESTree.Node,
+  before: State,
+  at: TSESTree.Node,
+): readonly Outcome[] {
+  const handled = it.handling
+    .slice(it.frame.handlers)
+    .flatMap(({ errors }) => errors.filter((id) => it.sourceOf(id)?.table));
+  return traced(it, expression, before).map((outcome) => {
+    const { how, state, value } = outcome;
+    if (how !== 'value') return outcome;
+    const given =
+      value.kind === 'unknown' && handled.length > 0
+        ? unknown(value.text, value.varies, value.holds, union(value.judged, handled))
+        : value;
+    return { how: 'return', state: told(it, state, value, at), value: given, label: undefined };
+  });
+}
+
 /** A handler that gives its caller a value has told it something. */
-export function told(it: Interpreter, state: State, value: Value, node: TSESTree.Node): State {
+function told(it: Interpreter, state: State, value: Value, node: TSESTree.Node): State {
   if (it.frame.ignored) return state;
   const from = it.frame.handlers;
   if (value.kind === 'nil' && value.value === undefined) return state;

@@ -553,7 +553,7 @@ export class Origins {
       if (name === 'bind') return owner;
       if (owner.kind === 'list') {
         if (name === 'get' || name === 'at' || name === 'pop' || name === 'shift' || name === 'find') {
-          return this.#anyOf([...this.#stored(calleeNode.object), ...owner.items, undefinedValue], node);
+          return this.#anyOf([...this.storedIn(calleeNode.object), ...owner.items, undefinedValue], node);
         }
         if (name === 'values' || name === 'filter' || name === 'slice') return owner;
       }
@@ -581,7 +581,7 @@ export class Origins {
   }
 
   /** What is put into a map, set or array held in a variable or field: the arguments of its `set`, `add` and `push` calls. */
-  #stored(holder: TSESTree.Node): Value[] {
+  storedIn(holder: TSESTree.Node): Value[] {
     const values: Value[] = [];
     const target = unwrapped(holder);
     const collect = (reference: TSESTree.Node): void => {

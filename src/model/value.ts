@@ -661,19 +661,31 @@ export function joined(a: Value, b: Value, name: string): Value {
   return { ...met, joins: joins.slice(0, MOST_ITEMS) };
 }
 
+/** What stands in the text of a value that is one of a few, which are not kept apart. */
+export const EITHER = 'either:';
+
 /** What an expression gives that is one plain value on one way and another on another: the first, without what is not true of both. */
 export function either(a: Value, b: Value): Value {
   if (a === b || a.kind === 'unknown' || a.key === b.key) return a;
-  if (a.kind === 'list') return a.items.length > 0 ? a : b.kind === 'list' ? joined(a, b, a.key) : b;
-  if (a.kind !== 'object') return b.kind === 'unknown' ? b : joined(a, b, `${a.key},${b.key}`);
+  if (a.kind === 'list') return eitherList(a, b);
+  if (a.kind !== 'object' || b.kind === 'nil')
+    return b.kind === 'unknown' ? b : joined(a, b, `${EITHER}${a.key},${b.key}`);
   const theirs = b.kind === 'object' ? b.fields : undefined;
-  const fields = [...a.fields].map(([name, field]): [string, Value] => [
-    name,
-    either(field, theirs?.get(name) ?? unknown(`${textOf(b)}.${name}`)),
-  ]);
+  const fields = [...a.fields].map(([name, field]): [string, Value] => {
+    const other = theirs?.get(name);
+    return [name, other ? either(field, other) : unknown(`${EITHER}${a.text}.${name}`, variesOf(field))];
+  });
   const isOpen =
     a.open || b.kind !== 'object' || b.open || [...b.fields.keys()].some((name) => !a.fields.has(name));
   return object(a.text, new Map(fields), isOpen, a.varies);
+}
+
+function eitherList(a: ListValue, b: Value): Value {
+  if (a.many) return a;
+  if (b.kind !== 'list') return a.items.length > 0 ? a : b;
+  if (a.items.length === 0 || b.items.length === 0)
+    return { ...(a.items.length > 0 ? a : b), many: true, perhapsEmpty: true };
+  return { ...a, items: a.items.map((item, index) => either(item, b.items[index] ?? item)) };
 }
 
 /** true, false, or undefined where both are possible. */

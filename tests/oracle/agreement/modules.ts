@@ -170,6 +170,13 @@ const bluebird = Object.assign(
     },
     delay: (ms: number, value: unknown) => sleep(ms, value),
     promisify: (fn: Task) => promisify(fn as never) as unknown,
+    promisifyAll: (target: Record<string, unknown>) => {
+      for (const name in target) {
+        const method = target[name];
+        if (typeof method === 'function') target[`${name}Async`] = promisify(method);
+      }
+      return target;
+    },
     try: (task: Task) => attempted(task),
   },
 );

@@ -63,6 +63,10 @@ class Consumer extends EventEmitter {
   assign(): this {
     return this;
   }
+  seek(_position: unknown, _timeout: unknown, done?: Callback): this {
+    this.context.clock.after(1, () => done?.(null));
+    return this;
+  }
   pause(): this {
     return this;
   }
