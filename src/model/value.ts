@@ -666,10 +666,10 @@ export const EITHER = 'either:';
 
 /** What an expression gives that is one plain value on one way and another on another: the first, without what is not true of both. */
 export function either(a: Value, b: Value): Value {
-  if (a === b || a.kind === 'unknown' || a.key === b.key) return a;
+  if (a === b || (a.kind === 'unknown' && b.kind !== 'nil') || a.key === b.key) return a;
   if (a.kind === 'list') return eitherList(a, b);
   if (a.kind !== 'object' || b.kind === 'nil')
-    return b.kind === 'unknown' ? b : joined(a, b, `${EITHER}${a.key},${b.key}`);
+    return b.kind === 'unknown' && a.kind !== 'nil' ? b : joined(a, b, `${EITHER}${a.key},${b.key}`);
   const theirs = b.kind === 'object' ? b.fields : undefined;
   const fields = [...a.fields].map(([name, field]): [string, Value] => {
     const other = theirs?.get(name);

@@ -32,6 +32,19 @@ const begin = promisify(producer.beginTransaction.bind(producer));
 const commit = promisify(producer.commitTransaction.bind(producer));
 const abort = promisify(producer.abortTransaction.bind(producer));`;
 
+/** A producer of Confluent's KafkaJS API, and a guarded abort. */
+export const CONFLUENT = `${UNSEEN}
+import { KafkaJS } from '@confluentinc/kafka-javascript';
+const { Kafka, ErrorCodes, isKafkaJSError } = KafkaJS;
+const producer = new Kafka({ kafkaJS: { brokers: ['b'] } }).producer({ kafkaJS: { transactionalId: 't' } });
+const undo = (tx) => tx.abort().catch(console.warn);`;
+
+/** A producer of Platformatic's client, and a guarded abort. */
+export const PLATFORMATIC = `${UNSEEN}
+import { Producer, ProtocolError, ResponseError } from '@platformatic/kafka';
+const producer = new Producer({ clientId: 'c', bootstrapBrokers: ['b'], idempotent: true, transactionalId: 't' });
+const undo = (tx) => tx.abort().catch(console.warn);`;
+
 /** A program with some of its parts left open. */
 type Template = (...parts: string[]) => string;
 

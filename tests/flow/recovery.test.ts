@@ -1,0 +1,245 @@
+import { describe } from 'vitest';
+import { KAFKAJS, itLeavesAlone, itReports } from './variations.js';
+
+describe('a remedy that a handler leaves for later', () => {
+  const program = (handling: string, declarations = '', before = ''): string => `${KAFKAJS}
+    ${declarations}
+    export async function run(messages, o, done) {
+      ${before}
+      try {
+        await write(messages);
+      } catch (e) {
+        ${handling}
+      }
+    }`;
+
+  itLeavesAlone(program, [
+    [
+      'broken = true;',
+      'let broken = false;',
+      'if (broken) { await producer.disconnect(); producer = make(); broken = false; }',
+    ],
+    [
+      'ready = false;',
+      'let ready = false; async function ensure() { if (ready) return; producer = make(); ready = true; }',
+      'await ensure();',
+    ],
+    [
+      'if (closing) return; throw e;',
+      'let closing = false; export async function stop() { closing = true; await producer.disconnect(); }',
+    ],
+    ['await library.quietly(() => producer.disconnect());'],
+    ['await o.mutex.runExclusive(async () => { await producer.disconnect(); producer = make(); });'],
+    ['library.Sentry.close(2000).then(() => process.exit(1));'],
+    ['library.logger.flush(() => process.exit(1));'],
+    ['o.server.drain(() => process.exit(1));'],
+    ['library.flush().finally(() => process.exit(1));'],
+    ['setTimeout(() => process.exit(1), 100);'],
+    ['setTimeout(process.exit, 100, 1);'],
+    ['process.nextTick(() => { throw e; });'],
+    ["process.emit('SIGTERM');"],
+    ['process.abort();'],
+  ]);
+
+  itReports('require-application-recoverable-path', program, [
+    [
+      'ready = false;',
+      `let ready = false;
+      async function ensure() {
+        if (ready) return;
+        await producer.connect();
+        ready = true;
+      }`,
+      'await ensure();',
+    ],
+    ['if (quiet) return; throw e;', 'let quiet = false; export function mute() { quiet = true; }'],
+  ]);
+});
+
+describe('a logger under another name', () => {
+  const program = (handling: string, declarations = ''): string => `${KAFKAJS}
+    ${declarations}
+    export async function run(messages, o, done) {
+      try {
+        await write(messages);
+      } catch (e) {
+        ${handling}
+      }
+    }`;
+
+  itReports('require-application-recoverable-path', program, [
+    ["error('failed', e);", 'const { error } = console;'],
+    ["error('failed', e);", 'const { error } = library.logger;'],
+    ["note('failed', e);", 'const note = library.logger.error.bind(library.logger);'],
+    ["library.logger[o.level]('failed', e);"],
+    ['(o.logger ?? console).error(e);'],
+    ['process.emitWarning(e);'],
+    ["new Error('failed', { cause: e });"],
+  ]);
+});
+
+describe('a service that renews its producer', () => {
+  const program = (handling: string, members = '', before = ''): string => `${KAFKAJS}
+    export class S {
+      ${members}
+      async run(messages) {
+        ${before}
+        try {
+          await write(messages);
+        } catch (e) {
+          console.error(e);
+          ${handling}
+        }
+      }
+    }`;
+
+  itLeavesAlone(program, [
+    ["this.state = 'broken';", "state = 'ready';", "if (this.state !== 'ready') producer = make();"],
+    [
+      "this.state = 'broken';",
+      "state = 'ready';",
+      "switch (this.state) { case 'broken': producer = make(); }",
+    ],
+    [
+      'this.#stale = true;',
+      '#stale = false; renew() { producer = make(); }',
+      'if (this.#stale) this.renew();',
+    ],
+    ['this.#stale = true;', '#stale = false; renew() { producer = make(); }', 'this.#stale && this.renew();'],
+    [
+      'this.ready = undefined;',
+      'ready; async start() { producer = make(); }',
+      'await (this.ready ??= this.start());',
+    ],
+    [
+      'this.ready = null;',
+      'ready; async start() { producer = make(); }',
+      'if (!this.ready) this.ready = this.start(); await this.ready;',
+    ],
+    [
+      'if (this.running) throw e;',
+      'running = true; async stop() { this.running = false; await producer.disconnect(); }',
+    ],
+    [
+      'this.schedule();',
+      `timer;
+      schedule() {
+        if (this.timer) return;
+        this.timer = setTimeout(() => {
+          this.timer = null;
+          producer = make();
+        }, 1000);
+      }`,
+    ],
+    [
+      'await this.renew();',
+      'renewing; renew() { return (this.renewing ??= this.start()); } async start() { producer = make(); }',
+    ],
+    [
+      'await this.renew();',
+      `renewing;
+      async renew() {
+        if (this.renewing) return this.renewing;
+        this.renewing = this.start();
+        await this.renewing;
+      }
+      async start() {
+        producer = make();
+      }`,
+    ],
+    ['if (used === producer) producer = make();', '', 'const used = producer;'],
+    [
+      'if (this.connected) await producer.disconnect();',
+      'connected = false; async stop() { await producer.disconnect(); this.connected = false; }',
+    ],
+    ['this.renew();', 'renew = _.debounce(() => { producer = make(); }, 100);'],
+    [
+      "this.events.emit('broken');",
+      "constructor() { this.events.on('broken', () => { producer = make(); }); }",
+    ],
+  ]);
+
+  itReports('require-application-recoverable-path', program, [
+    [
+      'this.connected = false;',
+      'connected = false; async stop() { if (this.connected) await producer.disconnect(); }',
+    ],
+    ['this.busy = false;', 'busy = false; renew() { if (this.busy) producer = make(); }'],
+    [
+      'if (!this.running) throw e;',
+      'running = true; async stop() { this.running = false; await producer.disconnect(); }',
+    ],
+  ]);
+});
+
+describe('a cached producer in a loop', () => {
+  const program = (handling: string, key = ''): string => `${KAFKAJS}
+    export class S {
+      cache = new Map();
+      async get(k) {
+        let p = this.cache.get(k);
+        if (!p) {
+          p = make();
+          this.cache.set(k, p);
+        }
+        return p;
+      }
+      async all(jobs) {
+        const errors = [];
+        for (const job of jobs) {
+          const p = await this.get(${key});
+          try {
+            const tx = await p.transaction();
+            try {
+              await tx.send(job);
+            } catch (e) {
+              await undo(tx);
+              throw e;
+            }
+            await tx.commit();
+          } catch (e) {
+            errors.push(e);
+            ${handling}
+          }
+        }
+        return errors;
+      }
+    }`;
+
+  itLeavesAlone(program, [
+    ['this.cache.delete(job.tenant);', 'job.tenant'],
+    ["this.cache.delete('main'); await p.disconnect();", "'main'"],
+    ['this.cache.clear();', "'main'"],
+  ]);
+
+  itReports('no-defunct-producer-reuse', program, [['', "'main'"]]);
+});
+
+describe('a cached producer', () => {
+  const program = (handling: string): string => `${KAFKAJS}
+    const cache = new Map();
+    function get(k) {
+      if (!cache.has(k)) cache.set(k, make());
+      return cache.get(k);
+    }
+    export async function run(job) {
+      const p = get(job.tenant);
+      try {
+        const tx = await p.transaction();
+        try {
+          await tx.send(job);
+        } catch (e) {
+          await undo(tx);
+          throw e;
+        }
+        await tx.commit();
+      } catch (e) {
+        console.error(e);
+        ${handling}
+      }
+    }`;
+
+  itLeavesAlone(program, [['cache.delete(job.tenant);'], ['cache.clear();']]);
+
+  itReports('require-application-recoverable-path', program, [['job.pending.delete(job.id);']]);
+});
