@@ -1,5 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { profileOf } from '../clients/index.js';
+import { someNode } from '../model/bindings.js';
 import { unwrapped } from '../model/syntax.js';
 import type { Candidate, Situation } from './candidate.js';
 import { inserted, replaced, type Piece } from './change.js';
@@ -17,7 +18,13 @@ export function nextOffset(situation: Situation): Candidate<MessageIds>[] {
   if (!from) return [];
   const next = isNumber ? nextNumber(from) : nextDigits(from);
   const edit = node.shorthand ? inserted(node.range[1], ': ', ...next) : replaced(node.value.range, ...next);
-  return [{ change: [edit], isSafe: isForThisCall(situation, node), messageId: 'addOne' }];
+  // One more would be added to an alternative, too, that may be right as it is: `last?.offset ?? '0'`.
+  const isChoice = someNode(
+    from,
+    situation.sourceCode.visitorKeys,
+    ({ type }) => type === T.LogicalExpression || type === T.ConditionalExpression,
+  );
+  return [{ change: [edit], isSafe: !isChoice && isForThisCall(situation, node), messageId: 'addOne' }];
 }
 
 /** The offset in `offset + 1`, whatever makes a string of that. */

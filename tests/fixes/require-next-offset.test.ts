@@ -160,6 +160,34 @@ export async function publish(payload) {
       ],
     },
     {
+      name: 'only suggests where a default would get one more, too',
+      code: kafkajs(`
+export async function publish({ topic, partition, message }) {
+  const transaction = await producer.transaction();
+  await transaction.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic, partitions: [{ partition, offset: message?.offset ?? '0' }] }] });
+  await transaction.commit();
+}
+`),
+      output: null,
+      errors: [
+        {
+          messageId: 'rawOffset',
+          suggestions: [
+            {
+              messageId: 'addOne',
+              output: kafkajs(`
+export async function publish({ topic, partition, message }) {
+  const transaction = await producer.transaction();
+  await transaction.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic, partitions: [{ partition, offset: (BigInt(message?.offset ?? '0') + 1n).toString() }] }] });
+  await transaction.commit();
+}
+`),
+            },
+          ],
+        },
+      ],
+    },
+    {
       name: 'adds one in a variable that only the call reads',
       code: kafkajs(`
 export async function publish({ topic, partition, message }) {
