@@ -154,12 +154,19 @@ describe.skipIf(!hasPreCommit)('the pre-commit framework', () => {
     SLOW,
   );
 
-  it(
-    'offers both presets to pre-commit try-repo',
-    async () => {
+  // try-repo installs everything once more; run uses the environment that is there.
+  it.each(process.env['PROVE'] === 'all' ? ['run', 'try-repo'] : ['run'])(
+    'offers both presets to pre-commit %s',
+    async (command) => {
+      const hooks = [{ id: 'kafka-transactions' }, { id: 'kafka-transactions-strict' }];
+      await writeFile(
+        path.join(folder, 'both.yaml'),
+        JSON.stringify({ repos: [{ repo: repository, rev: 'v0.1.0', hooks }] }),
+      );
+      const from = command === 'run' ? '--config both.yaml' : repository;
       const good = await readFile(path.join(folder, 'src/publish.js'), 'utf8');
       await writeFile(path.join(folder, 'src/unsafe.js'), good.replace(', idempotent: true', ''));
-      const { stdout } = await run(`pre-commit try-repo ${repository} --files src/unsafe.js`, folder, env);
+      const { stdout } = await run(`pre-commit ${command} ${from} --files src/unsafe.js`, folder, env);
 
       expect(stdout).toMatch(/^Kafka transactions\.+Passed$/m);
       expect(stdout).toMatch(/^Kafka transactions \(strict\)\.+Failed$/m);
