@@ -593,4 +593,33 @@ export const MUTANTS = [
   ...inFile('model/exhaustive.ts', [
     ['every switch has a way past its cases', 'cases.size > 1 &&', 'false &&'],
   ]),
+  ...inFile('model/recovery.ts', [
+    [
+      'every flag calls for renewal, whatever it says',
+      'if (constant) return [consequent];',
+      'if (!constant) return [consequent];',
+    ],
+  ]),
+  ...inFile('flow/conditions.ts', [
+    ['a field is always set', 'node && mayBeUnset(it, state, value, node)', 'false'],
+  ]),
+  ...inFile('flow/outcome.ts', [
+    ['the first of two results stands for both', 'either(known.value, other.value)', 'known.value'],
+  ]),
+  ...inFile('flow/timers.ts', [
+    ['a deadline always strikes', 'isFlag || hasTimedOut(state, o.state)', 'isFlag'],
+  ]),
+  ...inFile('flow/races.ts', [['a race waits for all', 'return isSeveral &&', 'return false &&']]),
+  ...inFile('flow/observables.ts', [
+    ['an operator out of view changes nothing', 'judging(escape(it, s, operator), errorsIn(last))', 's'],
+  ]),
+  ...inFile('flow/policies.ts', [
+    [
+      'a policy handles what its first filter does',
+      'filtered(it, o.state, second,',
+      'filtered(it, o.state, first,',
+    ],
+  ]),
+  ...inFile('flow/dead-tests.ts', [['a fallback is a test', ' || isOnlyRead(it, test)', '']]),
+  ...inFile('fixes/next-offset.ts', [['a default gets one more, too', '!isChoice && ', '']]),
 ];

@@ -254,6 +254,10 @@ function missing(specifier: string): never {
   throw new Error(`The run has no module ${specifier}`);
 }
 
+/** A promise, of the language or of a library. */
+const isThenable = (value: unknown): value is PromiseLike<unknown> =>
+  typeof value === 'object' && value !== null && typeof Reflect.get(value, 'then') === 'function';
+
 /** Calls an entry; a promise that it gives is waited for. */
 function calledEntry(recorder: Recorder, name: string, fn: () => unknown): Entry {
   const entry: Entry = {
@@ -273,8 +277,8 @@ function calledEntry(recorder: Recorder, name: string, fn: () => unknown): Entry
   };
   try {
     const value = fn();
-    entry.isAsynchronous = value instanceof Promise;
-    if (value instanceof Promise) value.then(end('returned'), end('threw'));
+    entry.isAsynchronous = isThenable(value);
+    if (isThenable(value)) value.then(end('returned'), end('threw'));
     else end('returned')(value);
   } catch (error) {
     end('threw')(error);

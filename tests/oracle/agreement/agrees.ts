@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { agreementOf, type Agreement } from './agreement.js';
-import { EXCEPTIONS, NOT_WHOLE } from './exceptions.js';
+import { EXCEPTIONS, NOT_WHOLE, MISSED } from './exceptions.js';
 import type { KnownProgram } from './programs.js';
 
 /** In what a program's reports and its runs differ, in words. */
@@ -22,6 +22,10 @@ async function expectAgreement({ name, filename, text }: KnownProgram, counts: C
   const differing = differencesIn(agreement);
   if (Object.hasOwn(EXCEPTIONS, name)) {
     expect(differing, 'The exception is not needed').not.toEqual([]);
+    return;
+  }
+  if (Object.hasOwn(MISSED, name)) {
+    expect(new Set(agreement.disagreements.map(({ is }) => is))).toEqual(new Set(['not reported']));
     return;
   }
   if (Object.hasOwn(NOT_WHOLE, name)) {

@@ -7,7 +7,10 @@ const WHY = {
   noneWaits:
     'Somebody else fills the list of those who wait for the outcome; here it is empty, and nobody is told.',
   givenBack: 'An error that a helper gives back is taken to be told, whatever is done with what it gave.',
-  library: 'It is made of a library that is not installed, whose stand-in does not do what the library does.',
+  halves:
+    'It halves a list until one item is left. A run turns the test of the length round, or keeps the list as long as it was.',
+  valid: 'The transaction is left open for an item that lacks a field. Stand-ins have every field.',
+  mocked: 'It is a test whose framework is a stand-in, which neither mocks nor waits for what it is given.',
 } as const;
 
 /** Programs whose reports and runs differ, by name, and why that is right. */
@@ -21,8 +24,6 @@ export const EXCEPTIONS: Readonly<Record<string, string>> = {
   'tests/programs/edge-cases/deferred-promise-resolve-reject-stored.ts': WHY.noneWaits,
   'tests/programs/edge-cases/foreach-reject.ts': WHY.noneWaits,
   'tests/programs/edge-cases/listeners-get-the-error.ts': WHY.noneWaits,
-  'tests/programs/edge-cases/neverthrow.ts': WHY.library,
-  'tests/programs/edge-cases/await-bluebird-resolve-tx-send-topic-t.ts': WHY.library,
   'tests/programs/client-facts/quarry-trucks.mjs': WHY.noCode,
   'tests/programs/domains/port-pilots.ts': WHY.noCode,
   'tests/programs/teams/bakery-orders.js': WHY.noCode,
@@ -31,7 +32,6 @@ export const EXCEPTIONS: Readonly<Record<string, string>> = {
   'tests/programs/textbook/webhook-outbox.js':
     'Who calls the method in the file closes the producer when it fails. A run calls it by itself, too, as nobody in view does.',
   'tests/programs/client-facts/garden-hoses.ts': 'A field whose name is a symbol is not followed.',
-  'tests/programs/mixtures/insurance-quotes.ts': WHY.library,
   'tests/programs/edge-cases/event-listeners.ts':
     'A timer goes on with the producer that an event has found unusable. Each is a call from outside, and the analysis carries no state from one to the other.',
   'tests/programs/edge-cases/inline-json-stringify-os-loadavg.ts':
@@ -41,15 +41,54 @@ export const EXCEPTIONS: Readonly<Record<string, string>> = {
   'tests/programs/data-flow/fern-nursery.ts': 'What an AsyncLocalStorage holds is not followed.',
   'tests/programs/data-flow/tapestry.service.ts': WHY.givenBack,
   'tests/programs/habits/scoreboard-result.ts': WHY.givenBack,
-  'tests/programs/habits/kiosk-neverthrow.ts': WHY.library,
+  'tests/programs/mistaken-functions/risk.js': WHY.noCode,
+  'tests/programs/right-ways/bulk-splitter.mjs': WHY.halves,
+  'tests/programs/right-functions/classification.js': WHY.halves,
+  'tests/programs/mistaken-functions/dispatch.js': WHY.valid,
+  'tests/programs/mistaken-functions/exporter.js': WHY.valid,
+  'tests/programs/surroundings/fencing.test.ts': WHY.mocked,
+  'tests/programs/right-functions/entrypoints.ts': WHY.mocked,
+  'tests/programs/edge-cases/surfacing-via-sinks.ts':
+    'The error goes to an exported Subject, to which nobody subscribes in a run.',
+  'tests/programs/libraries/charity-raffle.ts':
+    'The loop ends on a failure that is an imported class, whose stand-in does not know that it is one.',
+  'tests/programs/libraries/payroll-lines.ts':
+    'A queue goes on with its sends after one has failed. What a library does with the functions that it gets is not followed.',
+  'tests/programs/right-ways/bonus-points.js':
+    "The dropped promise is reported at its helper's call, which the comparison does not connect with the send in the helper.",
+  'tests/programs/surroundings/pharmacy-stock.ts':
+    'A run turns round a condition that cannot be false there: on what was made of an error, or on the complement of another.',
+  'tests/programs/right-functions/exits.js':
+    'A run turns round a condition that cannot be false there: on what was made of an error, or on the complement of another.',
+};
+
+/** Mistakes that a run shows and the rules do not report: limits of the analysis. What is reported in these programs has to happen. */
+export const MISSED: Readonly<Record<string, string>> = {
+  'tests/programs/twins/auction.ts': 'An error that was kept as a value is overwritten.',
+  'tests/programs/twins/bakery.ts':
+    'Records that `??=` keeps are taken for others at the next attempt: the commit is reported, not the retry.',
+  'tests/programs/twins/cinema.ts': 'The promises that a generator yields are taken to be waited for.',
+  'tests/programs/twins/festival.ts':
+    'Only one of many results is looked at, or waited for: it stands for all.',
+  'tests/programs/mistaken-functions/fulfilment.ts':
+    'Only one of many results is looked at, or waited for: it stands for all.',
+  'tests/programs/twins/museum.js': 'A bound holds for some errors alone.',
+  'tests/programs/twins/school.ts':
+    'A recursion sends the same records again, by a position that stays or in halves.',
+  'tests/programs/mistaken-functions/outbox.ts':
+    'A recursion sends the same records again, by a position that stays or in halves.',
+  'tests/programs/twins/weather.ts': 'What an AsyncDisposableStack does at its end is not followed.',
 };
 
 /** What a run cannot give to a program, so that some of its calls are not made. */
 const MISSING = {
-  form: 'text or numbers of a certain form, which stand-ins have not',
+  form: 'values of a certain form, which stand-ins have not',
   order: 'calls in an order that a framework knows',
   library: 'a library that is not installed',
   client: 'a client: a test has mocks in its place',
+  data: 'data that get past a filter or fill a batch',
+  stream: 'an observable out of view that emits',
+  task: 'a caller who runs the task that it gets',
   failure: 'a failure of what cannot fail here',
 } as const;
 
@@ -57,7 +96,6 @@ const MISSING = {
 export const NOT_WHOLE: Readonly<Record<string, string>> = {
   'tests/programs/mistakes/scale-tickets.ts': MISSING.failure,
   'tests/programs/edges/invoice-router.ts': MISSING.form,
-  'tests/programs/habits/seismic-taskeither.ts': MISSING.library,
   'tests/programs/near-misses/poison-letters.mjs': MISSING.form,
   'tests/programs/near-misses/poison-records.ts': MISSING.form,
   'tests/programs/near-misses/transaction.interceptor.ts': MISSING.order,
@@ -73,9 +111,38 @@ export const NOT_WHOLE: Readonly<Record<string, string>> = {
   'tests/programs/data-flow/gondola-lifts.ts': MISSING.form,
   'tests/programs/edge-cases/crash-var-consumer-consumer.js': MISSING.form,
   'tests/programs/edge-cases/decorator.ts': MISSING.order,
-  'tests/programs/edge-cases/either.ts': MISSING.library,
   'tests/programs/edge-cases/emit-error-process-exit-exitcode.ts': MISSING.order,
   'tests/programs/edge-cases/interceptors-observable-nest.ts': MISSING.order,
   'tests/programs/edge-cases/streams-writable-pipeline.ts': MISSING.order,
   'tests/programs/edge-cases/nested-dlq-fresh-producer-etc.ts': MISSING.form,
+  'tests/programs/libraries/orchard-harvest.ts': MISSING.library,
+  'tests/programs/libraries/toll-invoices.js': MISSING.library,
+  'tests/programs/libraries/stamp-catalogue.ts': MISSING.library,
+  'tests/programs/surroundings/auction-bids.ts': MISSING.library,
+  'tests/programs/surroundings/ballot-counts.ts': MISSING.library,
+  'tests/programs/surroundings/photo-tags.mjs': MISSING.library,
+  'tests/programs/shop-floor/read-committed.test.ts': MISSING.library,
+  'tests/programs/libraries/flight-status.ts': MISSING.stream,
+  'tests/programs/surroundings/river-gauges.ts': MISSING.stream,
+  'tests/programs/surroundings/sensor-fusion.ts': MISSING.stream,
+  'tests/programs/libraries/tram-delays.ts': MISSING.task,
+  'tests/programs/surroundings/apiary-hives.ts': MISSING.task,
+  'tests/programs/right-ways/sensor-fusion.mjs': MISSING.order,
+  'tests/programs/right-ways/transactional-decorator.ts': MISSING.order,
+  'tests/programs/shop-floor/gym-memberships.service.ts': MISSING.order,
+  'tests/programs/techniques/kafka-transaction.interceptor.ts': MISSING.order,
+  'tests/programs/right-functions/nest-services.ts': MISSING.order,
+  'tests/programs/right-functions/rdkafka-callbacks-two.js': MISSING.order,
+  'tests/programs/production/import-cli.mjs': MISSING.form,
+  'tests/programs/production/ledger-writer.js': MISSING.form,
+  'tests/programs/production/weather-alerts.mjs': MISSING.form,
+  'tests/programs/shop-floor/dock-scanner.ts': MISSING.form,
+  'tests/programs/right-functions/confluent-flow.js': MISSING.form,
+  'tests/programs/techniques/cave-images.mjs': MISSING.data,
+  'tests/programs/techniques/reef-images.mjs': MISSING.data,
+  'tests/programs/right-functions/batching.ts': MISSING.data,
+  'tests/programs/right-functions/collections.ts': MISSING.data,
+  'tests/programs/right-functions/platformatic-streams.ts': MISSING.data,
+  'tests/programs/right-functions/platformatic.ts': MISSING.data,
+  'tests/programs/mistaken-functions/sessions.ts': MISSING.data,
 };

@@ -2,8 +2,8 @@ import { describe } from 'vitest';
 import { itAgrees } from './agrees.js';
 import { programsIn } from './programs.js';
 
-/** They take minutes. */
-const isWanted = process.env['PROVE'] === 'all';
+/** They take too long for every change. */
+const isWanted = process.env['PROVE'] === 'wide' || process.env['PROVE'] === 'all';
 
 describe.runIf(isWanted).each([
   ['pipelines', 118],
@@ -31,6 +31,12 @@ describe.runIf(isWanted).each([
   ['mainstream', 48],
   ['textbook', 60],
   ['variations', 78],
+  ['right-ways', 54],
+  ['libraries', 52],
+  ['surroundings', 42],
+  ['production', 41],
+  ['shop-floor', 57],
+  ['techniques', 57],
 ] as const)('what the %s programs do', { timeout: 900_000 }, (folder, least) => {
   itAgrees(programsIn(`tests/programs/${folder}`), least);
 });

@@ -900,7 +900,12 @@ function promisesIn(value: unknown, depth = 2): Promise<unknown>[] {
 /** What is inside of an object. */
 function insideOf(value: object): unknown[] {
   if (value instanceof Map || value instanceof Set) return [...value.values()] as unknown[];
-  return Object.values(value);
+  try {
+    return Object.values(value);
+  } catch {
+    // A getter or a proxy of the program's may not expect to be gone through.
+    return [];
+  }
 }
 
 /** JSON that takes a stand-in for a text. */
