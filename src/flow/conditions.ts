@@ -10,6 +10,7 @@ import {
   isAwaited,
   isComparison,
   isSamePlace,
+  enclosingFunction,
 } from '../model/syntax.js';
 import {
   type Value,
@@ -365,7 +366,7 @@ function assumption(
   varies: readonly string[],
   node: TSESTree.Node | undefined,
 ): Branched | undefined {
-  if (!node || varies.length > 0) return undefined;
+  if (!node || varies.length > 0 || isSwitchedElsewhere(it, node)) return undefined;
   const negated = text.startsWith('!');
   const name = negated ? text.slice(1) : text;
   // Whether there is anything is asked again by a loop that goes through it.
@@ -380,6 +381,15 @@ function assumption(
     return holds !== negated ? { yes: state, no: undefined } : { yes: undefined, no: state };
   const of = (isSo: boolean): State => state.withFact(name, { is: 'assumption', holds: isSo });
   return { yes: of(!negated), no: of(negated) };
+}
+
+/** Whether a loop's test asks a flag that another function sets, `while (running)`: that may happen during any turn. */
+function isSwitchedElsewhere(it: Interpreter, flag: TSESTree.Node): boolean {
+  const loop = it.loops.at(-1);
+  if (!loop || !('test' in loop) || !loop.test || !contains(loop.test, flag)) return false;
+  return it.origins.index.assignments.some(
+    ({ left }) => isSamePlace(left, flag) && enclosingFunction(left) !== it.frame.fn,
+  );
 }
 
 /** Whether a value is one that the entry was given: the same in all turns of its loops, as what it has, `signal.aborted`, need not be. */

@@ -32,6 +32,7 @@ import { memberExpression } from './members.js';
 import { closure, named } from './names.js';
 import { type Outcome, chain, merged, thrown, valued } from './outcome.js';
 import { bind, underKey } from './patterns.js';
+import { deleted } from './producers.js';
 import { awaited } from './promises.js';
 import { requeued } from './sends.js';
 import type { State } from './state.js';
@@ -309,7 +310,12 @@ function unary(it: Interpreter, node: TSESTree.UnaryExpression, state: State): r
       case '+':
         return [valued(s, composed(it, 'Number', [value]))];
       case 'delete':
-        return [valued(storedIn(it, s, placesOf(it, node.argument), undefinedValue), literal(true))];
+        return [
+          valued(
+            storedIn(it, deleted(it, s, node.argument), placesOf(it, node.argument), undefinedValue),
+            literal(true),
+          ),
+        ];
       case '-':
         return [
           valued(

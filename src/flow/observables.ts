@@ -1,5 +1,5 @@
 import { methodOf } from '../model/libraries.js';
-import { isDuration } from '../model/sinks.js';
+import { isDuration, isRecorder } from '../model/sinks.js';
 import {
   debtOf,
   errorsIn,
@@ -131,6 +131,8 @@ function notify(
   const got = last.fulfilled
     ? undefined
     : received(it, state, last.value, fn.kind === 'function' ? fn.node : node);
+  if (fn.kind === 'unknown' && isRecorder(fn.text.replaceAll(/:\d+/g, '').split('.'), it.settings))
+    return [valued(got?.state ?? state, last)];
   const called =
     fn.kind === 'function'
       ? callFunction(

@@ -1,6 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import type { ClientId } from '../clients/index.js';
 import { kindOf } from '../model/api.js';
+import { isSamePlace, memberName } from '../model/syntax.js';
 import { type Value, errorsIn } from '../model/value.js';
 import type { Effect } from './errors.js';
 import { defunctRows, errorIdOf, without } from './failures.js';
@@ -197,15 +198,44 @@ export function evicted(
   { callee }: TSESTree.CallExpression | TSESTree.NewExpression,
 ): State {
   if (it.handling.length === 0 || callee.type !== T.MemberExpression) return state;
-  const isProducer = (value: Value): boolean =>
-    value.kind === 'promise'
-      ? isProducer(value.value)
-      : value.kind === 'api' && kindOf(value.client, value.type) === 'producer';
   const cache = it.origins.valueOf(callee.object);
-  if (cache.kind !== 'list' || cache.entries !== true || !it.origins.storedIn(callee.object).some(isProducer))
+  if (
+    cache.kind !== 'list' ||
+    cache.entries !== true ||
+    !it.origins.storedIn(callee.object).some(hasProducer)
+  )
     return state;
-  return state.factsOf('producer').reduce((s, [id]) => s.withoutFact('producer', id), takenCareOf(it, state));
+  return abandoned(it, state);
 }
+
+function hasProducer(value: Value): boolean {
+  if (value.kind === 'promise') return hasProducer(value.value);
+  if (value.kind === 'object') return [...value.fields.values()].some(hasProducer);
+  return value.kind === 'api' && kindOf(value.client, value.type) === 'producer';
+}
+
+/** A handler that deletes the property in which a producer was put has given that up. */
+export function deleted(it: Interpreter, state: State, property: TSESTree.Node): State {
+  if (it.handling.length === 0 || property.type !== T.MemberExpression) return state;
+  const isAlike = (place: TSESTree.Node): boolean =>
+    place.type === T.MemberExpression &&
+    isSamePlace(place.object, property.object) &&
+    memberName(place) === memberName(property);
+  return it.origins.index.assignments.some(
+    ({ left, right }) => isAlike(left) && hasProducer(it.origins.valueOf(right)),
+  )
+    ? abandoned(it, state)
+    : state;
+}
+
+/** The state in which the producers that have failed are not used again, which takes care of their errors. */
+export const abandoned = (it: Interpreter, state: State): State =>
+  state
+    .factsOf('producer')
+    .reduce(
+      (s, [id, fact]) => (fact.state === 'failed' ? s.withoutFact('producer', id) : s),
+      takenCareOf(it, state),
+    );
 
 /** Reports a producer that goes back into a pool or cache after an error made it unusable. */
 export function givenBack(it: Interpreter, state: State, value: Value, node: TSESTree.Node): void {

@@ -10,6 +10,8 @@ import {
   undefinedValue,
   union,
   unknown,
+  type Unknown,
+  native,
 } from '../model/value.js';
 import { equal } from './comparisons.js';
 import { branch, condition } from './conditions.js';
@@ -272,12 +274,17 @@ export function returning(
   return traced(it, expression, before).map((outcome) => {
     const { how, state, value } = outcome;
     if (how !== 'value') return outcome;
-    const given =
-      value.kind === 'unknown' && handled.length > 0
-        ? unknown(value.text, value.varies, value.holds, union(value.judged, handled))
-        : value;
+    const given = value.kind === 'unknown' && handled.length > 0 ? tellingOf(value, handled) : value;
     return { how: 'return', state: told(it, state, value, at), value: given, label: undefined };
   });
+}
+
+/** A value that tells of errors. Their text is never empty, so whoever asks only whether there is one judges nothing. */
+function tellingOf({ text, varies, holds, judged }: Unknown, errors: readonly string[]): Value {
+  const telling = unknown(text, varies, holds, union(judged, errors));
+  return /^(String|`)\(|\.message$/.test(text) && judged.length === 0
+    ? native('something', [telling])
+    : telling;
 }
 
 /** A handler that gives its caller a value has told it something. */

@@ -41,7 +41,7 @@ import type { Interpreter } from './interpreter.js';
 import { handOut, functionsIn } from './handed-out.js';
 import { iterate, iterators } from './iteration.js';
 import { type Outcome, merged, thrown, valued } from './outcome.js';
-import { givenBack } from './producers.js';
+import { givenBack, abandoned } from './producers.js';
 import { heldOpen, settled, surfaced } from './promises.js';
 import { asksHowItWent } from './results.js';
 import { shortened } from './rounds.js';
@@ -295,7 +295,7 @@ export function leftToRemedy(
       : arg.kind === 'native' && arg.name === 'process.exit';
   const errors = it.inHand(state);
   return errors.length > 0 && args.some(isRemedy)
-    ? judging(it.tell(heldOpen(state), errors, 'hands-on', node), errors)
+    ? abandoned(it, it.tell(heldOpen(state), errors, 'hands-on', node))
     : state;
 }
 
@@ -342,11 +342,13 @@ export function opaque(
       if (arg.kind !== 'function' && functionsIn(arg).some((step) => touchesOpen(it, state, step)))
         next = heldOpen(next);
     }
-    // Whoever gets an error with its transaction decides what becomes of both.
-    if (
-      path.some(isAssertion) ||
-      args.some((arg) => arg.kind === 'api' && failuresOf(it, state, arg).length > 0)
-    )
+    // Whoever gets a send's error with its transaction decides whether that goes on.
+    if (args.some(({ kind }) => kind === 'api'))
+      next = judging(
+        next,
+        args.flatMap(errorsIn).filter((id) => it.sourceOf(id)?.table?.operation === 'send'),
+      );
+    if (path.some(isAssertion))
       next = judging(
         next,
         args.flatMap((arg) => [...errorsIn(arg), ...judgedIn(arg)]),

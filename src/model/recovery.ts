@@ -58,8 +58,10 @@ export const whenRemedied = oncePer((flag: TSESTree.Node, origins: Origins): boo
     )
       continue;
     const remedies = remediesIn(fn, origins);
-    const truth = truthOf(origins.valueOf(parent.right));
-    if (remedies.size === 0) continue;
+    const given = origins.valueOf(parent.right);
+    const truth = truthOf(given);
+    // Who finds a producer there, and so makes none, keeps the one that has failed.
+    if (remedies.size === 0 || given.kind === 'api') continue;
     if (fn !== enclosingFunction(flag)) {
       if (!remedies.has('create') && truth !== undefined) return truth;
     } else if (place.range[0] > flag.range[0]) return truth ?? true;

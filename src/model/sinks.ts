@@ -60,6 +60,6 @@ export const isTaking = (name: string): boolean =>
 export const isRenewal = (name: string): boolean =>
   /^(stop|shut.?down|restart|reconnect|recreate|renew|recover)/i.test(name);
 
-/** Whether a value is a length of time, by its name. */
+/** Whether a value is a length of time, by its name or by being computed. */
 export const isDuration = (name: string): boolean =>
-  /delay|interval|backoff|pause|wait|millis|ms\b/i.test(name);
+  /^[*+]|^Math\.|delay|interval|backoff|pause|wait|millis|ms\b/i.test(name);
