@@ -91,7 +91,7 @@ function settledVariables(it: Interpreter, state: State): State {
       value.kind === 'object' ||
       value.kind === 'list' ||
       (value.kind === 'function' && (value.captured.size > 0 || value.bound.length > 0)) ||
-      ((value.kind === 'native' || value.kind === 'api') &&
+      ((value.kind === 'native' || value.kind === 'api' || value.kind === 'member') &&
         it.origins.variableValue(variable).kind === 'unknown');
     if (better) base = base.set(variable, value);
   }
@@ -233,7 +233,7 @@ function execute(
     unguardedAborts(it);
     it.frames.length = 0;
     it.handling.length = 0;
-    it.turns.length = 0;
+    it.turns = [];
     it.tries = 0;
   }
   return base;

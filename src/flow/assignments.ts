@@ -1,6 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { shapeOf } from '../model/api.js';
 import { stepOf } from '../model/counters.js';
+import { isProducer } from '../model/indirect.js';
 import { callsForRenewal, remediesIn } from '../model/recovery.js';
 import { type Value, literal, native, textOf, unknown, variesOf } from '../model/value.js';
 import { isInView } from './aliases.js';
@@ -123,11 +123,10 @@ function givenUp(it: Interpreter, state: State, place: TSESTree.Node, value: Val
   const variable = it.origins.bindings.variableOf(place);
   if (
     (value.kind === 'literal' || value.kind === 'nil') &&
+    it.inHand(state).length > 0 &&
     !(variable && isInView(it, variable)) &&
     callsForRenewal(it.origins, place, value.value ?? false)
   )
     return takenCareOf(it, state);
-  const held = it.origins.valueOf(place);
-  const before = held.kind === 'promise' ? held.value : held;
-  return before.kind === 'api' && shapeOf(before).kind === 'producer' ? takenCareOf(it, state) : state;
+  return isProducer(it.origins.valueOf(place)) ? takenCareOf(it, state) : state;
 }

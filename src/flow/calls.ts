@@ -1,7 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { foreignOperationOf } from '../clients/index.js';
 import { isNamed } from '../model/settings.js';
-import { isRecorder } from '../model/sinks.js';
+import { isRecorder, isScope } from '../model/sinks.js';
 import { enclosingClass, memberName, unwrapped, spelledPath } from '../model/syntax.js';
 import {
   type FunctionValue,
@@ -139,6 +139,9 @@ function dispatchAfter(
         looksForOthers(it, owner, spelledPath(node.callee).at(-1) ?? '', args[0])
       )
         return [valued(state, literal(false))];
+      const work = args.at(-1);
+      if (work?.kind === 'function' && isScope(spelledPath(node.callee).at(-1) ?? ''))
+        return callOwn(it, state, work, [unknown(`scope@${it.idOf(node)}`)], node, undefined);
       if (isPipedOutOfView(node, args))
         return callNative(
           it,

@@ -17,6 +17,7 @@ import { callback, isCallable } from './calls.js';
 import { isOwnError } from './comparisons.js';
 import { isInstance, splitBy } from './errors.js';
 import { errorIdOf } from './failures.js';
+import { handOut } from './handed-out.js';
 import type { Interpreter } from './interpreter.js';
 import { isTransactional, isUncalled, operate } from './operations.js';
 import { type Outcome, merged, thrown, valued } from './outcome.js';
@@ -68,6 +69,7 @@ export function callMember(
   const { operation } = member;
   if (operation === undefined) {
     const made = resultOf(callee, member, it.idOf(node));
+    for (const arg of args) if (arg.kind === 'object' || isLater(callee.name)) handOut(it, going, arg);
     if (member.role === 'factory') going = it.created(going, made, node);
     // What a client reads is another thing each time it is read.
     const result =

@@ -36,7 +36,7 @@ import type { Interpreter, Variable } from './interpreter.js';
 import { byTurn } from './last-turn.js';
 import { isOptional, toldBy } from './optional.js';
 import { type Outcome, chain, merged, valued } from './outcome.js';
-import { takenCareOf } from './producers.js';
+import { abandoned } from './producers.js';
 import { heldOpen } from './promises.js';
 import { askedOfTurn } from './rounds.js';
 import { contains } from './sites.js';
@@ -196,7 +196,7 @@ function whileRemedied(it: Interpreter, node: TSESTree.Node, branches: Branched)
   const { yes, no } = branches;
   const truth = it.handling.length > 0 ? whenRemedied(node, it.origins) : undefined;
   if (truth === undefined) return branches;
-  return truth ? { yes: yes && takenCareOf(it, yes), no } : { yes, no: no && takenCareOf(it, no) };
+  return truth ? { yes: yes && abandoned(it, yes), no } : { yes, no: no && abandoned(it, no) };
 }
 
 /**

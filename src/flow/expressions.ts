@@ -15,6 +15,7 @@ import {
   unknown,
   variesOf,
   unnamed,
+  varyingWith,
 } from '../model/value.js';
 import { placesOf, storedIn } from './aliases.js';
 import { assignment, counted } from './assignments.js';
@@ -163,7 +164,10 @@ export function evaluate(it: Interpreter, node: TSESTree.Node, state: State): re
         // A tag that is waited for does something with what it gets, as a query does.
         valued(
           isAwaited(node) ? values.reduce((at, value) => escape(it, at, value), s) : s,
-          composed(it, 'tag', values),
+          (isAwaited(node) && values.length === 0 ? it.turns : []).reduce(
+            varyingWith,
+            composed(it, 'tag', values),
+          ),
         ),
       ]);
     case T.Identifier:

@@ -79,7 +79,7 @@ export function callFunction(
     args,
   });
   if (handled) it.handling.push({ errors: handled.errors, node: fn });
-  if (recursion !== undefined) it.turns.push(recursion);
+  if (recursion !== undefined) it.turns = [...it.turns, recursion];
   let outcomes: readonly Outcome[];
   try {
     let bound: readonly Outcome[] = [valued(start, undefinedValue)];
@@ -96,7 +96,7 @@ export function callFunction(
   } finally {
     it.frames.pop();
     it.handling.length = handlers;
-    if (recursion !== undefined) it.turns.pop();
+    if (recursion !== undefined) it.turns = it.turns.slice(0, -1);
   }
   // A generator that has no end is left where it waits. What one does with a client between its items is not followed.
   const isEndless =
@@ -108,7 +108,8 @@ export function callFunction(
   const result = outcomes.map((o): Outcome => {
     let after = o.state.restored([...restored, ...callee.captured.keys()], saved);
     if (o.how === 'throw') return fn.async ? valued(after, promise(false, o.value)) : thrown(after, o.value);
-    const value = o.how === 'return' ? typed(it, o.value, fn.returnType, fn) : undefinedValue;
+    const value =
+      o.how === 'return' ? typed(it, o.value, () => it.origins.types.resultOf(fn)) : undefinedValue;
     after = handedToCaller(after, fn, node, value);
     if (yields) return valued(after, isEndless ? endlessList(yields.values) : list(yields.values, true));
     if (!fn.async) return valued(after, value);

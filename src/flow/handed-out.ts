@@ -1,3 +1,4 @@
+import { isProducer } from '../model/indirect.js';
 import type { FunctionValue, Value } from '../model/value.js';
 import type { Interpreter } from './interpreter.js';
 import type { State } from './state.js';
@@ -27,12 +28,22 @@ export function functionsIn(value: Value | undefined, depth = DEPTH): readonly F
 const isMadeOf = ({ captured, bound }: FunctionValue): boolean =>
   [...captured.values(), ...bound].some((value) => functionsIn(value).length > 0);
 
+/** Whether a function has captured a producer of which the text alone does not say that it is one. */
+const hasCapturedProducer = ({ origins }: Interpreter, { captured }: FunctionValue): boolean =>
+  [...captured].some(
+    ([variable, value]) => isProducer(value) && origins.variableValue(variable).kind === 'unknown',
+  );
+
 /**
  * Notes the functions made of others in a value that goes out of view: code outside of the file can call them. One that works on a
  * transaction which is open there is called there.
  */
 export function handOut(it: Interpreter, state: State, value: Value): void {
   for (const fn of functionsIn(value))
-    if (!it.handedOut.has(fn.key) && isMadeOf(fn) && !touchesOpen(it, state, fn))
+    if (
+      !it.handedOut.has(fn.key) &&
+      (isMadeOf(fn) || hasCapturedProducer(it, fn)) &&
+      !touchesOpen(it, state, fn)
+    )
       it.handedOut.set(fn.key, fn);
 }

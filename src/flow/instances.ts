@@ -182,6 +182,7 @@ function keepFields(
       value.kind === 'function' ||
       value.kind === 'member' ||
       value.kind === 'native' ||
+      (isTableOfCalls(value) && it.origins.isWrittenOnce(of.node, field)) ||
       it.origins.isFixedField(of.node, field);
     // What the text of its class says of another instance's field is not what this one was given.
     const isOwn = of !== self && value.kind === 'api' && it.origins.isWrittenOnce(of.node, field);
@@ -189,3 +190,9 @@ function keepFields(
     if (value.kind === 'instance' && value.id !== self.id) keepFields(it, state, self, value, cells);
   }
 }
+
+/** Whether an object has nothing but what can be called, as one of a producer's promisified methods has. */
+const isTableOfCalls = (value: Value): boolean =>
+  value.kind === 'object' &&
+  value.fields.size > 0 &&
+  [...value.fields.values()].every(({ kind }) => kind === 'member' || kind === 'function');

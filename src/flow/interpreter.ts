@@ -61,8 +61,8 @@ export class Interpreter {
   readonly frames: Frame[] = [];
   /** The errors that the handlers being executed have, innermost last. */
   readonly handling: { readonly errors: readonly string[]; readonly node: TSESTree.Node }[] = [];
-  /** The loops, recursions and helpers being executed, innermost last. */
-  readonly turns: string[] = [];
+  /** The loops, recursions and helpers being executed, innermost last. Values keep the list, so it is replaced, never changed. */
+  turns: readonly string[] = [];
   readonly loops: LoopNode[] = [];
   /** The calls that were recognised as operations. */
   readonly operations = new Set<TSESTree.Node>();

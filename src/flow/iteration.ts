@@ -63,7 +63,7 @@ export function iterate(
     valued(state, name === 'reduce' ? (args[1] ?? unknown('reduce')) : list([], false)),
   ];
   const done: Outcome[] = [];
-  it.turns.push(id);
+  it.turns = [...it.turns, id];
   try {
     for (const item of each) {
       outcomes = chain(outcomes, (before, given) => {
@@ -119,7 +119,7 @@ export function iterate(
       });
     }
   } finally {
-    it.turns.pop();
+    it.turns = it.turns.slice(0, -1);
   }
   const end = outcomes.map((o): Outcome => {
     if (o.how !== 'value') return o;

@@ -74,12 +74,14 @@ export const isHeard = ({ surfaced, unheard }: ErrorFact): boolean => surfaced &
  */
 export function swallowed(it: Interpreter, state: State, before?: State): void {
   for (const [id, fact] of state.factsOf('error'))
-    if (!before || before.fact('error', id)?.handler !== fact.handler) swallowedError(it, state, id, fact);
+    if (!before || before.fact('error', id)?.handler !== fact.handler) swallowedError(it, state, id);
 }
 
-function swallowedError(it: Interpreter, state: State, id: string, fact: ErrorFact): void {
+/** Reports an error that a handler took, unless somebody has heard of it. */
+export function swallowedError(it: Interpreter, state: State, id: string): void {
+  const fact = state.fact('error', id);
   const source = it.sourceOf(id);
-  if (!source?.table || fact.surfaced || !fact.handler) return;
+  if (!source?.table || !fact?.handler || fact.surfaced || fact.remedied === true) return;
   if (!hasEffect(source.table, fact.mask, 'recoverable')) return;
   // With the producer closed nothing goes on.
   if (source.producer !== undefined && state.fact('producer', source.producer)?.state === 'closed') return;

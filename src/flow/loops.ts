@@ -204,7 +204,7 @@ export function loop(it: Interpreter, node: LoopNode, before: State): readonly O
     }
     outcomes.push(...states.map((s) => valued(s, undefinedValue)));
   };
-  it.turns.push(id);
+  it.turns = [...it.turns, id];
   it.loops.push(node);
   const { memo } = it;
   it.memo = { frames: it.frames.length, handlers: it.handling.length, done: new Map() };
@@ -242,7 +242,7 @@ export function loop(it: Interpreter, node: LoopNode, before: State): readonly O
       }
     } else enter(state, undefined);
   } finally {
-    it.turns.pop();
+    it.turns = it.turns.slice(0, -1);
     it.loops.pop();
     it.memo = memo;
   }
@@ -278,8 +278,9 @@ const MOST_TWICE = 2;
 
 /** The items that a loop goes through. Where few are known that stand for any number, there is another one like each. */
 const severalOf = (from: Value, known: readonly Value[], loop: string): readonly Value[] => {
-  if (from.kind !== 'list' || !from.many || known.length > MOST_TWICE) return known;
+  if (from.kind !== 'list' || !from.many) return known;
   const varying = known.map((item) => varyingWith(item, loop));
+  if (known.length > MOST_TWICE) return varying;
   // Another function like one would have captured other things.
   return [...varying, ...varying.filter(({ kind }) => kind !== 'function')];
 };

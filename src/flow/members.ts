@@ -1,5 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { apiMemberOf, shapeOf } from '../model/api.js';
+import { assignedTo } from '../model/indirect.js';
 import { givenAs } from '../model/own-errors.js';
 import { memberName, isCalled, type FunctionNode } from '../model/syntax.js';
 import {
@@ -232,7 +233,9 @@ export function member(
   }
   const known =
     it.origins.memberOf(owner, name) ??
-    (owner.kind === 'unknown' && node.type === T.MemberExpression ? it.origins.exportedAs(node) : undefined);
+    (node.type === T.MemberExpression
+      ? (it.origins.exportedAs(node) ?? assignedTo(it.origins, node))
+      : undefined);
   if (known)
     return [valued(state, known.kind === 'api' && owner.kind === 'api' ? current(state, known) : known)];
   return [

@@ -1,7 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { isAddedTo } from '../model/bindings.js';
+import { isProducer } from '../model/indirect.js';
 import { memberName, staticName, unwrapped } from '../model/syntax.js';
-import { typeExpressionOf } from '../model/type-expression.js';
 import {
   type ListValue,
   type Value,
@@ -48,7 +48,7 @@ export function bind(it: Interpreter, target: TSESTree.Node, value: Value, state
       }
       if (value.kind === 'nil' || value.kind === 'unknown') {
         return chain(evaluate(it, target.right, state), (s, fallback) =>
-          bind(it, target.left, value.kind === 'nil' ? fallback : value, s),
+          bind(it, target.left, value.kind === 'nil' || givesProducer(it, fallback) ? fallback : value, s),
         );
       }
       return bind(it, target.left, value, state);
@@ -145,6 +145,10 @@ export function bind(it: Interpreter, target: TSESTree.Node, value: Value, state
   }
 }
 
+/** Whether a default is a producer or makes one: what is given in its place does the same. */
+const givesProducer = (it: Interpreter, value: Value): boolean =>
+  isProducer(value.kind === 'function' ? it.origins.returned(value.node) : value);
+
 /** The state after `x.name = value` or `x[key] = value` of an object or list in a variable; undefined for anything else. */
 function changedInVariable(
   it: Interpreter,
@@ -230,19 +234,16 @@ export function believed(it: Interpreter, parameter: TSESTree.Parameter, value: 
 
 /** What a variable gets: where nothing is known of the value, the variable's annotation tells. */
 function declared(it: Interpreter, variable: Variable, value: Value): Value {
-  const [definition] = variable.defs;
-  const name = (definition?.type as string | undefined) === 'Variable' ? definition?.name : undefined;
-  return name?.type === T.Identifier ? typed(it, value, name.typeAnnotation, name) : value;
+  const declarator = variable.defs[0]?.node;
+  return declarator?.type === T.VariableDeclarator
+    ? typed(it, value, () => it.origins.types.variableOf(declarator))
+    : value;
 }
 
-export function typed(
-  it: Interpreter,
-  value: Value,
-  annotation: TSESTree.TSTypeAnnotation | undefined,
-  at: TSESTree.Node,
-): Value {
-  if (!annotation || value.kind !== 'unknown' || value.holds.length > 0) return value;
-  const typed = it.origins.types.valueOf(typeExpressionOf(annotation.typeAnnotation), `typed:${it.idOf(at)}`);
+/** A value as its declared type has it, where nothing else is known of it and the type is a client's. */
+export function typed(it: Interpreter, value: Value, byType: () => Value | undefined): Value {
+  if (value.kind !== 'unknown' || value.holds.length > 0) return value;
+  const typed = byType();
   return typed?.kind === 'api' || (typed?.kind === 'promise' && typed.value.kind === 'api')
     ? changingWith(typed, value.text.endsWith(')') ? it.turns.toSorted() : value.varies)
     : value;

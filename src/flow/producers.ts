@@ -1,11 +1,13 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import type { ClientId } from '../clients/index.js';
 import { kindOf } from '../model/api.js';
+import { isProducer } from '../model/indirect.js';
 import { isSamePlace, memberName } from '../model/syntax.js';
 import { type Value, errorsIn } from '../model/value.js';
 import type { Effect } from './errors.js';
 import { defunctRows, errorIdOf, without } from './failures.js';
 import type { Interpreter } from './interpreter.js';
+import { swallowedError } from './leaving.js';
 import type { Deed } from './operations.js';
 import { report, rowsOf } from './reports.js';
 import type { ProducerFact, State, TransactionFact } from './state.js';
@@ -28,13 +30,16 @@ export function takenCareOf(it: Interpreter, state: State): State {
   let next = state;
   for (const [id, fact] of state.factsOf('error')) {
     if (!fact.handler || fact.surfaced) continue;
-    const unheard =
-      !it.handling.some((h) => h.errors.includes(id)) &&
-      !state.variables.some(({ value }) => errorsIn(value).includes(id));
-    next = next.withFact(id, { ...fact, surfaced: true, unheard });
+    const unheard = isForgotten(it, state, id);
+    next = next.withFact(id, { ...fact, surfaced: true, unheard, remedied: !unheard });
   }
   return next;
 }
+
+/** Whether the handler of an error was left without keeping it. */
+const isForgotten = (it: Interpreter, state: State, error: string): boolean =>
+  !it.handling.some(({ errors }) => errors.includes(error)) &&
+  !state.variables.some(({ value }) => errorsIn(value).includes(error));
 
 /** The state after a producer was closed: its transactions are over, its errors are dealt with. */
 export function closed(it: Interpreter, state: State, producer: string, client: ClientId): State {
@@ -127,6 +132,7 @@ export function producerAllows(
       });
     } else {
       report(it, state, 'defunct-reuse', deed.node, fact.error, deed, { rows, related: source?.node });
+      if (fact.past && isForgotten(it, state, fact.error)) swallowedError(it, state, fact.error);
     }
     going = fact.stuck ? undefined : without(it, state, fact.error, ['recoverable']);
   }
@@ -211,7 +217,7 @@ export function evicted(
 function hasProducer(value: Value): boolean {
   if (value.kind === 'promise') return hasProducer(value.value);
   if (value.kind === 'object') return [...value.fields.values()].some(hasProducer);
-  return value.kind === 'api' && kindOf(value.client, value.type) === 'producer';
+  return isProducer(value);
 }
 
 /** A handler that deletes the property in which a producer was put has given that up. */

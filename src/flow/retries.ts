@@ -53,7 +53,7 @@ export function repeat(
     seen.set(s.key, next);
     queue.push(next);
   };
-  it.turns.push(id);
+  it.turns = [...it.turns, id];
   // What an attempt throws is handled: by the helper.
   it.attempts.push(it.handling.length);
   try {
@@ -75,7 +75,7 @@ export function repeat(
     }
   } finally {
     it.attempts.pop();
-    it.turns.pop();
+    it.turns = it.turns.slice(0, -1);
   }
   return merged(
     outcomes.map((o) =>

@@ -112,6 +112,8 @@ export interface ErrorFact {
   readonly surfaced: boolean;
   /** It counts as surfaced for the producer was closed or replaced: nobody has heard of it. */
   readonly unheard: boolean;
+  /** The producer was closed or replaced because of it: that stays so, whichever handler gets it next. */
+  readonly remedied?: boolean;
   /** A handler has given it to a caller in view, who has it in hand. */
   readonly lent: boolean;
   /** Who received it last. */
@@ -199,6 +201,7 @@ function digest(to: Digest, fact: Fact): boolean {
         .flag(fact.sorted)
         .flag(fact.surfaced)
         .flag(fact.unheard)
+        .flag(fact.remedied === true)
         .flag(fact.lent)
         .node(fact.handler)
         .each(fact.during, (error) => to.text(error))

@@ -66,7 +66,7 @@ export function begin(it: Interpreter, before: State, deed: Deed, result: Value)
     }
     if (transaction !== undefined) {
       const started = freshTransaction({ ...deed, transaction }, deed.node);
-      it.begun.push({ transaction, node: deed.node, frames: [...it.frames], turns: [...it.turns] });
+      it.begun.push({ transaction, node: deed.node, frames: [...it.frames], turns: it.turns });
       // What follows from a handle that is thrown away, or from a callback that is not called, is said of the call itself.
       const unusable =
         (behaviour.operationsOn === 'handle' && isDiscarded(it.origins.bindings, deed.node)) ||

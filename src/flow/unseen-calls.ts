@@ -379,7 +379,7 @@ export function opaque(
   if (
     it.turns.length > 0 &&
     readsAnew(name, args, node) &&
-    !(owner && /^(map|filter|slice|toString|trim|join)$/.test(name))
+    !(owner && /^(map|filter|slice|toString|trim|join|split|replace|digest)$/.test(name))
   )
     varies = union(varies, it.turns);
   const text = `${ownerText === undefined ? textOf(callee) : `${ownerText}.${name}`}(${args.map(textOf).join()})`;

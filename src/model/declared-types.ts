@@ -50,11 +50,8 @@ export class DeclaredTypes {
     return comment?.value.includes('@') === true ? typeTagsOf(comment.value) : [];
   }
 
-  /** The type that JSDoc gives a function's parameter. */
-  tagOfParameter(fn: FunctionNode, target: TSESTree.Node, index: number): TypeExpression | undefined {
-    if (!this.#hasTags) return undefined;
-    const inline = this.origins.sourceCode.getCommentsBefore(target).at(-1);
-    if (inline?.value.includes('@type') === true) return typeTagsOf(inline.value)[0]?.type;
+  /** The tags of the comment before a function, or before what declares it. */
+  #tagsOf(fn: FunctionNode): readonly TypeTag[] {
     let at: TSESTree.Node = fn;
     let tags: TypeTag[] = [];
     for (let steps = 0; steps < 4 && tags.length === 0; steps++) {
@@ -70,6 +67,32 @@ export class DeclaredTypes {
       }
       at = parent;
     }
+    return tags;
+  }
+
+  /** What a function returns by its annotation or its `@returns` tag. */
+  resultOf(fn: FunctionNode): Value | undefined {
+    const type = fn.returnType
+      ? typeExpressionOf(fn.returnType.typeAnnotation)
+      : this.#tagsOf(fn).find(({ tag }) => tag === 'returns')?.type;
+    return type && this.valueOf(type, `returned:${this.origins.bindings.idOf(fn)}`);
+  }
+
+  /** What a variable holds by its annotation or its `@type` tag. */
+  variableOf({ id, parent }: TSESTree.VariableDeclarator): Value | undefined {
+    if (id.type !== T.Identifier || (!id.typeAnnotation && !this.#hasTags)) return undefined;
+    const name = `typed:${this.origins.bindings.idOf(id)}`;
+    return id.typeAnnotation
+      ? this.valueOf(typeExpressionOf(id.typeAnnotation.typeAnnotation), name)
+      : this.tagged(parent, name);
+  }
+
+  /** The type that JSDoc gives a function's parameter. */
+  tagOfParameter(fn: FunctionNode, target: TSESTree.Node, index: number): TypeExpression | undefined {
+    if (!this.#hasTags) return undefined;
+    const inline = this.origins.sourceCode.getCommentsBefore(target).at(-1);
+    if (inline?.value.includes('@type') === true) return typeTagsOf(inline.value)[0]?.type;
+    const tags = this.#tagsOf(fn);
     const own = tags.filter((t) => t.tag === 'param' && t.name?.includes('.') !== true);
     const found = target.type === T.Identifier ? own.find((t) => t.name === target.name) : own[index];
     // `@param {object} deps`, with a tag of its own for each property: `@param {Producer} deps.producer`.

@@ -2,6 +2,7 @@ import { onceByKey } from '../memo.js';
 import { DeclaredTypes } from './declared-types.js';
 import { madeFor } from './factories.js';
 import { handedTo } from './handlers.js';
+import { assignedTo, fulfilledWith, handedOnBy, resultAt } from './indirect.js';
 import { builtBy, isBuilder, libraryMemberOf } from './libraries.js';
 import { isFieldName, isLent } from './own-errors.js';
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
@@ -366,7 +367,12 @@ export class Origins {
         const owner = this.valueOf(node.object);
         if (name === undefined)
           return owner.kind === 'list' ? this.#anyOf(owner.items, node) : this.#opaque(node);
-        return this.memberOf(owner, name) ?? this.exportedAs(node) ?? this.#explained(node);
+        return (
+          this.memberOf(owner, name) ??
+          this.exportedAs(node) ??
+          assignedTo(this, node) ??
+          this.#explained(node)
+        );
       }
       case T.AwaitExpression: {
         const inner = this.valueOf(node.argument);
@@ -510,7 +516,7 @@ export class Origins {
         }
         return this.#explained(node);
       case 'function':
-        return madeFor(this, this.returned(callee.node), node);
+        return madeFor(this, resultAt(this, callee.node, node), node);
       case 'native': {
         const first = node.arguments[0];
         if (callee.name === 'returns') return callee.args[0] ?? this.#opaque(node);
@@ -564,9 +570,7 @@ export class Origins {
       }
       if (name === 'freeze' && node.arguments[0]) return this.valueOf(node.arguments[0]);
     }
-    const formed = this.producerByForm(node);
-    if (formed) return formed;
-    return this.#explained(node);
+    return this.producerByForm(node) ?? handedOnBy(this, node) ?? this.#explained(node);
   }
 
   /** A function that was made when the one around it was called before: what it has captured is another call's. */
@@ -636,12 +640,7 @@ export class Origins {
     }
     this.#busy.add(fn);
     try {
-      const tagged = fn.returnType
-        ? this.types.valueOf(
-            typeExpressionOf(fn.returnType.typeAnnotation),
-            `returned:${this.bindings.idOf(fn)}`,
-          )
-        : undefined;
+      const tagged = this.types.resultOf(fn);
       const values: Value[] = [];
       if (fn.body.type !== T.BlockStatement) values.push(this.valueOf(fn.body));
       else {
@@ -994,7 +993,14 @@ export class Origins {
           if (target.operator === '=' || target.operator === '??=' || target.operator === '||=')
             values.push(this.valueOf(target.right));
           else values.push(fallback);
-        } else values.push(fallback);
+        } else {
+          const { parent } = reference.writeExpr;
+          const part =
+            parent?.type === T.AssignmentExpression
+              ? this.destructured(parent.left, this.valueOf(parent.right), variable)
+              : undefined;
+          values.push(part?.kind === 'api' ? part : fallback);
+        }
       }
     }
     const telling = values.filter((v) => v.kind !== 'unknown' && v.kind !== 'nil' && v.kind !== 'literal');
@@ -1173,7 +1179,7 @@ export class Origins {
           annotation ? typeExpressionOf(annotation) : (tagged ?? { is: 'other' }),
           `param:${id}`,
         ) ??
-        (index === 0 ? (passedTo(this, fn) ?? handedTo(this, fn) ?? this.#fulfilledWith(fn)) : undefined);
+        (index === 0 ? (passedTo(this, fn) ?? handedTo(this, fn) ?? fulfilledWith(this, fn)) : undefined);
       const fallback = bare.type === T.AssignmentPattern ? this.valueOf(bare.right) : undefined;
       if (typed) {
         const found = this.destructured(target, typed, variable);
@@ -1188,15 +1194,6 @@ export class Origins {
       }
     }
     return undefined;
-  }
-
-  /** The thing of a client that a function gets as the handler of its promise: `client.connect().then((producer) => ...)`. */
-  #fulfilledWith(fn: FunctionNode): Value | undefined {
-    const callee =
-      fn.parent.type === T.CallExpression && fn.parent.arguments[0] === fn ? fn.parent.callee : undefined;
-    if (callee?.type !== T.MemberExpression || memberName(callee) !== 'then') return undefined;
-    const given = this.valueOf(callee.object);
-    return given.kind === 'promise' && given.value.kind === 'api' ? given.value : undefined;
   }
 
   /** What the type of a pattern parameter says. */

@@ -1,8 +1,9 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { oncePer } from '../memo.js';
 import { walk } from './bindings.js';
+import { stepAt } from './counters.js';
 import type { Origins } from './origins.js';
-import { enclosingFunction, isSamePlace, memberName, wrapped } from './syntax.js';
+import { enclosingFunction, isSamePlace, memberName, wrapped, isComparison } from './syntax.js';
 import { type Literal, truthOf, literal } from './value.js';
 
 /*
@@ -13,13 +14,16 @@ import { type Literal, truthOf, literal } from './value.js';
 /** What gets rid of a producer that an error has made unusable. */
 type Remedy = 'create' | 'close' | 'exit';
 
-/** The remedies that some code calls, by itself or through functions of the file. */
+/** The remedies that some code calls, by itself or through functions of the file; not those for errors of its own. */
 export const remediesIn = oncePer((code: TSESTree.Node, origins: Origins): ReadonlySet<Remedy> => {
   const remedies = new Set<Remedy>();
   const reached = new Set([code]);
   // A set is gone through to its end, with what is added meanwhile.
   for (const part of reached) {
+    let handlerEnd = 0;
     walk(part, origins.sourceCode.visitorKeys, (node) => {
+      if (node.type === T.CatchClause) handlerEnd = Math.max(handlerEnd, node.range[1]);
+      if (node.range[0] < handlerEnd) return;
       if (node.type !== T.CallExpression && node.type !== T.NewExpression) return;
       const called = origins.valueOf(node.callee);
       const operation =
@@ -47,6 +51,7 @@ export function callsForRenewal(origins: Origins, flag: TSESTree.Node, constant:
  * for it first so as not to run twice. Undefined for anything else.
  */
 export const whenRemedied = oncePer((flag: TSESTree.Node, origins: Origins): boolean | undefined => {
+  if (isComparison(flag)) return isOfGenerations(origins, flag) ? flag.operator.startsWith('!') : undefined;
   for (const place of placesLike(origins, flag)) {
     const { parent } = place;
     const fn = enclosingFunction(place);
@@ -68,6 +73,20 @@ export const whenRemedied = oncePer((flag: TSESTree.Node, origins: Origins): boo
   }
   return undefined;
 });
+
+/** Whether a function that makes a new producer, and counts these, asks first that nobody else has: `seen === this.generation`. */
+function isOfGenerations(origins: Origins, test: TSESTree.BinaryExpression): boolean {
+  const fn = enclosingFunction(test);
+  const sides = [test.left, test.right];
+  if (!fn || !/^[!=]=/.test(test.operator) || sides.some((side) => origins.valueOf(side).kind === 'literal'))
+    return false;
+  const isCountedThen = (place: TSESTree.Node): boolean =>
+    stepAt(place) !== undefined && place.range[0] > test.range[1] && enclosingFunction(place) === fn;
+  return (
+    sides.some((side) => placesLike(origins, side).some(isCountedThen)) &&
+    remediesIn(test.parent.parent ?? fn, origins).has('create')
+  );
+}
 
 /** Whether the file listens to an event with a function that has a remedy. */
 export const isRemediedOn = (origins: Origins, event: string): boolean =>

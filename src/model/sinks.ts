@@ -63,3 +63,6 @@ export const isRenewal = (name: string): boolean =>
 /** Whether a value is a length of time, by its name or by being computed. */
 export const isDuration = (name: string): boolean =>
   /^[*+]|^Math\.|delay|interval|backoff|pause|wait|millis|ms\b/i.test(name);
+
+/** Whether a method calls a function once and gives what that gives, by its name: a span of OpenTelemetry, a lock of async-mutex. */
+export const isScope = (name: string): boolean => name === 'startActiveSpan' || name === 'runExclusive';

@@ -21,7 +21,8 @@ export const SHOWN_BY: Partial<Record<FindingKind, readonly Invariant[]>> = {
   'left-open': ['left-open'],
   'futile-retry': ['unusable-producer', 'endless'],
   'defunct-reuse': ['unusable-producer'],
-  swallowed: ['error-lost'],
+  // That the producer is closed in the end excuses no loop that has gone on with it.
+  swallowed: ['error-lost', 'unusable-producer'],
   floating: ['not-awaited'],
   outside: ['outside'],
   'unguarded-abort': ['cause-lost'],

@@ -1,0 +1,90 @@
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { oncePer } from '../memo.js';
+import { shapeOf } from './api.js';
+import type { Origins } from './origins.js';
+import { isSamePlace, memberName, spelledPath, unwrapped, type FunctionNode } from './syntax.js';
+import { list, native, promise, type Value } from './value.js';
+
+/* The detours by which a producer gets from where it is made to where it is used. */
+
+/** What a value is once it has been waited for. */
+const fulfilment = (value: Value): Value => (value.kind === 'promise' ? value.value : value);
+
+/** Whether a value is a producer, or the promise of one. */
+export function isProducer(value: Value): boolean {
+  const given = fulfilment(value);
+  return given.kind === 'api' && shapeOf(given).kind === 'producer';
+}
+
+/** What a call hands on of a producer: `Promise.all([...])`, `connect().then(() => producer)`, `once(create)`. */
+export function handedOnBy(
+  origins: Origins,
+  { callee, arguments: [first] }: TSESTree.CallExpression,
+): Value | undefined {
+  const path = spelledPath(callee);
+  const name = path.at(-1) ?? '';
+  if (!first || !/^(all|then|once|memoize)$/.test(name)) return undefined;
+  const given = origins.valueOf(first);
+  if (given.kind === 'list')
+    return path[0] === 'Promise' && given.items.some(isProducer)
+      ? promise(true, list(given.items.map(fulfilment), given.many))
+      : undefined;
+  const result = given.kind === 'function' ? origins.returned(given.node) : undefined;
+  if (!result || !isProducer(result)) return undefined;
+  return name === 'then' ? promise(true, fulfilment(result)) : native('returns', [result]);
+}
+
+/** What a function gives at a call: the producer that it gets there, where it returns a parameter. */
+export function resultAt(origins: Origins, fn: FunctionNode, call: TSESTree.CallExpression): Value {
+  const result = origins.returned(fn);
+  const { kind, key } = fulfilment(result);
+  if (kind !== 'unknown') return result;
+  const argument =
+    call.arguments[
+      fn.params.findIndex((one) => one.type === T.Identifier && origins.valueOf(one).key === key)
+    ];
+  const given = argument && origins.valueOf(argument);
+  if (!given || !isProducer(given)) return result;
+  return fn.async ? promise(true, fulfilment(given)) : given;
+}
+
+/** The thing of a client that a function gets as the handler of its promise: `client.connect().then((producer) => ...)`. */
+export function fulfilledWith(origins: Origins, fn: FunctionNode): Value | undefined {
+  const callee =
+    fn.parent.type === T.CallExpression && fn.parent.arguments[0] === fn ? fn.parent.callee : undefined;
+  if (callee?.type !== T.MemberExpression || memberName(callee) !== 'then') return undefined;
+  const given = origins.valueOf(callee.object);
+  return given.kind === 'promise' && given.value.kind === 'api' ? given.value : undefined;
+}
+
+/** The producer that the file puts into a property of a plain object, `state.producer = create()`, where that is read. */
+export function assignedTo(origins: Origins, read: TSESTree.MemberExpression): Value | undefined {
+  return assignmentsByName(origins)
+    .get(memberName(read))
+    ?.filter(({ left }) => isSamePlace(left, read) && rootOf(origins, left) === rootOf(origins, read))
+    .map(({ right }) => origins.valueOf(right))
+    .find(isProducer);
+}
+
+const assignmentsByName = oncePer(({ index }: Origins) => {
+  const byName = new Map<string | undefined, TSESTree.AssignmentExpression[]>();
+  for (const assignment of index.assignments) {
+    if (assignment.left.type !== T.MemberExpression) continue;
+    const name = memberName(assignment.left);
+    const known = byName.get(name);
+    if (known) known.push(assignment);
+    else byName.set(name, [assignment]);
+  }
+  return byName;
+});
+
+/** What a chain of members begins with: a variable or, for `this`, its class or the outermost object around it. */
+function rootOf(origins: Origins, place: TSESTree.Node): object | undefined {
+  const node = unwrapped(place);
+  if (node.type === T.MemberExpression) return rootOf(origins, node.object);
+  if (node.type !== T.ThisExpression) return origins.bindings.variableOf(node);
+  let outermost: TSESTree.Node = node;
+  for (let at: TSESTree.Node | undefined = node; at; at = at.parent)
+    if (at.type === T.ObjectExpression) outermost = at;
+  return origins.constructorAround(node) ?? outermost;
+}
