@@ -262,7 +262,7 @@ const asksForLastTurn = (it: Interpreter, node: TSESTree.Node): boolean =>
   it.loops.length > 0 &&
   isComparison(node) &&
   !isLoop(node.parent) &&
-  [node.left, node.right].every((side) => unwrapped(side).type !== T.Literal) &&
+  [node.left, node.right].every((side) => it.origins.valueOf(side).kind !== 'literal') &&
   someNode(node, it.sourceCode.visitorKeys, isCount);
 
 /** The states in which a value is truthy and falsy. */

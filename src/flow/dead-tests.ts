@@ -1,4 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { spellingsOf } from '../clients/index.js';
 import { someNode } from '../model/bindings.js';
 import type { Origins } from '../model/origins.js';
 import {
@@ -9,6 +10,7 @@ import {
   isComparison,
   wrapped,
 } from '../model/syntax.js';
+import { rowByProtocolName } from '../taxonomy/index.js';
 import { isStandardName } from './comparisons.js';
 import { speaksOfKafka } from './errors.js';
 import type { Interpreter, TestRecord } from './interpreter.js';
@@ -42,9 +44,10 @@ function isOnlyRead(it: Interpreter, { node, property, spelling }: TestRecord): 
 
 /** Error tests that were never true for any error that reached them, nor can be for one that has come from elsewhere. */
 export function deadTests(it: Interpreter): void {
-  if (it.exhausted || it.leftOut) return;
   for (const test of it.tests.values()) {
-    if (test.everTrue || it.askedOfHolders.has(test.node) || it.metByDefault.has(test.node)) continue;
+    if (test.everTrue || it.metByDefault.has(test.node)) continue;
+    const isIncomplete = it.exhausted || it.leftOut || it.askedOfHolders.has(test.node);
+    if (isIncomplete && !isForeignName(test)) continue;
     const [source] = test.sources;
     if (!source?.table || isSpareGuard(test) || isOnlyRead(it, test)) continue;
     // An error that is not Kafka's may have what it asks for.
@@ -71,6 +74,15 @@ export function deadTests(it: Interpreter): void {
       handler: undefined,
     });
   }
+}
+
+/** Whether a test asks for an error of Kafka's protocol by a name that the client has for none, whatever the operation. */
+function isForeignName({ property, spelling, sources }: TestRecord): boolean {
+  const row = property === 'type' ? rowByProtocolName(spelling) : undefined;
+  return (
+    row !== undefined &&
+    [...sources].every(({ table }) => table && !spellingsOf(row.id, table.client).types.includes(spelling))
+  );
 }
 
 /** What a group's coordinator answers a consumer's heartbeat with. */

@@ -273,7 +273,7 @@ export function splitBy(
   test: (variant: ErrorVariant) => boolean | undefined,
 ): Split {
   const fact = state.fact('error', source.id);
-  if (!source.table || !fact) return { yes: state, no: state, could: 0n };
+  if (!source.table) return { yes: state, no: state, could: 0n };
   let known = answers.get(source.table);
   if (!known) answers.set(source.table, (known = new Map<string, Answers>()));
   let answer = known.get(name);
@@ -288,6 +288,8 @@ export function splitBy(
     }
     known.set(name, (answer = { yes, no }));
   }
+  // The same call has succeeded since, for another item: its earlier error may be any.
+  if (!fact) return { yes: answer.yes === 0n ? undefined : state, no: state, could: 0n };
   const narrowed = (mask: bigint): State | undefined =>
     mask === 0n ? undefined : mask === fact.mask ? state : state.withFact(source.id, { ...fact, mask });
   return {

@@ -1173,11 +1173,13 @@ export class Origins {
       const bare = parameter.type === T.TSParameterProperty ? parameter.parameter : parameter;
       const target = bare.type === T.AssignmentPattern ? bare.left : bare;
       const annotation = 'typeAnnotation' in target ? target.typeAnnotation?.typeAnnotation : undefined;
+      const owner = parameter.type === T.TSParameterProperty ? enclosingClass(fn) : undefined;
       const tagged = annotation ? undefined : this.types.tagOfParameter(fn, target, index);
       const typed =
         this.types.valueOf(
           annotation ? typeExpressionOf(annotation) : (tagged ?? { is: 'other' }),
-          `param:${id}`,
+          // A parameter that is a property is the same thing as that.
+          owner ? `${this.bindings.idOf(owner)}.${variable.name}` : `param:${id}`,
         ) ??
         (index === 0 ? (passedTo(this, fn) ?? handedTo(this, fn) ?? fulfilledWith(this, fn)) : undefined);
       const fallback = bare.type === T.AssignmentPattern ? this.valueOf(bare.right) : undefined;

@@ -472,3 +472,17 @@ describe('an end that depends on a value', () => {
     ],
   ]);
 });
+
+describe('a limit that a loop asks for', () => {
+  const program = (body: string): string => `${KAFKAJS}
+    const MOST = 10;
+    export async function run(rows) {
+      const tx = await producer.transaction();
+      ${body}
+      await tx.commit();
+    }`;
+
+  itReports('require-transaction-end', program, [
+    ['for (const row of rows) if (row.parts.length > MOST) return;'],
+  ]);
+});

@@ -82,3 +82,28 @@ describe("a retry of other libraries' errors", () => {
     ['await producer.connect();', 'let n = 0; n < 3; n++'],
   ]);
 });
+
+describe('a test that errors out of view come to', () => {
+  const program = (type: string, sending = ''): string => `${KAFKAJS}
+    export async function run(rows, work) {
+      const tx = await producer.transaction();
+      try {
+        ${sending}
+      } catch (e) {
+        if (e.type === ${type}) console.warn('another instance');
+        await undo(tx);
+        throw e;
+      }
+      await tx.commit();
+    }`;
+
+  itLeavesAlone(program, [["'REQUEST_TIMED_OUT'", 'await tx.send(rows); await work(tx);']]);
+
+  itReports('no-dead-error-check', program, [
+    ["'PRODUCER_FENCED'", 'await tx.send(rows); await work(tx);'],
+    [
+      "'PRODUCER_FENCED'",
+      'const sends = []; for (const row of rows) sends.push(tx.send(row)); await Promise.all(sends);',
+    ],
+  ]);
+});

@@ -231,3 +231,34 @@ describe('a mistake behind a method that has to be overridden', () => {
     ["recordOf() { throw new Error('a subclass has to implement this'); }"],
   ]);
 });
+
+describe('a retry inside of other work', () => {
+  const program = (caller: string, records = ''): string => `${KAFKAJS}
+    async function publish(rows) {
+      const tx = await producer.transaction();
+      try {
+        for (let n = 0; ; n++) {
+          try {
+            await tx.send({ topic: 't', messages: ${records} });
+            break;
+          } catch (e) {
+            if (n > 2) throw e;
+          }
+        }
+      } catch (e) {
+        await undo(tx);
+        throw e;
+      }
+      await tx.commit();
+    }
+    export async function run(o) {
+      ${caller}
+    }`;
+
+  itReports('no-transactional-send-retry', program, [
+    ['while (o.running) await publish(await o.take());', 'rows'],
+    ['while (o.running) await publish(await o.take());', 'rows.map((r) => ({ value: r }))'],
+    ['await publish(o);', "[{ value: library.hash(rows).digest('hex') }]"],
+    ['await publish(o);', '[{ value: rows.reduce((a, b) => a + b, 0) / rows.length }]'],
+  ]);
+});

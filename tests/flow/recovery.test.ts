@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import { KAFKAJS, itLeavesAlone, itReports } from './variations.js';
+import { KAFKAJS, RDKAFKA, itLeavesAlone, itReports } from './variations.js';
 
 describe('a remedy that a handler leaves for later', () => {
   const program = (handling: string, declarations = '', before = ''): string => `${KAFKAJS}
@@ -149,6 +149,11 @@ describe('a service that renews its producer', () => {
     ],
     ['if (used === producer) producer = make();', '', 'const used = producer;'],
     [
+      'if (seen === this.generation) { this.generation++; producer = make(); }',
+      'generation = 0;',
+      'const seen = this.generation;',
+    ],
+    [
       'if (this.connected) await producer.disconnect();',
       'connected = false; async stop() { await producer.disconnect(); this.connected = false; }',
     ],
@@ -242,4 +247,237 @@ describe('a cached producer', () => {
   itLeavesAlone(program, [['cache.delete(job.tenant);'], ['cache.clear();']]);
 
   itReports('require-application-recoverable-path', program, [['job.pending.delete(job.id);']]);
+});
+
+describe('a producer that is kept by key', () => {
+  const program = (taking: string, handling = ''): string => `${KAFKAJS}
+    const pool = [];
+    const byKey = {};
+    const lanes = new Map();
+    export async function run(job) {
+      ${taking}
+      try {
+        const tx = await p.transaction();
+        try {
+          await tx.send(job);
+        } catch (e) {
+          await undo(tx);
+          throw e;
+        }
+        await tx.commit();
+      } catch (e) {
+        console.error(e);
+        ${handling}
+      }
+    }`;
+
+  itLeavesAlone(program, [
+    ['const p = (byKey[job.id] ??= make());', 'delete byKey[job.id];'],
+    [
+      'if (!lanes.has(job.id)) lanes.set(job.id, { p: make() }); const { p } = lanes.get(job.id);',
+      'lanes.delete(job.id);',
+    ],
+  ]);
+});
+
+describe('a producer that is made when it is needed', () => {
+  const program = (body: string): string => `${KAFKAJS}
+    export class S {
+      producer;
+      async connect() {
+        if (this.producer) return;
+        this.producer = make();
+        await this.producer.connect();
+      }
+      async close() {
+        if (this.producer) await this.producer.disconnect();
+      }
+      async run(m) {
+        ${body}
+      }
+    }`;
+
+  itLeavesAlone(program, [
+    [
+      `if (!this.producer) await this.connect();
+      const tx = await this.producer.transaction();
+      try {
+        await tx.send(m);
+      } catch (e) {
+        await this.close();
+        return;
+      }
+      await tx.commit();`,
+    ],
+    [
+      `await this.connect();
+      const tx = await this.producer.transaction();
+      try {
+        await tx.send(m);
+      } catch (e) {
+        delete this.producer;
+        await undo(tx);
+        return;
+      }
+      await tx.commit();`,
+    ],
+    ['if (!this.tx) this.tx = await this.producer.transaction(); await this.tx.send(m);'],
+  ]);
+
+  itReports('require-application-recoverable-path', program, [
+    [
+      `await this.connect();
+      const tx = await this.producer.transaction();
+      try {
+        await tx.send(m);
+      } catch (e) {
+        await undo(tx);
+        await this.connect();
+        return;
+      }
+      await tx.commit();`,
+    ],
+  ]);
+});
+
+describe('a flag that is cleared for a new producer', () => {
+  const program = (handling: string): string => `${KAFKAJS}
+    export class S {
+      connected = false;
+      async connect() {
+        if (this.connected) return;
+        producer = make();
+        this.connected = true;
+      }
+      async close() {
+        await producer.disconnect();
+        this.connected = false;
+      }
+      async run(m) {
+        try {
+          await write(m);
+        } catch (e) {
+          console.error(e);
+          ${handling}
+        }
+      }
+    }`;
+
+  itLeavesAlone(program, [['this.connected = false; await this.connect();']]);
+});
+
+describe('a loop that a signal stops', () => {
+  const program = (handling: string): string => `${KAFKAJS}
+    let running = true;
+    process.on('SIGTERM', async () => {
+      running = false;
+      await producer.disconnect();
+    });
+    export async function run(o) {
+      while (running) {
+        try {
+          await write(await o.next());
+        } catch (e) {
+          ${handling}
+        }
+      }
+    }`;
+
+  itLeavesAlone(program, [['if (!running) break; throw e;']]);
+
+  itReports('require-application-recoverable-path', program, [
+    ['if (!running) break; console.error(e);'],
+    ['if (running) console.error(e);'],
+  ]);
+});
+
+describe('an abort after a commit beside a remedy', () => {
+  const program = (ending: string, handling = ''): string => `${KAFKAJS}
+    export async function run(m) {
+      const p = make();
+      try {
+        const tx = await p.transaction();
+        try {
+          await tx.send(m);
+          ${ending}
+        } catch (e) {
+          ${handling}
+        }
+      } finally {
+        await p.disconnect();
+      }
+    }`;
+
+  itReports('no-abort-after-commit', program, [
+    ['await tx.commit();', 'library.report(e, tx); await undo(tx); throw e;'],
+    ['await tx.commit();', 'setTimeout(() => process.exit(1), 5000).unref(); await undo(tx); throw e;'],
+  ]);
+});
+
+describe('a retry that has a remedy for its end', () => {
+  const program = (handling: string): string => `${KAFKAJS}
+    export async function run(m, n = 0) {
+      try {
+        await write(m);
+      } catch (e) {
+        ${handling}
+      }
+    }`;
+
+  itReports('no-futile-retry', program, [
+    ['if (n > 3) process.exit(1); setTimeout(() => run(m, n + 1), 100);'],
+    ['if (n > 3) { await producer.disconnect(); throw e; } return sleep(5).then(() => run(m, n + 1));'],
+    ['if (n > 3) throw e; return run(m, n + 1);'],
+  ]);
+});
+
+describe('an init that exits on some errors', () => {
+  const program = (handling: string): string => `${RDKAFKA}
+    export function start(n = 0) {
+      producer.initTransactions(1000, (e) => {
+        if (!e) return;
+        ${handling}
+      });
+    }`;
+
+  itReports('no-futile-retry', program, [
+    ['if (e.isFatal) process.exit(1); setTimeout(start, 100);'],
+    ['if (e.isFatal) process.exit(1); const t = setTimeout(() => start(), 100);'],
+  ]);
+});
+
+describe('an error that is logged around a transaction', () => {
+  const program = (body: string): string => `${KAFKAJS}
+    let busy = false;
+    export async function run(jobs, o) {
+      ${body}
+    }`;
+
+  itLeavesAlone(program, [
+    ['try { await write(jobs).catch(console.error); } finally { await producer.disconnect(); }'],
+    ['await write(jobs).catch((e) => { producer = make(); throw e; }).catch(console.error);'],
+  ]);
+
+  itReports('require-application-recoverable-path', program, [
+    [
+      `try {
+        for (const job of jobs) await write(job).catch(console.error);
+      } finally {
+        await producer.disconnect();
+      }`,
+    ],
+    ['await o.mutex.runExclusive(() => write(jobs)).catch(console.error);'],
+    ["await o.tracer.startActiveSpan('write', () => write(jobs)).catch(console.error);"],
+    [
+      `if (busy) return;
+      busy = true;
+      try {
+        await write(jobs).catch(console.error);
+      } catch {
+        process.exit(1);
+      } finally {
+        busy = false;
+      }`,
+    ],
+  ]);
 });

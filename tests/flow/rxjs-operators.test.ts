@@ -175,3 +175,56 @@ describe('a transaction in an observable', () => {
     ],
   ]);
 });
+
+describe('an observable that is returned or subscribed to', () => {
+  const program = (body: string): string => `${KAFKAJS}
+    import { defer, catchError, of, map, retry, timer, throwError, tap, from, concatMap } from 'rxjs';
+    export function run(m, o) {
+      ${body}
+    }`;
+
+  itLeavesAlone(program, [
+    ['return defer(() => write(m)).pipe(map(() => true), catchError(() => of(false)));'],
+    ['return from(write(m)).pipe(catchError((e) => throwError(() => new library.RpcException(e))));'],
+    ['return o.events.pipe(concatMap((x) => write(x))).subscribe({ error: o.fail });'],
+    ['return o.events.pipe(concatMap((x) => write(x))).subscribe(o.observer);'],
+    ['from(write(m)).subscribe({ complete: () => o.done(), error: (e) => o.done(e) });'],
+    ['return new Promise((ok, no) => from(write(m)).subscribe({ complete: ok, error: no }));'],
+    [
+      `return from(producer.transaction()).pipe(
+        concatMap((tx) =>
+          o.handle(tx).pipe(
+            catchError((e) => from(undo(tx)).pipe(concatMap(() => throwError(() => e)))),
+            concatMap((r) => from(tx.commit()).pipe(map(() => r))),
+          ),
+        ),
+      );`,
+    ],
+    ['return from(producer.transaction()).pipe(map((tx) => ({ tx })));'],
+    ['return from(producer.transaction()).pipe(concatMap(o.work));'],
+    ['return from(producer.transaction()).pipe(library.inTransaction(m));'],
+    [
+      `return from(producer.transaction()).pipe(
+        concatMap(
+          (tx) =>
+            new library.Observable((s) => {
+              tx.commit().then(
+                () => s.complete(),
+                (e) => s.error(e),
+              );
+            }),
+        ),
+      );`,
+    ],
+  ]);
+
+  itReports('no-futile-retry', program, [
+    ['return defer(() => write(m)).pipe(tap({ error: (e) => console.warn(e) }), retry(3));'],
+    ['return defer(() => write(m)).pipe(retry({ count: 3, delay: (e, n) => timer(n * 100) }));'],
+    ['return defer(() => write(m)).pipe(retry({ count: 3, delay: 2 * o.base }));'],
+  ]);
+
+  itReports('require-application-recoverable-path', program, [
+    ['return o.events.pipe(concatMap((x) => write(x))).subscribe({ error: o.logger.error });'],
+  ]);
+});

@@ -380,3 +380,28 @@ describe('a failure that is turned into a value', () => {
     ['try { await send(); } catch { [failed] = [true]; }'],
   ]);
 });
+
+describe("an error's text as a result", () => {
+  const program = (result: string, body = ''): string => `${KAFKAJS}
+    const describe = (e) => \`\${e.name}: \${e.message}\`;
+    async function attempt(m) {
+      try {
+        await write(m);
+        return undefined;
+      } catch (e) {
+        return;
+        ${result}
+      }
+    }
+    export async function run(m) {
+      ${body}
+    }`;
+
+  itReports('require-application-recoverable-path', program, [
+    ['describe(e)', 'const problem = await attempt(m); if (problem) console.error(problem);'],
+  ]);
+
+  itReports('no-futile-retry', program, [
+    ['e.message', "for (let n = 0; n < 3; n++) { if (!(await attempt(m))) return; } throw new Error('x');"],
+  ]);
+});

@@ -45,8 +45,6 @@ export const DIFFERENCES: Readonly<Record<string, Readonly<Record<string, string
   'twins/cinema.ts': { 'log-and-rethrow': '+replay' },
   'snippets/promise-all-logged.ts': { 'try-to-chain': '-unguarded-abort' },
   'twins/festival.ts': { 'try-to-chain': '-replay' },
-  // A guard that lets a function run once has to ask its flag itself.
-  'edge-cases/closing-once-by-a-flag.ts': { 'name-condition': '+swallowed' },
   // A chain beside a promise that is returned has to be one expression.
   'edge-cases/promise-returned-beside-its-side-chain.ts': { 'name-receiver': '+floating' },
   // What a collection in a field holds is looked for by the name of the field.
