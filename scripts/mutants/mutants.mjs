@@ -210,13 +210,13 @@ export const MUTANTS = [
   ...inFile('flow/producers.ts', [
     [
       'closing a producer tells of all errors',
-      'const unheard =\n      !it',
-      'const unheard = false &&\n      !it',
+      'const unheard = isForgotten(it, state, id);',
+      'const unheard = false;',
     ],
     ['closing a producer ends no transaction', 'next = next.withFact(id, over(transaction));', ''],
     [
       'closing or replacing a producer deals with no error',
-      'next = next.withFact(id, { ...fact, surfaced: true, unheard });',
+      'next = next.withFact(id, { ...fact, surfaced: true, unheard, remedied: !unheard });',
       '',
     ],
     [
@@ -373,7 +373,7 @@ export const MUTANTS = [
     ['settings in fields are out of view', 'property?.value ?? heldBy(origins, node)', 'property?.value'],
   ]),
   ...inFile('flow/handed-out.ts', [
-    ['nothing is handed out', '!it.handedOut.has(fn.key) && isMadeOf(fn)', 'it.handedOut.has(fn.key)'],
+    ['nothing is handed out', '!it.handedOut.has(fn.key)', 'it.handedOut.has(fn.key)'],
   ]),
   ...inFile('flow/disposal.ts', [
     ['nothing is disposed of', "if (disposer?.kind !== 'function')", 'if (disposer)'],

@@ -278,9 +278,8 @@ const MOST_TWICE = 2;
 
 /** The items that a loop goes through. Where few are known that stand for any number, there is another one like each. */
 const severalOf = (from: Value, known: readonly Value[], loop: string): readonly Value[] => {
-  if (from.kind !== 'list' || !from.many) return known;
+  if (from.kind !== 'list' || !from.many || known.length > MOST_TWICE) return known;
   const varying = known.map((item) => varyingWith(item, loop));
-  if (known.length > MOST_TWICE) return varying;
   // Another function like one would have captured other things.
   return [...varying, ...varying.filter(({ kind }) => kind !== 'function')];
 };

@@ -84,7 +84,7 @@ function rootOf(origins: Origins, place: TSESTree.Node): object | undefined {
   if (node.type === T.MemberExpression) return rootOf(origins, node.object);
   if (node.type !== T.ThisExpression) return origins.bindings.variableOf(node);
   let outermost: TSESTree.Node = node;
-  for (let at: TSESTree.Node | undefined = node; at; at = at.parent)
+  for (let at: TSESTree.Node = node; at.parent; at = at.parent)
     if (at.type === T.ObjectExpression) outermost = at;
   return origins.constructorAround(node) ?? outermost;
 }

@@ -389,8 +389,7 @@ describe("an error's text as a result", () => {
         await write(m);
         return undefined;
       } catch (e) {
-        return;
-        ${result}
+        return ${result};
       }
     }
     export async function run(m) {

@@ -6,7 +6,7 @@ const program = (head: string, rest = ''): string => `
 import { Producer } from 'node-rdkafka';
 ${head} {
   constructor() { this.producer = new Producer({ 'metadata.broker.list': 'b', 'transactional.id': 't' }); }
-  fill() { throw new Error('not implemented'); }
+  fill() { throw new Error('nothing to write'); }
   publish(done) {
     this.producer.beginTransaction((beginError) => {
       if (beginError) return done(beginError);
