@@ -1,4 +1,4 @@
-import { isProducer } from '../model/indirect.js';
+import { hasProducer } from '../model/indirect.js';
 import type { FunctionValue, Value } from '../model/value.js';
 import type { Interpreter } from './interpreter.js';
 import type { State } from './state.js';
@@ -28,16 +28,10 @@ export function functionsIn(value: Value | undefined, depth = DEPTH): readonly F
 const isMadeOf = ({ captured, bound }: FunctionValue): boolean =>
   [...captured.values(), ...bound].some((value) => functionsIn(value).length > 0);
 
-/** Whether a value is a producer, one of its methods, or an object of such. */
-const givesProducer = (value: Value): boolean =>
-  value.kind === 'object'
-    ? [...value.fields.values()].some(givesProducer)
-    : isProducer(value.kind === 'member' ? (value.owner ?? value) : value);
-
 /** Whether a function has captured a producer of which the text alone does not say that it is one. */
 const hasCapturedProducer = ({ origins }: Interpreter, { captured }: FunctionValue): boolean =>
   [...captured].some(
-    ([variable, value]) => givesProducer(value) && !givesProducer(origins.variableValue(variable)),
+    ([variable, value]) => hasProducer(value) && !hasProducer(origins.variableValue(variable)),
   );
 
 /**

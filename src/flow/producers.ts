@@ -1,7 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import type { ClientId } from '../clients/index.js';
 import { kindOf } from '../model/api.js';
-import { isProducer } from '../model/indirect.js';
+import { hasProducer } from '../model/indirect.js';
 import { isSamePlace, memberName } from '../model/syntax.js';
 import { type Value, errorsIn } from '../model/value.js';
 import type { Effect } from './errors.js';
@@ -212,12 +212,6 @@ export function evicted(
   )
     return state;
   return abandoned(it, state);
-}
-
-function hasProducer(value: Value): boolean {
-  if (value.kind === 'promise') return hasProducer(value.value);
-  if (value.kind === 'object') return [...value.fields.values()].some(hasProducer);
-  return isProducer(value);
 }
 
 /** A handler that deletes the property in which a producer was put has given that up. */

@@ -220,13 +220,14 @@ function sinkOf(it: Interpreter, node: TSESTree.CallExpression | TSESTree.NewExp
 function isGivenByRecorder(it: Interpreter, callee: TSESTree.Node): boolean {
   const variable = it.origins.bindings.variableOf(callee);
   const source = variable?.defs[0]?.node.type === T.VariableDeclarator ? sourceOf(it, variable) : undefined;
-  return (
-    source !== undefined &&
-    isRecorder(
-      [...spelledPath(source.node), ...source.path].filter((name) => name !== 'bind'),
-      it.settings,
-    )
-  );
+  if (!source) return false;
+  const path = [...spelledPath(source.node), ...source.path].filter((name) => name !== 'bind');
+  const isResult =
+    source.node.type === T.CallExpression &&
+    source.path.length === 0 &&
+    spelledPath(source.node).at(-1) !== 'bind';
+  // Of a method that is taken off, the owner has to tell: `const { error } = options` is a callback.
+  return isRecorder(isResult ? path : [...path.slice(0, -1), '?'], it.settings);
 }
 
 /** Whether what a call gives is used: a logger gives another one, `winston.createLogger()` and `logger.child()`, or nothing that matters. */

@@ -16,6 +16,13 @@ export function isProducer(value: Value): boolean {
   return given.kind === 'api' && shapeOf(given).kind === 'producer';
 }
 
+/** Whether a value is a producer, one of its methods, or an object that has such, at once or as a promise. */
+export function hasProducer(value: Value): boolean {
+  const given = fulfilment(value);
+  if (given.kind === 'object') return [...given.fields.values()].some(hasProducer);
+  return isProducer(given.kind === 'member' ? (given.owner ?? given) : given);
+}
+
 /** What a call hands on of a producer: `Promise.all([...])`, `connect().then(() => producer)`, `once(create)`. */
 export function handedOnBy(
   origins: Origins,

@@ -67,6 +67,8 @@ describe('a logger under another name', () => {
       }
     }`;
 
+  itLeavesAlone(program, [['const { error } = o; error(e);'], ['const tell = o.error; tell(e);']]);
+
   itReports('require-application-recoverable-path', program, [
     ["error('failed', e);", 'const { error } = console;'],
     ["error('failed', e);", 'const { error } = library.logger;'],
@@ -220,38 +222,13 @@ describe('a cached producer in a loop', () => {
   itReports('no-defunct-producer-reuse', program, [['', "'main'"]]);
 });
 
-describe('a cached producer', () => {
-  const program = (handling: string): string => `${KAFKAJS}
-    const cache = new Map();
-    function get(k) {
-      if (!cache.has(k)) cache.set(k, make());
-      return cache.get(k);
-    }
-    export async function run(job) {
-      const p = get(job.tenant);
-      try {
-        const tx = await p.transaction();
-        try {
-          await tx.send(job);
-        } catch (e) {
-          await undo(tx);
-          throw e;
-        }
-        await tx.commit();
-      } catch (e) {
-        console.error(e);
-        ${handling}
-      }
-    }`;
-
-  itLeavesAlone(program, [['cache.delete(job.tenant);'], ['cache.clear();']]);
-
-  itReports('require-application-recoverable-path', program, [['job.pending.delete(job.id);']]);
-});
-
 describe('a producer that is kept by key', () => {
   const program = (taking: string, handling = ''): string => `${KAFKAJS}
-    const pool = [];
+    const cache = new Map();
+    function get(key) {
+      if (!cache.has(key)) cache.set(key, make());
+      return cache.get(key);
+    }
     const byKey = {};
     const lanes = new Map();
     export async function run(job) {
@@ -277,6 +254,12 @@ describe('a producer that is kept by key', () => {
       'if (!lanes.has(job.id)) lanes.set(job.id, { p: make() }); const { p } = lanes.get(job.id);',
       'lanes.delete(job.id);',
     ],
+    ['const p = get(job.id);', 'cache.delete(job.id);'],
+    ['const p = get(job.id);', 'cache.clear();'],
+  ]);
+
+  itReports('require-application-recoverable-path', program, [
+    ['const p = get(job.id);', 'job.pending.delete(job.id);'],
   ]);
 });
 
