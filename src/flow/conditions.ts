@@ -229,8 +229,8 @@ function countedCall(it: Interpreter, node: TSESTree.Node, branches: Branched): 
   if (!yes || !no || !asksForShared(it, node, isCounter) || isRepeated(it, node)) return branches;
   const isLeft = !isTrueAtLast(it, node);
   const id = `last(${it.idOf(node)})`;
-  if (yes.fact('assumption', id)) return { yes: undefined, no: undefined };
-  const last = (isLeft ? no : yes).withFact(id, { is: 'assumption', holds: true });
+  if (yes.fact('mark', id)) return { yes: undefined, no: undefined };
+  const last = (isLeft ? no : yes).withFact(id, { is: 'mark', holds: true });
   // What the others keep for the last is not lost with them.
   const kept = (state: State): State =>
     judging(
@@ -344,9 +344,7 @@ function mayBeUnset(it: Interpreter, state: State, value: Value, node: TSESTree.
 /** The first question about one of a few values can go both ways. What a further one says may follow from that, so it proves no open end. */
 function askedOfEither(state: State, { text }: Unknown): State {
   if (!text.includes(EITHER) || state.isIdle) return state;
-  return state.fact('assumption', EITHER)
-    ? heldOpen(state)
-    : state.withFact(EITHER, { is: 'assumption', holds: true });
+  return state.fact('mark', EITHER) ? heldOpen(state) : state.withFact(EITHER, { is: 'mark', holds: true });
 }
 
 /** Whether a condition decides on more than a text for the log, there or in the handler that has called its function. */

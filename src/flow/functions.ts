@@ -18,6 +18,7 @@ import {
 import type { Frame, Interpreter } from './interpreter.js';
 import { type Outcome, chain, merged, thrown, valued } from './outcome.js';
 import { believed, bind, typed } from './patterns.js';
+import { reunited } from './reunion.js';
 import { requeued } from './sends.js';
 import { contains } from './sites.js';
 import type { State } from './state.js';
@@ -120,7 +121,7 @@ export function callFunction(
     if (!fn.async) return valued(after, value);
     return valued(after, value.kind === 'promise' ? value : promise(true, value));
   });
-  return merged(result);
+  return reunited(result);
 }
 
 /** What a parameter gets. Where the arguments end with the spread of what is not known, there may be any number of them. */

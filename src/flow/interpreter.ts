@@ -10,9 +10,9 @@ import type { Courses, StepKind } from './courses.js';
 import type { ErrorSource } from './errors.js';
 import { Findings } from './finding.js';
 import type { Counting } from './last-turn.js';
-import type { Outcome } from './outcome.js';
 import { created } from './producers.js';
 import { surfaced } from './promises.js';
+import type { Executions } from './repeats.js';
 import { Sightings } from './sightings.js';
 import type { State } from './state.js';
 import type { Sink } from './unseen-calls.js';
@@ -37,6 +37,8 @@ export interface Frame {
   readonly args?: readonly Value[];
   /** The statement being executed, where somebody records. */
   at?: TSESTree.Node;
+  /** What has come of its statements, where they may be executed again. */
+  done?: Executions;
 }
 
 /** What was seen of an error test: whether it was ever true, and for which operations it was asked. */
@@ -152,17 +154,6 @@ export class Interpreter {
   exhausted = false;
   /** Whether a loop had more states than were followed, so that what was never seen there may still happen. */
   leftOut = false;
-  /** What try statements in the loop being executed have led to, by the state they were entered in. */
-  memo:
-    | {
-        readonly frames: number;
-        readonly handlers: number;
-        readonly done: Map<
-          TSESTree.Node,
-          Map<string, { readonly state: State; readonly outcomes: readonly Outcome[] }>
-        >;
-      }
-    | undefined;
   /** How many try statements surround the point of execution. */
   tries = 0;
   /** The attempts of retry helpers being executed: how many handlers were being executed when each began. */

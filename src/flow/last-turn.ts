@@ -43,7 +43,7 @@ const lastId = (it: Interpreter, loop: LoopNode): string => `last-turn(${it.idOf
 
 /** The state behind a loop, in which it does not matter any more which turn it was. */
 export const uncounted = (it: Interpreter, state: State, loop: LoopNode): State =>
-  state.withoutFact('assumption', lastId(it, loop));
+  state.withoutFact('mark', lastId(it, loop));
 
 /**
  * The answers of a condition, with what they say of whether a loop around is in its last turn; of that loop's own test, those that
@@ -60,7 +60,7 @@ export function byTurn(
     const id = lastId(it, loop);
     if (node === counting.test)
       return chain(answers, (state, value) => {
-        const turn = state.fact('assumption', id);
+        const turn = state.fact('mark', id);
         return [valued(uncounted(it, state, loop), turn ? literal(!turn.holds) : value)];
       });
     const relation = relationOf(it, loop, counting.counter, node);
@@ -72,8 +72,8 @@ export function byTurn(
     return chain(answers, (state, value) =>
       [true, false].flatMap((answer) => {
         const isLast = answer === atLast;
-        if (truthOf(value) === !answer || state.fact('assumption', id)?.holds === !isLast) return [];
-        return [valued(state.withFact(id, { is: 'assumption', holds: isLast }), literal(answer))];
+        if (truthOf(value) === !answer || state.fact('mark', id)?.holds === !isLast) return [];
+        return [valued(state.withFact(id, { is: 'mark', holds: isLast }), literal(answer))];
       }),
     );
   }
@@ -104,7 +104,7 @@ export function hasOneTurn(it: Interpreter, state: State, loop: LoopNode): boole
 
 /** The state in which a loop's turn is its last one. */
 export const inLastTurn = (it: Interpreter, state: State, loop: LoopNode): State =>
-  state.withFact(lastId(it, loop), { is: 'assumption', holds: true });
+  state.withFact(lastId(it, loop), { is: 'mark', holds: true });
 
 function holds({ sign, constant, operator }: Relation, count: number): boolean {
   const difference = sign * count + constant;

@@ -24,10 +24,11 @@ import { uncounted, hasOneTurn, inLastTurn } from './last-turn.js';
 import { swallowed } from './leaving.js';
 import { named } from './names.js';
 import { toldBy } from './optional.js';
-import { type Outcome, chain, merged, valued } from './outcome.js';
+import { type Outcome, chain, valued, inState } from './outcome.js';
 import { bind } from './patterns.js';
 import { another } from './producers.js';
 import { awaited } from './promises.js';
+import { reunited } from './reunion.js';
 import { goingThrough, goneThrough } from './rounds.js';
 import { withOthers } from './transactions.js';
 import type { State } from './state.js';
@@ -207,8 +208,6 @@ export function loop(it: Interpreter, node: LoopNode, before: State): readonly O
   };
   it.turns = [...it.turns, id];
   it.loops.push(node);
-  const { memo } = it;
-  it.memo = { frames: it.frames.length, handlers: it.handling.length, done: new Map() };
   try {
     if (node.type === T.ForStatement) {
       const start = node.init
@@ -245,13 +244,12 @@ export function loop(it: Interpreter, node: LoopNode, before: State): readonly O
   } finally {
     it.turns = it.turns.slice(0, -1);
     it.loops.pop();
-    it.memo = memo;
   }
   if (outcomes.every((o) => o.how === 'throw')) {
     // An endless loop is never left: what its turns have lost is lost.
     for (const s of seen.values()) swallowed(it, s, state);
   }
-  return merged(outcomes.map((o) => ({ ...o, state: goneThrough(uncounted(it, o.state, node), node) })));
+  return reunited(outcomes.map((o) => inState(o, goneThrough(uncounted(it, o.state, node), node))));
 }
 
 /** The positions that a loop counts through, one by one from the first, where the items of its list are known. */

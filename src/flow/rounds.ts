@@ -45,7 +45,7 @@ const isOnlyUsedIn = (outer: TSESTree.Node, { references }: Variable): boolean =
 const takenId = (loop: string): string => `taken(${loop})`;
 
 /** The state when a loop's next turn begins, in which nothing is taken out of its collection yet. */
-export const untaken = (state: State, loop: string): State => state.withoutFact('assumption', takenId(loop));
+export const untaken = (state: State, loop: string): State => state.withoutFact('mark', takenId(loop));
 
 function changedFailures(state: State, change: (failed: FailedSend) => FailedSend): State {
   let next = state;
@@ -66,7 +66,7 @@ export function takenFrom(it: Interpreter, state: State, callee: TSESTree.Node):
   let next = state;
   for (const loop of it.loops) {
     if (collectionOf(it, loop) === variable)
-      next = next.withFact(takenId(it.idOf(loop)), { is: 'assumption', holds: true });
+      next = next.withFact(takenId(it.idOf(loop)), { is: 'mark', holds: true });
   }
   return changedFailures(next, (failed) =>
     failed.left && !failed.again && collectionOf(it, failed.left.loop) === variable
@@ -82,7 +82,7 @@ function leftBehind(
   failed: FailedSend,
   loop: TSESTree.Node,
 ): LeftBehind | undefined {
-  const isTaken = state.fact('assumption', takenId(it.idOf(loop))) !== undefined;
+  const isTaken = state.fact('mark', takenId(it.idOf(loop))) !== undefined;
   const comesAgain = !isTaken && it.loops.length > 1 && collectionOf(it, loop) !== undefined;
   if (!comesAgain && !failed.kept) return undefined;
   return { loop, text: failed.text, hash: failed.hash, via: undefined, comesAgain };

@@ -146,10 +146,16 @@ export interface AssumptionFact {
   readonly holds: boolean;
 }
 
-export type Fact =
-  TransactionFact | ProducerFact | DoubtFact | ErrorFact | DebtFact | CellFact | AssumptionFact;
+/** How far a way has come: to a loop's last turn, say. Unlike an assumption, it says something by not being there. */
+export interface MarkFact {
+  readonly is: 'mark';
+  readonly holds: boolean;
+}
 
-/** Adds what tells a fact from others of its kind; false where nothing does. */
+export type Fact =
+  TransactionFact | ProducerFact | DoubtFact | ErrorFact | DebtFact | CellFact | AssumptionFact | MarkFact;
+
+/** Adds what tells a fact from others of its kind, but for an error's rows; false where nothing does. */
 function digest(to: Digest, fact: Fact): boolean {
   switch (fact.is) {
     case 'transaction':
@@ -173,7 +179,7 @@ function digest(to: Digest, fact: Fact): boolean {
             .node(f.left?.via)
             .flag(f.left?.comesAgain === true),
         )
-        .each(fact.sent, (s) => to.number(s.hash))
+        .number(sumOf(fact.sent))
         .node(fact.commit)
         .text(fact.commitError)
         .text(fact.abortError)
@@ -189,15 +195,10 @@ function digest(to: Digest, fact: Fact): boolean {
         .flag(fact.held);
       return true;
     case 'doubt':
-      to.node(fact.commit)
-        .text(fact.error)
-        .each(fact.sent, (s) => to.number(s.hash))
-        .node(fact.via)
-        .flag(fact.dormant);
+      to.node(fact.commit).text(fact.error).number(sumOf(fact.sent)).node(fact.via).flag(fact.dormant);
       return true;
     case 'error':
-      to.mask(fact.mask)
-        .flag(fact.judged)
+      to.flag(fact.judged)
         .flag(fact.sorted)
         .flag(fact.surfaced)
         .flag(fact.unheard)
@@ -216,10 +217,15 @@ function digest(to: Digest, fact: Fact): boolean {
       to.text(fact.value.key);
       return true;
     case 'assumption':
+    case 'mark':
       to.flag(fact.holds);
       return true;
   }
 }
+
+/** In which order records were sent makes no difference. */
+const sumOf = (sent: readonly SentRecords[]): number =>
+  sent.reduce((sum, { hash }) => (sum + Math.imul(hash, (hash >>> 7) | 1)) | 0, 0);
 
 /** Where a variable is declared tells it from the others of the file. */
 const placeOf = (variable: Variable): number => variable.identifiers[0]?.range[0] ?? hashOf(variable.name);
@@ -237,6 +243,8 @@ interface Entry {
   readonly fact: Fact;
   readonly a: number;
   readonly b: number;
+  /** What is left of `a` without the answers to conditions. */
+  readonly outline: number;
 }
 
 function slotOf(variable: Variable, value: Value): Slot {
@@ -247,8 +255,14 @@ function slotOf(variable: Variable, value: Value): Slot {
 
 function entryOf(id: string, fact: Fact): Entry {
   const to = new Digest().text(fact.is).text(id);
-  return digest(to, fact) ? { id, fact, a: to.a, b: to.b } : { id, fact, a: 0, b: 0 };
+  if (!digest(to, fact)) return { id, fact, a: 0, b: 0, outline: 0 };
+  const outline = fact.is === 'assumption' ? 0 : to.a;
+  if (fact.is === 'error') to.mask(fact.mask);
+  return { id, fact, a: to.a, b: to.b, outline };
 }
+
+const isAsGood = (a: Value, b: Value | undefined): boolean =>
+  a.key === b?.key || (a.kind === 'unknown' && b?.kind === 'unknown');
 
 /** What a search has found. To read a list at -1 is to look for a property of that name, which is slow. */
 const found = <Item>(items: readonly Item[], at: number): Item | undefined =>
@@ -277,6 +291,32 @@ export class State {
     return this.a;
   }
 
+  /** A number that states share which differ only in what they assume, and in the rows that their errors can be. */
+  get outline(): number {
+    let outline = this.a;
+    for (const entry of this.entries) outline ^= entry.a ^ entry.outline;
+    return outline;
+  }
+
+  /** The first fact that another state does not have as it is here. */
+  firstApartFrom(other: State): { readonly id: string; readonly fact: Fact } | undefined {
+    return this.entries.find(
+      (entry, index) =>
+        entry.a !== 0 && other.entries[index] !== entry && !other.entries.some(({ a }) => a === entry.a),
+    );
+  }
+
+  /** Whether the plain values of two states are the same, or unknown in both: to join them loses nothing that a condition could ask. */
+  knowsAsMuchAs(other: State): boolean {
+    const cells = this.factsOf('cell');
+    return (
+      (this.slots === other.slots ||
+        this.slots.every(({ variable, value }) => isAsGood(value, other.get(variable)))) &&
+      cells.length === other.factsOf('cell').length &&
+      cells.every(([id, { value }]) => isAsGood(value, other.fact('cell', id)?.value))
+    );
+  }
+
   /** Whether the other state has the same key. */
   matches(other: State): boolean {
     return this === other || (this.a === other.a && this.b === other.b);
@@ -284,7 +324,9 @@ export class State {
 
   /** Whether no operation has left anything behind on this way. */
   get isIdle(): boolean {
-    return this.entries.every(({ fact }) => fact.is === 'cell' || fact.is === 'assumption');
+    return this.entries.every(
+      ({ fact }) => fact.is === 'cell' || fact.is === 'assumption' || fact.is === 'mark',
+    );
   }
 
   /** What the variables hold. */

@@ -27,7 +27,6 @@ import { isOptional, toldBy } from './optional.js';
 import {
   type Outcome,
   chain,
-  isSame,
   merged,
   thrown,
   valued,
@@ -37,7 +36,9 @@ import {
   inState,
 } from './outcome.js';
 import { bind } from './patterns.js';
+import { oncePerState } from './repeats.js';
 import { report } from './reports.js';
+import { rejoined, reunited } from './reunion.js';
 import { contains } from './sites.js';
 import type { State } from './state.js';
 import { escape } from './unseen-calls.js';
@@ -91,25 +92,8 @@ export function leaving(
   return merged(outcomes.map((o) => inState(o, o.state.without(ending))));
 }
 
-export function statement(it: Interpreter, node: TSESTree.Node, state: State): readonly Outcome[] {
-  const { memo } = it;
-  if (
-    !memo ||
-    node.type !== T.TryStatement ||
-    memo.frames !== it.frames.length ||
-    memo.handlers !== it.handling.length
-  ) {
-    return execute(it, node, state);
-  }
-  // A later turn of a loop in a state that an earlier one has been in goes on as that did.
-  let done = memo.done.get(node);
-  if (!done) memo.done.set(node, (done = new Map<string, { state: State; outcomes: readonly Outcome[] }>()));
-  const known = done.get(state.key);
-  if (known?.state.joinedWith(state) === known?.state && known) return known.outcomes.map((o) => ({ ...o }));
-  const outcomes = execute(it, node, state);
-  done.set(state.key, { state, outcomes });
-  return outcomes;
-}
+export const statement = (it: Interpreter, node: TSESTree.Node, state: State): readonly Outcome[] =>
+  oncePerState(it, node, state, execute);
 
 function execute(it: Interpreter, node: TSESTree.Node, state: State): readonly Outcome[] {
   it.step();
@@ -237,7 +221,7 @@ function ifStatement(it: Interpreter, node: TSESTree.IfStatement, state: State):
   const passed = flatMapped(passing, (s) =>
     alternate ? statement(it, alternate, s) : [valued(s, undefinedValue)],
   );
-  return merged([
+  return reunited([
     ...failed,
     ...rejoined(
       state,
@@ -245,32 +229,6 @@ function ifStatement(it: Interpreter, node: TSESTree.IfStatement, state: State):
       isUndecided && !alternate && it.askedOfUnseen.has(test) && isExhaustive(node, it.origins) ? [] : passed,
     ),
   ]);
-}
-
-/** The two ways on from a condition: where they come to the same, it does not matter what an error's text has said in between. */
-function rejoined(before: State, yes: readonly Outcome[], no: readonly Outcome[]): readonly Outcome[] {
-  const asked = before
-    .factsOf('error')
-    .flatMap(([id, { sorted }]) =>
-      !sorted && yes.some((o) => o.state.fact('error', id)?.sorted === true) ? [id] : [],
-    );
-  if (asked.length === 0) return [...yes, ...no];
-  const whole = ({ state, ...rest }: Outcome): Outcome => ({
-    ...rest,
-    state: asked.reduce((s, id) => {
-      const fact = s.fact('error', id);
-      return fact ? s.withFact(id, { ...fact, sorted: false }) : s;
-    }, state),
-  });
-  const left = [...no];
-  const joined = yes.map((one) => {
-    const both = whole(one);
-    const at = left.findIndex((other) => isSame(whole(other), both));
-    if (at < 0) return one;
-    left.splice(at, 1);
-    return both;
-  });
-  return [...joined, ...left];
 }
 
 /** Returns what an expression gives. Whoever asks of what a handler has given, and cannot be answered, asks of its error. */
@@ -390,7 +348,7 @@ function switchStatement(it: Interpreter, node: TSESTree.SwitchStatement, state:
       else run(fallback, s);
     }
   }
-  return merged(outcomes);
+  return reunited(outcomes);
 }
 
 /** Whether an expression only hooks handlers onto a promise in a variable that is read elsewhere too, where it is waited for. */
@@ -451,5 +409,5 @@ export function dropped(it: Interpreter, state: State, value: Value, node: TSEST
 
 export function distinct(states: readonly State[]): readonly State[] {
   if (states.length < 2) return states;
-  return merged(states.map((s) => valued(s, undefinedValue))).map((o) => o.state);
+  return reunited(states.map((s) => valued(s, undefinedValue))).map((o) => o.state);
 }

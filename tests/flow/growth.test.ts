@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { analyse } from '../../src/flow/analysis.js';
+import { type Analysis, analyse } from '../../src/flow/analysis.js';
 import { sourceOf } from '../source-of.js';
 
 /** What some work gives, and the processor time that it takes, in microseconds. */
@@ -22,4 +22,36 @@ it('analyses a function of 4,000 operations in about the time that it takes to p
   expect(findings.map(({ kind }) => kind)).toEqual(['left-open']);
   // Work that grows with the square of the operations is far beyond this.
   expect(analysing / parsing).toBeLessThan(4);
+});
+
+const SEND = "await transaction.send({ topic: 'records', messages: [{ value: 'value' }] });";
+
+/** The analysis of a function that does some work between a begin and a commit, and never aborts. */
+const analysisOf = (work: string): Analysis =>
+  analyse(
+    sourceOf(`import type { Producer } from 'kafkajs';
+      export async function write(producer: Producer, keys: string[], options: Record<string, boolean>) {
+        const transaction = await producer.transaction();
+        ${work}
+        await transaction.commit();
+      }`),
+  );
+
+it.each<[string, (size: number) => string]>([
+  [
+    'loops in loops',
+    (size) => `${'for (const key of keys) {'.repeat(size)} ${SEND} ${'if (key) break; }'.repeat(size)}`,
+  ],
+  [
+    'options that are asked before and behind a send',
+    (size) => {
+      const asked = Array.from({ length: size }, (_, at) => `if (options.o${at}) console.info(${at});`);
+      return `${asked.join('')} ${SEND} ${asked.join('')}`;
+    },
+  ],
+])('takes about twice the steps for twice as many %s', (_, work) => {
+  const [small, large] = [analysisOf(work(4)), analysisOf(work(8))];
+
+  expect(large.findings.map(({ kind }) => kind)).toEqual(['left-open']);
+  expect(large.interpreter.steps / small.interpreter.steps).toBeLessThan(3);
 });
