@@ -1,5 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { profileOf } from '../clients/index.js';
+import { isCount } from '../model/counters.js';
 import { unwrapped, isCalled, isFunction, memberName, spelledPath } from '../model/syntax.js';
 import type { Candidate, Situation } from './candidate.js';
 import { inserted, replaced, type Piece } from './change.js';
@@ -40,7 +41,11 @@ function isAlwaysOwn(situation: Situation, expression: TSESTree.Node, depth = MO
     case T.UnaryExpression:
       return isOwn(node.argument);
     case T.MemberExpression:
-      return memberName(node) === 'offset' && !isShared(situation, node.object);
+      return (
+        memberName(node) === 'offset' &&
+        !isShared(situation, node.object) &&
+        !isAmidOthers(origins.bindings.spelledOut(node.object))
+      );
     case T.CallExpression: {
       const name = spelledPath(node.callee).at(-1) ?? '';
       if (name === 'toString') return node.callee.type === T.MemberExpression && isOwn(node.callee.object);
@@ -62,6 +67,13 @@ function isAlwaysOwn(situation: Situation, expression: TSESTree.Node, depth = MO
     default:
       return false;
   }
+}
+
+/** Whether a record is read by a position other than the last: which of its neighbours were processed, a person has to say. */
+function isAmidOthers(record: TSESTree.Node): boolean {
+  if (record.type !== T.MemberExpression || !record.computed) return false;
+  const position = unwrapped(record.property);
+  return !(position.type === T.BinaryExpression && position.operator === '-' && isCount(position.left));
 }
 
 /** Whether something comes from a parameter of a function that the file calls in several places: one may give it a position. */

@@ -4,11 +4,10 @@ import { isWritten, someNode } from '../model/bindings.js';
 import { stepAt } from '../model/counters.js';
 import { recordTypeOf } from '../model/record-types.js';
 import { staticName, isSamePlace } from '../model/syntax.js';
+import { takesUnprocessedOffset } from '../model/unprocessed-records.js';
 import { textOf, type ObjectValue, type Value, literal } from '../model/value.js';
 import type { Interpreter } from './interpreter.js';
 import type { CallSighting, Sightings } from './sightings.js';
-import { contains } from './sites.js';
-import { feedsRecorder } from './unseen-calls.js';
 
 /**
  * Finds offsets of records that were read already among those that are sent as a group's position, and those to which one
@@ -21,7 +20,7 @@ export function rawOffsets(it: Interpreter): void {
     const { member } = sighting.callee;
     if (member.is !== 'method' || member.operation !== 'sendOffsets') continue;
     records ??= new Records(it);
-    isFollowed ??= !advancesInPlace(it) && !stopsBeforeRecord(it);
+    isFollowed ??= !advancesInPlace(it) && !takesUnprocessedOffset(it.origins);
     if (member.record === 'taken') addedTwice(it, records, sighting);
     else if (isFollowed) for (const arg of sighting.args) search(it, records, sighting, arg, DEPTH);
   }
@@ -38,21 +37,6 @@ const advancesInPlace = ({ origins, sourceCode }: Interpreter): boolean =>
       node.operator === '+' &&
       has(node, (part) => isSamePlace(part, field));
     return stepAt(field) !== undefined || has(field.parent, isSum);
-  });
-
-/** Whether a loop takes the offset of the record before which it stops, which is the next one: `if (isFull) { next = record.offset; break; }`. */
-const stopsBeforeRecord = (it: Interpreter): boolean =>
-  (it.origins.index.names.get('offset') ?? []).some(({ parent: field }) => {
-    if (field?.type !== T.MemberExpression) return false;
-    const loop = it.origins.bindings.variableOf(field.object)?.defs[0]?.parent?.parent;
-    const [guard, work] =
-      loop?.type === T.ForOfStatement && loop.body.type === T.BlockStatement ? loop.body.body : [];
-    if (!work || guard?.type !== T.IfStatement || guard.consequent.type !== T.BlockStatement) return false;
-    return (
-      contains(guard.consequent, field) &&
-      guard.consequent.body.at(-1)?.type === T.BreakStatement &&
-      !feedsRecorder(it, field)
-    );
   });
 
 /** What lists that are sent as positions are in, where other functions may have put something into them. */
@@ -287,14 +271,14 @@ class Records {
 
   /** Whether a value is the item behind another one, `messages[index + 1]`: its offset is that one's next. */
   #isFollowing(item: Value): boolean {
-    const { by, from: [, position] = [] } = this.seen.derivationOf(item) ?? {};
+    const { by = '', from: [, position] = [] } = this.seen.derivationOf(item) ?? {};
     const sum = by === '[]' && position ? this.seen.derivationOf(position) : undefined;
     if (sum?.by === '+' && sum.from[1]?.key === literal(1).key) return true;
     // `messages[count]` beside `messages.slice(0, count)`
+    const end = by === '[]' ? position : /^\.\d+$/.test(by) ? literal(Number(by.slice(1))) : undefined;
     return (
-      by === '[]' &&
-      position !== undefined &&
-      [...this.seen.derivations].some((part) => part.by === '.slice()' && part.from[2]?.key === position.key)
+      end !== undefined &&
+      [...this.seen.derivations].some((part) => part.by === '.slice()' && part.from[2]?.key === end.key)
     );
   }
 

@@ -1,0 +1,59 @@
+import { describe } from 'vitest';
+import { KAFKAJS, itLeavesAlone, itReports } from './variations.js';
+
+const FLUSH = `${KAFKAJS}
+  const held = [];
+  async function flush(messages, offset) {
+    const tx = await producer.transaction();
+    try {
+      await tx.send({ topic: 'out', messages });
+      await tx.sendOffsets({ consumerGroupId: 'g', topics: [{ topic: 't', partitions: [{ partition: 0, offset }] }] });
+    } catch (e) {
+      await undo(tx);
+      throw e;
+    }
+    await tx.commit();
+  }`;
+
+describe('the offset of a record that ends a window', () => {
+  const program = (work: string): string => `${FLUSH}
+    kafka.consumer({ groupId: 'g' }).run({ eachMessage: async ({ message }) => { ${work} } });`;
+  const flush = `await flush(held.splice(0), message.offset);`;
+
+  itLeavesAlone(program, [
+    [`if (library.isNew(message)) { ${flush} } held.push(message);`],
+    [`const event = JSON.parse(message.value); if (event.at > library.end) { ${flush} } held.push(event);`],
+  ]);
+
+  itReports('require-next-offset', program, [
+    [`held.push(message); if (held.length > 9) { ${flush} }`],
+    [`held.push(JSON.parse(message.value)); if (held.length > 9) { ${flush} } library.note(message);`],
+    [`const saved = await library.save(message); if (saved) { ${flush} } library.note(saved);`],
+    [`if (library.isSkipped(message)) { ${flush} return; } held.push(message);`],
+    [`if (library.isDue(message)) { ${flush} } console.info(message);`],
+  ]);
+});
+
+describe('the offset of a record behind a part of a batch', () => {
+  const program = (work: string, record: string): string => `${FLUSH}
+    kafka.consumer({ groupId: 'g' }).run({
+      eachBatch: async ({ batch: { messages } }) => {
+        const part = [];
+        ${work};
+        await flush(part, ${record}.offset);
+      },
+    });`;
+  const counting = `let at = 0; while (library.fits(part)) part.push(messages[at++])`;
+
+  itLeavesAlone(program, [
+    [counting, `messages[at]`],
+    [`part.push(...messages.slice(0, 100))`, `messages[100]`],
+    [`while (library.fits(part)) part.push(messages.shift())`, `messages[0]`],
+  ]);
+
+  itReports('require-next-offset', program, [
+    [counting, `messages[at - 1]`],
+    [`part.push(messages[0])`, `messages[0]`],
+    [`part.push(...messages.slice(0, 100))`, `messages[99]`],
+  ]);
+});
