@@ -8,6 +8,7 @@ import { operationsAt } from './handler-deeds.js';
 import { indentAt } from './layout.js';
 import { exitsOf } from './leaving.js';
 import { isGlobalName } from './names.js';
+import { disturbsCleanup } from './rejection.js';
 import { enclosingCatch, hasCommentOutside } from './statements.js';
 
 type MessageIds = 'await' | 'awaitAll' | 'loop' | 'makeAsync' | 'waitThenAbort';
@@ -39,7 +40,14 @@ function waysToWait(situation: Situation): Candidate<MessageIds>[] {
     const change = [...wait, inserted(call.range[1], guarded.guard)];
     return [{ change, isSafe: guarded.isPlain, messageId: 'await' }];
   }
-  if (fn.async) return [{ change: wait, isSafe: true, messageId: isMapped ? 'awaitAll' : 'await' }];
+  if (fn.async)
+    return [
+      {
+        change: wait,
+        isSafe: !disturbsCleanup(situation, whole),
+        messageId: isMapped ? 'awaitAll' : 'await',
+      },
+    ];
   // A handler of a promise may give one.
   const outer = fn.parent.type === T.CallExpression ? unwrapped(fn.parent.callee) : undefined;
   const isChained =

@@ -2,6 +2,8 @@ import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import {
   enclosingClass,
   enclosingFunction,
+  isCalled,
+  isFunction,
   memberName,
   staticName,
   unwrapped,
@@ -10,7 +12,7 @@ import {
 } from '../model/syntax.js';
 import { ownFunction } from './handler-deeds.js';
 import { enclosingTry } from './statements.js';
-import { walk } from '../model/bindings.js';
+import { someNode, walk } from '../model/bindings.js';
 import type { Situation } from './candidate.js';
 
 /** Those who wait for what a function gives that they call, and act on its failure: kafkajs's and Confluent's consumers. */
@@ -132,19 +134,48 @@ function isGivenAway(node: TSESTree.Node): boolean {
   }
 }
 
-function isNameHeard({ analysis }: Situation, name: TSESTree.Identifier): boolean {
-  const variable = analysis.origins.bindings.variableOf(name);
-  return variable?.references.every(({ identifier }) => isUseHeard(identifier)) ?? false;
+function isNameHeard(situation: Situation, name: TSESTree.Identifier): boolean {
+  const variable = situation.analysis.origins.bindings.variableOf(name);
+  return variable?.references.every(({ identifier }) => mayFailAt(situation, identifier)) ?? false;
 }
 
-function isMemberHeard({ sourceCode }: Situation, fn: FunctionNode, name: string): boolean {
+function isMemberHeard(situation: Situation, fn: FunctionNode, name: string): boolean {
+  const { sourceCode } = situation;
   const owner = enclosingClass(fn);
   let heard = true;
   walk(sourceCode.ast, sourceCode.visitorKeys, (node) => {
     if (node.type !== T.MemberExpression || memberName(node) !== name || !owner) return;
-    if (!isUseHeard(node)) heard = false;
+    if (!mayFailAt(situation, node)) heard = false;
   });
   return heard;
+}
+
+/** Whether a function may begin to fail where it is used: somebody hears of it, and nothing is left undone for it. */
+const mayFailAt = (situation: Situation, use: TSESTree.Node): boolean =>
+  isUseHeard(use) && !(isCalled(use) && disturbsCleanup(situation, use));
+
+/** How programs give back what they hold. */
+const RELEASING = /^(release\w*|unlock|close|end|disconnect|clear(Timeout|Interval))$/;
+
+/** Whether a new error at a node would skip the release of something behind it, or, in a `finally`, replace another error. */
+export function disturbsCleanup({ sourceCode }: Situation, node: TSESTree.Node): boolean {
+  const releases = (statement: TSESTree.Node): boolean =>
+    someNode(
+      statement,
+      sourceCode.visitorKeys,
+      (at) => at.type === T.CallExpression && RELEASING.test(spelledPath(at.callee).at(-1) ?? ''),
+    );
+  for (let at = node; at.parent && !isFunction(at); at = at.parent) {
+    const { parent, range } = at;
+    if (parent.type === T.TryStatement && parent.finalizer === at) return true;
+    if (parent.type === T.TryStatement && parent.block === at && parent.handler) return false;
+    if (
+      parent.type === T.BlockStatement &&
+      parent.body.some((next) => next.range[0] >= range[1] && releases(next))
+    )
+      return true;
+  }
+  return false;
 }
 
 /** Whether a use of a function leaves its promise to somebody. */

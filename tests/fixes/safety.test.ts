@@ -293,8 +293,13 @@ describe('adding one to an offset', () => {
     ${inTransaction(work, '{ message }')}`;
 
   itFixesOnly('require-next-offset', program, {
-    safe: [[`await at(tx, message.offset);`], [`await at(tx, 0, message);`, `message.offset + 1`]],
+    safe: [
+      [`await at(tx, message.offset);`],
+      [`await at(tx, 0, message);`, `message.offset + 1`],
+      [`await at(tx, o.messages[o.messages.length - 1].offset);`],
+    ],
     unsafe: [
+      [`await at(tx, o.messages[0].offset);`],
       [`if (o.a) await at(tx, message.offset); else await at(tx, String(BigInt(message.offset) + 1n));`],
       [`await at(tx, o.a ? message.offset : o.next);`],
       [`let p = message.offset; if (o.a) p = o.next; await at(tx, p);`],
@@ -318,7 +323,11 @@ describe('throwing what was swallowed', () => {
     ${use}`;
 
   itFixesOnly('require-application-recoverable-path', program, {
-    safe: [[`export { place };`, `console.info(m);`], [`export const h = library.wrap(place);`]],
+    safe: [
+      [`export { place };`, `console.info(m);`],
+      [`export const h = library.wrap(place);`],
+      [`export async function h(m, lock) { try { await place(m); } finally { lock.release(); } }`],
+    ],
     unsafe: [
       [`library.app.post('/', place);`],
       [`library.socket.onmessage = place;`],
@@ -326,6 +335,22 @@ describe('throwing what was swallowed', () => {
       [`export function h(m) { m.ok && place(m); }`],
       [`library.app.post('/', async (q, r) => { await place(q); r.end(); });`],
       [`export { place };`, `await library.notify(m);`],
+      [`export async function h(m, lock) { await place(m); lock.release(); }`],
+      [`export async function h(m) { try { await library.work(); } finally { await place(m); } }`],
     ],
+  });
+});
+
+describe('waiting for a commit', () => {
+  const program = (behind: string): string => `${KAFKAJS}
+    export async function run(lock) {
+      const tx = await producer.transaction();
+      tx.commit();
+      ${behind}
+    }`;
+
+  itFixesOnly('no-floating-transaction-call', program, {
+    safe: [[`console.info('committed');`]],
+    unsafe: [[`lock.release();`]],
   });
 });
