@@ -138,12 +138,24 @@ export const MUTANTS = [
     ],
     ['an endless loop loses no error', 'for (const s of seen.values()) swallowed(it, s, state);', ''],
   ]),
-  ...inFile('flow/statements.ts', [
+  ...inFile('flow/reunion.ts', [
     [
       'what a text has told matters for ever',
       'left.splice(at, 1);\n    return both;',
       'left.splice(at, 1);\n    return one;',
     ],
+    [
+      'ways that are joined keep the rows of one',
+      'mask: ours.mask | theirs.mask',
+      'mask: ours.mask & theirs.mask',
+    ],
+    [
+      'ways that assume otherwise stay apart',
+      "if (kind === 'assumption') return state.withoutFact(kind, id);",
+      '',
+    ],
+  ]),
+  ...inFile('flow/statements.ts', [
     [
       'a case falls through to no other',
       'for (const clause of node.cases.slice(from)) {',
@@ -349,7 +361,7 @@ export const MUTANTS = [
     ['what a helper gives back stays its own', 'after = handedToCaller(after, fn, node, value);', ''],
   ]),
   ...inFile('flow/loops.ts', [
-    ['a list of any number is gone through once', 'severalOf(o.value, known, id)', 'known'],
+    ['a list of any number is gone through once', 'severalOf(from, known, id)', 'known'],
   ]),
   ...inFile('flow/instances.ts', [
     ['decorators make nothing', 'made.node === value ? undefined : made', 'undefined'],
@@ -478,7 +490,7 @@ export const MUTANTS = [
     ['the first of any number may be none', '(!value.many || value.items.length > 0)', '!value.many'],
   ]),
   ...inFile('flow/results.ts', [
-    ['code out of view always throws', '&& isAsked(it, parent)', '&& false'],
+    ['code out of view always throws', 'return isAsked(it, parent)', 'return false'],
     [
       'a pair says the value first',
       "first === 'error' ? [error, result]",

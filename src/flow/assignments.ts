@@ -62,13 +62,13 @@ export function counted(
   node: TSESTree.UpdateExpression | TSESTree.AssignmentExpression,
   value: Value,
 ): Value {
+  const target = node.type === T.UpdateExpression ? node.argument : node.left;
   const counts =
     value.kind === 'native' ||
     (value.kind === 'literal' && typeof value.value === 'number' && value.value >= 0);
-  if (node.operator !== '--' && counts && (countsHandled(it, node) || countsResults(it, node)))
+  if (node.operator !== '--' && counts && (countsHandled(it, node) || countsResults(it, node, target)))
     return native('positive', [literal(1)]);
   if (value.kind === 'native' && value.name === 'positive' && node.operator !== '--') return value;
-  const target = node.type === T.UpdateExpression ? node.argument : node.left;
   return unknown(`count(${it.idOf(target)})`, variesOf(value));
 }
 
@@ -108,10 +108,12 @@ function countsHandled(it: Interpreter, step: TSESTree.Node): boolean {
   return handler !== undefined && !it.loops.some((loop) => contains(loop, step) && !contains(loop, handler));
 }
 
-/** Whether a step is taken for some of the results of a `Promise.allSettled`, on a condition. */
-function countsResults(it: Interpreter, { parent: statement }: TSESTree.Node): boolean {
+/** Whether a step is taken for some of the results of a `Promise.allSettled`: on a condition, or under a key, `counts[status]++`. */
+function countsResults(it: Interpreter, step: TSESTree.Node, counter: TSESTree.Node): boolean {
+  const { parent: statement } = step;
   const branch = statement?.parent?.type === T.BlockStatement ? statement.parent : statement;
-  return it.settledBy.size > 0 && it.turns.length > 0 && branch?.parent?.type === T.IfStatement;
+  const isChosen = counter.type === T.MemberExpression && counter.computed;
+  return it.settledBy.size > 0 && it.turns.length > 0 && (isChosen || branch?.parent?.type === T.IfStatement);
 }
 
 /**

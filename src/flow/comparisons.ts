@@ -1,6 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { apiMemberOf } from '../model/api.js';
 import { isCount, mirrored } from '../model/counters.js';
+import { isNewError } from '../model/own-errors.js';
 import { memberName, unwrapped, type ClassNode, spelledPath } from '../model/syntax.js';
 import {
   type Value,
@@ -13,6 +14,7 @@ import {
   variesOf,
   errorField,
   holdsOf,
+  isMessage,
 } from '../model/value.js';
 import { isCanonicalName } from '../taxonomy/index.js';
 import { OPPOSITES, comparisonText, countTest } from './asked.js';
@@ -218,6 +220,7 @@ export function equal(
     return [valued(state, literal(left.value === right.value))];
   }
   if (areNamedConstants(it, left, right)) return [valued(state, literal(textOf(left) === textOf(right)))];
+  if (isMessage(left) && isOwnMessage(it, right)) return [valued(state, literal(false))];
   if (isOwnName(left) && right.kind === 'literal' && !isStandardName(right.value))
     return [valued(state, literal(false))];
   if (
@@ -240,6 +243,11 @@ export function equal(
     valued(state, unknown(comparisonText(left, right), union(variesOf(left), variesOf(right)), [], judged)),
   ];
 }
+
+/** Whether a value is a text that the file gives to errors of its own: no error of a client has it. */
+const isOwnMessage = ({ origins }: Interpreter, value: Value): boolean =>
+  value.kind === 'literal' &&
+  origins.index.names.get(String(value.value))?.some(({ parent }) => parent && isNewError(parent)) === true;
 
 /** Whether a value is a transaction that was begun on this way and given to nobody, so that another value is not it. */
 function isOwnHandle(state: State, value: Value, other: Value): boolean {

@@ -1,5 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { spellingsOf } from '../clients/index.js';
+import { shapeOf } from '../model/api.js';
 import { someNode } from '../model/bindings.js';
 import type { Origins } from '../model/origins.js';
 import {
@@ -46,7 +47,8 @@ function isOnlyRead(it: Interpreter, { node, property, spelling }: TestRecord): 
 export function deadTests(it: Interpreter): void {
   for (const test of it.tests.values()) {
     if (test.everTrue || it.metByDefault.has(test.node)) continue;
-    const isIncomplete = it.exhausted || it.leftOut || it.askedOfHolders.has(test.node);
+    const isIncomplete =
+      it.exhausted || it.leftOut || it.askedOfHolders.has(test.node) || isSharedWithConsumer(it, test);
     if (isIncomplete && !isForeignName(test)) continue;
     const [source] = test.sources;
     if (!source?.table || isSpareGuard(test) || isOnlyRead(it, test)) continue;
@@ -94,17 +96,38 @@ const isForProducer = ({ origins }: Interpreter, { property, spelling, isConstan
   !(OF_GROUP.test(spelling) && origins.index.names.has('heartbeat'));
 
 /** Whether the error of something else than the client can come to a test. */
-function isAskedOfOthers({ askedOfUnseen, origins, entered }: Interpreter, { node }: TestRecord): boolean {
+function isAskedOfOthers(it: Interpreter, { node }: TestRecord): boolean {
+  const { askedOfUnseen, origins } = it;
   if (askedOfUnseen.has(node)) return true;
   if (catchesOwnWork(origins, enclosingFunction(node))) return true;
   const fn = askedBy(node);
   if (!fn || origins.isNamedCallback(fn)) return false;
-  const calls = origins.callsOf(fn);
-  if (!calls) return true;
-  return calls.some((call) => {
-    for (let at = enclosingFunction(call); at; at = enclosingFunction(at)) if (!entered.has(at)) return true;
-    return false;
-  });
+  return origins.callsOf(fn)?.some((call) => isNeverExecuted(it, call)) ?? true;
+}
+
+/** Whether a function that was not entered stands around a node. */
+function isNeverExecuted({ entered }: Interpreter, node: TSESTree.Node): boolean {
+  for (let at = enclosingFunction(node); at; at = enclosingFunction(at)) if (!entered.has(at)) return true;
+  return false;
+}
+
+/** Whether a test stands in a predicate that is also asked where a consumer has failed, whose errors are the same client's. */
+function isSharedWithConsumer(it: Interpreter, { node, missing }: TestRecord): boolean {
+  const fn = missing ? undefined : askedBy(node);
+  const isOfConsumer = (call: TSESTree.Node): boolean => {
+    const around = enclosingFunction(call);
+    const code = around?.parent.type === T.CallExpression ? around.parent : around;
+    return (
+      code !== undefined &&
+      someNode(code, it.sourceCode.visitorKeys, (at) => {
+        const value = at.type === T.MemberExpression ? it.origins.valueOf(at.object) : undefined;
+        return value?.kind === 'api' && shapeOf(value).kind === 'consumer';
+      })
+    );
+  };
+  return (
+    (fn && it.origins.callsOf(fn))?.some((call) => isNeverExecuted(it, call) && isOfConsumer(call)) === true
+  );
 }
 
 /** The function of a name of its own that is given the error which a test asks: none where a handler asks what it has caught. */

@@ -130,8 +130,13 @@ function allSimple(
 }
 
 function templateOf(it: Interpreter, node: TSESTree.TemplateLiteral, values: readonly Value[]): Value {
-  return values.length === 0
-    ? literal(node.quasis[0]?.value.cooked ?? '', { node })
+  const texts = flatMapped(values, (one) =>
+    one.kind === 'literal' && typeof one.value === 'string' && variesOf(one).length === 0 ? [one.value] : [],
+  );
+  return texts.length === values.length
+    ? literal(node.quasis.map(({ value }, at) => `${value.cooked ?? ''}${texts[at] ?? ''}`).join(''), {
+        node,
+      })
     : composed(it, '`', values, node.quasis.map(({ value }) => value.raw).join('$'));
 }
 
@@ -190,8 +195,10 @@ export function evaluate(it: Interpreter, node: TSESTree.Node, state: State): re
         // A rejection ends the way that it is on, and no other.
         if (value.kind !== 'promise' || value.fulfilled)
           generator?.yields?.values.push(fresh ? { ...value, fresh } : value);
+        // What a handler yields is its answer, as what it returns is.
+        const answered = it.tell(s, it.handledInFrame, 'hands-on', node);
         const settled =
-          value.kind === 'promise' ? awaited(it, s, value) : [valued(escape(it, s, value), value)];
+          value.kind === 'promise' ? awaited(it, s, value) : [valued(escape(it, answered, value), value)];
         return chain(settled, (after) => {
           generator?.yields?.waiting.push(after);
           return [valued(after, unknown(`yield@${it.idOf(node)}`, it.turns))];

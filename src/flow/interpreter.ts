@@ -10,6 +10,7 @@ import type { Courses, StepKind } from './courses.js';
 import type { ErrorSource } from './errors.js';
 import { Findings } from './finding.js';
 import type { Counting } from './last-turn.js';
+import { flatMapped } from './outcome.js';
 import { created } from './producers.js';
 import { surfaced } from './promises.js';
 import type { Executions } from './repeats.js';
@@ -254,6 +255,11 @@ export class Interpreter {
     for (const { errors } of this.handling) all = union(all, errors);
     for (const { id, fact } of state.facts) if (fact.is === 'error' && fact.lent) all = union(all, [id]);
     return all;
+  }
+
+  /** The errors that handlers of the function being executed have. */
+  get handledInFrame(): readonly string[] {
+    return flatMapped(this.handling.slice(this.frame.handlers), ({ errors }) => errors);
   }
 
   /** The errors in hand that nobody has been told of. */

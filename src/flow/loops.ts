@@ -7,6 +7,7 @@ import {
   changingWith,
   holdsOf,
   list,
+  partsOfObject,
   textOf,
   undefinedValue,
   union,
@@ -148,7 +149,11 @@ export function loop(it: Interpreter, node: LoopNode, before: State): readonly O
           ? it.seen.derived(
               unknown(
                 `each(${textOf(from)})`,
-                union(variesOf(from), [id]),
+                // A stream goes on where it was left.
+                union(
+                  variesOf(from),
+                  node.type === T.ForOfStatement && node.await ? it.turns.toSorted() : [id],
+                ),
                 holdsOf(from.kind === 'list' ? item : from),
               ),
               'each',
@@ -227,18 +232,16 @@ export function loop(it: Interpreter, node: LoopNode, before: State): readonly O
         value.kind === 'promise' ? awaited(it, s, value) : [valued(s, value)],
       );
       for (const o of given) {
-        const known =
-          node.type === T.ForOfStatement && o.value.kind === 'list' && !isEndless(o.value)
-            ? o.value.items
-            : [];
+        const from = node.type === T.ForInStatement ? keysOf(o.value) : o.value;
+        const known = from.kind === 'list' && !isEndless(from) ? from.items : [];
         if (isEndless(o.value)) it.unbounded.add(node);
         if (o.how !== 'value') {
           outcomes.push(o);
           continue;
         }
         const begun = goingThrough(o.state, node, o.value);
-        if (known.length > 0 && known.length <= 8) through(begun, severalOf(o.value, known, id), o.value);
-        else enter(begun, node.type === T.ForInStatement ? unknown(`keys(${textOf(o.value)})`) : o.value);
+        if (known.length > 0 && known.length <= 8) through(begun, severalOf(from, known, id), from);
+        else enter(begun, from);
       }
     } else enter(state, undefined);
   } finally {
@@ -269,6 +272,11 @@ function positionsOf(
     return undefined;
   return items.items.map((_, position) => literal(position));
 }
+
+/** What a `for...in` goes through. */
+const keysOf = (of: Value): Value =>
+  (of.kind === 'object' && !of.open && of.fields.size > 0 ? partsOfObject('Object.keys', of) : undefined) ??
+  unknown(`keys(${textOf(of)})`);
 
 const isEndless = (from: Value): boolean => from.kind === 'list' && from.endless === true;
 

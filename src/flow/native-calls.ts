@@ -13,6 +13,7 @@ import {
   literal,
   native,
   object,
+  objectOfPairs,
   partsOfObject,
   promise,
   textOf,
@@ -28,6 +29,7 @@ import { branch } from './conditions.js';
 import { foundBy, isOfType } from './error-tests.js';
 import type { Interpreter } from './interpreter.js';
 import { received } from './handlers.js';
+import { fieldOf } from './instances.js';
 import { iterate } from './iteration.js';
 import { callList } from './list-calls.js';
 import { observe } from './observables.js';
@@ -211,7 +213,7 @@ export function callNative(
       if (first && first.kind !== 'object')
         return [
           valued(
-            args.slice(1).reduce((s, arg) => escape(it, s, arg), state),
+            args.slice(1).reduce((s, arg) => assignedAll(escape(it, s, arg), first, arg), state),
             first,
           ),
         ];
@@ -221,6 +223,11 @@ export function callNative(
     case 'Object.entries': {
       const parts = first && partsOfObject(name, first);
       if (parts) return [valued(state, parts)];
+      break;
+    }
+    case 'Object.fromEntries': {
+      const made = first?.kind === 'list' ? objectOfPairs(first) : undefined;
+      if (made) return [valued(state, made)];
       break;
     }
     case 'Array.from':
@@ -291,6 +298,15 @@ export function callNative(
   }
   return opaque(it, state, unknown(name), args, node, owner);
 }
+
+/** The state after `Object.assign` has given an instance the fields of an object. */
+const assignedAll = (state: State, to: Value, from: Value): State =>
+  to.kind === 'instance' && from.kind === 'object' && !from.open
+    ? [...from.fields].reduce(
+        (s, [name, value]) => s.withFact(fieldOf(to, name), { is: 'cell', value }),
+        state,
+      )
+    : state;
 
 /** `Object.assign`: gives the first object with what the others have, and leaves it in the variable that it is read from. */
 function merging(

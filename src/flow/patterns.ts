@@ -5,6 +5,7 @@ import { memberName, staticName, unwrapped } from '../model/syntax.js';
 import {
   type ListValue,
   type Value,
+  func,
   growing,
   holdsOf,
   list,
@@ -22,12 +23,15 @@ import { keptOn } from './contexts.js';
 import { flaggedIn } from './dependence.js';
 import { presenceOf } from './error-tests.js';
 import { evaluate } from './expressions.js';
+import { callFunction } from './functions.js';
 import type { Interpreter, Variable } from './interpreter.js';
 import { withItem } from './list-calls.js';
 import { member } from './members.js';
 import { type Outcome, chain, valued } from './outcome.js';
+import { redirected } from './records.js';
+import { isFailureStatus, takenErrors } from './replies.js';
 import type { State } from './state.js';
-import { escape, isFailureStatus } from './unseen-calls.js';
+import { escape, judgedIn } from './unseen-calls.js';
 
 /** Gives a value to a pattern or target. */
 export function bind(it: Interpreter, target: TSESTree.Node, value: Value, state: State): readonly Outcome[] {
@@ -89,7 +93,7 @@ export function bind(it: Interpreter, target: TSESTree.Node, value: Value, state
             : value.kind === 'list' && (!value.many || value.items.length > 0)
               ? ((value.many ? value.items[0] : value.items[index]) ?? undefinedValue)
               : it.seen.derived(
-                  unknown(`${textOf(value)}[${index}]`, variesOf(value), holdsOf(value)),
+                  unknown(`${textOf(value)}[${index}]`, variesOf(value), holdsOf(value), judgedIn(value)),
                   '[]',
                   value,
                 );
@@ -109,43 +113,66 @@ export function bind(it: Interpreter, target: TSESTree.Node, value: Value, state
           : [valued(s, value)];
       });
     }
-    case T.MemberExpression: {
+    case T.MemberExpression:
       return chain(evaluate(it, target.object, state), (s, owner) => {
         const name = memberName(target);
-        if (owner.kind === 'instance') {
-          const kept = (at: State, field: string): readonly Outcome[] => [
-            valued(setField(escape(it, at, value, 'field'), owner.id, field, value), value),
-          ];
-          if (name !== undefined) return kept(s, name);
-          return chain(evaluate(it, target.property, s), (after, key) =>
-            key.kind === 'literal' && variesOf(key).length === 0
-              ? kept(after, String(key.value))
-              : [valued(escape(it, after, value), value)],
+        const setter =
+          owner.kind === 'instance' && name !== undefined && it.origins.methodOf(owner.node, name, 'set');
+        if (setter)
+          return callFunction(
+            it,
+            s,
+            func(setter.node, it.idOf(setter.node), { self: owner }),
+            [value],
+            target,
           );
-        }
-        if (owner.kind === 'list' && name === 'length' && truthOf(value) === false)
-          return [valued(storedIn(it, s, placesOf(it, target.object), list([], false)), value)];
-        const changed = changedInVariable(it, s, target, owner, value);
-        if (changed) return [valued(changed, value)];
-        const put = underKey(owner, value);
-        const after = put && withItem(it, s, target.object, owner, put);
-        if (after) return [valued(after, value)];
-        if (name === 'exitCode')
-          return [
-            valued(it.tell(s, [...it.inHand(s), ...flaggedIn(it, s, target.parent)], 'exits', target), value),
-          ];
-        if (name !== undefined && isFailureStatus(name, [value]))
-          return [valued(it.tell(s, it.inHand(s), 'hands-on', target), value)];
-        if (owner.kind === 'unknown' && name !== undefined)
-          return [valued(keptOn(escape(it, s, value), owner, name, value), value)];
-        const known =
-          owner.kind === 'object' && name !== undefined ? storedIn(it, s, placesOf(it, target), value) : s;
-        return [valued(escape(it, known, value), value)];
+        // An object that has nothing yet is filled key by key.
+        const hasNames = owner.kind === 'instance' || (owner.kind === 'object' && owner.fields.size > 0);
+        if (name !== undefined || !hasNames)
+          return [valued(written(it, s, target, owner, name, value), value)];
+        return chain(evaluate(it, target.property, s), (after, key) => {
+          const known = key.kind === 'literal' && variesOf(key).length === 0 ? String(key.value) : undefined;
+          return [valued(written(it, after, target, owner, known, value), value)];
+        });
       });
-    }
     default:
       return [valued(escape(it, state, value), value)];
   }
+}
+
+/** The state after a member of a value was assigned; `name` is undefined where the key is not known. */
+function written(
+  it: Interpreter,
+  state: State,
+  target: TSESTree.MemberExpression,
+  owner: Value,
+  name: string | undefined,
+  value: Value,
+): State {
+  if (owner.kind === 'instance')
+    return name === undefined
+      ? escape(it, state, value)
+      : setField(escape(it, state, value, 'field'), owner.id, name, value);
+  if (owner.kind === 'list' && name === 'length' && truthOf(value) === false)
+    return storedIn(it, state, placesOf(it, target.object), list([], false));
+  const other = name === 'topic' && it.inHand(state).length > 0 ? redirected(owner, value) : undefined;
+  if (other) return storedIn(it, state, placesOf(it, target.object), other);
+  const changed = changedInVariable(it, state, target, owner, name, value);
+  if (changed) return changed;
+  const put = underKey(owner, value);
+  const after = put && withItem(it, state, target.object, owner, put);
+  if (after) return after;
+  if (name === undefined) return escape(it, state, value);
+  if (name === 'exitCode')
+    return it.tell(state, [...it.inHand(state), ...flaggedIn(it, state, target.parent)], 'exits', target);
+  if (isFailureStatus(name, [value]))
+    return it.tell(state, [...it.inHand(state), ...takenErrors(state)], 'hands-on', target);
+  if (owner.kind === 'unknown') return keptOn(escape(it, state, value), owner, name, value);
+  return escape(
+    it,
+    owner.kind === 'object' ? storedIn(it, state, placesOf(it, target), value) : state,
+    value,
+  );
 }
 
 /** Whether a default is a producer or makes one: what is given in its place does the same. */
@@ -158,13 +185,13 @@ function changedInVariable(
   state: State,
   target: TSESTree.MemberExpression,
   owner: Value,
+  name: string | undefined,
   value: Value,
 ): State | undefined {
   const { bindings } = it.origins;
   const variable = bindings.variableOf(unwrapped(target.object));
   if (!variable || (owner.kind !== 'object' && owner.kind !== 'list')) return undefined;
   const places = placesOf(it, target.object);
-  const name = memberName(target);
   // A step that the program has come to is what it says there, whoever else may say another one later.
   const isStep = value.kind === 'literal' && typeof value.value === 'string';
   if (owner.kind === 'object' && name !== undefined && (state.get(variable) || isStep)) {

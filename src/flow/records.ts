@@ -47,5 +47,14 @@ function without(value: Value, isLeftOut: (name: string) => boolean, depth: numb
   );
 }
 
+/** Records that were given another topic, and so are other records; undefined for what is none. */
+export function redirected(records: Value, topic: Value): Value | undefined {
+  const text = `${textOf(records)}>${textOf(topic)}`;
+  if (records.kind === 'unknown') return unknown(text, records.varies, records.holds);
+  return records.kind === 'object'
+    ? object(text, new Map(records.fields).set('topic', topic), records.open, records.varies)
+    : undefined;
+}
+
 /** A text without the turns with which its values change. */
 export const ofItems = (text: string): string => text.replaceAll(/\|[\d,]+\|/g, '||');

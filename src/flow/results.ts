@@ -1,5 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { memberName, staticName, wrapped } from '../model/syntax.js';
+import { enclosingFunction, memberName, spelledPath, staticName, wrapped } from '../model/syntax.js';
 import {
   type Value,
   errorsIn,
@@ -47,13 +47,25 @@ const flat = ({ fulfilled, value, owes }: PromiseValue): PromiseValue =>
 const OUTCOME =
   /^(ok|success|succeeded|successful|failed|failure|error|err|errors|isOk|isErr|isError|isSuccess|isFailure|isLeft|isRight|match|fold|mapErr|mapLeft|orElse|unwrapOr|getOrElse)$/;
 
+/** How many results are searched for one that has failed. */
+const SEARCH = /^(find|findIndex|some|every|filter)$/;
+
 /**
  * Whether whoever waits for a call asks what it gives how it went, and so takes it for one that gives its errors instead of throwing
  * them: `const [error] = await to(...)`, `const { ok } = await attempt(...)`, `(await attempt(...)).error`.
  */
 export function asksHowItWent(it: Interpreter, call: TSESTree.Node): boolean {
   const { parent } = wrapped(call);
-  return parent?.type === T.AwaitExpression && isAsked(it, parent);
+  if (parent?.type === T.AwaitExpression) return isAsked(it, parent);
+  // One of many: `await Promise.all(rows.map((row) => to(...)))`.
+  const fn = parent?.type === T.ReturnStatement ? enclosingFunction(parent) : parent;
+  const many = fn?.type === T.ArrowFunctionExpression ? fn.parent : parent;
+  const all = many?.parent;
+  return (
+    all?.type === T.CallExpression &&
+    spelledPath(all.callee).join() === 'Promise,all' &&
+    asksHowItWent(it, all)
+  );
 }
 
 /** Whether a result is tested, or taken apart as an outcome, where it stands or under the name that it gets there. */
@@ -61,7 +73,8 @@ function isAsked(it: Interpreter, result: TSESTree.Node, isNamed = false): boole
   const node = wrapped(result);
   const { parent } = node;
   if (it.origins.index.conditions.some((test) => contains(test, node))) return true;
-  if (parent?.type === T.MemberExpression) return OUTCOME.test(memberName(parent) ?? '');
+  if (parent?.type === T.MemberExpression)
+    return [OUTCOME, SEARCH].some((names) => names.test(memberName(parent) ?? ''));
   const target =
     parent?.type === T.VariableDeclarator
       ? parent.id

@@ -238,9 +238,7 @@ export function returning(
   before: State,
   at: TSESTree.Node,
 ): readonly Outcome[] {
-  const handled = it.handling
-    .slice(it.frame.handlers)
-    .flatMap(({ errors }) => errors.filter((id) => it.sourceOf(id)?.table));
+  const handled = it.handledInFrame.filter((id) => it.sourceOf(id)?.table);
   return traced(it, expression, before).map((outcome) => {
     const { how, state, value } = outcome;
     if (how !== 'value') return outcome;
@@ -260,7 +258,6 @@ function tellingOf({ text, varies, holds, judged }: Unknown, errors: readonly st
 /** A handler that gives its caller a value has told it something. */
 function told(it: Interpreter, state: State, value: Value, node: TSESTree.Node): State {
   if (it.frame.ignored) return state;
-  const from = it.frame.handlers;
   if (value.kind === 'nil' && value.value === undefined) return state;
   if (value.kind === 'native' && /^rxjs\.source:(EMPTY|of)$/.test(value.name))
     return told(it, state, value.args[0] ?? undefinedValue, node);
@@ -269,12 +266,11 @@ function told(it: Interpreter, state: State, value: Value, node: TSESTree.Node):
     if (!fulfilled || (inner.kind === 'nil' && inner.value === undefined)) return state;
   }
   const given = errorsIn(value);
-  const handled = it.handling.slice(from).flatMap(({ errors }) => errors);
   const lent = it
     .inHand(state)
     .filter((id) => state.fact('error', id)?.lent === true && !isCallers(it, state, id));
   let next = it.tell(state, flaggedIn(it, state, node), 'returns', node);
-  for (const id of new Set([...handled, ...lent]))
+  for (const id of new Set([...it.handledInFrame, ...lent]))
     next = given.includes(id) && it.frames.length > 1 ? lend(next, id) : it.tell(next, [id], 'returns', node);
   return next;
 }

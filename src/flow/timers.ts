@@ -1,4 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { someNode } from '../model/bindings.js';
+import { isNewError } from '../model/own-errors.js';
 import { spelledPath } from '../model/syntax.js';
 import { type Value, holdsOf, unknown, errorsIn } from '../model/value.js';
 import { callOwn, taken } from './calls.js';
@@ -49,6 +51,9 @@ export function callLater(
   // What waits for something else as well may get that in time.
   if (outcomes.some((o) => isFlag || hasTimedOut(state, o.state)))
     return merged([valued(state, timer), ...outcomes]);
+  // Once a deadline has told a callback of its error, nobody is left to hear of another one.
+  if (it.handling.length === 0 && it.calls === calls && makesError(it, first.node))
+    return [valued(state, timer)];
   if (outcomes.length > 0) return outcomes;
   const escaped = given.reduce<State>((s, a) => escape(it, s, a), escape(it, state, first));
   const handled = it.inHand(escaped);
@@ -67,6 +72,9 @@ const hasTimedOut = (before: State, after: State): boolean =>
         errorsIn(value).length === 0 &&
         !before.fact('cell', id),
     );
+
+const makesError = ({ sourceCode }: Interpreter, fn: TSESTree.Node): boolean =>
+  someNode(fn, sourceCode.visitorKeys, isNewError);
 
 const isKept = ({ parent }: TSESTree.Node): boolean =>
   parent?.type === T.VariableDeclarator || parent?.type === T.AssignmentExpression;

@@ -1,7 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { isWritten, isMutator } from '../model/bindings.js';
-import { wrappedIn } from '../model/indirect.js';
-import { remediesIn, isRemediedOn } from '../model/recovery.js';
+import { functionsBehind } from '../model/indirect.js';
+import { remediesIn, isRemediedOn, isShutdownSignal } from '../model/recovery.js';
 import {
   isRecorder,
   isRescue,
@@ -37,7 +37,6 @@ import {
   truthOf,
 } from '../model/value.js';
 import { sourceOf } from './aliases.js';
-import { emptinessTest } from './asked.js';
 import { calledBack } from './calls.js';
 import { isOwnError } from './comparisons.js';
 import { someOrNone, countsOf } from './conditions.js';
@@ -48,6 +47,7 @@ import { iterate, iterators } from './iteration.js';
 import { type Outcome, merged, thrown, valued } from './outcome.js';
 import { givenBack, abandoned } from './producers.js';
 import { heldOpen, settled, surfaced } from './promises.js';
+import { repliesFailure, takenErrors } from './replies.js';
 import { asksHowItWent } from './results.js';
 import { shortened } from './rounds.js';
 import type { State } from './state.js';
@@ -326,7 +326,7 @@ export function opaque(
   next = leftToRemedy(
     it,
     next,
-    it.handling.length > 0 ? [...functions, ...wrappedIn(it.origins, node.callee)] : functions,
+    it.handling.length > 0 ? [...functions, ...functionsBehind(it.origins, node.callee)] : functions,
     node,
   );
   // What was made of an error does something with it: `await new Failure({ error }).save()`.
@@ -399,7 +399,8 @@ export function opaque(
     return iteratedUnseen(it, next, owner, name, step, args, node);
   }
   if (functions.length === 0) return merged([valued(next, result), ...fails]);
-  const deferred = isLater(name);
+  // `once(fn)` names no event: it makes another function.
+  const deferred = isLater(name) && !(name === 'once' && args.length === 1);
   if (deferred) for (const fn of functions) it.calledLater.add(fn.node);
   // A function that works on a transaction that is open here is called here; any other is an entry of its own.
   const inline = functions.filter((fn) => touchesOpen(it, next, fn));
@@ -467,13 +468,15 @@ function handedOver(
   if (
     errors.length > 0 &&
     (isRescue(path, it.settings) ||
-      isFailureStatus(name, args) ||
-      isToldWhether(it, next, node) ||
+      isShutdownSignal(it.origins, node.callee) ||
       (name === 'emit' && args[0]?.kind === 'literal' && isRemediedOn(it.origins, String(args[0].value))) ||
-      (args.some(isNewError) && errorsGiven(it, state, args).length === 0))
+      (args.some(isMadeError) && errorsGiven(it, state, args).length === 0))
   )
     next = it.tell(next, errors, 'hands-on', node);
-  return next;
+  const taken = union(errors, takenErrors(next));
+  return taken.length > 0 && repliesFailure(it, next, node, args)
+    ? it.tell(next, taken, 'hands-on', node)
+    : next;
 }
 
 /** Calls `map` or one of its kin on what is not known, as on a list with items and on one without. */
@@ -638,28 +641,8 @@ export function judging(state: State, errors: readonly string[]): State {
   return next;
 }
 
-/** Whether a method or a field of a response is given an HTTP status that says that the request has failed. */
-export const isFailureStatus = (name: string, args: readonly Value[]): boolean =>
-  /^(status|statusCode|sendStatus|code|writeHead|setStatus|throw)$/.test(name) &&
-  args.some((a) =>
-    a.kind === 'literal'
-      ? typeof a.value === 'number' && a.value >= 400
-      : /\.(INTERNAL_SERVER_ERROR|BAD_GATEWAY|SERVICE_UNAVAILABLE|GATEWAY_TIMEOUT)$/.test(textOf(a)),
-  );
-
-/** Whether a call is told if there was an error: `done(!error)`, `done(error === null)`. */
-function isToldWhether(it: Interpreter, state: State, call: CallNode): boolean {
-  return call.arguments.some((argument) => {
-    let asked = it.origins.bindings.spelledOut(argument);
-    if (asked.type === T.Identifier) return false;
-    while (asked.type === T.UnaryExpression && asked.operator === '!') asked = asked.argument;
-    const variable = it.origins.bindings.variableOf(emptinessTest(asked)?.of ?? asked);
-    return variable !== undefined && state.get(variable)?.kind === 'error';
-  });
-}
-
 /** Who is given an error that the handler has made hears of the failure, as who catches one does. */
-const isNewError = (value: Value): boolean =>
+const isMadeError = (value: Value): boolean =>
   isOwnError(value) || (value.kind === 'unknown' && /^new [\w.]*(Error|Exception)\(/.test(value.text));
 
 /** Whether a function works on a transaction that is open now: it, or a function that it calls, has it or its producer. */

@@ -1,6 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { oncePer } from '../memo.js';
 import { shapeOf } from './api.js';
+import { walk } from './bindings.js';
 import type { Origins } from './origins.js';
 import { isSamePlace, memberName, spelledPath, unwrapped, type FunctionNode } from './syntax.js';
 import { list, native, promise, type Value } from './value.js';
@@ -96,8 +97,28 @@ function rootOf(origins: Origins, place: TSESTree.Node): object | undefined {
   return origins.constructorAround(node) ?? outermost;
 }
 
-/** The functions of the file of which something out of view has made a callee: `renew = debounce(() => ...)`. */
-export function wrappedIn(origins: Origins, callee: TSESTree.Node): readonly Value[] {
+/** The functions of the file that a callee may stand for, where the analysis does not follow how. */
+export const functionsBehind = (origins: Origins, callee: TSESTree.Node): readonly Value[] =>
+  [...wrappedIn(origins, callee), ...listedWith(origins, callee)].filter(({ kind }) => kind === 'function');
+
+/** What the file puts into the collection of which a callee is an item: `for (const cleanup of cleanups) cleanup()`. */
+function listedWith(origins: Origins, callee: TSESTree.Node): readonly Value[] {
+  const [definition] = origins.bindings.variableOf(callee)?.defs ?? [];
+  const around = definition?.parent?.parent ?? definition?.node.parent;
+  const collection =
+    around?.type === T.ForOfStatement
+      ? around.right
+      : around?.type === T.CallExpression
+        ? around.callee
+        : undefined;
+  const stored: Value[] = [];
+  if (collection)
+    walk(collection, origins.sourceCode.visitorKeys, (node) => stored.push(...origins.storedIn(node)));
+  return stored;
+}
+
+/** What something out of view has made a callee of: `renew = debounce(() => ...)`. */
+function wrappedIn(origins: Origins, callee: TSESTree.Node): readonly Value[] {
   const cls =
     callee.type === T.MemberExpression && callee.object.type === T.ThisExpression
       ? origins.constructorAround(callee)
@@ -108,6 +129,5 @@ export function wrappedIn(origins: Origins, callee: TSESTree.Node): readonly Val
       : [origins.bindings.spelledOut(callee)];
   return made
     .flatMap((call) => (call.type === T.CallExpression ? call.arguments : []))
-    .map((given) => origins.valueOf(given))
-    .filter(({ kind }) => kind === 'function');
+    .map((given) => origins.valueOf(given));
 }

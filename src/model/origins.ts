@@ -776,20 +776,29 @@ export class Origins {
     );
   }
 
-  /** The function that `this.name` calls, and whether it is a getter. */
-  methodOf(cls: ConstructorNode, name: string): { node: FunctionNode; getter: boolean } | undefined {
+  /** The function that `this.name` calls, where it is read or, for `set`, assigned, and whether it is a getter. */
+  methodOf(
+    cls: ConstructorNode,
+    name: string,
+    access: 'get' | 'set' = 'get',
+  ): { node: FunctionNode; getter: boolean } | undefined {
     if (isFunction(cls)) {
-      const method = this.#prototypes.get(cls)?.get(name);
+      const method = access === 'get' ? this.#prototypes.get(cls)?.get(name) : undefined;
       return method && isFunction(method) ? { node: method, getter: false } : undefined;
     }
     for (const element of cls.body.body) {
-      if (element.type !== T.MethodDefinition || element.static || element.kind === 'set') continue;
+      if (
+        element.type !== T.MethodDefinition ||
+        element.static ||
+        (element.kind === 'set') !== (access === 'set')
+      )
+        continue;
       if (staticName(element.key, element.computed) === name && isFunction(element.value)) {
         return { node: element.value, getter: element.kind === 'get' };
       }
     }
     const base = cls.superClass ? this.baseOf(cls) : undefined;
-    return base?.kind === 'class' && base.node !== cls ? this.methodOf(base.node, name) : undefined;
+    return base?.kind === 'class' && base.node !== cls ? this.methodOf(base.node, name, access) : undefined;
   }
 
   #fieldValue(cls: ConstructorNode, name: string): Value | undefined {

@@ -1,5 +1,12 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { constructorOf, staticName, unwrapped, type ClassNode, type FunctionNode } from './syntax.js';
+import {
+  constructorOf,
+  spelledPath,
+  staticName,
+  unwrapped,
+  type ClassNode,
+  type FunctionNode,
+} from './syntax.js';
 
 /** Whether a name stands where a class declares a field, or where an object gets a property that it can lend to another one. */
 export function isFieldName(node: TSESTree.Node): boolean {
@@ -58,3 +65,7 @@ function givenBy(maker: FunctionNode, name: string): number | TSESTree.Expressio
   }
   return undefined;
 }
+
+/** Whether a node makes an error, by the name of its class. */
+export const isNewError = (node: TSESTree.Node): boolean =>
+  node.type === T.NewExpression && /(Error|Exception)$/.test(spelledPath(node.callee).at(-1) ?? '');

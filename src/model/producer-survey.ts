@@ -139,6 +139,9 @@ function goesOut(origins: Origins, value: TSESTree.Node): boolean {
     case T.ObjectExpression:
     case T.ArrayExpression:
       return goesOut(origins, parent);
+    // Which of its methods are taken by computed names, and who calls them, is not followed.
+    case T.MemberExpression:
+      return parent.object === wrapped(value) && memberName(parent) === undefined;
     case T.VariableDeclarator: {
       const variable = origins.bindings.variableOf(parent.id);
       return variable !== undefined && origins.isExported(variable);

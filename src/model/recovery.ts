@@ -3,7 +3,15 @@ import { oncePer } from '../memo.js';
 import { walk } from './bindings.js';
 import { stepAt } from './counters.js';
 import type { Origins } from './origins.js';
-import { enclosingFunction, isSamePlace, memberName, wrapped, isComparison } from './syntax.js';
+import {
+  enclosingFunction,
+  isSamePlace,
+  memberName,
+  spelledPath,
+  unwrapped,
+  wrapped,
+  isComparison,
+} from './syntax.js';
 import { type Literal, truthOf, literal } from './value.js';
 
 /*
@@ -95,6 +103,21 @@ export const isRemediedOn = (origins: Origins, event: string): boolean =>
     const listener = given && origins.valueOf(given);
     return listener?.kind === 'function' && remediesIn(listener.node, origins).size > 0;
   });
+
+/** Whether a callee aborts an AbortController that outlasts the function, which tells whoever has its signal to shut down. */
+export function isShutdownSignal(origins: Origins, callee: TSESTree.Node): boolean {
+  const [name, owner = ''] = spelledPath(callee).reverse();
+  const method = unwrapped(callee);
+  if (name !== 'abort' || method.type !== T.MemberExpression) return false;
+  const { bindings } = origins;
+  const variable = bindings.variableOf(unwrapped(method.object));
+  const made = bindings.initialiserOf(variable);
+  if (!variable || made?.type !== T.NewExpression) return /controller$/i.test(owner);
+  return (
+    spelledPath(made.callee).join() === 'AbortController' &&
+    variable.scope.variableScope.block !== enclosingFunction(callee)
+  );
+}
 
 /** Where the file names the same variable or field. */
 function placesLike({ bindings, index }: Origins, place: TSESTree.Node): readonly TSESTree.Node[] {

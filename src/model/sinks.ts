@@ -7,13 +7,13 @@ import { isNamed, NO_SETTINGS, type Settings } from './settings.js';
 const levels =
   /^(log|error|warn|warning|info|debug|trace|fatal|verbose|silly|notice|critical|alert|emerg|child|http|dir|table|timeEnd)$/;
 const recorders =
-  /^(captureException|captureMessage|captureError|recordException|recordError|noticeError|trackException|trackError|logError|logException|logWarning|reportError|labels|increment|inc|dec|decrement|observe|gauge|histogram|timing|mark|setAttribute|setAttributes|setStatus|addEvent|setTag|setExtra|startTimer|countError|addBreadcrumb|emitWarning|noop)$/;
+  /^(captureException|captureMessage|captureError|recordException|recordError|noticeError|trackException|trackError|logError|logException|logWarning|reportError|labels|increment|inc|dec|decrement|observe|gauge|histogram|timing|mark|setAttribute|setAttributes|setStatus|addEvent|setTag|setExtra|startTimer|countError|addBreadcrumb|emitWarning|debuglog|noop)$/;
 const channels =
   /((?<!cata|back|dia|change|\bb)log|logger|console|stderr|stdout|sentry|bugsnag|rollbar|honeybadger|raygun|newrelic|datadog|statsd|apm|tracer|span|telemetry|metric|metrics|counter|gauge|histogram|monitor|monitoring|stats|pino|winston|bunyan|debug)s?$/i;
 const receivers =
-  /(sub|subject|subscriber|observer|controller|deferred|stream|sink|job|task|handlers?|hooks?|callbacks?|listeners?|events?|done|promise|request|response|reply|res|spinner|\$)$/i;
+  /(sub|subject|subscriber|observer|controller|deferred|stream|sink|job|task|handlers?|hooks?|callbacks?|listeners?|events?|done|promise|request|response|reply|res|spinner|program|command|node|\$)$/i;
 const bare =
-  /^(log|logger|debug|warn|info|trace|print|println|captureException|captureError|captureMessage|logError|logWarn|logWarning|logFailure|logException|recordError|recordException|reportError|debugLog|noop)$/;
+  /^(log|logger|debug|warn|info|trace|print|println|captureException|captureError|captureMessage|logError|logWarn|logWarning|logFailure|logException|recordError|recordException|reportError|debugLog|debuglog|createDebug|noop)$/;
 
 /** Whether a call, by the names it is spelled with (`this.logger.error` is `['this', 'logger', 'error']`), only writes down. */
 export function isRecorder(path: readonly string[], settings: Settings = NO_SETTINGS): boolean {
@@ -79,3 +79,13 @@ export const isForBroken = (name: string): boolean =>
   /broken|dead|defunct|failed|fenced|poison|tainted|invalid|unhealthy|quarantin|retire|discard|destroy|evict|clos(e|ing)/i.test(
     name,
   );
+
+/** Whether a method answers a request or a message, by its name in Express, Fastify, Moleculer, NATS and `worker_threads`. */
+export const isReply = (name: string): boolean => /^(json|send|reply|respond|postMessage)$/.test(name);
+
+/** Whether a method answers that a request has failed, by its name in @fastify/sensible. */
+export const isFailureReply = (name: string): boolean =>
+  /^(internalServerError|badGateway|serviceUnavailable|gatewayTimeout)$/.test(name);
+
+/** Whether a function is the one that hears how some work has ended, by its name. */
+export const isCallback = (name: string): boolean => /^(callback|cb|done|ack)$/.test(name);

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { reported } from './reports.js';
+import { KAFKAJS, itLeavesAlone, itReports } from './variations.js';
 
 /** A handler of a send and of a call that has nothing to do with Kafka, which asks something of the error. */
 const program = (other: string, asked: string): string => `
@@ -79,4 +80,26 @@ describe('an alternative', () => {
       dead('String(order)', `error.cause?.retriable || error.cause?.type === 'NOT_LEADER_FOR_PARTITION'`),
     ).toBe(1);
   });
+});
+
+describe('a predicate that a file also asks elsewhere', () => {
+  const program = (type: string, other: string): string => `${KAFKAJS}
+    const isFatal = (e) => e.type === '${type}';
+    const consumer = kafka.consumer({ groupId: 'g' });
+    ${other}, ({ payload }) => { if (isFatal(payload.error)) process.exit(1); });
+    export async function run(m) {
+      try {
+        await write(m);
+      } catch (e) {
+        if (isFatal(e)) process.exit(1);
+        throw e;
+      }
+    }`;
+  const crash = `consumer.on(consumer.events.CRASH`;
+
+  itLeavesAlone(program, [['UNKNOWN_MEMBER_ID', crash]]);
+  itReports('no-dead-error-check', program, [
+    ['PRODUCER_FENCED', crash],
+    ['UNKNOWN_MEMBER_ID', `library.bus.on('failure'`],
+  ]);
 });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { reports } from './reports.js';
+import { KAFKAJS, itLeavesAlone, itReports } from './variations.js';
 
 /** A program that gives a transaction's operations to something that gives their errors as values. */
 const program = (imports: string, work: string): string => `
@@ -99,4 +100,24 @@ describe('a library that gives a pair in the place of a promise', () => {
       expect.arrayContaining([expect.stringContaining('no-floating-transaction-call')]),
     );
   });
+});
+
+describe('many results of a wrapper out of view', () => {
+  const program = (results: string, test: string): string => `${KAFKAJS}
+    export async function run(rows) {
+      const tx = await producer.transaction();
+      const results = await Promise.all(${results});
+      if (${test}) {
+        await undo(tx);
+        throw new Error('not sent');
+      }
+      await tx.commit();
+    }`;
+  const mapped = `rows.map((row) => library.wrap(tx.send(row)))`;
+
+  itLeavesAlone(program, [
+    [mapped, `results.some(([error]) => error)`],
+    [`[library.wrap(tx.send(rows))]`, `results[0].error`],
+  ]);
+  itReports('require-transaction-end', program, [[mapped, `rows.length === 0`]]);
 });

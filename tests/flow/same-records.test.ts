@@ -1,5 +1,6 @@
-import { describe } from 'vitest';
-import { KAFKAJS, itLeavesAlone, itReports } from './variations.js';
+import { describe, expect, it } from 'vitest';
+import { lint } from '../lint.js';
+import { KAFKAJS, inTransaction, itLeavesAlone, itReports } from './variations.js';
 
 describe('sends of one transaction', () => {
   const program = (sends = '', helpers = ''): string => `${KAFKAJS}
@@ -301,4 +302,42 @@ consumer.run({
     ["{ partition, offset: message.offset ?? '0' }"],
     ['{ partition, offset: String(Number(message.offset + 1)) }'],
   ]);
+});
+
+describe('a record that a handler changes before it sends it again', () => {
+  const program = (made: string, change: string): string => `${KAFKAJS}
+    ${inTransaction(`const record = ${made}; await tx.send(record).catch(() => { ${change}; return tx.send(record); });`)}`;
+  const records = [`m`, `{ topic: 't', messages: m }`];
+
+  for (const made of records)
+    it(`is another one with another topic: ${made}`, () => {
+      const rules = lint(program(made, `record.topic = 'dead'`), 'program.ts').map(({ rule }) => rule);
+
+      expect(rules).toContain('no-commit-after-failed-send');
+      expect(rules).not.toContain('no-transactional-send-retry');
+    });
+
+  itReports(
+    'no-transactional-send-retry',
+    program,
+    records.map((made) => [made, `record.timeout = 60_000`]),
+  );
+});
+
+describe('records of a loop that is begun again with a new producer', () => {
+  const program = (loop: string): string => `${KAFKAJS}
+    export async function run(source) {
+      for (;;) {
+        try {
+          ${loop} (const batch of source) await write(batch);
+          return;
+        } catch (e) {
+          await producer.disconnect();
+          producer = make();
+        }
+      }
+    }`;
+
+  itLeavesAlone(program, [[`for await`]]);
+  itReports('no-replay-after-commit', program, [[`for`]]);
 });

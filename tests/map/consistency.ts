@@ -8,7 +8,7 @@ import type { Report } from '../lint.js';
 const BESIDE = new Set(['wr04-foreach-async.mjs']);
 
 /** Programs whose map says itself that it is not complete: a listener's errors are in a promise that each of its calls prolongs. */
-const INCOMPLETE = new Set(['reed-beds.js', 'grid-dispatch.ts']);
+const INCOMPLETE = new Set(['reed-beds.js']);
 
 const handlingRules = new Set<string>(
   Object.values(rules)
