@@ -52,7 +52,7 @@ describe('results that are sorted by their status', () => {
 
   itLeavesAlone(program, [
     [counts, `counts.rejected > 0`],
-    [`const [, failed] = _.partition(results, { status: 'fulfilled' })`, `failed.length > 0`],
+    [`const [, failed] = _.partition(results, (r) => r.status === 'fulfilled')`, `failed.length > 0`],
   ]);
   itReports('no-commit-after-failed-send', program, [[counts, `rows.length === 0`]]);
 });
