@@ -1,34 +1,25 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import type { Analysis } from '../flow/analysis.js';
 import { isAddedTo } from '../model/bindings.js';
-import type { Change } from './change.js';
+import { ChangedText, replaced, type Change } from './change.js';
 
 type Statement = TSESTree.ProgramStatement;
 
 /**
- * The text of a file in which the statements of its top level that have no say in what a change does are blank: those that
- * neither work on a transaction, by themselves or through functions of the file, nor are used, through however many others, by one
- * that does. All that stays is where it was. A text with less in it is read and analysed the sooner.
+ * The changed text of a file without the statements of its top level that have no say in what the change does: those that neither work
+ * on a transaction, by themselves or through functions of the file, nor are used, through however many others, by one that does. A text
+ * with less in it is read and analysed the sooner.
  *
  * @param analysis - The analysis of the file as it is.
  * @param change - The change, of which all places stay.
- * @returns The text, as long as the file's.
+ * @returns The text, which knows where the file has each of its parts.
  */
-export function textInQuestion(analysis: Analysis, change: Change): string {
+export function textInQuestion(analysis: Analysis, change: Change): ChangedText {
   const { text, ast } = analysis.origins.sourceCode;
   const kept = statementsInQuestion(analysis, change);
-  if (!kept) return text;
-  let blanked = '';
-  let from = 0;
-  for (const statement of ast.body) {
-    if (kept.has(statement)) continue;
-    const [start, end] = statement.range;
-    blanked +=
-      text.slice(from, start) +
-      text.slice(start, end).replace(/[^\r\n\u2028\u2029]+/g, ({ length }) => ' '.repeat(length));
-    from = end;
-  }
-  return blanked + text.slice(from);
+  const omitted = kept ? ast.body.filter((statement) => !kept.has(statement)) : [];
+  // A line break keeps the neighbours apart where they have no semicolons.
+  return new ChangedText(text, [...change, ...omitted.map(({ range }) => replaced(range, '\n'))]);
 }
 
 const DISPENSABLE: ReadonlySet<string> = new Set([
@@ -39,7 +30,7 @@ const DISPENSABLE: ReadonlySet<string> = new Set([
   T.TSTypeAliasDeclaration,
 ]);
 
-/** What is blanked where it is not used: what binds the file to others stays. */
+/** What is left out where it is not used: what binds the file to others stays. */
 const isDispensable = (statement: Statement): boolean =>
   DISPENSABLE.has(statement.type) ||
   (statement.type === T.ExpressionStatement && statement.directive === undefined) ||

@@ -2,7 +2,7 @@ import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 import { analyse, analysisOf, type Analysis } from '../flow/analysis.js';
 import type { Finding, FindingKind } from '../flow/finding.js';
 import { oncePer } from '../memo.js';
-import { ChangedText, isConsistent, type Change, inOrder } from './change.js';
+import { type ChangedText, isConsistent, type Change, inOrder } from './change.js';
 import { keepsItsParser, reparsed } from './reparsed.js';
 import { textInQuestion } from './text-in-question.js';
 
@@ -61,7 +61,7 @@ function judged(change: Change, finding: Finding, analysis: Analysis, context: C
   if (!before) return without('unknown');
   const cost = costOf(sourceCode);
   if (cost.tokens > MOST_PER_FILE.tokens || cost.steps > MOST_PER_FILE.steps) return without('useless');
-  const changed = new ChangedText(textInQuestion(analysis, change), change);
+  const changed = textInQuestion(analysis, change);
   const source = reparsed(changed.text, context);
   if (!source) return without(isReadable(sourceCode, context) ? 'useless' : 'unknown');
   const after = analyse(source, context);

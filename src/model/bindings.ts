@@ -27,7 +27,7 @@ export class Bindings {
     const byPlace = new Uint32Array(sourceCode.text.length + 1);
     this.#byPlace = byPlace;
     for (const scope of sourceCode.scopeManager?.scopes ?? []) {
-      for (const variable of scope.variables) {
+      for (const variable of variablesOf(scope)) {
         const { identifiers, references } = variable;
         // The language's own, of which there are very many, matter where they are used.
         if (identifiers.length === 0 && references.length === 0) continue;
@@ -177,6 +177,18 @@ export class Bindings {
     }
     return known;
   }
+}
+
+/**
+ * The variables of a scope that may matter. Around a module there are only the language's own, over a thousand with TypeScript: of
+ * these, those that it uses.
+ */
+function variablesOf({ block, childScopes, variables }: TSESLint.Scope.Scope): Iterable<Variable> {
+  const [inner] = childScopes;
+  if (block.type !== T.Program || inner?.block !== block) return variables;
+  const used = new Set<Variable>();
+  for (const { resolved } of inner.through) if (resolved) used.add(resolved);
+  return used;
 }
 
 const adders = new Set(['push', 'unshift', 'add', 'set', 'splice', 'delete', 'clear', 'pop', 'shift']);

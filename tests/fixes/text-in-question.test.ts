@@ -3,7 +3,7 @@ import type { TSESLint } from '@typescript-eslint/utils';
 import { Linter } from 'eslint';
 import { expect, it } from 'vitest';
 import { textInQuestion } from '../../src/fixes/text-in-question.js';
-import { inserted, type Change } from '../../src/fixes/change.js';
+import { ChangedText, inserted, type Change } from '../../src/fixes/change.js';
 import { analyse } from '../../src/flow/analysis.js';
 
 const code = `import { Kafka, type Producer } from 'kafkajs';
@@ -39,9 +39,9 @@ export const count = () => { failures += 1; };
 export const unrelated = () => new Cart().total();
 `;
 
-/** The text in question of a change to the file, and the names of which it lacks the declarations. */
-function asked(change: Change): { text: string; lacks: string[] } {
-  const text = textOf(code, change);
+/** The names of which the text in question of a change lacks the declarations. */
+function asked(change: Change): { lacks: string[] } {
+  const { text } = changedOf(code, change);
   const names = [
     'limits',
     'limitOf',
@@ -54,15 +54,14 @@ function asked(change: Change): { text: string; lacks: string[] } {
     'publish',
   ];
   return {
-    text,
     lacks: [...names, 'count', 'unrelated'].filter(
       (name) => !new RegExp(`(const|let|interface|function|class) ${name}\\b`).test(text),
     ),
   };
 }
 
-function textOf(whole: string, change: Change, sourceType: 'module' | 'commonjs' = 'module'): string {
-  let text = '';
+function changedOf(whole: string, change: Change, sourceType: 'module' | 'commonjs' = 'module'): ChangedText {
+  let text = new ChangedText('', []);
   new Linter().verify(
     whole,
     {
@@ -99,11 +98,12 @@ it('keeps what a change touches, and what its new text names', () => {
   expect(asked([inserted(code.indexOf('price.amount'), ' ')]).lacks).toEqual(['Cart', 'unrelated']);
 });
 
-it('leaves everything where it was', () => {
-  const { text } = asked([]);
-  expect(text).toHaveLength(code.length);
-  expect(text.indexOf('async function publish')).toBe(code.indexOf('async function publish'));
-  expect(text.split('\n')).toHaveLength(code.split('\n').length);
+it('knows where the file has what is left', () => {
+  const changed = changedOf(code, []);
+  const at = changed.text.indexOf('async function publish');
+
+  expect(at).toBeLessThan(code.indexOf('async function publish'));
+  expect(changed.oldOffset(at)).toBe(code.indexOf('async function publish'));
 });
 
 it('keeps what a function uses that is handed out as a property', () => {
@@ -118,7 +118,7 @@ exports.publish = async (messages) => {
 };
 exports.cart = cart;
 `;
-  const text = textOf(script, [], 'commonjs');
+  const { text } = changedOf(script, [], 'commonjs');
 
   expect(text).toContain("require('async-retry')");
   expect(text).not.toContain('total: 0');
