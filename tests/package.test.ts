@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { describe, expect, it } from 'vitest';
 
@@ -29,6 +30,14 @@ describe('the built package', () => {
     });
     expect(plugin.rules).toBeTypeOf('object');
     expect(plugin.configs).toBeTypeOf('object');
+  });
+
+  it.each(['require', 'import'])('loads nothing of typescript-eslint by %s', (load) => {
+    const script = `Promise.resolve(${load}('${name}')).then(() => console.log(Object.keys(require.cache).join()))`;
+
+    expect(execFileSync(process.execPath, ['--eval', script], { encoding: 'utf8' })).not.toContain(
+      '@typescript-eslint',
+    );
   });
 
   it('gives the same rules and presets to import', async () => {

@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module';
 import { extname } from 'node:path';
-import { TSESLint, type TSESTree } from '@typescript-eslint/utils';
+import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 import { childrenOf } from '../model/syntax.js';
 
 type Context = Readonly<TSESLint.RuleContext<string, readonly unknown[]>>;
@@ -19,6 +19,11 @@ const PROJECT_OPTIONS = [
 const WITHOUT_TYPES = { lib: [], jsDocParsingMode: 'none' };
 
 const NAME = 'captured';
+
+const load = createRequire(import.meta.url);
+
+/** ESLint's classes. They take longer to load than this plugin, and most runs check no fix. */
+const eslint = (): typeof TSESLint => load('@typescript-eslint/utils/ts-eslint') as typeof TSESLint;
 
 let linter: TSESLint.Linter | undefined;
 
@@ -65,7 +70,7 @@ function readBy(
     ...(sourceType === undefined ? {} : { sourceType }),
   });
   if (!scopeManager || !visitorKeys) return undefined;
-  const source = new TSESLint.SourceCode({
+  const source = new (eslint().SourceCode)({
     text,
     ast: ast as TSESLint.SourceCode.Program,
     scopeManager,
@@ -94,7 +99,7 @@ function readByLinter(
   { parserOptions, ecmaVersion, sourceType, globals }: Options,
 ): Source | undefined {
   let captured: Source | undefined;
-  linter ??= new TSESLint.Linter({ configType: 'flat' });
+  linter ??= new (eslint().Linter)({ configType: 'flat' });
   const messages = linter.verify(
     text,
     [
@@ -145,7 +150,7 @@ function parserFor(extension: string, context: Context): Parser | undefined {
 }
 
 /** The parser for TypeScript, which is not installed for JavaScript alone. */
-const typescriptParser = (): Parser => createRequire(import.meta.url)('@typescript-eslint/parser') as Parser;
+const typescriptParser = (): Parser => load('@typescript-eslint/parser') as Parser;
 
 const without = (options: object, keys: readonly string[]): object =>
   Object.fromEntries(Object.entries(options).filter(([key]) => !keys.includes(key)));
