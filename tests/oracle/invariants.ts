@@ -342,7 +342,9 @@ export function violationsOf(trace: Trace): Violation[] {
               ({ operation, beganAt }) => operation === 'begin' && beganAt > commit.beganAt && beganAt < at,
             ),
         );
-        if (sent && commit.outcome === 'ok' && since.length > 0)
+        // Nor may what went wrong before a commit that came all the same.
+        const isPartial = ofCommit.some(({ outcome }) => outcome === 'failed');
+        if (sent && commit.outcome === 'ok' && (since.length > 0 || isPartial))
           breaks('sent-after-commit', deed, undefined, !isReason);
       }
     }

@@ -1509,4 +1509,26 @@ await tx.commit();`,
     tests: ["e.type === 'INVALID_PRODUCER_EPOCH'"],
     reported: ['futile-retry 1'],
   },
+  {
+    fault: 'what a handler has committed is sent again when it throws on',
+    body: `for (let attempt = 0; attempt < 3; attempt++) {
+  const tx = await producer.transaction();
+  try {
+    try {
+      await ${send('order.r4')};
+      await ${send('order.r5')};
+    } catch (e) {
+      await tx.commit();
+      throw e;
+    }
+    if (a) throw new Error('the application');
+    await tx.commit();
+  } catch (e) {
+    continue;
+  }
+  return;
+}`,
+    flags: ['a'],
+    reported: ['commit-after-failed-send 7', 'futile-retry 1', 'left-open 2', 'replay 1'],
+  },
 ];
