@@ -66,9 +66,16 @@ export function typeOf(client: ClientId, name: TypeName): ApiType {
 
 const isTransactional = ({ kind }: ApiType): boolean => kind === 'producer' || kind === 'transaction';
 
+/** What database libraries call the operations (Knex, Sequelize, TypeORM, MongoDB); no client of Kafka does. */
+const OF_DATABASES: ReadonlyMap<string, Operation> = new Map([
+  ['startTransaction', 'begin'],
+  ['rollback', 'abort'],
+  ['rollbackTransaction', 'abort'],
+]);
+
 /**
- * What a method that a client's producer or transaction does not have does in another client that has it there; undefined
- * for a method that the type has, and for names of no client.
+ * What a method that a client's producer or transaction does not have does in another client that has it there, or in a database's;
+ * undefined for a method that the type has, and for any other name.
  */
 export function foreignOperationOf(client: ClientId, type: TypeName, method: string): Operation | undefined {
   const own = typeOf(client, type);
@@ -79,7 +86,7 @@ export function foreignOperationOf(client: ClientId, type: TypeName, method: str
       if (found?.is === 'method' && found.operation !== undefined) return found.operation;
     }
   }
-  return undefined;
+  return OF_DATABASES.get(method);
 }
 
 /** The methods of a client's producer and of its transactions that do an operation. */

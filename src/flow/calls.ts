@@ -1,7 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { foreignOperationOf } from '../clients/index.js';
 import { isNamed } from '../model/settings.js';
-import { isRecorder, isScope } from '../model/sinks.js';
+import { isGivenRecorder, isScope } from '../model/sinks.js';
 import { enclosingClass, memberName, unwrapped, spelledPath } from '../model/syntax.js';
 import {
   type FunctionValue,
@@ -311,8 +311,8 @@ export function callback(
   const written = node.arguments.at(-1);
   if (
     first?.kind === 'error' &&
-    written?.type === T.MemberExpression &&
-    isRecorder(spelledPath(written), it.settings)
+    (written?.type === T.MemberExpression || written?.type === T.CallExpression) &&
+    isGivenRecorder(spelledPath(written), it.settings)
   )
     return [valued(received(it, state, first, written).state, undefinedValue)];
   if (fn.kind === 'native') {

@@ -21,6 +21,7 @@ import { handOut } from './handed-out.js';
 import type { Interpreter } from './interpreter.js';
 import { isTransactional, isUncalled, operate } from './operations.js';
 import { type Outcome, merged, thrown, valued, flatMapped } from './outcome.js';
+import { heldOpen } from './promises.js';
 import { consumerCommits, sendsBeside } from './sends.js';
 import type { State } from './state.js';
 import { endedLocally, isActive } from './transactions.js';
@@ -139,9 +140,9 @@ export function callMember(
     if (method.style === 'sync' && !callee.promisified)
       return [ending.ok ? valued(ending.state, ending.value) : thrown(ending.state, ending.value)];
     if (method.style === 'callback' && !callee.promisified) {
-      // Called without its callback: nobody hears of the outcome.
+      // Called without its callback: nobody hears of the outcome. What follows from that is said of the call itself.
       if (!ending.ok) it.courses?.told(it, ending.state, [id], 'unheard', node);
-      return ending.ok ? [valued(ending.state, undefinedValue)] : [];
+      return ending.ok ? [valued(heldOpen(ending.state), undefinedValue)] : [];
     }
     const after =
       owes.length > 0

@@ -82,6 +82,7 @@ export function callNative(
       );
       return [valued(next, own ? changingWith(own, it.turns.toSorted()) : unknown(`@${id}`)), ...failed];
     }
+    case 'createRequire':
     case 'require':
       return [valued(state, it.origins.valueOf(node))];
     case 'promisify':

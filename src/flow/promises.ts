@@ -1,7 +1,8 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { apiMemberOf } from '../model/api.js';
 import { walkOwn } from '../model/origins.js';
 import { isNamed } from '../model/settings.js';
-import { isRecorder } from '../model/sinks.js';
+import { isGivenRecorder, isRecorder } from '../model/sinks.js';
 import { spelledPath } from '../model/syntax.js';
 import {
   type PromiseValue,
@@ -25,6 +26,7 @@ import { callFunction } from './functions.js';
 import { received } from './handlers.js';
 import type { Interpreter } from './interpreter.js';
 import { type Outcome, chain, merged, thrown, valued } from './outcome.js';
+import { report } from './reports.js';
 import type { State } from './state.js';
 import { escape, feedsRecorder, judging } from './unseen-calls.js';
 
@@ -255,7 +257,7 @@ function isGivenAway(
 ): boolean {
   if (handler.kind !== 'unknown') return false;
   const argument = node.arguments[rejected ? node.arguments.length - 1 : 0];
-  return argument !== undefined && !isRecorder(spelledPath(argument), it.settings);
+  return argument !== undefined && !isGivenRecorder(spelledPath(argument), it.settings);
 }
 
 /** Begins to watch for promises that are settled by hand: tells whether one was that was there before. */
@@ -265,6 +267,17 @@ export function settlingOthers({ madeByHand, settledByHand }: Interpreter): () =
     const own = madeByHand.slice(made);
     return settledByHand.slice(done).some((id) => !own.includes(id));
   };
+}
+
+/** Reports a begin whose promise is used as if it were the transaction. What follows from that is no mistake of its own. */
+function takenForTransaction(it: Interpreter, state: State, given: PromiseValue): State {
+  for (const owed of given.owes) {
+    const debt = state.fact('debt', debtOf(owed));
+    if (debt?.operation !== 'begin' || given.value.kind !== 'api') continue;
+    const deed = { client: given.value.client, operation: debt.operation, node: debt.at };
+    report(it, state, 'floating', debt.at, undefined, deed, { detail: 'never-awaited' });
+  }
+  return heldOpen(settled(state, holdsOf(given)));
 }
 
 export function callPromise(
@@ -310,6 +323,8 @@ export function callPromise(
       );
     }
     default:
+      if (inner.value.kind === 'api' && apiMemberOf(inner.value, name))
+        return [valued(takenForTransaction(it, state, inner), unknown(`promise.${name}`))];
       // An unknown method of a promise takes it over, and gives one that is rejected when the promise is.
       return [
         valued(

@@ -3,6 +3,7 @@ import { type ClientId, profileOf } from '../clients/index.js';
 import { type MemberValue, type Value, textOf } from '../model/value.js';
 import type { RowId } from '../taxonomy/index.js';
 import { hashOf } from '../model/hash.js';
+import { looksForTimeOut } from '../model/searched-texts.js';
 import { type Effect, effectsIn, maskOf } from './errors.js';
 import { defunctRows, errorIdOf, failures, isSeen, refused, without } from './failures.js';
 import type { Interpreter } from './interpreter.js';
@@ -221,7 +222,7 @@ function isBackPressure(it: Interpreter, state: State, error: string): boolean {
   const source = it.sourceOf(error);
   const fact = state.fact('error', error);
   if (!source?.table || !fact) return false;
-  if (fact.sorted) return maskOf(source.table, 'before-send') !== 0n;
+  if (fact.sorted) return maskOf(source.table, 'before-send') !== 0n && !looksForTimeOut(it.origins);
   const effects = effectsIn(source.table, fact.mask);
   return effects.size === 1 && effects.has('before-send');
 }

@@ -22,6 +22,7 @@ import {
   type PromiseValue,
   type Value,
   anyNumberOf,
+  changingWith,
   errorsIn,
   holdsOf,
   list,
@@ -371,6 +372,8 @@ export function opaque(
   const formed =
     node.type === T.CallExpression && callee.kind === 'unknown' ? it.origins.producerByForm(node) : undefined;
   if (formed) return [valued(it.created(next, formed, node), formed)];
+  const lookedUp = node.type === T.CallExpression ? it.origins.types.lookedUp(node) : undefined;
+  if (lookedUp) return [valued(next, changingWith(lookedUp, varies))];
   // Who waits for `get` or `set` asks no Map, but something that can fail.
   const isRemote = functions.length === 0 && isAwaited(node);
   // So does what is called for each item, where it is out of view.

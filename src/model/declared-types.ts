@@ -1,7 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
 import { apiOf, resultOf } from './api.js';
 import type { Origins } from './origins.js';
-import { isClass, type FunctionNode } from './syntax.js';
+import { enclosingFunction, isClass, spelledPath, type FunctionNode } from './syntax.js';
 import {
   fieldsOf,
   typeExpressionOf,
@@ -87,8 +87,51 @@ export class DeclaredTypes {
       : this.tagged(parent, name);
   }
 
-  /** The type that JSDoc gives a function's parameter. */
-  tagOfParameter(fn: FunctionNode, target: TSESTree.Node, index: number): TypeExpression | undefined {
+  /** What `this` is by the first parameter of the function around: `function (this: Context)`. */
+  thisAt(node: TSESTree.Node): Value | undefined {
+    let fn = enclosingFunction(node);
+    while (fn?.type === T.ArrowFunctionExpression) fn = enclosingFunction(fn);
+    const [first] = fn?.params ?? [];
+    return first?.type === T.Identifier && first.name === 'this'
+      ? this.valueOf(
+          typeExpressionOf(first.typeAnnotation?.typeAnnotation),
+          `this:${this.origins.bindings.idOf(first)}`,
+        )
+      : undefined;
+  }
+
+  /** The producer that a container is asked for by its type: `container.get<Producer>(TOKEN)`. */
+  lookedUp({ callee, typeArguments, arguments: [token] }: TSESTree.CallExpression): Value | undefined {
+    if (!typeArguments || !token || !/^(get|resolve|inject)$/.test(spelledPath(callee).at(-1) ?? ''))
+      return undefined;
+    const value = this.valueOf(
+      typeExpressionOf(typeArguments.params[0]),
+      `token:${this.origins.sourceCode.getText(token)}`,
+    );
+    return value?.kind === 'api' ? value : undefined;
+  }
+
+  /** The type of a parameter without an annotation: by JSDoc, or by the type of the variable that its function is given to. */
+  ofParameter(fn: FunctionNode, target: TSESTree.Node, index: number): TypeExpression | undefined {
+    return this.#tagOfParameter(fn, target, index) ?? this.#bySignature(fn, index);
+  }
+
+  /** `const publish: Publish = (producer) => ...`, where the file declares `type Publish = (producer: Producer) => ...`. */
+  #bySignature({ parent }: FunctionNode, index: number): TypeExpression | undefined {
+    const written =
+      parent.type === T.VariableDeclarator ? parent.id.typeAnnotation?.typeAnnotation : undefined;
+    const alias =
+      written?.type === T.TSTypeReference
+        ? this.origins.bindings.variableOf(written.typeName)?.defs[0]?.node
+        : undefined;
+    const signature = alias?.type === T.TSTypeAliasDeclaration ? alias.typeAnnotation : written;
+    const parameter = signature?.type === T.TSFunctionType ? signature.params[index] : undefined;
+    return parameter?.type === T.Identifier
+      ? typeExpressionOf(parameter.typeAnnotation?.typeAnnotation)
+      : undefined;
+  }
+
+  #tagOfParameter(fn: FunctionNode, target: TSESTree.Node, index: number): TypeExpression | undefined {
     if (!this.#hasTags) return undefined;
     const inline = this.origins.sourceCode.getCommentsBefore(target).at(-1);
     if (inline?.value.includes('@type') === true) return typeTagsOf(inline.value)[0]?.type;

@@ -8,6 +8,7 @@ const alike = (name: string, exports: string): Record<string, string> =>
  */
 const timers = { setTimeout: 'sleep', setImmediate: 'sleep' };
 const byModule: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  module: { createRequire: 'createRequire' },
   util: { promisify: 'promisify' },
   bluebird: { promisify: 'promisify', promisifyAll: 'promisifyAll' },
   'timers/promises': timers,

@@ -360,7 +360,8 @@ export class Origins {
       }
       case T.ThisExpression: {
         const owner = this.constructorAround(node);
-        return owner ? instance(owner, `this:${this.bindings.idOf(owner)}`) : this.#opaque(node);
+        if (owner) return instance(owner, `this:${this.bindings.idOf(owner)}`);
+        return this.types.thisAt(node) ?? this.#opaque(node);
       }
       case T.MemberExpression: {
         const name = memberName(node);
@@ -522,6 +523,7 @@ export class Origins {
         if (callee.name === 'returns') return callee.args[0] ?? this.#opaque(node);
         if (callee.name === 'require' && first?.type === T.Literal)
           return asCalled(this, this.required(String(first.value)), node) ?? this.#opaque(node);
+        if (callee.name === 'createRequire') return native('require');
         if (callee.name === 'promisifyAll' && first) return this.valueOf(first);
         if (callee.name === 'promisify' && first)
           return promisified(this.valueOf(first)) ?? this.#opaque(node);
@@ -570,7 +572,12 @@ export class Origins {
       }
       if (name === 'freeze' && node.arguments[0]) return this.valueOf(node.arguments[0]);
     }
-    return this.producerByForm(node) ?? handedOnBy(this, node) ?? this.#explained(node);
+    return (
+      this.producerByForm(node) ??
+      handedOnBy(this, node) ??
+      this.types.lookedUp(node) ??
+      this.#explained(node)
+    );
   }
 
   /** A function that was made when the one around it was called before: what it has captured is another call's. */
@@ -829,7 +836,10 @@ export class Origins {
         if (element.kind === 'get') values.push(this.returned(element.value as FunctionNode));
         else if (element.kind === 'method' && isFunction(element.value))
           values.push(this.functionValue(element.value));
-      } else if (element.type === T.PropertyDefinition || element.type === T.AccessorProperty) {
+      } else if (element.type === T.TSAbstractMethodDefinition) {
+        const returns = typeExpressionOf(element.value.returnType?.typeAnnotation);
+        typed = this.types.valueOf(element.kind === 'get' ? returns : { is: 'function', returns }, id);
+      } else {
         typed =
           this.types.valueOf(typeExpressionOf(element.typeAnnotation?.typeAnnotation), id) ??
           this.types.tagged(element, id);
@@ -1183,7 +1193,7 @@ export class Origins {
       const target = bare.type === T.AssignmentPattern ? bare.left : bare;
       const annotation = 'typeAnnotation' in target ? target.typeAnnotation?.typeAnnotation : undefined;
       const owner = parameter.type === T.TSParameterProperty ? enclosingClass(fn) : undefined;
-      const tagged = annotation ? undefined : this.types.tagOfParameter(fn, target, index);
+      const tagged = annotation ? undefined : this.types.ofParameter(fn, target, index);
       const typed =
         this.types.valueOf(
           annotation ? typeExpressionOf(annotation) : (tagged ?? { is: 'other' }),
@@ -1212,9 +1222,7 @@ export class Origins {
     const bare = parameter.type === T.TSParameterProperty ? parameter.parameter : parameter;
     const target = bare.type === T.AssignmentPattern ? bare.left : bare;
     const annotation = 'typeAnnotation' in target ? target.typeAnnotation?.typeAnnotation : undefined;
-    const tagged = annotation
-      ? undefined
-      : this.types.tagOfParameter(fn, target, fn.params.indexOf(parameter));
+    const tagged = annotation ? undefined : this.types.ofParameter(fn, target, fn.params.indexOf(parameter));
     const id = `param:${this.bindings.idOf(parameter)}`;
     return (
       this.types.valueOf(annotation ? typeExpressionOf(annotation) : (tagged ?? { is: 'other' }), id) ??

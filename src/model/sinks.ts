@@ -27,6 +27,10 @@ export function isRecorder(path: readonly string[], settings: Settings = NO_SETT
   return levels.test(name) && !receivers.test(owner) && path[0] !== 'Promise';
 }
 
+/** Whether a function that is handed over only writes down: `logger.error`, `logger.error.bind(logger)`. */
+export const isGivenRecorder = (path: readonly string[], settings: Settings): boolean =>
+  isRecorder(path.at(-1) === 'bind' ? path.slice(0, -1) : path, settings);
+
 /** Whether a call only waits, by its name. */
 export const isPause = (name: string): boolean =>
   /^(sleep|delay|wait|pause|setTimeout|timeout|backoff|timers)/i.test(name);

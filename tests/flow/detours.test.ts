@@ -204,3 +204,38 @@ describe('one producer under two names', () => {
     ],
   ]);
 });
+
+describe('a producer that is known by a declaration alone', () => {
+  const work = (producer: string): string => `{
+    const tx = await ${producer}.transaction();
+    try {
+      await tx.send(m);
+      await tx.commit();
+    } catch (e) {
+      await tx.abort().catch(console.warn);
+      throw e;
+    }
+  }`;
+  const programs = (type: string): string[][] =>
+    [
+      `export abstract class A { abstract readonly p: ${type}; async run(m) ${work('this.p')} }`,
+      `export abstract class A { abstract get p(): ${type}; async run(m) ${work('this.p')} }`,
+      `export abstract class A { abstract open(): Promise<${type}>; async run(m) ${work('(await this.open())')} }`,
+      `export async function run(this: { p: ${type} }, m) ${work('this.p')}`,
+      `type Run = (p: ${type}, m: unknown) => unknown; export const run: Run = async (p, m) => ${work('p')}`,
+      `export async function run(container, m) ${work(`container.get<${type}>('P')`)}`,
+    ].map((program) => [program]);
+  const program = (text: string): string =>
+    `import type { Producer } from 'kafkajs'; import type { Knex } from 'knex'; ${text}`;
+
+  itReports('no-abort-after-commit', program, [
+    ...programs('Producer'),
+    [
+      `import { createRequire } from 'node:module';
+      const { Kafka } = createRequire(import.meta.url)('kafkajs');
+      const p = new Kafka({}).producer({ transactionalId: 't', idempotent: true, maxInFlightRequests: 1 });
+      export async function run(m) ${work('p')}`,
+    ],
+  ]);
+  itLeavesAlone(program, programs('Knex'));
+});
