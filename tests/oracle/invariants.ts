@@ -283,13 +283,18 @@ export function violationsOf(trace: Trace): Violation[] {
       ) ||
       trace.mishaps.some(({ at }) => at < failed.beganAt));
 
-  /** What is sent after a failed send in a transaction that nobody tries to commit changes nothing. */
+  /** Whether a call has sent other records before, as it does in a loop over items. */
+  const isNextItem = (deed: Deed): boolean =>
+    deeds.some((other) => other.line === deed.line && isAfter(deed, other) && !sharesRecords(deed, other));
+
+  /** What is sent after a failed send in a transaction that is aborted, or in a batch that ends with a throw, changes nothing. */
   const isInVain = (deed: Deed, cause: Deed): boolean =>
     isSend(deed) &&
     isSend(cause) &&
     deed.transaction === cause.transaction &&
     !deeds.some(({ operation, transaction }) => operation === 'commit' && transaction === deed.transaction) &&
-    deeds.some(({ operation, transaction }) => operation === 'abort' && transaction === deed.transaction);
+    (deeds.some(({ operation, transaction }) => operation === 'abort' && transaction === deed.transaction) ||
+      (trace.entries.some(({ outcome }) => outcome === 'threw') && isNextItem(deed)));
 
   const closed = new Set<number>();
   const turns = new Map<number, number>();

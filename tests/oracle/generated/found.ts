@@ -1531,4 +1531,12 @@ await tx.commit();`,
     flags: ['a'],
     reported: ['commit-after-failed-send 7', 'futile-retry 1', 'left-open 2', 'replay 1'],
   },
+  {
+    fault: 'a batch goes on after a failure, and its transaction is given up by a throw',
+    body: `const tx = await producer.transaction();
+for (const item of items) await Promise.allSettled([${send('item.r7')}]);
+throw new Error('the application');`,
+    hasItems: true,
+    reported: ['left-open 1'],
+  },
 ];
