@@ -201,7 +201,8 @@ const changedBy = oncePer((handler: TSESTree.Node, it: Interpreter): readonly Ac
       member !== undefined &&
       (root !== undefined || path.length > 0) &&
       isCalled(member) &&
-      wrapped(member.parent).parent?.type === T.ExpressionStatement &&
+      (wrapped(member.parent).parent?.type === T.ExpressionStatement ||
+        (member.parent.parent === handler && stops(access))) &&
       !isRecorder(spelledPath(member), it.settings);
     if ((!isTold && !isWritten(member ?? node)) || stepAt(node)?.isUp === false) return [];
     const loop = root?.defs[0]?.parent?.parent;
@@ -225,7 +226,7 @@ const overlap = (a: Access, b: Access): boolean =>
 function isThreshold(it: Interpreter, node: TSESTree.Node): boolean {
   if (!isComparison(node)) return false;
   const sides = [node.left, node.right].map(unwrapped);
-  if (sides.some((side) => side.type === T.Literal && side.value === 0)) return false;
+  if (sides.some((side) => side.type === T.Literal && (side.value === 0 || side.value === ''))) return false;
   return (
     /^[<>]/.test(node.operator) ||
     someNode(node, it.sourceCode.visitorKeys, (at) => {

@@ -282,6 +282,8 @@ export function callNative(
       [],
     );
     const varies = args.reduce<readonly string[]>((all, a) => union(all, variesOf(a)), []);
+    // What is sorted by a function says how it went: `Map.groupBy(results, statusOf)`.
+    const judged = first && second?.kind === 'function' && name.endsWith('groupBy') ? errorsIn(first) : [];
     // What becomes of promises in what is made is out of view.
     const kept = keepsArguments(name)
       ? args.reduce((s, a) => judgedBy(settled(s, holdsOf(a)), a), state)
@@ -290,7 +292,12 @@ export function callNative(
       valued(
         kept,
         it.seen.derived(
-          unknown(isRandom(name) ? `random@${id}` : `${name}(${args.map(textOf).join()})`, varies, holds),
+          unknown(
+            isRandom(name) ? `random@${id}` : `${name}(${args.map(textOf).join()})`,
+            varies,
+            holds,
+            judged,
+          ),
           name,
           ...args,
         ),

@@ -34,7 +34,8 @@ export function accountedFor(
   if (node.left.type === T.Literal || node.right.type === T.Literal || isLoop(node.parent)) return [];
   const sides = [node.left, node.right].map((side) => countedIn(side));
   return state.factsOf('error').flatMap(([id, { handler, surfaced }]) => {
-    if (!handler || surfaced) return [];
+    // What a handler has returned in a result's place is counted with the results.
+    if (!handler || (surfaced && !isFunction(handler))) return [];
     return sides.some((counted) => leavesOut(it, counted, id, handler)) ? [id] : [];
   });
 }
@@ -48,7 +49,10 @@ function countedIn(side: TSESTree.Node): TSESTree.Node {
 /** Whether what is counted grows only where an operation has not failed. */
 function leavesOut(it: Interpreter, counted: TSESTree.Node, error: string, handler: TSESTree.Node): boolean {
   const variable = counted.type === T.Identifier ? it.origins.bindings.variableOf(counted) : undefined;
-  if (!it.settledBy.has(error)) return variable !== undefined && isChangedBeside(it, variable, handler);
+  if (!it.settledBy.has(error)) {
+    if (variable && isChangedBeside(it, variable, handler)) return true;
+    if (!isFunction(handler)) return false;
+  }
   const declared = variable?.defs[0]?.node;
   const made = declared?.type === T.VariableDeclarator ? declared.init : counted;
   return made ? someNode(made, it.sourceCode.visitorKeys, isFilter) : false;
@@ -57,7 +61,7 @@ function leavesOut(it: Interpreter, counted: TSESTree.Node, error: string, handl
 const isFilter = (node: TSESTree.Node): boolean =>
   node.type === T.CallExpression &&
   node.callee.type === T.MemberExpression &&
-  memberName(node.callee) === 'filter';
+  /^(filter|reduce)$/.test(memberName(node.callee) ?? '');
 
 /**
  * The errors that a condition tells apart by what the program keeps of its progress: the attempt has changed it between one operation

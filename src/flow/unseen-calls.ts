@@ -2,8 +2,12 @@ import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { isWritten, isMutator } from '../model/bindings.js';
 import { functionsBehind } from '../model/indirect.js';
 import { remediesIn, isRemediedOn, isShutdownSignal } from '../model/recovery.js';
+import { isNamed } from '../model/settings.js';
 import {
+  assertsTruth,
+  isExit,
   isRecorder,
+  isRewind,
   isRescue,
   isAssertion,
   isGuard,
@@ -26,6 +30,7 @@ import {
   errorsIn,
   holdsOf,
   list,
+  native,
   object,
   promise,
   rejectionsIn,
@@ -42,6 +47,7 @@ import { calledBack } from './calls.js';
 import { isOwnError } from './comparisons.js';
 import { someOrNone, countsOf } from './conditions.js';
 import { changedContexts } from './contexts.js';
+import { dependedOn } from './dependence.js';
 import type { Interpreter } from './interpreter.js';
 import { handOut, functionsIn } from './handed-out.js';
 import { iterate, iterators } from './iteration.js';
@@ -316,6 +322,8 @@ export function opaque(
   const { path, isRecorded, records } = isWrapper ? { ...sink, isRecorded: false, records: false } : sink;
   const name = path.at(-1) ?? '';
   if (isUnreachable(name)) return [];
+  if (assertsTruth(path) && args[0] && truthOf(args[0]) === false)
+    return [thrown(state, native('Error', args))];
   const ownerText = owner ? textOf(owner) : undefined;
   // What is taken off is not called.
   const functions = /^(off|remove(\w*Listener)?|unsubscribe)$/.test(name)
@@ -338,8 +346,11 @@ export function opaque(
     pooled(it, state, name, args, node);
     next = handedOver(it, next, args, node, owner);
   }
-  // What a logger gives is nothing.
-  if (isRecorded && functions.length === 0 && !isKeptWhereMade(node)) return [valued(next, undefinedValue)];
+  // What a logger gives is nothing, and so is what an AbortController does.
+  const isVoid = isRecorded
+    ? !isKeptWhereMade(node)
+    : ownerText === 'new AbortController()' && name === 'abort';
+  if (isVoid && functions.length === 0) return [valued(next, undefinedValue)];
   const holds = args.reduce<readonly string[]>(
     (all, a) =>
       union(all, records || a.kind === 'function' ? [] : holdsOf(a).filter((h) => !h.startsWith('a:'))),
@@ -462,12 +473,14 @@ function handedOver(
       args.flatMap(errorsIn).filter((id) => it.sourceOf(id)?.table?.operation === 'send'),
     );
   if (path.some(isAssertion))
-    next = judging(
-      next,
-      args.flatMap((arg) => [...errorsIn(arg), ...judgedIn(arg)]),
-    );
+    next = judging(next, [
+      ...args.flatMap((arg) => [...errorsIn(arg), ...judgedIn(arg)]),
+      // `signal.throwIfAborted()` asks what a handler may have changed.
+      ...(args.length === 0 ? dependedOn(it, next, node.callee, unknown(name)) : []),
+    ]);
   const errors = it.inHand(next);
-  if (owner?.kind === 'instance' && isRenewal(name)) next = judging(next, errors);
+  if ((owner?.kind === 'instance' && isRenewal(name)) || isExit(path)) next = judging(next, errors);
+  const wasHeard = errors.filter((id) => next.fact('error', id)?.surfaced);
   if (
     errors.length > 0 &&
     (isRescue(path, it.settings) ||
@@ -476,11 +489,23 @@ function handedOver(
       (args.some(isMadeError) && errorsGiven(it, state, args).length === 0))
   )
     next = it.tell(next, errors, 'hands-on', node);
+  if (isRewind(name) && !isNamed(path, it.settings.surface))
+    next = unheardOf(
+      next,
+      errors.filter((id) => !wasHeard.includes(id)),
+    );
   const taken = union(errors, takenErrors(next));
   return taken.length > 0 && repliesFailure(it, next, node, args)
     ? it.tell(next, taken, 'hands-on', node)
     : next;
 }
+
+/** A state in which errors are dealt with, although nobody has heard of them. */
+const unheardOf = (state: State, errors: readonly string[]): State =>
+  errors.reduce((next, id) => {
+    const fact = next.fact('error', id);
+    return fact?.surfaced === true ? next.withFact(id, { ...fact, unheard: true }) : next;
+  }, state);
 
 /** Calls `map` or one of its kin on what is not known, as on a list with items and on one without. */
 function iteratedUnseen(

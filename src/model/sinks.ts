@@ -42,6 +42,17 @@ export const isRescue = (path: readonly string[], settings: Settings = NO_SETTIN
     path.at(-1) ?? '',
   );
 
+/** Whether a function out of view may end the process, by its name: `shutdown()`, and not a method of something, `client.shutdown()`. */
+export const isExit = (path: readonly string[]): boolean =>
+  /^(graceful)?(shut.?down|exit|die|panic|crash)/i.test(path.at(-1) ?? '') && path.length === 1;
+
+/** Whether a function takes the input back to where it was, by its name: `resetToLastCommittedPositions` of KIP-1050's template. */
+export const isRewind = (name: string): boolean => name.startsWith('reset');
+
+/** Whether a call throws unless its first argument is truthy, by its name in node:assert and invariant. */
+export const assertsTruth = (path: readonly string[]): boolean =>
+  /^(assert(\.ok)?|invariant)$/.test(path.join('.'));
+
 /** Whether a function throws for what it does not accept, by its name: `assertAll(results)`, `rethrowIfFatal(error)`. */
 export const isAssertion = (name: string): boolean =>
   /^(assert|ensure|check|verify|expect|require|unwrap|raise|invariant|exit|die|panic|bail)(?![a-z])|[tT]hrow/.test(
