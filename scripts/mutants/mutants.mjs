@@ -138,6 +138,22 @@ export const MUTANTS = [
     ],
     ['an endless loop loses no error', 'for (const s of seen.values()) swallowed(it, s, state);', ''],
   ]),
+  ...inFile('flow/repeats.ts', [
+    ['a statement is executed anew each time', 'known?.state.sameAs(state) === true', 'known && false'],
+  ]),
+  ...inFile('flow/replies.ts', [
+    ['any result says that the work has failed', 'return truthOf(field) === false', 'return true'],
+  ]),
+  ...inFile('model/unprocessed-records.ts', [
+    ['a record that was processed is kept for later', 'uses.every(({ range })', 'uses.some(({ range })'],
+  ]),
+  ...inFile('fixes/rejection.ts', [
+    [
+      'a throw may replace the error in a finally',
+      'parent.finalizer === at) return true',
+      'parent.finalizer === at) return false',
+    ],
+  ]),
   ...inFile('flow/reunion.ts', [
     [
       'what a text has told matters for ever',
