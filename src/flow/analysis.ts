@@ -11,6 +11,7 @@ import { Courses } from './courses.js';
 import { callForms } from './call-forms.js';
 import { arbitrated, type Finding } from './finding.js';
 import { deadTests } from './dead-tests.js';
+import { isPeriodic } from './doubts.js';
 import { callFunction, selfOf } from './functions.js';
 import { functionsIn } from './handed-out.js';
 import { baseState, entryArguments, hasGivenFields, initialised } from './instances.js';
@@ -73,7 +74,9 @@ export function analyse(
   producerSettings(it);
   deadTests(it);
   const found = it.findings.all
-    .filter((f) => !isGuard(it, f) && !isClosedByCallers(it, f) && !isExpectedToFail(f.node))
+    .filter(
+      (f) => !isGuard(it, f) && !isClosedByCallers(it, f) && !isPeriodic(it, f) && !isExpectedToFail(f.node),
+    )
     .map((f) => asReuse(it, f));
   return { findings: arbitrated(found), all: found, interpreter: it, origins };
 }

@@ -4,7 +4,8 @@ import { someNode, type Bindings } from '../model/bindings.js';
 import { isCount, mirrored, stepAt } from '../model/counters.js';
 import type { FileIndex } from '../model/file-index.js';
 import { endNames } from '../model/relevance.js';
-import { unwrapped, isFunction } from '../model/syntax.js';
+import { isSetting } from '../model/sinks.js';
+import { unwrapped, isFunction, spelledPath } from '../model/syntax.js';
 import { textOf, type Value } from '../model/value.js';
 import type { Variable } from './interpreter.js';
 import type { State } from './state.js';
@@ -62,9 +63,11 @@ export function askedBy(node: TSESTree.Node, bindings: Bindings): Asked | undefi
         }
       );
     }
-    // What is asked without being told of what may say something else each time.
+    // What is asked without being told of what may say something else each time, unless it is a setting.
     case T.CallExpression:
-      return at.arguments.length > 0 ? { of: at, isCompared: false } : undefined;
+      return at.arguments.length > 0 || isSetting(spelledPath(at.callee).at(-1) ?? '')
+        ? { of: at, isCompared: false }
+        : undefined;
     case T.SwitchCase:
       return at.test?.type === T.Literal ? comparedIn(at.parent.discriminant) : undefined;
     default:

@@ -29,6 +29,7 @@ import { placesOf, storedIn } from './aliases.js';
 import { askedBy, countTest, equalsAnother, emptinessTest } from './asked.js';
 import { equal } from './comparisons.js';
 import { dependedOn, traced } from './dependence.js';
+import { lookedInto } from './doubts.js';
 import { askedOfOwn, record, presenceOf } from './error-tests.js';
 import { type ErrorSource, type Split, fieldIn, splitBy } from './errors.js';
 import { evaluate } from './expressions.js';
@@ -306,7 +307,7 @@ export function branch(
       if (transaction !== undefined && open && !(isText && open.state === 'must-abort'))
         base = base.withFact(transaction, { ...open, held: true });
     }
-    if (node) base = askedOfEither(base, value);
+    if (node) base = lookedInto(it, askedOfEither(base, value), node);
     if (value.varies.length > 0) base = askedOfTurn(it, base);
     const assumed = assumption(it, base, value.text, value.varies, node);
     if (assumed !== undefined) return assumed;

@@ -4,6 +4,7 @@ import { isFailingFunction, isSafeObject } from '../model/natives.js';
 import { isRecorder } from '../model/sinks.js';
 import { unwrapped, spelledPath } from '../model/syntax.js';
 import { type Value, errorValue, errorsIn, native, unknown } from '../model/value.js';
+import { failedAfterCommit } from './doubts.js';
 import type { Interpreter } from './interpreter.js';
 import { type Outcome, chain, merged, thrown, valued, flatMapped, inState } from './outcome.js';
 import { bind } from './patterns.js';
@@ -98,14 +99,6 @@ export function whileHandling<R>(
   } finally {
     it.handling.pop();
   }
-}
-
-/** Something failed that is no operation: what was committed before it must not be done again. */
-export function failedAfterCommit(state: State): State {
-  let next = state;
-  for (const [name, doubt] of state.factsOf('doubt'))
-    if (doubt.dormant) next = next.withFact(name, { ...doubt, dormant: false });
-  return next;
 }
 
 /** A handler gets what was thrown: an error of the application's own becomes an error of that handler. */

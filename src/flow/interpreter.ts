@@ -100,6 +100,8 @@ export class Interpreter {
   readonly recursions = new Map<TSESTree.Node, string>();
   /** How many calls that cannot be seen into there have been. */
   unseenCalls = 0;
+  /** The loops that send the same records at each turn, whatever has come of the last. */
+  readonly periodic = new Set<TSESTree.Node>();
   /** The calls of retry helpers. */
   readonly helpers = new Set<TSESTree.Node>();
   /** Retry helpers that have no bound, by the call that repeats, and loops over what has no end. */

@@ -11,7 +11,6 @@ import type { Interpreter } from './interpreter.js';
 import { swallowedError } from './leaving.js';
 import type { Deed } from './operations.js';
 import { report, rowsOf } from './reports.js';
-import {} from './retries.js';
 import type { ProducerFact, State, TransactionFact } from './state.js';
 
 /** The state in which a name stands for another producer, of which nothing is known. */

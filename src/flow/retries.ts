@@ -2,7 +2,7 @@ import { type CallNode } from '../model/syntax.js';
 import { errorsIn, literal, promise, unknown, type Value } from '../model/value.js';
 import { dispatch } from './calls.js';
 import { branch } from './conditions.js';
-import { failedAfterCommit } from './handlers.js';
+import { failedAfterCommit } from './doubts.js';
 import type { Interpreter } from './interpreter.js';
 import { awaited } from './promises.js';
 import { advanced } from './turns.js';

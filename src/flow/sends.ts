@@ -4,6 +4,7 @@ import { type MemberValue, type Value, textOf } from '../model/value.js';
 import type { RowId } from '../taxonomy/index.js';
 import { hashOf } from '../model/hash.js';
 import { looksForTimeOut } from '../model/searched-texts.js';
+import { notePeriodic } from './doubts.js';
 import { type Effect, effectsIn, maskOf } from './errors.js';
 import { defunctRows, errorIdOf, failures, isSeen, refused, without } from './failures.js';
 import type { Interpreter } from './interpreter.js';
@@ -60,7 +61,9 @@ export function send(it: Interpreter, state: State, deed: Deed, result: Value): 
   const isOver = refused(it, state, deed, fact) !== undefined;
   for (const [id, doubt] of going.factsOf('doubt')) {
     // What the client refuses is sent nowhere.
-    if (isOver || doubt.dormant || !doubt.sent.some((s) => s.text === deed.text)) continue;
+    if (isOver || !doubt.sent.some((s) => s.text === deed.text)) continue;
+    notePeriodic(it, doubt);
+    if (doubt.dormant) continue;
     // Nothing has begun since: it is no other transaction.
     if (fact?.commit === doubt.commit) continue;
     if (doubt.error !== undefined && doubt.via === undefined && !isSeen(it, going, doubt.error)) continue;

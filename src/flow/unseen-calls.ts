@@ -545,7 +545,7 @@ function iteratedUnseen(
 /** Whether a `map` or `forEach` is not a list's, but a stream's or Bluebird's, which waits for what it calls. */
 const waitsForSteps = (path: readonly string[], options: Value | undefined): boolean =>
   (options?.kind === 'object' && options.fields.has('concurrency')) ||
-  path.some((name) => /^(Readable|[Bb]luebird)$/.test(name));
+  path.some((name) => /^(Readable|createReadStream|[Bb]luebird)$/.test(name));
 
 /** What comes of a function's being called, or not, by code out of view that it was given to. */
 function calledUnseen(

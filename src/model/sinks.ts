@@ -104,3 +104,6 @@ export const isFailureReply = (name: string): boolean =>
 
 /** Whether a function is the one that hears how some work has ended, by its name. */
 export const isCallback = (name: string): boolean => /^(callback|cb|done|ack)$/.test(name);
+
+/** Whether a function tells how the program is configured, by its name. */
+export const isSetting = (name: string): boolean => /transactional|exactlyOnce|enabled$/i.test(name);

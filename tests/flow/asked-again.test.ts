@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { reports } from './reports.js';
+import { KAFKAJS, itLeavesAlone, itReports } from './variations.js';
 
 /** A program that begins a transaction, sends in it and commits it, each on a condition. */
 const program = (begins: string, ends: string, before = ''): string => `
@@ -93,4 +94,22 @@ export async function publish(rows) {
   it('is not empty where that was asked', () => {
     expect(reports(publish('if (found.length === 0) return;'))).toEqual([]);
   });
+});
+
+describe('a method that is asked before the begin and before each end', () => {
+  const program = (method: string): string => `${KAFKAJS}
+    export async function run(m, o) {
+      let tx;
+      if (o.${method}()) tx = await producer.transaction();
+      try {
+        await (tx || producer).send(m);
+      } catch (e) {
+        if (o.${method}()) await undo(tx);
+        throw e;
+      }
+      if (o.${method}()) await tx.commit();
+    }`;
+
+  itLeavesAlone(program, [['isTransactional']]);
+  itReports('require-transaction-end', program, [['isRunning']]);
 });

@@ -413,5 +413,6 @@ describe('a map or forEach of a stream or of Bluebird', () => {
     [`await library.Bluebird.resolve(m).map((r) => tx.send(r));`],
     [`await library.load().map((r) => tx.send(r), { concurrency: 1 });`],
     [`await library.Readable.from(m).forEach((r) => tx.send(r));`],
+    [`await library.createReadStream(m).forEach((r) => tx.send(r));`],
   ]);
 });
