@@ -23,8 +23,15 @@ function waysToWait(situation: Situation): Candidate<MessageIds>[] {
   if (call.type !== T.CallExpression) return [];
   const whole = wholeChain(call);
   const place = dropOf(whole);
-  if (!place) return [];
   const fn = enclosingFunction(whole);
+  // `const transaction = producer.transaction();`
+  if (
+    call.parent.type === T.VariableDeclarator &&
+    situation.finding.operation === 'begin' &&
+    fn?.async === true
+  )
+    return [{ change: [inserted(call.range[0], 'await ')], isSafe: false, messageId: 'await' }];
+  if (!place) return [];
   const callee = unwrapped(call.callee);
   const name = callee.type === T.MemberExpression ? memberName(callee) : undefined;
   if (name === 'forEach') return fn?.async === true ? asLoop(situation, call, place) : [];

@@ -5,6 +5,7 @@ import { isNewError } from '../model/own-errors.js';
 import { memberName, unwrapped, type ClassNode, spelledPath } from '../model/syntax.js';
 import {
   type Value,
+  concatenated,
   errorsIn,
   literal,
   textOf,
@@ -87,7 +88,8 @@ export function binary(it: Interpreter, node: TSESTree.BinaryExpression, state: 
           right.kind === 'literal' &&
           (typeof left.value === 'string' || typeof right.value === 'string')
         ) {
-          return [valued(s, literal(String(left.value) + String(right.value)))];
+          const text = concatenated([String(left.value), String(right.value)]);
+          if (text) return [valued(s, text)];
         }
         break;
       case '<':

@@ -3,6 +3,7 @@ import { childrenOf, isFunction, staticName, unwrapped, isAwaited, isComparison 
 import {
   type Value,
   classValue,
+  concatenated,
   holdsOf,
   iteratedOf,
   list,
@@ -133,11 +134,11 @@ function templateOf(it: Interpreter, node: TSESTree.TemplateLiteral, values: rea
   const texts = flatMapped(values, (one) =>
     one.kind === 'literal' && typeof one.value === 'string' && variesOf(one).length === 0 ? [one.value] : [],
   );
-  return texts.length === values.length
-    ? literal(node.quasis.map(({ value }, at) => `${value.cooked ?? ''}${texts[at] ?? ''}`).join(''), {
-        node,
-      })
-    : composed(it, '`', values, node.quasis.map(({ value }) => value.raw).join('$'));
+  const parts = node.quasis.map(({ value }, at) => `${value.cooked ?? ''}${texts[at] ?? ''}`);
+  return (
+    (texts.length === values.length ? concatenated(parts, node) : undefined) ??
+    composed(it, '`', values, node.quasis.map(({ value }) => value.raw).join('$'))
+  );
 }
 
 export function evaluate(it: Interpreter, node: TSESTree.Node, state: State): readonly Outcome[] {

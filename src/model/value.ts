@@ -258,6 +258,11 @@ export const literal = (
   key: `${typeof value}:${String(value)}`,
   plain: typeof value === 'number' || typeof value === 'bigint',
 });
+/** The text that constants make together; undefined for a long one, which a program could double until the memory is full. */
+export function concatenated(parts: readonly string[], node?: TSESTree.Node): Literal | undefined {
+  const text = parts.join('');
+  return text.length > LONGEST_KEY ? undefined : literal(text, node && { node });
+}
 export const api = (
   client: ClientId,
   type: TypeName,

@@ -55,3 +55,14 @@ it.each<[string, (size: number) => string]>([
   expect(large.findings.map(({ kind }) => kind)).toEqual(['left-open']);
   expect(large.interpreter.steps / small.interpreter.steps).toBeLessThan(3);
 });
+
+it.each(['text + text', '`${text}${text}`'])(
+  'does not build the text that %s doubles forty times',
+  (twice) => {
+    const { findings } = analysisOf(
+      `const twice = (text) => ${twice}; let all = 'a'; ${'all = twice(all);'.repeat(40)} ${SEND}`,
+    );
+
+    expect(findings.map(({ kind }) => kind)).toEqual(['left-open']);
+  },
+);

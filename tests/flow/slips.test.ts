@@ -1,4 +1,5 @@
-import { describe } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { messagesOf } from '../lint.js';
 import { CONFLUENT, KAFKAJS, RDKAFKA, inTransaction, itLeavesAlone, itReports } from './variations.js';
 
 describe('a slip in a call', () => {
@@ -49,4 +50,12 @@ describe('a bound method as a handler', () => {
 
   itReports('require-application-recoverable-path', program, [[`o.logger.error`]]);
   itLeavesAlone(program, [[`o.supervisor.handle`]]);
+});
+
+it('suggests the await that a begin lacks', () => {
+  const right = `${KAFKAJS} ${inTransaction('await tx.send(m);')}`;
+  const at = right.lastIndexOf('await producer.transaction()');
+  const [report] = messagesOf(right.slice(0, at) + right.slice(at + 'await '.length), 'program.ts');
+
+  expect(report?.suggestions?.map(({ fix }) => fix)).toEqual([{ range: [at, at], text: 'await ' }]);
 });
