@@ -6,6 +6,7 @@ import {
   type NativeValue,
   type ObjectValue,
   type Value,
+  boundTo,
   errorsIn,
   holdsOf,
   copyOf,
@@ -96,19 +97,7 @@ export function callNative(
     case 'promisifyAll':
       return [valued(state, first ?? unknown(`promisifyAll@${id}`))];
     case 'function.bind':
-      if (own?.kind === 'function') {
-        return [
-          valued(state, {
-            ...own,
-            self: own.self ?? first,
-            bound: [...own.bound, ...args.slice(1)],
-            key: `${own.key}.bind(${args
-              .slice(1)
-              .map((a) => a.key)
-              .join()})`,
-          }),
-        ];
-      }
+      if (own?.kind === 'function') return [valued(state, boundTo(own, first, args.slice(1)))];
       return [valued(state, own ?? unknown(`bind@${id}`))];
     case 'function.call':
       return own ? dispatch(it, state, own, args.slice(1), node, first) : [];

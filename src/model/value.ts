@@ -1,5 +1,6 @@
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 import type { ClientId, Member, TypeName } from '../clients/profile.js';
+import { oncePer } from '../memo.js';
 import { hashOf } from './hash.js';
 import type { ClassNode, ConstructorNode, FunctionNode } from './syntax.js';
 
@@ -316,6 +317,17 @@ export const func = (
   ),
   plain: false,
 });
+/** What `fn.bind(self, ...args)` gives. */
+export const boundTo = (
+  fn: FunctionValue,
+  self: Value | undefined,
+  args: readonly Value[],
+): FunctionValue => ({
+  ...fn,
+  self: fn.self ?? self,
+  bound: [...fn.bound, ...args],
+  key: bounded(`${fn.key}.bind(${args.map(({ key }) => key).join()})`),
+});
 export const classValue = (node: ClassNode, id: string): ClassValue => ({
   kind: 'class',
   node,
@@ -355,7 +367,16 @@ export const object = (
 };
 /** The name of the field for what an object has under names that are not known: a spread, a computed key, an accessor. */
 export const unnamed = (position: number): string => `...${position}`;
-export const list = (items: readonly Value[], many: boolean, varies: readonly string[] = none): ListValue => {
+/** Of more items than these each one stands for any number: a list that is spread into itself doubles. */
+const MOST_COUNTED = 1_000;
+export const list = (
+  given: readonly Value[],
+  isMany: boolean,
+  varies: readonly string[] = none,
+): ListValue => {
+  const isLong = given.length > MOST_COUNTED;
+  const items = isLong ? [...new Map(given.map((item) => [item.key, item])).values()] : given;
+  const many = isMany || isLong;
   let all = varies;
   for (const value of items) all = union(all, variesOf(value));
   return {
@@ -465,7 +486,9 @@ export const native = (name: string, args: readonly Value[] = []): NativeValue =
 const isInert = (value: Value): boolean => value.plain || value.kind === 'literal' || value.kind === 'nil';
 
 /** The loops and recursions with whose turns a value changes. */
-export function variesOf(value: Value): readonly string[] {
+export const variesOf = (value: Value): readonly string[] => variesWithin(value, DEEPEST_PART);
+
+function variesWithin(value: Value, depth: number): readonly string[] {
   switch (value.kind) {
     case 'unknown':
     case 'object':
@@ -475,9 +498,11 @@ export function variesOf(value: Value): readonly string[] {
     case 'api':
       return value.varies ?? none;
     case 'promise':
-      return variesOf(value.value);
+      return variesWithin(value.value, depth);
     case 'native':
-      return value.args.reduce((all, arg) => union(all, variesOf(arg)), none);
+      return depth === 0
+        ? none
+        : value.args.reduce((all, arg) => union(all, variesWithin(arg, depth - 1)), none);
     default:
       return none;
   }
@@ -502,7 +527,8 @@ export function textOf(value: Value): string {
  * Identifiers of everything that whoever gets this value gets with it: `e:` errors, `a:` things of a client's API, `p:` calls
  * whose promise it carries.
  */
-export function holdsOf(value: Value, depth = 8): readonly string[] {
+export function holdsOf(value: Value): readonly string[] {
+  if (value.plain) return none;
   switch (value.kind) {
     case 'unknown':
       return value.holds;
@@ -515,22 +541,17 @@ export function holdsOf(value: Value, depth = 8): readonly string[] {
       return value.owner ? [`a:${value.owner.id}`] : none;
     case 'promise':
       return union(
-        holdsOf(value.value, depth),
+        holdsOf(value.value),
         value.owes.map((id) => `p:${id}`),
       );
     case 'object':
-      return depth === 0 ? none : heldBy([...value.fields.values()], depth - 1);
+      return heldBy(value.fields.values());
     case 'list':
-      return depth === 0 ? none : heldBy(value.items, depth - 1);
+      return heldBy(value.items);
     case 'native':
-      return depth === 0 ? none : heldBy(value.args, depth - 1);
+      return heldBy(value.args);
     case 'function':
-      return depth === 0
-        ? none
-        : heldBy(
-            [...value.captured.values(), ...value.bound, ...(value.self ? [value.self] : [])],
-            depth - 1,
-          );
+      return heldBy([...value.captured.values(), ...value.bound, ...(value.self ? [value.self] : [])]);
     default:
       return none;
   }
@@ -560,11 +581,15 @@ export function rejectionsIn(value: Value, depth = 4): readonly string[] {
       return none;
   }
 }
-const heldBy = (values: readonly Value[], depth: number): readonly string[] => {
+function heldBy(values: Iterable<Value>): readonly string[] {
   let all = none;
-  for (const value of values) all = union(all, holdsOf(value, depth));
+  for (const value of values)
+    if (!value.plain) all = union(all, HAS_PARTS.has(value.kind) ? heldByPart(value) : holdsOf(value));
   return all;
-};
+}
+const HAS_PARTS: ReadonlySet<Value['kind']> = new Set(['object', 'list', 'native', 'function']);
+/** One part may stand in many places of a whole, and so on at each level. */
+const heldByPart = oncePer((part: Value) => holdsOf(part));
 
 /** How many items of a list are told apart. */
 const MOST_ITEMS = 8;

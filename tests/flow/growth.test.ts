@@ -56,13 +56,17 @@ it.each<[string, (size: number) => string]>([
   expect(large.interpreter.steps / small.interpreter.steps).toBeLessThan(3);
 });
 
-it.each(['text + text', '`${text}${text}`'])(
-  'does not build the text that %s doubles forty times',
-  (twice) => {
-    const { findings } = analysisOf(
-      `const twice = (text) => ${twice}; let all = 'a'; ${'all = twice(all);'.repeat(40)} ${SEND}`,
-    );
+it.each([
+  ["'a'", 'part + part'],
+  ["'a'", '`${part}${part}`'],
+  ['[keys]', '[...part, ...part]'],
+  ['() => producer', 'part.bind(null, part, part)'],
+  ['new Error()', 'new Error(part, part)'],
+])('comes to an end with %s that %s doubles forty times', (start, twice) => {
+  const { findings } = analysisOf(`const twice = (part) => ${twice};
+    let all = ${start};
+    ${'all = twice(all);'.repeat(40)}
+    await transaction.send({ topic: 'records', messages: all });`);
 
-    expect(findings.map(({ kind }) => kind)).toEqual(['left-open']);
-  },
-);
+  expect(findings.map(({ kind }) => kind)).toEqual(['left-open']);
+});
