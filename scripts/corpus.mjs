@@ -15,7 +15,7 @@ import { table } from './table.mjs';
 /** @typedef {import('./corpus/linted.mjs').Result} Result */
 /** @typedef {{ job: Job, group: string, path: string }} Task */
 
-/** A file that takes longer hangs, in milliseconds; a slow machine that does other things, too, needs a lot less. */
+/** A program that takes longer hangs, in milliseconds; a slow machine that does other things, too, needs a lot less. */
 const LIMIT = 60_000;
 const short = process.argv.includes('--short');
 /** Every file is analysed as it is; names are sown into one in so many, and the programs of this repository are broken. */
@@ -24,6 +24,9 @@ const OWN_IN = short ? 12 : 1;
 const BROKEN_IN = short ? 600 : 60;
 /** How many broken versions of each kind are made of a program. */
 const BROKEN = short ? 1 : 4;
+
+/** How long a job may take, in milliseconds: each count makes four broken versions of a file. */
+const limitOf = (/** @type {Job} */ job) => LIMIT * (job.kind === 'broken' ? 4 * job.count : 1);
 
 /** Does tasks one by one in a worker; a task that does not end is a result, too. */
 async function* done(/** @type {readonly Task[]} */ tasks) {
@@ -35,7 +38,7 @@ async function* done(/** @type {readonly Task[]} */ tasks) {
       const result = await new Promise((resolve, reject) => {
         const timer = setTimeout(() => {
           resolve(undefined);
-        }, LIMIT);
+        }, limitOf(task.job));
         worker.removeAllListeners();
         worker.once('error', reject);
         worker.once('message', (answer) => {
@@ -127,7 +130,7 @@ for await (const { task, result } of done(tasks)) {
   group.files += 1;
   if (!result) {
     group.hangs += 1;
-    failures.push(`${path} (${task.group}): not done after ${LIMIT / 1000} s`);
+    failures.push(`${path} (${task.group}): not done after ${limitOf(job) / 1000} s`);
     continue;
   }
   group.linted += result.linted;
