@@ -7,6 +7,7 @@ import {
   absent,
   type ErrorField,
   type ErrorValue,
+  type ListValue,
   type NativeValue,
   type Value,
   changingWith,
@@ -57,7 +58,7 @@ export function memberExpression(
     return chain(evaluate(it, node.property, s), (after, key) => {
       if (key.kind === 'literal' && (variesOf(key).length === 0 || (owner.kind === 'list' && !owner.many)))
         return member(it, after, owner, String(key.value), node);
-      if (owner.kind === 'list' && owner.items.length > 0) {
+      if (owner.kind === 'list' && owner.items.length > 0 && !isLongTable(owner)) {
         const items = owner.keyed === true ? [...owner.items, absent('among others')] : owner.items;
         // Who reads by a key that is not known may come to the other items, too.
         const others = (item: Value): readonly string[] =>
@@ -102,6 +103,10 @@ export function memberExpression(
     });
   });
 }
+
+/** Whether a list has too many constants to go on with each, as a table of hexadecimal digits has. */
+const isLongTable = ({ items }: ListValue): boolean =>
+  items.length > 8 && items.every(({ kind }) => kind === 'literal');
 
 /** What a field of an error has: of one that no error of the client has, as `error.response.status`, as little as the field itself. */
 function partOf(

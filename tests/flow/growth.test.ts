@@ -70,3 +70,12 @@ it.each([
 
   expect(findings.map(({ kind }) => kind)).toEqual(['left-open']);
 });
+
+it('does not go on with each constant of a long table', () => {
+  const digits = JSON.stringify(Array.from({ length: 256 }, (_, byte) => byte.toString(16)));
+  const { interpreter } = analysisOf(`const digits = ${digits};
+    const id = digits[keys[0]] + digits[keys[1]] + digits[keys[2]];
+    await transaction.send({ topic: 'records', messages: [{ key: id }] });`);
+
+  expect(interpreter.steps).toBeLessThan(200);
+});

@@ -126,7 +126,6 @@ export const NOT_WHOLE: Readonly<Record<string, string>> = {
   'tests/programs/libraries/tram-delays.ts': MISSING.task,
   'tests/programs/surroundings/apiary-hives.ts': MISSING.task,
   'tests/programs/right-ways/sensor-fusion.mjs': MISSING.order,
-  'tests/programs/right-ways/transactional-decorator.ts': MISSING.order,
   'tests/programs/shop-floor/gym-memberships.service.ts': MISSING.order,
   'tests/programs/techniques/kafka-transaction.interceptor.ts': MISSING.order,
   'tests/programs/right-functions/nest-services.ts': MISSING.order,
