@@ -4,7 +4,9 @@ import { parse } from '@typescript-eslint/parser';
 import type { TSESTree } from '@typescript-eslint/utils';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { rules } from '../src/rules/index.js';
 import { lint, parses } from './lint.js';
+import { sourceOf } from './source-of.js';
 
 /** A transaction of kafkajs around whatever code, so that the analysis enters it. */
 const around = (code: string): string => `
@@ -256,4 +258,14 @@ describe('no mutation of a program of the corpus', () => {
       { numRuns: 300, includeErrorInReport: true },
     );
   });
+});
+
+it.each([
+  [`import knex from 'knex'; await knex.transaction();`, 0],
+  [around('await producer.transaction();'), 1],
+])('listens only where a file has a trace of a client: %#', (code, listeners) => {
+  const context = { sourceCode: sourceOf(code), settings: {}, filename: 'program.ts', cwd: '.' };
+
+  for (const rule of Object.values(rules))
+    expect(Object.keys(rule.create(context as never))).toHaveLength(listeners);
 });

@@ -330,6 +330,7 @@ interface Kept {
   readonly analysis: Analysis | undefined;
 }
 const analyses = new WeakMap<object, Kept>();
+const traces = new WeakMap<object, { readonly settings: Settings; readonly hasTrace: boolean }>();
 
 /**
  * The analysis of a file, done once.
@@ -351,6 +352,23 @@ export function analysisOf(
   const analysis = attempted(sourceCode, context, settings, types);
   analyses.set(sourceCode, { given, analysis });
   return analysis;
+}
+
+/**
+ * Whether a file's text alone shows that there is nothing to analyse, so that no rule needs to wait for its tree.
+ *
+ * @throws Error when the settings are wrong.
+ */
+export function isWithoutClient(sourceCode: Readonly<TSESLint.SourceCode>, context: FileContext): boolean {
+  const settings = settingsOf(context.settings[SETTINGS_KEY]);
+  if (settings.types) return false;
+  let known = traces.get(sourceCode);
+  if (known?.settings !== settings)
+    traces.set(
+      sourceCode,
+      (known = { settings, hasTrace: hasTraceOfClient(sourceCode, settings, undefined) }),
+    );
+  return !known.hasTrace;
 }
 
 /**

@@ -139,7 +139,13 @@ export function received(
     // Whoever gets an error that has left another one's handler has that one on his hands, too.
     for (const other of fact.during) {
       const left = next.fact('error', other);
-      if (left?.handler && !left.surfaced && !left.lent && !it.handling.some((h) => h.errors.includes(other)))
+      if (
+        left?.handler &&
+        left.handler !== handler &&
+        !left.surfaced &&
+        !left.lent &&
+        !it.handling.some((h) => h.errors.includes(other))
+      )
         next = next.withFact(other, { ...left, handler });
     }
   }

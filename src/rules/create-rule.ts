@@ -1,5 +1,5 @@
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
-import { analysisOf } from '../flow/analysis.js';
+import { analysisOf, isWithoutClient } from '../flow/analysis.js';
 import type { Candidate, Situation } from '../fixes/candidate.js';
 import { offered } from '../fixes/offered.js';
 import type { Finding, FindingKind } from '../flow/finding.js';
@@ -55,21 +55,24 @@ export function createRule<MessageIds extends string>({
   return {
     name,
     meta: { ...meta, docs: { ...meta.docs, url: `${DOCS}/${name}.md` } },
-    create: (context) => ({
-      'Program:exit'() {
-        const { sourceCode, filename } = context;
-        const analysis = analysisOf(sourceCode, context);
-        for (const finding of analysis?.findings ?? []) {
-          if (!analysis || !kinds.includes(finding.kind)) continue;
-          const situation = { finding, analysis, sourceCode, filename };
-          context.report({
-            loc: headOf(finding.node, sourceCode),
-            ...message(finding),
-            ...(candidates ? offered(candidates(situation), situation, context) : {}),
-          });
-        }
-      },
-    }),
+    create: (context) =>
+      isWithoutClient(context.sourceCode, context)
+        ? {}
+        : {
+            'Program:exit'() {
+              const { sourceCode, filename } = context;
+              const analysis = analysisOf(sourceCode, context);
+              for (const finding of analysis?.findings ?? []) {
+                if (!analysis || !kinds.includes(finding.kind)) continue;
+                const situation = { finding, analysis, sourceCode, filename };
+                context.report({
+                  loc: headOf(finding.node, sourceCode),
+                  ...message(finding),
+                  ...(candidates ? offered(candidates(situation), situation, context) : {}),
+                });
+              }
+            },
+          },
     kinds,
     text: (finding: Finding) => {
       const { messageId, data } = message(finding);
