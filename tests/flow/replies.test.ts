@@ -98,3 +98,16 @@ describe('a callback that is called once, by the work or by its deadline', () =>
   itLeavesAlone(program, [[`done(e)`]]);
   itReports(RULE, program, [[`done()`]]);
 });
+
+describe('a handler that asks for the text of its error, and goes on either way', () => {
+  const program = (deed: string): string => `${KAFKAJS}
+    export async function run(m, o) {
+      try {
+        await write(m);
+      } catch (e) {
+        if (e.message.includes('quota')) ${deed};
+      }
+    }`;
+
+  itReports(RULE, program, [[`o.throttle(m)`]]);
+});
