@@ -1,9 +1,10 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
 import { profileOf } from '../clients/index.js';
-import { enclosingFunction, unwrapped } from '../model/syntax.js';
+import { contains } from '../flow/sites.js';
+import { enclosingFunction, isFunction, unwrapped } from '../model/syntax.js';
 import { guardOf, isNamedAbort } from './abort-text.js';
 import type { Candidate, Situation } from './candidate.js';
-import { inserted, replaced, type Change, type Edit } from './change.js';
+import { inserted, replaced, type Edit } from './change.js';
 import { operationsAt } from './handler-deeds.js';
 import { indentAt, isFirstOnLine, layoutOf, lineStart, reindented } from './layout.js';
 import { exitsOf, type Exit } from './leaving.js';
@@ -128,19 +129,29 @@ function abortedBefore(situation: Situation, begin: Beginning): Candidate<Messag
       (!scope || (scope.range[0] <= exit.range[0] && exit.range[1] <= scope.range[1])) &&
       !isEndedBefore(situation, exit, statement),
   );
-  const single = exits.map((exit): Change => [withAbort(sourceCode, exit, abort)]);
-  const candidate = (change: Change, isLastResort: boolean): Candidate<MessageIds> => ({
-    change,
+  const candidate = (chosen: readonly Exit[], isLastResort: boolean): Candidate<MessageIds> => ({
+    change: chosen.map((exit) => withAbort(sourceCode, exit, abort)),
     isSafe: false,
     isLastResort,
     messageId: 'abortBefore',
     // In a try whose catch aborts, too.
     leaves: { 'abort-loop': 'abortBeforeOnce' },
   });
+  const last = exits.filter((exit) => !leadsToAnother(exit, exits));
   return [
-    ...(exits.length > MOST_EXITS ? [] : single.map((change) => candidate(change, false))),
-    ...(exits.length > 1 ? [candidate(single.flat(), true)] : []),
+    ...(exits.length > MOST_EXITS ? [] : exits.map((exit) => candidate([exit], false))),
+    ...(exits.length > 1 ? [candidate(last, true)] : []),
   ];
+}
+
+/** Whether an exit is a throw for a catch that leaves by another one of them: an abort before both would be done twice. */
+function leadsToAnother(exit: Exit, exits: readonly Exit[]): boolean {
+  if (exit.type !== T.ThrowStatement) return false;
+  for (let at: TSESTree.Node = exit; at.parent && !isFunction(at); at = at.parent) {
+    const handler = at.parent.type === T.TryStatement && at.parent.block === at ? at.parent.handler : null;
+    if (handler) return exits.some((other) => contains(handler, other));
+  }
+  return false;
 }
 
 /** `continue` and `break` of the loops inside. */

@@ -294,6 +294,51 @@ export async function publish(order) {
       ],
     },
     {
+      name: 'throws to a catch that leaves, and returns early',
+      code: platformatic(`
+export async function publish(order) {
+  const transaction = await producer.beginTransaction();
+  if (order.isDraft) return;
+  try {
+    if (!order.id) throw new TypeError('no id');
+  } catch {
+    return;
+  }
+  await transaction.commit();
+}
+`),
+      errors: [
+        {
+          messageId: 'returns',
+          line: 3,
+          column: 29,
+          endLine: 3,
+          endColumn: 56,
+          suggestions: [
+            {
+              messageId: 'abortBefore',
+              output: platformatic(`
+export async function publish(order) {
+  const transaction = await producer.beginTransaction();
+  if (order.isDraft) {
+    await transaction.abort();
+    return;
+  }
+  try {
+    if (!order.id) throw new TypeError('no id');
+  } catch {
+    await transaction.abort();
+    return;
+  }
+  await transaction.commit();
+}
+`),
+            },
+          ],
+        },
+      ],
+    },
+    {
       name: 'has the handle in the try and another one in the catch',
       code: nestjs(`
 export class Orders {
