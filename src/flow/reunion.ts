@@ -41,11 +41,14 @@ function united(a: Outcome | undefined, b: Outcome | undefined): Outcome | undef
   if (!a || a.how !== b?.how || a.label !== b.label || a.value.key !== b.value.key) return undefined;
   const { state: ours } = a;
   const { state: theirs } = b;
-  const apart = ours.firstApartFrom(theirs) ?? theirs.firstApartFrom(ours);
-  if (!apart) return undefined;
+  if (!ours.knowsAsMuchAs(theirs)) return undefined;
+  const apart = ours.firstApartFrom(theirs);
+  // A way that assumes less than another one stands for that one, too.
+  if (!apart) return inState(a, ours.joinedWith(theirs));
+  if (!theirs.firstApartFrom(ours)) return inState(a, theirs.joinedWith(ours));
   const whole = widened(ours, apart.id, apart.fact.is, theirs);
   const other = widened(theirs, apart.id, apart.fact.is, ours);
-  return whole.matches(other) && ours.knowsAsMuchAs(theirs) ? inState(a, whole.joinedWith(other)) : undefined;
+  return whole.matches(other) ? inState(a, whole.joinedWith(other)) : undefined;
 }
 
 /** A state in which a question has the answer of another state, too. */

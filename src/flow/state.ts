@@ -308,10 +308,13 @@ export class State {
 
   /** Whether the plain values of two states are the same, or unknown in both: to join them loses nothing that a condition could ask. */
   knowsAsMuchAs(other: State): boolean {
+    if (
+      this.slots !== other.slots &&
+      !this.slots.every(({ variable, value }) => isAsGood(value, other.get(variable)))
+    )
+      return false;
     const cells = this.factsOf('cell');
     return (
-      (this.slots === other.slots ||
-        this.slots.every(({ variable, value }) => isAsGood(value, other.get(variable)))) &&
       cells.length === other.factsOf('cell').length &&
       cells.every(([id, { value }]) => isAsGood(value, other.fact('cell', id)?.value))
     );

@@ -58,7 +58,10 @@ export function block(
       left.push(outcomes.filter((o) => !isNormal(o)));
       outcomes = outcomes.filter(isNormal);
     }
+    const ways = outcomes.length;
     outcomes = chain(outcomes, (s) => statement(it, next, s));
+    // A condition has joined what came of each way before it, but not what came of different ones.
+    if (next.type === T.IfStatement && ways > 1 && outcomes.length > ways) outcomes = reunited(outcomes);
     if (isUsing(next)) {
       outcomes = chain(outcomes, (s) => disposed(it, next, block(it, statements.slice(index + 1), s)));
       break;

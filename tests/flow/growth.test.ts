@@ -49,6 +49,16 @@ it.each<[string, (size: number) => string]>([
       return `${asked.join('')} ${SEND} ${asked.join('')}`;
     },
   ],
+  [
+    'conditions under which a handler counts',
+    (size) => {
+      const asked = Array.from(
+        { length: size * 10 },
+        (_, at) => `if (options.kind === ${at} || keys[${at}]) count++;`,
+      );
+      return `try { ${SEND} } catch (error) { let count = 0; ${asked.join('')} throw new Error(count, { cause: error }); }`;
+    },
+  ],
 ])('takes about twice the steps for twice as many %s', (_, work) => {
   const [small, large] = [analysisOf(work(4)), analysisOf(work(8))];
 
