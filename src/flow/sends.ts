@@ -6,6 +6,7 @@ import { hashOf } from '../model/hash.js';
 import { looksForTimeOut } from '../model/searched-texts.js';
 import { notePeriodic } from './doubts.js';
 import { type Effect, effectsIn, maskOf } from './errors.js';
+import { isFailedPart } from './failed-part.js';
 import { defunctRows, errorIdOf, failures, isSeen, refused, without } from './failures.js';
 import type { Interpreter } from './interpreter.js';
 import type { Deed, Ended } from './operations.js';
@@ -38,15 +39,14 @@ export function send(it: Interpreter, state: State, deed: Deed, result: Value): 
   const fact = transactionOf(state, deed);
   let going = state;
   const resent = new Set<string>();
+  const isSame = (f: FailedSend): boolean =>
+    !f.offsets &&
+    !f.past &&
+    (isSameRecords(f.text, deed.text) || isPiecemeal(it, f, deed) || isFailedPart(it, f, deed.text));
   // Once its end was tried nothing is sent in the transaction any more.
   if (fact && !fact.commit && fact.abortError === undefined) {
     for (const again of fact.failed) {
-      if (
-        again.offsets ||
-        again.past ||
-        !(isSameRecords(again.text, deed.text) || isPiecemeal(it, again, deed))
-      )
-        continue;
+      if (!isSame(again)) continue;
       if (again.via === undefined && !isSeen(it, state, again.error)) continue;
       const rows = rowsOf(it, state, again.error, isSorted(state, again.error) ? undefined : ['retriable']);
       if (!rows || isBackPressure(it, state, again.error)) continue;
@@ -114,8 +114,6 @@ export function send(it: Interpreter, state: State, deed: Deed, result: Value): 
         { text: deed.text, hash: hashOf(deed.text), varies: deed.varies },
       ].slice(-12)
     : [];
-  const isSame = (f: FailedSend): boolean =>
-    !f.offsets && !f.past && (isSameRecords(f.text, deed.text) || isPiecemeal(it, f, deed));
   // That other records were sent by the same call mends nothing of what a handler has taken.
   const isLost =
     going.fact('error', id)?.handler !== undefined &&

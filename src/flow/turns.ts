@@ -2,6 +2,8 @@ import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { profileOf } from '../clients/index.js';
 import { memberName, isLoop } from '../model/syntax.js';
 import { fixedSince, holdsOf } from '../model/value.js';
+import { goesOnWithPart } from './failed-part.js';
+import { unframed } from './framing.js';
 import type { Interpreter } from './interpreter.js';
 import { isHeard } from './leaving.js';
 import { another, over } from './producers.js';
@@ -40,7 +42,10 @@ export function advanced(
       failed: fact.failed.map((f) =>
         f.past
           ? comingRound(it, f, node)
-          : f.varies.includes(loop) && !f.requeued && !isStalled(it, state, f, node)
+          : f.varies.includes(loop) &&
+              !f.requeued &&
+              !isStalled(it, state, f, node) &&
+              !goesOnWithPart(it, f, node)
             ? goneOn(it, state, f, node)
             : f.via
               ? f
@@ -59,7 +64,7 @@ export function advanced(
     if (past) next = next.withFact(id, { ...fact, past: true });
     else if (!fact.via) next = next.withFact(id, { ...fact, via: node });
   }
-  next = untaken(next, loop);
+  next = unframed(it, untaken(next, loop), node);
   return it.courses?.turned(it, before, next, node, (error) => isDone(it, error, loop, node)) ?? next;
 }
 

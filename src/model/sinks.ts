@@ -24,6 +24,8 @@ export function isRecorder(path: readonly string[], settings: Settings = NO_SETT
   const owner = path.at(-2)?.replace(/^#/, '') ?? '';
   if (recorders.test(name)) return true;
   if (channels.test(owner)) return true;
+  // What a class inherits as `error` ends a command of oclif, and goes to a flow's handler in Node-RED.
+  if (owner === 'this' && name === 'error') return false;
   return levels.test(name) && !receivers.test(owner) && path[0] !== 'Promise';
 }
 

@@ -28,6 +28,7 @@ export const takesUnprocessedOffset = (origins: Origins): boolean =>
       isBehindCursor(origins, origins.bindings.spelledOut(record)) ||
       isHeadOfQueue(origins, origins.bindings.spelledOut(record)) ||
       isWhereLoopStops(origins, record) ||
+      isLookedAhead(origins, record) ||
       (calls.length > 0 && isKeptForLater(origins, record))
     );
   });
@@ -73,6 +74,14 @@ function isWhereLoopStops({ bindings }: Origins, record: TSESTree.Node): boolean
     loop?.type === T.ForOfStatement && loop.body.type === T.BlockStatement ? loop.body.body : [];
   if (!work || guard?.type !== T.IfStatement || guard.consequent.type !== T.BlockStatement) return false;
   return around(record).includes(guard.consequent) && guard.consequent.body.at(-1)?.type === T.BreakStatement;
+}
+
+/** Whether a record is taken out of a list behind another one, for its position alone: `const [record, next] = records`. */
+function isLookedAhead(origins: Origins, record: TSESTree.Node): boolean {
+  const variable = origins.bindings.variableOf(record);
+  const name = variable?.identifiers[0];
+  if (!variable || name?.parent.type !== T.ArrayPattern) return false;
+  return name.parent.elements.indexOf(name) > 0 && usesOfContents(origins, variable).length === 0;
 }
 
 /**

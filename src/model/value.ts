@@ -395,7 +395,7 @@ export const endlessList = (items: readonly Value[]): ListValue => {
 };
 /** The items of a list, each with a key of which nothing is known. */
 export const pairsOf = (from: ListValue): readonly Value[] =>
-  from.items.map((item) => list([unknown(`key(${from.key})`, from.varies), item], false));
+  from.items.map((item) => list([unknown(`key(${hashOf(from.key)})`, from.varies), item], false));
 /**
  * What `Object.values`, `Object.keys` and `Object.entries` give of a value.
  *

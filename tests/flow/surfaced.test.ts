@@ -27,6 +27,7 @@ export async function run(rows, options, done) {
     ['options.ctx.status = 503;'],
     ['options.res.status(library.HttpStatus.SERVICE_UNAVAILABLE).end();'],
     ['options.ctx.throw(500);'],
+    ['this.error(error, { exit: 1 });'],
     ["done(new Error('not published'));"],
     ["process.kill(process.pid, 'SIGTERM');"],
     ['process.abort();'],

@@ -49,11 +49,13 @@ describe('the offset of a record behind a part of a batch', () => {
     [counting, `messages[at]`],
     [`part.push(...messages.slice(0, 100))`, `messages[100]`],
     [`while (library.fits(part)) part.push(messages.shift())`, `messages[0]`],
+    [`const [record, next] = messages; part.push(record)`, `next`],
   ]);
 
   itReports('require-next-offset', program, [
     [counting, `messages[at - 1]`],
     [`part.push(messages[0])`, `messages[0]`],
     [`part.push(...messages.slice(0, 100))`, `messages[99]`],
+    [`const [first, second] = messages; part.push(first, second)`, `second`],
   ]);
 });
