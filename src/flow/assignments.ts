@@ -13,6 +13,7 @@ import { bind } from './patterns.js';
 import { takenCareOf } from './producers.js';
 import { contains } from './sites.js';
 import type { State } from './state.js';
+import { dropped } from './statements.js';
 
 export function assignment(
   it: Interpreter,
@@ -22,7 +23,7 @@ export function assignment(
   const { left, right, operator } = node;
   const step = stepOf(node);
   if (operator === '=' && !step) {
-    return chain(evaluate(it, right, state), (s, assigned) => {
+    return chain(evaluate(it, right, overwritten(it, node, state)), (s, assigned) => {
       const value = flagged(it, left, assigned);
       return chain(bind(it, left, value, givenUp(it, s, left, value)), (after) => [valued(after, value)]);
     });
@@ -54,6 +55,23 @@ export function assignment(
           : made;
     return chain(bind(it, left, value, s), (after) => [valued(after, value)]);
   });
+}
+
+/** The state before a loop's turn puts an operation's promise in the place of the last turn's, which nobody has read since: `last = send(row)`. */
+function overwritten(it: Interpreter, node: TSESTree.AssignmentExpression, state: State): State {
+  const loop = it.loops.at(-1);
+  if (!loop || node.right.type !== T.CallExpression || node.parent.type !== T.ExpressionStatement)
+    return state;
+  const { bindings } = it.origins;
+  const variable = bindings.variableOf(node.left);
+  const before = variable && state.get(variable);
+  if (!variable || before?.kind !== 'promise' || bindings.isCaptured(variable) || !contains(loop, node))
+    return state;
+  const isRead = variable.references.some((use) => use.isRead() && use.identifier.range[0] < loop.range[1]);
+  // Any other function may have kept what it gives.
+  return isRead || it.origins.valueOf(node.right.callee).kind !== 'member'
+    ? state
+    : dropped(it, state, before, node.right);
 }
 
 /** A counter after it has been counted up. One that counts errors is more than zero from then on, and a program may ask for that. */

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { reports } from './reports.js';
+import { KAFKAJS, inTransaction, itLeavesAlone, itReports } from './variations.js';
 
 const head = `
 import { Kafka } from 'kafkajs';
@@ -141,4 +142,23 @@ export async function commit() {
   ])('is swallowed where %s', (_, work) => {
     expect(reports(rdkafka(work))).toEqual([expect.stringContaining('require-application-recoverable-path')]);
   });
+});
+
+describe('the promise that a loop keeps of its last send', () => {
+  const program = (turn: string): string => `${KAFKAJS}
+    ${inTransaction(`const all = [];
+      let last = Promise.resolve();
+      for (const row of m) { ${turn} }
+      await Promise.all([...all, last]);`)}`;
+
+  itReports('no-floating-transaction-call', program, [[`last = tx.send(row);`]]);
+
+  itLeavesAlone(program, [
+    [`last = last.then(() => tx.send(row));`],
+    [`await last; last = tx.send(row);`],
+    [`last = tx.send(row); all.push(last);`],
+    [`all.push((last = tx.send(row)));`],
+    [`last = tx.send(row); break;`],
+    [`const kept = (sent) => { all.push(sent); return sent; }; last = kept(tx.send(row));`],
+  ]);
 });
