@@ -37,7 +37,7 @@ import { observe } from './observables.js';
 import { type Outcome, thrown, valued } from './outcome.js';
 import { runPolicy } from './policies.js';
 import { evicted } from './producers.js';
-import { allSettled, callPromise, settled, settledByHand, settledItems, together } from './promises.js';
+import { allOf, allSettled, callPromise, settled, settledByHand, settledItems } from './promises.js';
 import { raced } from './races.js';
 import { paired } from './results.js';
 import { retryHelper } from './retry-helpers.js';
@@ -134,7 +134,7 @@ export function callNative(
         ),
       ];
     case 'Promise.all':
-      return [valued(state, together(settledItems(state, first)))];
+      return [allOf(state, settledItems(state, first))];
     case 'Promise.race':
     case 'Promise.any':
       return raced(it, state, settledItems(state, first), name === 'Promise.any', node).map((won) =>

@@ -14,6 +14,7 @@ import {
   literal,
   object,
   promise,
+  rejectionsIn,
   textOf,
   union,
   unknown,
@@ -107,6 +108,15 @@ export function together(value: Value | undefined): Value {
     ),
     owes,
   );
+}
+
+/** Calls `Promise.all`. Of several errors the program gets one: what it does then is no handling of the others. */
+export function allOf(state: State, value: Value | undefined): Outcome {
+  const whole = together(value);
+  if (value?.kind !== 'list' || whole.kind !== 'promise' || whole.fulfilled) return valued(state, whole);
+  const given = errorsIn(whole.value);
+  const hidden = value.items.flatMap(rejectionsIn).filter((error) => !given.includes(error));
+  return valued(judging(state, hidden), whole);
 }
 
 export function allSettled(

@@ -500,7 +500,10 @@ export function violationsOf(trace: Trace): Violation[] {
     one.operation === lastFailed.operation &&
     one.line === lastFailed.line;
   const last = failures.findLast(isLikeLast);
-  // A loop that begins anew with another producer does what is asked for.
+  // A loop that begins anew, with another producer or with one that it has closed, does what is asked for.
+  const isRenewed = deeds.some(
+    ({ operation, producer }) => operation === 'close' && producer === last?.producer,
+  );
   // What was made to fail a single time fails no more, wherever the run was cut off.
   const { fault: lastFault } = lastFailed ?? {};
   const isOver = lastFault?.repeats === 'once' && lastFault.occurrence !== 0;
@@ -508,6 +511,7 @@ export function violationsOf(trace: Trace): Violation[] {
     last &&
     lastFailed &&
     !isOver &&
+    !isRenewed &&
     deeds.slice(-12).includes(lastFailed) &&
     deeds.some((one) => one !== last && isLikeLast(one));
   // Where two calls fail at each turn, the run does not tell which one brings it round.

@@ -1539,4 +1539,40 @@ throw new Error('the application');`,
     hasItems: true,
     reported: ['left-open 1'],
   },
+  {
+    fault: 'of two sends that fail together the program gets one error, and was blamed for the other',
+    body: `for (let attempt = 0; attempt < 3; attempt++) {
+  const tx = await producer.transaction();
+  try {
+    await Promise.all([
+      ${send('order.r3')},
+      ${send('order.r4')},
+    ]);
+  } catch (e) {
+    await tx.abort().catch(() => {});
+    if (e instanceof KafkaJSNumberOfRetriesExceeded && attempt < 2) continue;
+    throw e;
+  }
+  await tx.commit();
+  return;
+}`,
+    tests: ['e instanceof KafkaJSNumberOfRetriesExceeded'],
+    reported: [],
+  },
+  {
+    fault: 'a producer that is closed at each turn begins anew, as another one would',
+    body: `while (true) {
+  let tx;
+  try {
+    tx = await producer.transaction();
+    await ${send('order.r4')}.catch(async (e) => { await producer.disconnect(); throw e; });
+    await tx.commit();
+  } catch (e) {
+    if (tx) await tx.commit();
+    continue;
+  }
+  return;
+}`,
+    reported: ['futile-retry 1', 'futile-retry 8'],
+  },
 ];
