@@ -301,6 +301,8 @@ function isNeverTrue(situation: Situation, node: TSESTree.Node): boolean {
   const test = situation.analysis.interpreter.tests.get(node);
   const { interpreter } = situation.analysis;
   if (test) return !test.everTrue && !interpreter.exhausted && !interpreter.leftOut;
+  // A predicate may ask for more than that.
+  if (interpreter.affirming.has(node)) return false;
   for (let at: TSESTree.Node | undefined = node; at; at = at.parent) {
     if (at.type === T.CatchClause) return isQuiet(situation, at.parent.block);
     if (

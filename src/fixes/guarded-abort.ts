@@ -25,8 +25,14 @@ export function guardedAbort(situation: Situation): Candidate<MessageIds>[] {
   return [
     {
       change: [inserted(node.range[1], text)],
-      isSafe: isPlainHandler(situation, handler),
+      isSafe: isPlainHandler(situation, handler) && !isTested(situation),
       messageId: 'guard',
     },
   ];
 }
+
+/** Whether a handler further out asks the abort's error what it is: of an AggregateError it would get another answer. */
+const isTested = ({ finding, analysis }: Situation): boolean =>
+  [...analysis.interpreter.tests.values()].some(
+    ({ sources, everTrue }) => everTrue && [...sources].some(({ id }) => id === finding.error),
+  );

@@ -66,6 +66,22 @@ export function doesOtherWork(
   });
 }
 
+/**
+ * Whether a piece of code parses a text, or throws an error of its own, before its transaction begins. A handler that only writes that down
+ * skips a bad record, which would come again for ever if its error were thrown on.
+ */
+export function refusesInput(situation: Situation, block: TSESTree.BlockStatement): boolean {
+  const { visitorKeys } = situation.sourceCode;
+  const { calls } = situation.analysis.interpreter.seen;
+  const start = block.body.findIndex((one) => [...calls].some(({ node }) => contains(one, node)));
+  const refuses = (node: TSESTree.Node): boolean =>
+    node.type === T.ThrowStatement ||
+    (node.type === T.CallExpression && spelledPath(node.callee).at(-1) === 'parse');
+  return block.body
+    .slice(0, start < 0 ? undefined : start)
+    .some((one) => someNode(one, visitorKeys, refuses));
+}
+
 /** How deep calls of the file's own functions are followed. */
 const DEEPEST = 3;
 

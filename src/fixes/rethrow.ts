@@ -12,7 +12,7 @@ import { someNode } from '../model/bindings.js';
 import { guardOf, isNamedAbort } from './abort-text.js';
 import type { Candidate, Situation } from './candidate.js';
 import { inserted, replaced, type Change, type Edit } from './change.js';
-import { isQuiet, operationsAt, doesOtherWork, ENDS } from './handler-deeds.js';
+import { isQuiet, operationsAt, doesOtherWork, refusesInput, ENDS } from './handler-deeds.js';
 import { indentAt, layoutOf } from './layout.js';
 import { alwaysLeaves, exitsOf, isJump } from './leaving.js';
 import { freeErrorName, isGlobalName } from './names.js';
@@ -149,7 +149,10 @@ function fromCatch(
   const isHeard = (isSend && enclosingTry(attempt) !== undefined) || isRejectionHeard(situation, handler);
   // A bad record that was skipped must not abort the rest, nor what fails behind a commit have the caller do it all again.
   const spared = isSend ? attempt.block.body : attempt.block.body.slice(-1);
-  const mayThrow = isHeard && !spared.some((work) => doesOtherWork(situation, work));
+  const mayThrow =
+    isHeard &&
+    !refusesInput(situation, attempt.block) &&
+    !spared.some((work) => doesOtherWork(situation, work));
   const isSafe = isQuiet(situation, body) && mayThrow;
   // What an error that is thrown skips: the rest of the function, and of the loop.
   const skipsNothing = isSafe && (isSend || (!isInLoop(handler) && isQuietAfter(situation, attempt)));

@@ -10,6 +10,7 @@ import {
   instance,
   list,
   promise,
+  truthOf,
   undefinedValue,
   union,
   unknown,
@@ -121,6 +122,8 @@ export function callFunction(
     if (!fn.async) return valued(after, value);
     return valued(after, value.kind === 'promise' ? value : promise(true, value));
   });
+  if (handlers > 0 && result.some((o) => o.how === 'value' && truthOf(o.value) !== false))
+    it.affirming.add(node);
   return reunited(result);
 }
 

@@ -1,5 +1,6 @@
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 import type { Origins } from '../model/origins.js';
+import { isRecursive } from '../model/recursion.js';
 import type { Settings } from '../model/settings.js';
 import type { ClassNode, ConstructorNode, FunctionNode, LoopNode } from '../model/syntax.js';
 import { type FunctionValue, type Value, union } from '../model/value.js';
@@ -143,6 +144,10 @@ export class Interpreter {
   readonly abortSites = new Map<string, TSESTree.Node>();
   /** Aborts (by their error's name) and errors that somebody heard of after the abort had succeeded. */
   readonly toldAfter = new Set<string>();
+  /** The calls of the file's functions in handlers that have given something which may be true. */
+  readonly affirming = new Set<TSESTree.Node>();
+  /** The errors whose producer was closed or replaced when their handler had been left. */
+  readonly remediedLater = new Set<string>();
   /** The entry being executed; undefined is the file's top level. */
   entry: FunctionNode | undefined;
   /** The functions entered since the current entry began. */
@@ -234,6 +239,13 @@ export class Interpreter {
         return true;
     }
     return false;
+  }
+  /** The turns being executed, and the functions that may come again: their first call is a turn, too. */
+  get rounds(): readonly string[] {
+    let rounds: readonly string[] = this.turns.toSorted();
+    for (const { fn } of this.frames)
+      if (fn && isRecursive(fn, this.origins.index)) rounds = union(rounds, [this.idOf(fn)]);
+    return rounds;
   }
   /** The id of what comes round again at a node: a loop, a helper's call, a recursive call. */
   turnOf(node: TSESTree.Node): string {

@@ -354,3 +354,35 @@ describe('waiting for a commit', () => {
     unsafe: [[`lock.release();`]],
   });
 });
+
+describe('throwing on what a handler of a record has written down', () => {
+  const program = (work: string): string => `${KAFKAJS}
+    export async function eachMessage({ message }) {
+      try { ${work} } catch (error) { console.error('skipped', error); }
+    }`;
+
+  itFixesOnly('require-application-recoverable-path', program, {
+    safe: [[`const value = message.value.toString(); await write([{ value }]);`]],
+    unsafe: [
+      [`const order = JSON.parse(message.value); await write([order]);`],
+      [`if (!message.key) throw new Error('no key'); await write([message]);`],
+    ],
+  });
+});
+
+describe('guarding an abort with an AggregateError', () => {
+  const program = (caller: string): string => `${KAFKAJS}
+    async function place(m) {
+      const tx = await producer.transaction();
+      try { await tx.send(m); } catch (error) { await tx.abort(); throw error; }
+      await tx.commit();
+    }
+    export async function run(m) {
+      try { await place(m); } catch (error) { ${caller} throw error; }
+    }`;
+
+  itFixesOnly('no-unguarded-abort', program, {
+    safe: [[`console.error(error);`]],
+    unsafe: [[`if (error.type === 'INVALID_PRODUCER_EPOCH') await producer.disconnect();`]],
+  });
+});
