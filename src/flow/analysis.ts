@@ -23,6 +23,7 @@ import { homesOfOffsets, rawOffsets } from './offsets.js';
 import { leave, unheard } from './leaving.js';
 import { valued, type Outcome } from './outcome.js';
 import { producerSettings } from './producer-settings.js';
+import { isForOthers } from './shared-tests.js';
 import { State } from './state.js';
 
 /** How many steps one entry of a file may take, and all entries together. */
@@ -75,7 +76,12 @@ export function analyse(
   deadTests(it);
   const found = it.findings.all
     .filter(
-      (f) => !isGuard(it, f) && !isClosedByCallers(it, f) && !isPeriodic(it, f) && !isExpectedToFail(f.node),
+      (f) =>
+        !isGuard(it, f) &&
+        !isForOthers(it, f) &&
+        !isClosedByCallers(it, f) &&
+        !isPeriodic(it, f) &&
+        !isExpectedToFail(f.node),
     )
     .map((f) => asReuse(it, f));
   return { findings: arbitrated(found), all: found, interpreter: it, origins };

@@ -2,7 +2,7 @@ import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { stepOf } from '../model/counters.js';
 import { isProducer } from '../model/indirect.js';
 import { callsForRenewal, remediesIn } from '../model/recovery.js';
-import { type Value, literal, native, textOf, unknown, variesOf } from '../model/value.js';
+import { type Value, literal, native, textOf, union, unknown, variesOf } from '../model/value.js';
 import { isInView } from './aliases.js';
 import { branch } from './conditions.js';
 import { composed, evaluate, evaluateAll } from './expressions.js';
@@ -11,6 +11,7 @@ import { toldBy } from './optional.js';
 import { type Outcome, chain, valued } from './outcome.js';
 import { bind } from './patterns.js';
 import { takenCareOf } from './producers.js';
+import { heldOpen } from './promises.js';
 import { contains } from './sites.js';
 import type { State } from './state.js';
 import { dropped } from './statements.js';
@@ -40,7 +41,7 @@ export function assignment(
         : [];
       // `this.renewal ??= this.renew()` finds the remedy under way.
       const isRemedied = it.handling.length > 0 && remediesIn(right, it.origins).size > 0;
-      const past = keep && (isRemedied ? takenCareOf(it, keep) : toldBy(keep, assigned));
+      const past = keep && (isRemedied ? heldOpen(takenCareOf(it, keep)) : toldBy(keep, assigned));
       return [...(past ? kept(it, past, left, value, operator) : []), ...assigned];
     });
   }
@@ -88,6 +89,19 @@ export function counted(
     return native('positive', [literal(1)]);
   if (value.kind === 'native' && value.name === 'positive' && node.operator !== '--') return value;
   return unknown(`count(${it.idOf(target)})`, variesOf(value));
+}
+
+/** What `count++` and its kin give. A loop's test knows its counter in the first turn, as one that is counted elsewhere: `while (tries++ < 3)`. */
+export function updated(it: Interpreter, node: TSESTree.UpdateExpression, before: Value): Value {
+  const loop = it.loops.at(-1);
+  const isTest = loop?.type === T.WhileStatement && contains(loop.test, node);
+  if (isTest && before.kind === 'literal' && typeof before.value === 'number')
+    return literal(before.value + (!node.prefix ? 0 : node.operator === '++' ? 1 : -1));
+  return it.seen.derived(
+    unknown(`count(${it.idOf(node)})`, union(variesOf(before), it.turns.slice(-1))),
+    node.prefix || it.turns.length > 0 ? node.operator : 'Number',
+    before,
+  );
 }
 
 /**
@@ -147,6 +161,6 @@ function givenUp(it: Interpreter, state: State, place: TSESTree.Node, value: Val
     !(variable && isInView(it, variable)) &&
     callsForRenewal(it.origins, place, value.value ?? false)
   )
-    return takenCareOf(it, state);
+    return heldOpen(takenCareOf(it, state));
   return isProducer(it.origins.valueOf(place)) ? takenCareOf(it, state) : state;
 }

@@ -199,7 +199,8 @@ function whileRemedied(it: Interpreter, node: TSESTree.Node, branches: Branched)
   const { yes, no } = branches;
   const truth = it.handling.length > 0 ? whenRemedied(node, it.origins) : undefined;
   if (truth === undefined) return branches;
-  return truth ? { yes: yes && abandoned(it, yes), no } : { yes, no: no && abandoned(it, no) };
+  const remedied = (state: State | undefined): State | undefined => state && heldOpen(abandoned(it, state));
+  return truth ? { yes: remedied(yes), no } : { yes, no: remedied(no) };
 }
 
 /**

@@ -178,8 +178,9 @@ export function abort(it: Interpreter, before: State, deed: Deed, result: Value)
       abortError: error,
       abortVia: undefined,
     });
+    if (fact && fact.failed.length > 0) it.cleaning.add(error);
     // A failed abort is the lesser failure: what comes next is about the error that it was to clean up after.
-    if (it.handledNow(after).length > 0) {
+    if (it.inHand(after).some((id) => after.fact('error', id)?.surfaced !== true)) {
       it.cleaning.add(error);
       return next;
     }

@@ -19,7 +19,7 @@ import {
   varyingWith,
 } from '../model/value.js';
 import { placesOf, storedIn } from './aliases.js';
-import { assignment, counted } from './assignments.js';
+import { assignment, counted, updated } from './assignments.js';
 import { call } from './calls.js';
 import { checked } from './checked-values.js';
 import { binary } from './comparisons.js';
@@ -210,14 +210,7 @@ export function evaluate(it: Interpreter, node: TSESTree.Node, state: State): re
     case T.UpdateExpression:
       return chain(evaluate(it, node.argument, state), (s, value) =>
         chain(bind(it, node.argument, counted(it, node, value), s), (after) => [
-          valued(
-            after,
-            it.seen.derived(
-              unknown(`count(${it.idOf(node)})`, union(variesOf(value), it.turns.slice(-1))),
-              node.prefix || it.turns.length > 0 ? node.operator : 'Number',
-              value,
-            ),
-          ),
+          valued(after, updated(it, node, value)),
         ]),
       );
     case T.UnaryExpression:

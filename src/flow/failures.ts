@@ -13,6 +13,20 @@ import type { ErrorFact, ProducerFact, State, TransactionFact } from './state.js
 export const errorIdOf = (it: Interpreter, of: { node: TSESTree.Node; operation: Operation }): string =>
   `${it.idOf(of.node)}.${of.operation}`;
 
+/** An error that has just been raised, and can be the variants of a mask. */
+export const freshError = (it: Interpreter, state: State, mask: bigint): ErrorFact => ({
+  is: 'error',
+  mask,
+  judged: false,
+  sorted: false,
+  surfaced: false,
+  unheard: false,
+  lent: false,
+  handler: undefined,
+  during: it.handledNow(state),
+  cleanedBy: undefined,
+});
+
 /**
  * The error that the operation can raise: one for all its rows, which tests and rules tell apart later, and one for
  * back-pressure, after which nothing has changed.
@@ -35,19 +49,7 @@ export function failures(
   const courses = isRecorded ? it.courses : undefined;
   const course = courses?.start(courses.scope(scopeOf(it, state, deed)));
   const failed = (mask: bigint): State => {
-    const fact: ErrorFact = {
-      is: 'error',
-      mask,
-      judged: false,
-      sorted: false,
-      surfaced: false,
-      unheard: false,
-      lent: false,
-      handler: undefined,
-      during: it.handledNow(state),
-      cleanedBy: undefined,
-      ...(course ? { course } : {}),
-    };
+    const fact = course ? { ...freshError(it, state, mask), course } : freshError(it, state, mask);
     courses?.note(it, id, fact);
     return state.withFact(id, fact);
   };
@@ -100,18 +102,7 @@ export function refused(
     transaction: deed.transaction,
     producer: deed.producer,
   });
-  const failed = state.withFact(id, {
-    is: 'error',
-    mask: deed.table.all & ~deed.table.raised,
-    judged: false,
-    sorted: false,
-    surfaced: false,
-    unheard: false,
-    lent: false,
-    handler: undefined,
-    during: it.handledNow(state),
-    cleanedBy: undefined,
-  });
+  const failed = state.withFact(id, freshError(it, state, deed.table.all & ~deed.table.raised));
   return [{ state: failed, ok: false, value: errorValue(id) }];
 }
 

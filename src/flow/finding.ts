@@ -196,6 +196,7 @@ function isSilenced(finding: Finding, ofKind: (kind: FindingKind) => readonly Fi
 function isSameMistake(a: Finding, b: Finding): boolean {
   if (a.kind !== b.kind) return false;
   switch (a.kind) {
+    case 'abort-loop':
     case 'swallowed':
     case 'floating':
     case 'left-open':

@@ -5,13 +5,17 @@ import { isRecorder } from '../model/sinks.js';
 import { unwrapped, spelledPath } from '../model/syntax.js';
 import { type Value, errorValue, errorsIn, native, unknown } from '../model/value.js';
 import { failedAfterCommit } from './doubts.js';
+import { freshError } from './failures.js';
 import type { Interpreter } from './interpreter.js';
 import { type Outcome, chain, merged, thrown, valued, flatMapped, inState } from './outcome.js';
 import { bind } from './patterns.js';
 import { heldOpen } from './promises.js';
 import type { State } from './state.js';
 import { leaving, statement } from './statements.js';
-import { withoutDebts } from './unseen-calls.js';
+import { judging, withoutDebts } from './unseen-calls.js';
+
+/** What stands for an error of the application's own that passes a `finally`, where nobody gets it. */
+const OWN_ERROR = 'own';
 
 export function tryStatement(it: Interpreter, node: TSESTree.TryStatement, state: State): readonly Outcome[] {
   let outcomes: readonly Outcome[];
@@ -36,7 +40,8 @@ export function tryStatement(it: Interpreter, node: TSESTree.TryStatement, state
   return merged(
     flatMapped(outcomes, (o) => {
       const errors = o.how === 'throw' ? errorsIn(o.value) : [];
-      return whileHandling(it, errors, finalizer, () => statement(it, finalizer, o.state)).map((f) => {
+      const handled = o.how === 'throw' && errors.length === 0 ? [OWN_ERROR] : errors;
+      return whileHandling(it, handled, finalizer, () => statement(it, finalizer, o.state)).map((f) => {
         if (f.how === 'value') return inState(o, f.state);
         // What the finalizer does instead takes the error's place.
         return f.how === 'throw' ? f : inState(f, taken(f.state, errors, finalizer));
@@ -115,26 +120,17 @@ export function received(
     const id = `own:${it.idOf(handler)}`;
     if (value.kind === 'unknown' && it.thrownByHolders.has(value.text)) it.ofHolders.add(id);
     it.addSource({ id, node: handler, table: undefined, transaction: undefined, producer: undefined });
-    next = next.withFact(id, {
-      is: 'error',
-      mask: 0n,
-      judged: false,
-      sorted: false,
-      surfaced: false,
-      unheard: false,
-      lent: false,
-      handler,
-      during: it.handledNow(state),
-      cleanedBy: undefined,
-      ...it.courses?.own(it, state),
-    });
+    next = next.withFact(id, { ...freshError(it, state, 0n), handler, ...it.courses?.own(it, state) });
     got = value.kind === 'native' ? native(value.name, [...value.args, errorValue(id)]) : errorValue(id);
     errors = [id];
     next = failedAfterCommit(next);
   }
   for (const id of errors) {
-    const fact = next.fact('error', id);
-    if (!fact) continue;
+    // A promise may have kept an error longer than the state: what is done after that shows on the way that has both.
+    const fact = next.fact('error', id) ?? {
+      ...freshError(it, state, it.sourceOf(id)?.table?.all ?? 0n),
+      judged: true,
+    };
     next = next.withFact(id, { ...fact, handler, surfaced: false, unheard: false, lent: false });
     // Whoever gets an error that has left another one's handler has that one on his hands, too.
     for (const other of fact.during) {
@@ -149,5 +145,18 @@ export function received(
         next = next.withFact(other, { ...left, handler });
     }
   }
-  return { state: next, value: got, errors };
+  return { state: judging(next, settledBeside(it, next, errors)), value: got, errors };
+}
+
+/** The errors that were settled together with some that are thrown, and that nobody has taken out: these stand for them. */
+function settledBeside(
+  { settledBy }: Interpreter,
+  state: State,
+  errors: readonly string[],
+): readonly string[] {
+  const calls = settledBy.size > 0 ? errors.flatMap((id) => settledBy.get(id) ?? []) : [];
+  if (calls.length === 0) return [];
+  return state
+    .factsOf('error')
+    .flatMap(([id, { handler }]) => (handler && calls.includes(handler) ? [id] : []));
 }

@@ -23,11 +23,12 @@ import { branch } from './conditions.js';
 import { unseenIn } from './construction.js';
 import type { Interpreter } from './interpreter.js';
 import { isAboutItems } from './item-loops.js';
-import { type Outcome, chain, merged, valued } from './outcome.js';
+import { type Outcome, chain, inState, merged, valued } from './outcome.js';
 import { another } from './producers.js';
 import { ofItems, recordsIn } from './records.js';
+import { goingThrough, goneThrough } from './rounds.js';
 import type { State } from './state.js';
-import { dropped } from './statements.js';
+import { dropped, isSideChain } from './statements.js';
 import { advanced } from './turns.js';
 
 export const iterators = new Set([
@@ -61,7 +62,10 @@ export function iterate(
     changingWith(item, turns),
   );
   let outcomes: readonly Outcome[] = [
-    valued(state, name === 'reduce' ? (args[1] ?? unknown('reduce')) : list([], false)),
+    valued(
+      goingThrough(state, node, items),
+      name === 'reduce' ? (args[1] ?? unknown('reduce')) : list([], false),
+    ),
   ];
   const done: Outcome[] = [];
   it.turns = [...it.turns, id];
@@ -94,7 +98,14 @@ export function iterate(
                 ),
               ];
             case 'forEach':
-              return [valued(taken(it, after, value, node, node), so)];
+              return [
+                valued(
+                  fn.kind === 'function' && isSideChain(it, fn.node.body)
+                    ? after
+                    : taken(it, after, value, node, node),
+                  so,
+                ),
+              ];
             case 'reduce':
               return [valued(advanced(it, unawaited(it, after, carried, value, node), id, node), value)];
             default: {
@@ -180,7 +191,7 @@ export function iterate(
         return o;
     }
   });
-  return merged([...done, ...end]);
+  return merged([...done, ...end].map((o) => inState(o, goneThrough(o.state, node))));
 }
 
 /** The first item that passes a test is a certain one: what is done with each of them need not have been done with it. */

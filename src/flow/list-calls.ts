@@ -316,7 +316,7 @@ export function callList(
       const taken = it.seen.derived(
         unknown(
           `splice@${id}`,
-          union(own.varies, [...it.turns].sort()),
+          union(own.varies, it.rounds),
           holdsOf(own).filter((h) => h.startsWith('e:')),
         ),
         'items',

@@ -249,8 +249,8 @@ export function loop(it: Interpreter, node: LoopNode, before: State): readonly O
     it.loops.pop();
   }
   if (outcomes.every((o) => o.how === 'throw')) {
-    // An endless loop is never left: what its turns have lost is lost.
-    for (const s of seen.values()) swallowed(it, s, state);
+    // An endless loop is never left: what its turns have lost is lost, unless the next one begins with another producer.
+    for (const s of seen.values()) swallowed(it, judging(s, [...it.remediedLater]), state);
   }
   return reunited(outcomes.map((o) => inState(o, goneThrough(uncounted(it, o.state, node), node))));
 }

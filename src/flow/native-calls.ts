@@ -37,7 +37,15 @@ import { observe } from './observables.js';
 import { type Outcome, thrown, valued } from './outcome.js';
 import { runPolicy } from './policies.js';
 import { evicted } from './producers.js';
-import { allOf, allSettled, callPromise, settled, settledByHand, settledItems } from './promises.js';
+import {
+  allSettled,
+  callPromise,
+  settled,
+  settledByHand,
+  settledItems,
+  standingFor,
+  together,
+} from './promises.js';
 import { raced } from './races.js';
 import { paired } from './results.js';
 import { retryHelper } from './retry-helpers.js';
@@ -134,12 +142,13 @@ export function callNative(
         ),
       ];
     case 'Promise.all':
-      return [allOf(state, settledItems(state, first))];
     case 'Promise.race':
-    case 'Promise.any':
-      return raced(it, state, settledItems(state, first), name === 'Promise.any', node).map((won) =>
-        valued(state, won),
-      );
+    case 'Promise.any': {
+      const items = settledItems(state, first);
+      const ends =
+        name === 'Promise.all' ? [together(items)] : raced(it, state, items, name === 'Promise.any', node);
+      return ends.map((end) => standingFor(state, items, end));
+    }
     case 'Promise.allSettled':
       return [allSettled(it, state, settledItems(state, first), node)];
     case 'resolve':

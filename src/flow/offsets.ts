@@ -3,7 +3,7 @@ import { profileOf } from '../clients/index.js';
 import { isWritten, someNode } from '../model/bindings.js';
 import { stepAt } from '../model/counters.js';
 import { recordTypeOf } from '../model/record-types.js';
-import { staticName, isSamePlace } from '../model/syntax.js';
+import { memberName, staticName, isSamePlace } from '../model/syntax.js';
 import { takesUnprocessedOffset } from '../model/unprocessed-records.js';
 import { textOf, type ObjectValue, type Value, literal } from '../model/value.js';
 import type { Interpreter } from './interpreter.js';
@@ -33,8 +33,8 @@ const advancesInPlace = ({ origins, sourceCode }: Interpreter): boolean =>
     const has = (node: TSESTree.Node, test: (part: TSESTree.Node) => boolean): boolean =>
       someNode(node, sourceCode.visitorKeys, test);
     const isSum = (node: TSESTree.Node): boolean =>
-      node.type === T.BinaryExpression &&
-      node.operator === '+' &&
+      ((node.type === T.BinaryExpression && node.operator === '+') ||
+        (node.type === T.MemberExpression && memberName(node) === 'add')) &&
       has(node, (part) => isSamePlace(part, field));
     return stepAt(field) !== undefined || has(field.parent, isSum);
   });

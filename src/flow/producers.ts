@@ -32,6 +32,7 @@ export function takenCareOf(it: Interpreter, state: State): State {
   for (const [id, fact] of state.factsOf('error')) {
     if (!fact.handler || fact.surfaced) continue;
     const unheard = isForgotten(it, state, id);
+    if (unheard) it.remediedLater.add(id);
     next = next.withFact(id, { ...fact, surfaced: true, unheard, remedied: !unheard });
   }
   return next;

@@ -33,11 +33,11 @@ export function accountedFor(
 ): readonly string[] {
   if (node.left.type === T.Literal || node.right.type === T.Literal || isLoop(node.parent)) return [];
   const sides = [node.left, node.right].map((side) => countedIn(side));
-  return state.factsOf('error').flatMap(([id, { handler, surfaced }]) => {
-    // What a handler has returned in a result's place is counted with the results.
-    if (!handler || (surfaced && !isFunction(handler))) return [];
-    return sides.some((counted) => leavesOut(it, counted, id, handler)) ? [id] : [];
-  });
+  return state
+    .factsOf('error')
+    .flatMap(([id, { handler }]) =>
+      handler && sides.some((counted) => leavesOut(it, counted, id, handler)) ? [id] : [],
+    );
 }
 
 /** What is counted: the things in `x.length`, or the number itself. */
@@ -48,9 +48,12 @@ function countedIn(side: TSESTree.Node): TSESTree.Node {
 
 /** Whether what is counted grows only where an operation has not failed. */
 function leavesOut(it: Interpreter, counted: TSESTree.Node, error: string, handler: TSESTree.Node): boolean {
-  const variable = counted.type === T.Identifier ? it.origins.bindings.variableOf(counted) : undefined;
+  const variable = it.origins.bindings.variableOf(
+    counted.type === T.MemberExpression ? counted.object : counted,
+  );
   if (!it.settledBy.has(error)) {
     if (variable && isChangedBeside(it, variable, handler)) return true;
+    // What a handler has returned in a result's place is counted with the results.
     if (!isFunction(handler)) return false;
   }
   const declared = variable?.defs[0]?.node;

@@ -29,7 +29,7 @@ import type { Interpreter } from './interpreter.js';
 import { type Outcome, chain, merged, thrown, valued } from './outcome.js';
 import { report } from './reports.js';
 import type { State } from './state.js';
-import { escape, feedsRecorder, judging } from './unseen-calls.js';
+import { escape, feedsRecorder, judgedBy, judging } from './unseen-calls.js';
 
 /** What has become of a promise by now whose `resolve` and `reject` the program keeps; any other value is itself. */
 export function settledByHand(state: State, value: Value): Value {
@@ -110,13 +110,12 @@ export function together(value: Value | undefined): Value {
   );
 }
 
-/** Calls `Promise.all`. Of several errors the program gets one: what it does then is no handling of the others. */
-export function allOf(state: State, value: Value | undefined): Outcome {
-  const whole = together(value);
-  if (value?.kind !== 'list' || whole.kind !== 'promise' || whole.fulfilled) return valued(state, whole);
-  const given = errorsIn(whole.value);
-  const hidden = value.items.flatMap(rejectionsIn).filter((error) => !given.includes(error));
-  return valued(judging(state, hidden), whole);
+/** The way on which one promise stands for several. Of their errors the program gets one: what it does then is no handling of the others. */
+export function standingFor(state: State, promises: Value | undefined, one: Value): Outcome {
+  if (promises?.kind !== 'list' || one.kind !== 'promise' || one.fulfilled) return valued(state, one);
+  const given = errorsIn(one.value);
+  const hidden = promises.items.flatMap(rejectionsIn).filter((error) => !given.includes(error));
+  return valued(judging(state, hidden), one);
 }
 
 export function allSettled(
@@ -318,7 +317,9 @@ export function callPromise(
       if (inner.fulfilled) {
         return [valued(tellsSomebody(it, first, node) ? endingHeard(state, inner.owes) : state, inner)];
       }
-      return merged(handle(it, state, first, inner.value, inner.owes, node, true));
+      if (!second) return merged(handle(it, state, first, inner.value, inner.owes, node, true));
+      // Bluebird's takes a filter first.
+      return [valued(heldOpen(judgedBy(state, inner)), inner)];
     case 'finally': {
       if (first?.kind !== 'function') return [valued(state, inner)];
       const settlesOthers = settlingOthers(it);
@@ -335,10 +336,10 @@ export function callPromise(
     default:
       if (inner.value.kind === 'api' && apiMemberOf(inner.value, name))
         return [valued(takenForTransaction(it, state, inner), unknown(`promise.${name}`))];
-      // An unknown method of a promise takes it over, and gives one that is rejected when the promise is.
+      // An unknown method of a promise takes it over, and gives one that is rejected when the promise is. What it calls may abort.
       return [
         valued(
-          settled(state, holdsOf(inner)),
+          settled(args.some(({ kind }) => kind === 'function') ? heldOpen(state) : state, holdsOf(inner)),
           inner.fulfilled || /^(rejects|resolves|to[A-Z])/.test(name) ? unknown(`promise.${name}`) : inner,
         ),
       ];

@@ -48,7 +48,9 @@ export function send(it: Interpreter, state: State, deed: Deed, result: Value): 
     for (const again of fact.failed) {
       if (!isSame(again)) continue;
       if (again.via === undefined && !isSeen(it, state, again.error)) continue;
-      const rows = rowsOf(it, state, again.error, isSorted(state, again.error) ? undefined : ['retriable']);
+      // Who asks which of them have failed, and sends those again, does it for what may pass.
+      const asked = isFailedPart(it, again, deed.text) ? unjudged(state, again.error) : state;
+      const rows = rowsOf(it, asked, again.error, isSorted(state, again.error) ? undefined : ['retriable']);
       if (!rows || isBackPressure(it, state, again.error)) continue;
       resent.add(again.error);
       report(it, state, 'resend', again.via ?? deed.node, again.error, deed, {
@@ -133,6 +135,11 @@ export function send(it: Interpreter, state: State, deed: Deed, result: Value): 
     return failedProducer(it, next, deed, error, deed.varies);
   });
   return [{ state: ok, ok: true, value: result }, ...failed];
+}
+
+function unjudged(state: State, error: string): State {
+  const fact = state.fact('error', error);
+  return fact ? state.withFact(error, { ...fact, judged: false }) : state;
 }
 
 /** Whether only the text of an error was asked: whatever it is, it does not go away by that. */

@@ -13,6 +13,7 @@ import {
   type Unknown,
   native,
 } from '../model/value.js';
+import { declared } from './buffers.js';
 import { equal } from './comparisons.js';
 import { branch, condition } from './conditions.js';
 import { flaggedIn, traced } from './dependence.js';
@@ -122,7 +123,9 @@ function execute(it: Interpreter, node: TSESTree.Node, state: State): readonly O
               ? bind(it, declarator.id, undefinedValue, s)
               : [valued(s, undefinedValue)];
           }
-          return chain(evaluate(it, declarator.init, s), (after, v) => bind(it, declarator.id, v, after));
+          return chain(evaluate(it, declarator.init, s), (after, v) =>
+            bind(it, declarator.id, declared(it, node, v), after),
+          );
         });
       }
       if (isUsing(node))
@@ -364,8 +367,21 @@ export function isSideChain(it: Interpreter, node: TSESTree.Node): boolean {
     hooks++;
   }
   if (hooks === 0 || at.type !== T.Identifier) return false;
-  const variable = it.origins.bindings.variableOf(at);
-  return variable?.references.some((r) => r.isRead() && r.identifier !== at) === true;
+  const { bindings } = it.origins;
+  const isReadElsewhere = (name: TSESTree.Node | undefined): boolean =>
+    name !== undefined &&
+    bindings.variableOf(name)?.references.some((r) => r.isRead() && r.identifier !== name) === true;
+  return isReadElsewhere(at) || isReadElsewhere(listOfItem(bindings.variableOf(at)));
+}
+
+/** The list of which a variable has one item after the other: in a `for...of`, or in what `forEach` calls. */
+function listOfItem(variable: Variable | undefined): TSESTree.Node | undefined {
+  const [definition] = variable?.defs ?? [];
+  const loop = definition?.parent?.parent;
+  if (loop?.type === T.ForOfStatement) return loop.right;
+  const call = definition && isFunction(definition.node) ? definition.node.parent : undefined;
+  const method = call?.type === T.CallExpression ? call.callee : undefined;
+  return method?.type === T.MemberExpression && memberName(method) === 'forEach' ? method.object : undefined;
 }
 
 /** A value that nobody takes: a promise of an operation that nobody waits for. */

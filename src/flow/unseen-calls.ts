@@ -362,11 +362,11 @@ export function opaque(
   );
   // What is read anew at each turn is another thing at each turn.
   if (
-    it.turns.length > 0 &&
+    (it.turns.length > 0 || isTaking(name) || isAwaited(node)) &&
     readsAnew(name, args, node) &&
     !(owner && /^(map|filter|slice|toString|trim|join|split|replace|digest)$/.test(name))
   )
-    varies = union(varies, it.turns);
+    varies = union(varies, it.rounds);
   const text = `${ownerText === undefined ? textOf(callee) : `${ownerText}.${name}`}(${args.map(textOf).join()})`;
   const judged = records
     ? []
@@ -641,8 +641,9 @@ function forgotten(it: Interpreter, state: State, functions: readonly FunctionVa
   return next;
 }
 
+/** The state in which the promises that nobody has waited for yet are left behind, and nobody gets their errors. */
 export const withoutDebts = (state: State): State =>
-  state.factsOf('debt').reduce((s, [id]) => s.withoutFact('debt', id), state);
+  state.factsOf('debt').reduce((s, [id]) => judging(s.withoutFact('debt', id), [id]), state);
 
 /** The errors of the transactions and producers that a value gives away: whoever has these can tell what became of them. */
 export const failuresOf = (it: Interpreter, state: State, value: Value): readonly string[] => {

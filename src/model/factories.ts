@@ -61,13 +61,15 @@ function ownerOf(node: TSESTree.Node): string | undefined {
 }
 
 /** Whether a function keeps nothing of what it makes: one that does may give the same producer to all. */
-function isOnlyReturned({ bindings }: Origins, creation: TSESTree.Node): boolean {
+function isOnlyReturned(origins: Origins, creation: TSESTree.Node): boolean {
   const { parent } = wrapped(creation);
+  if (parent?.type === T.ConditionalExpression) return isOnlyReturned(origins, parent);
   if (parent?.type !== T.VariableDeclarator)
     return parent !== undefined && (parent.type === T.ReturnStatement || isFunction(parent));
-  return (bindings.variableOf(parent.id)?.references ?? []).every(({ identifier: { parent: use } }) =>
-    use.type === T.CallExpression
-      ? !/^(set|add|push)$/.test(nameOf(use.callee) ?? '')
-      : use.type !== T.AssignmentExpression,
+  return (origins.bindings.variableOf(parent.id)?.references ?? []).every(
+    ({ identifier: { parent: use } }) =>
+      use.type === T.CallExpression
+        ? !/^(set|add|push)$/.test(nameOf(use.callee) ?? '')
+        : use.type !== T.AssignmentExpression,
   );
 }

@@ -1,5 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { oncePer } from '../memo.js';
+import type { Operation } from '../taxonomy/index.js';
 import { walk } from './bindings.js';
 import { stepAt } from './counters.js';
 import type { Origins } from './origins.js';
@@ -19,30 +20,36 @@ import { type Literal, truthOf, literal } from './value.js';
  * already. That code is not on the handler's way, so its text is asked.
  */
 
-/** What gets rid of a producer that an error has made unusable. */
-type Remedy = 'create' | 'close' | 'exit';
+/** What some code does with producers, or whether it ends the process, by itself or through functions of the file; not for errors of its own. */
+export const operationsIn = oncePer(
+  (code: TSESTree.Node, origins: Origins): ReadonlySet<Operation | 'exit'> => {
+    const operations = new Set<Operation | 'exit'>();
+    const reached = new Set([code]);
+    // A set is gone through to its end, with what is added meanwhile.
+    for (const part of reached) {
+      let handlerEnd = 0;
+      walk(part, origins.sourceCode.visitorKeys, (node) => {
+        if (node.type === T.CatchClause) handlerEnd = Math.max(handlerEnd, node.range[1]);
+        if (node.range[0] < handlerEnd) return;
+        if (node.type !== T.CallExpression && node.type !== T.NewExpression) return;
+        const called = origins.valueOf(node.callee);
+        const operation =
+          called.kind === 'member' && 'operation' in called.member ? called.member.operation : undefined;
+        if (operation) operations.add(operation);
+        else if (called.kind === 'native' && called.name === 'process.exit') operations.add('exit');
+        else if (called.kind === 'function') reached.add(called.node);
+      });
+    }
+    return operations;
+  },
+);
 
-/** The remedies that some code calls, by itself or through functions of the file; not those for errors of its own. */
-export const remediesIn = oncePer((code: TSESTree.Node, origins: Origins): ReadonlySet<Remedy> => {
-  const remedies = new Set<Remedy>();
-  const reached = new Set([code]);
-  // A set is gone through to its end, with what is added meanwhile.
-  for (const part of reached) {
-    let handlerEnd = 0;
-    walk(part, origins.sourceCode.visitorKeys, (node) => {
-      if (node.type === T.CatchClause) handlerEnd = Math.max(handlerEnd, node.range[1]);
-      if (node.range[0] < handlerEnd) return;
-      if (node.type !== T.CallExpression && node.type !== T.NewExpression) return;
-      const called = origins.valueOf(node.callee);
-      const operation =
-        called.kind === 'member' && 'operation' in called.member ? called.member.operation : undefined;
-      if (operation === 'create' || operation === 'close') remedies.add(operation);
-      else if (called.kind === 'native' && called.name === 'process.exit') remedies.add('exit');
-      else if (called.kind === 'function') reached.add(called.node);
-    });
-  }
-  return remedies;
-});
+/** What gets rid of a producer that an error has made unusable. */
+const REMEDIES = ['create', 'close', 'exit'] as const;
+
+/** The remedies among what some code does. */
+export const remediesIn = (code: TSESTree.Node, origins: Origins): ReadonlySet<(typeof REMEDIES)[number]> =>
+  new Set(REMEDIES.filter((remedy) => operationsIn(code, origins).has(remedy)));
 
 /** Whether the file makes a new producer, or ends the process, where it finds a constant in a flag: `if (this.broken) await this.renew()`. */
 export function callsForRenewal(origins: Origins, flag: TSESTree.Node, constant: Literal['value']): boolean {
@@ -128,7 +135,7 @@ function placesLike({ bindings, index }: Origins, place: TSESTree.Node): readonl
 }
 
 /** The code that a condition lets run when a part of it gives a constant. */
-function guardedBy(
+export function guardedBy(
   origins: Origins,
   part: TSESTree.Node,
   constant: Literal['value'],

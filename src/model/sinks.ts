@@ -84,8 +84,9 @@ export const isRenewal = (name: string): boolean =>
 export const isDuration = (name: string): boolean =>
   /^[*+]|^Math\.|delay|interval|backoff|pause|wait|millis|ms\b/i.test(name);
 
-/** Whether a method calls a function once and gives what that gives, by its name: a span of OpenTelemetry, a lock of async-mutex. */
-export const isScope = (name: string): boolean => name === 'startActiveSpan' || name === 'runExclusive';
+/** Whether a method calls a function once and gives what that gives, by its name: a span of OpenTelemetry, a lock of async-mutex, a database's transaction. */
+export const isScope = (name: string): boolean =>
+  /^(startActiveSpan|runExclusive|\$?transaction)$/.test(name);
 
 /** Whether a method tells something out of view which step has been reached, by its name. */
 export const isTransition = (name: string): boolean =>

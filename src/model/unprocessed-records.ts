@@ -73,7 +73,10 @@ function isWhereLoopStops({ bindings }: Origins, record: TSESTree.Node): boolean
   const [guard, work] =
     loop?.type === T.ForOfStatement && loop.body.type === T.BlockStatement ? loop.body.body : [];
   if (!work || guard?.type !== T.IfStatement || guard.consequent.type !== T.BlockStatement) return false;
-  return around(record).includes(guard.consequent) && guard.consequent.body.at(-1)?.type === T.BreakStatement;
+  return (
+    around(record).includes(guard.consequent) &&
+    /^(Break|Return)Statement$/.test(guard.consequent.body.at(-1)?.type ?? '')
+  );
 }
 
 /** Whether a record is taken out of a list behind another one, for its position alone: `const [record, next] = records`. */

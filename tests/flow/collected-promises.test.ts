@@ -162,3 +162,18 @@ describe('the promise that a loop keeps of its last send', () => {
     [`const kept = (sent) => { all.push(sent); return sent; }; last = kept(tx.send(row));`],
   ]);
 });
+
+describe('a handler that is hooked onto each of the promises of a list', () => {
+  const program = (hook: string, wait = 'await Promise.all(sends);'): string => `${KAFKAJS}
+    ${inTransaction(`const sends = m.map((row) => tx.send(row)); ${hook} ${wait}`)}`;
+
+  itLeavesAlone(program, [
+    [`sends.forEach((sent) => sent.catch(() => {}));`],
+    [`sends.forEach((sent) => { sent.catch(() => {}); });`],
+    [`for (const sent of sends) sent.catch(() => {});`],
+  ]);
+
+  itReports('no-floating-transaction-call', program, [
+    [`sends.forEach((sent) => sent.then(console.info));`, ''],
+  ]);
+});

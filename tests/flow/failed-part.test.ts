@@ -16,6 +16,7 @@ describe('what is done with the rows whose sends were rejected', () => {
   itReports('no-transactional-send-retry', program, [
     [`await Promise.all(failed.map((row) => send(row)));`],
     [`for (const row of failed) await send(row);`],
+    [`if (failed.length > 0) for (const row of failed) await send(row);`],
     [`for (const [at, { status }] of results.entries()) if (status === 'rejected') await send(rows[at]);`],
     [
       `for (let at = 0; at < results.length; at++) if (results[at].status === 'rejected') await send(rows[at]);`,
@@ -51,4 +52,13 @@ describe('rounds of sends that are settled together', () => {
   ]);
 
   itReports('no-commit-after-failed-send', program, [[`left = await library.nextRows();`]]);
+});
+
+describe('the rows that a handler has kept', () => {
+  itReports(
+    'no-transactional-send-retry',
+    (again) => `${KAFKAJS}
+      ${inTransaction(`const failed = []; for (const row of m) { try { await tx.send(row); } catch { failed.push(row); } } ${again}`)}`,
+    [[`await Promise.all(failed.map((row) => tx.send(row)));`]],
+  );
 });

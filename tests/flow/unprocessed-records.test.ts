@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import { KAFKAJS, itLeavesAlone, itReports } from './variations.js';
+import { KAFKAJS, inTransaction, itLeavesAlone, itReports } from './variations.js';
 
 const FLUSH = `${KAFKAJS}
   const held = [];
@@ -58,4 +58,32 @@ describe('the offset of a record behind a part of a batch', () => {
     [`part.push(...messages.slice(0, 100))`, `messages[99]`],
     [`const [first, second] = messages; part.push(first, second)`, `second`],
   ]);
+});
+
+describe('the offset of the record at which a loop returns', () => {
+  const program = (turn: string): string => `${FLUSH}
+    kafka.consumer({ groupId: 'g' }).run({
+      eachBatch: async ({ batch }) => { for (const message of batch.messages) { ${turn} } },
+    });`;
+  const stop = `if (library.isEarly(message)) { await flush(held, message.offset); return; }`;
+
+  itLeavesAlone(program, [[`${stop} held.push(message);`]]);
+  itReports('require-next-offset', program, [[`held.push(message); ${stop}`]]);
+});
+
+describe('positions that are changed in place before they are sent', () => {
+  const program = (change: string): string => `${KAFKAJS}
+    const positions = new Map();
+    kafka.consumer({ groupId: 'g' }).run({
+      eachBatch: async ({ batch }) => {
+        for (const message of batch.messages) positions.set(batch.partition, message.offset);
+        await run();
+      },
+    });
+    ${inTransaction(`const partitions = Array.from(positions, ([partition, offset]) => ({ partition, offset }));
+      for (const one of partitions) ${change};
+      await tx.sendOffsets({ consumerGroupId: 'g', topics: [{ topic: 't', partitions }] });`)}`;
+
+  itLeavesAlone(program, [[`one.offset = library.Long.fromString(one.offset).add(1).toString()`]]);
+  itReports('require-next-offset', program, [[`console.info(one.offset)`]]);
 });
