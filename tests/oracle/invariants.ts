@@ -370,8 +370,10 @@ export function violationsOf(trace: Trace): Violation[] {
             isAfter(one, failed) &&
             failedWith(one, ...ANY_BUT_BACK_PRESSURE),
         );
+        // Of sends that have failed together, the handler of another one may be who commits.
+        const isBeside = own.some((other) => other.fault !== undefined && failedBeside(other, failed));
         if (!failed.records.every((record) => made.some(({ records }) => records.includes(record))))
-          breaks('committed-without', deed, failed, isTriedAgain);
+          breaks('committed-without', deed, failed, isTriedAgain || isBeside);
       }
     }
     if (deed.operation === 'abort') {

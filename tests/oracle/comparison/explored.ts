@@ -67,7 +67,7 @@ export interface Explored {
     readonly places: ReadonlySet<string>;
     readonly variants: ReadonlySet<ErrorVariant>;
   };
-  /** The calls that failed before a begin that the client refused, since the transaction was still open, as in {@link reached}. */
+  /** The begins that the client refused, since a transaction was still open, and the calls that failed before, as in {@link reached}. */
   readonly cutShort: ReadonlySet<string>;
   /** The aborts that came behind an error in some run, as in {@link reached}. */
   readonly cleaning: ReadonlySet<string>;
@@ -290,7 +290,7 @@ const unresumedIn = ({ deeds }: Trace): readonly Deed[] =>
   });
 
 /**
- * The calls that failed in a transaction that was left open, or whose abort failed, before the client refused to begin the next one.
+ * The begin that the client has refused behind a transaction that was left open, or whose abort failed, and the calls that failed before.
  */
 const cutShortIn = ({ deeds }: Trace): readonly Deed[] => {
   const refused = deeds.find((begin, at) => {
@@ -300,7 +300,9 @@ const cutShortIn = ({ deeds }: Trace): readonly Deed[] => {
       .findLast(({ producer, operation }) => producer === begin.producer && ENDS_OR_BEGINS.has(operation));
     return last?.operation === 'begin' || (last?.operation === 'abort' && last.outcome === 'failed');
   });
-  return refused ? deeds.filter(({ fault, beganAt }) => fault && beganAt < refused.beganAt) : [];
+  return refused
+    ? [refused, ...deeds.filter(({ fault, beganAt }) => fault && beganAt < refused.beganAt)]
+    : [];
 };
 
 /** The aborts behind an error of their transaction, or of the application's own. */

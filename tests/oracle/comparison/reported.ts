@@ -163,7 +163,7 @@ export function disagreementsBetween(
       // Where a transaction is still open the client refuses the next one, and what would come then no run shows.
       if (
         finding.error !== undefined &&
-        isReached(finding.call, cutShort) &&
+        (isReached(finding.call, cutShort) || (cutShort.size > 0 && !isReached(finding.call, reached))) &&
         (finding.kind === 'swallowed' || findings.some(({ kind }) => kind === 'left-open'))
       )
         continue;

@@ -1575,4 +1575,34 @@ throw new Error('the application');`,
 }`,
     reported: ['futile-retry 1', 'futile-retry 8'],
   },
+  {
+    fault: "one item's handler commits while the send of another one fails, too",
+    body: `const tx = await producer.transaction();
+await Promise.all(items.map(async (item) => {
+  try {
+    await ${send('item.r1')};
+  } catch (e) {
+    if (e.type !== 'TOPIC_AUTHORIZATION_FAILED') throw e;
+    await ${send('item.r1')};
+    await tx.commit();
+    throw e;
+  }
+}));
+await tx.commit();`,
+    tests: ["e.type !== 'TOPIC_AUTHORIZATION_FAILED'"],
+    hasItems: true,
+    reported: ['left-open 1'],
+  },
+  {
+    fault: 'a commit that only comes behind a transaction that was left open is never made',
+    body: `const first = await producer.transaction();
+if (!b) await first.commit();
+const tx = await producer.transaction();
+try {
+  if (!b) throw new Error('the application');
+  await tx.commit();
+} catch (e) {}`,
+    flags: ['b'],
+    reported: ['left-open 1', 'left-open 3', 'swallowed 7'],
+  },
 ];
