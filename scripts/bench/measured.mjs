@@ -97,7 +97,7 @@ export function emptyPlugin(plugin) {
 /**
  * A parser that runs on a clock.
  *
- * @param {import('@typescript-eslint/parser') | typeof import('espree')} parser
+ * @param {typeof import('@typescript-eslint/parser') | typeof import('espree')} parser
  * @param {Clock} clock
  * @returns {Parser}
  */

@@ -1,0 +1,30 @@
+// Checks the types of all projects of the repository, and goes on to the end whatever it finds.
+//
+// The compiler is TypeScript 7, which takes a seventh of the time. typescript-eslint and the build need the API of TypeScript 6, so both
+// are installed, and which of them `tsc` names is left to chance: this one is called by its path.
+
+import { spawnSync } from 'node:child_process';
+import { createRequire } from 'node:module';
+import { dirname, join } from 'node:path';
+import { root } from './built-plugin.mjs';
+
+const PROJECTS = [
+  '.',
+  'scripts',
+  'examples/order-service',
+  'examples/enrichment-pipeline',
+  'examples/monorepo',
+  'examples/setups/typescript',
+  'examples/setups/typescript-typed',
+  'tests/fixtures/typed',
+];
+
+const tsc = join(dirname(createRequire(import.meta.url).resolve('typescript7/package.json')), 'bin/tsc');
+
+for (const project of PROJECTS) {
+  const { status } = spawnSync(process.execPath, [tsc, '--noEmit', '-p', project], {
+    cwd: root,
+    stdio: 'inherit',
+  });
+  if (status !== 0) process.exitCode = 1;
+}
