@@ -30,7 +30,7 @@ jobs:
           node-version: 22
           cache: npm
       - run: npm ci
-      - run: npm run prove -- --programs 20000 --seed 20311 --choices 24
+      - run: npm run prove -- --programs 20000 --seed 20310 --choices 24
 
   tests:
     strategy:

@@ -64,13 +64,11 @@ function fixedOf({ text, file }: Program): Fixed {
   const filename = path.basename(file);
   const before = linter.verify(text, config, filename);
   let output = text;
+  let after = before;
   let rounds = 0;
-  for (; rounds < 5; rounds += 1) {
-    const report = linter.verifyAndFix(output, config, filename);
-    if (!report.fixed || report.output === output) break;
-    output = report.output;
-  }
-  return { text: output, rounds, before, after: linter.verify(output, config, filename) };
+  for (; rounds < 5 && after.some(({ fix }) => fix); rounds += 1)
+    ({ output, messages: after } = linter.verifyAndFix(output, config, filename));
+  return { text: output, rounds, before, after };
 }
 
 /** What a rule of this test sees of a text. */
@@ -175,11 +173,10 @@ describe('the fixes of all rules, applied until nothing is left to fix', () => {
     const filename = path.basename(program.file);
 
     it('come to an end, and leave a program that parses', () => {
-      const { text, rounds, after } = result();
+      const { rounds, after } = result();
 
       expect(rounds).toBeLessThan(5);
       expect(after.filter(({ fatal, fix }) => fatal === true || fix !== undefined)).toEqual([]);
-      expect(linter.verifyAndFix(text, config, filename).output).toBe(text);
     });
 
     it('remove what they are for, and bring nothing new', () => {

@@ -108,9 +108,22 @@ export async function copied(example: string): Promise<Project> {
 /** What gets a project's dependencies, sooner from npm's cache than from the registry. */
 export const INSTALL = 'npm install --prefer-offline --no-audit --no-fund';
 
-/** As `copied`, and installed. */
+let installing: Promise<string> | undefined;
+
+/** A folder with what is installed for the smallest example: ESLint, the plugin and what they bring. */
+function commonInstallation(): Promise<string> {
+  return (installing ??= (async () => {
+    const { folder, remove } = await copied('setups/esm');
+    const kept = await mkdtemp(path.join(root, '.cache', 'installed-'));
+    await succeeds(`${INSTALL} && mv node_modules package-lock.json ${kept}`, folder);
+    await remove();
+    return kept;
+  })());
+}
+
+/** As `copied`, and installed. What all examples need is unpacked once: npm adds what else one needs, and removes what it does not. */
 export async function installed(example: string): Promise<Project> {
   const project = await copied(example);
-  await succeeds(INSTALL, project.folder);
+  await succeeds(`cp -RP ${await commonInstallation()}/. . && ${INSTALL}`, project.folder);
   return project;
 }
