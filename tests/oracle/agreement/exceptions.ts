@@ -2,8 +2,6 @@
 const WHY = {
   noReason:
     "node-rdkafka's delivery reports do not say why a record was not delivered. The profile has the codes that Confluent's package gives for the same call.",
-  noCode:
-    'The client has no such constant, so that an error without a code equals it. The run makes such an error; the client does not.',
   noneWaits:
     'Somebody else fills the list of those who wait for the outcome; here it is empty, and nobody is told.',
   givenBack: 'An error that a helper gives back is taken to be told, whatever is done with what it gave.',
@@ -17,18 +15,11 @@ const WHY = {
 export const EXCEPTIONS: Readonly<Record<string, string>> = {
   'tests/programs/correct/gift-cards-transaction-nestjs.service.ts':
     "It takes what `unwrap()` of NestJS's client gives for a list. In NestJS 12 it is kafkajs itself, so that nothing of it runs.",
-  'tests/programs/mistakes/kiln-temperatures.js': WHY.noCode,
-  'tests/programs/workers/blood-bank.js': WHY.noCode,
   'examples/enrichment-pipeline/src/mistakes/close-sessions.js': WHY.noReason,
   'tests/programs/teams/ticket-scans.js': WHY.noReason,
   'tests/programs/edge-cases/deferred-promise-resolve-reject-stored.ts': WHY.noneWaits,
   'tests/programs/edge-cases/foreach-reject.ts': WHY.noneWaits,
   'tests/programs/edge-cases/listeners-get-the-error.ts': WHY.noneWaits,
-  'tests/programs/client-facts/quarry-trucks.mjs': WHY.noCode,
-  'tests/programs/domains/port-pilots.ts': WHY.noCode,
-  'tests/programs/teams/bakery-orders.js': WHY.noCode,
-  'tests/programs/edges/pos-receipts.js': WHY.noCode,
-  'tests/programs/textbook/ledger-forwarder.js': WHY.noCode,
   'tests/programs/textbook/webhook-outbox.js':
     'Who calls the method in the file closes the producer when it fails. A run calls it by itself, too, as nobody in view does.',
   'tests/programs/client-facts/garden-hoses.ts': 'A field whose name is a symbol is not followed.',
@@ -42,7 +33,6 @@ export const EXCEPTIONS: Readonly<Record<string, string>> = {
   'tests/programs/habits/scoreboard-result.ts': WHY.givenBack,
   'tests/programs/twins/school.ts':
     'A recursion sends the same record again, by a position that stays. The wrong rule speaks of it: that of a commit without it.',
-  'tests/programs/mistaken-functions/risk.js': WHY.noCode,
   'tests/programs/right-ways/bulk-splitter.mjs': WHY.halves,
   'tests/programs/right-functions/classification.js': WHY.halves,
   'tests/programs/mistaken-functions/dispatch.js': WHY.valid,

@@ -119,6 +119,15 @@ export const described = ({ invariant, deed, error }: Violation): string =>
 const isOfGuard = ({ invariant, error }: Violation, { cleaning }: Explored): boolean =>
   invariant === 'error-lost' && error !== undefined && cleaning.has(placeOf(error));
 
+/** Whether an error lacks the field that is compared with a constant which the client lacks, too: that test is reported, and takes the error. */
+const isOfMissingConstant = ({ error }: Violation, findings: readonly Finding[]): boolean =>
+  findings.some(
+    ({ kind, quoted = {} }) =>
+      kind === 'dead-test' &&
+      quoted['missing'] !== undefined &&
+      error?.fault?.variant.layers.every(({ fields }) => fields[quoted['property'] ?? ''] === undefined),
+  );
+
 /** Compares what the analysis finds in a program with what its runs have shown. */
 export function disagreementsBetween(
   { findings, interpreter }: Pick<Analysis, 'findings' | 'interpreter'>,
@@ -130,7 +139,7 @@ export function disagreementsBetween(
   const all = new Map<string, Disagreement>();
   for (const violation of shown) {
     if (violation.isLesser === true || isReported(violation, raw, findings)) continue;
-    if (isOfGuard(violation, explored)) continue;
+    if (isOfGuard(violation, explored) || isOfMissingConstant(violation, findings)) continue;
     const what = described(violation);
     all.set(what, { is: 'not reported', what });
   }
