@@ -2,7 +2,7 @@ import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-e
 import { profileOf } from '../clients/index.js';
 import { contains } from '../flow/sites.js';
 import { someNode } from '../model/bindings.js';
-import { isFunction, memberName } from '../model/syntax.js';
+import { enclosingTry, isFunction, memberName } from '../model/syntax.js';
 import type { Candidate, Situation } from './candidate.js';
 import { inserted, removed, type Change, type Piece } from './change.js';
 import { isQuiet, ENDS } from './handler-deeds.js';
@@ -13,7 +13,6 @@ import { freeErrorName, variablesUsedIn } from './names.js';
 import {
   appended,
   enclosingStatement,
-  enclosingTry,
   endBefore,
   endOfLineComments,
   listOf,

@@ -1,9 +1,11 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import {
+  enclosingTry,
   enclosingClass,
   enclosingFunction,
   isCalled,
   isFunction,
+  isSamePlace,
   memberName,
   staticName,
   unwrapped,
@@ -11,7 +13,6 @@ import {
   spelledPath,
 } from '../model/syntax.js';
 import { ownFunction } from './handler-deeds.js';
-import { enclosingTry } from './statements.js';
 import { someNode, walk } from '../model/bindings.js';
 import type { Situation } from './candidate.js';
 
@@ -163,7 +164,10 @@ export function disturbsCleanup({ sourceCode }: Situation, node: TSESTree.Node):
     someNode(
       statement,
       sourceCode.visitorKeys,
-      (at) => at.type === T.CallExpression && RELEASING.test(spelledPath(at.callee).at(-1) ?? ''),
+      (at) =>
+        (at.type === T.CallExpression && RELEASING.test(spelledPath(at.callee).at(-1) ?? '')) ||
+        // this.busy = false
+        (at.type === T.AssignmentExpression && at.right.type === T.Literal && at.right.value === false),
     );
   for (let at = node; at.parent && !isFunction(at); at = at.parent) {
     const { parent, range } = at;
@@ -183,7 +187,7 @@ function isUseHeard(use: TSESTree.Node): boolean {
   const { parent } = use;
   switch (parent?.type) {
     case T.CallExpression:
-      if (parent.callee === use) return !isDropped(parent) && !leavesRegistered(parent);
+      if (parent.callee === use) return !isDropped(parent) && !leavesRegistered(parent) && !isQueued(parent);
       // Who is given a function by a call whose result nobody takes has it for later: `app.post('/orders', place)`.
       return !DEAF.test(spelledPath(parent.callee).at(-1) ?? '') && !isDropped(parent);
     case T.NewExpression:
@@ -209,6 +213,13 @@ function isUseHeard(use: TSESTree.Node): boolean {
 function leavesRegistered(call: TSESTree.Node): boolean {
   const taker = enclosingFunction(call)?.parent;
   return taker?.type === T.CallExpression && isDropped(taker) && !enclosingTry(call)?.handler;
+}
+
+/** Whether a call is a link of a chain that goes on with later ones, which its error would skip: `tail = tail.then(() => write())`. */
+function isQueued(call: TSESTree.Node): boolean {
+  const link = enclosingFunction(call)?.parent;
+  if (link?.type !== T.CallExpression || link.callee.type !== T.MemberExpression) return false;
+  return link.parent.type === T.AssignmentExpression && isSamePlace(link.parent.left, link.callee.object);
 }
 
 /** Whether nobody takes the promise that a call gives. */

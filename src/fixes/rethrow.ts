@@ -1,5 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
 import {
+  enclosingTry,
   enclosingFunction,
   isFunction,
   isLoop,
@@ -17,15 +18,7 @@ import { indentAt, layoutOf } from './layout.js';
 import { alwaysLeaves, exitsOf, isJump } from './leaving.js';
 import { freeErrorName, isGlobalName } from './names.js';
 import { isDropped, isPromiseHeard, isRejectionHeard } from './rejection.js';
-import {
-  appended,
-  declaresNames,
-  enclosingTry,
-  hasComment,
-  hasCommentOutside,
-  innerIndent,
-  listOf,
-} from './statements.js';
+import { appended, declaresNames, hasComment, hasCommentOutside, innerIndent, listOf } from './statements.js';
 import { unwrappedTry } from './unwrapped-try.js';
 
 type Source = Readonly<TSESLint.SourceCode>;

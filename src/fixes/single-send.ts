@@ -1,9 +1,10 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { fieldIs } from '../flow/errors.js';
 import { contains } from '../flow/sites.js';
-import { someNode } from '../model/bindings.js';
+import { isWritten, someNode } from '../model/bindings.js';
 import { isWrapped } from '../model/libraries.js';
 import {
+  enclosingTry,
   enclosingFunction,
   isFunction,
   isLoop,
@@ -27,7 +28,6 @@ import {
   appended,
   declaresNames,
   enclosingCatch,
-  enclosingTry,
   hasComment,
   hasCommentOutside,
   listOf,
@@ -136,6 +136,7 @@ function withoutHelper(situation: Situation, node: TSESTree.CallExpression): Can
       ],
       isSafe:
         onlyRetries(situation, node, fn) &&
+        !waitsForRoom(situation, node) &&
         isPromiseHeard(situation, node) &&
         !hasCommentOutside(sourceCode, node.range, [send.range]),
       messageId: 'sendOnce',
@@ -157,9 +158,14 @@ function onlyRetries(situation: Situation, call: TSESTree.CallExpression, work: 
   if (has(work, (node) => node.type === T.CatchClause && !isQuiet(situation, node.body, SEND))) return false;
   const own = ownFunction(situation, call.callee);
   if (!own) return !isWrapped(origins.valueOf(call.callee));
-  const isOwnResult = (node: TSESTree.Node): boolean =>
-    node.type === T.ReturnStatement && /^(Object|Array)Expression$|^Literal$/.test(node.argument?.type ?? '');
-  return !doesOtherWork(situation, own) && !has(own, isOwnResult);
+  const doesMore = (node: TSESTree.Node): boolean => {
+    if (node.type === T.ReturnStatement)
+      return /^(Object|Array|Member)Expression$|^Literal$/.test(node.argument?.type ?? '');
+    if (node.type === T.CallExpression) return isWrapped(origins.valueOf(node.callee));
+    const declared = origins.bindings.variableOf(node)?.identifiers[0];
+    return isWritten(node) && !(declared && contains(own, declared));
+  };
+  return !doesOtherWork(situation, own) && !has(own, doesMore);
 }
 
 /** The expression that a function does nothing but evaluate. */

@@ -40,13 +40,6 @@ export function enclosingCatch(node: TSESTree.Node): TSESTree.CatchClause | unde
   return undefined;
 }
 
-/** The try statement in whose block, not in whose handler, a node stands, within one function. */
-export function enclosingTry(node: TSESTree.Node): TSESTree.TryStatement | undefined {
-  for (let at: TSESTree.Node = node; at.parent && !isFunction(at); at = at.parent)
-    if (at.parent.type === T.TryStatement && at.parent.block === at) return at.parent;
-  return undefined;
-}
-
 /** Whether comments stand in a range. */
 export const hasComment = (source: Source, [start, end]: TSESTree.Range): boolean =>
   source.getAllComments().some(({ range }) => range[0] < end && range[1] > start);

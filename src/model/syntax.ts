@@ -189,3 +189,10 @@ export function spelledPath(node: TSESTree.Node): string[] {
       return ['?'];
   }
 }
+
+/** The try statement in whose block, not in whose handler, a node stands, within one function. */
+export function enclosingTry(node: TSESTree.Node): TSESTree.TryStatement | undefined {
+  for (let at: TSESTree.Node = node; at.parent && !isFunction(at); at = at.parent)
+    if (at.parent.type === T.TryStatement && at.parent.block === at) return at.parent;
+  return undefined;
+}

@@ -137,6 +137,24 @@ describe('sending once', () => {
         }
       }`,
       ],
+      [
+        `await again(() => tx.send(m));`,
+        `let isHealthy = true;
+        async function again(f) {
+          for (let i = 0; ; i++) try { return await f(); } catch (e) { isHealthy = false; if (i > 2) throw e; }
+        }`,
+      ],
+      [
+        `o.use(await again(() => tx.send(m)));`,
+        `async function again(f) {
+          for (let i = 0; ; i++) try { const sent = await f(); return sent.length; } catch (e) { if (i > 2) throw e; }
+        }`,
+      ],
+      [
+        `await again(() => tx.send(m));`,
+        `const both = wrap(retry(handleAll, { maxAttempts: 3 }), timeout(5));
+        const again = (f) => both.execute(f);`,
+      ],
       [`await tx.send(m).catch(async (e) => { await tx.send(o.audit); return tx.send(m); });`],
       [
         `for (let i = 0; i < 3; i++) {
@@ -336,6 +354,12 @@ describe('throwing what was swallowed', () => {
       [`library.app.post('/', async (q, r) => { await place(q); r.end(); });`],
       [`export { place };`, `await library.notify(m);`],
       [`export async function h(m, lock) { await place(m); lock.release(); }`],
+      [
+        `let busy; export async function h(m) { if (busy) return; busy = true; await place(m); busy = false; }`,
+      ],
+      [
+        `let tail = Promise.resolve(); export function h(m) { tail = tail.then(() => place(m)); return tail; }`,
+      ],
       [`export async function h(m) { try { await library.work(); } finally { await place(m); } }`],
     ],
   });
