@@ -136,7 +136,11 @@ export const MUTANTS = [
       'else if (has.none && !isEndless(from))',
       'else if (has.none && s !== start && !isEndless(from))',
     ],
-    ['an endless loop loses no error', 'for (const s of seen.values()) swallowed(it, s, state);', ''],
+    [
+      'an endless loop loses no error',
+      'for (const s of seen.values()) swallowed(it, judging(s, [...it.remediedLater]), state);',
+      '',
+    ],
   ]),
   ...inFile('flow/repeats.ts', [
     ['a statement is executed anew each time', 'known?.state.sameAs(state) === true', 'known && false'],
@@ -202,8 +206,8 @@ export const MUTANTS = [
     ],
     [
       'a send cannot fail',
-      'return failedProducer(it, next, deed, error, deed.varies);\n  });\n  return [{ state: ok, ok: true, value: result }, ...failed];\n}\n\n/** Whether only',
-      'return failedProducer(it, next, deed, error, deed.varies);\n  });\n  return [{ state: ok, ok: true, value: result }, ...failed.slice(9)];\n}\n\n/** Whether only',
+      'return failedProducer(it, next, deed, error, deed.varies);\n  });\n  return [{ state: ok, ok: true, value: result }, ...failed];\n}\n\nfunction unjudged',
+      'return failedProducer(it, next, deed, error, deed.varies);\n  });\n  return [{ state: ok, ok: true, value: result }, ...failed.slice(9)];\n}\n\nfunction unjudged',
     ],
     [
       'a failed send leaves the transaction open',
@@ -261,8 +265,8 @@ export const MUTANTS = [
     ],
     [
       'work on other records is the same work again',
-      ': f.varies.includes(loop) && !f.requeued',
-      ": f.varies.includes('')",
+      ': f.varies.includes(loop) &&',
+      ": f.varies.includes('') &&",
     ],
   ]),
   ...inFile('flow/transactions.ts', [
@@ -358,8 +362,8 @@ export const MUTANTS = [
     ],
   ]),
   ...inFile('flow/analysis.ts', [
-    ['a guard of what nobody wants swallows', '!isGuard(it, f) && ', ''],
-    ['what a caller closes stays open', ' && !isClosedByCallers(it, f)', ''],
+    ['a guard of what nobody wants swallows', '!isGuard(it, f) &&', ''],
+    ['what a caller closes stays open', '!isClosedByCallers(it, f) &&', ''],
     [
       'who goes on with a transaction leaves it open',
       'const isContinued = it.continued.has(producer);',
