@@ -2,7 +2,7 @@ import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { shapeOf } from '../model/api.js';
 import { someNode } from '../model/bindings.js';
 import { isCount, mirrored, stepAt, isCounter } from '../model/counters.js';
-import { whenRemedied } from '../model/recovery.js';
+import { isSingleFlight, whenRemedied } from '../model/recovery.js';
 import {
   type FunctionNode,
   unwrapped,
@@ -277,6 +277,8 @@ export function branch(
   node: TSESTree.Node | undefined,
 ): Branched {
   const truth = truthOf(value);
+  // To wait for what is under way comes to the same as to do it.
+  if (node && isSingleFlight(it.origins, node) && !state.isIdle) return { yes: undefined, no: state };
   if (truth === true)
     return { yes: state, no: node && mayBeUnset(it, state, value, node) ? state : undefined };
   if (truth === false) return { yes: undefined, no: state };

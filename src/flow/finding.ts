@@ -210,7 +210,9 @@ function isSameMistake(a: Finding, b: Finding): boolean {
     case 'resend':
       return a.node === b.node || (a.error === b.error && a.call === b.call);
     case 'defunct-reuse':
-      return a.node === b.node || (a.detail === 'pooled' && b.detail === 'pooled' && a.deed === b.deed);
+      if (a.node === b.node) return true;
+      if (a.deed !== b.deed) return false;
+      return (a.detail === 'pooled' && b.detail === 'pooled') || a.node === a.deed || b.node === b.deed;
     default:
       return false;
   }

@@ -45,14 +45,23 @@ const isForgotten = (it: Interpreter, state: State, error: string): boolean =>
 
 /** The state after a producer was closed: its transactions are over, its errors are dealt with. */
 export function closed(it: Interpreter, state: State, producer: string, client: ClientId): State {
-  const held = state.fact('producer', producer)?.held ?? false;
-  let next = state.withFact(producer, { ...freshProducer(client), held, state: 'closed' });
+  const before = state.fact('producer', producer);
+  const kept = before?.stuck === true ? before : freshProducer(client);
+  let next = state.withFact(producer, { ...kept, held: before?.held ?? false, state: 'closed' });
   for (const [id, transaction] of next.factsOf('transaction')) {
     if (transaction.producer !== producer) continue;
     closedBehind(it, id, transaction);
     next = next.withFact(id, over(transaction));
   }
   return takenCareOf(it, next);
+}
+
+/** The state in which a producer is used again: one that a failed end has left stuck is so still, though it was closed meanwhile. */
+export function reopened(state: State, producer: string): State {
+  const fact = state.fact('producer', producer);
+  return fact?.state === 'closed' && fact.stuck
+    ? state.withFact(producer, { ...fact, state: 'failed' })
+    : state;
 }
 
 /** Notes the functions that were left with a transaction open, which ends now that their caller closes the producer. */

@@ -1,4 +1,5 @@
-import { type CallNode } from '../model/syntax.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { type CallNode, unwrapped } from '../model/syntax.js';
 import { errorsIn, literal, promise, unknown, type Value } from '../model/value.js';
 import { dispatch } from './calls.js';
 import { branch } from './conditions.js';
@@ -124,12 +125,21 @@ export const allOf = (decisions: readonly Decision[]): Decision => ({
 export const andThen = ({ again, stop }: Decision, next: (state: State) => Decision): Decision =>
   allOf([{ again: [], stop }, ...again.map(next)]);
 
-/** Tries again where an answer is true. */
-export const byAnswers = (it: Interpreter, answers: readonly Outcome[], error: Value): Decision =>
+/**
+ * Tries again where an answer is true.
+ *
+ * @param asked - The expression that gives the answers, where it is a test by itself.
+ */
+export const byAnswers = (
+  it: Interpreter,
+  answers: readonly Outcome[],
+  error: Value,
+  asked?: TSESTree.Node,
+): Decision =>
   allOf(
     answers.map(({ how, state, value }) => {
       if (how === 'throw') return never(state, value);
-      const { yes, no } = branch(it, state, value, undefined);
+      const { yes, no } = branch(it, state, value, value.kind === 'error-field' ? asked : undefined);
       return { again: yes ? [yes] : [], stop: no ? [thrown(no, error)] : [] };
     }),
   );
@@ -144,9 +154,14 @@ export function asks(
   node: CallNode,
 ): Decision {
   if (predicate === undefined || predicate.kind === 'nil') return always(state);
-  return predicate.kind === 'function'
-    ? byAnswers(it, awaitedCall(it, state, predicate, args, node), error)
-    : undecided(state, error);
+  if (predicate.kind !== 'function') return undecided(state, error);
+  const body = unwrapped(predicate.node.body);
+  return byAnswers(
+    it,
+    awaitedCall(it, state, predicate, args, node),
+    error,
+    body.type === T.MemberExpression ? body : undefined,
+  );
 }
 
 /** Calls a function and waits for what it gives. */

@@ -6,7 +6,7 @@ import { isDiscarded } from './discarded.js';
 import { errorIdOf, failures, without } from './failures.js';
 import type { Interpreter } from './interpreter.js';
 import type { Deed, Ended } from './operations.js';
-import { failedProducer, freshProducer, over, producerAllows } from './producers.js';
+import { failedProducer, freshProducer, over, producerAllows, reopened } from './producers.js';
 import { report } from './reports.js';
 import type { State, TransactionFact } from './state.js';
 
@@ -47,7 +47,7 @@ export function begin(it: Interpreter, before: State, deed: Deed, result: Value)
   const isBegin = deed.operation === 'begin';
   const last = isBegin && transaction !== undefined ? before.fact('transaction', transaction) : undefined;
   const isStillOpen = last?.begun !== undefined && isLeftOpen(it, before, last, deed.producer);
-  const state = producerAllows(it, before, deed, isStillOpen);
+  const state = producerAllows(it, reopened(before, deed.producer), deed, isStillOpen);
   if (!state) return [];
   const { behaviour } = profileOf(deed.client);
   const id = errorIdOf(it, deed);

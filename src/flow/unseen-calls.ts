@@ -15,7 +15,14 @@ import {
   isUnreachable,
   isRenewal,
 } from '../model/sinks.js';
-import { isAwaited, spelledPath, isCalled, enclosingFunction, type CallNode } from '../model/syntax.js';
+import {
+  enclosingTry,
+  isAwaited,
+  spelledPath,
+  isCalled,
+  enclosingFunction,
+  type CallNode,
+} from '../model/syntax.js';
 import { isExpectedToFail } from '../model/test-hooks.js';
 import {
   PATTERN,
@@ -613,7 +620,10 @@ export function failuresOut(
   const failure = unknown(`own@${it.idOf(node)}`);
   if (args.some((arg) => holdsOf(arg).some((hold) => hold.startsWith('a:'))))
     it.thrownByHolders.add(failure.text);
-  return [thrown(heldOpen(withoutDebts(interrupted(it, state))), failure)];
+  const failed = withoutDebts(interrupted(it, state));
+  // Who waits for a call in a `try` knows that it can fail; of any other call that is not seen.
+  const isExpected = isAwaited(node) && it.handling.length === 0 && enclosingTry(node)?.handler;
+  return [thrown(isExpected ? failed : heldOpen(failed), failure)];
 }
 
 /** Whether a method calls what it is given later, and takes nothing that it gives. */

@@ -89,6 +89,22 @@ export const whenRemedied = oncePer((flag: TSESTree.Node, origins: Origins): boo
   return undefined;
 });
 
+/** Whether a place has a promise only until that is settled: `this.opening = open().finally(() => (this.opening = null))`. */
+export const isSingleFlight = (origins: Origins, place: TSESTree.Node): boolean =>
+  selfClearing(origins).some((other) => isSamePlace(other, place));
+
+/** The places that are cleared by the very expression that is assigned to them. */
+const selfClearing = oncePer(({ index }: Origins): readonly TSESTree.Node[] =>
+  index.assignments.flatMap((clearing) => {
+    const { left, right } = clearing;
+    if (right.type === T.Literal ? right.raw !== 'null' : spelledPath(right).join() !== 'undefined')
+      return [];
+    for (let at: TSESTree.Node | undefined = enclosingFunction(clearing); at; at = at.parent)
+      if (at.type === T.AssignmentExpression && isSamePlace(at.left, left)) return [left];
+    return [];
+  }),
+);
+
 /** Whether a function that makes a new producer, and counts these, asks first that nobody else has: `seen === this.generation`. */
 function isOfGenerations(origins: Origins, test: TSESTree.BinaryExpression): boolean {
   const fn = enclosingFunction(test);

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { reports } from './reports.js';
+import { CONFLUENT, KAFKAJS, itLeavesAlone, itReports } from './variations.js';
 
 const HEAD = `
 import { setTimeout as pause } from 'node:timers/promises';
@@ -125,4 +126,33 @@ export async function write(survey) {
   expect(reports(code('off'))).toEqual([]);
   expect(reports(code('removeListener'))).toEqual([]);
   expect(reports(code('replay'))).toEqual([expect.stringContaining('no-floating-transaction-call')]);
+});
+
+describe('a handler that aborts for the errors of the client alone', () => {
+  const program = (work: string): string => `${KAFKAJS}
+    export async function run(m) {
+      const tx = await producer.transaction();
+      try {
+        ${work}
+        await tx.send(m);
+      } catch (error) {
+        if (error instanceof KafkaJSError) await undo(tx);
+        throw error;
+      }
+      await tx.commit();
+    }`;
+
+  itLeavesAlone(program, [[''], [`library.count(m);`]]);
+  itReports('require-transaction-end', program, [[`await library.save(m);`]]);
+});
+
+describe('a predicate of a retry library that is a field of the error', () => {
+  const program =
+    (client: string) =>
+    (field: string): string => `${client}
+    import { backOff } from 'exponential-backoff';
+    export const open = () => backOff(() => producer.transaction(), { retry: (error) => error.${field} });`;
+
+  itLeavesAlone(program(KAFKAJS), [['retriable']]);
+  itReports('no-dead-error-check', program(CONFLUENT), [['isRetriable']]);
 });
