@@ -49,6 +49,7 @@ import {
 import { raced } from './races.js';
 import { paired } from './results.js';
 import { retryHelper } from './retry-helpers.js';
+import { callOperation } from './retry-operations.js';
 import type { State } from './state.js';
 import { callLater } from './timers.js';
 import { escape, failuresOut, judgedBy, opaque } from './unseen-calls.js';
@@ -82,6 +83,7 @@ export function callNative(
   if (name.startsWith('retry:') || name.startsWith('retried:'))
     return retryHelper(it, state, callee, args, node);
   if (name.startsWith('cockatiel.')) return runPolicy(it, state, callee, args, node);
+  if (name.startsWith('operation.')) return callOperation(it, state, callee, args, node);
   if (name.startsWith('rxjs.')) return observe(it, state, callee, args, node);
   switch (name) {
     case 'returns': {

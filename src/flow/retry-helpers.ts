@@ -32,7 +32,7 @@ import {
 import { thrown, valued, type Outcome } from './outcome.js';
 import type { State } from './state.js';
 
-/* The libraries that call a function again when it fails: p-retry, async-retry, promise-retry, exponential-backoff, ts-retry-promise. */
+/* The libraries that call a function again when it fails: p-retry, async-retry, promise-retry, exponential-backoff, ts-retry-promise, async. */
 
 /** A call of such a library. */
 interface Retrying {
@@ -87,6 +87,10 @@ const LIBRARIES: Readonly<Record<string, Library>> = {
     attempt,
     decide: (state, error) => asks(it, state, predicateOf(options, 'retry'), [error, count], error, node),
   }),
+  async: ({ it, node, options, attempt }) => ({
+    attempt,
+    decide: (state, error) => asks(it, state, predicateOf(options, 'errorFilter'), [error], error, node),
+  }),
   'ts-retry-promise': ({ it, node, options, attempt }) => ({
     attempt,
     decide: (state, error) =>
@@ -110,14 +114,16 @@ export function retryHelper(
 ): readonly Outcome[] {
   const [form, name = ''] = callee.name.split(':');
   const isMade = form === 'retried';
-  // promise-retry takes its options first, too.
+  // promise-retry and async take their options first, too.
   const [fn, options] = isMade
     ? callee.args
     : args[1]?.kind === 'function'
       ? args.toReversed()
       : [args[0], withDefaults(args[1], callee.args[0])];
   const library = LIBRARIES[name];
-  if (!library || (fn?.kind !== 'function' && fn?.kind !== 'member'))
+  // async gives a promise where it has no callback, and waits for that of an async function alone.
+  const isByCallbacks = name === 'async' && (fn?.kind !== 'function' || !fn.node.async || fn !== args.at(-1));
+  if (!library || isByCallbacks || (fn?.kind !== 'function' && fn?.kind !== 'member'))
     return unfollowed(it, state, args, node);
   const { attempt, decide } = library({
     it,
@@ -131,8 +137,12 @@ export function retryHelper(
 
 function boundIn(options: Value | undefined): Bound {
   if (boundOf(option(options, 'forever')) === 'endless') return 'endless';
+  // async takes the number of attempts by itself, too.
+  if (options?.kind === 'literal') return boundOf(options, 1);
   const retries = option(options, 'retries');
-  return retries ? boundOf(retries) : boundOf(option(options, 'numOfAttempts'), 1);
+  return retries
+    ? boundOf(retries)
+    : boundOf(option(options, 'numOfAttempts') ?? option(options, 'times'), 1);
 }
 
 /** Whether an error is wrapped in what tells a library what to do with it. */

@@ -3,9 +3,9 @@ import { native, object, undefinedValue, unknown, type NativeValue, type Value }
 
 /* What libraries build of functions and options without running anything: policies, and functions that retry. */
 
-/** A method of an observable or a policy; undefined for any other owner. */
+/** A method of an observable, a policy or a retry operation; undefined for any other owner. */
 export function libraryMemberOf(owner: NativeValue, name: string): NativeValue | undefined {
-  return /^(rxjs|cockatiel)\./.test(owner.name)
+  return /^(rxjs|cockatiel|operation)\./.test(owner.name)
     ? { ...owner, ...native(`${owner.name}.${name}`, owner.args) }
     : undefined;
 }

@@ -38,6 +38,9 @@ const byModule: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     AbortError: 'class:AbortError',
   },
   'async-retry': { default: 'retry:async-retry' },
+  retry: { operation: 'operation.new' },
+  async: { retry: 'retry:async' },
+  'async/retry': { default: 'retry:async' },
   'promise-retry': { default: 'retry:promise-retry' },
   // Promises that are never rejected, of pairs.
   'await-to-js': { default: 'pair:error-first', to: 'pair:error-first' },
