@@ -1,5 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { type FunctionNode, isFunction, isSamePlace } from '../model/syntax.js';
+import { type FunctionNode, isClass, isSamePlace } from '../model/syntax.js';
 import {
   type FunctionValue,
   type Value,
@@ -183,7 +183,7 @@ function isPassedOn(it: Interpreter, parameter: TSESTree.Node, given: TSESTree.N
   );
 }
 
-/** The instance of a class that `this` is in a function analysed by itself. */
+/** The instance that `this` is in a function analysed by itself. */
 export function selfOf(it: Interpreter, fn: FunctionNode): Value | undefined {
   for (let at: TSESTree.Node | undefined = fn.parent; at; at = at.parent) {
     if (
@@ -201,7 +201,7 @@ export function selfOf(it: Interpreter, fn: FunctionNode): Value | undefined {
     }
   }
   const owner = it.origins.constructorAround(fn.body);
-  return owner && isFunction(owner) ? instance(owner, `this:${it.idOf(owner)}`) : undefined;
+  return owner && !isClass(owner) ? instance(owner, `this:${it.idOf(owner)}`) : undefined;
 }
 
 /** What a recursion over the rest of a list ends with. */

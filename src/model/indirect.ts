@@ -91,10 +91,11 @@ function rootOf(origins: Origins, place: TSESTree.Node): object | undefined {
   const node = unwrapped(place);
   if (node.type === T.MemberExpression) return rootOf(origins, node.object);
   if (node.type !== T.ThisExpression) return origins.bindings.variableOf(node);
-  let outermost: TSESTree.Node = node;
+  let owner: TSESTree.Node = origins.constructorAround(node) ?? node;
+  if (owner !== node && owner.type !== T.ObjectExpression) return owner;
   for (let at: TSESTree.Node = node; at.parent; at = at.parent)
-    if (at.type === T.ObjectExpression) outermost = at;
-  return origins.constructorAround(node) ?? outermost;
+    if (at.type === T.ObjectExpression) owner = at;
+  return owner;
 }
 
 /** The functions of the file that a callee may stand for, where the analysis does not follow how. */

@@ -24,6 +24,7 @@ import {
   staticName,
   unwrapped,
   type ClassNode,
+  propertiesNamed,
   type ConstructorNode,
   type FunctionNode,
 } from './syntax.js';
@@ -211,12 +212,14 @@ export class Origins {
     else this.#prototypes.set(fn, new Map([[name, right]]));
   }
 
-  /** The class, or the function with a prototype, whose instance `this` is at a node. */
+  /** The class, or the function with a prototype, whose instance `this` is at a node, or the object literal that it is. */
   constructorAround(node: TSESTree.Node): ConstructorNode | undefined {
     for (let at = node.parent; at; at = at.parent) {
       if (isClass(at)) return at;
       if (!isFunction(at) || at.type === T.ArrowFunctionExpression) continue;
       if (at.parent.type === T.MethodDefinition || at.parent.type === T.PropertyDefinition) continue;
+      if (at.parent.parent?.type === T.ObjectExpression)
+        return this.types.thisAt(node) ? undefined : at.parent.parent;
       if (at.parent.type === T.AssignmentExpression && at.parent.left.type === T.MemberExpression) {
         const of = prototypeOwner(at.parent.left);
         const owner = of && this.bindings.variableOf(of)?.defs[0]?.node;
@@ -729,8 +732,6 @@ export class Origins {
   }
 
   #inherited(cls: ConstructorNode, name: string): Value | undefined {
-    if (isFunction(cls)) return undefined;
-    if (!cls.superClass) return undefined;
     const base = this.baseOf(cls);
     if (base?.kind === 'class' && base.node !== cls) return this.fieldValue(base.node, name);
     if (base?.kind === 'native' && base.name === WRAPPER_CLASS) {
@@ -789,6 +790,14 @@ export class Origins {
     name: string,
     access: 'get' | 'set' = 'get',
   ): { node: FunctionNode; getter: boolean } | undefined {
+    if (cls.type === T.ObjectExpression) {
+      const method = propertiesNamed(cls, name).findLast(
+        ({ kind }) => (kind === 'set') === (access === 'set'),
+      );
+      return method && isFunction(method.value) && !this.isWrittenFromOutside(name)
+        ? { node: method.value, getter: method.kind === 'get' }
+        : undefined;
+    }
     if (isFunction(cls)) {
       const method = access === 'get' ? this.#prototypes.get(cls)?.get(name) : undefined;
       return method && isFunction(method) ? { node: method, getter: false } : undefined;
@@ -814,6 +823,10 @@ export class Origins {
     let typed: Value | undefined;
     const method = isFunction(cls) ? this.#prototypes.get(cls)?.get(name) : undefined;
     if (method) values.push(this.valueOf(method));
+    if (cls.type === T.ObjectExpression && !this.isWrittenFromOutside(name))
+      for (const { kind, value } of propertiesNamed(cls, name))
+        if (kind !== 'set')
+          values.push(kind === 'get' ? this.returned(value as FunctionNode) : this.valueOf(value));
     for (const element of isClass(cls) ? cls.body.body : []) {
       if (element.type === T.MethodDefinition && element.kind === 'constructor') {
         for (const parameter of element.value.params) {

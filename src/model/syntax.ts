@@ -4,8 +4,8 @@ export type FunctionNode =
   TSESTree.FunctionDeclaration | TSESTree.FunctionExpression | TSESTree.ArrowFunctionExpression;
 export type CallNode = TSESTree.CallExpression | TSESTree.NewExpression;
 export type ClassNode = TSESTree.ClassDeclaration | TSESTree.ClassExpression;
-/** What `new` makes instances of: a class, or a function with methods on its prototype. */
-export type ConstructorNode = ClassNode | FunctionNode;
+/** What `this` is an instance of: a class, a function with methods on its prototype, or an object literal, which is its only one. */
+export type ConstructorNode = ClassNode | FunctionNode | TSESTree.ObjectExpression;
 export type LoopNode =
   | TSESTree.ForStatement
   | TSESTree.ForOfStatement
@@ -162,7 +162,7 @@ function flagName(node: TSESTree.Node): string | undefined {
 
 /** The function that fills a new instance: the constructor that is written in a class, or the function that is called with `new`. */
 export function constructorOf(node: ConstructorNode): FunctionNode | undefined {
-  if (isFunction(node)) return node;
+  if (!isClass(node)) return isFunction(node) ? node : undefined;
   const method = node.body.body.find((m) => m.type === T.MethodDefinition && m.kind === 'constructor');
   return method?.type === T.MethodDefinition && isFunction(method.value) ? method.value : undefined;
 }
@@ -195,4 +195,17 @@ export function enclosingTry(node: TSESTree.Node): TSESTree.TryStatement | undef
   for (let at: TSESTree.Node = node; at.parent && !isFunction(at); at = at.parent)
     if (at.parent.type === T.TryStatement && at.parent.block === at) return at.parent;
   return undefined;
+}
+
+/** The properties of a name that an object literal ends up with: none where a spread behind them may bring others. */
+export function propertiesNamed(
+  { properties }: TSESTree.ObjectExpression,
+  name: string,
+): TSESTree.Property[] {
+  return properties
+    .slice(properties.findLastIndex(({ type }) => type === T.SpreadElement) + 1)
+    .filter(
+      (one): one is TSESTree.Property =>
+        one.type === T.Property && staticName(one.key, one.computed) === name,
+    );
 }
