@@ -1,4 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { methodsOf } from '../model/api.js';
 import { childrenOf, isFunction, staticName, unwrapped, isAwaited, isComparison } from '../model/syntax.js';
 import {
   type Value,
@@ -361,7 +362,8 @@ function objectOf(it: Interpreter, node: TSESTree.ObjectExpression, got: readonl
     varies = union(varies, variesOf(value));
     if (property.type === T.SpreadElement) {
       texts.push(`...${textOf(value)}`);
-      if (value.kind === 'object') for (const [name, v] of value.fields) fields.set(name, v);
+      if (value.kind === 'object' || value.kind === 'api')
+        for (const [name, v] of value.kind === 'api' ? methodsOf(value) : value.fields) fields.set(name, v);
       else if (value.kind === 'unknown' || !value.plain) fields.set(unnamed(index), value);
       if (value.kind !== 'object' || value.open) open = true;
       continue;

@@ -10,6 +10,7 @@ import {
   isRewind,
   isRescue,
   isAssertion,
+  isDeadline,
   isGuard,
   isTaking,
   isUnreachable,
@@ -329,6 +330,12 @@ export function opaque(
   const { path, isRecorded, records } = isWrapper ? { ...sink, isRecorded: false, records: false } : sink;
   const name = path.at(-1) ?? '';
   if (isUnreachable(name)) return [];
+  const [work] = args;
+  if (work?.kind === 'promise' && isDeadline(name) && args.every((arg) => functionsIn(arg).length === 0))
+    return [
+      valued(state, work),
+      ...(work.fulfilled && isAwaited(node) ? failuresOut(it, state, [], node) : []),
+    ];
   if (assertsTruth(path) && args[0] && truthOf(args[0]) === false)
     return [thrown(state, native('Error', args))];
   const ownerText = owner ? textOf(owner) : undefined;
@@ -419,6 +426,9 @@ export function opaque(
   ) {
     return iteratedUnseen(it, next, owner, name, step, args, node);
   }
+  // lodash takes the list first.
+  if (step && options?.kind === 'function' && /^(_|lodash),(forEach|each)$/.test(path.join()))
+    return iteratedUnseen(it, next, step, 'forEach', options, [options], node);
   if (functions.length === 0) return merged([valued(next, result), ...fails]);
   // `once(fn)` names no event: it makes another function.
   const deferred = isLater(name) && !(name === 'once' && args.length === 1);

@@ -74,6 +74,12 @@ export function apiMemberOf(value: ApiValue | MemberValue, name: string): Value 
   return found.promised === true ? promise(true, inner) : inner;
 }
 
+/** The methods of a thing of a client's API by their names, as a spread copies them. */
+export const methodsOf = (value: ApiValue): [string, Value][] =>
+  Object.entries(shapeOf(value).members).flatMap(([name, found]): [string, Value][] =>
+    found.is === 'method' ? [[name, member(value.client, name, found, value)]] : [],
+  );
+
 /** What `promisifyAll` of bluebird puts beside a method that calls back, under the same name with `Async`. */
 function promisifiedMember(members: ApiType['members'], name: string): MethodMember | undefined {
   const method = name.endsWith(PROMISIFIED) ? members[name.slice(0, -PROMISIFIED.length)] : undefined;

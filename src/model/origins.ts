@@ -25,6 +25,7 @@ import {
   unwrapped,
   type ClassNode,
   propertiesNamed,
+  spelledPath,
   type ConstructorNode,
   type FunctionNode,
 } from './syntax.js';
@@ -60,7 +61,8 @@ export class Origins {
   readonly types: DeclaredTypes;
   readonly producers = new ProducerSurvey(this);
   readonly #exportedNames = new Set<string>();
-  readonly #prototypes = new Map<FunctionNode, Map<string, TSESTree.Expression>>();
+  readonly #prototypes = new Map<FunctionNode, Map<string, TSESTree.Node>>();
+  readonly #ownersOfMethods = new Map<TSESTree.Node, FunctionNode>();
   /** The classes that fill fields by names that they compute. */
   readonly filledByKey = new Set<ConstructorNode>();
   readonly #assignedFields = new Map<ConstructorNode, Map<string, TSESTree.Expression[]>>();
@@ -105,6 +107,8 @@ export class Origins {
   }
 
   #survey(): void {
+    for (const { parent } of this.index.names.get('prototype') ?? [])
+      if (parent) this.#surveyPrototype(parent);
     for (const assignment of this.index.assignments) this.#surveyAssignment(assignment);
     for (const node of this.index.modules) {
       switch (node.type) {
@@ -134,7 +138,6 @@ export class Origins {
       if (owner) this.filledByKey.add(owner);
       return;
     }
-    this.#surveyPrototype(left, name, right);
     if (left.object.type === T.ThisExpression) {
       const owner = this.constructorAround(node);
       if (!owner) return;
@@ -194,22 +197,23 @@ export class Origins {
     return undefined;
   }
 
-  /** `F.prototype.name = ...` of a function of the file. */
-  #surveyPrototype(left: TSESTree.MemberExpression, name: string, right: TSESTree.Expression): void {
-    const of = prototypeOwner(left);
-    const variable = of && this.bindings.variableOf(of);
-    const node = variable?.defs[0]?.node;
-    const fn =
-      node &&
-      (isFunction(node)
-        ? node
-        : node.type === T.VariableDeclarator && node.init && isFunction(node.init)
-          ? node.init
-          : undefined);
+  /** The function of the file of which an expression is the prototype. */
+  #prototypeOwner(node: TSESTree.Node | undefined): FunctionNode | undefined {
+    if (node?.type !== T.MemberExpression || memberName(node) !== 'prototype') return undefined;
+    const declared = this.bindings.variableOf(node.object)?.defs[0]?.node;
+    const fn = declared?.type === T.VariableDeclarator ? declared.init : declared;
+    return fn && isFunction(fn) ? fn : undefined;
+  }
+
+  /** Notes what `F.prototype.name = ...`, `F.prototype = {...}` and `Object.assign(F.prototype, {...})` give to instances. */
+  #surveyPrototype(prototype: TSESTree.Node): void {
+    const fn = this.#prototypeOwner(prototype);
     if (!fn) return;
-    const known = this.#prototypes.get(fn);
-    if (known) known.set(name, right);
-    else this.#prototypes.set(fn, new Map([[name, right]]));
+    const members = this.#prototypes.get(fn) ?? new Map<string, TSESTree.Node>();
+    for (const [name, value] of givenTo(prototype)) {
+      this.#prototypes.set(fn, members.set(name, value));
+      this.#ownersOfMethods.set(value, fn);
+    }
   }
 
   /** The class, or the function with a prototype, whose instance `this` is at a node, or the object literal that it is. */
@@ -218,13 +222,10 @@ export class Origins {
       if (isClass(at)) return at;
       if (!isFunction(at) || at.type === T.ArrowFunctionExpression) continue;
       if (at.parent.type === T.MethodDefinition || at.parent.type === T.PropertyDefinition) continue;
+      const owner = this.#ownersOfMethods.get(at);
+      if (owner) return owner;
       if (at.parent.parent?.type === T.ObjectExpression)
         return this.types.thisAt(node) ? undefined : at.parent.parent;
-      if (at.parent.type === T.AssignmentExpression && at.parent.left.type === T.MemberExpression) {
-        const of = prototypeOwner(at.parent.left);
-        const owner = of && this.bindings.variableOf(of)?.defs[0]?.node;
-        if (owner && isFunction(owner)) return owner;
-      }
       if (at.id && /^[A-Z]/.test(at.id.name)) return at;
       return undefined;
     }
@@ -1385,12 +1386,27 @@ function hasKey(object: TSESTree.ObjectExpression, [head, ...rest]: readonly str
   return false;
 }
 
-/** The function's name in `F.prototype.m`. */
-function prototypeOwner(member: TSESTree.MemberExpression): TSESTree.Identifier | undefined {
-  const of = member.object;
-  return of.type === T.MemberExpression && memberName(of) === 'prototype' && of.object.type === T.Identifier
-    ? of.object
-    : undefined;
+/** The members that are given to an object where it stands, by an assignment or by `Object.assign`. */
+function givenTo(target: TSESTree.Node): (readonly [string, TSESTree.Node])[] {
+  const { parent } = target;
+  if (parent?.type === T.MemberExpression) {
+    const name = memberName(parent);
+    const { parent: write } = parent;
+    return name !== undefined && write.type === T.AssignmentExpression && write.left === parent
+      ? [[name, write.right]]
+      : [];
+  }
+  const given =
+    parent?.type === T.AssignmentExpression
+      ? parent.right
+      : parent?.type === T.CallExpression && spelledPath(parent.callee).join() === 'Object,assign'
+        ? parent.arguments[1]
+        : undefined;
+  return (given?.type === T.ObjectExpression ? given.properties : []).flatMap((one) => {
+    const name =
+      one.type === T.Property && one.kind === 'init' ? staticName(one.key, one.computed) : undefined;
+    return name === undefined || one.type !== T.Property ? [] : [[name, one.value] as const];
+  });
 }
 
 /** A function value as `util.promisify` gives it. */

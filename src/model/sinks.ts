@@ -69,6 +69,10 @@ export const isUnreachable = (name: string): boolean =>
 export const isGuard = (name: string): boolean =>
   /^(ignor|swallow|suppress|quiet|silent|safe|bestEffort)/.test(name) || expectsFailure(name);
 
+/** Whether a function gives a promise a deadline, and else hands on how it ends, by its name: `withTimeout(transaction.send(...), 5000)`. */
+export const isDeadline = (name: string): boolean =>
+  /^(with|p|promise|promiseWith)?(timeout|deadline)$/i.test(name);
+
 /** Whether a function asserts that what it is given fails, by its name in node:assert, tap, AVA and chai-as-promised. */
 export const expectsFailure = (name: string): boolean => /^(rejects|throwsAsync|isRejected)$/.test(name);
 

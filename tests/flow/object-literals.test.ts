@@ -87,3 +87,37 @@ describe('the parts of a service that a framework puts together', () => {
   itLeavesAlone(program, [['throw error;']]);
   itReports('require-application-recoverable-path', program, [['return;']]);
 });
+
+describe('methods on a prototype', () => {
+  const methods = (ending: string): string => `{
+    end(tx) { return tx.commit(); },
+    async run(m) {
+      const tx = await this.own.transaction();
+      try { await tx.send(m); ${ending} } catch (error) { await undo(tx); throw error; }
+    },
+  }`;
+  const program = (given: string): string => `${KAFKAJS}
+    export function Service() { this.own = make(); }
+    ${given.replace('METHODS', methods('await this.end(tx);'))}`;
+
+  itReports('no-abort-after-commit', program, [
+    ['Service.prototype = METHODS;'],
+    ['Object.assign(Service.prototype, METHODS);'],
+  ]);
+});
+
+describe('a handle that is spread into another object', () => {
+  const program = (inside: string, behind: string): string => `${KAFKAJS}
+    async function open() {
+      const tx = await producer.transaction();
+      return { ...tx, put: (m) => tx.send(m) };
+    }
+    export async function run(m) {
+      const work = await open();
+      try { await work.put(m); ${inside} } catch (error) { await undo(work); throw error; }
+      ${behind}
+    }`;
+
+  itLeavesAlone(program, [['', 'await work.commit();']]);
+  itReports('no-abort-after-commit', program, [['await work.commit();', '']]);
+});
