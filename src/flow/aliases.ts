@@ -7,7 +7,7 @@ import {
   staticName,
   unwrapped,
 } from '../model/syntax.js';
-import { object, type Value } from '../model/value.js';
+import { object, type Value, type ObjectValue } from '../model/value.js';
 import type { Interpreter, Variable } from './interpreter.js';
 import type { State } from './state.js';
 
@@ -72,6 +72,24 @@ export function placesOf(it: Interpreter, expression: TSESTree.Node): readonly P
   let next: Source | undefined = { node: expression, frame: it.frames.length - 1, path: [] };
   while (next && places.length < MOST_NAMES) next = follow(next);
   return places;
+}
+
+/** What has become of the object on which a method was called, where a variable has it. */
+export function asItIsNow(
+  it: Interpreter,
+  state: State,
+  node: TSESTree.ThisExpression,
+  self: ObjectValue,
+): Value {
+  const [place] = placesOf(it, node);
+  const now =
+    place?.in === 'variable'
+      ? place.path.reduce(
+          (owner, name) => (owner?.kind === 'object' ? owner.fields.get(name) : undefined),
+          state.get(place.variable),
+        )
+      : undefined;
+  return now?.kind === 'object' && now.text === self.text ? now : self;
 }
 
 /** What a constant, or a parameter of a function being executed, has got; undefined for any other variable. */

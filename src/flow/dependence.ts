@@ -18,7 +18,7 @@ import type { State } from './state.js';
  */
 
 /** A variable or `this` where it is used, with the fields that are taken of it there. */
-interface Access {
+export interface Access {
   /** Undefined for `this`. */
   readonly root: Variable | undefined;
   readonly path: readonly string[];
@@ -161,7 +161,8 @@ export function readBy(it: Interpreter, state: State, expression: TSESTree.Node)
   return reads;
 }
 
-const accessesIn = oncePer((code: TSESTree.Node, it: Interpreter): readonly Access[] => {
+/** The variables, and `this`, that some code uses. */
+export const accessesIn = oncePer((code: TSESTree.Node, it: Interpreter): readonly Access[] => {
   const found: Access[] = [];
   walk(code, it.sourceCode.visitorKeys, (at) => {
     const root = it.origins.bindings.variableOf(at);
@@ -219,7 +220,8 @@ const stops = ({ node: { parent }, path }: Access): boolean =>
       parent.operator === '=' &&
       parent.right.type === T.Literal;
 
-const overlap = (a: Access, b: Access): boolean =>
+/** Whether two accesses may be of the same thing, or one of a part of the other. */
+export const overlap = (a: Access, b: Access): boolean =>
   a.root === b.root && a.path.every((name, index) => (b.path[index] ?? name) === name);
 
 /** Whether a condition asks if a number has reached a limit, and not if there is anything: it lets the first failure pass. */

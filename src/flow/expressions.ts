@@ -19,7 +19,7 @@ import {
   unnamed,
   varyingWith,
 } from '../model/value.js';
-import { placesOf, storedIn } from './aliases.js';
+import { placesOf, storedIn, asItIsNow } from './aliases.js';
 import { assignment, counted, updated } from './assignments.js';
 import { call } from './calls.js';
 import { checked } from './checked-values.js';
@@ -90,7 +90,9 @@ function simpleValue(it: Interpreter, node: TSESTree.Node, state: State): Value 
     case T.Literal:
       return it.origins.valueOf(node);
     case T.ThisExpression:
-      return it.frame.self ?? it.origins.valueOf(node);
+      return it.frame.self?.kind === 'object'
+        ? asItIsNow(it, state, node, it.frame.self)
+        : (it.frame.self ?? it.origins.valueOf(node));
     case T.Identifier:
       return named(it, node, state);
     case T.ArrowFunctionExpression:

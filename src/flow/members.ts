@@ -2,7 +2,7 @@ import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { apiMemberOf, shapeOf } from '../model/api.js';
 import { assignedTo } from '../model/indirect.js';
 import { givenAs } from '../model/own-errors.js';
-import { memberName, isCalled, type FunctionNode } from '../model/syntax.js';
+import { memberName, isCalled, type FunctionNode, staticName } from '../model/syntax.js';
 import {
   absent,
   type ErrorField,
@@ -27,6 +27,8 @@ import {
   unknown,
   variesOf,
   varyingWith,
+  type FunctionValue,
+  type ObjectValue,
 } from '../model/value.js';
 import { handleOn } from './contexts.js';
 import { lookedUp, record } from './error-tests.js';
@@ -231,6 +233,8 @@ export function member(
       if (value)
         return [valued(state, value.kind === 'function' && !value.self ? { ...value, self: owner } : value)];
       if (!owner.open) return [valued(state, absent('alone'))];
+      const getter = getterOf(owner, name);
+      if (getter) return callFunction(it, state, getter, [], node, undefined, owner);
       break;
     }
     default:
@@ -264,6 +268,18 @@ export function member(
       ),
     ),
   ];
+}
+
+/** The getter that an object literal has under a name. */
+function getterOf({ fields }: ObjectValue, name: string): FunctionValue | undefined {
+  return [...fields.values()].findLast((field): field is FunctionValue => {
+    const property = field.kind === 'function' ? field.node.parent : undefined;
+    return (
+      property?.type === T.Property &&
+      property.kind === 'get' &&
+      staticName(property.key, property.computed) === name
+    );
+  });
 }
 
 /** Whether a method does nothing but throw that a subclass has to override it, as an abstract one does in JavaScript. */

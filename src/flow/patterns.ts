@@ -16,6 +16,8 @@ import {
   variesOf,
   truthOf,
   changingWith,
+  type ClassValue,
+  type InstanceValue,
 } from '../model/value.js';
 import { isInView, placesOf, storedIn } from './aliases.js';
 import { checked } from './checked-values.js';
@@ -24,6 +26,7 @@ import { flaggedIn } from './dependence.js';
 import { presenceOf } from './error-tests.js';
 import { evaluate } from './expressions.js';
 import { callFunction } from './functions.js';
+import { fieldOf } from './instances.js';
 import type { Interpreter, Variable } from './interpreter.js';
 import { withItem } from './list-calls.js';
 import { member } from './members.js';
@@ -109,7 +112,7 @@ export function bind(it: Interpreter, target: TSESTree.Node, value: Value, state
         const name = inner.type === T.AssignmentPattern ? inner.left : inner;
         const { self } = it.frame;
         return self?.kind === 'instance'
-          ? [valued(setField(escape(it, s, value, 'field'), self.id, name.name, value), value)]
+          ? [valued(setField(it, s, self, name.name, value), value)]
           : [valued(s, value)];
       });
     }
@@ -149,10 +152,8 @@ function written(
   name: string | undefined,
   value: Value,
 ): State {
-  if (owner.kind === 'instance')
-    return name === undefined
-      ? escape(it, state, value)
-      : setField(escape(it, state, value, 'field'), owner.id, name, value);
+  if (owner.kind === 'instance' || owner.kind === 'class')
+    return name === undefined ? escape(it, state, value) : setField(it, state, owner, name, value);
   if (owner.kind === 'list' && name === 'length' && truthOf(value) === false)
     return storedIn(it, state, placesOf(it, target.object), list([], false));
   const other = name === 'topic' && it.inHand(state).length > 0 ? redirected(owner, value) : undefined;
@@ -242,8 +243,14 @@ function withOneMore(owner: ListValue, value: Value): ListValue {
   return { ...list(items, true, owner.varies), keyed: owner.keyed === true };
 }
 
-function setField(state: State, id: string, name: string, value: Value): State {
-  return state.withFact(`${id}.${name}`, { is: 'cell', value });
+function setField(
+  it: Interpreter,
+  state: State,
+  owner: InstanceValue | ClassValue,
+  name: string,
+  value: Value,
+): State {
+  return escape(it, state, value, 'field').withFact(fieldOf(owner, name), { is: 'cell', value });
 }
 
 /** Assigns a variable; one that code out of view can read takes what it gets out of view. */

@@ -12,7 +12,7 @@ import {
   spelledPath,
   isCalled,
 } from '../model/syntax.js';
-import { readBy } from './dependence.js';
+import { type Access, accessesIn, overlap, readBy } from './dependence.js';
 import type { Interpreter, Variable } from './interpreter.js';
 import { contains } from './sites.js';
 import type { State } from './state.js';
@@ -76,17 +76,17 @@ const isFilter = (node: TSESTree.Node): boolean =>
 export function toldByProgress(it: Interpreter, state: State, node: TSESTree.Node): readonly string[] {
   const { node: handler, errors = [] } = it.handling.at(-1) ?? {};
   const asks = (attempt: TSESTree.Node, shrinks = false): boolean =>
-    readBy(it, state, node.type === T.SwitchCase ? node.parent.discriminant : node).some(
-      ({ root: variable }) => {
-        if (!variable || !mayKeepProgress(variable, it)) return false;
-        const uses = variable.references.map(({ identifier }) => identifier);
-        return (
-          uses.some((use) => isStep(it, use, attempt) && (!shrinks || isTakenFrom(use))) &&
-          // What the handler changes, too, counts failures.
-          !uses.some((use) => handler !== undefined && contains(handler, use) && isWritten(use))
-        );
-      },
-    );
+    readBy(it, state, node.type === T.SwitchCase ? node.parent.discriminant : node).some((read) => {
+      const { root: variable } = read;
+      if (!variable) return !shrinks && keepsInField(it, read, attempt);
+      if (!mayKeepProgress(variable, it)) return false;
+      const uses = variable.references.map(({ identifier }) => identifier);
+      return (
+        uses.some((use) => isStep(it, use, attempt) && (!shrinks || isTakenFrom(use))) &&
+        // What the handler changes, too, counts failures.
+        !uses.some((use) => handler !== undefined && contains(handler, use) && isWritten(use))
+      );
+    });
   if (handler?.type === T.CatchClause) return asks(handler.parent.block) ? errors : [];
   // `attempt().catch(handler)`
   const chained = handler?.parent?.type === T.CallExpression ? handler.parent.callee : undefined;
@@ -103,6 +103,20 @@ export function toldByProgress(it: Interpreter, state: State, node: TSESTree.Nod
     return asks(fact.handler.parent.block, true) ? [id] : [];
   });
 }
+
+/** Whether an attempt notes a step in what is read of `this`, in a way that is not followed: `this[phase] = ...`, `this.setState(...)`. */
+const keepsInField = (it: Interpreter, read: Access, attempt: TSESTree.Node): boolean =>
+  it.origins.valueOf(read.node).kind !== 'api' &&
+  accessesIn(attempt, it).some((use) => {
+    const { parent } = use.node;
+    if (!overlap(use, read) || parent?.type !== T.MemberExpression) return false;
+    if (parent.computed) return isWritten(parent) && isAfterCall(it, parent, attempt);
+    return (
+      isToldBy(it, parent) &&
+      it.origins.valueOf(parent).kind === 'unknown' &&
+      isAfterCall(it, use.node, attempt)
+    );
+  });
 
 const mayKeepProgress = oncePer(
   (variable: Variable, it: Interpreter): boolean =>
@@ -121,6 +135,9 @@ function endedBy(node: TSESTree.Node): TSESTree.TryStatement | undefined {
 const isStep = (it: Interpreter, use: TSESTree.Node, attempt: TSESTree.Node): boolean =>
   contains(attempt, use) &&
   (isWritten(use) || it.origins.bindings.isAddedToAt(use) || isTold(it, use)) &&
+  isAfterCall(it, use, attempt);
+
+const isAfterCall = (it: Interpreter, use: TSESTree.Node, attempt: TSESTree.Node): boolean =>
   someNode(
     attempt,
     it.sourceCode.visitorKeys,
@@ -131,17 +148,16 @@ const isStep = (it: Interpreter, use: TSESTree.Node, attempt: TSESTree.Node): bo
   );
 
 /** Whether something out of view is told of a step, which it may keep: `phase.enter('commit');`. */
-function isTold({ origins, settings }: Interpreter, use: TSESTree.Node): boolean {
-  const { parent: method } = use;
-  return (
-    method?.type === T.MemberExpression &&
-    isCalled(method) &&
-    isTransition(memberName(method) ?? '') &&
-    method.parent.parent?.type === T.ExpressionStatement &&
-    origins.valueOf(use).kind === 'unknown' &&
-    !isRecorder(spelledPath(method), settings)
-  );
-}
+const isTold = (it: Interpreter, use: TSESTree.Node): boolean =>
+  use.parent?.type === T.MemberExpression &&
+  isToldBy(it, use.parent) &&
+  it.origins.valueOf(use).kind === 'unknown';
+
+const isToldBy = ({ settings }: Interpreter, method: TSESTree.MemberExpression): boolean =>
+  isCalled(method) &&
+  isTransition(memberName(method) ?? '') &&
+  method.parent.parent?.type === T.ExpressionStatement &&
+  !isRecorder(spelledPath(method), settings);
 
 /** Where control comes to a node: what a `for` does after each turn stands before its body. */
 function reachedAt(node: TSESTree.Node): number {
