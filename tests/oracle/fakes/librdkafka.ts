@@ -108,7 +108,7 @@ const isThrown = (variant: ErrorVariant): boolean => THROWN.has(JSON.stringify(v
 export function errorsAfter(
   operation: Operation,
   variant: ErrorVariant,
-): { readonly errors: readonly NativeError[]; readonly isAtOnce: boolean } {
+): { readonly errors: readonly NativeError[]; readonly atOnce: 'never' | 'always' | 'unless high-level' } {
   const error = behind(operation, variant);
   const { row } = variant;
   const later =
@@ -120,7 +120,12 @@ export function errorsAfter(
       : [];
   return {
     errors: [error, ...later.filter((one) => one !== undefined)],
-    isAtOnce: operation === 'send' && isThrown(variant),
+    atOnce:
+      operation !== 'send' || !isThrown(variant)
+        ? 'never'
+        : codeIn(variant) > 0
+          ? 'unless high-level'
+          : 'always',
   };
 }
 

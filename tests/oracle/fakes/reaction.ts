@@ -38,11 +38,11 @@ function reactionIn(client: ClientId, operation: Operation, variant: ErrorVarian
     }
     case 'confluent':
     case 'rdkafka': {
-      const { errors, isAtOnce } = errorsAfter(operation, variant);
+      const { errors, atOnce } = errorsAfter(operation, variant);
       const kinds = errors.map(({ isFatal, isRetriable, isTxnRequiresAbort }) =>
         [isFatal, isRetriable, isTxnRequiresAbort].join(),
       );
-      return { kind: [isAtOnce, ...kinds].join(' '), whole: JSON.stringify(errors) };
+      return { kind: [atOnce, ...kinds].join(' '), whole: JSON.stringify(errors) };
     }
   }
 }
