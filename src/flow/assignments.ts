@@ -10,7 +10,7 @@ import type { Interpreter } from './interpreter.js';
 import { toldBy } from './optional.js';
 import { type Outcome, chain, valued } from './outcome.js';
 import { bind } from './patterns.js';
-import { takenCareOf } from './producers.js';
+import { takenCareOf, abandoned } from './producers.js';
 import { heldOpen } from './promises.js';
 import { contains } from './sites.js';
 import type { State } from './state.js';
@@ -154,6 +154,10 @@ function countsResults(it: Interpreter, step: TSESTree.Node, counter: TSESTree.N
  */
 function givenUp(it: Interpreter, state: State, place: TSESTree.Node, value: Value): State {
   if (it.handling.length === 0 || value.kind === 'api') return state;
+  const hadProducer = isProducer(it.origins.valueOf(place));
+  // Of a member of anything but `this` the text alone says what it has, and goes on saying so.
+  if (hadProducer && place.type === T.MemberExpression && place.object.type !== T.ThisExpression)
+    return heldOpen(abandoned(it, state));
   const variable = it.origins.bindings.variableOf(place);
   if (
     (value.kind === 'literal' || value.kind === 'nil') &&
@@ -162,5 +166,5 @@ function givenUp(it: Interpreter, state: State, place: TSESTree.Node, value: Val
     callsForRenewal(it.origins, place, value.value ?? false)
   )
     return heldOpen(takenCareOf(it, state));
-  return isProducer(it.origins.valueOf(place)) ? takenCareOf(it, state) : state;
+  return hadProducer ? takenCareOf(it, state) : state;
 }

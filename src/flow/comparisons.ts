@@ -1,8 +1,8 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { apiMemberOf } from '../model/api.js';
-import { isCount, mirrored } from '../model/counters.js';
+import { isCount, mirrored, startOf } from '../model/counters.js';
 import { isNewError } from '../model/own-errors.js';
-import { memberName, unwrapped, type ClassNode, spelledPath } from '../model/syntax.js';
+import { memberName, unwrapped, type ClassNode, spelledPath, isComparison } from '../model/syntax.js';
 import {
   type Value,
   concatenated,
@@ -42,6 +42,8 @@ export function binary(it: Interpreter, node: TSESTree.BinaryExpression, state: 
     return chain(evaluate(it, count.of, state), (s, value) => [valued(s, truthAs(value, count.isForNone))]);
   return evaluateAll(it, [node.left, node.right], state, (before, values) => {
     const [left, right] = values as [Value, Value];
+    const pastStart = byStart(it, node, left, right);
+    if (pastStart !== undefined) return [valued(before, literal(pastStart))];
     // The state of a machine that is compared with a named one is no count.
     const isKnown =
       values.every(({ kind }) => kind === 'literal' || kind === 'nil') &&
@@ -110,6 +112,21 @@ export function binary(it: Interpreter, node: TSESTree.BinaryExpression, state: 
       ),
     ];
   });
+}
+
+/** What a comparison says of a counter that has been counted up and a number that it has left behind: `attempt > 0` in a later turn. */
+function byStart(
+  it: Interpreter,
+  node: TSESTree.BinaryExpression,
+  count: Value,
+  limit: Value,
+): boolean | undefined {
+  if (count.kind !== 'unknown' || !count.text.startsWith('count(') || !isComparison(node)) return undefined;
+  const variable = it.origins.bindings.variableOf(node.left);
+  const start = variable && it.origins.bindings.isLocal(variable) ? startOf(variable) : undefined;
+  if (start === undefined || limit.kind !== 'literal' || typeof limit.value !== 'number') return undefined;
+  const most = /^(>=|<)$/.test(node.operator) ? start + 1 : start;
+  return limit.value <= most ? /^[>!]/.test(node.operator) : undefined;
 }
 
 /** What `<`, `<=`, `>` or `>=` says of a value and a number; undefined where that is not known. */

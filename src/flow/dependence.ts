@@ -2,8 +2,17 @@ import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { oncePer } from '../memo.js';
 import { isWritten, someNode, walk } from '../model/bindings.js';
 import { isCount, stepAt, isCounter } from '../model/counters.js';
+import { guardedBy, remediesIn } from '../model/recovery.js';
 import { isRecorder } from '../model/sinks.js';
-import { memberName, unwrapped, wrapped, isComparison, spelledPath, isCalled } from '../model/syntax.js';
+import {
+  memberName,
+  unwrapped,
+  wrapped,
+  isComparison,
+  spelledPath,
+  isCalled,
+  isFunction,
+} from '../model/syntax.js';
 import { byText, errorsIn, type Unknown, union, unknown } from '../model/value.js';
 import { sourceOf } from './aliases.js';
 import { evaluate } from './expressions.js';
@@ -41,6 +50,7 @@ export function dependedOn(
   const errors = state.factsOf('error').filter(([id, { judged }]) => !judged && it.sourceOf(id)?.table);
   if (errors.length === 0 || answer.isTraced === true) return [];
   const node = condition.type === T.SwitchCase ? condition.parent.discriminant : condition;
+  if (renewsForRetry(it, node)) return errors.map(([id]) => id);
   const reads = readBy(it, state, node);
   const hasLimit = (): boolean => isThreshold(it, it.origins.bindings.spelledOut(node));
   const isComputedFrom = (error: string): boolean =>
@@ -223,6 +233,23 @@ const stops = ({ node: { parent }, path }: Access): boolean =>
 /** Whether two accesses may be of the same thing, or one of a part of the other. */
 export const overlap = (a: Access, b: Access): boolean =>
   a.root === b.root && a.path.every((name, index) => (b.path[index] ?? name) === name);
+
+/** Whether a condition lets every attempt but the first one begin with a remedy: `if (attempt > 0) await renew()`. */
+function renewsForRetry(it: Interpreter, condition: TSESTree.Node): boolean {
+  if (it.turns.length === 0 || it.handledInFrame.length > 0) return false;
+  const node = it.origins.bindings.spelledOut(condition);
+  const [count, first] = isComparison(node) ? [node.left, node.right] : [node];
+  const variable = it.origins.bindings.variableOf(count);
+  return (
+    variable !== undefined &&
+    (first
+      ? first.type === T.Literal && (first.value === 0 || first.value === 1)
+      : isCounter(variable) || variable.defs.some((one) => isFunction(one.node))) &&
+    [true, false].some((answer) =>
+      guardedBy(it.origins, condition, answer).some((code) => remediesIn(code, it.origins).has('create')),
+    )
+  );
+}
 
 /** Whether a condition asks if a number has reached a limit, and not if there is anything: it lets the first failure pass. */
 function isThreshold(it: Interpreter, node: TSESTree.Node): boolean {

@@ -1,5 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { type FunctionNode, isClass, isSamePlace, wrapped } from '../model/syntax.js';
+import { type FunctionNode, isClass, isSamePlace } from '../model/syntax.js';
 import {
   type FunctionValue,
   type Value,
@@ -77,7 +77,7 @@ export function callFunction(
   it.frames.push({
     fn,
     call: node,
-    self: receiverOf(it, state, fn, callee.self ?? self),
+    self: callee.self ?? self,
     handlers,
     ignored: handled?.ignored ?? false,
     yields,
@@ -125,22 +125,6 @@ export function callFunction(
   if (handlers > 0 && result.some((o) => o.how === 'value' && truthOf(o.value) !== false))
     it.affirming.add(node);
   return reunited(result);
-}
-
-/** What `this` is in a call. An object of which the state knows nothing has its fields followed as an instance's are. */
-function receiverOf(
-  it: Interpreter,
-  state: State,
-  fn: FunctionNode,
-  self: Value | undefined,
-): Value | undefined {
-  const holder =
-    self?.kind === 'object' && fn.parent.type === T.Property ? wrapped(fn.parent.parent).parent : undefined;
-  const variable =
-    holder?.type === T.VariableDeclarator ? it.origins.bindings.variableOf(holder.id) : undefined;
-  return !variable || it.origins.bindings.isLocal(variable) || state.get(variable)
-    ? self
-    : (selfOf(it, fn) ?? self);
 }
 
 /** What a parameter gets. Where the arguments end with the spread of what is not known, there may be any number of them. */

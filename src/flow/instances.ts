@@ -1,4 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { isProducer } from '../model/indirect.js';
 import {
   constructorOf,
   isClass,
@@ -35,7 +36,7 @@ const isGivenByCall = (
 ): element is TSESTree.PropertyDefinition & { readonly value: TSESTree.Expression } =>
   element.type === T.PropertyDefinition &&
   element.value !== null &&
-  unwrapped(element.value).type === T.CallExpression;
+  /^(Call|New)Expression$/.test(unwrapped(element.value).type);
 
 /** Keeps what a call has given to a field, where it is a function, or has functions in it. All else the text alone says. */
 export function givenToField(
@@ -122,7 +123,9 @@ export function initialised(
       if (made && name !== undefined) next = next.withFact(fieldOf(self, name), { is: 'cell', value: made });
     } else {
       const made = evaluate(it, element.value, next).find((o) => o.how === 'value');
-      if (made) next = givenToField(it, next, self, element, made.value);
+      // A producer that is made here is a new one.
+      if (made)
+        next = isProducer(made.value) ? made.state : givenToField(it, next, self, element, made.value);
     }
     it.frames.pop();
   }

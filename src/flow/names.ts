@@ -11,6 +11,7 @@ import {
   unknown,
   variesOf,
   list,
+  instance,
 } from '../model/value.js';
 import { homeOf } from './homes.js';
 import type { Interpreter, Variable } from './interpreter.js';
@@ -63,6 +64,10 @@ export function named(it: Interpreter, node: TSESTree.Identifier, state: State):
     const made = closure(it, value.node, state);
     return value.promisified ? promisified(made) : made;
   }
+  // The fields of an object that changes itself, and of which the state knows nothing, are followed as an instance's are.
+  const written = value.kind === 'object' ? it.origins.bindings.initialiserOf(variable) : undefined;
+  if (written?.type === T.ObjectExpression && it.origins.writesItself(written))
+    return instance(written, `this:${it.idOf(written)}`);
   if (value.kind === 'list' && value.many) return listIn(value, homeOf(it, variable));
   return value.kind === 'unknown' ? partOfParameter(it, variable, value) : value;
 }

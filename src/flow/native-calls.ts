@@ -1,4 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { methodsOf } from '../model/api.js';
 import { builtBy, isBuilder } from '../model/libraries.js';
 import { isPure, isRandom, keepsArguments } from '../model/natives.js';
 import { promisified } from '../model/origins.js';
@@ -326,7 +327,9 @@ function merging(
 ): Outcome {
   if (!first) return valued(state, unknown(`@${it.idOf(node)}`));
   if (others.length === 0) return valued(state, first);
-  const fields = others.flatMap((other) => (other.kind === 'object' ? [...other.fields] : []));
+  const fields = others.flatMap((other) =>
+    other.kind === 'object' ? [...other.fields] : other.kind === 'api' ? methodsOf(other) : [],
+  );
   const merged = object(
     first.text,
     new Map([...first.fields, ...fields]),

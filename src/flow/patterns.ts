@@ -68,7 +68,7 @@ export function bind(it: Interpreter, target: TSESTree.Node, value: Value, state
             return bind(
               it,
               property.argument,
-              value.kind === 'object'
+              value.kind === 'object' || value.kind === 'api'
                 ? value
                 : unknown(`rest(${textOf(value)})`, variesOf(value), holdsOf(value)),
               s,

@@ -1,6 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { isWritten, isMutator } from '../model/bindings.js';
-import { functionsBehind } from '../model/indirect.js';
+import { functionsBehind, isProducer } from '../model/indirect.js';
 import { remediesIn, isRemediedOn, isShutdownSignal } from '../model/recovery.js';
 import { isNamed } from '../model/settings.js';
 import {
@@ -23,6 +23,7 @@ import {
   isCalled,
   enclosingFunction,
   type CallNode,
+  isSamePlace,
 } from '../model/syntax.js';
 import { isExpectedToFail } from '../model/test-hooks.js';
 import {
@@ -455,6 +456,15 @@ const errorsGiven = (it: Interpreter, state: State, args: readonly Value[]): rea
   ...new Set(args.flatMap((arg) => [...errorsIn(arg), ...failuresOf(it, state, arg)])),
 ];
 
+/** Whether what a method is called on may have a producer: an instance, a function that keeps one, or what the file takes one from. */
+const mayHaveProducer = ({ origins }: Interpreter, owner: Value | undefined, { callee }: CallNode): boolean =>
+  owner?.kind === 'instance' ||
+  owner?.kind === 'function' ||
+  (callee.type === T.MemberExpression &&
+    origins.index.members.some(
+      (read) => isSamePlace(read.object, callee.object) && isProducer(origins.valueOf(read)),
+    ));
+
 const POOLING =
   /^(set|add|push|unshift|put|release|return|giveBack|checkIn|checkin|park|recycle|enqueue|free)/;
 
@@ -496,7 +506,7 @@ function handedOver(
       ...(args.length === 0 ? dependedOn(it, next, node.callee, unknown(name)) : []),
     ]);
   const errors = it.inHand(next);
-  if ((owner?.kind === 'instance' && isRenewal(name)) || isExit(path)) next = judging(next, errors);
+  if ((isRenewal(name) && mayHaveProducer(it, owner, node)) || isExit(path)) next = judging(next, errors);
   const wasHeard = errors.filter((id) => next.fact('error', id)?.surfaced);
   if (
     errors.length > 0 &&

@@ -38,6 +38,30 @@ export const isCounter = oncePer(({ references }: TSESLint.Scope.Variable) =>
   references.some(({ identifier }) => stepAt(identifier)),
 );
 
+/** The number with which a variable is declared that is only ever counted up by one; undefined for any other. */
+export const startOf = oncePer(({ references }: TSESLint.Scope.Variable): number | undefined => {
+  const [first, ...steps] = references.filter((use) => use.isWrite());
+  const start =
+    first?.init === true && first.identifier.parent.type === T.VariableDeclarator
+      ? first.writeExpr
+      : undefined;
+  const isByOne = ({ identifier }: TSESLint.Scope.Reference): boolean => {
+    const step = stepAt(identifier);
+    const { parent } = identifier;
+    return (
+      step?.isUp === true &&
+      (!step.by ||
+        (parent.type === T.AssignmentExpression &&
+          parent.operator === '+=' &&
+          step.by.type === T.Literal &&
+          step.by.value === 1))
+    );
+  };
+  return start?.type === T.Literal && typeof start.value === 'number' && steps.every(isByOne)
+    ? start.value
+    : undefined;
+});
+
 /** Whether a node reads how many items something has. */
 export function isCount(node: TSESTree.Node): node is TSESTree.MemberExpression {
   const name = node.type === T.MemberExpression ? memberName(node) : undefined;

@@ -892,6 +892,11 @@ export class Origins {
     return fixed;
   }
 
+  /** Whether the methods of an object literal assign its fields. */
+  writesItself(written: TSESTree.ObjectExpression): boolean {
+    return this.#assignedFields.has(written);
+  }
+
   /** Whether the file's text gives a field something once at most: as a parameter that is a property, or by one assignment. */
   isWrittenOnce(cls: ConstructorNode, name: string): boolean {
     const isParameter = constructorOf(cls)?.params.some(

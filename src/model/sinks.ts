@@ -80,9 +80,11 @@ export const expectsFailure = (name: string): boolean => /^(rejects|throwsAsync|
 export const isTaking = (name: string): boolean =>
   /^(splice|take|poll|pull|dequeue|claim|receive|consume|drain|next)(?![a-z])/.test(name);
 
-/** Whether a method that a class inherits from out of view stops it or gives it another producer, by its name. */
+/** Whether a method out of view stops what has a producer, or gives it another one, by its name. */
 export const isRenewal = (name: string): boolean =>
-  /^(stop|shut.?down|restart|reconnect|recreate|renew|recover)/i.test(name);
+  /^(stop|shut.?down|restart|reconnect|recreate|renew|recover|(reset|recycle|replace)(Producer)?$)/i.test(
+    name,
+  );
 
 /** Whether a value is a length of time, by its name or by being computed. */
 export const isDuration = (name: string): boolean =>

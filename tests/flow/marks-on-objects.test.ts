@@ -60,3 +60,19 @@ describe('a getter of an object that wraps a transaction', () => {
   ]);
   itReports('no-abort-after-commit', program, [[`this.phase === 'open'`, '']]);
 });
+
+describe('a flag that an object of the module sets by a method', () => {
+  const program = (note: string): string => `${KAFKAJS}
+    const progress = { ending: false, mark() { this.ending = true; }, clear() { this.ending = false; } };
+    export async function run(m) {
+      const tx = await producer.transaction();
+      progress.clear();
+      try { await tx.send(m); ${note} await tx.commit(); } catch (error) {
+        if (!progress.ending) await undo(tx);
+        throw error;
+      }
+    }`;
+
+  itLeavesAlone(program, [['progress.mark();'], ['progress.ending = true;']]);
+  itReports('no-abort-after-commit', program, [['']]);
+});

@@ -107,17 +107,22 @@ describe('methods on a prototype', () => {
 });
 
 describe('a handle that is spread into another object', () => {
-  const program = (inside: string, behind: string): string => `${KAFKAJS}
+  const program = (inside: string, behind: string, copy = '{ ...tx }'): string => `${KAFKAJS}
     async function open() {
       const tx = await producer.transaction();
-      return { ...tx, put: (m) => tx.send(m) };
+      const { isActive, ...rest } = tx;
+      return ${copy};
     }
     export async function run(m) {
       const work = await open();
-      try { await work.put(m); ${inside} } catch (error) { await undo(work); throw error; }
+      try { await work.send(m); ${inside} } catch (error) { await undo(work); throw error; }
       ${behind}
     }`;
 
-  itLeavesAlone(program, [['', 'await work.commit();']]);
+  itLeavesAlone(program, [
+    ['', 'await work.commit();'],
+    ['', 'await work.commit();', 'Object.assign({}, tx)'],
+    ['', 'await work.commit();', 'rest'],
+  ]);
   itReports('no-abort-after-commit', program, [['await work.commit();', '']]);
 });
