@@ -153,11 +153,12 @@ function countsResults(it: Interpreter, step: TSESTree.Node, counter: TSESTree.N
  * So has one that leaves a flag for a later call to do it.
  */
 function givenUp(it: Interpreter, state: State, place: TSESTree.Node, value: Value): State {
-  if (it.handling.length === 0 || value.kind === 'api') return state;
+  if (it.handling.length === 0) return state;
   const hadProducer = isProducer(it.origins.valueOf(place));
   // Of a member of anything but `this` the text alone says what it has, and goes on saying so.
   if (hadProducer && place.type === T.MemberExpression && place.object.type !== T.ThisExpression)
     return heldOpen(abandoned(it, state));
+  if (value.kind === 'api') return state;
   const variable = it.origins.bindings.variableOf(place);
   if (
     (value.kind === 'literal' || value.kind === 'nil') &&

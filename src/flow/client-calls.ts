@@ -1,7 +1,6 @@
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { MethodMember } from '../clients/index.js';
 import { resultOf, shapeOf } from '../model/api.js';
-import { madeFor } from '../model/factories.js';
 import { isAwaited } from '../model/syntax.js';
 import {
   type MemberValue,
@@ -21,6 +20,7 @@ import { handOut } from './handed-out.js';
 import type { Interpreter } from './interpreter.js';
 import { isTransactional, isUncalled, operate } from './operations.js';
 import { type Outcome, merged, thrown, valued, flatMapped } from './outcome.js';
+import { madeNow } from './producers.js';
 import { heldOpen } from './promises.js';
 import { consumerCommits, sendsBeside } from './sends.js';
 import type { State } from './state.js';
@@ -99,7 +99,7 @@ export function callMember(
     return merged([valued(going, value), ...fails]);
   }
   if (operation === 'create') {
-    const result = madeFor(it.origins, resultOf(callee, member, it.idOf(node)), it.frame.call);
+    const result = madeNow(it, resultOf(callee, member, it.idOf(node)));
     it.operations.add(node);
     return [valued(it.created(going, result, node), result)];
   }

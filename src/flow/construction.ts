@@ -1,6 +1,5 @@
 import type { TSESTree } from '@typescript-eslint/utils';
 import { apiOf } from '../model/api.js';
-import { madeFor } from '../model/factories.js';
 import { constructorOf, spelledPath } from '../model/syntax.js';
 import {
   type FunctionValue,
@@ -27,6 +26,7 @@ import { initialised } from './instances.js';
 import type { Interpreter } from './interpreter.js';
 import { closure } from './names.js';
 import { type Outcome, chain, merged, valued } from './outcome.js';
+import { madeNow } from './producers.js';
 import { contains } from './sites.js';
 import type { State } from './state.js';
 import { escape } from './unseen-calls.js';
@@ -76,7 +76,7 @@ function constructed(
   switch (callee.kind) {
     case 'member':
       if (callee.member.is === 'class') {
-        const made = madeFor(it.origins, apiOf(callee.client, callee.member.constructs, id), it.frame.call);
+        const made = madeNow(it, apiOf(callee.client, callee.member.constructs, id));
         if (callee.member.operation === 'create') it.operations.add(node);
         return [valued(it.created(state, made, node), made)];
       }

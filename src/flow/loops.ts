@@ -194,10 +194,7 @@ export function loop(it: Interpreter, node: LoopNode, before: State): readonly O
   const through = (start: State, items: readonly Value[], from: Value): void => {
     entered = start;
     let states: State[] = [start];
-    for (const given of items) {
-      // What one function has made twice is two things: `[make(), make()]`.
-      const isTwin = given.kind === 'api' && items.filter(({ key }) => key === given.key).length > 1;
-      const item = isTwin ? changingWith(given, [id]) : given;
+    for (const item of items) {
       const next: State[] = [];
       for (const s of states) {
         each(s, item, from, (b) => {

@@ -1,5 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { apiMemberOf, shapeOf } from '../model/api.js';
+import { madeBy, makesField } from '../model/factories.js';
 import { assignedTo } from '../model/indirect.js';
 import { givenAs } from '../model/own-errors.js';
 import { memberName, isCalled, type FunctionNode, staticName } from '../model/syntax.js';
@@ -181,6 +182,9 @@ export function member(
         return method.getter ? callFunction(it, state, value, [], node) : [valued(state, value)];
       }
       const field = it.origins.fieldValue(owner.node, name);
+      const own = field && madeBy(it.origins, field, owner);
+      if (own && own.key !== field.key && makesField(it.origins, owner.node, name))
+        return [valued(state, own)];
       if (field) {
         return [
           valued(

@@ -1,8 +1,11 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { methodsOf } from '../model/api.js';
+import { hasProducer } from '../model/indirect.js';
 import { builtBy, isBuilder } from '../model/libraries.js';
 import { isPure, isRandom, keepsArguments } from '../model/natives.js';
 import { promisified } from '../model/origins.js';
+import { isRenewal } from '../model/sinks.js';
+import { spelledPath } from '../model/syntax.js';
 import {
   type NativeValue,
   type ObjectValue,
@@ -88,6 +91,8 @@ export function callNative(
   if (name.startsWith('rxjs.')) return observe(it, state, callee, args, node);
   switch (name) {
     case 'returns': {
+      if (owner && isRenewal(spelledPath(node.callee).at(-1) ?? '') && !(own && hasProducer(own)))
+        return opaque(it, state, unknown(name), args, node, owner);
       const next = args.reduce<State>((s, a) => escape(it, s, a), state);
       const failed = failuresOut(it, next, args, node).map((o) =>
         own?.kind === 'promise' ? valued(o.state, promise(false, o.value)) : o,

@@ -20,7 +20,7 @@ import { closed } from './producers.js';
 import { recordsIn } from './records.js';
 import { isMomentary, partsOf, plainSend, send, sendOffsets, sendOutside } from './sends.js';
 import type { State } from './state.js';
-import { begin } from './transactions.js';
+import { begin, toldApart } from './transactions.js';
 
 /** An operation about to be done: who, on what, with which records. */
 export interface Deed {
@@ -61,7 +61,7 @@ export function operate(
   const { operation } = method;
   const owner = callee.owner;
   const isVoid = method.returns === undefined && NOTHING_GIVEN.has(operation);
-  const made = isVoid ? undefinedValue : resultOf(callee, method, it.idOf(node));
+  const made = isVoid ? undefinedValue : toldApart(before, resultOf(callee, method, it.idOf(node)));
   // A program may ask whether it has a send's result, to know how far it has come.
   const isReceipt = operation === 'send' && (method.style === 'promise' || method.style === 'either');
   const result = isReceipt ? object(textOf(made), new Map(), true) : made;

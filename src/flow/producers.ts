@@ -1,6 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import type { ClientId } from '../clients/index.js';
 import { kindOf } from '../model/api.js';
+import { madeBy, madeFor } from '../model/factories.js';
 import { hasProducer } from '../model/indirect.js';
 import { isForBroken } from '../model/sinks.js';
 import { isSamePlace, memberName, spelledPath, type CallNode } from '../model/syntax.js';
@@ -16,6 +17,12 @@ import type { ProducerFact, State, TransactionFact } from './state.js';
 /** The state in which a name stands for another producer, of which nothing is known. */
 export const another = (state: State, producer: string): State =>
   state.withoutFact('producer', producer).withoutFact('transaction', `tx:${producer}`);
+
+/** A producer that is made now, as that of whom the calls being executed make it for; anything else as it is. */
+export function madeNow({ origins, frames }: Interpreter, made: Value): Value {
+  const value = frames.reduceRight((inner, { call }) => madeFor(origins, inner, call), made);
+  return madeBy(origins, value, frames.findLast(({ self }) => self)?.self);
+}
 
 /** A new producer: whatever was known under its name is past, and it replaces one that an error made unusable. */
 export function created(it: Interpreter, state: State, value: Value): State {

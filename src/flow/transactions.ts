@@ -1,6 +1,7 @@
 import type { TSESTree } from '@typescript-eslint/utils';
 import { profileOf } from '../clients/index.js';
 import { kindOf } from '../model/api.js';
+import { ownedBy } from '../model/factories.js';
 import { holdsOf, type ApiValue, type Value, api, undefinedValue } from '../model/value.js';
 import { isDiscarded } from './discarded.js';
 import { errorIdOf, failures, without } from './failures.js';
@@ -38,6 +39,15 @@ export const withTransaction = (
   change: Partial<TransactionFact>,
 ): State =>
   deed.transaction === undefined || !fact ? state : state.withFact(deed.transaction, { ...fact, ...change });
+
+/** A new handle as that of its producer, where the same call has begun a transaction of another one that is still open. */
+export function toldApart(state: State, handle: Value): Value {
+  if (handle.kind !== 'api' || handle.producer === undefined) return handle;
+  const other = state.fact('transaction', handle.id);
+  return other?.state === 'open' && other.producer !== handle.producer
+    ? ownedBy(handle, handle.producer)
+    : handle;
+}
 
 export function begin(it: Interpreter, before: State, deed: Deed, result: Value): Ended[] {
   const transaction =

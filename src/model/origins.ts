@@ -1259,6 +1259,8 @@ export class Origins {
         ? [element.value]
         : [],
     );
+    if (cls.type === T.ObjectExpression)
+      initial.push(...propertiesNamed(cls, name).map(({ value }) => value as TSESTree.Expression));
     return [...initial, ...(this.#assignedFields.get(cls)?.get(name) ?? [])];
   }
 

@@ -8,7 +8,7 @@ const retrying = (
   atFirst = '',
 ): string => `${KAFKAJS}
   ${declarations}
-  export async function run(m, context: { own: import('kafkajs').Producer }) {
+  export async function run(m, context: { own: import('kafkajs').Producer; recycle(): Promise<void> }) {
     for (let attempt = 0; ; attempt++) {
       ${atFirst}
       const tx = await ${source}.transaction();
@@ -34,6 +34,7 @@ describe('a handler that gives up what has the producer', () => {
     [SINGLE, 'One.get().own', 'One.it = undefined;'],
     [SESSION, 'session.own', 'session = new Session();'],
     ['', 'context.own', 'await context.recycle();'],
+    ['const slots = [make(), make()];', 'slots[m.slot]', 'slots[m.slot] = make();'],
   ]);
   itReports('no-futile-retry', retrying, [
     [GLOBAL, 'get()', 'globalThis.other = undefined;'],

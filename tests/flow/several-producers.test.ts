@@ -1,0 +1,79 @@
+import { describe } from 'vitest';
+import { KAFKAJS, itLeavesAlone, itReports } from './variations.js';
+
+const SESSION = `class Session {
+  own = make();
+  renew() { this.own = make(); }
+  transaction() { return this.own.transaction(); }
+  send(m) { return this.own.send(m); }
+}`;
+
+describe('a send beside a transaction, where one place makes several producers', () => {
+  const program = (sender: string, ofModule: string, local = ''): string => `${KAFKAJS}
+    async function connected() { const made = make(); await made.connect(); return made; }
+    ${ofModule}
+    export async function run(m) {
+      ${local}
+      const tx = await main.transaction();
+      try { await ${sender}.send(m); await tx.send(m); } catch (error) { await undo(tx); throw error; }
+      await tx.commit();
+    }`;
+  const MADE = [
+    ['const [main, audit] = [make(), make()];'],
+    ['', 'const main = await connected(), audit = await connected();'],
+    [
+      'let main, audit; export async function start() { main = await connected(); audit = await connected(); }',
+    ],
+    [`${SESSION} const main = new Session(), audit = new Session();`],
+    [SESSION, 'const main = new Session(), audit = new Session();'],
+  ];
+
+  itLeavesAlone(
+    program,
+    MADE.map((made) => ['audit', ...made]),
+  );
+  itReports('no-operation-outside-transaction', program, [
+    ...MADE.map((made) => ['main', ...made]),
+    [
+      'audit',
+      `class Session { constructor() { this.own = producer; } transaction() { return this.own.transaction(); } send(m) { return this.own.send(m); } }`,
+      'const main = new Session(), audit = new Session();',
+    ],
+    [
+      'audit',
+      'let kept; const shared = () => (kept ??= make()); const get = () => shared();',
+      'const main = get(), audit = get();',
+    ],
+  ]);
+});
+
+describe('one of several instances whose producer has failed', () => {
+  const program = (remedy: string): string => `${KAFKAJS} ${SESSION}
+    let main = new Session();
+    const audit = new Session();
+    export async function run(m) {
+      for (let attempt = 0; ; attempt++) {
+        const tx = await main.transaction();
+        try { await tx.send(m); } catch (error) { await undo(tx); if (attempt > 2) throw error; ${remedy} continue; }
+        return tx.commit();
+      }
+    }`;
+
+  itLeavesAlone(program, [['main.renew();'], ['main = new Session();']]);
+  itReports('no-futile-retry', program, [['']]);
+});
+
+describe('one call that begins two transactions', () => {
+  const program = (second: string): string => `${KAFKAJS}
+    const other = make();
+    const open = (one) => one.transaction();
+    export async function run() {
+      const first = await open(producer);
+      const second = await open(${second}).catch(() => process.exit(1));
+      await first.commit().catch(() => process.exit(1));
+      await second.commit();
+    }`;
+
+  itLeavesAlone(program, [['other']]);
+  itReports('require-transaction-end', program, [['producer']]);
+});
