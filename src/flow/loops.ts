@@ -194,7 +194,10 @@ export function loop(it: Interpreter, node: LoopNode, before: State): readonly O
   const through = (start: State, items: readonly Value[], from: Value): void => {
     entered = start;
     let states: State[] = [start];
-    for (const item of items) {
+    for (const given of items) {
+      // What one place has made twice is two things: `['a', 'b'].map(make)`.
+      const isTwin = !given.plain && items.filter(({ key }) => key === given.key).length > 1;
+      const item = isTwin ? changingWith(given, [id]) : given;
       const next: State[] = [];
       for (const s of states) {
         each(s, item, from, (b) => {

@@ -1,6 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { apiMemberOf, shapeOf } from '../model/api.js';
-import { madeBy, makesField } from '../model/factories.js';
+import { producerOf } from '../model/factories.js';
 import { assignedTo } from '../model/indirect.js';
 import { givenAs } from '../model/own-errors.js';
 import { memberName, isCalled, type FunctionNode, staticName } from '../model/syntax.js';
@@ -174,7 +174,7 @@ export function member(
     }
     case 'instance': {
       const cell = state.fact('cell', `${owner.id}.${name}`);
-      if (cell) return [valued(state, cell.value)];
+      if (cell) return [valued(state, changingWith(cell.value, owner.changes))];
       const method = it.origins.methodOf(owner.node, name);
       if (method && isPlaceholder(it, method.node)) return [valued(state, unknown(`${owner.key}.${name}`))];
       if (method) {
@@ -182,9 +182,6 @@ export function member(
         return method.getter ? callFunction(it, state, value, [], node) : [valued(state, value)];
       }
       const field = it.origins.fieldValue(owner.node, name);
-      const own = field && madeBy(it.origins, field, owner);
-      if (own && own.key !== field.key && makesField(it.origins, owner.node, name))
-        return [valued(state, own)];
       if (field) {
         return [
           valued(
@@ -193,7 +190,7 @@ export function member(
               ? func(field.node, it.idOf(field.node), { self: owner })
               : field.kind === 'list' && field.many
                 ? listIn(field, homeOf(it, owner, name))
-                : field,
+                : changingWith(producerOf(it.origins, owner, name, field), owner.changes),
           ),
         ];
       }

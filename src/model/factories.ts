@@ -2,6 +2,7 @@ import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { oncePer } from '../memo.js';
 import { shapeOf } from './api.js';
 import { someNode } from './bindings.js';
+import { isProducer } from './indirect.js';
 import type { Origins } from './origins.js';
 import {
   enclosingFunction,
@@ -12,7 +13,7 @@ import {
   type ConstructorNode,
   type FunctionNode,
 } from './syntax.js';
-import { api, type Value, type ApiValue } from './value.js';
+import { api, type Value, type ApiValue, type InstanceValue } from './value.js';
 
 /*
  * A producer is known by the call that makes it. Those that one function of the file makes for several owners,
@@ -35,8 +36,8 @@ export function madeFor(origins: Origins, value: Value, call: TSESTree.Node | un
   if (value.kind !== 'api' || call?.type !== T.CallExpression || shapeOf(value).kind !== 'producer')
     return value;
   const owner = ownerOf(call);
-  const creation = origins.bindings.thingOf(creationIdOf(value.id)) as TSESTree.Node | undefined;
-  if (owner === undefined || !creation?.parent) return value;
+  const creation = creationOf(origins, value);
+  if (owner === undefined || !creation) return value;
   const called = origins.valueOf(call.callee);
   if (called.kind !== 'function' || !makesAnew(origins, called.node, creation)) return value;
   const uses = origins.index.names.get(nameOf(call.callee)?.replace(/^#/, '') ?? '') ?? [];
@@ -66,30 +67,66 @@ function makesAnew(origins: Origins, fn: FunctionNode, creation: TSESTree.Node, 
   );
 }
 
-/** A producer that an instance has made as that one's own, where the file makes several of its class; anything else as it is. */
+/** A producer that an instance makes as that one's own, where there are several of its class; anything else as it is. */
 export function madeBy(origins: Origins, value: Value, self: Value | undefined): Value {
-  if (value.kind === 'promise') return { ...value, value: madeBy(origins, value.value, self) };
   if (value.kind !== 'api' || self?.kind !== 'instance' || shapeOf(value).kind !== 'producer') return value;
-  return self.id.startsWith('new:') && hasSeveral(self.node, origins) ? ownedBy(value, self.id) : value;
+  return isOneOfSeveral(origins, self) ? ownedBy(value, self.id) : value;
+}
+
+/**
+ * The producer that one instance has in a field.
+ *
+ * @param field - What the text of its class says of that field, for all instances.
+ */
+export function producerOf(origins: Origins, self: InstanceValue, name: string, field: Value): Value {
+  const own = madeBy(origins, field, self);
+  if (own === field || field.kind !== 'api') return field;
+  const creation = creationOf(origins, field);
+  if (creation && makesField(origins, self.node, name, creation)) return own;
+  const construction = origins.bindings.thingOf(self.id.replace(/^new:/, '')) as TSESTree.Node | undefined;
+  if (construction?.type !== T.NewExpression) return creation ? field : own;
+  const [given, ...others] = construction.arguments.map((one) => origins.valueOf(one)).filter(isProducer);
+  return given?.kind === 'api' && others.length === 0 && given.client === field.client ? given : field;
+}
+
+/** The call that makes a producer; undefined for one that is known by its type alone. */
+function creationOf({ bindings }: Origins, { id }: ApiValue): TSESTree.Node | undefined {
+  const node = bindings.thingOf(creationIdOf(id)) as Partial<TSESTree.Node> | undefined;
+  return node?.type === T.CallExpression || node?.type === T.NewExpression
+    ? (node as TSESTree.Node)
+    : undefined;
 }
 
 /** Whether an instance makes what one of its fields has, and is not given it. */
-export const makesField = (origins: Origins, cls: ConstructorNode, name: string): boolean =>
-  origins.writtenTo(cls, name).some((given) => {
-    const made = given.type === T.AwaitExpression ? given.argument : given;
-    const creation = origins.valueOf(given);
-    const node =
-      creation.kind === 'api' &&
-      (origins.bindings.thingOf(creationIdOf(creation.id)) as TSESTree.Node | undefined);
-    const called = made.type === T.CallExpression ? origins.valueOf(made.callee) : undefined;
-    return made === node || (node && called?.kind === 'function' && makesAnew(origins, called.node, node));
-  });
+const makesField = (origins: Origins, cls: ConstructorNode, name: string, creation: TSESTree.Node): boolean =>
+  lineOf(origins, cls)
+    .flatMap((one) => origins.writtenTo(one, name))
+    .some((given) => {
+      const made = given.type === T.AwaitExpression ? given.argument : given;
+      const called = made.type === T.CallExpression ? origins.valueOf(made.callee) : undefined;
+      return made === creation || (called?.kind === 'function' && makesAnew(origins, called.node, creation));
+    });
 
-/** Whether instances of a class are made for different owners. */
+/** A class and those of the file that it extends. */
+function lineOf(origins: Origins, cls: ConstructorNode): readonly ConstructorNode[] {
+  const line = new Set([cls]);
+  // A set is gone through to its end, with what is added meanwhile.
+  for (const one of line) {
+    const base = origins.baseOf(one);
+    if (base?.kind === 'class') line.add(base.node);
+  }
+  return [...line];
+}
+
+/** Whether others run the same code as an instance. Of one that is known by its type alone there may be any number. */
+const isOneOfSeveral = (origins: Origins, { id, node }: InstanceValue): boolean =>
+  id.startsWith('new:') ? hasSeveral(lineOf(origins, node).at(-1) ?? node, origins) : !id.startsWith('this:');
+
+/** Whether instances of a class, or of those that extend it, are made for different owners. */
 const hasSeveral = oncePer((cls: ConstructorNode, origins: Origins): boolean => {
   const made = origins.index.calls.filter((call) => {
     const called = call.type === T.NewExpression ? origins.valueOf(call.callee) : undefined;
-    return called?.kind === 'class' && called.node === cls;
+    return called?.kind === 'class' && lineOf(origins, called.node).includes(cls);
   });
   return new Set(made.map(ownerOf)).size > 1;
 });
@@ -107,6 +144,7 @@ function ownerOf(node: TSESTree.Node): string | undefined {
     case T.MemberExpression:
       return /^(then|catch|finally)$/.test(memberName(parent) ?? '') ? undefined : `use ${node.range[0]}`;
     case T.ArrayExpression:
+    case T.NewExpression:
       return `item ${node.range[0]}`;
     case T.VariableDeclarator:
       return nameOf(parent.id);

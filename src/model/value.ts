@@ -94,6 +94,8 @@ export interface InstanceValue extends Known {
   readonly kind: 'instance';
   readonly node: ConstructorNode;
   readonly id: string;
+  /** The loops at each turn of which it is another one. */
+  readonly changes: readonly string[];
 }
 export interface ObjectValue extends Known {
   readonly kind: 'object';
@@ -338,6 +340,7 @@ export const instance = (node: ConstructorNode, id: string): InstanceValue => ({
   kind: 'instance',
   node,
   id,
+  changes: none,
   key: `instance:${id}`,
   plain: false,
 });
@@ -600,12 +603,21 @@ const isKeyed = (value: Value): boolean => value.kind === 'list' && value.keyed 
 const isEmptyObject = (value: Value): boolean =>
   value.kind === 'object' && value.fields.size === 0 && !value.open;
 
-/** A thing of a client's that is another one at each turn of some loops; any other value as it is. */
-export function changingWith(value: Value, loops: readonly string[]): Value {
-  if (loops.length === 0 || value.plain) return value;
+/** A thing of a client's, or what has one, that is another one at each turn of some loops; any other value as it is. */
+export function changingWith(value: Value, loops: readonly string[], depth = DEEPEST_PART): Value {
+  if (loops.length === 0 || value.plain || depth === 0) return value;
   if (value.kind === 'promise') return { ...value, value: changingWith(value.value, loops) };
   // An entry of a Map.
-  if (value.kind === 'list') return { ...value, items: value.items.map((item) => changingWith(item, loops)) };
+  if (value.kind === 'list')
+    return { ...value, items: value.items.map((item) => changingWith(item, loops, depth - 1)) };
+  if (value.kind === 'instance') return { ...value, changes: union(value.changes, loops) };
+  if (value.kind === 'object')
+    return {
+      ...value,
+      fields: new Map(
+        [...value.fields].map(([name, field]) => [name, changingWith(field, loops, depth - 1)]),
+      ),
+    };
   return value.kind === 'api' ? { ...value, varies: union(value.varies ?? none, loops) } : value;
 }
 

@@ -77,3 +77,56 @@ describe('one call that begins two transactions', () => {
   itLeavesAlone(program, [['other']]);
   itReports('require-transaction-end', program, [['producer']]);
 });
+
+const WRITER = `async put(m) {
+  const tx = await this.own.transaction();
+  try { await tx.send(m); } catch (error) { await undo(tx); throw error; }
+  await tx.commit();
+}`;
+
+describe('a dead letter that another instance writes', () => {
+  const program = (second: string, declarations: string, parameters = ''): string => `${KAFKAJS}
+    import type { Producer } from 'kafkajs';
+    ${declarations}
+    export async function run(m, ${parameters}) {
+      try { await orders.put(m); } catch (error) { await ${second}.put({ m, error }); throw error; }
+    }`;
+  const GIVEN = `class Writer { constructor(private own: Producer) {} ${WRITER} }`;
+  const MADE = [
+    [`${GIVEN} const orders = new Writer(make()), dead = new Writer(make());`],
+    [GIVEN, 'orders: Writer, dead: Writer'],
+    [
+      `class Writer { own = make(); ${WRITER} } class Orders extends Writer {} class Dead extends Writer {}
+      const orders = new Orders(), dead = new Dead();`,
+    ],
+  ];
+
+  itLeavesAlone(
+    program,
+    MADE.map((made) => ['dead', ...made]),
+  );
+  itReports('no-defunct-producer-reuse', program, [
+    ...MADE.map((made) => ['orders', ...made]),
+    ['dead', `${GIVEN} const orders = new Writer(producer), dead = new Writer(producer);`],
+  ]);
+});
+
+describe('a loop over things that have a producer each', () => {
+  const program = (each: string, made: string, names = 'library.names'): string => `${KAFKAJS}
+    class Writer { own = make(); ${WRITER} }
+    const only = new Writer();
+    const targets = ${names}.map((name) => ${made});
+    export async function run(m) {
+      const errors = [];
+      for (const target of targets) try { await ${each}.put(m); } catch (error) { errors.push(error); }
+      if (errors.length > 0) throw new AggregateError(errors);
+    }`;
+
+  itLeavesAlone(program, [
+    ['target', 'new Writer()'],
+    ['target', 'new Writer()', `['a', 'b']`],
+    ['target.writer', '({ name, writer: new Writer() })'],
+    ['target', `({ own: make(), ${WRITER} })`],
+  ]);
+  itReports('no-futile-retry', program, [['only', 'name']]);
+});
