@@ -1,4 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { isHookField } from '../model/hooks.js';
 import { isProducer } from '../model/indirect.js';
 import {
   constructorOf,
@@ -23,7 +24,7 @@ import { evaluate } from './expressions.js';
 import { callFunction } from './functions.js';
 import { functionsIn, handOut } from './handed-out.js';
 import type { Interpreter } from './interpreter.js';
-import { closure } from './names.js';
+import { closure, isMereDefault } from './names.js';
 import type { State } from './state.js';
 
 /** The name under which a field of an instance, or a static one of a class, is kept. */
@@ -181,6 +182,7 @@ function keepFields(
       value.kind === 'member' ||
       (value.kind === 'native' && value.name !== 'returns');
     const field = id.slice(prefix.length);
+    if (isMereDefault(it, value) && isHookField(it.origins, of.node, field)) continue;
     const fixed =
       value.kind === 'function' ||
       value.kind === 'member' ||

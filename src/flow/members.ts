@@ -1,6 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { apiMemberOf, shapeOf } from '../model/api.js';
 import { producerOf } from '../model/factories.js';
+import { isHookField } from '../model/hooks.js';
 import { assignedTo } from '../model/indirect.js';
 import { givenAs } from '../model/own-errors.js';
 import { memberName, isCalled, type FunctionNode, staticName } from '../model/syntax.js';
@@ -41,6 +42,7 @@ import { callFunction } from './functions.js';
 import { fieldOf } from './instances.js';
 import type { Interpreter } from './interpreter.js';
 import { listMember } from './list-calls.js';
+import { isMereDefault } from './names.js';
 import { type Outcome, chain, thrown, valued } from './outcome.js';
 import { settledByHand } from './promises.js';
 import type { State } from './state.js';
@@ -175,6 +177,11 @@ export function member(
     case 'instance': {
       const cell = state.fact('cell', `${owner.id}.${name}`);
       if (cell) return [valued(state, changingWith(cell.value, owner.changes))];
+      if (
+        isMereDefault(it, it.origins.fieldValue(owner.node, name)) &&
+        isHookField(it.origins, owner.node, name)
+      )
+        return [valued(state, unknown(`${owner.key}.${name}`))];
       const method = it.origins.methodOf(owner.node, name);
       if (method && isPlaceholder(it, method.node)) return [valued(state, unknown(`${owner.key}.${name}`))];
       if (method) {

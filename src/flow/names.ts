@@ -1,4 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { isHookVariable } from '../model/hooks.js';
 import { promisified } from '../model/origins.js';
 import { type FunctionNode, childrenOf, isFunction, staticName, type LoopNode } from '../model/syntax.js';
 import {
@@ -45,6 +46,10 @@ export function closure(it: Interpreter, node: FunctionNode, state: State): Func
   });
 }
 
+/** Whether nothing is lost where a function is taken for one out of view: it does nothing with a client. */
+export const isMereDefault = (it: Interpreter, value: Value | undefined): boolean =>
+  value?.kind === 'function' && !it.origins.relevance.functions.has(value.node);
+
 /** What a name stands for; undefined for one that is declared in a block that does not reach here. */
 export function named(it: Interpreter, node: TSESTree.Identifier, state: State): Value | undefined {
   const variable = it.origins.bindings.variableOf(node);
@@ -60,6 +65,8 @@ export function named(it: Interpreter, node: TSESTree.Identifier, state: State):
   const held = state.get(variable);
   if (held) return turning(it, variable, held);
   const value = it.origins.variableValue(variable);
+  if (isMereDefault(it, value) && isHookVariable(variable, it.origins))
+    return unknown(`${variable.name}:${it.idOf(variable)}`);
   if (value.kind === 'function') {
     const made = closure(it, value.node, state);
     return value.promisified ? promisified(made) : made;
