@@ -66,6 +66,7 @@ import { heldOpen, settled, surfaced } from './promises.js';
 import { repliesFailure, takenErrors } from './replies.js';
 import { asksHowItWent } from './results.js';
 import { shortened } from './rounds.js';
+import { requeued } from './sends.js';
 import type { State } from './state.js';
 import { dropped } from './statements.js';
 
@@ -347,6 +348,8 @@ export function opaque(
   // A method that the profile does not know may do anything with what it is called on.
   let next = owner?.kind === 'api' ? escape(it, state, owner) : state;
   if (owner?.kind === 'unknown') next = resized(it, next, owner, name);
+  if (it.loops.length > 0 && isPutBack(owner, name, args))
+    return [valued(requeued(it, next, args), unknown(`@${it.idOf(node)}`))];
   next = leftToRemedy(
     it,
     next,
@@ -464,6 +467,15 @@ const mayHaveProducer = ({ origins }: Interpreter, owner: Value | undefined, { c
     origins.index.members.some(
       (read) => isSamePlace(read.object, callee.object) && isProducer(origins.valueOf(read)),
     ));
+
+/** Whether a list of which nothing is known gets back what was taken out of it. */
+const isPutBack = (list: Value | undefined, method: string, [item]: readonly Value[]): boolean =>
+  list?.kind === 'unknown' &&
+  item?.kind === 'unknown' &&
+  /^(push|unshift)$/.test(method) &&
+  ['shift', 'pop', 'splice'].some((taking) =>
+    item.text.replace(/^\.{3}/, '').startsWith(`${list.text}.${taking}(`),
+  );
 
 const POOLING =
   /^(set|add|push|unshift|put|release|return|giveBack|checkIn|checkin|park|recycle|enqueue|free)/;

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { reports } from './reports.js';
+import { KAFKAJS, inTransaction, itLeavesAlone, itReports } from './variations.js';
 
 const program = (handled: string, loop = 'while (queue.length > 0) { const job = queue.shift();'): string => `
 import { Kafka } from 'kafkajs';
@@ -99,4 +100,16 @@ export class Relay {
     expect(reports(relay('this.onFailure(error, batch);'))).toEqual([]);
     expect(reports(relay('this.onFailure(error, batch);', '[this.#queue.shift()]'))).toEqual([]);
   });
+});
+
+describe('a queue that a function is given', () => {
+  const program = (taking: string, handler: string): string => `${KAFKAJS}
+    ${inTransaction(`while (m.length > 0) { const one = ${taking}; try { await tx.send(one); } catch (e) { ${handler} } }`)}`;
+
+  itReports('no-transactional-send-retry', program, [
+    ['m.shift()', 'm.push(one);'],
+    ['m.splice(0, 100)', 'm.unshift(...one);'],
+  ]);
+  itReports('no-commit-after-failed-send', program, [['m.shift()', 'o.push(one);']]);
+  itLeavesAlone(program, [['m.shift()', 'm.unshift(one); throw e;']]);
 });
