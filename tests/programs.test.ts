@@ -25,8 +25,8 @@ const labelsOf = (folder: string): [string, readonly Label[]][] =>
 const covers = ({ rule, lines: [first, last] }: Label, report: { rule: string; line: number }): boolean =>
   rule === report.rule && first <= report.line && report.line <= last;
 
-/** The maps of all programs take minutes: every other one is looked at otherwise. */
-const MAP_EVERY = process.env['PROVE'] === 'all' ? 1 : 2;
+/** The maps of all programs take minutes: every fourth one is looked at otherwise. */
+const MAP_EVERY = process.env['PROVE'] === 'all' ? 1 : 4;
 
 const textOf = (folder: string, file: string): string =>
   readFileSync(path.join(folderOf(folder), file), 'utf8');

@@ -165,7 +165,8 @@ describe('the stages for continuous integration', () => {
   );
 });
 
-it(
+// It installs a project of its own, which takes a minute.
+it.runIf(process.env['PROVE'] === 'all')(
   'Turborepo lints a package only when it, or one that it depends on, has changed',
   async () => {
     const { folder, remove } = await installed('setups/monorepo');

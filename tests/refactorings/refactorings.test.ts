@@ -15,7 +15,7 @@ const programs = readdirSync(folder, { recursive: true, encoding: 'utf8' })
   .sort();
 
 /** All of them take a quarter of an hour. */
-const EVERY = process.env['PROVE'] === 'all' ? 1 : 40;
+const EVERY = process.env['PROVE'] === 'all' ? 1 : 80;
 
 const kindsIn = (source: TSESLint.SourceCode): string[] =>
   analysisOf(source)?.findings.map(({ kind }) => kind) ?? [];

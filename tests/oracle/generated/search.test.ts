@@ -5,7 +5,7 @@ import { dialectOf, distinctPrograms, search, taken } from './search.js';
 
 // `npm run prove` tries as many as asked; continuous integration goes on with it where this ends.
 it.each([
-  ['kafkajs', 2_000],
+  ['kafkajs', 500],
   ['confluent', 100],
   ['platformatic', 70],
   ['rdkafka', 120],
