@@ -6,9 +6,9 @@ import { dialectOf, distinctPrograms, search, taken } from './search.js';
 // `npm run prove` tries as many as asked; continuous integration goes on with it where this ends.
 it.each([
   ['kafkajs', 500],
-  ['confluent', 100],
-  ['platformatic', 70],
-  ['rdkafka', 120],
+  ['confluent', 40],
+  ['platformatic', 30],
+  ['rdkafka', 40],
 ] as const)(
   'generated programs of %s do what the rules report, and nothing else that they speak of',
   { timeout: 900_000 },
