@@ -204,13 +204,7 @@ export function instanceOf(
 
 /** Whether a class of the file is another one, or extends it. */
 function isSubclass(it: Interpreter, cls: ClassNode | undefined, of: ClassNode): boolean {
-  const line = new Set(cls && [cls]);
-  // A set is gone through to its end, with what is added meanwhile.
-  for (const one of line) {
-    const base = it.origins.baseOf(one);
-    if (base?.kind === 'class') line.add(base.node);
-  }
-  return line.has(of);
+  return cls !== undefined && it.origins.lineOf(cls).includes(of);
 }
 
 /** Compares two values: gives true and false, each with what it tells of an error. */

@@ -99,7 +99,8 @@ function creationOf({ bindings }: Origins, { id }: ApiValue): TSESTree.Node | un
 
 /** Whether an instance makes what one of its fields has, and is not given it. */
 const makesField = (origins: Origins, cls: ConstructorNode, name: string, creation: TSESTree.Node): boolean =>
-  lineOf(origins, cls)
+  origins
+    .lineOf(cls)
     .flatMap((one) => origins.writtenTo(one, name))
     .some((given) => {
       const made = given.type === T.AwaitExpression ? given.argument : given;
@@ -107,26 +108,15 @@ const makesField = (origins: Origins, cls: ConstructorNode, name: string, creati
       return made === creation || (called?.kind === 'function' && makesAnew(origins, called.node, creation));
     });
 
-/** A class and those of the file that it extends. */
-function lineOf(origins: Origins, cls: ConstructorNode): readonly ConstructorNode[] {
-  const line = new Set([cls]);
-  // A set is gone through to its end, with what is added meanwhile.
-  for (const one of line) {
-    const base = origins.baseOf(one);
-    if (base?.kind === 'class') line.add(base.node);
-  }
-  return [...line];
-}
-
 /** Whether others run the same code as an instance. Of one that is known by its type alone there may be any number. */
 const isOneOfSeveral = (origins: Origins, { id, node }: InstanceValue): boolean =>
-  id.startsWith('new:') ? hasSeveral(lineOf(origins, node).at(-1) ?? node, origins) : !id.startsWith('this:');
+  id.startsWith('new:') ? hasSeveral(origins.lineOf(node).at(-1) ?? node, origins) : !id.startsWith('this:');
 
 /** Whether instances of a class, or of those that extend it, are made for different owners. */
 const hasSeveral = oncePer((cls: ConstructorNode, origins: Origins): boolean => {
   const made = origins.index.calls.filter((call) => {
     const called = call.type === T.NewExpression ? origins.valueOf(call.callee) : undefined;
-    return called?.kind === 'class' && lineOf(origins, called.node).includes(cls);
+    return called?.kind === 'class' && origins.lineOf(called.node).includes(cls);
   });
   return new Set(made.map(ownerOf)).size > 1;
 });

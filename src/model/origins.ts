@@ -755,6 +755,17 @@ export class Origins {
     return isClass(cls) && cls.superClass ? this.valueOf(cls.superClass) : undefined;
   }
 
+  /** A class and those of the file that it extends. */
+  lineOf(cls: ConstructorNode): readonly ConstructorNode[] {
+    const line = new Set([cls]);
+    // A set is gone through to its end, with what is added meanwhile.
+    for (const one of line) {
+      const base = this.baseOf(one);
+      if (base?.kind === 'class') line.add(base.node);
+    }
+    return [...line];
+  }
+
   /** The class whose instances run the methods of a class: of one without instances of its own, the first that extends it in the file. */
   concreteOf(cls: ClassNode, before: readonly ClassNode[] = []): ClassNode {
     // Classes that extend each other have no instances.
