@@ -253,7 +253,7 @@ export const MUTANTS = [
     ],
     [
       'a new producer is as broken as the old one',
-      'return takenCareOf(it, another(state, value.id));',
+      'return takenCareOf(it, withKin(state, value.id).reduce(another, state));',
       'return takenCareOf(it, state);',
     ],
   ]),
@@ -626,6 +626,21 @@ export const MUTANTS = [
   ]),
   ...inFile('flow/timers.ts', [
     ['a deadline always strikes', 'isFlag || hasTimedOut(state, o.state)', 'isFlag'],
+  ]),
+  ...inFile('model/factories.ts', [
+    [
+      'a cache has one producer under all keys',
+      'return looksUp && namesakesOf',
+      'return false && namesakesOf',
+    ],
+    ['whatever a function is given is a key', '? looksUpBy(called.node, origins)', '? true'],
+  ]),
+  ...inFile('flow/patches.ts', [
+    [
+      'a method that was replaced is the same',
+      "state.withFact(cellOf(id, name), { is: 'cell', value })",
+      'state',
+    ],
   ]),
   ...inFile('flow/races.ts', [['a race waits for all', 'return isSeveral &&', 'return false &&']]),
   ...inFile('flow/observables.ts', [

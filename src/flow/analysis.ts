@@ -14,9 +14,10 @@ import { deadTests } from './dead-tests.js';
 import { isPeriodic } from './doubts.js';
 import { callFunction, selfOf } from './functions.js';
 import { functionsIn } from './handed-out.js';
-import { baseState, entryArguments, hasGivenFields, initialised } from './instances.js';
-import { Interpreter, OutOfSteps } from './interpreter.js';
+import { baseState, entryArguments, hasGivenFields, initialised, isTableOfCalls } from './instances.js';
+import { Interpreter, OutOfSteps, type Variable } from './interpreter.js';
 import { subscribedOutside } from './observables.js';
+import { isPatch } from './patches.js';
 import { block } from './statements.js';
 import { nameOf } from './homes.js';
 import { homesOfOffsets, rawOffsets } from './offsets.js';
@@ -93,10 +94,13 @@ export function analyse(
  */
 function settledVariables(it: Interpreter, state: State): State {
   let base = State.empty;
-  for (const [id, fact] of state.factsOf('cell')) if (id.startsWith('class:')) base = base.withFact(id, fact);
+  for (const [id, fact] of state.factsOf('cell'))
+    if (id.startsWith('class:') || isPatch(id)) base = base.withFact(id, fact);
   const { bindings } = it.origins;
   for (const { variable, value } of state.variables) {
-    if (bindings.isLocal(variable) || bindings.isChanged(variable) || value.plain) continue;
+    if (bindings.isLocal(variable) || value.plain) continue;
+    // A table of calls may be filled name by name.
+    if (bindings.isChanged(variable) && !(isTableOfCalls(value) && isSettled(it, variable))) continue;
     const better =
       value.kind === 'object' ||
       value.kind === 'list' ||
@@ -107,6 +111,12 @@ function settledVariables(it: Interpreter, state: State): State {
   }
   return base;
 }
+
+/** Whether no function changes a variable, or what it has. */
+const isSettled = ({ origins: { bindings } }: Interpreter, { references }: Variable): boolean =>
+  references.every(
+    (use) => !enclosingFunction(use.identifier) || !(use.isWrite() || bindings.isAddedToAt(use.identifier)),
+  );
 
 /** Whether code outside of the file can call a function: it is exported, a public method, or a value given to somebody. */
 function isEntry(origins: Origins, fn: FunctionNode): boolean {

@@ -1,5 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { foreignOperationOf } from '../clients/index.js';
+import { keptUnder } from '../model/factories.js';
+import { isProducer } from '../model/indirect.js';
 import { isNamed } from '../model/settings.js';
 import { isGivenRecorder, isScope } from '../model/sinks.js';
 import { enclosingClass, memberName, unwrapped, spelledPath } from '../model/syntax.js';
@@ -16,6 +18,7 @@ import {
   undefinedValue,
   union,
   unknown,
+  variesOf,
 } from '../model/value.js';
 import { callMember } from './client-calls.js';
 import { settlement } from './construction.js';
@@ -28,7 +31,7 @@ import { lostRejection } from './leaving.js';
 import { member } from './members.js';
 import { callNative } from './native-calls.js';
 import { type Outcome, chain, merged, thrown, valued, flatMapped } from './outcome.js';
-import { callPromise } from './promises.js';
+import { callPromise, heldOpen } from './promises.js';
 import { takenFrom } from './rounds.js';
 import type { State } from './state.js';
 import { dropped } from './statements.js';
@@ -72,7 +75,13 @@ export function call(it: Interpreter, node: TSESTree.CallExpression, state: Stat
         name === undefined
           ? chain(evaluate(it, callee.property, s), (after, key) =>
               key.kind === 'literal'
-                ? member(it, after, owner, String(key.value), callee)
+                ? member(
+                    it,
+                    isOneOfSteps(owner, key) ? heldOpen(after) : after,
+                    owner,
+                    String(key.value),
+                    callee,
+                  )
                 : [
                     valued(
                       owner.kind === 'api' ? after : escape(it, after, owner),
@@ -96,6 +105,10 @@ export function call(it: Interpreter, node: TSESTree.CallExpression, state: Stat
   });
 }
 
+/** Whether a loop takes the first of some steps by its counter: how many more of them it takes is not followed. */
+const isOneOfSteps = (owner: Value, position: Value): boolean =>
+  owner.kind === 'list' && variesOf(position).length > 0;
+
 /** Calls a value. */
 export function dispatch(
   it: Interpreter,
@@ -105,11 +118,14 @@ export function dispatch(
   node: TSESTree.CallExpression | TSESTree.NewExpression,
   owner: Value | undefined,
 ): readonly Outcome[] {
-  if (it.settings.surface.length > 0 && isNamed(spelledPath(node.callee), it.settings.surface)) {
-    const told = [...it.inHand(state), ...args.flatMap((a) => errorsIn(a))];
-    return dispatchAfter(it, it.tell(state, told, 'hands-on', node), callee, args, node, owner);
-  }
-  return dispatchAfter(it, state, callee, args, node, owner);
+  const surfaces = it.settings.surface.length > 0 && isNamed(spelledPath(node.callee), it.settings.surface);
+  const told = surfaces
+    ? it.tell(state, [...it.inHand(state), ...args.flatMap(errorsIn)], 'hands-on', node)
+    : state;
+  const outcomes = dispatchAfter(it, told, callee, args, node, owner);
+  return args.length > 0 && outcomes.some(({ value }) => isProducer(value))
+    ? outcomes.map((o) => ({ ...o, value: keptUnder(it.origins, o.value, node, args[0]) }))
+    : outcomes;
 }
 
 function dispatchAfter(
@@ -279,7 +295,7 @@ export function executed<Result>(it: Interpreter, id: string, execute: () => Res
 export const isCallable = (value: Value | undefined): value is Value =>
   value?.kind === 'function' ||
   (value?.kind === 'native' &&
-    /^(settle|resolve|reject|console\.|bail|retry-again|function\.)/.test(value.name)) ||
+    /^(settle|resolve|reject|console\.|bail|give-up|retry-again|function\.)/.test(value.name)) ||
   value?.kind === 'member';
 
 /** Calls an error-first callback, or any function whose result nobody takes. */

@@ -17,6 +17,7 @@ import {
   union,
   unknown,
   variesOf,
+  type InstanceValue,
 } from '../model/value.js';
 import { WRAPPER_CLASS } from '../model/wrapper-modules.js';
 import { executed, markOf, owing } from './calls.js';
@@ -83,7 +84,7 @@ function constructed(
       return [valued(state, native('Error', args))];
     case 'class': {
       const base = it.origins.baseOf(callee.node);
-      const self = instance(callee.node, `new:${id}`);
+      const self = madeNow(it, instance(callee.node, `new:${id}`)) as InstanceValue;
       const maker = constructorOf(callee.node);
       if (
         base &&

@@ -115,9 +115,11 @@ export function flaggedIn(it: Interpreter, state: State, code: TSESTree.Node): r
   return state.factsOf('error').flatMap(([id, { handler, surfaced }]) => {
     if (surfaced || !handler || handler.range[1] > code.range[0]) return [];
     const isStatus = ({ node: { parent } }: Access): boolean =>
-      parent?.type === T.AssignmentExpression &&
-      parent.operator === '=' &&
-      it.origins.valueOf(parent.right).kind === 'literal';
+      parent?.type === T.MemberExpression
+        ? memberName(parent) === 'push'
+        : parent?.type === T.AssignmentExpression &&
+          parent.operator === '=' &&
+          it.origins.valueOf(parent.right).kind === 'literal';
     const flags = changedBy(handler, it).filter(isStatus);
     return flags.some((flag) => readBy(it, state, code).some((read) => read.root && overlap(flag, read)))
       ? [id]

@@ -14,9 +14,12 @@ function chainedCall(node: TSESTree.Node): { name: string; call: TSESTree.CallEx
 }
 
 /**
- * Whether nobody gets what a call gives: it is neither kept nor handed on, nor does a handler of its promise take it.
+ * Whether nobody gets what a call gives: it is neither kept nor handed on, nor does a handler of its promise take it, or a callback.
  */
 export function isDiscarded(bindings: Bindings, node: TSESTree.Node): boolean {
+  const last = node.type === T.CallExpression ? node.arguments.at(-1) : undefined;
+  const callback = last && bindings.spelledOut(last);
+  if (callback && isFunction(callback) && callback.params.length > 1) return false;
   const { parent } = node;
   switch (parent?.type) {
     case T.ExpressionStatement:

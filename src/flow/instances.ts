@@ -25,6 +25,7 @@ import { callFunction } from './functions.js';
 import { functionsIn, handOut } from './handed-out.js';
 import type { Interpreter } from './interpreter.js';
 import { closure, isMereDefault } from './names.js';
+import { isPatch } from './patches.js';
 import type { State } from './state.js';
 
 /** The name under which a field of an instance, or a static one of a class, is kept. */
@@ -161,6 +162,7 @@ export function baseState(it: Interpreter, base: State, self: Value | undefined)
       )?.state
     : start;
   if (done) keepFields(it, done, self, self, cells);
+  for (const [id, { value }] of done?.factsOf('cell') ?? []) if (isPatch(id)) cells.set(id, value);
   return baseState(it, base, self);
 }
 
@@ -197,7 +199,7 @@ function keepFields(
 }
 
 /** Whether an object has nothing but what can be called, as one of a producer's promisified methods has. */
-const isTableOfCalls = (value: Value): boolean =>
+export const isTableOfCalls = (value: Value): boolean =>
   value.kind === 'object' &&
   value.fields.size > 0 &&
   [...value.fields.values()].every(({ kind }) => kind === 'member' || kind === 'function');

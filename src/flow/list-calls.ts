@@ -1,4 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { itemAt, under } from '../model/factories.js';
+import { isProducer } from '../model/indirect.js';
 import { memberName, unwrapped } from '../model/syntax.js';
 import {
   absent,
@@ -40,11 +42,11 @@ import { escape, failuresOf, givenLists, judging, textsIn, judgedBy } from './un
 export function listMember(state: State, owner: ListValue, name: string): readonly Outcome[] {
   if ((owner.keyed === true || owner.named === true) && !Object.hasOwn(Object.prototype, name))
     return [...owner.items, ...(owner.named === true ? [] : [absent('among others')])].map((item) =>
-      valued(state, owner.named === true ? underName(item, name) : item),
+      valued(state, owner.named === true ? underName(item, name) : under(item, name)),
     );
   if (name === 'length' || name === 'size') return [valued(state, lengthOf(state, owner))];
   if (/^\d+$/.test(name)) {
-    const item = owner.many ? owner.items[0] : owner.items[Number(name)];
+    const item = itemAt(owner, Number(name));
     return [valued(state, item ?? (owner.many ? unknown(`item(${owner.key})`) : undefinedValue))];
   }
   return [valued(state, native(`list.${name}`, [owner]))];
@@ -103,7 +105,9 @@ export function callList(
   switch (name) {
     case 'includes':
     case 'has': {
-      // The keys of a Map are not kept.
+      const last = lastUnder(own, first);
+      if (last) return [valued(state, literal(last.value !== undefined))];
+      // The other keys of a Map are not kept.
       if (own.entries === true)
         return [
           valued(
@@ -225,11 +229,15 @@ export function callList(
             own,
             requeued(it, shared, added, own.drained === true ? 'requeued' : 'kept'),
             node,
-            {
-              ...list(items.slice(-8), !isExact || items.length > 8),
-              entries: own.entries === true,
-              ...(own.home !== undefined && { home: own.home }),
-            },
+            withLast(
+              {
+                ...list(items.slice(-8), !isExact || items.length > 8),
+                entries: own.entries === true,
+                ...(own.home !== undefined && { home: own.home }),
+              },
+              first,
+              added[0],
+            ),
             added,
           ),
           unknown(`length@${id}`),
@@ -339,6 +347,10 @@ export function callList(
     case 'entries':
       return [valued(state, list(pairsOf(own), own.many, own.varies))];
     case 'delete': {
+      if (lastUnder(own, first))
+        return [
+          valued(mutated(it, own, state, node, withLast(own, first, undefined), []), unknown(`delete@${id}`)),
+        ];
       if (own.entries === true || (first?.kind !== 'api' && first?.kind !== 'function')) break;
       const rest = list(
         own.items.filter(({ key }) => key !== first.key),
@@ -409,13 +421,26 @@ function withKey(own: ListValue, key: Value, value: Value): ListValue | undefine
   return { ...map, key: `${map.key}${map.keys.map((known) => known.key).join()}` };
 }
 
+/**
+ * A Map that knows what it has under the key that was used last, where a program keeps a step or a transaction by the name of its work:
+ * `phases.set(id, 'committing')`. Anything else as it is.
+ */
+function withLast(map: ListValue, key: Value | undefined, value: Value | undefined): ListValue {
+  const isKept =
+    value === undefined || value.kind === 'literal' || (value.kind === 'api' && !isProducer(value));
+  if (map.entries !== true || !key || variesOf(key).length > 0 || !isKept) return map;
+  const { key: all } = list(map.items, map.many);
+  return { ...map, last: { key: textOf(key), value }, key: `${all}${textOf(key)}=${value?.key ?? ''}` };
+}
+
+const lastUnder = ({ last }: ListValue, key: Value | undefined): ListValue['last'] =>
+  key && last?.key === textOf(key) ? last : undefined;
+
 /** What a Map gives whose keys are known; undefined where it cannot be told. */
-function got(
-  it: Interpreter,
-  state: State,
-  { keys, items, many }: ListValue,
-  key: Value,
-): readonly Outcome[] | undefined {
+function got(it: Interpreter, state: State, map: ListValue, key: Value): readonly Outcome[] | undefined {
+  const last = lastUnder(map, key);
+  if (last) return [valued(state, last.value ?? undefinedValue)];
+  const { keys, items, many } = map;
   // Something may have been put into it since.
   if (!keys || many) return undefined;
   const entries = keys.flatMap((known, index): [Literal['value'], Value][] =>

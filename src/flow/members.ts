@@ -1,8 +1,8 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { apiMemberOf, shapeOf } from '../model/api.js';
-import { producerOf } from '../model/factories.js';
+import { producerOf, underValue } from '../model/factories.js';
 import { isHookField } from '../model/hooks.js';
-import { assignedTo } from '../model/indirect.js';
+import { assignedTo, isPromisifiedInPlace } from '../model/indirect.js';
 import { givenAs } from '../model/own-errors.js';
 import { memberName, isCalled, type FunctionNode, staticName } from '../model/syntax.js';
 import {
@@ -31,6 +31,7 @@ import {
   varyingWith,
   type FunctionValue,
   type ObjectValue,
+  member as memberValue,
 } from '../model/value.js';
 import { handleOn } from './contexts.js';
 import { lookedUp, record } from './error-tests.js';
@@ -44,6 +45,7 @@ import type { Interpreter } from './interpreter.js';
 import { listMember } from './list-calls.js';
 import { isMereDefault } from './names.js';
 import { type Outcome, chain, thrown, valued } from './outcome.js';
+import { patchOf } from './patches.js';
 import { settledByHand } from './promises.js';
 import type { State } from './state.js';
 import { hasEnded, isActive, current } from './transactions.js';
@@ -71,7 +73,7 @@ export function memberExpression(
         return items.map((item) =>
           valued(
             judging(after, others(item)),
-            variesOf(key).reduce(varyingWith, changingWith(item, variesOf(key))),
+            variesOf(key).reduce(varyingWith, changingWith(underValue(item, key), variesOf(key))),
           ),
         );
       }
@@ -248,7 +250,15 @@ export function member(
     default:
   }
   if (owner.kind === 'api') {
+    const patch = patchOf(state, owner, name);
+    if (patch) return [valued(state, patch)];
     const shape = shapeOf(owner).members[name];
+    if (
+      shape?.is === 'method' &&
+      shape.style === 'callback' &&
+      isPromisifiedInPlace(it.origins, owner, name, node)
+    )
+      return [valued(state, memberValue(owner.client, name, shape, owner, true))];
     if (shape?.is === 'value' && shape.role !== undefined) {
       const says = shape.role === 'is-active' ? isActive(state, owner) : hasEnded(state, owner);
       return [valued(state, says === undefined ? unknown(`${shape.role}(${owner.id})`) : literal(says))];

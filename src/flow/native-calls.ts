@@ -39,6 +39,7 @@ import { iterate } from './iteration.js';
 import { callList } from './list-calls.js';
 import { observe } from './observables.js';
 import { type Outcome, thrown, valued } from './outcome.js';
+import { patched } from './patches.js';
 import { runPolicy } from './policies.js';
 import { evicted } from './producers.js';
 import {
@@ -200,6 +201,8 @@ export function callNative(
       ];
     case 'retry-again':
       return [thrown(state, native('retry-again', first ? [first] : []))];
+    case 'give-up':
+      return [thrown(state, native('bailed', first ? [first] : []))];
     case 'later':
       return callLater(it, state, args, node);
     case 'sleep':
@@ -313,14 +316,14 @@ export function callNative(
   return opaque(it, state, unknown(name), args, node, owner);
 }
 
-/** The state after `Object.assign` has given an instance the fields of an object. */
-const assignedAll = (state: State, to: Value, from: Value): State =>
-  to.kind === 'instance' && from.kind === 'object' && !from.open
-    ? [...from.fields].reduce(
-        (s, [name, value]) => s.withFact(fieldOf(to, name), { is: 'cell', value }),
-        state,
-      )
-    : state;
+/** The state after `Object.assign` has given an instance, or a client's thing, the fields of an object. */
+function assignedAll(state: State, to: Value, from: Value): State {
+  if (from.kind !== 'object' || from.open) return state;
+  return [...from.fields].reduce((next, [name, value]) => {
+    if (to.kind === 'api') return patched(next, to, name, value);
+    return to.kind === 'instance' ? next.withFact(fieldOf(to, name), { is: 'cell', value }) : next;
+  }, state);
+}
 
 /** `Object.assign`: gives the first object with what the others have, and leaves it in the variable that it is read from. */
 function merging(

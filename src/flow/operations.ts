@@ -16,7 +16,7 @@ import { abort, commit } from './endings.js';
 import { type VariantTable, variantTable } from './errors.js';
 import { errorIdOf } from './failures.js';
 import type { Interpreter } from './interpreter.js';
-import { closed } from './producers.js';
+import { closed, producersIn, withKin } from './producers.js';
 import { recordsIn } from './records.js';
 import { isMomentary, partsOf, plainSend, send, sendOffsets, sendOutside } from './sends.js';
 import type { State } from './state.js';
@@ -124,15 +124,9 @@ export function operate(
       return abort(it, state, deed, result);
     case 'close': {
       // Closing what the producer was got from closes the producer.
-      const made =
-        shapeOf(owner).kind === 'producer'
-          ? [deed.producer]
-          : new Set([
-              ...state.factsOf('transaction').map(([, f]) => f.producer),
-              ...state.factsOf('producer').map(([id]) => id),
-            ]);
+      const made = shapeOf(owner).kind === 'producer' ? withKin(state, deed.producer) : producersIn(state);
       return [
-        { state: [...made].reduce((s, p) => closed(it, s, p, deed.client), state), ok: true, value: result },
+        { state: made.reduce((s, p) => closed(it, s, p, deed.client), state), ok: true, value: result },
       ];
     }
   }

@@ -1,5 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { shapeOf } from '../model/api.js';
 import { isAddedTo } from '../model/bindings.js';
+import { itemAt } from '../model/factories.js';
 import { isProducer } from '../model/indirect.js';
 import { memberName, staticName, unwrapped } from '../model/syntax.js';
 import {
@@ -20,6 +22,7 @@ import {
   type InstanceValue,
 } from '../model/value.js';
 import { isInView, placesOf, storedIn } from './aliases.js';
+import { isCallable } from './calls.js';
 import { checked } from './checked-values.js';
 import { keptOn } from './contexts.js';
 import { flaggedIn } from './dependence.js';
@@ -31,6 +34,7 @@ import type { Interpreter, Variable } from './interpreter.js';
 import { withItem } from './list-calls.js';
 import { member } from './members.js';
 import { type Outcome, chain, valued } from './outcome.js';
+import { patched } from './patches.js';
 import { redirected } from './records.js';
 import { isFailureStatus, takenErrors } from './replies.js';
 import type { State } from './state.js';
@@ -94,7 +98,7 @@ export function bind(it: Interpreter, target: TSESTree.Node, value: Value, state
               ? value
               : list(value.items.slice(index), false, value.varies)
             : value.kind === 'list' && (!value.many || value.items.length > 0)
-              ? ((value.many ? value.items[0] : value.items[index]) ?? undefinedValue)
+              ? (itemAt(value, index) ?? undefinedValue)
               : it.seen.derived(
                   unknown(`${textOf(value)}[${index}]`, variesOf(value), holdsOf(value), judgedIn(value)),
                   '[]',
@@ -129,8 +133,11 @@ export function bind(it: Interpreter, target: TSESTree.Node, value: Value, state
             [value],
             target,
           );
-        // An object that has nothing yet is filled key by key.
-        const hasNames = owner.kind === 'instance' || (owner.kind === 'object' && owner.fields.size > 0);
+        // An object that has nothing yet is filled key by key, unless it gets a client's methods under their names.
+        const hasNames =
+          owner.kind === 'instance' ||
+          owner.kind === 'api' ||
+          (owner.kind === 'object' && (owner.fields.size > 0 || value.kind === 'member'));
         if (name !== undefined || !hasNames)
           return [valued(written(it, s, target, owner, name, value), value)];
         return chain(evaluate(it, target.property, s), (after, key) => {
@@ -154,6 +161,8 @@ function written(
 ): State {
   if (owner.kind === 'instance' || owner.kind === 'class')
     return name === undefined ? escape(it, state, value) : setField(it, state, owner, name, value);
+  if (owner.kind === 'api' && name !== undefined && (isCallable(value) || name in shapeOf(owner).members))
+    return patched(escape(it, state, value), owner, name, value);
   if (owner.kind === 'list' && name === 'length' && truthOf(value) === false)
     return storedIn(it, state, placesOf(it, target.object), list([], false));
   const other = name === 'topic' && it.inHand(state).length > 0 ? redirected(owner, value) : undefined;
@@ -169,9 +178,11 @@ function written(
   if (isFailureStatus(name, [value]))
     return it.tell(state, [...it.inHand(state), ...takenErrors(state)], 'hands-on', target);
   if (owner.kind === 'unknown') return keptOn(escape(it, state, value), owner, name, value);
+  if (owner.kind !== 'object') return escape(it, state, value);
+  const places = placesOf(it, target.object).map((place) => ({ ...place, path: [...place.path, name] }));
   return escape(
     it,
-    owner.kind === 'object' ? storedIn(it, state, placesOf(it, target), value) : state,
+    storedIn(it, state, memberName(target) === undefined ? places : placesOf(it, target), value),
     value,
   );
 }
@@ -206,7 +217,10 @@ function changedInVariable(
     return owner.open ? escape(it, after, value, 'field') : after;
   }
   if (!state.get(variable)) return undefined;
-  const filled = owner.kind === 'list' ? withOneMore(owner, value) : underKey(owner, value);
+  const filled =
+    owner.kind === 'list'
+      ? (withItemAt(owner, name, value) ?? withOneMore(owner, value))
+      : underKey(owner, value);
   if (filled && places.every((place) => place.in === 'variable' && bindings.isLocal(place.variable)))
     return storedIn(it, state, places, filled);
   return owner.kind === 'object'
@@ -235,6 +249,12 @@ export function underKey(owner: Value, value: Value): Value | undefined {
     return { ...list([growing(value)], true, owner.varies), keyed: true };
   return owner.kind === 'list' && owner.keyed === true ? withOneMore(owner, value) : undefined;
 }
+
+/** A list whose items are all known, with another one in the place of one; undefined for any other list or place. */
+const withItemAt = (owner: ListValue, name: string | undefined, value: Value): ListValue | undefined =>
+  !owner.many && Number(name) in owner.items
+    ? list(owner.items.with(Number(name), value), false, owner.varies)
+    : undefined;
 
 /** A list with one thing more under some key. */
 function withOneMore(owner: ListValue, value: Value): ListValue {

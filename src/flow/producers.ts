@@ -1,22 +1,33 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import type { ClientId } from '../clients/index.js';
 import { kindOf } from '../model/api.js';
-import { madeBy, madeFor } from '../model/factories.js';
+import { madeBy, madeFor, kinOf } from '../model/factories.js';
 import { hasProducer } from '../model/indirect.js';
 import { isForBroken } from '../model/sinks.js';
 import { isSamePlace, memberName, spelledPath, type CallNode } from '../model/syntax.js';
-import { type Value, errorsIn } from '../model/value.js';
+import { type Value, errorsIn, holdsOf } from '../model/value.js';
 import type { Effect } from './errors.js';
 import { defunctRows, errorIdOf, without } from './failures.js';
 import type { Interpreter } from './interpreter.js';
 import { swallowedError } from './leaving.js';
 import type { Deed } from './operations.js';
+import { unpatched } from './patches.js';
 import { report, rowsOf } from './reports.js';
 import type { ProducerFact, State, TransactionFact } from './state.js';
 
 /** The state in which a name stands for another producer, of which nothing is known. */
-export const another = (state: State, producer: string): State =>
-  state.withoutFact('producer', producer).withoutFact('transaction', `tx:${producer}`);
+export function another(state: State, producer: string): State {
+  let next = unpatched(state, producer)
+    .withoutFact('producer', producer)
+    .withoutFact('transaction', `tx:${producer}`);
+  // A transaction of the one before, which a list has with those of the others, is ended with these.
+  for (const [id, fact] of next.factsOf('transaction'))
+    if (fact.producer === producer && isListed(next, id)) next = next.withFact(id, { ...fact, held: true });
+  return next;
+}
+
+const isListed = (state: State, transaction: string): boolean =>
+  state.variables.some(({ value }) => value.kind === 'list' && holdsOf(value).includes(`a:${transaction}`));
 
 /** A producer that is made now, as that of whom the calls being executed make it for; anything else as it is. */
 export function madeNow({ origins, frames }: Interpreter, made: Value): Value {
@@ -27,8 +38,22 @@ export function madeNow({ origins, frames }: Interpreter, made: Value): Value {
 /** A new producer: whatever was known under its name is past, and it replaces one that an error made unusable. */
 export function created(it: Interpreter, state: State, value: Value): State {
   if (value.kind !== 'api' || kindOf(value.client, value.type) !== 'producer') return state;
-  return takenCareOf(it, another(state, value.id));
+  return takenCareOf(it, withKin(state, value.id).reduce(another, state));
 }
+
+/** A producer, and those that a collection has with it under some key: which of them one is that has no key, nobody knows. */
+export function withKin(state: State, producer: string): readonly string[] {
+  const kin = kinOf(producer);
+  return [...new Set([producer, ...producersIn(state).filter((id) => kinOf(id) === kin)])];
+}
+
+/** The producers of which something is known. */
+export const producersIn = (state: State): readonly string[] => [
+  ...new Set([
+    ...state.factsOf('transaction').map(([, { producer }]) => producer),
+    ...state.factsOf('producer').map(([id]) => id),
+  ]),
+];
 
 /**
  * The state in which a producer that is closed or replaced has dealt with the errors that handlers took. Of an error whose handler

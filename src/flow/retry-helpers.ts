@@ -28,16 +28,19 @@ import {
   unfollowed,
   type Bound,
   type Decision,
+  boundBy,
 } from './retries.js';
 import { thrown, valued, type Outcome } from './outcome.js';
 import type { State } from './state.js';
 
-/* The libraries that call a function again when it fails: p-retry, async-retry, promise-retry, exponential-backoff, ts-retry-promise, async. */
+/* The libraries that call a function again when it fails. */
 
 /** A call of such a library. */
 interface Retrying {
   readonly it: Interpreter;
   readonly node: CallNode;
+  /** What is attempted. */
+  readonly fn: Value;
   readonly options: Value | undefined;
   /** Makes an attempt, which gets these arguments from the library. */
   readonly attempt: (state: State, ...args: Value[]) => readonly Outcome[];
@@ -49,6 +52,8 @@ interface Retrying {
 type Library = (retrying: Retrying) => {
   readonly attempt: (state: State) => readonly Outcome[];
   readonly decide: (state: State, error: Value) => Decision;
+  /** Where its options do not say it as those of most libraries do. */
+  readonly bound?: Bound;
 };
 
 const LIBRARIES: Readonly<Record<string, Library>> = {
@@ -91,6 +96,35 @@ const LIBRARIES: Readonly<Record<string, Library>> = {
     attempt,
     decide: (state, error) => asks(it, state, predicateOf(options, 'errorFilter'), [error], error, node),
   }),
+  // es-toolkit 1.54, function/retry: it takes the number of retries by itself, too, and has no bound of its own.
+  'es-toolkit': ({ it, node, options, attempt, count }) => ({
+    attempt,
+    decide: (state, error) =>
+      option(options, 'signal')
+        ? undecided(state, error)
+        : asks(it, state, predicateOf(options, 'shouldRetry'), [error, count], error, node),
+    bound: options?.kind === 'literal' ? boundOf(options) : boundBy(options, 'retries'),
+  }),
+  // radash 12 and radashi 12: the attempt gets a function that throws its error for good.
+  radash: ({ options, attempt }) => ({
+    attempt: (state) => attempt(state, native('give-up')),
+    decide(state, error) {
+      if (isMarked(error, 'bailed')) return never(state, error);
+      return option(options, 'signal') ? undecided(state, error) : always(state);
+    },
+  }),
+  // @lifeomic/attempt 3: whoever takes the context can abort with it, and no attempts at most are any number.
+  attempt: ({ fn, options, attempt }) => {
+    const limit = option(options, 'maxAttempts');
+    const mayAbort =
+      (fn.kind === 'function' && fn.node.params.length > 0) ||
+      ['handleError', 'beforeAttempt'].some((hook) => predicateOf(options, hook));
+    return {
+      attempt: (state) => attempt(state, unknown('context')),
+      decide: (state, error) => (mayAbort ? undecided(state, error) : always(state)),
+      bound: limit?.key === literal(0).key ? 'endless' : boundOf(limit, 1),
+    };
+  },
   'ts-retry-promise': ({ it, node, options, attempt }) => ({
     attempt,
     decide: (state, error) =>
@@ -114,7 +148,7 @@ export function retryHelper(
 ): readonly Outcome[] {
   const [form, name = ''] = callee.name.split(':');
   const isMade = form === 'retried';
-  // promise-retry and async take their options first, too.
+  // promise-retry, async and radash take their options first, too.
   const [fn, options] = isMade
     ? callee.args
     : args[1]?.kind === 'function'
@@ -125,14 +159,15 @@ export function retryHelper(
   const isByCallbacks = name === 'async' && (fn?.kind !== 'function' || !fn.node.async || fn !== args.at(-1));
   if (!library || isByCallbacks || (fn?.kind !== 'function' && fn?.kind !== 'member'))
     return unfollowed(it, state, args, node);
-  const { attempt, decide } = library({
+  const { attempt, decide, bound } = library({
     it,
     node,
+    fn,
     options,
     attempt: (s, ...own) => awaitedCall(it, s, fn, isMade ? args : own, node),
     count: unknown(`attempt@${it.idOf(node)}`),
   });
-  return repeat(it, state, node, boundIn(options), attempt, decide).map(unmarked);
+  return repeat(it, state, node, bound ?? boundIn(options), attempt, decide).map(unmarked);
 }
 
 function boundIn(options: Value | undefined): Bound {

@@ -7,6 +7,7 @@ import { isDiscarded } from './discarded.js';
 import { errorIdOf, failures, without } from './failures.js';
 import type { Interpreter } from './interpreter.js';
 import type { Deed, Ended } from './operations.js';
+import { unpatched } from './patches.js';
 import { failedProducer, freshProducer, over, producerAllows, reopened } from './producers.js';
 import { report } from './reports.js';
 import type { State, TransactionFact } from './state.js';
@@ -81,7 +82,10 @@ export function begin(it: Interpreter, before: State, deed: Deed, result: Value)
       const unusable =
         (behaviour.operationsOn === 'handle' && isDiscarded(it.origins.bindings, deed.node)) ||
         deed.takesFunction;
-      ready = ready.withFact(transaction, unusable ? { ...started, begun: undefined, held: true } : started);
+      ready = unpatched(ready, transaction).withFact(
+        transaction,
+        unusable ? { ...started, begun: undefined, held: true } : started,
+      );
       for (const [debt, fact] of ready.factsOf('debt'))
         if (fact.transaction === transaction) ready = ready.withoutFact('debt', debt);
     }

@@ -2,6 +2,7 @@ import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { oncePer } from '../memo.js';
 import { shapeOf } from './api.js';
 import { someNode } from './bindings.js';
+import { hashOf } from './hash.js';
 import { isProducer } from './indirect.js';
 import type { Origins } from './origins.js';
 import {
@@ -12,8 +13,20 @@ import {
   wrapped,
   type ConstructorNode,
   type FunctionNode,
+  isSamePlace,
+  type CallNode,
 } from './syntax.js';
-import { api, type Value, type ApiValue, type InstanceValue } from './value.js';
+import {
+  api,
+  type Value,
+  type ApiValue,
+  type InstanceValue,
+  instance,
+  promise,
+  variesOf,
+  type ListValue,
+  textOf,
+} from './value.js';
 
 /*
  * A producer is known by the call that makes it. Those that one function of the file makes for several owners,
@@ -22,30 +35,93 @@ import { api, type Value, type ApiValue, type InstanceValue } from './value.js';
  */
 
 const FOR = ' for ';
+const UNDER = `${FOR}key `;
 
-/** The id that a producer has by the call that makes it, whomever that was for. */
+/** The id that a producer or an instance has by the call that makes it, whomever that was for. */
 export const creationIdOf = (producer: string): string => producer.split(FOR, 1)[0] ?? producer;
 
+/** The id that the producers of one collection share, whichever key they are under. */
+export const kinOf = (producer: string): string => producer.split(UNDER, 1)[0] ?? producer;
+
+/** A producer, or the promise of one, as the one that a collection has under a key; anything else as it is. */
+export function under(value: Value, key: string): Value {
+  if (!isProducer(value)) return value;
+  if (value.kind === 'promise') return promise(value.fulfilled, under(value.value, key), value.owes);
+  if (value.kind !== 'api') return value;
+  const { id, key: whole } = api(value.client, value.type, `${kinOf(value.id)}${UNDER}${key}`, value);
+  return { ...value, id, key: whole };
+}
+
+/** The producer that a collection has under a key, which is the same one as long as the key is. */
+export const underValue = (value: Value, key: Value): Value =>
+  variesOf(key).length > 0
+    ? value
+    : under(value, key.kind === 'literal' ? String(key.value) : `#${hashOf(textOf(key))}`);
+
+/** What a list has at a position; undefined where nothing is known to be there. Producers that one place has made differ by theirs. */
+export function itemAt({ items, many }: ListValue, position: number): Value | undefined {
+  const item = items[many ? 0 : position];
+  const isOneOfMany =
+    item && isProducer(item) && (many || items.filter(({ key }) => key === item.key).length > 1);
+  return isOneOfMany ? under(item, String(position)) : item;
+}
+
 /**
- * A producer, or the promise of one, as that of the owner for whom a factory has made it; anything else as it is.
+ * The producer that a look-up gives for a key, `producers.get('audit')` or `producerFor(tenant)`, as another one than those that
+ * it gives for other keys; anything else as it is.
+ *
+ * @param key - What the call is given first.
+ */
+export function keptUnder(origins: Origins, value: Value, call: CallNode, key: Value | undefined): Value {
+  if (!key || !isProducer(value)) return value;
+  const called = origins.valueOf(call.callee);
+  const looksUp =
+    called.kind === 'function'
+      ? looksUpBy(called.node, origins)
+      : nameOf(call.callee) === 'get' || (called.kind === 'native' && called.name === 'returns');
+  return looksUp && namesakesOf(origins, call).length > 0 ? underValue(value, key) : value;
+}
+
+/** Whether a function takes its first parameter, or a part of it, for a key: `cache.get(name)`, `cache[name]`. */
+const looksUpBy = oncePer(
+  ({ params: [first] }: FunctionNode, { bindings, sourceCode }: Origins): boolean =>
+    first !== undefined &&
+    someNode(first, sourceCode.visitorKeys, (name) =>
+      (bindings.variableOf(name)?.references ?? []).some(({ identifier, identifier: { parent } }) =>
+        parent.type === T.CallExpression
+          ? nameOf(parent.callee) === 'get'
+          : parent.type === T.MemberExpression && parent.property === identifier,
+      ),
+    ),
+);
+
+/** The other calls of what a call spells. */
+function namesakesOf({ index }: Origins, call: CallNode): readonly TSESTree.CallExpression[] {
+  const name = nameOf(call.callee)?.replace(/^#/, '') ?? '';
+  return (index.names.get(name) ?? []).flatMap(({ parent }) => {
+    const other = parent?.type === T.MemberExpression ? parent.parent : parent;
+    const isAlike =
+      other?.type === T.CallExpression && (name !== 'get' || isSamePlace(other.callee, call.callee));
+    return isAlike && other !== call ? [other] : [];
+  });
+}
+
+/**
+ * A producer or an instance, or the promise of one, as that of the owner for whom a factory has made it; anything else as it is.
  *
  * @param call - The call of the function in which the value was made.
  */
 export function madeFor(origins: Origins, value: Value, call: TSESTree.Node | undefined): Value {
   if (value.kind === 'promise') return { ...value, value: madeFor(origins, value.value, call) };
-  if (value.kind !== 'api' || call?.type !== T.CallExpression || shapeOf(value).kind !== 'producer')
-    return value;
+  const isMade = value.kind === 'instance' || (value.kind === 'api' && shapeOf(value).kind === 'producer');
+  if (!isMade || call?.type !== T.CallExpression) return value;
   const owner = ownerOf(call);
   const creation = creationOf(origins, value);
   if (owner === undefined || !creation) return value;
   const called = origins.valueOf(call.callee);
   if (called.kind !== 'function' || !makesAnew(origins, called.node, creation)) return value;
-  const uses = origins.index.names.get(nameOf(call.callee)?.replace(/^#/, '') ?? '') ?? [];
-  const hasOthers = uses.some(({ parent }) => {
-    const other = parent?.type === T.MemberExpression ? parent.parent : parent;
-    return other?.type === T.CallExpression && (ownerOf(other) ?? owner) !== owner;
-  });
-  return hasOthers ? ownedBy(value, owner) : value;
+  if (namesakesOf(origins, call).every((other) => (ownerOf(other) ?? owner) === owner)) return value;
+  return value.kind === 'api' ? ownedBy(value, owner) : instance(value.node, `${value.id}${FOR}${owner}`);
 }
 
 /** A thing of a client as that of one of several owners. */
@@ -83,15 +159,25 @@ export function producerOf(origins: Origins, self: InstanceValue, name: string, 
   if (own === field || field.kind !== 'api') return field;
   const creation = creationOf(origins, field);
   if (creation && makesField(origins, self.node, name, creation)) return own;
-  const construction = origins.bindings.thingOf(self.id.replace(/^new:/, '')) as TSESTree.Node | undefined;
+  const construction = creationOf(origins, self);
   if (construction?.type !== T.NewExpression) return creation ? field : own;
   const [given, ...others] = construction.arguments.map((one) => origins.valueOf(one)).filter(isProducer);
-  return given?.kind === 'api' && others.length === 0 && given.client === field.client ? given : field;
+  if (given?.kind !== 'api' || others.length > 0 || given.client !== field.client) return field;
+  // What a factory makes for the instance that it makes is that one's own.
+  const owners = self.id.slice(creationIdOf(self.id).length + FOR.length);
+  const isMadeWith = owners !== '' && !isKept(origins, given, enclosingFunction(construction));
+  return isMadeWith ? ownedBy(given, owners) : given;
 }
 
-/** The call that makes a producer; undefined for one that is known by its type alone. */
-function creationOf({ bindings }: Origins, { id }: ApiValue): TSESTree.Node | undefined {
-  const node = bindings.thingOf(creationIdOf(id)) as Partial<TSESTree.Node> | undefined;
+/** Whether a function has a producer from an earlier call, or from elsewhere. */
+function isKept(origins: Origins, producer: ApiValue, fn: FunctionNode | undefined): boolean {
+  const creation = creationOf(origins, producer);
+  return !creation || !fn || !makesAnew(origins, fn, creation);
+}
+
+/** The call that makes a producer or an instance; undefined for one that is known by its type alone. */
+function creationOf({ bindings }: Origins, { id }: ApiValue | InstanceValue): TSESTree.Node | undefined {
+  const node = bindings.thingOf(creationIdOf(id).replace(/^new:/, '')) as Partial<TSESTree.Node> | undefined;
   return node?.type === T.CallExpression || node?.type === T.NewExpression
     ? (node as TSESTree.Node)
     : undefined;
@@ -110,7 +196,9 @@ const makesField = (origins: Origins, cls: ConstructorNode, name: string, creati
 
 /** Whether others run the same code as an instance. Of one that is known by its type alone there may be any number. */
 const isOneOfSeveral = (origins: Origins, { id, node }: InstanceValue): boolean =>
-  id.startsWith('new:') ? hasSeveral(origins.lineOf(node).at(-1) ?? node, origins) : !id.startsWith('this:');
+  id.startsWith('new:')
+    ? id.includes(FOR) || hasSeveral(origins.lineOf(node).at(-1) ?? node, origins)
+    : !id.startsWith('this:');
 
 /** Whether instances of a class, or of those that extend it, are made for different owners. */
 const hasSeveral = oncePer((cls: ConstructorNode, origins: Origins): boolean => {
@@ -153,6 +241,8 @@ function isOnlyReturned(origins: Origins, creation: TSESTree.Node): boolean {
   const { parent } = wrapped(creation);
   if (parent?.type === T.ConditionalExpression || parent?.type === T.AwaitExpression)
     return isOnlyReturned(origins, parent);
+  // An instance that is made of it has it for itself.
+  if (parent?.type === T.NewExpression) return isOnlyReturned(origins, parent);
   if (parent?.type !== T.VariableDeclarator)
     return parent !== undefined && (parent.type === T.ReturnStatement || isFunction(parent));
   return (origins.bindings.variableOf(parent.id)?.references ?? []).every(

@@ -1,10 +1,17 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { oncePer } from '../memo.js';
 import { shapeOf } from './api.js';
-import { walk } from './bindings.js';
+import { walk, someNode } from './bindings.js';
 import type { Origins } from './origins.js';
-import { isSamePlace, memberName, spelledPath, unwrapped, type FunctionNode } from './syntax.js';
-import { list, native, promise, type Value } from './value.js';
+import {
+  isSamePlace,
+  memberName,
+  spelledPath,
+  unwrapped,
+  type FunctionNode,
+  enclosingFunction,
+} from './syntax.js';
+import { list, native, promise, type Value, type ApiValue } from './value.js';
 
 /* The detours by which a producer gets from where it is made to where it is used. */
 
@@ -65,14 +72,41 @@ export function fulfilledWith(origins: Origins, fn: FunctionNode): Value | undef
   return given.kind === 'promise' && given.value.kind === 'api' ? given.value : undefined;
 }
 
-/** The producer that the file puts into a property of a plain object, `state.producer = create()`, where that is read. */
+/** The producer, or the method of one, that the file puts into a property, `state.producer = create()`, where that is read. */
 export function assignedTo(origins: Origins, read: TSESTree.MemberExpression): Value | undefined {
   return assignmentsByName(origins)
     .get(memberName(read))
     ?.filter(({ left }) => isSamePlace(left, read) && rootOf(origins, left) === rootOf(origins, read))
     .map(({ right }) => origins.valueOf(right))
-    .find(isProducer);
+    .find((value) => isProducer(value) || (value.kind === 'member' && hasProducer(value)));
 }
+
+/**
+ * Whether another function puts a producer's method, promisified, in the place of the one that is read:
+ * `producer.commitTransaction = promisify(producer.commitTransaction)`, or the same for each of some names.
+ */
+export function isPromisifiedInPlace(
+  origins: Origins,
+  owner: ApiValue,
+  name: string,
+  read: TSESTree.Node,
+): boolean {
+  const byName = assignmentsByName(origins);
+  const isListed = origins.index.names.get(name)?.some(({ type }) => type === T.Literal) === true;
+  return [...(byName.get(name) ?? []), ...((isListed ? byName.get(undefined) : undefined) ?? [])].some(
+    ({ left, right }) => {
+      if (left.type !== T.MemberExpression) return false;
+      const of = origins.valueOf(left.object);
+      return (
+        ((of.kind === 'api' && of.type === owner.type) || spelledPath(left.object).at(-1) === 'prototype') &&
+        enclosingFunction(left) !== enclosingFunction(read) &&
+        someNode(right, origins.sourceCode.visitorKeys, (node) => origins.valueOf(node).key === PROMISIFY.key)
+      );
+    },
+  );
+}
+
+const PROMISIFY = native('promisify');
 
 const assignmentsByName = oncePer(({ index }: Origins) => {
   const byName = new Map<string | undefined, TSESTree.AssignmentExpression[]>();

@@ -42,6 +42,11 @@ const byModule: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   async: { retry: 'retry:async' },
   'async/retry': { default: 'retry:async' },
   'promise-retry': { default: 'retry:promise-retry' },
+  'es-toolkit': { retry: 'retry:es-toolkit' },
+  'es-toolkit/function': { retry: 'retry:es-toolkit' },
+  radash: { retry: 'retry:radash' },
+  radashi: { retry: 'retry:radash' },
+  '@lifeomic/attempt': { retry: 'retry:attempt' },
   // Promises that are never rejected, of pairs.
   'await-to-js': { default: 'pair:error-first', to: 'pair:error-first' },
   catchify: { default: 'pair:error-first' },

@@ -1,8 +1,8 @@
 import { onceByKey } from '../memo.js';
 import { DeclaredTypes } from './declared-types.js';
-import { madeFor } from './factories.js';
+import { madeFor, itemAt, keptUnder } from './factories.js';
 import { handedTo } from './handlers.js';
-import { assignedTo, fulfilledWith, handedOnBy, resultAt } from './indirect.js';
+import { assignedTo, fulfilledWith, handedOnBy, resultAt, isProducer } from './indirect.js';
 import { builtBy, isBuilder, libraryMemberOf } from './libraries.js';
 import { isFieldName, isLent } from './own-errors.js';
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
@@ -521,7 +521,7 @@ export class Origins {
         }
         return this.#explained(node);
       case 'function':
-        return madeFor(this, resultAt(this, callee.node, node), node);
+        return this.#keptUnder(madeFor(this, resultAt(this, callee.node, node), node), node);
       case 'native': {
         const first = node.arguments[0];
         if (callee.name === 'returns') return callee.args[0] ?? this.#opaque(node);
@@ -565,7 +565,8 @@ export class Origins {
       if (name === 'bind') return owner;
       if (owner.kind === 'list') {
         if (name === 'get' || name === 'at' || name === 'pop' || name === 'shift' || name === 'find') {
-          return this.#anyOf([...this.storedIn(calleeNode.object), ...owner.items, undefinedValue], node);
+          const items = [...this.storedIn(calleeNode.object), ...owner.items, undefinedValue];
+          return this.#keptUnder(this.#anyOf(items, node), node);
         }
         if (name === 'values' || name === 'filter' || name === 'slice') return owner;
       }
@@ -582,6 +583,13 @@ export class Origins {
       this.types.lookedUp(node) ??
       this.#explained(node)
     );
+  }
+
+  #keptUnder(value: Value, call: TSESTree.CallExpression): Value {
+    const [first] = call.arguments;
+    const key = first && isProducer(value) ? this.valueOf(first) : undefined;
+    // The text alone does not say whether another key is the same one each time.
+    return key?.kind === 'literal' ? keptUnder(this, value, call, key) : value;
   }
 
   /** A function that was made when the one around it was called before: what it has captured is another call's. */
@@ -685,7 +693,9 @@ export class Origins {
         return known === undefined ? libraryMemberOf(owner, name) : native(known);
       }
       case 'list':
-        return /^\d+$/.test(name) && !owner.many ? owner.items[Number(name)] : undefined;
+        return /^\d+$/.test(name) && (!owner.many || owner.items.some(isProducer))
+          ? itemAt(owner, Number(name))
+          : undefined;
       default:
         return undefined;
     }
@@ -1160,7 +1170,7 @@ export class Origins {
       case T.ArrayPattern:
         for (const [index, element] of pattern.elements.entries()) {
           if (!element) continue;
-          const part = value.kind === 'list' ? (value.many ? value.items[0] : value.items[index]) : undefined;
+          const part = value.kind === 'list' ? itemAt(value, index) : undefined;
           const found = this.destructured(element, part ?? unknown(`${value.key}.${index}`), variable);
           if (found) return found;
         }

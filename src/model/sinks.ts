@@ -26,6 +26,8 @@ export function isRecorder(path: readonly string[], settings: Settings = NO_SETT
   if (channels.test(owner)) return true;
   // What a class inherits as `error` ends a command of oclif, and goes to a flow's handler in Node-RED.
   if (owner === 'this' && name === 'error') return false;
+  // Moleculer's broker ends the process.
+  if (owner === 'broker' && name === 'fatal') return false;
   return levels.test(name) && !receivers.test(owner) && path[0] !== 'Promise';
 }
 
@@ -40,6 +42,8 @@ export const isPause = (name: string): boolean =>
 /** Whether a call that gets nothing still ends or replaces what the error has made unusable, by its name. */
 export const isRescue = (path: readonly string[], settings: Settings = NO_SETTINGS): boolean =>
   isNamed(path, settings.surface) ||
+  // A worker of a cluster that leaves it ends.
+  /\bworker\.disconnect$/.test(path.join('.')) ||
   /(shut.?down|exit|restart|reconnect|recreate|reset|terminate|close|stop|crash|die|panic|bail|fail|fatal|abortProcess|unhealthy|replace|rebuild|reject|raise|escalate|recover|kill)/i.test(
     path.at(-1) ?? '',
   );
@@ -51,9 +55,9 @@ export const isExit = (path: readonly string[]): boolean =>
 /** Whether a function takes the input back to where it was, by its name: `resetToLastCommittedPositions` of KIP-1050's template. */
 export const isRewind = (name: string): boolean => name.startsWith('reset');
 
-/** Whether a call throws unless its first argument is truthy, by its name in node:assert and invariant. */
+/** Whether a call throws unless its first argument is truthy, by its name in node:assert, invariant and Koa. */
 export const assertsTruth = (path: readonly string[]): boolean =>
-  /^(assert(\.ok)?|invariant)$/.test(path.join('.'));
+  /^(assert(\.ok)?|invariant|ctx\.assert)$/.test(path.join('.'));
 
 /** Whether a function throws for what it does not accept, by its name: `assertAll(results)`, `rethrowIfFatal(error)`. */
 export const isAssertion = (name: string): boolean =>
@@ -94,9 +98,9 @@ export const isDuration = (name: string): boolean =>
 export const isScope = (name: string): boolean =>
   /^(startActiveSpan|runExclusive|\$?transaction)$/.test(name);
 
-/** Whether a method tells something out of view which step has been reached, by its name. */
+/** Whether a method tells something out of view which step has been reached, by its name: an AbortController keeps one, too. */
 export const isTransition = (name: string): boolean =>
-  /^(mark|enter|transition|advance|moveTo|set(State|Phase|Stage|Step))/.test(name);
+  /^(abort$|mark|enter|transition|advance|moveTo|set(State|Phase|Stage|Step))/.test(name);
 
 /** Whether a collection, a method or a mark is for what must not be used again, by its name. */
 export const isForBroken = (name: string): boolean =>

@@ -118,6 +118,8 @@ export interface ListValue extends Known {
   readonly named?: boolean;
   /** The keys of a Map that stays as it is, one for each item. */
   readonly keys?: readonly Value[];
+  /** The key of a Map under which something was put last on this way, by its text, and what: nothing, where it was deleted. */
+  readonly last?: { readonly key: string; readonly value: Value | undefined };
   /** What the list is in, a field or a variable, where other functions may have put items into it. */
   readonly home?: string;
   /** Items were taken out: how many are left, if any, nobody knows. */

@@ -70,3 +70,29 @@ describe('an end that a library lets run once', () => {
   itLeavesAlone(program, [[`_.once(`]]);
   itReports('no-floating-transaction-call', program, [[`library.once('end', `]]);
 });
+
+describe('a mark that a Map, a list or an AbortController keeps', () => {
+  const program = (begun: string, committing: string, isOpen: string): string => `${KAFKAJS}
+    const phases = new Map();
+    export async function run(id, m) {
+      const tx = await producer.transaction();
+      ${begun}
+      try { await tx.send(m); ${committing} await tx.commit(); } catch (error) { if (${isOpen}) await undo(tx); throw error; }
+    }`;
+  const MARKS = [
+    [`phases.set(id, 'open');`, `phases.set(id, 'committing');`, `phases.get(id) === 'open'`],
+    ['phases.set(id, tx);', 'phases.delete(id);', 'phases.get(id)'],
+    ['phases.set(id, tx);', 'phases.delete(id);', 'phases.has(id)'],
+    ['const tried = [false];', 'tried[0] = true;', '!tried[0]'],
+  ] as const;
+
+  itLeavesAlone(program, [
+    ...MARKS.map((mark) => [...mark]),
+    ['const end = new AbortController();', 'end.abort();', '!end.signal.aborted'],
+  ]);
+  itReports(
+    'no-abort-after-commit',
+    program,
+    MARKS.map(([begun, , isOpen]) => [begun, '', isOpen]),
+  );
+});

@@ -75,3 +75,16 @@ describe('steps that are taken by their names', () => {
   itLeavesAlone(program, [[`name === 'send'`]]);
   itReports('no-abort-after-commit', program, [[`name !== 'begin'`]]);
 });
+
+describe('steps that are taken by their positions', () => {
+  itLeavesAlone(
+    (isOpen) => `${KAFKAJS}
+      export async function run(m) {
+        const tx = await producer.transaction();
+        const steps = [() => tx.send(m), () => tx.commit()];
+        let at = 0;
+        try { for (; at < steps.length; at++) await steps[at](); } catch (error) { if (${isOpen}) await undo(tx); throw error; }
+      }`,
+    [['at < steps.length - 1']],
+  );
+});

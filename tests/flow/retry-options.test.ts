@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import { KAFKAJS, itLeavesAlone, itReports } from './variations.js';
+import { KAFKAJS, RDKAFKA, inTransaction, itLeavesAlone, itReports } from './variations.js';
 
 describe('the options of a retry library', () => {
   const program = (body = '', helpers = ''): string => `${KAFKAJS}
@@ -52,4 +52,30 @@ export async function run(rows, options) {
       });`,
     ],
   ]);
+});
+
+describe('es-toolkit, radash and @lifeomic/attempt', () => {
+  const IMPORTS = `import { retry as toolkit } from 'es-toolkit';
+    import * as radash from 'radash';
+    import { retry as attempt } from '@lifeomic/attempt';`;
+  const around = (work: string): string => `${KAFKAJS} ${IMPORTS} ${inTransaction(`await ${work};`)}`;
+  const started = (work: string): string => `${RDKAFKA} ${IMPORTS} export const start = () => ${work};`;
+
+  itReports('no-transactional-send-retry', around, [
+    ['toolkit(() => tx.send(m), 1)'],
+    ['toolkit(() => tx.send(m), { retries: 3 })'],
+    ['radash.retry({ times: 3 }, () => tx.send(m))'],
+    ['attempt(() => tx.send(m))'],
+  ]);
+  itLeavesAlone(around, [
+    ['toolkit(() => tx.send(m), 0)'],
+    ['toolkit(() => tx.send(m), { retries: 3, shouldRetry: classify })'],
+    ['radash.retry({ times: 1 }, () => tx.send(m))'],
+    ['radash.retry({ times: 3 }, (exit) => tx.send(m).catch(exit))'],
+    ['attempt(() => tx.send(m), { maxAttempts: 1 })'],
+    ['attempt(() => tx.send(m), { handleError: (error, context) => context.abort() })'],
+    ['attempt((context) => { context.abort(); return tx.send(m); })'],
+  ]);
+  itReports('no-futile-retry', started, [['toolkit(() => init(), { shouldRetry: (e) => e.isRetriable })']]);
+  itLeavesAlone(started, [['toolkit(() => init(), { retries: 3, shouldRetry: (e) => e.isRetriable })']]);
 });

@@ -130,3 +130,85 @@ describe('a loop over things that have a producer each', () => {
   ]);
   itReports('no-futile-retry', program, [['only', 'name']]);
 });
+
+describe('producers that a collection has under several keys', () => {
+  const program = (declarations: string, main: string, sender: string): string => `${KAFKAJS}
+    ${declarations}
+    export async function run(m, from, to) {
+      const tx = await (${main}).transaction();
+      try { await (${sender}).send(m); await tx.send(m); } catch (error) { await undo(tx); throw error; }
+      await tx.commit();
+    }`;
+  const CACHE = 'const cache = new Map();';
+  const LOOK_UP = 'if (!cache.has(id)) cache.set(id, make()); return cache.get(id);';
+  const KEPT = [
+    [`${CACHE} function get(id) { ${LOOK_UP} }`, `get('a')`, `get('b')`],
+    [`${CACHE} function get(id) { ${LOOK_UP} }`, 'get(from)', 'get(to)'],
+    [`${CACHE} function get({ id }) { ${LOOK_UP} }`, `get({ id: 'a' })`, `get({ id: 'b' })`],
+    ['const all = {}; const get = (id) => (all[id] ??= make());', `get('a')`, `get('b')`],
+    ['const get = _.memoize((id) => make());', `get('a')`, `get('b')`],
+    [`${CACHE} cache.set('a', make()); cache.set('b', make());`, `cache.get('a')`, `cache.get('b')`],
+    ['const all = library.names.map(make);', 'all[0]', 'all[1]'],
+    ['const all = library.names.map(make);', 'all[from]', 'all[to]'],
+    [`const [a, b] = ['a', 'b'].map(make);`, 'a', 'b'],
+  ] as const;
+
+  itLeavesAlone(
+    program,
+    KEPT.map((kept) => [...kept]),
+  );
+  itReports('no-operation-outside-transaction', program, [
+    ...KEPT.map(([declarations, main]) => [declarations, main, main]),
+    ['const get = (reason) => { console.info(reason); return producer; };', `get('a')`, `get('b')`],
+  ]);
+});
+
+describe('a transaction of a producer under a key', () => {
+  const program = (remedy: string): string => `${KAFKAJS}
+    const cache = new Map();
+    function get(id) { if (!cache.has(id)) cache.set(id, make()); return cache.get(id); }
+    export const audit = () => get('audit').connect();
+    export async function run(m) {
+      const tx = await get('orders').transaction();
+      try { await tx.send(m); } catch (error) { ${remedy} throw error; }
+      await tx.commit();
+    }`;
+
+  itLeavesAlone(program, [[`await cache.get('orders').disconnect();`]]);
+  itReports('require-transaction-end', program, [['']]);
+});
+
+describe('instances that one static method makes', () => {
+  const program = (own: string, second: string, where: string): string => {
+    const made = `const orders = await Writer.create(), dead = await Writer.create();`;
+    return `${KAFKAJS}
+      class Writer { constructor(own) { this.own = own; } static async create() { const own = ${own}; return new Writer(own); } ${WRITER} }
+      ${where === 'in the module' ? made : ''}
+      export async function run(m) {
+        ${where === 'in the module' ? '' : made}
+        try { await orders.put(m); } catch (error) { await ${second}.put({ m, error }); throw error; }
+      }`;
+  };
+
+  for (const where of ['in the module', 'in the function']) {
+    itLeavesAlone(program, [['make()', 'dead', where]]);
+    itReports('no-defunct-producer-reuse', program, [
+      ['make()', 'orders', where],
+      ['producer', 'dead', where],
+    ]);
+  }
+});
+
+describe('a list of open transactions', () => {
+  const program = (of: string): string => `${KAFKAJS}
+    export async function run(m, names) {
+      const open = [];
+      try {
+        for (const topic of names) { const tx = await ${of}.transaction(); open.push(tx); await tx.send({ topic, m }); }
+      } catch (error) { await Promise.allSettled(open.map((tx) => tx.abort())); throw error; }
+      for (const tx of open) await tx.commit();
+    }`;
+
+  itLeavesAlone(program, [['make()']]);
+  itReports('require-transaction-end', program, [['producer']]);
+});

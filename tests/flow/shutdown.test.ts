@@ -45,3 +45,25 @@ describe('a handler that runs a list of cleanups', () => {
     ways.map((way) => [way, filled('library.files.remove()')]),
   );
 });
+
+describe('a handler that leaves it to a framework to end the work', () => {
+  const program = (handler: string, behind = ''): string => `${KAFKAJS}
+    export async function run(m, { broker, cluster, ctx, db }) {
+      const failed = [];
+      let ok = true;
+      try { await write(m); } catch (error) { console.error(error); ${handler} }
+      ${behind}
+    }`;
+
+  itLeavesAlone(program, [
+    [`broker.fatal('not written', error);`],
+    ['cluster.worker.disconnect();'],
+    ['ok = false;', 'ctx.assert(ok, 503);'],
+    ['failed.push({ itemIdentifier: m.id });', 'return { batchItemFailures: failed };'],
+  ]);
+  itReports('require-application-recoverable-path', program, [
+    [`broker.logger.fatal('not written', error);`],
+    ['db.disconnect();'],
+    ['failed.push(m.id);', 'console.info(failed);'],
+  ]);
+});
