@@ -214,8 +214,12 @@ export class Courses {
     };
   }
 
-  /** An operation is done: a step of every error of its transaction or producer that is about. */
-  operation(it: Interpreter, before: State, deed: Deed, own: string): State {
+  /**
+   * An operation is done: a step of every error of its transaction or producer that is about.
+   *
+   * @param closing - The producers that it closes: to close a client closes those that were got from it.
+   */
+  operation(it: Interpreter, before: State, deed: Deed, own: string, closing: readonly string[]): State {
     let state = before;
     for (const [error, fact] of before.factsOf('error')) {
       if (!fact.course || fact.course.past) continue;
@@ -234,7 +238,7 @@ export class Courses {
           : (source.transaction !== undefined && source.transaction === deed.transaction) ||
             ((deed.operation === 'begin' || deed.operation === 'init' || deed.operation === 'close') &&
               source.producer === deed.producer);
-      if (!concerns) continue;
+      if (!concerns && !closing.includes(source?.producer ?? fact.course.scope.producer)) continue;
       const kind = this.#stepOf(state, deed, error, source?.table?.operation);
       state = this.step(it, state, error, kind, deed.node, kind === 'begins');
     }

@@ -9,6 +9,7 @@ import {
   union,
   variesOf,
   object,
+  type ApiValue,
 } from '../model/value.js';
 import type { Operation } from '../taxonomy/index.js';
 import { withDeclared } from './declared-errors.js';
@@ -96,7 +97,8 @@ export function operate(
     ),
   };
   it.operations.add(node);
-  const state = it.courses?.operation(it, before, deed, errorIdOf(it, deed)) ?? before;
+  const closing = operation === 'close' ? closedWith(before, owner, producer) : [];
+  const state = it.courses?.operation(it, before, deed, errorIdOf(it, deed), closing) ?? before;
   if (transaction !== undefined && operation !== 'begin' && operation !== 'close') {
     const works = it.works.get(transaction);
     if (works) works.add(node);
@@ -122,15 +124,16 @@ export function operate(
       return commit(it, state, deed, result);
     case 'abort':
       return abort(it, state, deed, result);
-    case 'close': {
-      // Closing what the producer was got from closes the producer.
-      const made = shapeOf(owner).kind === 'producer' ? withKin(state, deed.producer) : producersIn(state);
+    case 'close':
       return [
-        { state: made.reduce((s, p) => closed(it, s, p, deed.client), state), ok: true, value: result },
+        { state: closing.reduce((s, p) => closed(it, s, p, deed.client), state), ok: true, value: result },
       ];
-    }
   }
 }
+
+/** The producers that are closed with a thing: closing what they were got from closes them. */
+const closedWith = (state: State, owner: ApiValue, producer: string): readonly string[] =>
+  shapeOf(owner).kind === 'producer' ? withKin(state, producer) : producersIn(state);
 
 /** Whether a call is given a function that nobody calls: it only returns a promise, or takes for options what comes first. */
 export const isUncalled = ({ style, takes }: MethodMember, args: readonly Value[]): boolean =>
