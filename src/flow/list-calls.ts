@@ -1,6 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { itemAt, under } from '../model/factories.js';
-import { isProducer } from '../model/indirect.js';
 import { memberName, unwrapped } from '../model/syntax.js';
 import {
   absent,
@@ -422,12 +421,11 @@ function withKey(own: ListValue, key: Value, value: Value): ListValue | undefine
 }
 
 /**
- * A Map that knows what it has under the key that was used last, where a program keeps a step or a transaction by the name of its work:
+ * A Map that knows what it has under the key that was used last, where a program keeps a step or a client's thing by the name of its work:
  * `phases.set(id, 'committing')`. Anything else as it is.
  */
 function withLast(map: ListValue, key: Value | undefined, value: Value | undefined): ListValue {
-  const isKept =
-    value === undefined || value.kind === 'literal' || (value.kind === 'api' && !isProducer(value));
+  const isKept = value === undefined || value.kind === 'literal' || value.kind === 'api';
   if (map.entries !== true || !key || variesOf(key).length > 0 || !isKept) return map;
   const { key: all } = list(map.items, map.many);
   return { ...map, last: { key: textOf(key), value }, key: `${all}${textOf(key)}=${value?.key ?? ''}` };

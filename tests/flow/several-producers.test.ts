@@ -212,3 +212,17 @@ describe('a list of open transactions', () => {
   itLeavesAlone(program, [['make()']]);
   itReports('require-transaction-end', program, [['producer']]);
 });
+
+describe('a producer under a key that has failed', () => {
+  const program = (remedy: string): string => `${KAFKAJS}
+    const all = new Map([['orders', make()]]);
+    export async function open(key) {
+      for (let attempt = 0; ; attempt++)
+        try { return await all.get(key).transaction(); } catch (error) { if (attempt > 2) throw error; ${remedy} }
+    }`;
+
+  itLeavesAlone(program, [
+    [`all.set(key, kafka.producer({ transactionalId: key, idempotent: true, maxInFlightRequests: 1 }));`],
+  ]);
+  itReports('no-futile-retry', program, [['']]);
+});
