@@ -578,7 +578,11 @@ export const MUTANTS = [
     ],
   ]),
   ...inFile('model/written-object.ts', [
-    ['what is put into settings comes to nothing', '    parts.push(part);', ''],
+    [
+      'what is put into settings comes to nothing',
+      '    parts.push(isConditional ? either(part, EMPTY) : part);',
+      '',
+    ],
   ]),
   ...inFile('model/value.ts', [
     [

@@ -5,6 +5,7 @@ import { someNode } from '../model/bindings.js';
 import { enclosingTry, isFunction, memberName } from '../model/syntax.js';
 import type { Candidate, Situation } from './candidate.js';
 import { inserted, removed, type Change, type Piece } from './change.js';
+import { declaredBefore } from './declared-before.js';
 import { isQuiet, ENDS } from './handler-deeds.js';
 import { indentAt, isFirstOnLine, layoutOf, reindented } from './layout.js';
 import { alwaysLeaves, exitsOf, isProcessExit } from './leaving.js';
@@ -47,8 +48,9 @@ export function commitBehindTry(situation: Situation): Candidate<MessageIds>[] {
   if (needsAbort(situation, commit, moved)) return [];
   if (kept.length === 0) return removeAbort(situation, handler, attempt);
   if (kept.some((s) => s.type === T.VariableDeclaration && s.kind.includes('using'))) return [];
-  if (variablesUsedIn(sourceCode, kept, moved)) return [];
-  const move = movedBehind(sourceCode, attempt, kept, moved);
+  const declared = declaredBefore(situation, attempt, variablesUsedIn(sourceCode, kept, moved));
+  if (!declared) return [];
+  const move = [...declared, ...movedBehind(sourceCode, attempt, kept, moved)];
   if (alwaysLeaves(handler.body)) {
     const { stuckAfterFailedEnd } = profileOf(finding.client).behaviour;
     return [

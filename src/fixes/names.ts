@@ -31,21 +31,21 @@ function unusedNumber(stem: string, taken: ReadonlySet<string>): string {
   return `${stem}${number}`;
 }
 
-/** The variables declared in some statements that something outside of them reads or writes. */
+/** The variables declared in some statements that others read or write. */
 export function variablesUsedIn(
   source: Source,
   declared: readonly TSESTree.Node[],
   users: readonly TSESTree.Node[],
-): boolean {
+): readonly TSESLint.Scope.Variable[] {
   const within = ({ range }: TSESTree.Node, nodes: readonly TSESTree.Node[]): boolean =>
     nodes.some((node) => node.range[0] <= range[0] && range[1] <= node.range[1]);
-  for (const scope of source.scopeManager?.scopes ?? []) {
-    for (const variable of scope.variables) {
-      if (!variable.identifiers.some((name) => within(name, declared))) continue;
-      if (variable.references.some(({ identifier }) => within(identifier, users))) return true;
-    }
-  }
-  return false;
+  return (source.scopeManager?.scopes ?? [])
+    .flatMap(({ variables }) => variables)
+    .filter(
+      ({ identifiers, references }) =>
+        identifiers.some((name) => within(name, declared)) &&
+        references.some(({ identifier }) => within(identifier, users)),
+    );
 }
 
 /** Whether a name, read at a node, is a global one: nothing in the file declares it. */

@@ -114,10 +114,14 @@ function nextDigits(value: TSESTree.Node): readonly Piece[] {
     call.callee.type === T.Identifier &&
     call.callee.name === 'String' &&
     call.arguments.length === 1;
-  return isString && argument
-    ? ['String(BigInt(', argument.range, ') + 1n)']
-    : ['(BigInt(', value.range, ') + 1n).toString()'];
+  if (!isString || !argument) return ['(', ...asBigInt(value), ' + 1n).toString()'];
+  return ['String(', ...asBigInt(argument), ' + 1n)'];
 }
+
+const asBigInt = (value: TSESTree.Node): readonly Piece[] =>
+  value.type === T.CallExpression && spelledPath(value.callee).join() === 'BigInt'
+    ? [value.range]
+    : ['BigInt(', value.range, ')'];
 
 /** Whether an offset is written down for nothing but the call that sends it. */
 function isForThisCall({ finding, analysis }: Situation, node: TSESTree.Node): boolean {

@@ -19,7 +19,7 @@ import { alwaysLeaves, exitsOf, isJump } from './leaving.js';
 import { freeErrorName, isGlobalName } from './names.js';
 import { isDropped, isPromiseHeard, isRejectionHeard } from './rejection.js';
 import { appended, declaresNames, hasComment, hasCommentOutside, innerIndent, listOf } from './statements.js';
-import { unwrappedTry } from './unwrapped-try.js';
+import { unwrappedTry, withoutCatch } from './unwrapped-try.js';
 
 type Source = Readonly<TSESLint.SourceCode>;
 type MessageIds = 'rethrow' | 'removeCatch' | 'exitCode' | 'callBack';
@@ -150,7 +150,9 @@ function fromCatch(
   // What an error that is thrown skips: the rest of the function, and of the loop.
   const skipsNothing = isSafe && (isSend || (!isInLoop(handler) && isQuietAfter(situation, attempt)));
   if (body.body.length === 0) {
-    const unwrapped = unwrappedTry(sourceCode, attempt);
+    const unwrapped = attempt.finalizer
+      ? withoutCatch(sourceCode, attempt, handler)
+      : unwrappedTry(sourceCode, attempt);
     if (unwrapped) return [{ change: unwrapped, isSafe: skipsNothing, messageId: 'removeCatch' }];
   }
   const named = errorNameOf(sourceCode, handler);

@@ -248,7 +248,7 @@ function wrapped(situation: Situation, { statement, abort }: Beginning): Candida
   const [first] = work;
   const last = work.at(-1);
   if (end < 0 || !first || !last || enclosingFunction(statement)?.async !== true) return [];
-  if (variablesUsedIn(sourceCode, work, list.slice(end))) return [];
+  if (variablesUsedIn(sourceCode, work, list.slice(end)).length > 0) return [];
   if (!isGlobalName(sourceCode, 'AggregateError', statement)) return [];
   if (work.some(({ type }) => type === T.TryStatement) || !isFirstOnLine(sourceCode, first.range[0]))
     return [];

@@ -1,5 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { replaced, type Change } from './change.js';
+import { replaced, type Change, removed } from './change.js';
 import {
   declaresNames,
   hasCommentOutside,
@@ -8,6 +8,7 @@ import {
   trimmed,
   unblocked,
   type StatementList,
+  hasComment,
 } from './statements.js';
 
 /** Whether a handler with only these statements does nothing but throw what it has caught. */
@@ -37,4 +38,14 @@ export function unwrappedTry(
   const last = block.body.at(-1);
   const separator = last ? separatorBefore(source, last, source.getTokenAfter(attempt)) : '';
   return [replaced(attempt.range, ...unblocked(source, block, attempt), separator)];
+}
+
+/** Takes the catch out of a try that has a finally. Undefined where a comment would be lost. */
+export function withoutCatch(
+  source: Readonly<TSESLint.SourceCode>,
+  { block }: TSESTree.TryStatement,
+  handler: TSESTree.CatchClause,
+): Change | undefined {
+  const range: TSESTree.Range = [block.range[1], handler.range[1]];
+  return hasComment(source, range) ? undefined : [removed(range)];
 }

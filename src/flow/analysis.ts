@@ -2,7 +2,7 @@ import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-e
 import { Origins } from '../model/origins.js';
 import { SETTINGS_KEY, settingsOf, type Settings } from '../model/settings.js';
 import { enclosingFunction, isFunction, staticName, type FunctionNode } from '../model/syntax.js';
-import { isExpectedToFail } from '../model/test-hooks.js';
+import { isExpectedToFail, mockedClients } from '../model/test-hooks.js';
 import { hasTraceOfClient } from '../model/traces.js';
 import { checkedTypesOf, type CheckedTypes } from '../model/type-checker.js';
 import { func, instance, undefinedValue, type FunctionValue } from '../model/value.js';
@@ -75,9 +75,11 @@ export function analyse(
   rawOffsets(it);
   producerSettings(it);
   deadTests(it);
+  const mocked = mockedClients(origins);
   const found = it.findings.all
     .filter(
       (f) =>
+        !mocked.includes(f.client) &&
         !isGuard(it, f) &&
         !isForOthers(it, f) &&
         !isClosedByCallers(it, f) &&

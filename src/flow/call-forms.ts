@@ -148,7 +148,9 @@ function wrongArgument(
   if (wrong < 0) return undefined;
   const missing = missingIn(args[wrong]);
   const cause =
-    missing === undefined ? '' : `The client has no \`${missing}\` there, so that it gets undefined. `;
+    missing === undefined
+      ? ''
+      : `What \`${missing}\` is read from has no such property, so that the call gets undefined. `;
   const advice =
     record === 'taken'
       ? 'It takes the consumed record as it is, and adds one to the offset itself.'

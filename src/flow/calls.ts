@@ -275,8 +275,9 @@ export function owing(
   const id = `call:${it.idOf(node)}`;
   return outcomes.map((o) => {
     if (o.how !== 'value' || o.value.kind !== 'promise') return o;
-    const operation = it.touchedBy[it.touched.indexOf(outstanding, mark.touched)] ?? 'send';
-    const state = o.state.withFact(id, { is: 'debt', at: node, operation, transaction: outstanding });
+    const { operation = 'send', node: of } =
+      it.touchedBy[it.touched.indexOf(outstanding, mark.touched)] ?? {};
+    const state = o.state.withFact(id, { is: 'debt', at: node, of, operation, transaction: outstanding });
     return { ...o, state, value: promise(o.value.fulfilled, o.value.value, union(o.value.owes, [id])) };
   });
 }

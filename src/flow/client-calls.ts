@@ -130,7 +130,7 @@ export function callMember(
   const owned = callee.owner;
   if (owned && transactional && isOwed(method) && operation !== 'begin') {
     it.touched.push(transactionIdOf(callee));
-    it.touchedBy.push(operation);
+    it.touchedBy.push({ operation, node });
   }
 
   const outcomes = flatMapped(endings, (ending): readonly Outcome[] => {

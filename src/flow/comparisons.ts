@@ -20,7 +20,15 @@ import {
 import { isCanonicalName } from '../taxonomy/index.js';
 import { OPPOSITES, comparisonText, countTest } from './asked.js';
 import { declaredCategory } from './declared-errors.js';
-import { answersOf, askedOfOwn, fieldEquals, record, presenceOf } from './error-tests.js';
+import {
+  answersOf,
+  askedOfOwn,
+  fieldEquals,
+  record,
+  presenceOf,
+  answersToOwn,
+  asksOwnForKafka,
+} from './error-tests.js';
 import { isInstance, splitBy, hasField } from './errors.js';
 import { composed, evaluate, evaluateAll } from './expressions.js';
 import type { Interpreter } from './interpreter.js';
@@ -252,6 +260,7 @@ export function equal(
   );
   if (left.kind === 'unknown' || right.kind === 'unknown') it.askedOfUnseen.add(node).add(spelled);
   for (const error of [...errorsIn(left), ...errorsIn(right)]) askedOfOwn(it, error, node, spelled);
+  if (asksOwnForKafka(left, right) || asksOwnForKafka(right, left)) return answersToOwn(state);
   return [
     valued(state, unknown(comparisonText(left, right), union(variesOf(left), variesOf(right)), [], judged)),
   ];

@@ -24,9 +24,11 @@ import {
   splitBy,
   testOf,
   findsBy,
+  speaksOfKafka,
 } from './errors.js';
 import type { Interpreter } from './interpreter.js';
 import { type Outcome, valued } from './outcome.js';
+import { heldOpen } from './promises.js';
 import { siteFrom } from './sites.js';
 import type { State } from './state.js';
 import { feedsRecorder } from './unseen-calls.js';
@@ -201,6 +203,25 @@ export function fieldEquals(
   }
   return [valued(state, unknown(`${field.key}===${textOf(other)}`, [], [], [field.error]))];
 }
+
+/** The text of a field of an error of the application's own. */
+const OWN_FIELD = /^error:own:\d+\.\d\.(\w+)$/;
+
+/** Whether a field of an error of the application's own is compared with what only an error of Kafka has there. */
+export function asksOwnForKafka(field: Value, wanted: Value): boolean {
+  const property = field.kind === 'unknown' ? OWN_FIELD.exec(field.text)?.[1] : undefined;
+  return (
+    property !== undefined &&
+    wanted.kind === 'literal' &&
+    speaksOfKafka(property, wanted.name ?? String(wanted.value), wanted.name !== undefined)
+  );
+}
+
+/**
+ * The answers of a test for Kafka's errors to one of the application's own. Where it is true, code out of view has failed as the client
+ * does, and nothing in view says what that has left of a transaction.
+ */
+export const answersToOwn = (state: State): Outcome[] => answersOf({ yes: heldOpen(state), no: state });
 
 /** Notes that a test is asked of an error that no operation in view has raised. */
 export function askedOfOwn(it: Interpreter, error: string, ...tests: readonly TSESTree.Node[]): void {

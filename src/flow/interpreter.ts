@@ -94,7 +94,7 @@ export class Interpreter {
   readonly settling: string[] = [];
   /** The transactions on which operations were done, in order. */
   readonly touched: string[] = [];
-  readonly touchedBy: Operation[] = [];
+  readonly touchedBy: { readonly operation: Operation; readonly node: TSESTree.Node }[] = [];
   readonly tests = new Map<TSESTree.Node, TestRecord>();
   /** The loops and recursions whose turns are about other records each. */
   readonly itemTurns = new Set<string>();

@@ -24,7 +24,7 @@ import {
   varyingWith,
 } from '../model/value.js';
 import { isInView, placesOf, storedIn, type Place } from './aliases.js';
-import { askedOfOwn, lookedUp, record } from './error-tests.js';
+import { askedOfOwn, lookedUp, record, answersToOwn, asksOwnForKafka } from './error-tests.js';
 import { fieldIs, splitBy, testOf } from './errors.js';
 import { homeOfReceiver, isOfFunction } from './homes.js';
 import type { Interpreter } from './interpreter.js';
@@ -173,6 +173,8 @@ export function callList(
       if (first?.kind === 'nil') return [valued(state, own.many ? unknown(`has@${id}`) : literal(false))];
       for (const item of own.items)
         it.askedOfUnseen.add((item.kind === 'literal' ? item.node : undefined) ?? node);
+      if (first && own.items.length > 0 && own.items.every((item) => asksOwnForKafka(first, item)))
+        return answersToOwn(state);
       return [
         valued(
           state,

@@ -34,7 +34,7 @@ import {
   member as memberValue,
 } from '../model/value.js';
 import { handleOn } from './contexts.js';
-import { lookedUp, record } from './error-tests.js';
+import { lookedUp, record, asksOwnForKafka } from './error-tests.js';
 import { hasField, hasLayer, splitBy, type ErrorSource, CLASS_NAME } from './errors.js';
 import { functionsIn } from './handed-out.js';
 import { homeOf } from './homes.js';
@@ -46,7 +46,7 @@ import { listMember } from './list-calls.js';
 import { isMereDefault } from './names.js';
 import { type Outcome, chain, thrown, valued } from './outcome.js';
 import { patchOf } from './patches.js';
-import { settledByHand } from './promises.js';
+import { settledByHand, heldOpen } from './promises.js';
 import type { State } from './state.js';
 import { hasEnded, isActive, current } from './transactions.js';
 import { judgedIn, judging, escape } from './unseen-calls.js';
@@ -85,6 +85,9 @@ export function memberExpression(
           ? lookedUp(it, after, [...owner.fields], key, true)
           : undefined;
       if (found) return found;
+      const keys = owner.kind === 'object' && !owner.open ? [...owner.fields] : [];
+      if (keys.length > 0 && keys.every(([name]) => asksOwnForKafka(key, literal(name))))
+        return [...keys.map(([, value]) => valued(heldOpen(after), value)), valued(after, undefinedValue)];
       // What the program looks up by an error, or has put on it under a name of its own, judges the error.
       const judged = union(
         [key, owner].flatMap(judgedIn),
@@ -323,8 +326,11 @@ function ownErrorMember(it: Interpreter, owner: NativeValue, name: string): Valu
 function errorMember(it: Interpreter, state: State, owner: ErrorValue, name: string): readonly Outcome[] {
   const source = it.sourceOf(owner.error);
   const holds = [`e:${owner.error}`];
-  if (!source?.table)
-    return [valued(state, name === 'cause' ? owner : unknown(`${owner.key}.${name}`, [], holds))];
+  if (!source?.table) {
+    const field = name === 'cause' ? owner : unknown(`${owner.key}.${name}`, [], holds);
+    // What has the method of a client's errors is one of them, of which nothing in view says what it has left of a transaction.
+    return [valued(name === 'findBy' ? heldOpen(state) : state, field)];
+  }
   switch (name) {
     case 'cause': {
       const { yes, no } = splitBy(state, source, `cause ${owner.layer}`, (v) =>

@@ -3,7 +3,7 @@ import { profileOf, profiles, type ClientId, type TransactionalConfig } from '..
 import { changesAtStart } from '../model/changing-at-start.js';
 import { givenToClasses } from '../model/given-producers.js';
 import type { ApiValue } from '../model/value.js';
-import { writtenObject, type WrittenObject, type WrittenProperty } from '../model/written-object.js';
+import { writtenObject, type WrittenObject, type WrittenProperty, EMPTY } from '../model/written-object.js';
 import type { Interpreter } from './interpreter.js';
 
 /** Finds producers of the file that begin transactions and were made without what transactions need, and ids that do not last. */
@@ -55,8 +55,6 @@ interface Making {
   /** The settings in the order in which they count; undefined where the text does not show them. */
   readonly settings: readonly (WrittenObject | undefined)[];
 }
-
-const EMPTY: WrittenObject = { properties: new Map(), open: false };
 
 type Creation = TSESTree.CallExpression | TSESTree.NewExpression;
 
@@ -209,7 +207,7 @@ function required(it: Interpreter, making: Making, begin: TSESTree.Node, config:
       else absent.push(name);
       last = String(value);
     }
-    if (typeof found !== 'object') continue;
+    if (typeof found !== 'object' || found.isConditional === true) continue;
     const given = it.origins.valueOf(found.value);
     if (given.kind === 'literal' && given.value !== value)
       report(it, making, begin, found.node, 'setting', { setting: name, value: String(value) });

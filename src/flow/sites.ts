@@ -61,7 +61,8 @@ export function siteAmong(
     if (!fn || !works.some((w) => contains(fn, w))) continue;
     return contains(fn, node) ? node : (frames[i + 1]?.call ?? node);
   }
-  return node;
+  // A call that does whatever it is told says nothing: the entry's own call does.
+  return it.works.get(transaction)?.has(node) === true ? (frames[2]?.call ?? node) : node;
 }
 
 export const contains = (outer: TSESTree.Node, inner: TSESTree.Node): boolean =>

@@ -130,6 +130,8 @@ export interface ErrorFact {
 export interface DebtFact {
   readonly is: 'debt';
   readonly at: TSESTree.Node;
+  /** The operation's own call, where the promise is that of a function around it. */
+  readonly of?: TSESTree.Node | undefined;
   readonly operation: Operation;
   readonly transaction: string;
 }

@@ -408,7 +408,7 @@ export function dropped(it: Interpreter, state: State, value: Value, node: TSEST
       node,
       undefined,
       { client: transaction?.client ?? 'kafkajs', operation: debt.operation, node: debt.at },
-      { detail: isContinued(owed) ? 'continued' : 'dropped' },
+      { detail: isContinued(owed) ? 'continued' : 'dropped', related: debt.of },
     );
   }
   if (!value.fulfilled) {

@@ -1,5 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { profiles } from '../clients/index.js';
+import { profiles, type ClientId } from '../clients/index.js';
 import { oncePer } from '../memo.js';
 import { someNode } from './bindings.js';
 import type { Origins } from './origins.js';
@@ -33,6 +33,16 @@ export const closesInTestHook = oncePer((origins: Origins): boolean => {
     (call) => HOOKS.has(calledName(call.callee) ?? '') && call.arguments.some(closes),
   );
 });
+
+/** The clients in whose place a test has put mocks of its own, of which the profiles say nothing: `jest.mock('kafkajs')`. */
+export const mockedClients = ({ index, lookup }: Origins): readonly ClientId[] =>
+  MOCKING.flatMap((name) => index.names.get(name) ?? []).flatMap(({ parent }) => {
+    const [module] = parent?.parent?.type === T.CallExpression ? parent.parent.arguments : [];
+    return (module?.type === T.Literal ? lookup(String(module.value))?.client : undefined) ?? [];
+  });
+
+/** The methods by which Jest and Vitest replace a module. */
+const MOCKING = ['mock', 'doMock', 'unstable_mockModule'];
 
 /** Whether a node stands in what a test expects to fail, and so does wrong on purpose: `assert.rejects(...)`, `expect(...).rejects`. */
 export function isExpectedToFail(node: TSESTree.Node): boolean {

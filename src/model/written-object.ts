@@ -15,6 +15,8 @@ import {
 export interface WrittenProperty {
   readonly node: TSESTree.Property | TSESTree.AssignmentExpression;
   readonly value: TSESTree.Node;
+  /** It is given on some ways only, and not there on the others. */
+  readonly isConditional?: boolean;
 }
 
 /** An object as the text of the file writes it down. */
@@ -56,11 +58,28 @@ export function writtenObject(
       const from = property?.value ?? heldBy(origins, node);
       return from && read(from);
     }
+    case T.ConditionalExpression:
+      return either(read(node.consequent), read(node.alternate));
+    case T.LogicalExpression:
+      return node.operator === '&&' ? either(read(node.right), EMPTY) : undefined;
     case T.CallExpression:
       return writtenByCall(origins, node, read);
     default:
       return undefined;
   }
+}
+
+/** An object that has nothing. */
+export const EMPTY: WrittenObject = { properties: new Map(), open: false };
+
+/** One of two objects; undefined where they give one property, since the text does not say which of them counts. */
+function either(a: WrittenObject | undefined, b: WrittenObject | undefined): WrittenObject | undefined {
+  if (!a || !b || a.open || b.open || [...a.properties.keys()].some((name) => b.properties.has(name)))
+    return undefined;
+  const properties = [...a.properties, ...b.properties].map(
+    ([name, property]) => [name, { ...property, isConditional: true }] as const,
+  );
+  return { properties: new Map(properties), open: false };
 }
 
 /** The name that `profiles[profile]` reads, where the key is a constant, or a parameter that gets only one. */
@@ -98,12 +117,15 @@ function filledBefore(
     const { parent } = identifier as TSESTree.Node;
     const change = parent?.type === T.MemberExpression ? parent.parent : parent;
     const statement = change?.parent;
-    if (!change || statement?.type !== T.ExpressionStatement || statement.parent !== block) return undefined;
+    if (!change || statement?.type !== T.ExpressionStatement) return undefined;
+    const guard = statement.parent.type === T.BlockStatement ? statement.parent.parent : statement.parent;
+    const isConditional = statement.parent !== block;
+    if (isConditional && (guard.type !== T.IfStatement || guard.parent !== block)) return undefined;
     // What runs in another function runs later.
     if (from.variableScope === reader && change.range[1] > name.range[0]) return undefined;
     const part = putInto(identifier, change, read);
     if (!part) return undefined;
-    parts.push(part);
+    parts.push(isConditional ? either(part, EMPTY) : part);
   }
   return joined(parts);
 }
@@ -132,10 +154,14 @@ function joined(parts: readonly (WrittenObject | undefined)[]): WrittenObject {
   let properties = new Map<string, WrittenProperty>();
   let open = false;
   for (const part of parts) {
-    if (!part || part.open) {
+    const isUnsure = [...(part?.properties ?? [])].some(
+      ([name, { isConditional }]) => isConditional === true && (open || properties.has(name)),
+    );
+    if (!part || part.open || isUnsure) {
       properties = new Map();
       open = true;
     }
+    if (isUnsure) continue;
     for (const [name, property] of part?.properties ?? []) properties.set(name, property);
   }
   return { properties, open };

@@ -3,6 +3,9 @@ import { commitBehindTry } from '../fixes/commit-behind-try.js';
 import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
 
+/** What a suggestion leaves to do with a client whose transaction stays open when a commit fails with an abortable error. */
+const ABORTABLE = ' An abortable error of the commit still asks for an abort: add a handler for that.';
+
 export const noAbortAfterCommit = createRule({
   name: 'no-abort-after-commit',
   meta: {
@@ -16,15 +19,15 @@ export const noAbortAfterCommit = createRule({
     schema: [],
     messages: {
       inDoubt:
-        '`commit` on line {{line}} can fail with {{errors}} when the transaction may have been committed, and then this aborts it. Commit again after a time-out, or close the producer; an abort is for errors from before the commit.',
+        '`commit` on line {{line}} can fail with {{errors}} when the transaction may have been committed, and then this aborts it. Abort only for errors from before the commit; after it, a time-out asks for another commit, and the rest for a closed producer.',
       ended:
-        '`commit` on line {{line}} can fail with {{errors}}, and then this aborts, although the commit has ended the transaction for {{client}}: the abort can only be rejected, which hides the error. Close the producer instead; an abort is for errors from before the commit.',
+        '`commit` on line {{line}} can fail with {{errors}}, and then this aborts, although the commit has ended the transaction for {{client}}: the abort can only be rejected, and unless it is guarded that hides the error. Abort only for errors from before the commit; after it, the producer has to be closed.',
       done: '`commit` on line {{line}} may have succeeded when control comes to this abort: there is nothing left to abort. Keep what can fail after the commit out of reach of the abort.',
-      moveCommit: 'Move the commit behind the try, where the abort is out of its reach.',
+      moveCommit: 'Move the commit behind the try, where the abort is out of its reach.{{advice}}',
       moveCommitAndThrow:
-        'Move the commit behind the try, where the abort is out of its reach, and throw `{{name}}` at the end of the catch.',
-      removeAbort: 'Remove the abort: there is nothing left that it could end.',
-      markBefore: 'Set `{{name}}` before the commit, so that only what fails earlier is aborted.',
+        'Move the commit behind the try, where the abort is out of its reach, and throw `{{name}}` at the end of the catch.{{advice}}',
+      removeAbort: 'Remove the abort: there is nothing left that it could end.{{advice}}',
+      markBefore: 'Set `{{name}}` before the commit, so that only what fails earlier is aborted.{{advice}}',
     },
   },
   kinds: ['abort-after-commit'],
@@ -37,5 +40,12 @@ export const noAbortAfterCommit = createRule({
           : 'inDoubt',
     data: wordsOf(finding),
   }),
-  candidates: commitBehindTry,
+  candidates(situation) {
+    const { client, detail } = situation.finding;
+    const advice = detail !== 'done' && profileOf(client).behaviour.abortsAfterFailedCommit ? ABORTABLE : '';
+    return commitBehindTry(situation).map((candidate) => ({
+      ...candidate,
+      data: { ...candidate.data, advice },
+    }));
+  },
 });

@@ -1,6 +1,7 @@
+import { profileOf } from '../clients/index.js';
 import { awaited } from '../fixes/awaited.js';
 import { createRule } from './create-rule.js';
-import { wordsOf } from './wording.js';
+import { wordsOf, callPhrase } from './wording.js';
 
 const MESSAGES: Readonly<Record<string, 'neverAwaited' | 'beforeEnd' | 'dropped'>> = {
   'never-awaited': 'neverAwaited',
@@ -22,6 +23,8 @@ export const noFloatingTransactionCall = createRule({
     messages: {
       neverAwaited:
         'Nobody waits for the promise of this `{{operation}}`, and when it fails nobody hears of it. Await it, or return it to somebody who does.',
+      notYetBegun:
+        'Nobody waits for the promise of this `begin`: it is not the transaction yet, and when it fails nobody hears of it. Await it, and go on with what it gives.',
       beforeEnd:
         'The promise of this `{{operation}}` is still pending when the transaction ends on line {{line}}, so that its failure is not heard in time. Await it before that.',
       dropped:
@@ -34,9 +37,14 @@ export const noFloatingTransactionCall = createRule({
     },
   },
   kinds: ['floating'],
-  message: (finding) => ({
-    messageId: MESSAGES[finding.detail] ?? 'neverAwaited',
-    data: wordsOf(finding),
-  }),
+  message(finding) {
+    const { client, operation, detail, related, call } = finding;
+    const givesHandle = operation === 'begin' && profileOf(client).behaviour.operationsOn === 'handle';
+    return {
+      messageId:
+        detail === 'never-awaited' && givesHandle ? 'notYetBegun' : (MESSAGES[detail] ?? 'neverAwaited'),
+      data: { ...wordsOf(finding), call: callPhrase(operation, related ?? call) },
+    };
+  },
   candidates: awaited,
 });

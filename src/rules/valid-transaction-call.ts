@@ -34,7 +34,7 @@ export const validTransactionCall = createRule({
       ignoredCallback:
         '{{client}} takes no function here and never calls it: `{{operation}}` returns a promise. Await it and go on after it.',
       noPromise:
-        'This call of {{client}} returns no promise: there is nothing to wait for, and its error goes to a callback. Pass one, or wrap the call in a promise.',
+        'This call of {{client}} has no callback, to which its error would go, and it returns no promise. Pass a callback, or wrap the call in a promise.',
       foreignMethod: '{{client}} has no `{{method}}` here. {{advice}}',
       arguments: '{{client}} understands the arguments of this call otherwise. {{advice}}',
       rename: 'Call `{{name}}`.',

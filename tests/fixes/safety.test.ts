@@ -410,3 +410,48 @@ describe('guarding an abort with an AggregateError', () => {
     unsafe: [[`if (error.type === 'INVALID_PRODUCER_EPOCH') await producer.disconnect();`]],
   });
 });
+
+describe('moving a commit behind its try, with a result that is returned after it', () => {
+  const program = (declaration: string, before = '', result = 'out'): string => `${KAFKAJS}
+    export async function within(work) {
+      const tx = await producer.transaction();
+      ${before}
+      try {
+        ${declaration}
+        await tx.commit();
+        return ${result};
+      } catch (e) {
+        await undo(tx);
+        throw e;
+      }
+    }`;
+
+  itFixesOnly('no-abort-after-commit', program, {
+    safe: [['const out = await work(tx);'], ['const out: number = await work(tx);']],
+    unsafe: [
+      ['const { out } = await work(tx);'],
+      ['const out = await work(tx), more = 1;'],
+      [`await work(tx); const out = 'done';`],
+      ['const out = await work(tx);', '', '() => out'],
+      ['const out = await work(tx);', 'const out = 1; console.info(out);'],
+      ['const name = await work(tx);', 'console.info(name);', 'name'],
+    ],
+  });
+
+  it('declares the result before the try, with its type', () => {
+    const [{ fix } = {}] = messagesOf(program('const out: number = await work(tx);'), 'program.ts');
+
+    expect(fix?.text.replaceAll(/\s+/g, ' ')).toContain(
+      'let out: number; try { out = await work(tx); } catch (e) { await undo(tx); throw e; } await tx.commit(); return out;',
+    );
+  });
+});
+
+it('takes an empty catch out of a try that has a finally', () => {
+  const [{ fix } = {}] = messagesOf(
+    `${KAFKAJS} export async function run(m) { try { await write(m); } catch {} finally { console.info(); } }`,
+    'program.ts',
+  );
+
+  expect(fix?.text).toContain('try { await write(m); } finally {');
+});

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { reported } from './reports.js';
+import { itLeavesAlone, itReports } from './variations.js';
 
 const rule = 'valid-transactional-producer';
 
@@ -412,7 +413,10 @@ ${statements}
   });
 
   it.each([
-    ['that are decided on', `${own}\nif (shard) options.transactionalId = randomUUID();`],
+    [
+      'that are decided on',
+      `${own}\noptions.transactionalId = randomUUID();\nif (shard) options.transactionalId = 't';`,
+    ],
     [
       'that are put right',
       "const options = { transactionalId: randomUUID() };\noptions.transactionalId = 't';\noptions.idempotent = true;\noptions.maxInFlightRequests = 1;",
@@ -425,4 +429,30 @@ ${statements}
   ])('are left alone: those %s', (_, statements) => {
     expect(reported(rule, made(statements))).toEqual([]);
   });
+});
+
+describe('settings that depend on a condition', () => {
+  const program = (settings: string, change = ''): string => `import { Kafka } from 'kafkajs';
+    export function begin(atomic) {
+      const settings = ${settings};
+      ${change}
+      return new Kafka({}).producer(settings).transaction();
+    }`;
+  const REST = 'idempotent: true, maxInFlightRequests: 1';
+
+  itReports('valid-transactional-producer', program, [
+    [`atomic ? { ${REST} } : {}`],
+    [`{ ${REST}, ...(atomic && { transactionalId: \`a-\${Date.now()}\` }) }`],
+    [`{ ${REST} }`, 'if (atomic) settings.transactionalId = `a-${Date.now()}`;'],
+  ]);
+  itLeavesAlone(program, [
+    [`atomic ? { ${REST}, transactionalId: 'a' } : {}`],
+    [`atomic ? { ${REST}, transactionalId: 'a' } : { idempotent: false }`],
+    [`{ transactionalId: 'a', idempotent: true, ...(!atomic && { maxInFlightRequests: 5 }) }`],
+    [
+      `{ transactionalId: 'a', idempotent: false, maxInFlightRequests: 1 }`,
+      'if (atomic) settings.idempotent = true;',
+    ],
+    ['{}', `if (atomic) { Object.assign(settings, { ${REST} }); settings.transactionalId = 'a'; }`],
+  ]);
 });

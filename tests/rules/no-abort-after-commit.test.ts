@@ -330,6 +330,9 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'moveCommit',
+              data: {
+                advice: ' An abortable error of the commit still asks for an abort: add a handler for that.',
+              },
               output: confluent(`
 export async function publish(messages) {
   await producer.transaction();

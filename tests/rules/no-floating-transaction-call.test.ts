@@ -282,7 +282,7 @@ export async function publish(batches) {
       errors: [
         {
           messageId: 'dropped',
-          data: { call: '`send` on line 4' },
+          data: { call: '`send` on line 5' },
           line: 4,
           column: 3,
           endLine: 6,
@@ -412,6 +412,16 @@ export class Orders {
           endColumn: 26,
         },
       ],
+    },
+    {
+      name: 'takes the promise of a begin for the transaction',
+      code: kafkajs(`
+export function open() {
+  const transaction = producer.transaction();
+  console.info('begun');
+}
+`),
+      errors: [{ messageId: 'notYetBegun', line: 3, column: 23, endLine: 3, endColumn: 45 }],
     },
   ],
 });

@@ -118,7 +118,7 @@ export async function commitOffsets(topics) {
             client: 'kafkajs',
             operation: 'sendOffsets',
             advice:
-              'The client has no `groupId` there, so that it gets undefined. It takes `{ consumerGroupId, topics: [{ topic, partitions: [{ partition, offset }] }] }`.',
+              'What `groupId` is read from has no such property, so that the call gets undefined. It takes `{ consumerGroupId, topics: [{ topic, partitions: [{ partition, offset }] }] }`.',
           },
         },
       ],
