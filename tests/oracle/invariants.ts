@@ -287,14 +287,20 @@ export function violationsOf(trace: Trace): Violation[] {
   const isNextItem = (deed: Deed): boolean =>
     deeds.some((other) => other.line === deed.line && isAfter(deed, other) && !sharesRecords(deed, other));
 
-  /** What is sent after a failed send in a transaction that is aborted, or in a batch that ends with a throw, changes nothing. */
-  const isInVain = (deed: Deed, cause: Deed): boolean =>
-    isSend(deed) &&
-    isSend(cause) &&
-    deed.transaction === cause.transaction &&
-    !deeds.some(({ operation, transaction }) => operation === 'commit' && transaction === deed.transaction) &&
-    (deeds.some(({ operation, transaction }) => operation === 'abort' && transaction === deed.transaction) ||
-      (trace.entries.some(({ outcome }) => outcome === 'threw') && isNextItem(deed)));
+  /** What is sent after a failed send in a transaction that is aborted or closed, or in a batch that ends with a throw, changes nothing. */
+  const isInVain = (deed: Deed, cause: Deed): boolean => {
+    if (!isSend(deed) || !isSend(cause) || deed.transaction !== cause.transaction) return false;
+    const ends = deeds.filter((one) =>
+      one.operation === 'close'
+        ? one.producer === deed.producer && isAfter(one, deed)
+        : isEnd(one) && one.transaction === deed.transaction,
+    );
+    if (ends[0]?.operation === 'close') return true;
+    return (
+      !ends.some(({ operation }) => operation === 'commit') &&
+      (ends.length > 0 || (trace.entries.some(({ outcome }) => outcome === 'threw') && isNextItem(deed)))
+    );
+  };
 
   const closed = new Set<number>();
   const turns = new Map<number, number>();

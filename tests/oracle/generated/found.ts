@@ -1605,4 +1605,16 @@ try {
     flags: ['b'],
     reported: ['left-open 1', 'left-open 3', 'swallowed 7'],
   },
+  {
+    fault: 'offsets that follow a failed send change nothing where the producer is closed before the commit',
+    body: `const tx = await producer.transaction();
+try {
+  await Promise.allSettled([${send('order.r1')}]);
+  await tx.sendOffsets({ consumerGroupId: 'group', topics: [] });
+} finally {
+  await producer.disconnect();
+}
+await tx.commit();`,
+    reported: [],
+  },
 ];
