@@ -236,7 +236,7 @@ const isBehindReuse = ({ error }: Violation, found: readonly Violation[]): boole
   found.some(
     ({ invariant, isLesser, deed, error: cause }) =>
       invariant === 'unusable-producer' &&
-      isLesser !== true &&
+      (isLesser !== true || deed?.line === error.line) &&
       deed !== undefined &&
       cause !== error &&
       deed.producer === error.producer &&
@@ -312,6 +312,11 @@ export function violationsOf(trace: Trace): Violation[] {
     return turn > MOST_TURNS;
   };
   for (const [at, deed] of deeds.entries()) {
+    // To close a producer does not mend one that a failed end has left stuck: that may be reported.
+    if (closed.has(deed.producer) && deed.operation === 'begin' && isRefused(deed))
+      for (const cause of disabling)
+        if (isEnd(cause) && cause.producer === deed.producer && isAfter(deed, cause))
+          breaks('unusable-producer', deed, cause, true);
     if (deed.isGiven || closed.has(deed.producer) || isLike(deed)) continue;
     if (deed.operation === 'close') closed.add(deed.producer);
     const before = deeds.slice(0, at);

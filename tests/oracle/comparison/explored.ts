@@ -373,6 +373,11 @@ function judgeCause(
     const deed = trace.deeds.findLast(({ fault }) => fault && earlier.at(-1) === fault);
     return deed ? { error: deed.error, deed } : trace.mishaps.findLast(({ at }) => at < failure.beganAt);
   };
+  // What is done on a producer that was closed is not compared.
+  const isBehindClose = failed.deeds.some(
+    ({ operation, producer, beganAt }) =>
+      operation === 'close' && producer === failure.producer && beganAt < failure.beganAt,
+  );
   const was = causeIn(before);
   const is = causeIn(failed);
   if (
@@ -388,7 +393,7 @@ function judgeCause(
         invariant: 'cause-lost',
         deed: failure,
         error: is.deed,
-        isLesser: closes(failed) && !isHeardOf(before, was.error),
+        isLesser: isBehindClose || (closes(failed) && !isHeardOf(before, was.error)),
       },
       earlier.length > 0 || closes(failed),
     );

@@ -1617,4 +1617,51 @@ try {
 await tx.commit();`,
     reported: [],
   },
+  {
+    fault: 'an abort behind a close is not compared, where the error is thrown on both ways',
+    body: `const tx = await producer.transaction();
+try {
+  await ${send('order.r1')};
+} catch (e) {
+  await producer.disconnect();
+  await tx.abort();
+  throw e;
+}
+await tx.commit();`,
+    reported: [],
+  },
+  {
+    fault: 'a producer that a failed abort has left stuck is so after it was closed',
+    body: `let tx = await producer.transaction();
+await ${send('order.r1')};
+try {
+  await tx.abort();
+} catch (e) {
+  await producer.disconnect();
+}
+tx = await producer.transaction();
+await tx.commit();`,
+    reported: ['left-open 1', 'defunct-reuse 8'],
+  },
+  {
+    fault: "what an item's handler sends on an unusable producer fails in any case",
+    body: `const tx = await producer.transaction();
+try {
+  await Promise.all(items.map(async (item) => {
+    try {
+      await ${send('item.r1')};
+    } catch (e) {
+      if (e.type === 'INVALID_PRODUCER_EPOCH') await ${send('item.r1')};
+      throw e;
+    }
+  }));
+} catch (e) {
+  await ${send('order.r2')};
+  throw e;
+}
+await tx.commit();`,
+    tests: ["e.type === 'INVALID_PRODUCER_EPOCH'"],
+    hasItems: true,
+    reported: ['left-open 1', 'defunct-reuse 7', 'defunct-reuse 12'],
+  },
 ];
