@@ -324,7 +324,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'moveCommitAndThrow',
-              data: { name: 'error' },
+              data: { name: 'error', advice: '' },
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -551,7 +551,7 @@ export async function publish(messages, done) {
           suggestions: [
             {
               messageId: 'markBefore',
-              data: { name: 'committed' },
+              data: { name: 'committed', advice: '' },
               output: kafkajs(`
 export async function publish(messages, done) {
   const transaction = await producer.transaction();
