@@ -1,6 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { isMutator } from '../model/bindings.js';
 import { itemAt, under } from '../model/factories.js';
-import { memberName, unwrapped } from '../model/syntax.js';
+import { memberName, unwrapped, enclosingFunction, isSamePlace, type CallNode } from '../model/syntax.js';
 import {
   absent,
   type ListValue,
@@ -236,7 +237,7 @@ export function callList(
                 entries: own.entries === true,
                 ...(own.home !== undefined && { home: own.home }),
               },
-              first,
+              added[0]?.kind === 'literal' && isChangedElsewhere(it, node) ? undefined : first,
               added[0],
             ),
             added,
@@ -432,6 +433,16 @@ function withLast(map: ListValue, key: Value | undefined, value: Value | undefin
   const { key: all } = list(map.items, map.many);
   return { ...map, last: { key: textOf(key), value }, key: `${all}${textOf(key)}=${value?.key ?? ''}` };
 }
+
+/** Whether another function changes the collection on which a method is called, as it may while this one waits. */
+const isChangedElsewhere = ({ origins }: Interpreter, { callee }: CallNode): boolean =>
+  callee.type === T.MemberExpression &&
+  origins.index.members.some(
+    (other) =>
+      isMutator(memberName(other) ?? '') &&
+      isSamePlace(other.object, callee.object) &&
+      enclosingFunction(other) !== enclosingFunction(callee),
+  );
 
 const lastUnder = ({ last }: ListValue, key: Value | undefined): ListValue['last'] =>
   key && last?.key === textOf(key) ? last : undefined;

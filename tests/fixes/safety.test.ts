@@ -455,3 +455,13 @@ it('takes an empty catch out of a try that has a finally', () => {
 
   expect(fix?.text).toContain('try { await write(m); } finally {');
 });
+
+it('does not convert an offset that is a BigInt already', () => {
+  const topics = `[{ topic: 't', partitions: [{ partition: 0, offset: String(BigInt(message.offset)) }] }]`;
+  const [{ fix } = {}] = messagesOf(
+    `${KAFKAJS} ${inTransaction(`await tx.sendOffsets({ consumerGroupId: 'g', topics: ${topics} });`, "{ message }: import('kafkajs').EachMessagePayload")}`,
+    'program.ts',
+  );
+
+  expect(fix?.text).toContain('offset: String(BigInt(message.offset) + 1n)');
+});

@@ -96,3 +96,23 @@ describe('a mark that a Map, a list or an AbortController keeps', () => {
     MARKS.map(([begun, , isOpen]) => [begun, '', isOpen]),
   );
 });
+
+describe('a Map in which another function may change the mark meanwhile', () => {
+  itReports(
+    'no-abort-after-commit',
+    (isOver, change) => `${KAFKAJS}
+      const jobs = new Map();
+      export function cancel(id) { ${change} }
+      export async function run(id, m) {
+        jobs.set(id, 'running');
+        await library.idle();
+        if (!(${isOver})) return;
+        const tx = await producer.transaction();
+        try { await tx.send(m); await tx.commit(); } catch (error) { await undo(tx); throw error; }
+      }`,
+    [
+      ['!jobs.has(id)', 'jobs.delete(id);'],
+      ['!jobs.get(id)', 'jobs.clear();'],
+    ],
+  );
+});

@@ -1,4 +1,5 @@
-import { describe } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { lint } from '../lint.js';
 import { KAFKAJS, itLeavesAlone, itReports } from './variations.js';
 
 describe('a method of a transaction that the program replaces', () => {
@@ -76,4 +77,22 @@ describe("node-rdkafka's methods, promisified by their names", () => {
       ways.map((way) => ['inside', ...way]),
     );
   }
+});
+
+it('points at the call that begins, not into a helper that does every operation', () => {
+  const reports = lint(
+    `import { Producer } from 'node-rdkafka';
+    const producer = new Producer({ 'transactional.id': 'a' });
+    const call = (fn) => new Promise((ok, no) => fn.call(producer, (e) => (e ? no(e) : ok())));
+    const facade = { begin: () => call(producer.beginTransaction), commit: () => call(producer.commitTransaction) };
+    const send = (value) => producer.produce('t', null, value);
+    export async function run(value) {
+      await facade.begin();
+      send(value);
+      await facade.commit();
+    }`,
+    'program.ts',
+  );
+
+  expect(reports.map(({ rule, line }) => [rule, line])).toEqual([['require-transaction-end', 7]]);
 });
