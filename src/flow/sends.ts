@@ -83,20 +83,8 @@ export function send(it: Interpreter, state: State, deed: Deed, result: Value): 
     going = going.withoutFact('doubt', id);
   }
   if (fact && fact.state !== 'ended') {
-    // An operation of the transaction on a producer that an error made unusable.
     const producer = going.fact('producer', deed.producer);
-    const rows = defunctRows(it, going, producer);
-    if (
-      producer?.error !== undefined &&
-      rows &&
-      // Whoever goes on with a batch and gathers what fails loses nothing: how the transaction ends is what counts.
-      !(it.sourceOf(producer.error)?.transaction === deed.transaction && producer.past) &&
-      !resent.has(producer.error)
-    ) {
-      report(it, going, 'defunct-reuse', deed.node, producer.error, deed, {
-        rows,
-        related: it.sourceOf(producer.error)?.node,
-      });
+    if (producer?.error !== undefined && !resent.has(producer.error) && reportedReuse(it, going, deed)) {
       const rest = producer.stuck ? undefined : without(it, going, producer.error, ['recoverable']);
       if (!rest) return refused(it, going, deed, fact) ?? [];
       going = rest;
@@ -135,6 +123,18 @@ export function send(it: Interpreter, state: State, deed: Deed, result: Value): 
     return failedProducer(it, next, deed, error, deed.varies);
   });
   return [{ state: ok, ok: true, value: result }, ...failed];
+}
+
+/** Reports an operation of a transaction on a producer that an error has made unusable, and says whether it is one. */
+function reportedReuse(it: Interpreter, state: State, deed: Deed): boolean {
+  const producer = state.fact('producer', deed.producer);
+  const rows = defunctRows(it, state, producer);
+  if (producer?.error === undefined || !rows) return false;
+  const source = it.sourceOf(producer.error);
+  // Whoever goes on with a batch and gathers what fails loses nothing: how the transaction ends is what counts.
+  if (source?.transaction === deed.transaction && producer.past) return false;
+  report(it, state, 'defunct-reuse', deed.node, producer.error, deed, { rows, related: source?.node });
+  return true;
 }
 
 function unjudged(state: State, error: string): State {
@@ -310,6 +310,7 @@ export function sendOffsets(it: Interpreter, before: State, deed: Deed, result: 
   const fact = transactionOf(state, deed);
   const refusal = refused(it, state, deed, fact);
   if (refusal) return refusal;
+  if (fact && fact.state !== 'ended') reportedReuse(it, state, deed);
   const ok = withTransaction(state.withoutFact('error', errorIdOf(it, deed)), deed, fact, {
     used: true,
     failed: fact?.failed.filter((f) => !(f.offsets && (f.at === deed.node || f.text === deed.text))) ?? [],

@@ -287,7 +287,7 @@ export function violationsOf(trace: Trace): Violation[] {
   const isNextItem = (deed: Deed): boolean =>
     deeds.some((other) => other.line === deed.line && isAfter(deed, other) && !sharesRecords(deed, other));
 
-  /** What is sent after a failed send in a transaction that is aborted or closed, or in a batch that ends with a throw, changes nothing. */
+  /** What is sent after a failed send in a transaction that is aborted, or in a batch that ends with a throw or a close, changes nothing. */
   const isInVain = (deed: Deed, cause: Deed): boolean => {
     if (!isSend(deed) || !isSend(cause) || deed.transaction !== cause.transaction) return false;
     const ends = deeds.filter((one) =>
@@ -295,7 +295,8 @@ export function violationsOf(trace: Trace): Violation[] {
         ? one.producer === deed.producer && isAfter(one, deed)
         : isEnd(one) && one.transaction === deed.transaction,
     );
-    if (ends[0]?.operation === 'close') return true;
+    if (ends[0]?.operation === 'close')
+      return deeds.some((other) => other.line === cause.line && isNextItem(other));
     return (
       !ends.some(({ operation }) => operation === 'commit') &&
       (ends.length > 0 || (trace.entries.some(({ outcome }) => outcome === 'threw') && isNextItem(deed)))

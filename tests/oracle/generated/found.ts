@@ -1606,7 +1606,7 @@ try {
     reported: ['left-open 1', 'left-open 3', 'swallowed 7'],
   },
   {
-    fault: 'offsets that follow a failed send change nothing where the producer is closed before the commit',
+    fault: 'offsets that follow a failed send are sent on a producer that may be unusable',
     body: `const tx = await producer.transaction();
 try {
   await Promise.allSettled([${send('order.r1')}]);
@@ -1615,6 +1615,19 @@ try {
   await producer.disconnect();
 }
 await tx.commit();`,
+    reported: ['defunct-reuse 4'],
+  },
+  {
+    fault: 'a batch that goes on after a failed send loses nothing where its producer is closed before the commit',
+    body: `const tx = await producer.transaction();
+try {
+  for (const item of items) await ${send('item.r1')}.catch(() => undefined);
+  await ${send('order.r2')};
+} finally {
+  await producer.disconnect();
+}
+await tx.commit();`,
+    hasItems: true,
     reported: [],
   },
   {
