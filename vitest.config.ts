@@ -16,6 +16,8 @@ export default defineConfig({
       '--import=@oxc-node/core/register',
       // Runs and analyses leave much short-lived garbage: with Node's own young generation they take a quarter longer.
       '--max-semi-space-size=64',
+      // The optimising compiler has no core of its own, and little code is hot for long: with inlining they take a quarter longer.
+      '--no-turbo-inlining',
     ],
   },
 });

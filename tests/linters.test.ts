@@ -62,7 +62,7 @@ async function oxlint(folder: string, args: readonly string[]): Promise<string> 
     const bin = path.join(path.dirname(require.resolve('oxlint/package.json')), 'bin/oxlint');
     const { stdout } = await promisify(execFile)(
       process.execPath,
-      [bin, '--config', config, '--no-ignore', ...args],
+      ['--no-turbo-inlining', bin, '--config', config, '--no-ignore', ...args],
       { cwd: folder, maxBuffer: 1 << 26 },
     ).catch((error: unknown) => error as { stdout: string });
     return stdout;

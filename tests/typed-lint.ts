@@ -43,7 +43,7 @@ export function lintTyped(
 }
 
 /** Lints the labelled programs of a folder with all rules and type information. */
-export function lintProgramsTyped(folder: string): Promise<TypedReport[]> {
+export function lintProgramsTyped(folder: 'correct' | 'lookalikes'): Promise<TypedReport[]> {
   const cwd = resolve(import.meta.dirname, 'programs', folder);
   const project = resolve(import.meta.dirname, 'fixtures', 'programs.tsconfig.json');
   return reportsOf(cwd, ['.'], { project }, [

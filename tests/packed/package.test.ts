@@ -81,7 +81,7 @@ describe('the types', () => {
   it.each(VERSIONS)(
     'are right for TypeScript %s, in modules and in CommonJS',
     async (version) => {
-      const tsc = `node node_modules/typescript-${version}/bin/tsc`;
+      const tsc = `node --no-turbo-inlining node_modules/typescript-${version}/bin/tsc`;
 
       expect(await succeeds(`${tsc} --version`, project.folder)).toContain(` ${version}.`);
       const libraries = version === VERSIONS[0] ? '--skipLibCheck false' : '';
