@@ -206,8 +206,13 @@ export const MUTANTS = [
     ],
     [
       'a send cannot fail',
-      'return failedProducer(it, next, deed, error, deed.varies);\n  });\n  return [{ state: ok, ok: true, value: result }, ...failed];\n}\n\nfunction unjudged',
-      'return failedProducer(it, next, deed, error, deed.varies);\n  });\n  return [{ state: ok, ok: true, value: result }, ...failed.slice(9)];\n}\n\nfunction unjudged',
+      'return failedProducer(it, next, deed, error, deed.varies);\n  });\n  return [{ state: ok, ok: true, value: result }, ...failed];\n}\n\n/** Reports an operation',
+      'return failedProducer(it, next, deed, error, deed.varies);\n  });\n  return [{ state: ok, ok: true, value: result }, ...failed.slice(9)];\n}\n\n/** Reports an operation',
+    ],
+    [
+      'offsets can be sent on an unusable producer',
+      "if (fact && fact.state !== 'ended') reportedReuse(it, state, deed);",
+      '',
     ],
     [
       'a failed send leaves the transaction open',
@@ -481,8 +486,13 @@ export const MUTANTS = [
   ...inFile('flow/list-calls.ts', [
     [
       'each turn takes the same record out of a list',
-      'const known = drains ? items.map((item) => takenOut(it, item)) : items;',
+      'const known = drains ? items.map((item) => takenOut(it, takenBy(it, item, node))) : items;',
       'const known = items;',
+    ],
+    [
+      'each call takes the same producer out of a pool',
+      'takenOut(it, takenBy(it, something, node))',
+      'takenOut(it, something)',
     ],
     [
       'a list is never empty',

@@ -1,6 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { isMutator } from '../model/bindings.js';
 import { itemAt, under } from '../model/factories.js';
+import { isProducer } from '../model/indirect.js';
 import { memberName, unwrapped, enclosingFunction, isSamePlace, type CallNode } from '../model/syntax.js';
 import {
   absent,
@@ -82,6 +83,12 @@ function takenOut(it: Interpreter, item: Value): Value {
       return changingWith(item, turns);
   }
 }
+
+/** A producer that is taken out of a pool: another one than those that other calls take. Anything else as it is. */
+const takenBy = (it: Interpreter, item: Value, call: TSESTree.Node): Value =>
+  isProducer(item)
+    ? under(item, `taken ${[...it.callers, call].map((node) => it.idOf(node)).join('.')}`)
+    : item;
 
 /** A list of which items are taken out. */
 const drainedOf = (own: ListValue, turns: readonly string[]): ListValue => ({
@@ -271,7 +278,7 @@ export function callList(
         if (!takes) return [valued(after, something)];
         const left =
           own.drained === true ? after : mutated(it, own, after, node, drainedOf(own, it.turns), []);
-        return [valued(left, takenOut(it, something))];
+        return [valued(left, takenOut(it, takenBy(it, something, node)))];
       }
       // Nothing was put into a Map that was just made.
       if (own.items.length === 0 && name === 'get') return [valued(after, absent('alone'))];
@@ -285,7 +292,7 @@ export function callList(
         ];
       // Each turn of a loop takes another one out.
       const drains = own.many && takes;
-      const known = drains ? items.map((item) => takenOut(it, item)) : items;
+      const known = drains ? items.map((item) => takenOut(it, takenBy(it, item, node))) : items;
       const rest =
         drains && own.drained !== true ? mutated(it, own, after, node, drainedOf(own, it.turns), []) : after;
       return merged([

@@ -357,8 +357,8 @@ function errorMember(it: Interpreter, state: State, owner: ErrorValue, name: str
     case 'constructor':
       return [valued(state, native(`error.${name}`, [owner]))];
     default:
-      // What the program has put on errors, it judges them by.
-      if (it.origins.isPutOnErrors(name) && !hasField(source.table, name))
+      // What the program has put on errors, or keeps there under a symbol, it judges them by.
+      if ((name.startsWith('#') || it.origins.isPutOnErrors(name)) && !hasField(source.table, name))
         return [valued(state, unknown(`${owner.key}.${name}`, [], holds, [owner.error]))];
       if (hasField(source.table, name)) return [valued(state, errorField(owner.error, owner.layer, name))];
       return openField(state, source, owner, name);

@@ -1,5 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { methodsOf } from '../model/api.js';
+import { objectOfPairs } from '../model/factories.js';
 import { hasProducer } from '../model/indirect.js';
 import { builtBy, isBuilder } from '../model/libraries.js';
 import { isPure, isRandom, keepsArguments } from '../model/natives.js';
@@ -18,7 +19,6 @@ import {
   literal,
   native,
   object,
-  objectOfPairs,
   partsOfObject,
   promise,
   textOf,

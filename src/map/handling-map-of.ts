@@ -4,7 +4,7 @@ import type { Analysis } from '../flow/analysis.js';
 import type { Report, Scope, SeenCourse, StepKind } from '../flow/courses.js';
 import { categoryOfVariant, maskOf, type ErrorSource, type VariantTable } from '../flow/errors.js';
 import { speakerOf, type Finding, type FindingKind } from '../flow/finding.js';
-import { enclosingClass, enclosingFunction, isFunction, memberName, staticName } from '../model/syntax.js';
+import { enclosingClass, enclosingFunction, isFunction, staticName } from '../model/syntax.js';
 import { rules, type RuleName } from '../rules/index.js';
 import { CATEGORIES, OPERATIONS, type Category, type RowId } from '../taxonomy/index.js';
 import type {
@@ -363,21 +363,25 @@ function nameOf(fn: TSESTree.Node | undefined): string | undefined {
   switch (parent.type) {
     case T.MethodDefinition:
     case T.PropertyDefinition: {
-      const name = staticName(parent.key, parent.computed) ?? '(computed)';
+      const name = keyName(parent.key, parent.computed) ?? '(computed)';
       const cls = enclosingClass(parent)?.id?.name;
       return cls === undefined ? name : `${cls}.${name}`;
     }
     case T.Property:
-      return staticName(parent.key, parent.computed) ?? nameOf(enclosingFunction(fn));
+      return keyName(parent.key, parent.computed) ?? nameOf(enclosingFunction(fn));
     case T.VariableDeclarator:
       return parent.id.type === T.Identifier ? parent.id.name : undefined;
     case T.AssignmentExpression:
       return parent.left.type === T.Identifier
         ? parent.left.name
         : parent.left.type === T.MemberExpression
-          ? memberName(parent.left)
+          ? keyName(parent.left.property, parent.left.computed)
           : undefined;
     default:
       return nameOf(enclosingFunction(fn));
   }
 }
+
+/** What a reader calls a key: one that is a symbol as it is written. */
+const keyName = (key: TSESTree.Node, computed: boolean): string | undefined =>
+  staticName(key, computed)?.replace(/^#(.*)/, computed ? '[$1]' : '$&');

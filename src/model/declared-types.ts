@@ -188,12 +188,10 @@ export class DeclaredTypes {
         const owner = next(type.object);
         return owner && this.origins.memberOf(owner, type.key);
       }
-      case 'typeof': {
-        const value = type.at ? this.origins.valueOf(type.at) : undefined;
-        return type.path
-          .slice(1)
-          .reduce<Value | undefined>((at, name) => at && this.origins.memberOf(at, name), value);
-      }
+      case 'typeof':
+        return this.#memberAt(type.at && this.origins.valueOf(type.at), type.path.slice(1));
+      case 'module':
+        return this.#memberAt(this.origins.required(type.module), type.path);
       case 'object':
         return this.#objectType(type.fields, id, depth);
       case 'function': {
@@ -209,6 +207,10 @@ export class DeclaredTypes {
       default:
         return undefined;
     }
+  }
+
+  #memberAt(owner: Value | undefined, path: readonly string[]): Value | undefined {
+    return path.reduce((at, name) => at && this.origins.memberOf(at, name), owner);
   }
 
   #objectType(

@@ -26,6 +26,8 @@ import {
   variesOf,
   type ListValue,
   textOf,
+  object,
+  type ObjectValue,
 } from './value.js';
 
 /*
@@ -61,10 +63,25 @@ export const underValue = (value: Value, key: Value): Value =>
 /** What a list has at a position; undefined where nothing is known to be there. Producers that one place has made differ by theirs. */
 export function itemAt({ items, many }: ListValue, position: number): Value | undefined {
   const item = items[many ? 0 : position];
-  const isOneOfMany =
-    item && isProducer(item) && (many || items.filter(({ key }) => key === item.key).length > 1);
-  return isOneOfMany ? under(item, String(position)) : item;
+  return item && (many || isOneOfMany(item, items)) ? under(item, String(position)) : item;
 }
+
+/** What `Object.fromEntries` makes of a list; undefined where not all names are known. Producers that one place has made differ by theirs. */
+export function objectOfPairs({ items, many, entries, key }: ListValue): ObjectValue | undefined {
+  if (many || entries === true || items.length === 0) return undefined;
+  const fields = new Map<string, Value>();
+  for (const pair of items) {
+    const [name, value] = pair.kind === 'list' && !pair.many ? pair.items : [];
+    if (name?.kind !== 'literal' || !value) return undefined;
+    fields.set(String(name.value), value);
+  }
+  const all = [...fields.values()];
+  for (const [name, value] of fields) if (isOneOfMany(value, all)) fields.set(name, under(value, name));
+  return object(key, fields, true);
+}
+
+const isOneOfMany = (value: Value, among: readonly Value[]): boolean =>
+  isProducer(value) && among.filter(({ key }) => key === value.key).length > 1;
 
 /**
  * The producer that a look-up gives for a key, `producers.get('audit')` or `producerFor(tenant)`, as another one than those that

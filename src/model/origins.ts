@@ -110,6 +110,7 @@ export class Origins {
     for (const { parent } of this.index.names.get('prototype') ?? [])
       if (parent) this.#surveyPrototype(parent);
     for (const assignment of this.index.assignments) this.#surveyAssignment(assignment);
+    for (const name of this.index.names.get('assign') ?? []) this.#surveyAssign(name);
     for (const node of this.index.modules) {
       switch (node.type) {
         case T.ExportNamedDeclaration:
@@ -139,16 +140,27 @@ export class Origins {
       return;
     }
     if (left.object.type === T.ThisExpression) {
-      const owner = this.constructorAround(node);
-      if (!owner) return;
-      let fields = this.#assignedFields.get(owner);
-      if (!fields) this.#assignedFields.set(owner, (fields = new Map<string, TSESTree.Expression[]>()));
-      const list = fields.get(name);
-      if (list) list.push(right);
-      else fields.set(name, [right]);
+      this.#noteField(node, name, right);
     } else if (this.#isModuleExports(left)) {
       this.#exportValue(right);
     }
+  }
+
+  /** Notes what `Object.assign(this, {...})` gives to fields. */
+  #surveyAssign({ parent: callee }: TSESTree.Node): void {
+    const [target] = callee?.parent?.type === T.CallExpression ? callee.parent.arguments : [];
+    if (target?.type !== T.ThisExpression) return;
+    for (const [name, value] of givenTo(target)) this.#noteField(target, name, value as TSESTree.Expression);
+  }
+
+  #noteField(at: TSESTree.Node, name: string, value: TSESTree.Expression): void {
+    const owner = this.constructorAround(at);
+    if (!owner) return;
+    let fields = this.#assignedFields.get(owner);
+    if (!fields) this.#assignedFields.set(owner, (fields = new Map<string, TSESTree.Expression[]>()));
+    const list = fields.get(name);
+    if (list) list.push(value);
+    else fields.set(name, [value]);
   }
 
   #surveyExport({ specifiers, declaration }: TSESTree.ExportNamedDeclaration): void {

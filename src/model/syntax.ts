@@ -1,4 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { oncePer } from '../memo.js';
 
 export type FunctionNode =
   TSESTree.FunctionDeclaration | TSESTree.FunctionExpression | TSESTree.ArrowFunctionExpression;
@@ -79,6 +80,8 @@ export function staticName(key: TSESTree.Node, computed: boolean): string | unde
   }
   if (key.type === T.TemplateLiteral && key.expressions.length === 0)
     return key.quasis[0]?.value.cooked ?? undefined;
+  // A symbol of the file's own is as good as a private name.
+  if (key.type === T.Identifier) return symbolsAround(key).has(key.name) ? `#${key.name}` : undefined;
   // A symbol of the language's own, as the specification writes it.
   if (computed && key.type === T.MemberExpression && key.object.type === T.Identifier && !key.computed)
     return key.object.name === 'Symbol' && key.property.type === T.Identifier
@@ -86,6 +89,30 @@ export function staticName(key: TSESTree.Node, computed: boolean): string | unde
       : undefined;
   return undefined;
 }
+
+function symbolsAround(node: TSESTree.Node): ReadonlySet<string> {
+  let root = node;
+  while (root.parent) root = root.parent;
+  return symbolsOf(root);
+}
+
+/** The constants of a file's top level that are symbols: `const kProducer = Symbol('producer')`. */
+const symbolsOf = oncePer((root: TSESTree.Node): ReadonlySet<string> => {
+  const names = new Set<string>();
+  for (const statement of root.type === T.Program ? root.body : []) {
+    const declaration = statement.type === T.ExportNamedDeclaration ? statement.declaration : statement;
+    if (declaration?.type !== T.VariableDeclaration || declaration.kind !== 'const') continue;
+    for (const { id, init } of declaration.declarations)
+      if (id.type === T.Identifier && init?.type === T.CallExpression && isSymbolMaker(init.callee))
+        names.add(id.name);
+  }
+  return names;
+});
+
+const isSymbolMaker = (callee: TSESTree.Node): boolean =>
+  callee.type === T.MemberExpression
+    ? isSymbolMaker(callee.object)
+    : callee.type === T.Identifier && callee.name === 'Symbol';
 
 /** Whether a function has code: a parser that puts up with `function f();` gives one without. */
 export const hasBody = (fn: FunctionNode): boolean => (fn as { body?: unknown }).body instanceof Object;

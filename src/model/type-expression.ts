@@ -9,6 +9,8 @@ export type TypeExpression =
       readonly at: TSESTree.Node | undefined;
     }
   | { readonly is: 'import'; readonly module: string; readonly path: readonly string[] }
+  /** `typeof import('kafkajs')`, or a value in it. */
+  | { readonly is: 'module'; readonly module: string; readonly path: readonly string[] }
   | { readonly is: 'union'; readonly parts: readonly TypeExpression[] }
   | { readonly is: 'list'; readonly item: TypeExpression }
   | { readonly is: 'tuple'; readonly items: readonly TypeExpression[] }
@@ -49,6 +51,10 @@ const recordOf = (item: TypeExpression): TypeExpression => ({
   at: undefined,
 });
 
+/** What `typeof` makes of an `import(...)`. */
+const asValue = (type: TypeExpression): TypeExpression =>
+  type.is === 'import' ? { ...type, is: 'module' } : other;
+
 /** Reads a type annotation of the syntax tree. */
 export function typeExpressionOf(node: TSESTree.TypeNode | undefined): TypeExpression {
   if (!node) return other;
@@ -88,7 +94,8 @@ export function typeExpressionOf(node: TSESTree.TypeNode | undefined): TypeExpre
         : other;
     }
     case T.TSTypeQuery: {
-      if (node.exprName.type === T.TSImportType || node.exprName.type === T.ThisExpression) return other;
+      if (node.exprName.type === T.TSImportType) return asValue(typeExpressionOf(node.exprName));
+      if (node.exprName.type === T.ThisExpression) return other;
       const path = pathOf(node.exprName);
       return path ? { is: 'typeof', path, at: rootOf(node.exprName) } : other;
     }
@@ -190,7 +197,7 @@ export function parseTypeText(text: string): TypeExpression {
     }
     if (token === 'typeof') {
       at++;
-      return { is: 'typeof', path: path(), at: undefined };
+      return peek() === 'import' ? asValue(primary()) : { is: 'typeof', path: path(), at: undefined };
     }
     if (token === 'null' || token === 'undefined' || token === 'void') {
       at++;

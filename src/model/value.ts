@@ -431,17 +431,6 @@ export function partsOfObject(name: string, of: Value): ListValue | undefined {
         : undefined;
   }
 }
-/** What `Object.fromEntries` makes of a list; undefined where not all names are known. */
-export function objectOfPairs({ items, many, entries, key }: ListValue): ObjectValue | undefined {
-  if (many || entries === true || items.length === 0) return undefined;
-  const fields = new Map<string, Value>();
-  for (const pair of items) {
-    const [name, value] = pair.kind === 'list' && !pair.many ? pair.items : [];
-    if (name?.kind !== 'literal' || !value) return undefined;
-    fields.set(String(name.value), value);
-  }
-  return object(key, fields, true);
-}
 /** The Map that is made of a list of pairs: its values, since no two of its keys are told apart. */
 export const mapOf = (pairs: ListValue): ListValue => {
   const values = pairs.items.map((pair) => (pair.kind === 'list' && !pair.many ? pair.items[1] : undefined));

@@ -22,7 +22,6 @@ export const EXCEPTIONS: Readonly<Record<string, string>> = {
   'tests/programs/edge-cases/listeners-get-the-error.ts': WHY.noneWaits,
   'tests/programs/textbook/webhook-outbox.js':
     'Who calls the method in the file closes the producer when it fails. A run calls it by itself, too, as nobody in view does.',
-  'tests/programs/client-facts/garden-hoses.ts': 'A field whose name is a symbol is not followed.',
   'tests/programs/edge-cases/event-listeners.ts':
     'A timer goes on with the producer that an event has found unusable. Each is a call from outside, and the analysis carries no state from one to the other.',
   'tests/programs/edge-cases/inline-json-stringify-os-loadavg.ts':
