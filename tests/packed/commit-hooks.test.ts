@@ -102,6 +102,9 @@ describe.skipIf(!hasPreCommit)('the pre-commit framework', () => {
       `mkdir ${repository} && git ls-files -z --cached --others --exclude-standard | xargs -0 cp --parents -t ${repository}`,
       root,
     );
+    // pre-commit would install the development dependencies as `npm ci` has done already; the hooks need none of them.
+    if (process.env['PROVE'] !== 'all')
+      await succeeds('npm pkg delete devDependencies && rm -r package-lock.json tests', repository);
     await succeeds(
       `git init -q && ${IDENTITY} && git add -A && git commit -qm all && git tag v0.1.0`,
       repository,

@@ -33,8 +33,9 @@ describe('a program that is fixed', () => {
   it.each(fixed)(
     'breaks nothing that it did not break before, and does what is still reported: $name',
     async ({ filename, text, output }) => {
-      const before = await agreementOf(filename, text);
       const after = await agreementOf(filename, output);
+      // Where nothing is broken now, what was before does not matter.
+      const before = after.broken.size > 0 ? await agreementOf(filename, text) : after;
       expect([...after.broken].filter((broken) => !before.broken.has(broken))).toEqual([]);
       expect(differencesIn(after)).toEqual([]);
     },

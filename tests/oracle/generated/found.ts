@@ -1618,7 +1618,8 @@ await tx.commit();`,
     reported: ['defunct-reuse 4'],
   },
   {
-    fault: 'a batch that goes on after a failed send loses nothing where its producer is closed before the commit',
+    fault:
+      'a batch that goes on after a failed send loses nothing where its producer is closed before the commit',
     body: `const tx = await producer.transaction();
 try {
   for (const item of items) await ${send('item.r1')}.catch(() => undefined);
