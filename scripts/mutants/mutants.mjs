@@ -410,6 +410,14 @@ export const MUTANTS = [
   ...inFile('flow/item-loops.ts', [
     ['every loop is about its items', 'return arrives ||', 'return true || arrives ||'],
   ]),
+  ...inFile('flow/handovers.ts', [
+    [
+      'what its own entry commits on some way may be left to a later one',
+      '!this.#own.has(fact.begun) && ',
+      '',
+    ],
+    ['what has failed may be left to a later commit', '!sound || !this.#left.has(site)', 'sound'],
+  ]),
   ...inFile('flow/list-calls.ts', [
     ['nobody knows what a field has got', 'if (value.plain) it.seen.put(home, value);', ';'],
   ]),

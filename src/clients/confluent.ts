@@ -1,6 +1,6 @@
 import { onceByKey } from '../memo.js';
 import type { Operation } from '../taxonomy/index.js';
-import { TOPIC_OFFSETS } from './argument-shapes.js';
+import { TOPIC_OFFSETS, objectOf } from './argument-shapes.js';
 import { LIBRDKAFKA_CODES } from './codes/librdkafka.js';
 import { chainsOf, UNKNOWN_VARIANT, withoutDoubles } from './error-shapes.js';
 import type {
@@ -213,7 +213,8 @@ const TYPES = {
       disconnect: promise('close'),
       transaction: promise('begin', 'this'),
       send: { ...promise('send'), membership: 'join' },
-      sendBatch: { ...promise('send'), membership: 'join' },
+      // lib/kafkajs/_producer.js, sendBatch: throws without `topicMessages`
+      sendBatch: { ...promise('send'), membership: 'join', takes: [objectOf('topicMessages')] },
       // lib/kafkajs/_producer.js, sendOffsets: throws without a consumer and with a group id
       sendOffsets: { ...promise('sendOffsets'), takes: [OFFSETS] },
       commit: promise('commit'),

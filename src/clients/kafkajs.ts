@@ -1,6 +1,6 @@
 import { onceByKey } from '../memo.js';
 import { rowsRaisedBy, type Operation, type Row, type RowId } from '../taxonomy/index.js';
-import { TOPIC_OFFSETS } from './argument-shapes.js';
+import { TOPIC_OFFSETS, objectOf } from './argument-shapes.js';
 import { KAFKAJS_ERRORS, UNKNOWN_CODE } from './codes/kafkajs.js';
 import { chainsOf, TYPE_ERROR, UNKNOWN_VARIANT, withoutDoubles } from './error-shapes.js';
 import { NEST_MODULES, NEST_TYPES } from './nestjs.js';
@@ -353,7 +353,8 @@ const TYPES = {
     kind: 'transaction',
     members: {
       send: { ...promise('send'), membership: 'join' },
-      sendBatch: { ...promise('send'), membership: 'join' },
+      // src/producer/messageProducer.js, sendBatch: without `topicMessages` it sends nothing, and succeeds.
+      sendBatch: { ...promise('send'), membership: 'join', takes: [objectOf('topicMessages')] },
       // src/producer/eosManager/index.js, sendOffsets: asserts
       sendOffsets: { ...promise('sendOffsets'), takes: [OFFSETS] },
       commit: promise('commit'),

@@ -324,6 +324,7 @@ const TYPES = {
   messagesStream: { kind: 'other', items: 'message', members: {} },
   message: {
     kind: 'other',
+    isRecord: true,
     members: { commit: { ...either(), role: 'consumer-commit' } },
   },
   // dist/clients/consumer/consumer.js

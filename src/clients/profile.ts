@@ -57,8 +57,8 @@ export interface MethodMember {
   readonly takes?: readonly ArgumentShape[];
   /** Functions in the object that it gets first, by their names: the type of what each gets first. */
   readonly handlers?: Readonly<Record<string, TypeName>>;
-  /** It gives a consumed record, or takes one and adds one to its offset itself. */
-  readonly record?: 'given' | 'taken';
+  /** It gives a consumed record, a list of them where it is told how many (`counted`), or takes one and adds one to its offset itself. */
+  readonly record?: 'given' | 'counted' | 'taken';
   /** The type of the value that the call gives (for promises: that they resolve to). `this` is the receiver itself. */
   readonly returns?: TypeName;
   /**
@@ -122,6 +122,10 @@ export type Member =
 
 export interface ApiType {
   readonly kind: ApiKind;
+  /** The event whose listeners get a consumed record. */
+  readonly recordEvent?: string;
+  /** It is a consumed record itself. */
+  readonly isRecord?: boolean;
   /** What going through it gives. */
   readonly items?: TypeName;
   readonly members: Readonly<Record<string, Member>>;

@@ -416,6 +416,7 @@ const TYPES = {
   // lib/kafka-consumer.js
   consumer: {
     kind: 'consumer',
+    recordEvent: 'data',
     members: {
       ...CLIENT,
       disconnect: callback(),
@@ -424,7 +425,7 @@ const TYPES = {
       commitMessage: { ...chained, role: 'consumer-commit' },
       commitMessageSync: { ...chained, role: 'consumer-commit' },
       committed: { ...callback(), returns: 'this' },
-      consume: callback(),
+      consume: { ...callback(), record: 'counted' },
       seek: { ...callback(), returns: 'this' },
       subscribe: chained,
       unsubscribe: chained,

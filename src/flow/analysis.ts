@@ -24,7 +24,7 @@ import { homesOfOffsets, rawOffsets } from './offsets.js';
 import { leave, unheard } from './leaving.js';
 import { valued, type Outcome } from './outcome.js';
 import { producerSettings } from './producer-settings.js';
-import { isForOthers } from './shared-tests.js';
+import { isForOthers, asShared } from './shared-tests.js';
 import { State } from './state.js';
 
 /** How many steps one entry of a file may take, and all entries together. */
@@ -83,10 +83,11 @@ export function analyse(
         !isGuard(it, f) &&
         !isForOthers(it, f) &&
         !isClosedByCallers(it, f) &&
+        !isCommittedLater(it, f) &&
         !isPeriodic(it, f) &&
         !isExpectedToFail(f.node),
     )
-    .map((f) => asReuse(it, f));
+    .map((f) => asShared(it, asReuse(it, f)));
   return { findings: arbitrated(found), all: found, interpreter: it, origins };
 }
 
@@ -298,6 +299,10 @@ function isClosedByCallers(it: Interpreter, { kind, detail, node, entries }: Fin
   const left = it.closedBehind.get(node);
   return left !== undefined && [...(entries ?? [])].every((entry) => entry !== undefined && left.has(entry));
 }
+
+/** Whether what is found to be left open is left for a later call to commit. */
+const isCommittedLater = ({ handovers }: Interpreter, { kind, node }: Finding): boolean =>
+  kind === 'left-open' && handovers.has(node);
 
 /** What fails to begin in a loop over items is not the same work again, but other work on the same producer. */
 const asReuse = (it: Interpreter, finding: Finding): Finding =>

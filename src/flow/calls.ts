@@ -350,6 +350,6 @@ export function taken(
   fn: TSESTree.Node,
   node: TSESTree.Node,
 ): State {
-  lostRejection(it, state, value, node);
+  lostRejection(it, state, value, node, fn);
   return dropped(it, state, value, fn);
 }

@@ -75,10 +75,7 @@ export function callMember(
     // What a client reads is another thing each time it is read.
     const result =
       made.kind === 'unknown'
-        ? it.seen.derived(
-            unknown(made.text, it.turns),
-            member.record === 'given' ? 'record' : `${callee.name}()`,
-          )
+        ? it.seen.derived(unknown(made.text, it.turns), recordsGivenBy(member, args) ?? `${callee.name}()`)
         : made.kind === 'api' && shapeOf(made).items !== undefined
           ? { ...made, varies: [...it.turns].sort() }
           : made;
@@ -151,6 +148,15 @@ export function callMember(
     return [valued(after, promise(ending.ok, ending.value, owes))];
   });
   return merged(outcomes);
+}
+
+/** What a call gives of what was consumed: one record, several, or none. */
+function recordsGivenBy(
+  { record }: MethodMember,
+  [first]: readonly Value[],
+): 'record' | 'records' | undefined {
+  if (record === 'counted') return first?.kind === 'function' ? 'record' : 'records';
+  return record === 'given' ? 'record' : undefined;
 }
 
 /** Whether what is given last, of which nobody knows what it is, can be nothing but a callback. */

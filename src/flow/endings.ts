@@ -14,6 +14,7 @@ export function commit(it: Interpreter, before: State, deed: Deed, result: Value
   if (!allowed) return refused(it, before, deed, transactionOf(before, deed)) ?? [];
   const fact = transactionOf(allowed, deed);
   const { behaviour } = profileOf(deed.client);
+  if (fact) it.handovers.committed(fact);
   const refusal = refused(it, allowed, deed, fact);
   if (refusal) return refusal;
   const state = afterAbort(it, allowed, deed, fact?.abortError);

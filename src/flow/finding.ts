@@ -159,7 +159,9 @@ function isSilenced(finding: Finding, ofKind: (kind: FindingKind) => readonly Fi
       return ofKind('abort-after-commit').some((f) => f.deed === finding.deed);
     case 'swallowed':
       // A promise that is left to itself is the mistake, not what its handler does.
-      return ofKind('floating').some((f) => f.detail === 'dropped' && within(finding.node, f.node));
+      return ofKind('floating').some(
+        (f) => (f.detail === 'dropped' || f.detail === 'unheard') && within(finding.node, f.node),
+      );
     case 'floating':
       return (
         // A chain that goes on to the end and whose errors a handler takes: that handler is the mistake.

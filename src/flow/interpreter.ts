@@ -10,6 +10,7 @@ import { isBoundedLoop } from './bounds.js';
 import type { Courses, StepKind } from './courses.js';
 import type { ErrorSource } from './errors.js';
 import { Findings } from './finding.js';
+import { Handovers } from './handovers.js';
 import type { Counting } from './last-turn.js';
 import { flatMapped } from './outcome.js';
 import { created } from './producers.js';
@@ -158,6 +159,7 @@ export class Interpreter {
   readonly cleaning = new Set<string>();
   /** The producers on which the current entry has gone on with a transaction that it has not begun. */
   readonly continued = new Set<string>();
+  readonly handovers = new Handovers();
   /** Some entry took too many steps: what is universal over all ways cannot be said. */
   exhausted = false;
   /** Whether a loop had more states than were followed, so that what was never seen there may still happen. */

@@ -1,5 +1,5 @@
 import type { TSESTree } from '@typescript-eslint/utils';
-import type { FunctionNode } from '../model/syntax.js';
+import { isFunction, type FunctionNode } from '../model/syntax.js';
 import { closesInTestHook } from '../model/test-hooks.js';
 import { errorsIn, holdsOf, type Value } from '../model/value.js';
 import type { Interpreter } from './interpreter.js';
@@ -148,6 +148,7 @@ function reportOpen(it: Interpreter, state: State, id: string, fact: Transaction
   const start = it.begun.findLast((b) => b.transaction === id && b.node === fact.begun);
   const node = start ? siteAmong(it, id, fact.begun, start.frames) : fact.begun;
   const deed = { client: fact.client, operation: 'begin' as const, node };
+  it.handovers.left(node, detail === 'returns' && fact.failed.length === 0 ? fact : undefined);
   report(it, state, 'left-open', node, undefined, deed, { detail });
 }
 
@@ -164,7 +165,9 @@ function leftOpen(it: Interpreter, state: State, fails: boolean): void {
     if (!fact.begun || !isLeftOpen(it, state, fact, fact.producer)) continue;
     // A test ends with its hooks.
     if (closesInTestHook(it.origins)) continue;
-    reportOpen(it, state, id, fact, fails ? 'throws' : 'returns');
+    // An error that no handler has taken has left a function whose promise nobody takes.
+    const isLeft = fact.failed.some(({ error }) => state.fact('error', error)?.handler === undefined);
+    reportOpen(it, state, id, fact, fails || isLeft ? 'throws' : 'returns');
   }
 }
 
@@ -172,27 +175,30 @@ function leftOpen(it: Interpreter, state: State, fails: boolean): void {
 export function unheard(it: Interpreter, fn: FunctionNode, outcomes: readonly Outcome[]): void {
   const node = it.listeners.get(fn);
   if (!node) return;
-  for (const { state, value } of outcomes) lostRejection(it, state, value, node);
+  for (const { state, value } of outcomes) lostRejection(it, state, value, node, fn);
 }
 
-/** Reports a rejected promise that carries an operation's error and that nobody takes. */
-export function lostRejection(it: Interpreter, state: State, value: Value, node: TSESTree.Node): void {
+/**
+ * Reports a rejected promise that carries an operation's error and that nobody takes.
+ *
+ * @param fn - The function that has returned it, if one has.
+ */
+export function lostRejection(
+  it: Interpreter,
+  state: State,
+  value: Value,
+  node: TSESTree.Node,
+  fn?: TSESTree.Node,
+): void {
   if (value.kind !== 'promise' || value.fulfilled) return;
+  const detail = fn && isFunction(fn) && it.calledLater.has(fn) ? 'unheard' : 'dropped';
   for (const hold of holdsOf(value.value)) {
     const source = hold.startsWith('e:') ? it.sourceOf(hold.slice(2)) : undefined;
     if (!source?.table) continue;
     if (state.fact('error', source.id)?.judged === true) continue;
     const { client, operation } = source.table;
     if (operation === 'init' || operation === 'close') continue;
-    report(
-      it,
-      state,
-      'floating',
-      node,
-      undefined,
-      { client, operation, node: source.node },
-      { detail: 'dropped' },
-    );
+    report(it, state, 'floating', node, undefined, { client, operation, node: source.node }, { detail });
   }
 }
 

@@ -1,5 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { profileOf } from '../clients/index.js';
+import { shapeOf } from '../model/api.js';
 import { isWritten, someNode } from '../model/bindings.js';
 import { stepAt } from '../model/counters.js';
 import { recordTypeOf } from '../model/record-types.js';
@@ -234,7 +235,7 @@ class Records {
   }
 
   has(value: Value): boolean {
-    if (value.kind !== 'unknown') return false;
+    if (value.kind !== 'unknown') return value.kind === 'api' && shapeOf(value).isRecord === true;
     return this.#read.has(this.#nameOf(value)) || this.#isHandedOver(value);
   }
 
@@ -266,7 +267,7 @@ class Records {
     const isCopy =
       /^\.(reverse|toReversed)\(\)$/.test(by) ||
       (by === '.slice()' && (!start || start.key === literal(-1).key));
-    return by === '.messages' || (isCopy && whole !== undefined && this.#isBatch(whole));
+    return by === '.messages' || by === 'records' || (isCopy && whole !== undefined && this.#isBatch(whole));
   }
 
   /** Whether a value is the item behind another one, `messages[index + 1]`: its offset is that one's next. */

@@ -3,7 +3,7 @@ import { someNode } from '../model/bindings.js';
 import { guardedBy, operationsIn } from '../model/recovery.js';
 import { enclosingFunction, isFunction } from '../model/syntax.js';
 import type { Finding } from './finding.js';
-import type { Interpreter } from './interpreter.js';
+import type { Interpreter, TestRecord } from './interpreter.js';
 import { contains } from './sites.js';
 
 /*
@@ -34,6 +34,15 @@ export function isForOthers(it: Interpreter, { kind, node, deed }: Finding): boo
     (at) => !contains(branch, at) && isConstant(at) && origins.valueOf(at).key === verdict.key,
   );
 }
+
+/** A finding about a test for abortable errors, with the detail `shared` where errors of other operations pass that test. */
+export const asShared = ({ tests }: Interpreter, finding: Finding): Finding =>
+  finding.kind === 'abortable-test' && finding.deed && isPassedByOthers(tests.get(finding.deed))
+    ? { ...finding, detail: 'shared' }
+    : finding;
+
+const isPassedByOthers = (test: TestRecord | undefined): boolean =>
+  test?.everTrue === true && [...test.sources].some(({ table }) => table?.operation !== 'abort');
 
 const isConstant = ({ type }: TSESTree.Node): boolean =>
   type === T.Literal || type === T.Identifier || type === T.MemberExpression;

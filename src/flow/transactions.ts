@@ -65,6 +65,7 @@ export function begin(it: Interpreter, before: State, deed: Deed, result: Value)
   let ready = state.withoutFact('error', id);
   if (isBegin) {
     if (last?.begun && isStillOpen) {
+      it.handovers.left(last.begun, undefined);
       report(
         it,
         state,

@@ -1,8 +1,10 @@
-import { AST_NODE_TYPES as T, type TSESLint } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
+import { shapeOf } from './api.js';
 import type { Origins } from './origins.js';
+import { isFunction } from './syntax.js';
 import { typeExpressionOf, type TypeExpression } from './type-expression.js';
 
-/** Whether a variable is annotated as a record that a client's consumer gives, or as a list of such records. */
+/** Whether a variable has a record that a client's consumer gives, or a list of such: by its annotation, or since a consumer fills it. */
 export function recordTypeOf(
   origins: Origins,
   { identifiers: [name] }: TSESLint.Scope.Variable,
@@ -11,7 +13,21 @@ export function recordTypeOf(
   if (isRecord(origins, type)) return 'record';
   const item =
     type.is === 'list' ? type.item : type.is === 'name' && isArray(type) ? type.args[0] : undefined;
-  return item && isRecord(origins, item) ? 'list' : undefined;
+  if (item && isRecord(origins, item)) return 'list';
+  return name && isEmitted(origins, name) ? 'record' : undefined;
+}
+
+/** Whether a name is what a listener for a consumer's records gets. */
+function isEmitted(origins: Origins, name: TSESTree.Identifier): boolean {
+  if (!isFunction(name.parent) || name.parent.params[0] !== name) return false;
+  return origins.usesOf(name.parent).some(({ parent: call }) => {
+    if (call?.type !== T.CallExpression || call.callee.type !== T.MemberExpression) return false;
+    const [event] = call.arguments;
+    const consumer = event?.type === T.Literal ? origins.valueOf(call.callee.object) : undefined;
+    return (
+      consumer?.kind === 'api' && event?.type === T.Literal && shapeOf(consumer).recordEvent === event.value
+    );
+  });
 }
 
 const isArray = ({ path: [head, ...rest] }: Extract<TypeExpression, { is: 'name' }>): boolean =>

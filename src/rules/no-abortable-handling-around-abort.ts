@@ -4,8 +4,8 @@ import type { Finding } from '../flow/finding.js';
 import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
 
-function messageIdOf({ kind, client }: Finding): 'abortableTest' | 'again' | 'ended' {
-  if (kind === 'abortable-test') return 'abortableTest';
+function messageIdOf({ kind, client, detail }: Finding): 'abortableTest' | 'sharedTest' | 'again' | 'ended' {
+  if (kind === 'abortable-test') return detail === 'shared' ? 'sharedTest' : 'abortableTest';
   return profileOf(client).behaviour.stuckAfterFailedEnd ? 'ended' : 'again';
 }
 
@@ -23,6 +23,8 @@ export const noAbortableHandlingAroundAbort = createRule({
     messages: {
       abortableTest:
         'This tests the error of {{call}} for {{spelling}}, but an abort never raises a producer-abortable error. Remove the branch: what an abort raises calls for closing the producer.',
+      sharedTest:
+        'The error of {{call}} comes to this test for {{spelling}} along with those of other operations, but an abort never raises a producer-abortable error. Give the abort a handler of its own: what it raises calls for closing the producer.',
       again:
         '{{call}} can fail with {{errors}}, and this aborts again whatever the error is. Repeat the abort after a time-out only; after any other error close the producer.',
       ended:

@@ -3,10 +3,11 @@ import { awaited } from '../fixes/awaited.js';
 import { createRule } from './create-rule.js';
 import { wordsOf, callPhrase } from './wording.js';
 
-const MESSAGES: Readonly<Record<string, 'neverAwaited' | 'beforeEnd' | 'dropped'>> = {
+const MESSAGES: Readonly<Record<string, 'neverAwaited' | 'beforeEnd' | 'dropped' | 'unheard'>> = {
   'never-awaited': 'neverAwaited',
   'before-end': 'beforeEnd',
   dropped: 'dropped',
+  unheard: 'unheard',
 };
 
 export const noFloatingTransactionCall = createRule({
@@ -29,6 +30,8 @@ export const noFloatingTransactionCall = createRule({
         'The promise of this `{{operation}}` is still pending when the transaction ends on line {{line}}, so that its failure is not heard in time. Await it before that.',
       dropped:
         'The promise of {{call}} is dropped here: nobody waits for it, and when it fails nobody hears of it. Await it, or return it to somebody who does.',
+      unheard:
+        'Who calls this function later does not take its promise: when {{call}} fails nobody hears of it. Catch the error in the function, and surface it or close the producer.',
       await: 'Await it.',
       awaitAll: 'Await all of the promises.',
       loop: 'Go through the items in a loop that awaits each.',

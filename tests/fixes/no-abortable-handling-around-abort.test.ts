@@ -282,7 +282,7 @@ export async function restart(offsets, consumer) {
   }
 }
 `),
-      errors: [{ messageId: 'abortableTest' }],
+      errors: [{ messageId: 'sharedTest' }],
     },
     {
       name: 'asks a person what to do about a loop',

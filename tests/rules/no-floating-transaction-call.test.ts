@@ -367,6 +367,28 @@ export const rollBack = () => abort();
       ],
     },
     {
+      name: 'gives a timer a function whose rejection nobody takes',
+      code: kafkajs(`
+async function flush() {
+  const transaction = await producer.transaction();
+  await transaction.commit();
+}
+setInterval(async () => {
+  await flush();
+}, 1000);
+`),
+      errors: [
+        {
+          messageId: 'unheard',
+          data: { call: '`commit` on line 4' },
+          line: 6,
+          column: 1,
+          endLine: 8,
+          endColumn: 9,
+        },
+      ],
+    },
+    {
       name: 'does not await the abort in a NestJS service',
       code: nestjs(`
 export class Orders {

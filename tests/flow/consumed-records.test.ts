@@ -1,0 +1,39 @@
+import { describe } from 'vitest';
+import { itLeavesAlone, itReports, PLATFORMATIC, RDKAFKA } from './variations.js';
+
+describe("a record that node-rdkafka's consumer hands over, of which nothing else is read", () => {
+  const program = (more: string) => (handed: string) => `${RDKAFKA}
+export function listen(consumer: Kafka.KafkaConsumer, other, done) {
+  ${handed.replace('SEND', `producer.sendOffsetsToTransaction([{ topic: m.topic, partition: m.partition, offset: m.offset${more} }], consumer, done)`)}
+}`;
+  const ways = [
+    ["consumer.on('data', (m) => SEND);"],
+    ["const onRecord = (m) => SEND; consumer.on('data', onRecord);"],
+    ['consumer.consume((error, m) => { if (error) done(error); else SEND; });'],
+    [
+      'consumer.consume(100, (error, all) => { if (error) return done(error); const m = all.at(-1); SEND; });',
+    ],
+  ];
+
+  itReports('require-next-offset', program(''), ways);
+  itLeavesAlone(program(' + 1'), ways);
+  // These need not be records.
+  itLeavesAlone(program(''), [
+    ["other.on('data', (m) => SEND);"],
+    ["consumer.on('partition.eof', (m) => SEND);"],
+  ]);
+});
+
+describe("a record of Platformatic's stream", () => {
+  const program = (record: string) => `${PLATFORMATIC}
+export async function relay(consumer: import('@platformatic/kafka').Consumer) {
+  for await (const m of await consumer.consume({ topics: ['t'], autocommit: false })) {
+    const tx = await producer.beginTransaction();
+    try { await tx.addConsumer(consumer); await tx.addOffset(${record}); } catch (e) { await undo(tx); throw e; }
+    await tx.commit();
+  }
+}`;
+
+  itLeavesAlone(program, [['m'], ['{ ...m, offset: m.offset }']]);
+  itReports('valid-transaction-call', program, [['{ ...m, offset: m.offset + 1n }']]);
+});
