@@ -256,7 +256,8 @@ const LOCAL: Partial<Record<Operation, readonly ErrorVariant[]>> = {
       layers: [
         { classes: ['AssertionError', 'Error'], fields: { name: 'AssertionError', code: 'ERR_ASSERTION' } },
       ],
-      open: ['actual', 'expected', 'operator', 'generatedMessage'],
+      // `diff` is there in Node.js 24.
+      open: ['actual', 'expected', 'operator', 'generatedMessage', 'diff'],
     },
   ],
   commit: [variant('local', NON_RETRIABLE)],

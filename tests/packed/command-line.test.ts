@@ -22,7 +22,10 @@ export async function publish(value) {
 describe('the command line of the packed package', () => {
   it('maps a file', async () => {
     await writeFile(path.join(project.folder, 'lost.js'), LOST);
-    const { status, stdout, stderr } = await run('npx --no kafka-transactions map lost.js', project.folder);
+    const { status, stdout, stderr } = await run(
+      'npx --no --loglevel=error kafka-transactions map lost.js',
+      project.folder,
+    );
 
     expect(stderr).toBe('');
     expect(status).toBe(1);
