@@ -1,5 +1,8 @@
 import { defineConfig } from 'vitest/config';
 
+/** Whether V8 has its quick optimising compiler beside the thorough one. */
+const hasMaglev = Number.parseInt(process.versions.node, 10) >= 24;
+
 export default defineConfig({
   test: {
     include: ['tests/**/*.test.ts'],
@@ -16,8 +19,8 @@ export default defineConfig({
       '--import=@oxc-node/core/register',
       // Runs and analyses leave much short-lived garbage: with Node's own young generation they take a quarter longer.
       '--max-semi-space-size=64',
-      // The optimising compiler has no core of its own, and little code is hot for long: with inlining they take a quarter longer.
-      '--no-turbo-inlining',
+      // The optimising compiler has no core of its own, and little code is hot for long: with all that it does they take a quarter longer.
+      hasMaglev ? '--no-turbofan' : '--no-turbo-inlining',
     ],
   },
 });

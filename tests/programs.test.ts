@@ -5,6 +5,7 @@ import { rules } from '../src/rules/index.js';
 import { lint, type Report } from './lint.js';
 import { expectConsistent } from './map/consistency.js';
 import { lintedAndMapped } from './map/map-of.js';
+import { IS_EXHAUSTIVE } from './thoroughness.js';
 
 /** A mistake that a program makes: the rule that has to say so, and between which lines its report starts. */
 interface Label {
@@ -26,7 +27,7 @@ const covers = ({ rule, lines: [first, last] }: Label, report: { rule: string; l
   rule === report.rule && first <= report.line && report.line <= last;
 
 /** The maps of all programs take minutes: every fourth one is looked at otherwise. */
-const MAP_EVERY = process.env['PROVE'] === 'all' ? 1 : 4;
+const MAP_EVERY = IS_EXHAUSTIVE ? 1 : 4;
 
 const textOf = (folder: string, file: string): string =>
   readFileSync(path.join(folderOf(folder), file), 'utf8');

@@ -7,6 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { rules } from '../src/rules/index.js';
 import { lint, parses } from './lint.js';
 import { sourceOf } from './source-of.js';
+import { IS_EXHAUSTIVE } from './thoroughness.js';
 
 /** A transaction of kafkajs around whatever code, so that the analysis enters it. */
 const around = (code: string): string => `
@@ -255,7 +256,7 @@ describe('no mutation of a program of the corpus', () => {
           lint(text, file);
         },
       ),
-      { numRuns: 300, includeErrorInReport: true },
+      { numRuns: IS_EXHAUSTIVE ? 300 : 150, includeErrorInReport: true },
     );
   });
 });

@@ -6,6 +6,7 @@ import type { AxeResults } from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { htmlPage } from '../../src/map/html.js';
+import { IS_EXHAUSTIVE } from '../thoroughness.js';
 import { chromiumPath, startChromium } from './chromium.js';
 import { mapOf } from './map-of.js';
 
@@ -19,6 +20,11 @@ const html = htmlPage(
   FILES.flatMap((file) => mapOf(readFileSync(path.join(root, file), 'utf8'), file) ?? []),
   { rows: false },
 );
+
+const WINDOWS = [
+  ['a wide window', 1400],
+  ['a phone', 390],
+] as const;
 
 // Continuous integration sets it: there, a missing browser is a failure.
 const isRequired = process.env['REQUIRE_CHROMIUM'] !== undefined;
@@ -47,26 +53,29 @@ describe.skipIf(chromiumPath === undefined && !isRequired)('the HTML page in Chr
   }
 
   describe.each(['light', 'dark'] as const)('in %s', (colorScheme) => {
-    it.each([
-      ['a wide window', 1400],
-      ['a phone', 390],
-    ])('has no fault that axe finds, in %s', async (_, width) => {
-      const page = await open({ colorScheme, viewport: { width, height: 900 }, bypassCSP: true });
-      await page.evaluate('for (const details of document.querySelectorAll("details")) details.open = true');
-      await page.addScriptTag({
-        content: readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8'),
-      });
-      // All is checked; of what passes, one element is described and not thousands.
-      const { violations, passes } = await page.evaluate<AxeResults>(
-        "axe.run({ resultTypes: ['violations'] })",
-      );
+    // The sample has each scheme and each width once.
+    it.each(WINDOWS.filter((_, at) => IS_EXHAUSTIVE || (at === 0) === (colorScheme === 'light')))(
+      'has no fault that axe finds, in %s',
+      async (_, width) => {
+        const page = await open({ colorScheme, viewport: { width, height: 900 }, bypassCSP: true });
+        await page.evaluate(
+          'for (const details of document.querySelectorAll("details")) details.open = true',
+        );
+        await page.addScriptTag({
+          content: readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8'),
+        });
+        // All is checked; of what passes, one element is described and not thousands.
+        const { violations, passes } = await page.evaluate<AxeResults>(
+          "axe.run({ resultTypes: ['violations'] })",
+        );
 
-      expect(violations.map(({ id, nodes }) => `${id}: ${nodes.map((n) => n.html).join(' ')}`)).toEqual([]);
-      expect(passes.map(({ id }) => id)).toEqual(
-        expect.arrayContaining(['color-contrast', 'scope-attr-valid', 'skip-link', 'summary-name']),
-      );
-      await page.close();
-    });
+        expect(violations.map(({ id, nodes }) => `${id}: ${nodes.map((n) => n.html).join(' ')}`)).toEqual([]);
+        expect(passes.map(({ id }) => id)).toEqual(
+          expect.arrayContaining(['color-contrast', 'scope-attr-valid', 'skip-link', 'summary-name']),
+        );
+        await page.close();
+      },
+    );
   });
 
   it('is dark where the system is', async () => {

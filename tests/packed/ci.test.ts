@@ -3,6 +3,7 @@ import { cp, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
+import { IS_EXHAUSTIVE } from '../thoroughness.js';
 import { installed, run, succeeds, type Project } from './fresh-project.js';
 
 const SLOW = 300_000;
@@ -166,7 +167,7 @@ describe('the stages for continuous integration', () => {
 });
 
 // It installs a project of its own, which takes a minute.
-it.runIf(process.env['PROVE'] === 'all')(
+it.runIf(IS_EXHAUSTIVE)(
   'Turborepo lints a package only when it, or one that it depends on, has changed',
   async () => {
     const { folder, remove } = await installed('setups/monorepo');

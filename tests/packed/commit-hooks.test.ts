@@ -2,6 +2,7 @@ import { cp, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { IS_EXHAUSTIVE } from '../thoroughness.js';
 import { INSTALL, copied, run, succeeds } from './fresh-project.js';
 
 const SLOW = 600_000;
@@ -103,7 +104,7 @@ describe.skipIf(!hasPreCommit)('the pre-commit framework', () => {
       root,
     );
     // pre-commit would install the development dependencies as `npm ci` has done already; the hooks need none of them.
-    if (process.env['PROVE'] !== 'all')
+    if (!IS_EXHAUSTIVE)
       await succeeds('npm pkg delete devDependencies && rm -r package-lock.json tests', repository);
     await succeeds(
       `git init -q && ${IDENTITY} && git add -A && git commit -qm all && git tag v0.1.0`,
@@ -158,7 +159,7 @@ describe.skipIf(!hasPreCommit)('the pre-commit framework', () => {
   );
 
   // try-repo installs everything once more; run uses the environment that is there.
-  it.each(process.env['PROVE'] === 'all' ? ['run', 'try-repo'] : ['run'])(
+  it.each(IS_EXHAUSTIVE ? ['run', 'try-repo'] : ['run'])(
     'offers both presets to pre-commit %s',
     async (command) => {
       const hooks = [{ id: 'kafka-transactions' }, { id: 'kafka-transactions-strict' }];

@@ -58,7 +58,9 @@ describe('the packed plugin, installed as the example says', () => {
       const { folder } = await setUp(name);
       const expected = await expectedIn(folder);
 
-      expect(await succeeds('npx eslint --version', folder)).toMatch(new RegExp(`^${version}\\.`));
+      expect(await succeeds('node_modules/.bin/eslint --version', folder)).toMatch(
+        new RegExp(`^${version}\\.`),
+      );
       expect(expected).toHaveLength(1);
       expect(await eslintReports(folder)).toEqual(expected);
       expect(await eslintReports(folder, 'lint', '--fix')).toEqual([]);

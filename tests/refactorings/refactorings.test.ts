@@ -4,6 +4,7 @@ import type { TSESLint } from '@typescript-eslint/utils';
 import { afterAll, describe, expect, it } from 'vitest';
 import { analysisOf } from '../../src/flow/analysis.js';
 import { sourceOf } from '../source-of.js';
+import { IS_EXHAUSTIVE } from '../thoroughness.js';
 import { DIFFERENCES } from './differences.js';
 import { REFACTORINGS } from './refactorings.js';
 import { Rewriter } from './rewriter.js';
@@ -15,7 +16,7 @@ const programs = readdirSync(folder, { recursive: true, encoding: 'utf8' })
   .sort();
 
 /** All of them take a quarter of an hour. */
-const EVERY = process.env['PROVE'] === 'all' ? 1 : 80;
+const EVERY = IS_EXHAUSTIVE ? 1 : 80;
 
 const kindsIn = (source: TSESLint.SourceCode): string[] =>
   analysisOf(source)?.findings.map(({ kind }) => kind) ?? [];

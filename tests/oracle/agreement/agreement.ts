@@ -8,6 +8,7 @@ import {
 } from '../../../src/clients/index.js';
 import { variantTable } from '../../../src/flow/errors.js';
 import { onceByKey } from '../../../src/memo.js';
+import { IS_EXHAUSTIVE } from '../../thoroughness.js';
 import { analysisOfText, type LanguageOptions } from '../comparison/analysed.js';
 import { explored, placeOf, type Call, type Explored } from '../comparison/explored.js';
 import { byEffect, groupsOf, type Groups } from '../comparison/groups.js';
@@ -25,7 +26,7 @@ import { driverOf, type Scene, type Seen } from './world.js';
 addNewerGlobals();
 
 /** How often a scene is tried. */
-const MOST_RUNS = process.env['PROVE'] === 'all' ? Infinity : 120;
+const MOST_RUNS = IS_EXHAUSTIVE ? Infinity : 120;
 
 /** How often the world is tried the other way round, for each entry. */
 const MOST_FLIPS = 6;

@@ -1,9 +1,10 @@
 import { describe } from 'vitest';
+import { IS_EXHAUSTIVE } from '../../thoroughness.js';
 import { itAgrees } from './agrees.js';
 import { programsIn } from './programs.js';
 
 /** They take too long for every change. */
-const isWanted = process.env['PROVE'] === 'wide' || process.env['PROVE'] === 'all';
+const isWanted = process.env['PROVE'] === 'wide' || IS_EXHAUSTIVE;
 
 describe.runIf(isWanted).each([
   ['services', 100],

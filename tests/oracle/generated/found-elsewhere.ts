@@ -271,6 +271,7 @@ try {
   throw e;
 }`,
     flags: ['kind'],
+    isSlow: true,
     reported: ['left-open 4', 'resend 6'],
   },
 ];

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { IS_EXHAUSTIVE } from '../../thoroughness.js';
 import type { Dialect } from './dialect.js';
 import { dialectOf } from './dialects/index.js';
 import { analysisOfProgram, disagreementsOf } from './disagreement.js';
@@ -32,7 +33,7 @@ describe.each([...FOUND, ...FOUND_ELSEWHERE])('$fault', (found) => {
     expect(reported.sort()).toEqual([...found.reported].sort());
   });
 
-  it('is what the runs show', async () => {
+  it.runIf(IS_EXHAUSTIVE || found.isSlow !== true)('is what the runs show', async () => {
     const { all } = await disagreementsOf(program);
     expect(all).toEqual([]);
   });

@@ -10,6 +10,8 @@ export interface FoundProgram {
   readonly tests?: readonly string[];
   readonly flags?: readonly string[];
   readonly hasItems?: boolean;
+  /** Its runs take as long as those of all others together. */
+  readonly isSlow?: boolean;
   /** What is reported: the kind and the line of the body, counted from 1. */
   readonly reported: readonly string[];
 }

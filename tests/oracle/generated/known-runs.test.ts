@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { IS_EXHAUSTIVE } from '../../thoroughness.js';
 import { Choices } from './choices.js';
 import { DIALECTS } from './dialects/index.js';
 import { runsOf } from './disagreement.js';
@@ -16,7 +17,7 @@ async function shownBy(program: GeneratedProgram, isMemoised: boolean): Promise<
 
 it.each(DIALECTS)('runs of $client that ask the same are the same', async (dialect) => {
   for (const list of fc.sample(choicesUpTo(24), {
-    numRuns: dialect.client === 'kafkajs' ? 100 : 10,
+    numRuns: (dialect.client === 'kafkajs' ? 50 : 5) * (IS_EXHAUSTIVE ? 2 : 1),
     seed: 20_310,
   })) {
     const program = programText(new Choices(list), dialect);

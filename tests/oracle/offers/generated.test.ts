@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { IS_EXHAUSTIVE } from '../../thoroughness.js';
 import { analysisOfText } from '../comparison/analysed.js';
 import type { Explored } from '../comparison/explored.js';
 import { Choices } from '../generated/choices.js';
@@ -21,7 +22,7 @@ const TRIED = [
 ] as const;
 
 /** How many times as many are tried where all is wanted. */
-const TIMES = process.env['PROVE'] === 'all' ? 20 : 1;
+const TIMES = IS_EXHAUSTIVE ? 20 : 1;
 
 /** The invariants that runs have broken, each with the row of the error behind it. */
 const brokenIn = ({ shown }: Explored, withLesser: boolean): ReadonlySet<string> =>

@@ -1,9 +1,10 @@
 import { describe } from 'vitest';
+import { IS_EXHAUSTIVE } from '../../thoroughness.js';
 import { programsIn, shownUnder } from '../agreement/programs.js';
 import { itKeepsItsWord } from './keeps-its-word.js';
 
 /** To run them all takes minutes. */
-const isWanted = process.env['PROVE'] === 'all';
+const isWanted = IS_EXHAUSTIVE;
 
 const PROGRAMS = 'tests/programs';
 

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { profileOf, type ErrorVariant } from '../../../src/clients/index.js';
 import { isVariant } from '../../clients/observed-error.js';
+import { IS_EXHAUSTIVE } from '../../thoroughness.js';
 import { fakes } from '../fakes/index.js';
 import { plainProgram, type Program } from '../program.js';
 import { run, type Driver } from '../run.js';
@@ -27,7 +28,7 @@ const OPERATIONS: readonly AskedOperation[] = ['begin', 'send', 'sendOffsets', '
  * program, and by all of them when `PROVE` is `all`.
  */
 const ONE_OF_A_KIND = [7, 3, 16, 51, 47, 90, NO_ROW, CONNECTION_LOST];
-const isLong = process.env['PROVE'] === 'all';
+const isLong = IS_EXHAUSTIVE;
 
 /** Which call of the operation fails, and how often. */
 const TIMES: readonly Pick<Fault, 'occurrence' | 'repeats'>[] = [
