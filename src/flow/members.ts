@@ -227,7 +227,7 @@ export function member(
         }
         if (
           (owner.name === 'Error' || owner.name === 'AggregateError') &&
-          /^(type|code|retriable|fatal|errno|apiId|is[A-Z]\w*)$/.test(name) &&
+          /^(type|code|retriable|fatal|errno|apiId|findBy|is[A-Z]\w*)$/.test(name) &&
           !it.origins.isPutOnErrors(name)
         ) {
           return [valued(state, undefinedValue)];

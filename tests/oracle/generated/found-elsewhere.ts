@@ -274,4 +274,22 @@ try {
     isSlow: true,
     reported: ['left-open 4', 'resend 6'],
   },
+  {
+    fault: "an Error that wraps one of the client's has no findBy",
+    client: 'platformatic',
+    body: `const tx = await producer.beginTransaction();
+try {
+  try {
+    await tx.send({ messages: [{ topic: 'orders', value: order.r1 }] });
+  } catch (e) {
+    throw new Error('failed', { cause: e });
+  }
+  await tx.commit();
+} catch (e) {
+  if (e.findBy?.('apiId', 'PRODUCER_FENCED')) throw e;
+  throw e;
+}`,
+    tests: ["e.findBy?.('apiId', 'PRODUCER_FENCED')"],
+    reported: ['left-open 1'],
+  },
 ];
