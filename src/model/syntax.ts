@@ -106,8 +106,17 @@ const symbolsOf = oncePer((root: TSESTree.Node): ReadonlySet<string> => {
       if (id.type === T.Identifier && init?.type === T.CallExpression && isSymbolMaker(init.callee))
         names.add(id.name);
   }
-  return names;
+  const tokens = root.type === T.Program ? (root.tokens ?? []) : [];
+  return new Set([...names].filter((name) => isOnlyKey(name, tokens)));
 });
+
+/** Whether a name is nothing but a key beside its declaration, so that no other variable has it. */
+function isOnlyKey(name: string, tokens: readonly TSESTree.Token[]): boolean {
+  const text = (at: number): string => tokens[at]?.value ?? '';
+  const isKey = (at: number): boolean =>
+    text(at - 1) === '[' && text(at + 1) === ']' && !/^(const|let|var|\()$/.test(text(at - 2));
+  return tokens.filter(({ value }, at) => value === name && text(at - 1) !== '.' && !isKey(at)).length === 1;
+}
 
 const isSymbolMaker = (callee: TSESTree.Node): boolean =>
   callee.type === T.MemberExpression

@@ -34,6 +34,23 @@ export class Outbox {
   ]);
 });
 
+describe('a variable that has the name of a symbol', () => {
+  itLeavesAlone(
+    (parameter, declaration) => `${KAFKAJS}
+const key = Symbol('key');
+export async function run(${parameter}) {
+  ${declaration}
+  const tx = await producer.transaction();
+  const ends = { commit: () => tx.commit(), abort: () => tx.abort() };
+  await ends[key]();
+}`,
+    [
+      ['key', ''],
+      ['keys', 'const [key] = keys;'],
+    ],
+  );
+});
+
 describe('what an error has under a symbol', () => {
   itLeavesAlone(
     (test) => `${KAFKAJS}
