@@ -7,6 +7,7 @@ import { failedProducer, over, repeatAllows } from './producers.js';
 import { report, rowsOf } from './reports.js';
 import { siteFrom } from './sites.js';
 import type { DoubtFact, State } from './state.js';
+import { isCalledSince } from './timers.js';
 import { transactionOf, withTransaction } from './transactions.js';
 
 export function commit(it: Interpreter, before: State, deed: Deed, result: Value): Ended[] {
@@ -14,7 +15,7 @@ export function commit(it: Interpreter, before: State, deed: Deed, result: Value
   if (!allowed) return refused(it, before, deed, transactionOf(before, deed)) ?? [];
   const fact = transactionOf(allowed, deed);
   const { behaviour } = profileOf(deed.client);
-  if (fact) it.handovers.committed(fact);
+  if (fact) it.handovers.committed(fact, isCalledSince(it, fact.begun));
   const refusal = refused(it, allowed, deed, fact);
   if (refusal) return refusal;
   const state = afterAbort(it, allowed, deed, fact?.abortError);

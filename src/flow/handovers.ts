@@ -15,9 +15,13 @@ export class Handovers {
   /** What is left open, by where that is reported; undefined once a way has left it in no state to be committed. */
   readonly #left = new Map<TSESTree.Node, TransactionFact | undefined>();
 
-  /** Notes that a transaction is committed. */
-  committed({ client, producer, begun }: TransactionFact): void {
-    if (begun) this.#own.add(begun);
+  /**
+   * Notes that a transaction is committed.
+   *
+   * @param isByLaterCall - A timer or an emitter has called what commits, since the transaction was begun.
+   */
+  committed({ client, producer, begun }: TransactionFact, isByLaterCall: boolean): void {
+    if (begun && !isByLaterCall) this.#own.add(begun);
     else if (profileOf(client).behaviour.operationsOn === 'producer') this.#takers.add(kinOf(producer));
   }
 

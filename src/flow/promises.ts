@@ -29,6 +29,7 @@ import type { Interpreter } from './interpreter.js';
 import { type Outcome, chain, merged, thrown, valued } from './outcome.js';
 import { report } from './reports.js';
 import type { State } from './state.js';
+import { endsLaterCall } from './timers.js';
 import { escape, feedsRecorder, judgedBy, judging } from './unseen-calls.js';
 
 /** What has become of a promise by now whose `resolve` and `reject` the program keeps; any other value is itself. */
@@ -211,7 +212,7 @@ function handle(
   }
   const heard = rejected && tellsSomebody(it, handler, node);
   return outcomes.map((outcome) => {
-    const o = heard ? { ...outcome, state: endingHeard(outcome.state, owes) } : outcome;
+    const o = heard ? { ...outcome, state: endingHeard(it, outcome.state, owes, node) } : outcome;
     if (o.how === 'throw') return valued(o.state, promise(false, o.value, owes));
     if (o.value.kind === 'promise')
       return { ...o, value: promise(o.value.fulfilled, o.value.value, union(owes, o.value.owes)) };
@@ -226,15 +227,17 @@ const handedOn = (it: Interpreter, state: State, value: Value): State =>
     errorsIn(value).filter((id) => it.sourceOf(id)?.table?.operation !== 'abort'),
   );
 
-/** Whoever is told of a failure needs nobody to wait for the chain that goes on to the end. */
-const endingHeard = (state: State, owes: readonly string[]): State =>
-  owes.filter((o) => isEnding(state, debtOf(o))).reduce((s, o) => s.withoutFact('debt', debtOf(o)), state);
+/** Whoever is told of a failure needs nobody to wait for the chain that goes on to the end, or after which nothing is done. */
+const endingHeard = (it: Interpreter, state: State, owes: readonly string[], node: TSESTree.Node): State =>
+  owes
+    .filter((o) => isEnding(it, state, debtOf(o), node))
+    .reduce((s, o) => s.withoutFact('debt', debtOf(o)), state);
 
-const isEnding = (state: State, debt: string): boolean => {
+const isEnding = (it: Interpreter, state: State, debt: string, node: TSESTree.Node): boolean => {
   const fact = state.fact('debt', debt);
   if (fact?.operation !== 'begin') return fact?.operation === 'commit' || fact?.operation === 'abort';
   const transaction = state.fact('transaction', fact.transaction)?.state;
-  return transaction !== 'open' && transaction !== 'must-abort';
+  return (transaction !== 'open' && transaction !== 'must-abort') || endsLaterCall(it, node);
 };
 
 /** Whether a rejection handler does more with the error than write it down, as its text shows. */
@@ -315,7 +318,9 @@ export function callPromise(
     case 'catch':
       if (!first || first.kind === 'nil') return [valued(state, inner)];
       if (inner.fulfilled) {
-        return [valued(tellsSomebody(it, first, node) ? endingHeard(state, inner.owes) : state, inner)];
+        return [
+          valued(tellsSomebody(it, first, node) ? endingHeard(it, state, inner.owes, node) : state, inner),
+        ];
       }
       if (!second) return merged(handle(it, state, first, inner.value, inner.owes, node, true));
       // Bluebird's takes a filter first.

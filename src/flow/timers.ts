@@ -7,6 +7,7 @@ import { callOwn, taken } from './calls.js';
 import { type Interpreter, type Variable } from './interpreter.js';
 import { type Outcome, valued, merged } from './outcome.js';
 import { heldOpen, settled, settlingOthers } from './promises.js';
+import { contains } from './sites.js';
 import type { State } from './state.js';
 import { escape, leftToRemedy, touchesOpen } from './unseen-calls.js';
 
@@ -59,6 +60,23 @@ export function callLater(
   const handled = it.inHand(escaped);
   const later = it.courses?.told(it, escaped, handled, 'hands-on', node) ?? escaped;
   return [valued(heldOpen(leftToRemedy(it, later, args, node)), timer)];
+}
+
+/** Whether a timer or an emitter has called a function that is being executed, since a transaction was begun at some place. */
+export function isCalledSince(it: Interpreter, begin: TSESTree.Node | undefined): boolean {
+  const later = it.frames.findLast(({ fn }) => fn && it.calledLater.has(fn));
+  return (
+    later !== undefined && it.begun.findLast(({ node }) => node === begin)?.frames.includes(later) === false
+  );
+}
+
+/** Whether an expression is the last thing that a function does which a timer or an emitter calls: there nobody can wait for it. */
+export function endsLaterCall({ frame: { fn }, calledLater }: Interpreter, node: TSESTree.Node): boolean {
+  if (!fn || !calledLater.has(fn)) return false;
+  const last = fn.body.type === T.BlockStatement ? fn.body.body.at(-1) : fn.body;
+  return (
+    last !== undefined && (last === fn.body || last.type === T.ExpressionStatement) && contains(last, node)
+  );
 }
 
 /** Whether a promise has been rejected between two states with an error that is of no operation. */

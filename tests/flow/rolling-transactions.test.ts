@@ -62,3 +62,26 @@ describe('a transaction that each batch commits and begins anew', () => {
     ],
   );
 });
+
+describe('a timer that commits and begins anew', () => {
+  const program = (code: string) => `${RDKAFKA}\n${DIE}\nawait begin();\n${code}`;
+
+  itLeavesAlone(program, [
+    ['setInterval(() => { commit().then(() => begin()).catch(die); }, 1000);'],
+    ['setInterval(() => { commit().then(begin).catch((error) => { process.exit(1); }); }, 1000);'],
+    ['setInterval(async () => { try { await commit(); await begin(); } catch (e) { die(e); } }, 1000);'],
+  ]);
+  itReports('no-floating-transaction-call', program, [
+    // It goes on without waiting.
+    ['setInterval(() => { commit().then(begin).catch(die); library.rolled(); }, 1000);'],
+    // Nobody hears of a failure.
+    ['setInterval(() => { commit().then(begin); }, 1000);'],
+  ]);
+  itReports('require-transaction-end', (code) => `${RDKAFKA}\n${DIE}\n${code}`, [
+    ['setInterval(() => { begin().catch(die); }, 1000);'],
+    // What it commits it has begun itself.
+    [
+      'setInterval(async () => { try { await begin(); if (library.idle) return; await commit(); } catch (e) { die(e); } }, 1000);',
+    ],
+  ]);
+});
