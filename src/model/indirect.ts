@@ -72,14 +72,37 @@ export function fulfilledWith(origins: Origins, fn: FunctionNode): Value | undef
   return given.kind === 'promise' && given.value.kind === 'api' ? given.value : undefined;
 }
 
-/** The producer, or the method of one, that the file puts into a property, `state.producer = create()`, where that is read. */
+/**
+ * The producer, or the method of one, that the file puts into a property, where that is read: `state.producer = create()`, or Fastify's
+ * `app.decorate('producer', create())`.
+ */
 export function assignedTo(origins: Origins, read: TSESTree.MemberExpression): Value | undefined {
-  return assignmentsByName(origins)
-    .get(memberName(read))
-    ?.filter(({ left }) => isSamePlace(left, read) && rootOf(origins, left) === rootOf(origins, read))
+  const isSame = (a: TSESTree.Node, b: TSESTree.Node): boolean =>
+    isSamePlace(a, b) && rootOf(origins, a) === rootOf(origins, b);
+  const name = memberName(read);
+  const assigned = assignmentsByName(origins)
+    .get(name)
+    ?.filter(({ left }) => isSame(left, read))
     .map(({ right }) => origins.valueOf(right))
     .find((value) => isProducer(value) || (value.kind === 'member' && hasProducer(value)));
+  if (assigned) return assigned;
+  const decoration = decorationsIn(origins).find(
+    (one) => one.name === name && isSame(one.owner, read.object),
+  );
+  const value = decoration && origins.valueOf(decoration.value);
+  return value && hasProducer(value) ? value : undefined;
 }
+
+/** What the file gives to `decorate`, which makes it a property of a Fastify instance. */
+const decorationsIn = oncePer((origins: Origins) =>
+  (origins.index.names.get('decorate') ?? []).flatMap(({ parent: callee }) => {
+    if (callee?.type !== T.MemberExpression || callee.parent.type !== T.CallExpression) return [];
+    const [key, value] = callee.parent.arguments;
+    return callee.parent.callee === callee && key?.type === T.Literal && value
+      ? [{ owner: callee.object, name: key.value, value }]
+      : [];
+  }),
+);
 
 /**
  * Whether another function puts a producer's method, promisified, in the place of the one that is read:

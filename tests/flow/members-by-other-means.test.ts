@@ -117,3 +117,24 @@ export async function run(record, entry) {
     [PUSHED, 'pool.shift()', 'one'],
   ]);
 });
+
+describe('a producer with which a Fastify instance is decorated', () => {
+  const program = (decoration: string, read: string): string => `${KAFKAJS}
+    export default async function (app, other) {
+      ${decoration};
+      app.post('/orders', async (request) => {
+        const tx = await ${read}.transaction();
+        try { await tx.send(request.body); await tx.commit(); } catch (e) { await undo(tx); throw e; }
+      });
+    }`;
+
+  itReports('no-abort-after-commit', program, [
+    ["app.decorate('producer', make())", 'app.producer'],
+    ["app.decorate('kafka', { producer: make() })", 'app.kafka.producer'],
+  ]);
+  itLeavesAlone(program, [
+    ["app.decorate('producer', make())", 'other.producer'],
+    ["app.decorate('producer', make())", 'app.database'],
+    ["app.decorate('producer', library.connect())", 'app.producer'],
+  ]);
+});
