@@ -424,7 +424,7 @@ export const MUTANTS = [
   ...inFile('flow/bounds.ts', [
     [
       'no loop has a bound',
-      'return partsOf(origins, scope).some(takesNext) || progress.decidesIn(scope, DEEPEST);',
+      'return partsOf(origins, scope).some(ends) || progress.decidesIn(scope, DEEPEST);',
       'return false;',
     ],
   ]),

@@ -1,7 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
 import { oncePer } from '../memo.js';
 import { someNode, type Bindings } from '../model/bindings.js';
-import { isCount, mirrored, stepAt } from '../model/counters.js';
+import { mirrored, readsCount, stepAt } from '../model/counters.js';
 import type { FileIndex } from '../model/file-index.js';
 import { endNames } from '../model/relevance.js';
 import { isSetting } from '../model/sinks.js';
@@ -29,7 +29,7 @@ export function countTest(node: TSESTree.Node, bindings: Bindings): CountTest | 
   const isLeft = node.left.type === T.Literal;
   const [of, limit] = isLeft ? [node.right, node.left] : [node.left, node.right];
   const operator = isLeft ? mirrored(node.operator) : node.operator;
-  if (limit.type !== T.Literal || !isCount(bindings.spelledOut(of))) return undefined;
+  if (limit.type !== T.Literal || !readsCount(bindings, of)) return undefined;
   const test = `${operator.replace(/^([!=]=)=$/, '$1')}${String(limit.value)}`;
   if (test === '>0' || test === '>=1' || test === '!=0') return { of, isForNone: false };
   return test === '==0' || test === '<1' || test === '<=0' ? { of, isForNone: true } : undefined;

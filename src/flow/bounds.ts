@@ -12,6 +12,7 @@ import {
   isSamePlace,
   isComparison,
   spelledPath,
+  staticName,
 } from '../model/syntax.js';
 import { contains } from './sites.js';
 import { steers } from './steering.js';
@@ -30,7 +31,8 @@ export function isBoundedLoop(origins: Origins, node: TSESTree.Node): boolean {
   if (!scope) return true;
   const progress = new Progress(origins);
   for (const argument of recursion?.arguments ?? []) progress.countIn(argument);
-  return partsOf(origins, scope).some(takesNext) || progress.decidesIn(scope, DEEPEST);
+  const ends = (part: TSESTree.Node): boolean => takesNext(part) || hasDeadline(origins, part, scope);
+  return partsOf(origins, scope).some(ends) || progress.decidesIn(scope, DEEPEST);
 }
 
 /** The function that a recursive call repeats. One that is only given to a call, as to a timer, is part of the one around it. */
@@ -46,6 +48,18 @@ const takesNext = (node: TSESTree.Node): boolean =>
   node.type === T.CallExpression &&
   node.callee.type === T.MemberExpression &&
   /shift|pop|next/.test(memberName(node.callee) ?? '');
+
+/** Whether a call is given a signal with which it fails when the time is up: `sleep(100, null, { signal })`. */
+const hasDeadline = ({ bindings }: Origins, node: TSESTree.Node, scope: TSESTree.Node): boolean => {
+  if (node.type !== T.Property || staticName(node.key, node.computed) !== 'signal') return false;
+  const signal = bindings.spelledOut(node.value);
+  // One that is made for each turn bounds that turn.
+  return (
+    signal.type === T.CallExpression &&
+    spelledPath(signal.callee).join() === 'AbortSignal,timeout' &&
+    !contains(scope, signal)
+  );
+};
 
 /** The nodes of what repeats, in the order of the text. The counter of a loop inside bounds that loop alone. */
 function partsOf(origins: Origins, scope: TSESTree.Node): TSESTree.Node[] {
@@ -69,7 +83,12 @@ class Progress {
 
   /** Notes what an argument of a recursive call counts: `left - 1`, `{ ...options, attempt: attempt + 1 }`, `delays.slice(1)`. */
   countIn(argument: TSESTree.Node): void {
-    const declared = this.origins.bindings.variableOf(argument)?.defs[0]?.node;
+    const [definition] = this.origins.bindings.variableOf(argument)?.defs ?? [];
+    const declared = definition?.node;
+    // What is left of a list that a parameter takes apart: `[delay, ...rest]`.
+    const pattern =
+      definition?.name.parent.type === T.RestElement ? definition.name.parent.parent : undefined;
+    if (pattern?.type === T.ArrayPattern) for (const part of partsOf(this.origins, pattern)) this.#note(part);
     const isDeclared = declared?.type === T.VariableDeclarator;
     if (isDeclared && declared.id.type === T.ArrayPattern && declared.init) this.#note(declared.init);
     for (const part of partsOf(this.origins, (isDeclared ? declared.init : undefined) ?? argument)) {
@@ -142,7 +161,8 @@ class Progress {
     return someNode(
       node,
       this.origins.sourceCode.visitorKeys,
-      (at) => this.#changing.has(this.#placeOf(at)) || runsOut(this.origins, at),
+      (at) =>
+        this.#changing.has(this.#placeOf(at)) || runsOut(this.origins, at) || isSetByTimer(this.origins, at),
     );
   }
 }
@@ -172,6 +192,13 @@ function runsOut(origins: Origins, node: TSESTree.Node): boolean {
     origins.valueOf(call.callee).kind !== 'function'
   );
 }
+
+/** Whether a variable is set when the time is up: `setTimeout(() => { expired = true; }, 30_000)`. */
+const isSetByTimer = ({ bindings }: Origins, node: TSESTree.Node): boolean =>
+  bindings.variableOf(node)?.references.some((use) => {
+    const call = use.isWrite() && use.init !== true ? enclosingFunction(use.identifier)?.parent : undefined;
+    return call?.type === T.CallExpression && spelledPath(call.callee).at(-1) === 'setTimeout';
+  }) === true;
 
 /** What a node decides by. */
 function conditionOf(node: TSESTree.Node): TSESTree.Node | undefined {

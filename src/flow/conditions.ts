@@ -1,7 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { shapeOf } from '../model/api.js';
 import { someNode } from '../model/bindings.js';
-import { isCount, mirrored, stepAt, isCounter } from '../model/counters.js';
+import { isCount, mirrored, readsCount, stepAt, isCounter } from '../model/counters.js';
 import { isSingleFlight, whenRemedied } from '../model/recovery.js';
 import {
   type FunctionNode,
@@ -28,6 +28,7 @@ import {
 import { placesOf, storedIn } from './aliases.js';
 import { askedBy, countTest, equalsAnother, emptinessTest } from './asked.js';
 import { equal } from './comparisons.js';
+import { byCount } from './counted-transactions.js';
 import { dependedOn, traced } from './dependence.js';
 import { lookedInto } from './doubts.js';
 import { askedOfOwn, record, presenceOf } from './error-tests.js';
@@ -38,7 +39,7 @@ import type { Interpreter, Variable } from './interpreter.js';
 import { byTurn } from './last-turn.js';
 import { isOptional, toldBy } from './optional.js';
 import { type Outcome, chain, merged, valued, flatMapped } from './outcome.js';
-import { abandoned } from './producers.js';
+import { abandoned, goneFrom } from './producers.js';
 import { heldOpen } from './promises.js';
 import { askedOfTurn } from './rounds.js';
 import { contains } from './sites.js';
@@ -145,6 +146,14 @@ export function condition(it: Interpreter, raw: TSESTree.Node, state: State): Br
       ? { yes: distinct(yes), no: distinct([...first.no, ...no]), thrown: failed }
       : { yes: distinct([...first.yes, ...yes]), no: distinct(no), thrown: failed };
   }
+  const branches = answered(it, node, state);
+  const truth = branches.yes.length > 0 && branches.no.length > 0 ? byCount(it, state, node) : undefined;
+  if (truth === undefined) return branches;
+  return truth ? { ...branches, no: [] } : { ...branches, yes: [] };
+}
+
+/** Evaluates a condition that is not made of others. */
+function answered(it: Interpreter, node: TSESTree.Node, state: State): Branches {
   const count = countTest(node, it.origins.bindings);
   if (count) {
     const { yes, no, thrown: failed } = condition(it, count.of, state);
@@ -230,7 +239,7 @@ function countedCall(it: Interpreter, node: TSESTree.Node, branches: Branched): 
   const { yes, no } = branches;
   if (!yes || !no || !asksForShared(it, node, isCounter) || isRepeated(it, node)) return branches;
   const isLeft = !isTrueAtLast(it, node);
-  const id = `last(${it.idOf(node)})`;
+  const id = `${LAST}${it.idOf(node)}`;
   if (yes.fact('mark', id)) return { yes: undefined, no: undefined };
   const last = (isLeft ? no : yes).withFact(id, { is: 'mark', holds: true });
   // What the others keep for the last is not lost with them.
@@ -243,6 +252,21 @@ function countedCall(it: Interpreter, node: TSESTree.Node, branches: Branched): 
     );
   return isLeft ? { yes: kept(yes), no: last } : { yes: last, no: kept(no) };
 }
+
+const LAST = 'last call:';
+
+/** Whether the callbacks that count themselves in some code have all been called. */
+export const isCountedOut = (
+  { origins: { bindings } }: Interpreter,
+  state: State,
+  code: TSESTree.Node,
+): boolean =>
+  state
+    .factsOf('mark')
+    .some(
+      ([id]) =>
+        id.startsWith(LAST) && contains(code, bindings.thingOf(id.slice(LAST.length)) as TSESTree.Node),
+    );
 
 /** Whether a node stands in a function that calls itself, or in a loop that waits: what is counted there are attempts, or items one after the other. */
 const isRepeated = (it: Interpreter, node: TSESTree.Node): boolean =>
@@ -316,12 +340,15 @@ export function branch(
     if (assumed !== undefined) return assumed;
   }
   const [place] = value.kind === 'api' && node ? placesOf(it, node) : [];
-  if (value.kind === 'api' && place) {
+  if (value.kind === 'api' && node && place) {
     return {
       yes: storedIn(it, base, [place], { ...value, maybe: false, key: value.key.replace(/\?$/, '') }),
       no:
         place.in === 'variable' && place.path.length === 0
-          ? notFound(base, [value]).set(place.variable, undefinedValue)
+          ? notFound(goneFrom(it, base, it.origins.bindings.spelledOut(node)), [value]).set(
+              place.variable,
+              undefinedValue,
+            )
           : base,
     };
   }
@@ -376,7 +403,7 @@ function assumption(
   const name = negated ? text.slice(1) : text;
   // Whether there is anything is asked again by a loop that goes through it.
   if (
-    !(isCount(node) && it.turns.length === 0) &&
+    !(readsCount(it.origins.bindings, node) && it.turns.length === 0) &&
     !it.asked.isAskedAgain(node) &&
     !(it.turns.length > 0 && isGiven(it, node, name))
   )

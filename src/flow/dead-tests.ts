@@ -1,5 +1,4 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { spellingsOf } from '../clients/index.js';
 import { shapeOf } from '../model/api.js';
 import { someNode } from '../model/bindings.js';
 import type { Origins } from '../model/origins.js';
@@ -11,8 +10,8 @@ import {
   isComparison,
   wrapped,
 } from '../model/syntax.js';
-import { rowByProtocolName } from '../taxonomy/index.js';
 import { isStandardName } from './comparisons.js';
+import { isForeignType } from './error-tests.js';
 import { speaksOfKafka } from './errors.js';
 import type { Interpreter, TestRecord } from './interpreter.js';
 import { feedsRecorder } from './unseen-calls.js';
@@ -48,7 +47,11 @@ export function deadTests(it: Interpreter): void {
   for (const test of it.tests.values()) {
     if (test.everTrue || it.metByDefault.has(test.node)) continue;
     const isIncomplete =
-      it.exhausted || it.leftOut || it.askedOfHolders.has(test.node) || isSharedWithConsumer(it, test);
+      it.exhausted ||
+      it.leftOut ||
+      it.askedOfHolders.has(test.node) ||
+      [...test.sources].some(({ id }) => it.gathered.has(id)) ||
+      isSharedWithConsumer(it, test);
     if (isIncomplete && !isForeignName(test)) continue;
     const [source] = test.sources;
     if (!source?.table || isSpareGuard(test) || isOnlyRead(it, test)) continue;
@@ -79,13 +82,8 @@ export function deadTests(it: Interpreter): void {
 }
 
 /** Whether a test asks for an error of Kafka's protocol by a name that the client has for none, whatever the operation. */
-function isForeignName({ property, spelling, sources }: TestRecord): boolean {
-  const row = property === 'type' ? rowByProtocolName(spelling) : undefined;
-  return (
-    row !== undefined &&
-    [...sources].every(({ table }) => table && !spellingsOf(row.id, table.client).types.includes(spelling))
-  );
-}
+const isForeignName = ({ property, spelling, sources }: TestRecord): boolean =>
+  [...sources].every(({ table }) => table && isForeignType(table.client, property, spelling));
 
 /** What a group's coordinator answers a consumer's heartbeat with. */
 const OF_GROUP = /REBALANCE_IN_PROGRESS|UNKNOWN_MEMBER_ID|ILLEGAL_GENERATION|NOT_COORDINATOR_FOR_GROUP/;

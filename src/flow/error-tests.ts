@@ -1,4 +1,5 @@
 import type { TSESTree } from '@typescript-eslint/utils';
+import { spellingsOf, type ClientId } from '../clients/index.js';
 import {
   type ErrorField,
   type Literal,
@@ -13,6 +14,7 @@ import {
   nil,
   PATTERN,
 } from '../model/value.js';
+import { rowByProtocolName } from '../taxonomy/index.js';
 import { canBeTrue } from './conditions.js';
 import { declaredCategory } from './declared-errors.js';
 import {
@@ -33,6 +35,15 @@ import { siteFrom } from './sites.js';
 import type { State } from './state.js';
 import { feedsRecorder } from './unseen-calls.js';
 
+/** A key of a table, its value, and where the key is written. */
+export type TableEntry = readonly [Literal['value'], Value, TSESTree.Node | undefined];
+
+/** Whether a field is asked for an error of Kafka's protocol by a name that a client has for none, whatever the operation. */
+export function isForeignType(client: ClientId, property: string, spelling: string): boolean {
+  const row = property === 'type' ? rowByProtocolName(spelling) : undefined;
+  return row !== undefined && !spellingsOf(row.id, client).types.includes(spelling);
+}
+
 /**
  * What a table says of an error by one of its fields: for each of the table's keys the errors that have it, and the rest.
  *
@@ -41,7 +52,7 @@ import { feedsRecorder } from './unseen-calls.js';
 export function lookedUp(
   it: Interpreter,
   state: State,
-  entries: readonly (readonly [Literal['value'], Value])[],
+  entries: readonly TableEntry[],
   { error, layer, name }: ErrorField,
   isText: boolean,
 ): readonly Outcome[] | undefined {
@@ -49,8 +60,11 @@ export function lookedUp(
   if (!source?.table) return undefined;
   const outcomes: Outcome[] = [];
   let rest: State | undefined = state;
-  for (const [key, value] of entries) {
-    if (!rest) break;
+  for (const [key, value, written] of entries) {
+    // A table may have keys for more than this operation: only a name that the client has for nothing is surely in vain.
+    if (written && isForeignType(source.table.client, name, String(key)))
+      record(it, written, source, String(key), name, undefined, key);
+    if (!rest) continue;
     const test = `${testOf({ layer, name }, key)}${isText ? '~' : ''}`;
     const { yes, no }: Split = splitBy(
       rest,

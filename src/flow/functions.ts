@@ -25,6 +25,7 @@ import { contains } from './sites.js';
 import type { State } from './state.js';
 import { block, returning } from './statements.js';
 import { advanced } from './turns.js';
+import { judging } from './unseen-calls.js';
 
 const DEEPEST = 26;
 
@@ -55,6 +56,7 @@ export function callFunction(
   if (recursion !== undefined) {
     it.recursions.set(node, recursion);
     start = advanced(it, requeued(it, state, given), recursion, node);
+    if (fn.generator || given.some(({ kind }) => kind === 'list')) start = gathering(it, start, given);
   }
   const changing = changingParameters(it, fn);
   if (changing.size > 0) {
@@ -77,7 +79,8 @@ export function callFunction(
   it.frames.push({
     fn,
     call: node,
-    self: callee.self ?? self,
+    // An arrow function's `this` is that of the code around it, whatever it is called on.
+    self: callee.self ?? (fn.type === T.ArrowFunctionExpression ? undefined : self),
     handlers,
     ignored: handled?.ignored ?? false,
     yields,
@@ -125,6 +128,13 @@ export function callFunction(
   if (handlers > 0 && result.some((o) => o.how === 'value' && truthOf(o.value) !== false))
     it.affirming.add(node);
   return reunited(result);
+}
+
+/** A recursion gathers the errors inside of one in a list, or yields them: what its inner calls add is not followed. */
+function gathering(it: Interpreter, state: State, given: readonly Value[]): State {
+  const inner = given.flatMap((value) => (value.kind === 'error' && value.layer !== 0 ? [value.error] : []));
+  for (const error of inner) it.gathered.add(error);
+  return judging(state, inner);
 }
 
 /** What a parameter gets. Where the arguments end with the spread of what is not known, there may be any number of them. */

@@ -131,6 +131,8 @@ export class Interpreter {
   readonly ofHolders = new Set<string>();
   /** Tests that such an error comes to. */
   readonly askedOfHolders = new Set<TSESTree.Node>();
+  /** The errors of which a recursion gathers those inside: tests may be asked of more of them than is seen. */
+  readonly gathered = new Set<string>();
   /** What the constructor of each class leaves in its fields. */
   readonly constructed = new Map<ConstructorNode, ReadonlyMap<string, Value>>();
   /** Aborts that failed while an error was being handled which then reached nobody. */

@@ -6,7 +6,6 @@ import { memberName, unwrapped, enclosingFunction, isSamePlace, type CallNode } 
 import {
   absent,
   type ListValue,
-  type Literal,
   type Value,
   api,
   changingWith,
@@ -26,13 +25,20 @@ import {
   varyingWith,
 } from '../model/value.js';
 import { isInView, placesOf, storedIn, type Place } from './aliases.js';
-import { askedOfOwn, lookedUp, record, answersToOwn, asksOwnForKafka } from './error-tests.js';
+import {
+  askedOfOwn,
+  lookedUp,
+  record,
+  answersToOwn,
+  asksOwnForKafka,
+  type TableEntry,
+} from './error-tests.js';
 import { fieldIs, splitBy, testOf } from './errors.js';
 import { homeOfReceiver, isOfFunction } from './homes.js';
 import type { Interpreter } from './interpreter.js';
 import { iterate, iterators } from './iteration.js';
 import { type Outcome, merged, valued } from './outcome.js';
-import { givenBack } from './producers.js';
+import { givenBack, goneFrom } from './producers.js';
 import { settled } from './promises.js';
 import { requeued } from './sends.js';
 import type { State } from './state.js';
@@ -301,7 +307,10 @@ export function callList(
         ...(name === 'get' || own.many
           ? [
               valued(
-                notFound(drains ? judgedBy(settled(rest, holdsOf(own)), own) : rest, items),
+                notFound(
+                  drains ? judgedBy(settled(rest, holdsOf(own)), own) : goneFrom(it, rest, node),
+                  items,
+                ),
                 absent('among others'),
               ),
             ]
@@ -461,8 +470,8 @@ function got(it: Interpreter, state: State, map: ListValue, key: Value): readonl
   const { keys, items, many } = map;
   // Something may have been put into it since.
   if (!keys || many) return undefined;
-  const entries = keys.flatMap((known, index): [Literal['value'], Value][] =>
-    known.kind === 'literal' && items[index] ? [[known.value, items[index]]] : [],
+  const entries = keys.flatMap((known, index): TableEntry[] =>
+    known.kind === 'literal' && items[index] ? [[known.value, items[index], known.node]] : [],
   );
   if (key.kind === 'error-field') return lookedUp(it, state, entries, key, false);
   if (key.kind !== 'literal' || variesOf(key).length > 0) return undefined;

@@ -4,7 +4,7 @@ import { producerOf, underValue } from '../model/factories.js';
 import { isHookField } from '../model/hooks.js';
 import { assignedTo, isPromisifiedInPlace } from '../model/indirect.js';
 import { givenAs } from '../model/own-errors.js';
-import { memberName, isCalled, type FunctionNode, staticName } from '../model/syntax.js';
+import { memberName, isCalled, type FunctionNode, propertiesNamed, staticName } from '../model/syntax.js';
 import {
   absent,
   type ErrorField,
@@ -34,7 +34,7 @@ import {
   member as memberValue,
 } from '../model/value.js';
 import { handleOn } from './contexts.js';
-import { lookedUp, record, asksOwnForKafka } from './error-tests.js';
+import { lookedUp, record, asksOwnForKafka, type TableEntry } from './error-tests.js';
 import { hasField, hasLayer, splitBy, type ErrorSource, CLASS_NAME } from './errors.js';
 import { functionsIn } from './handed-out.js';
 import { homeOf } from './homes.js';
@@ -82,7 +82,7 @@ export function memberExpression(
         return [valued(after, absent('alone'))];
       const found =
         owner.kind === 'object' && !owner.open && key.kind === 'error-field'
-          ? lookedUp(it, after, [...owner.fields], key, true)
+          ? lookedUp(it, after, entriesOf(it, owner), key, true)
           : undefined;
       if (found) return found;
       const keys = owner.kind === 'object' && !owner.open ? [...owner.fields] : [];
@@ -112,6 +112,16 @@ export function memberExpression(
       ];
     });
   });
+}
+
+/** The fields of an object, with their names in the literal that it was made of. */
+function entriesOf({ seen }: Interpreter, table: ObjectValue): readonly TableEntry[] {
+  const written = seen.literalOf(table);
+  return [...table.fields].map(([name, value]) => [
+    name,
+    value,
+    written && propertiesNamed(written, name)[0]?.key,
+  ]);
 }
 
 /** Whether a list has too many constants to go on with each, as a table of hexadecimal digits has. */
@@ -243,8 +253,7 @@ export function member(
     }
     case 'object': {
       const value = owner.fields.get(name);
-      if (value)
-        return [valued(state, value.kind === 'function' && !value.self ? { ...value, self: owner } : value)];
+      if (value) return [valued(state, takesOwner(value) ? { ...value, self: owner } : value)];
       if (!owner.open) return [valued(state, absent('alone'))];
       const getter = getterOf(owner, name);
       if (getter) return callFunction(it, state, getter, [], node, undefined, owner);
@@ -290,6 +299,10 @@ export function member(
     ),
   ];
 }
+
+/** Whether a value is a function whose `this` is what it is read from. An arrow function's is that of the code around it. */
+const takesOwner = (value: Value): value is FunctionValue =>
+  value.kind === 'function' && !value.self && value.node.type !== T.ArrowFunctionExpression;
 
 /** The getter that an object literal has under a name. */
 function getterOf({ fields }: ObjectValue, name: string): FunctionValue | undefined {

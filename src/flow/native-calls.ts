@@ -28,9 +28,9 @@ import {
   variesOf,
   changingWith,
 } from '../model/value.js';
-import { dispatch } from './calls.js';
+import { callOwn, dispatch } from './calls.js';
 import { equal } from './comparisons.js';
-import { branch } from './conditions.js';
+import { branch, isCountedOut } from './conditions.js';
 import { foundBy, isOfType } from './error-tests.js';
 import type { Interpreter } from './interpreter.js';
 import { received } from './handlers.js';
@@ -100,6 +100,14 @@ export function callNative(
       );
       return [valued(next, own ? changingWith(own, it.turns.toSorted()) : unknown(`@${id}`)), ...failed];
     }
+    case 'limited':
+      if (first?.kind !== 'function') break;
+      return callOwn(it, state, first, args.slice(1), node, undefined).map((o) =>
+        valued(
+          o.state,
+          o.how === 'value' && o.value.kind === 'promise' ? o.value : promise(o.how === 'value', o.value),
+        ),
+      );
     case 'createRequire':
     case 'require':
       return [valued(state, it.origins.valueOf(node))];
@@ -167,7 +175,13 @@ export function callNative(
       const promiseId = own?.kind === 'literal' ? String(own.value) : '';
       it.settledByHand.push(promiseId);
       const cell = `settle.${promiseId}`;
-      if (state.fact('cell', cell)) return [valued(state, undefinedValue)];
+      if (state.fact('cell', cell)) {
+        const making = it.origins.bindings.thingOf(promiseId) as TSESTree.Node | undefined;
+        // Where each success is counted, nothing fails after the last one.
+        return name === 'reject' && making && isCountedOut(it, state, making)
+          ? []
+          : [valued(state, undefinedValue)];
+      }
       const value =
         name === 'resolve'
           ? first?.kind === 'promise'

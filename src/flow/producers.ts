@@ -4,7 +4,7 @@ import { kindOf } from '../model/api.js';
 import { madeBy, madeFor, kinOf } from '../model/factories.js';
 import { hasProducer } from '../model/indirect.js';
 import { isForBroken } from '../model/sinks.js';
-import { isSamePlace, memberName, spelledPath, type CallNode } from '../model/syntax.js';
+import { enclosingFunction, isSamePlace, memberName, spelledPath, type CallNode } from '../model/syntax.js';
 import { type Value, errorsIn, holdsOf } from '../model/value.js';
 import type { Effect } from './errors.js';
 import { defunctRows, errorIdOf, without } from './failures.js';
@@ -251,6 +251,22 @@ export function evicted(it: Interpreter, state: State, { callee }: CallNode): St
   )
     return state;
   return abandoned(it, state);
+}
+
+/** A handler that looks for its producer in a cache, to take it out, and finds none, comes second: another call has done it. */
+export function goneFrom(it: Interpreter, state: State, lookUp: TSESTree.Node): State {
+  if (it.handling.length === 0 || lookUp.type !== T.CallExpression) return state;
+  const { callee } = lookUp;
+  if (callee.type !== T.MemberExpression) return state;
+  const isTakenOut = it.origins.index.names
+    .get('delete')
+    ?.some(
+      ({ parent }) =>
+        parent?.type === T.MemberExpression &&
+        isSamePlace(parent.object, callee.object) &&
+        enclosingFunction(parent) === enclosingFunction(lookUp),
+    );
+  return isTakenOut === true ? evicted(it, state, lookUp) : state;
 }
 
 /** A handler that deletes the property in which a producer was put has given that up. */

@@ -3,6 +3,7 @@ import { profileOf } from '../clients/index.js';
 import { kindOf } from '../model/api.js';
 import { ownedBy } from '../model/factories.js';
 import { holdsOf, type ApiValue, type Value, api, undefinedValue } from '../model/value.js';
+import { isBegunByRemainder } from './counted-transactions.js';
 import { isDiscarded } from './discarded.js';
 import { errorIdOf, failures, without } from './failures.js';
 import type { Interpreter } from './interpreter.js';
@@ -77,7 +78,8 @@ export function begin(it: Interpreter, before: State, deed: Deed, result: Value)
       );
     }
     if (transaction !== undefined) {
-      const started = freshTransaction({ ...deed, transaction }, deed.node);
+      const held = it.turns.length > 0 && isBegunByRemainder(it.origins, deed.node);
+      const started = { ...freshTransaction({ ...deed, transaction }, deed.node), held };
       it.begun.push({ transaction, node: deed.node, frames: [...it.frames], turns: it.turns });
       // What follows from a handle that is thrown away, or from a callback that is not called, is said of the call itself.
       const unusable =

@@ -231,11 +231,24 @@ function sinkOf(it: Interpreter, node: CallNode): Sink {
   let sink = it.sinks.get(node);
   if (!sink) {
     const path = spelledPath(node.callee);
-    const isRecorded = isRecorder(path, it.settings) || isGivenByRecorder(it, node.callee);
+    const isRecorded =
+      (isRecorder(path, it.settings) && !tellsSubscriber(it, node.callee)) ||
+      isGivenByRecorder(it, node.callee);
     sink = { path, isRecorded, records: isRecorded || feedsRecorder(it, node) };
     it.sinks.set(node, sink);
   }
   return sink;
+}
+
+/** Whether a method is of what an observable gives to the function that it is made of, under whatever name: `new Observable((o) => o.error(e))`. */
+function tellsSubscriber({ origins }: Interpreter, callee: TSESTree.Node): boolean {
+  const [definition] =
+    (callee.type === T.MemberExpression ? origins.bindings.variableOf(callee.object)?.defs : undefined) ?? [];
+  const maker = definition?.node.parent;
+  return (
+    (maker?.type === T.NewExpression || maker?.type === T.CallExpression) &&
+    spelledPath(maker.callee).includes('Observable')
+  );
 }
 
 /** Whether a function is a recorder's, `const { error } = logger`, or what one has given, `const end = histogram.startTimer()`. */
@@ -612,7 +625,7 @@ function calledUnseen(
     if (isGuard(sinkOf(it, node).path.at(-1) ?? '') || isExpectedToFail(fn.node))
       return valued(escape(it, o.state, o.value), result);
     // Whether the unseen function waits for the promise is its own matter, unless its result is waited for.
-    return o.value.kind === 'promise' && node.parent.type !== T.ExpressionStatement
+    return o.value.kind === 'promise' && node.parent.type !== T.ExpressionStatement && !isQueued(it, node)
       ? o
       : { ...o, state: settled(o.state, holdsOf(o.value)), value: result };
   });
@@ -623,6 +636,21 @@ function calledUnseen(
     called.some((o) => o.how === 'value' && o.value.kind === 'promise' && o.value.fulfilled);
   return isDone ? called : [valued(state, result), ...called];
 }
+
+/** Whether a call gives a task to a queue that is waited for as a whole, and not the task: `queue.add(task); await queue.onIdle()`. */
+const isQueued = ({ origins }: Interpreter, call: CallNode): boolean =>
+  !isAwaited(call) &&
+  ['onIdle', 'drain', 'drained'].some((name) =>
+    origins.index.names
+      .get(name)
+      ?.some(
+        ({ parent }) =>
+          parent?.type === T.MemberExpression &&
+          call.callee.type === T.MemberExpression &&
+          isSamePlace(parent.object, call.callee.object) &&
+          enclosingFunction(parent) === enclosingFunction(call),
+      ),
+  );
 
 /** Whether a call keeps a function for later: on a stack of disposals, or in another function, `const send = throttle(sendNow)`. */
 function isPutOff(it: Interpreter, call: CallNode): boolean {

@@ -1,5 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
 import { oncePer } from '../memo.js';
+import type { Bindings } from './bindings.js';
 import { isSamePlace, memberName, unwrapped, wrapped } from './syntax.js';
 
 /** A change of a number by what it was: `n++`, `n -= 1`, `n = n * 2`. */
@@ -38,7 +39,7 @@ export const isCounter = oncePer(({ references }: TSESLint.Scope.Variable) =>
   references.some(({ identifier }) => stepAt(identifier)),
 );
 
-/** The number with which a variable is declared that is only ever counted up by one; undefined for any other. */
+/** The number with which a variable is declared that is only ever counted up by one, or set back to it; undefined for any other. */
 export const startOf = oncePer(({ references }: TSESLint.Scope.Variable): number | undefined => {
   const [first, ...steps] = references.filter((use) => use.isWrite());
   const start =
@@ -57,15 +58,34 @@ export const startOf = oncePer(({ references }: TSESLint.Scope.Variable): number
           step.by.value === 1))
     );
   };
-  return start?.type === T.Literal && typeof start.value === 'number' && steps.every(isByOne)
-    ? start.value
-    : undefined;
+  if (start?.type !== T.Literal || typeof start.value !== 'number') return undefined;
+  const isSetBack = ({ identifier: { parent } }: TSESLint.Scope.Reference): boolean =>
+    parent.type === T.AssignmentExpression &&
+    parent.operator === '=' &&
+    parent.right.type === T.Literal &&
+    parent.right.value === start.value;
+  return steps.every((step) => isByOne(step) || isSetBack(step)) ? start.value : undefined;
 });
 
 /** Whether a node reads how many items something has. */
 export function isCount(node: TSESTree.Node): node is TSESTree.MemberExpression {
   const name = node.type === T.MemberExpression ? memberName(node) : undefined;
   return name === 'length' || name === 'size';
+}
+
+/** Whether a node reads how many items something has, or a variable that still has that: `let left = rows.length; if (left === 0)`. */
+export function readsCount(bindings: Bindings, node: TSESTree.Node): boolean {
+  if (isCount(bindings.spelledOut(node))) return true;
+  const [first, ...later] = bindings.variableOf(node)?.references ?? [];
+  if (first?.init !== true || !first.writeExpr || !isCount(unwrapped(first.writeExpr))) return false;
+  const declaration = first.identifier.parent.parent;
+  const test =
+    node.parent?.type === T.BinaryExpression || node.parent?.type === T.UnaryExpression ? node.parent : node;
+  return (
+    test.parent?.type === T.IfStatement &&
+    test.parent.parent === declaration?.parent &&
+    later.every((use) => !use.isWrite() || use.identifier.range[0] > node.range[1])
+  );
 }
 
 /** The operator that says the same when the operands change places. */

@@ -1,7 +1,7 @@
 import type { TSESTree } from '@typescript-eslint/utils';
 import { native, object, undefinedValue, unknown, type NativeValue, type Value } from './value.js';
 
-/* What libraries build of functions and options without running anything: policies, and functions that retry. */
+/* What libraries build of functions and options without running anything: policies, and functions that retry or take turns. */
 
 /** A method of an observable, a policy or a retry operation; undefined for any other owner. */
 export function libraryMemberOf(owner: NativeValue, name: string): NativeValue | undefined {
@@ -33,7 +33,7 @@ export function withDefaults(options: Value | undefined, defaults: Value | undef
 
 /** Whether a call of a function may be one that {@link builtBy} knows. */
 export const isBuilder = ({ name }: NativeValue): boolean =>
-  /^(cockatiel\.|customize:|retry-decorator:)/.test(name);
+  /^(cockatiel\.|customize:|retry-decorator:|limiter$)/.test(name);
 
 /** What a call builds; undefined where it runs something, or is not known. */
 export function builtBy(
@@ -43,6 +43,7 @@ export function builtBy(
 ): Value | undefined {
   const { name } = callee;
   const [first = undefinedValue, second] = args;
+  if (name === 'limiter') return native('limited');
   if (name.startsWith('customize:')) return native(name.slice('customize:'.length), args);
   if (name.startsWith('retry-decorator:'))
     return native(name.replace('retry-decorator', 'retried'), [

@@ -47,6 +47,7 @@ const byModule: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   radash: { retry: 'retry:radash' },
   radashi: { retry: 'retry:radash' },
   '@lifeomic/attempt': { retry: 'retry:attempt' },
+  'p-limit': { default: 'limiter' },
   // Promises that are never rejected, of pairs.
   'await-to-js': { default: 'pair:error-first', to: 'pair:error-first' },
   catchify: { default: 'pair:error-first' },

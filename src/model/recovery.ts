@@ -1,7 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { oncePer } from '../memo.js';
 import type { Operation } from '../taxonomy/index.js';
-import { walk } from './bindings.js';
+import { isWritten, walk } from './bindings.js';
 import { stepAt } from './counters.js';
 import type { Origins } from './origins.js';
 import {
@@ -66,7 +66,10 @@ export function callsForRenewal(origins: Origins, flag: TSESTree.Node, constant:
  * for it first so as not to run twice. Undefined for anything else.
  */
 export const whenRemedied = oncePer((flag: TSESTree.Node, origins: Origins): boolean | undefined => {
-  if (isComparison(flag)) return isOfGenerations(origins, flag) ? flag.operator.startsWith('!') : undefined;
+  if (isComparison(flag))
+    return isOfGenerations(origins, flag) || isStillCurrent(origins, flag)
+      ? flag.operator.startsWith('!')
+      : undefined;
   for (const place of placesLike(origins, flag)) {
     const { parent } = place;
     const fn = enclosingFunction(place);
@@ -119,6 +122,28 @@ function isOfGenerations(origins: Origins, test: TSESTree.BinaryExpression): boo
   );
 }
 
+/**
+ * Whether code that gets rid of a producer asks first that what it is about to change is still what it has seen, and that no other call
+ * has done it: `if (this.session?.id === session.id)`.
+ */
+function isStillCurrent(origins: Origins, test: TSESTree.BinaryExpression): boolean {
+  const sides = [test.left, test.right].map(unwrapped);
+  const isConstant = (side: TSESTree.Node): boolean => /^(literal|nil)$/.test(origins.valueOf(side).kind);
+  if (!/^[!=]=/.test(test.operator) || sides.some(isConstant)) return false;
+  const guarded = guardedBy(origins, test, test.operator.startsWith('='));
+  const isGuarded = ({ range }: TSESTree.Node): boolean =>
+    guarded.some((code) => code.range[0] <= range[0] && range[1] <= code.range[1]);
+  const isChangedThere = (place: TSESTree.Node): boolean => {
+    const writes = placesLike(origins, place).filter(isWritten);
+    // What is counted elsewhere counts something else: failures, say.
+    if (writes.some((write) => stepAt(write) && !isGuarded(write))) return false;
+    return (
+      writes.some(isGuarded) || (place.type === T.MemberExpression && isChangedThere(unwrapped(place.object)))
+    );
+  };
+  return sides.some(isChangedThere) && guarded.some((code) => remediesIn(code, origins).size > 0);
+}
+
 /** Whether the file listens to an event with a function that has a remedy. */
 export const isRemediedOn = (origins: Origins, event: string): boolean =>
   (origins.index.names.get(event) ?? []).some(({ parent }) => {
@@ -143,7 +168,7 @@ export function isShutdownSignal(origins: Origins, callee: TSESTree.Node): boole
 }
 
 /** Where the file names the same variable or field. */
-function placesLike({ bindings, index }: Origins, place: TSESTree.Node): readonly TSESTree.Node[] {
+export function placesLike({ bindings, index }: Origins, place: TSESTree.Node): readonly TSESTree.Node[] {
   if (place.type !== T.MemberExpression)
     return bindings.variableOf(place)?.references.map(({ identifier }) => identifier) ?? [];
   const names = index.names.get(memberName(place)?.replace(/^#/, '') ?? '') ?? [];

@@ -299,3 +299,32 @@ export class S extends library.Base {
     ],
   ]);
 });
+
+describe('a bound that is neither a counter nor the clock', () => {
+  const program = (code: string): string =>
+    `${RDKAFKA}\nimport { setTimeout as pause } from 'node:timers/promises';\n${code}`;
+  const untilExpired = (setter: string): string => `export async function start() {
+    let isOver = false;
+    ${setter}
+    for (;;) try { return await init(); } catch (e) { if (!e.isRetriable || isOver) throw e; }
+  }`;
+  const bySignal = (before: string, signal: string): string => `export async function start() {
+    ${before}
+    for (;;) try { return await init(); } catch (e) { if (!e.isRetriable) throw e; await pause(100, null, { signal: ${signal} }); }
+  }`;
+  const byDelays = (next: string): string => `export function start(done, [delay, ...rest] = [100, 500]) {
+    producer.initTransactions(1000, (e) => (e?.isRetriable && delay ? setTimeout(start, delay, done, ${next}) : done(e)));
+  }`;
+
+  itLeavesAlone(program, [
+    [untilExpired('setTimeout(() => { isOver = true; }, 30_000);')],
+    [bySignal('const deadline = AbortSignal.timeout(30_000);', 'deadline')],
+    [byDelays('rest')],
+  ]);
+  itReports('no-futile-retry', program, [
+    [untilExpired('')],
+    // Each pause has a deadline of its own.
+    [bySignal('', 'AbortSignal.timeout(30_000)')],
+    [byDelays('[100]')],
+  ]);
+});

@@ -129,3 +129,17 @@ export function run(rows, done, options) {
     ['producer.commitTransaction(1, options.logger.error);'],
   ]);
 });
+
+describe('what only looks like a logger', () => {
+  const program = (code: string): string => `${KAFKAJS}\nimport { Observable } from 'rxjs';\n${code}`;
+  const observed = (handler: string): string =>
+    `export const run = (m) => new Observable((o) => { write(m).then(() => o.complete(), ${handler}); });`;
+  const logged = (call: string): string =>
+    `export async function run(m, errorLog) { try { await write(m); } catch (error) { ${call}; } }`;
+
+  itLeavesAlone(program, [[observed('(e) => o.error(e)')], [logged('errorLog.push({ error })')]]);
+  itReports('require-application-recoverable-path', program, [
+    [observed('(e) => library.error(e)')],
+    [logged('errorLog.write({ error })')],
+  ]);
+});

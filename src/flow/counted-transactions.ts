@@ -1,0 +1,76 @@
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { oncePer } from '../memo.js';
+import { someNode } from '../model/bindings.js';
+import { stepAt } from '../model/counters.js';
+import type { Origins } from '../model/origins.js';
+import { guardedBy, operationsIn, placesLike } from '../model/recovery.js';
+import { enclosingFunction, isFunction, memberName } from '../model/syntax.js';
+import type { Interpreter } from './interpreter.js';
+import type { State } from './state.js';
+
+/*
+ * Some programs keep count of when a transaction begins and ends: of how deep the calls are that share it, or of the records in it.
+ * Numbers are not followed, so the text is asked what such a condition is for.
+ */
+
+/**
+ * What a condition says that lets only the outermost of nested calls begin and end a transaction, `if (this.depth++ === 0)`, or that begins
+ * one at every so many turns, `if (count % 500 === 0)`. Undefined for any other condition.
+ */
+export function byCount(it: Interpreter, state: State, test: TSESTree.Node): boolean | undefined {
+  if (it.turns.length > 0 && beginsByRemainder(test, it.origins)) return !hasOpen(state);
+  const whenOutermost = truthWhenOutermost(test, it.origins);
+  if (whenOutermost === undefined) return undefined;
+  if (it.frames.filter(({ fn }) => fn === it.frame.fn).length === 1) return whenOutermost;
+  // A function that calls itself after an end makes another attempt.
+  return hasOpen(state) ? !whenOutermost : undefined;
+}
+
+const hasOpen = (state: State): boolean =>
+  state
+    .factsOf('transaction')
+    .some(([, fact]) => fact.begun && (fact.state === 'open' || fact.state === 'must-abort'));
+
+const truthWhenOutermost = oncePer((test: TSESTree.Node, origins: Origins): boolean | undefined => {
+  const fn = enclosingFunction(test);
+  const isOfDepth = (node: TSESTree.Node): boolean =>
+    node.type === T.MemberExpression && memberName(node) === 'getStore' ? true : isDepth(origins, node);
+  if (!fn || !someNode(origins.bindings.spelledOut(test), origins.sourceCode.visitorKeys, isOfDepth))
+    return undefined;
+  if (!operationsIn(fn, origins).has('begin')) return undefined;
+  const [yes, no] = [true, false].map((truth) =>
+    guardedBy(origins, test, truth).some((code) =>
+      (['begin', 'commit', 'abort'] as const).some((bound) => operationsIn(code, origins).has(bound)),
+    ),
+  );
+  return yes === no ? undefined : yes;
+});
+
+/** Whether the function in which a place is read counts it both up and down, for other calls to see. */
+function isDepth(origins: Origins, place: TSESTree.Node): boolean {
+  if (place.type !== T.Identifier && place.type !== T.MemberExpression) return false;
+  const fn = enclosingFunction(place);
+  if (origins.bindings.variableOf(place)?.scope.variableScope.block === fn) return false;
+  const steps = placesLike(origins, place).flatMap((use) =>
+    enclosingFunction(use) === fn ? (stepAt(use) ?? []) : [],
+  );
+  return steps.some(({ isUp }) => isUp) && steps.some(({ isUp }) => !isUp);
+}
+
+/** Whether a condition asks for a remainder, to begin a transaction and to end none. */
+const beginsByRemainder = oncePer((test: TSESTree.Node, origins: Origins): boolean => {
+  const { parent } = test;
+  if (parent?.type !== T.IfStatement) return false;
+  const isRemainder = (node: TSESTree.Node): boolean =>
+    node.type === T.BinaryExpression && node.operator === '%';
+  if (!someNode(origins.bindings.spelledOut(test), origins.sourceCode.visitorKeys, isRemainder)) return false;
+  const operations = operationsIn(parent.consequent, origins);
+  return operations.has('begin') && !operations.has('commit');
+});
+
+/** Whether a transaction is begun at every so many turns: when it ends is a matter of arithmetic. */
+export function isBegunByRemainder(origins: Origins, begin: TSESTree.Node): boolean {
+  for (let at = begin.parent; at && !isFunction(at); at = at.parent)
+    if (at.type === T.IfStatement) return beginsByRemainder(at.test, origins);
+  return false;
+}

@@ -1,0 +1,52 @@
+import { describe } from 'vitest';
+import { itLeavesAlone, itReports, KAFKAJS, PLATFORMATIC } from './variations.js';
+
+describe('a table of what to do about each type of error', () => {
+  const program = (table: string, action: string): string => `${KAFKAJS}
+    const ACTIONS = ${table};
+    export async function run(m) {
+      try { await write(m); } catch (e) { if (${action} === 'exit') process.exit(1); throw e; }
+    }`;
+
+  itReports('no-dead-error-check', program, [
+    ["{ PRODUCER_FENCED: 'exit', INVALID_PRODUCER_EPOCH: 'exit' }", 'ACTIONS[e.type]'],
+    ["new Map([['PRODUCER_FENCED', 'exit']])", 'ACTIONS.get(e.type)'],
+  ]);
+  itLeavesAlone(program, [
+    ["{ INVALID_PRODUCER_EPOCH: 'exit' }", 'ACTIONS[e.type]'],
+    // A table may be for the errors of others, too.
+    ["{ OFFSET_OUT_OF_RANGE: 'exit', ECONNRESET: 'retry' }", 'ACTIONS[e.type]'],
+    ["{ PRODUCER_FENCED: 'exit' }", 'ACTIONS[classify(e)]'],
+  ]);
+});
+
+describe('the errors inside of one, gathered by a recursion', () => {
+  const program = (all: string, field: string): string => `${PLATFORMATIC}
+    function listed(error, out = []) {
+      out.push(error);
+      for (const inner of error.errors ?? []) listed(inner, out);
+      return out;
+    }
+    function* yielded(error) {
+      yield error;
+      for (const inner of error.errors ?? []) yield* yielded(inner);
+    }
+    export async function run(messages) {
+      const tx = await producer.beginTransaction();
+      try { await tx.send({ messages }); } catch (e) {
+        if (${all}.some((one) => one.${field} === 'PRODUCER_FENCED')) await producer.close();
+        else await undo(tx);
+        throw e;
+      }
+      await tx.commit();
+    }`;
+
+  itLeavesAlone(program, [
+    ['listed(e)', 'apiId'],
+    ['[...yielded(e)]', 'apiId'],
+  ]);
+  itReports('no-dead-error-check', program, [
+    ['[e]', 'apiId'],
+    ['listed(e)', 'type'],
+  ]);
+});

@@ -1,0 +1,47 @@
+import { describe } from 'vitest';
+import { inTransaction, itLeavesAlone, itReports, KAFKAJS } from './variations.js';
+
+describe('sends that take turns by p-limit', () => {
+  const program = (work: string): string =>
+    `${KAFKAJS}\nimport pLimit from 'p-limit';\nconst limit = pLimit(4);\n${inTransaction(work)}`;
+
+  itLeavesAlone(program, [
+    ['await Promise.all(m.map((record) => limit(() => tx.send(record))));'],
+    ['await Promise.all(m.map((record) => limit(async (own) => { await tx.send(own); }, record)));'],
+    [
+      'const all = []; for (const record of m) all.push(limit(() => tx.send(record))); await Promise.all(all);',
+    ],
+    ['await limit(() => tx.send(m));'],
+    ['await limit.map(m, (record) => tx.send(record));'],
+  ]);
+  itReports('no-floating-transaction-call', program, [
+    ['for (const record of m) limit(() => tx.send(record));'],
+  ]);
+  itReports('no-commit-after-failed-send', program, [
+    ['await Promise.allSettled(m.map((record) => limit(() => tx.send(record))));'],
+  ]);
+});
+
+describe('sends in a queue', () => {
+  const program = (wait: string): string => `${KAFKAJS}
+    ${inTransaction(`const errors = [];
+      for (const record of m) o.queue.add(() => tx.send(record)).catch((error) => errors.push(error));
+      ${wait}
+      if (errors.length > 0) throw new AggregateError(errors);`)}`;
+
+  itLeavesAlone(program, [['await o.queue.onIdle();']]);
+  itReports('no-floating-transaction-call', program, [[''], ['await o.other.onIdle();']]);
+});
+
+describe('sends that count themselves down', () => {
+  const program = (failed: string): string => `${KAFKAJS}
+    ${inTransaction(`await new Promise((resolve, reject) => {
+      let left = m.length;
+      if (left === 0) resolve();
+      const counted = () => { if (--left === 0) resolve(); };
+      for (const record of m) tx.send(record).then(counted, ${failed});
+    });`)}`;
+
+  itLeavesAlone(program, [['reject'], ['(error) => reject(error)']]);
+  itReports('no-commit-after-failed-send', program, [['(error) => { console.warn(error); counted(); }']]);
+});
