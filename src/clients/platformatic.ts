@@ -362,6 +362,8 @@ export const platformatic: ClientProfile = {
         Producer: 'producer',
         Consumer: 'consumer',
         Admin: 'other',
+        MessagesStream: 'messagesStream',
+        Message: 'message',
         ...Object.fromEntries(CLASS_NAMES.map((name) => [name, 'other'])),
       },
       records: ['Message'],

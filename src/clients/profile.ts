@@ -93,6 +93,8 @@ export interface ClassMember {
   readonly operation?: 'create';
   /** Where in the first argument the settings of the producer stand that comes with it. */
   readonly producerSettings?: readonly string[];
+  /** Methods of the class itself. */
+  readonly statics?: Readonly<Record<string, MethodMember>>;
 }
 
 /** A class of errors; `name` is its key in {@link ClientProfile.errorClasses}. */

@@ -382,18 +382,22 @@ const PRODUCER = {
 
 const other = { is: 'value', type: 'other' } as const;
 
+/** lib/kafka-consumer.js; the module exports the same function by itself. */
+const createReadStream = { is: 'method', style: 'sync', returns: 'consumerStream' } as const;
+const CONSUMER_CLASS = { is: 'class', constructs: 'consumer', statics: { createReadStream } } as const;
+
 const TYPES = {
   namespace: {
     kind: 'namespace',
     members: {
       Producer: { is: 'class', constructs: 'producer', operation: 'create' },
       HighLevelProducer: { is: 'class', constructs: 'highLevelProducer', operation: 'create' },
-      KafkaConsumer: { is: 'class', constructs: 'consumer' },
-      Consumer: { is: 'class', constructs: 'consumer' },
+      KafkaConsumer: CONSUMER_CLASS,
+      Consumer: CONSUMER_CLASS,
       AdminClient: other,
       Topic: other,
       CODES: { is: 'value', type: 'codes' },
-      createReadStream: { is: 'method', style: 'sync', returns: 'other' },
+      createReadStream,
       createWriteStream: { is: 'method', style: 'sync', returns: 'other' },
       features: other,
       librdkafkaVersion: other,
@@ -442,6 +446,12 @@ const TYPES = {
       getWatermarkOffsets: sync,
     },
   },
+  // lib/kafka-consumer-stream.js
+  consumerStream: {
+    kind: 'other',
+    recordEvent: 'data',
+    members: { consumer: { is: 'value', type: 'consumer' } },
+  },
   other: { kind: 'other', members: {} },
 } as const satisfies Readonly<Record<string, ApiType>>;
 
@@ -450,6 +460,7 @@ export const RDKAFKA_TYPE_EXPORTS = {
   Producer: 'producer',
   HighLevelProducer: 'highLevelProducer',
   KafkaConsumer: 'consumer',
+  ConsumerStream: 'consumerStream',
   AdminClient: 'other',
   LibrdKafkaError: 'other',
 } as const;

@@ -71,7 +71,11 @@ export function evaluateAll(
                 value.kind === 'promise' ||
                 (value.kind === 'list' && (value.items[0] ?? value.home) !== undefined)
                   ? value
-                  : unknown(`...${textOf(value)}`, variesOf(value), holdsOf(value)),
+                  : it.seen.derived(
+                      unknown(`...${textOf(value)}`, variesOf(value), holdsOf(value)),
+                      '...',
+                      value,
+                    ),
               ]),
         ]),
       );

@@ -75,11 +75,13 @@ export function observe(
   }
 }
 
-/** The ways on which an entry ends, where whoever gets an observable of it subscribes. */
+/** The ways on which an entry ends, where whoever gets an observable of it, at once or by a promise, subscribes. */
 export const subscribedOutside = (it: Interpreter, outcomes: readonly Outcome[]): readonly Outcome[] =>
-  chain(outcomes, (state, value) =>
-    isObservable(value) && value.at ? subscribed(it, state, value, value.at) : [valued(state, value)],
-  );
+  chain(outcomes, (state, value) => {
+    const given =
+      value.kind === 'promise' && value.fulfilled && value.owes.length === 0 ? value.value : value;
+    return isObservable(given) && given.at ? subscribed(it, state, given, given.at) : [valued(state, value)];
+  });
 
 /** Who is told what becomes of an observable. */
 type Observer = Readonly<Record<'next' | 'error' | 'complete', Value | undefined>>;

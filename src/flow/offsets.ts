@@ -254,20 +254,36 @@ class Records {
     if (!derivation) return false;
     if (derivation.by === '=') return derivation.from.some((same) => this.#isHandedOver(same));
     if (derivation.by === '.message' || derivation.by === 'record') return true;
-    // `last(messages)`, by itself or as a library's method.
-    const isLast = /^\.?last\(\)$/.test(derivation.by);
-    const list = derivation.from.at(isLast ? -1 : 0);
-    if (!(isLast || isItem(derivation.by)) || list === undefined) return false;
-    return this.#isBatch(list) || this.itemsOf(list).some((item) => item.key !== value.key && this.has(item));
+    // `last(messages)` and `maxBy(messages, ...)`, by themselves or as a library's methods.
+    const { by, from } = derivation;
+    const list = isItem(by)
+      ? from[0]
+      : /^\.?last\(\)$/.test(by)
+        ? from.at(-1)
+        : /^\.?maxBy\(\)$/.test(by)
+          ? from.at(-2)
+          : undefined;
+    if (list === undefined) return false;
+    return (
+      this.#isBatch(list, by === '.0') ||
+      this.itemsOf(list).some((item) => item.key !== value.key && this.has(item))
+    );
   }
 
-  /** Whether a list has the records of a batch: as they are, in reverse, or the last of them. */
-  #isBatch(list: Value): boolean {
-    const { by = '', from: [whole, start] = [] } = this.seen.derivationOf(list) ?? {};
+  /**
+   * Whether a list has the records of a batch: as they are, in reverse, the last of them, or a piece. The first record of a piece may be
+   * the first that was not processed.
+   */
+  #isBatch(list: Value, isForFirst: boolean): boolean {
+    const { by = '', from: [whole, start, end] = [] } = this.seen.derivationOf(list) ?? {};
     const isCopy =
       /^\.(reverse|toReversed)\(\)$/.test(by) ||
-      (by === '.slice()' && (!start || start.key === literal(-1).key));
-    return by === '.messages' || by === 'records' || (isCopy && whole !== undefined && this.#isBatch(whole));
+      (by === '.slice()' && (!start || start.key === literal(-1).key || (end !== undefined && !isForFirst)));
+    return (
+      by === '.messages' ||
+      by === 'records' ||
+      (isCopy && whole !== undefined && this.#isBatch(whole, isForFirst))
+    );
   }
 
   /** Whether a value is the item behind another one, `messages[index + 1]`: its offset is that one's next. */
@@ -294,13 +310,12 @@ class Records {
 
   /** Whether the greatest of some values is a record's offset: of the others each is one, or where a loop begins to count. */
   #isGreatestOf(values: readonly Value[]): boolean {
-    const parts = values.flatMap((value) =>
-      value.kind === 'list'
-        ? this.itemsOf(value)
-        : value.kind === 'unknown' && value.joins
-          ? value.joins
-          : [value],
-    );
+    const parts = values.flatMap((value) => {
+      const { by, from: [spread] = [] } = this.seen.derivationOf(value) ?? {};
+      if (by === '...' && spread) return this.itemsOf(spread).length > 0 ? this.itemsOf(spread) : [value];
+      if (value.kind === 'list') return this.itemsOf(value);
+      return value.kind === 'unknown' && value.joins ? value.joins : [value];
+    });
     const rest = parts.filter(
       (part) => part.kind !== 'literal' && this.seen.derivationOf(part)?.by !== 'Math.max',
     );

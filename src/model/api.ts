@@ -48,6 +48,8 @@ export function apiMemberOf(value: ApiValue | MemberValue, name: string): Value 
       return constant === undefined ? missing(`${value.name}.${name}`) : literal(constant, { name });
     }
     if (value.member.is === 'class') {
+      const method = value.member.statics?.[name];
+      if (method?.is === 'method') return member(value.client, name, method, undefined);
       const type = typeOf(value.client, value.member.constructs);
       const found = type.members[name];
       return found?.is === 'error-predicate' || found?.is === 'codes'

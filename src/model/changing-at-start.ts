@@ -1,7 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { isRandom } from './natives.js';
 import type { Origins } from './origins.js';
-import { enclosingClass, isFunction, memberName, unwrapped } from './syntax.js';
+import { enclosingClass, isFunction, memberName, unwrapped, type ConstructorNode } from './syntax.js';
 import { argumentsOf, returnedBy, writtenObject } from './written-object.js';
 
 const DEEPEST = 10;
@@ -66,16 +66,26 @@ export function changesAtStart(origins: Origins, expression: TSESTree.Node, dept
       const property =
         name === undefined ? undefined : writtenObject(origins, node.object)?.properties.get(name);
       if (property && changes(property.value)) return true;
-      const owner = node.object.type === T.ThisExpression ? enclosingClass(node) : undefined;
+      const owner = classOf(origins, node.object);
       if (!owner || name === undefined) return changes(node.object);
+      const method = origins.methodOf(owner, name);
+      if (method) return method.getter && changes(returnedBy(method.node));
       const written = origins.writtenTo(owner, name);
-      return written.length > 0 && written.every(changes);
+      const isAssigned = node.object.type !== T.ThisExpression && origins.isWrittenFromOutside(name);
+      return written.length > 0 && !isAssigned && written.every(changes);
     }
     case T.CallExpression:
       return callChanges(origins, node, changes);
     default:
       return false;
   }
+}
+
+/** The class of the file that declares the members of `this`, or of a class's name. */
+function classOf(origins: Origins, owner: TSESTree.Node): ConstructorNode | undefined {
+  if (owner.type === T.ThisExpression) return enclosingClass(owner);
+  const value = origins.valueOf(owner);
+  return value.kind === 'class' ? value.node : undefined;
 }
 
 type Reading = (inner: TSESTree.Node | null | undefined) => boolean;

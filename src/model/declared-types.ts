@@ -1,7 +1,15 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
 import { apiOf, resultOf } from './api.js';
+import { genericType } from './generic-types.js';
 import type { Origins } from './origins.js';
-import { enclosingFunction, isClass, spelledPath, type FunctionNode } from './syntax.js';
+import {
+  enclosingFunction,
+  isClass,
+  spelledPath,
+  staticName,
+  type CallNode,
+  type FunctionNode,
+} from './syntax.js';
 import {
   fieldsOf,
   typeExpressionOf,
@@ -109,6 +117,27 @@ export class DeclaredTypes {
       `token:${this.origins.sourceCode.getText(token)}`,
     );
     return value?.kind === 'api' ? value : undefined;
+  }
+
+  /** What a library makes for the things that its type arguments name: `createPool<Producer>(factory)`. */
+  madeBy(node: CallNode): Value | undefined {
+    const { callee, typeArguments } = node;
+    if (!typeArguments) return undefined;
+    const { bindings } = this.origins;
+    const [head, member] = spelledPath(callee);
+    const [definition] =
+      bindings.variableOf(callee.type === T.MemberExpression ? callee.object : callee)?.defs ?? [];
+    if (definition?.parent?.type !== T.ImportDeclaration) return undefined;
+    const name =
+      definition.node.type === T.ImportSpecifier
+        ? staticName(definition.node.imported, false)
+        : (member ?? head);
+    const type = genericType(
+      definition.parent.source.value,
+      name,
+      typeArguments.params.map(typeExpressionOf),
+    );
+    return type && this.valueOf(type, `made:${bindings.idOf(node)}`);
   }
 
   /** The type of a parameter without an annotation: by JSDoc, or by the type of the variable that its function is given to. */
@@ -252,10 +281,13 @@ export class DeclaredTypes {
         }
         if (parent?.type !== T.ImportDeclaration) return undefined;
         const module = parent.source.value;
-        if (node.type !== T.ImportSpecifier) return this.#typeExport(module, rest, id);
+        if (node.type !== T.ImportSpecifier)
+          return this.#typeExport(module, rest, id) ?? next(genericType(module, rest[0], type.args));
         const name = node.imported.type === T.Identifier ? node.imported.name : node.imported.value;
         return (
-          this.#typeExport(module, [name, ...rest], id) ?? (type.at && this.origins.lastResort?.(type.at, id))
+          this.#typeExport(module, [name, ...rest], id) ??
+          next(genericType(module, name, type.args)) ??
+          (type.at && this.origins.lastResort?.(type.at, id))
         );
       }
       if (node.type === T.TSTypeAliasDeclaration) {

@@ -31,7 +31,7 @@ export function hasProducer(value: Value): boolean {
   return isProducer(given.kind === 'member' ? (given.owner ?? given) : given);
 }
 
-/** What a call hands on of a producer: `Promise.all([...])`, `connect().then(() => producer)`, `once(create)`. */
+/** What a call hands on of a client's thing: `Promise.all([...])`, `connect().then(() => producer)`, `once(create)`. */
 export function handedOnBy(
   origins: Origins,
   { callee, arguments: [first] }: TSESTree.CallExpression,
@@ -45,8 +45,9 @@ export function handedOnBy(
       ? promise(true, list(given.items.map(fulfilment), given.many))
       : undefined;
   const result = given.kind === 'function' ? origins.returned(given.node) : undefined;
-  if (!result || !isProducer(result)) return undefined;
-  return name === 'then' ? promise(true, fulfilment(result)) : native('returns', [result]);
+  if (name === 'then')
+    return result && fulfilment(result).kind === 'api' ? promise(true, fulfilment(result)) : undefined;
+  return result && isProducer(result) ? native('returns', [result]) : undefined;
 }
 
 /** What a function gives at a call: the producer that it gets there, where it returns a parameter. */

@@ -454,7 +454,7 @@ export class Origins {
           }
           return isMap && from.entries !== true ? mapOf(from) : from;
         }
-        return this.#explained(node);
+        return this.types.madeBy(node) ?? this.#explained(node);
       }
       case T.ImportExpression: {
         const source = node.source.type === T.Literal ? String(node.source.value) : undefined;
@@ -593,6 +593,7 @@ export class Origins {
       this.producerByForm(node) ??
       handedOnBy(this, node) ??
       this.types.lookedUp(node) ??
+      this.types.madeBy(node) ??
       this.#explained(node)
     );
   }

@@ -37,3 +37,32 @@ export async function relay(consumer: import('@platformatic/kafka').Consumer) {
   itLeavesAlone(program, [['m'], ['{ ...m, offset: m.offset }']]);
   itReports('valid-transaction-call', program, [['{ ...m, offset: m.offset + 1n }']]);
 });
+
+describe('an offset that is committed beside a transaction', () => {
+  itReports(
+    'no-operation-outside-transaction',
+    (parameter, commit) => `${PLATFORMATIC}
+      import type { Message, MessagesStream } from '@platformatic/kafka';
+      export async function relay(${parameter}) {
+        const tx = await producer.beginTransaction();
+        try { await tx.send(library.records); ${commit} } catch (e) { await undo(tx); throw e; }
+        await tx.commit();
+      }`,
+    [
+      ['message: Message', 'await message.commit();'],
+      ['messages: Message[]', 'await messages[0].commit();'],
+      ['stream: MessagesStream', 'for await (const message of stream) await message.commit();'],
+    ],
+  );
+  itReports(
+    'no-operation-outside-transaction',
+    (making) => `${RDKAFKA}
+      const stream = ${making}({}, {}, { topics: ['in'] });
+      export async function relay(record) {
+        await begin();
+        stream.consumer.commitMessage(record);
+        await commit();
+      }`,
+    [['Kafka.KafkaConsumer.createReadStream'], ['Kafka.createReadStream']],
+  );
+});

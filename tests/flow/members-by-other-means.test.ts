@@ -138,3 +138,14 @@ describe('a producer with which a Fastify instance is decorated', () => {
     ["app.decorate('producer', library.connect())", 'app.producer'],
   ]);
 });
+
+describe('a transaction that a chain of promises puts into a field', () => {
+  const program = (begun: string): string => `${KAFKAJS}
+    export class Sink {
+      open() { return producer.connect().then(() => ${begun}).then((tx) => { this.tx = tx; }); }
+      async close() { try { await this.tx.commit(); } catch (e) { await undo(this.tx); throw e; } }
+    }`;
+
+  itReports('no-abort-after-commit', program, [['producer.transaction()']]);
+  itLeavesAlone(program, [['library.transaction()']]);
+});

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { reports } from './reports.js';
+import { itLeavesAlone, itReports, KAFKAJS } from './variations.js';
 
 /** A program that sends what an observable gives, and handles what fails in it. */
 const program = (handled: string): string => `
@@ -59,4 +60,18 @@ export async function drain(samples$) {
   it('tells whoever waits for it of what fails', () => {
     expect(reports(piped(''))).toEqual([]);
   });
+});
+
+describe('an observable that an asynchronous function gives, as an interceptor does', () => {
+  const program = (...operators: string[]): string => `${KAFKAJS}
+    import { catchError, concatMap } from 'rxjs';
+    export async function intercept(next) {
+      const tx = await producer.transaction();
+      return next.handle().pipe(${operators.join()});
+    }`;
+  const COMMIT = 'concatMap(async (answer) => { await tx.commit(); return answer; })';
+  const ABORT = 'catchError(async (error) => { await undo(tx); throw error; })';
+
+  itLeavesAlone(program, [[ABORT, COMMIT]]);
+  itReports('no-abort-after-commit', program, [[COMMIT, ABORT]]);
 });

@@ -27,6 +27,11 @@ describe('the offset that is sent', () => {
     ],
     ['batch.messages[i + 1].offset', 'const i = library.position;'],
     ['batch.highWatermark'],
+    // The first record of the next piece.
+    ['batch.messages.slice(100, 200)[0].offset'],
+    ['String(Math.max(...batch.messages.map((m) => Number(m.offset) + 1)))'],
+    ['String(Math.max(...batch.messages.map((m) => Number(m.offset))) + 1)'],
+    ['String(Math.max(...library.positions))'],
   ]);
 
   itReports('require-next-offset', program, [
@@ -34,6 +39,9 @@ describe('the offset that is sent', () => {
     ['String(n++)', 'let n = Number(message.offset);'],
     ['batch.messages.slice(-1)[0].offset'],
     ['_.last(batch.messages).offset'],
+    ['_.maxBy(batch.messages, (m) => Number(m.offset)).offset'],
+    ['piece.at(-1).offset', 'const piece = batch.messages.slice(0, 100);'],
+    ['String(Math.max(...batch.messages.map((m) => Number(m.offset))))'],
     ['last.offset', 'const [last] = batch.messages.toReversed();'],
     ['String(message.offset) + 1'],
     ["message.offset + '1'"],

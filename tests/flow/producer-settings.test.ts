@@ -456,3 +456,24 @@ describe('settings that depend on a condition', () => {
     ['{}', `if (atomic) { Object.assign(settings, { ${REST} }); settings.transactionalId = 'a'; }`],
   ]);
 });
+
+describe('an id that a class keeps', () => {
+  const program = (member: string, id: string, after = ''): string => `import { Kafka } from 'kafkajs';
+    import { randomUUID } from 'node:crypto';
+    export class Bus {
+      ${member}
+      producer = new Kafka({ brokers: [] }).producer({ transactionalId: ${id}, idempotent: true, maxInFlightRequests: 1 });
+      begin() { return this.producer.transaction(); }
+    }
+    ${after}`;
+
+  itReports('valid-transactional-producer', program, [
+    ['get id() { return `bus-${randomUUID()}`; }', 'this.id'],
+    ['static ID = randomUUID();', 'Bus.ID'],
+  ]);
+  itLeavesAlone(program, [
+    ['get id() { return process.env.ID ?? randomUUID(); }', 'this.id'],
+    ["static ID = 'bus';", 'Bus.ID'],
+    ['static ID = randomUUID();', 'Bus.ID', 'Bus.ID = process.env.ID;'],
+  ]);
+});

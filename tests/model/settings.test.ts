@@ -119,7 +119,7 @@ describe('wrong settings', () => {
     [
       { modules: { './kafka': { client: 'node-rdkafka', exports: { kafka: { is: 'kafka' } } } } },
       `${root}.modules['./kafka'].exports['kafka'].is is "kafka", but must be one of producer, transaction, consumer, ` +
-        'Producer, HighLevelProducer, KafkaConsumer.',
+        'Producer, HighLevelProducer, KafkaConsumer, ConsumerStream.',
     ],
     [exported({ class: {} }), `${tx}.class.members is undefined, but must be an object.`],
     [exported({ class: { fields: {} } }), `${tx}.class has the key fields, which is not one of members.`],

@@ -28,7 +28,6 @@ export const EXCEPTIONS: Readonly<Record<string, string>> = {
     'What is sent is measured anew each time. The stand-in gives the same twice, as if it were sent again.',
   'tests/programs/companies/airmiles-accrual.mjs':
     "The loop's promise is kept in a private field, for who stops it. A run cannot see that somebody waits for it.",
-  'tests/programs/data-flow/fern-nursery.ts': 'What an AsyncLocalStorage holds is not followed.',
   'tests/programs/habits/scoreboard-result.ts': WHY.givenBack,
   'tests/programs/twins/school.ts':
     'A recursion sends the same record again, by a position that stays. The wrong rule speaks of it: that of a commit without it.',

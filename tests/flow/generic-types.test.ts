@@ -1,0 +1,52 @@
+import { describe } from 'vitest';
+import { itLeavesAlone, itReports } from './variations.js';
+
+describe('what a generic type of a library keeps', () => {
+  const program = (
+    head: string,
+    begun: string,
+  ): string => `import type { Producer, Transaction } from 'kafkajs';
+    import { factory, type Database } from './elsewhere.js';
+    ${head}
+    export async function publish(messages) {
+      const tx = ${begun};
+      try { await tx.send({ topic: 't', messages }); await tx.commit(); } catch (e) { await tx.abort().catch(console.warn); throw e; }
+    }`;
+  const ACQUIRED = 'await (await pool.acquire()).transaction()';
+  const STORAGE = "import { AsyncLocalStorage } from 'node:async_hooks';";
+
+  itReports('no-abort-after-commit', program, [
+    ["import { createPool } from 'generic-pool'; const pool = createPool<Producer>(factory);", ACQUIRED],
+    ["import pools from 'generic-pool'; const pool = pools.createPool<Producer>(factory);", ACQUIRED],
+    ["import type { Pool } from 'generic-pool'; const pool: Pool<Producer> = factory();", ACQUIRED],
+    [
+      "import { Pool } from 'tarn'; const pool = new Pool<Producer>(factory);",
+      'await (await pool.acquire().promise).transaction()',
+    ],
+    [`${STORAGE} const storage = new AsyncLocalStorage<Transaction>();`, 'storage.getStore()!'],
+  ]);
+  itLeavesAlone(program, [
+    ["import { createPool } from 'generic-pool'; const pool = createPool<Database>(factory);", ACQUIRED],
+    ["import { createPool } from './pools.js'; const pool = createPool<Producer>(factory);", ACQUIRED],
+    [`${STORAGE} const storage = new AsyncLocalStorage<Database>();`, 'storage.getStore()!'],
+  ]);
+});
+
+describe('a transaction that is kept for the calls inside of it', () => {
+  itLeavesAlone(
+    (emit) => `import type { Producer, Transaction } from 'kafkajs';
+      import { AsyncLocalStorage } from 'node:async_hooks';
+      const storage = new AsyncLocalStorage<Transaction>();
+      async function emit(producer: Producer, record) { const tx = storage.getStore(); ${emit} }
+      export async function publish(producer: Producer, record) {
+        const tx = await producer.transaction();
+        try { await storage.run(tx, () => emit(producer, record)); } catch (e) { await tx.abort().catch(console.warn); throw e; }
+        await tx.commit();
+      }`,
+    [
+      ['await tx!.send(record);'],
+      ['if (tx) await tx.send(record); else await producer.send(record);'],
+      ['await (tx ?? producer).send(record);'],
+    ],
+  );
+});
