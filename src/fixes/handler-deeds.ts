@@ -1,5 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import type { Interpreter } from '../flow/interpreter.js';
 import { contains } from '../flow/sites.js';
+import { oncePer } from '../memo.js';
 import { someNode } from '../model/bindings.js';
 import {
   childrenOf,
@@ -17,13 +19,17 @@ import type { Situation } from './candidate.js';
 import { isProcessExit } from './leaving.js';
 
 /** The operations that a call does by itself, as far as the analysis has seen. */
-export function operationsAt({ analysis }: Situation, call: TSESTree.Node): ReadonlySet<Operation> {
-  const operations = new Set<Operation>();
-  for (const source of analysis.interpreter.sources) {
-    if (source.node === call && source.table) operations.add(source.table.operation);
-  }
-  return operations;
-}
+export const operationsAt = ({ analysis }: Situation, call: TSESTree.Node): ReadonlySet<Operation> =>
+  operationsByCall(analysis.interpreter).get(call) ?? NONE;
+
+const NONE: ReadonlySet<Operation> = new Set();
+
+const operationsByCall = oncePer(({ sources }: Interpreter) => {
+  const byCall = new Map<TSESTree.Node, Set<Operation>>();
+  for (const { node, table } of sources)
+    if (table) byCall.set(node, (byCall.get(node) ?? new Set<Operation>()).add(table.operation));
+  return byCall;
+});
 
 /** Calls that compute something and do nothing else. */
 const PURE =

@@ -33,6 +33,13 @@ const without = (is: Verdict['is']): Verdict => ({ is, brings: new Set() });
 const MOST_PER_FILE = { tokens: 10_000, steps: 50_000 };
 
 const costOf = oncePer<Source, [], typeof MOST_PER_FILE>(() => ({ tokens: 0, steps: 0 }));
+
+/** Whether the changed texts of a file have cost so much that no further one is looked at. */
+export function isSpent(sourceCode: Source): boolean {
+  const { tokens, steps } = costOf(sourceCode);
+  return tokens > MOST_PER_FILE.tokens || steps > MOST_PER_FILE.steps;
+}
+
 const verdictsOn = oncePer<Finding, [], Map<string, Verdict>>(() => new Map());
 
 /**
@@ -59,12 +66,12 @@ function judged(change: Change, finding: Finding, analysis: Analysis, context: C
   const { sourceCode } = context;
   const before = baselineOf(analysis, context);
   if (!before) return without('unknown');
-  const cost = costOf(sourceCode);
-  if (cost.tokens > MOST_PER_FILE.tokens || cost.steps > MOST_PER_FILE.steps) return without('useless');
+  if (isSpent(sourceCode)) return without('useless');
   const changed = textInQuestion(analysis, change);
   const source = reparsed(changed.text, context);
   if (!source) return without(isReadable(sourceCode, context) ? 'useless' : 'unknown');
   const after = analyse(source, context);
+  const cost = costOf(sourceCode);
   cost.tokens += source.ast.tokens.length;
   cost.steps += after.interpreter.steps;
   const old = marksOf(before, (offset) => offset);

@@ -2,6 +2,7 @@ import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 import { analysisOf, isWithoutClient } from '../flow/analysis.js';
 import type { Candidate, Situation } from '../fixes/candidate.js';
 import { offered } from '../fixes/offered.js';
+import { isSpent } from '../fixes/verified.js';
 import type { Finding, FindingKind } from '../flow/finding.js';
 
 /** What a rule says of itself in its documentation. */
@@ -68,7 +69,9 @@ export function createRule<MessageIds extends string>({
                 context.report({
                   loc: headOf(finding.node, sourceCode),
                   ...message(finding),
-                  ...(candidates ? offered(candidates(situation), situation, context) : {}),
+                  ...(candidates && !isSpent(sourceCode)
+                    ? offered(candidates(situation), situation, context)
+                    : {}),
                 });
               }
             },
