@@ -456,7 +456,7 @@ export const MUTANTS = [
       'false;',
     ],
   ]),
-  ...inFile('model/origins.ts', [
+  ...inFile('model/member-writes.ts', [
     [
       'a function that is given to somebody may be another one',
       "const isWhole = field.kind === 'function' || field.kind === 'member' || field.kind === 'native';",

@@ -186,7 +186,7 @@ export function ownFunction({ analysis }: Situation, callee: TSESTree.Node): Fun
   if (callee.type !== T.MemberExpression || callee.object.type !== T.ThisExpression) return undefined;
   const name = memberName(callee);
   const owner = enclosingClass(callee);
-  return owner && name !== undefined ? origins.methodOf(owner, name)?.node : undefined;
+  return owner && name !== undefined ? origins.classes.methodOf(owner, name)?.node : undefined;
 }
 
 /** A name that is declared where it is assigned to: in the same block or one around it, up to the handler. */

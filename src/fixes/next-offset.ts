@@ -62,7 +62,9 @@ function isAlwaysOwn(situation: Situation, expression: TSESTree.Node, depth = MO
       if (definition.name.parent.type === T.Property) return !isShared(situation, node);
       if (!isFunction(definition.node)) return false;
       const position = definition.node.params.findIndex((parameter) => parameter === definition.name);
-      return origins.callsOf(definition.node)?.every((call) => isOwn(call.arguments[position])) === true;
+      return (
+        origins.callers.callsOf(definition.node)?.every((call) => isOwn(call.arguments[position])) === true
+      );
     }
     default:
       return false;
@@ -79,7 +81,7 @@ function isAmidOthers(record: TSESTree.Node): boolean {
 /** Whether something comes from a parameter of a function that the file calls in several places: one may give it a position. */
 function isShared({ analysis: { origins } }: Situation, name: TSESTree.Node): boolean {
   const fn = origins.bindings.variableOf(name)?.defs[0]?.node;
-  return fn !== undefined && isFunction(fn) && origins.usesOf(fn).filter(isCalled).length > 1;
+  return fn !== undefined && isFunction(fn) && origins.callers.usesOf(fn).filter(isCalled).length > 1;
 }
 
 /** The offset in `offset + 1`, whatever makes a string of that. */

@@ -122,7 +122,7 @@ function controlsOf({ sourceCode, analysis }: Situation, loop: LoopNode): Readon
       if (
         definition?.node.type !== T.VariableDeclarator ||
         !bindings.isReassigned(variable) ||
-        analysis.origins.isExported(variable)
+        analysis.origins.exports.isExported(variable)
       )
         continue;
       if (variable.references.every(({ identifier, init }) => init === true || isInside(identifier)))

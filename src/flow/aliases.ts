@@ -157,7 +157,10 @@ export function storedIn(it: Interpreter, state: State, places: readonly Place[]
     if (name === undefined) return value;
     if (owner?.kind === 'instance') {
       const cell = `${owner.id}.${name}`;
-      const field = filled(next.fact('cell', cell)?.value ?? it.origins.fieldValue(owner.node, name), rest);
+      const field = filled(
+        next.fact('cell', cell)?.value ?? it.origins.classes.fieldValue(owner.node, name),
+        rest,
+      );
       if (field) next = next.withFact(cell, { is: 'cell', value: field });
     }
     if (owner?.kind !== 'object') return undefined;

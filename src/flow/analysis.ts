@@ -123,7 +123,7 @@ const isSettled = ({ origins: { bindings } }: Interpreter, { references }: Varia
 
 /** Whether code outside of the file can call a function: it is exported, a public method, or a value given to somebody. */
 function isEntry(origins: Origins, fn: FunctionNode): boolean {
-  if (origins.callsOf(fn)) return false;
+  if (origins.callers.callsOf(fn)) return false;
   const { parent } = fn;
   if (parent.type === T.MethodDefinition) {
     return !(
@@ -134,7 +134,7 @@ function isEntry(origins: Origins, fn: FunctionNode): boolean {
     );
   }
   if (fn.type === T.FunctionDeclaration || parent.type === T.VariableDeclarator)
-    return !origins.isNamedCallback(fn);
+    return !origins.callers.isNamedCallback(fn);
   if (parent.type === T.PropertyDefinition)
     return !(parent.key.type === T.PrivateIdentifier || parent.accessibility === 'private');
   if (parent.type === T.AssignmentExpression || parent.type === T.ExportDefaultDeclaration) return true;
@@ -147,7 +147,9 @@ function enterCallersFirst(it: Interpreter, fn: FunctionNode, waiting: Set<Funct
   const { parent } = fn;
   const isMember = parent.type === T.MethodDefinition || parent.type === T.PropertyDefinition;
   const name = isMember ? staticName(parent.key, parent.computed)?.replace(/^#/, '') : undefined;
-  for (const use of name === undefined ? it.origins.usesOf(fn) : (it.origins.index.names.get(name) ?? [])) {
+  for (const use of name === undefined
+    ? it.origins.callers.usesOf(fn)
+    : (it.origins.index.names.get(name) ?? [])) {
     const caller = enclosingFunction(use);
     if (caller) enterCallersFirst(it, caller, waiting, base);
   }
@@ -199,7 +201,7 @@ function enterThoseThatPut(it: Interpreter, base: State): void {
 /** Hands out what calls give to the fields of classes of which nothing was entered. */
 function handOutFields(it: Interpreter, base: State): void {
   for (const cls of it.origins.index.classes) {
-    const own = it.origins.concreteOf(cls);
+    const own = it.origins.classes.concreteOf(cls);
     const self = instance(own, `this:${it.idOf(own)}`);
     if (!it.constructed.has(own) && hasGivenFields(own))
       execute(it, undefined, base, () => [valued(initialised(it, base, own, self), undefinedValue)]);

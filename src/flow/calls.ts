@@ -40,10 +40,10 @@ import { escape, givenLists, opaque } from './unseen-calls.js';
 /** The method of a base class in the file that `super.name` is. */
 function inheritedMethod(it: Interpreter, callee: TSESTree.MemberExpression): FunctionValue | undefined {
   const cls = enclosingClass(callee);
-  const base = cls && it.origins.baseOf(cls);
+  const base = cls && it.origins.classes.baseOf(cls);
   const name = memberName(callee);
   if (base?.kind !== 'class' || base.node === cls || name === undefined) return undefined;
-  const method = it.origins.methodOf(base.node, name);
+  const method = it.origins.classes.methodOf(base.node, name);
   const { self } = it.frame;
   return method && !method.getter && self ? func(method.node, it.idOf(method.node), { self }) : undefined;
 }

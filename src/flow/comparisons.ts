@@ -180,7 +180,7 @@ export function instanceOf(
       return [valued(state, unknown(`${textOf(left)} instanceof ${name}`))];
     }
     const declared = declaredCategory(it.settings, 'instanceof', name) !== undefined;
-    if (right.kind === 'class' && it.origins.baseOf(right.node)?.kind !== 'member' && !declared)
+    if (right.kind === 'class' && it.origins.classes.baseOf(right.node)?.kind !== 'member' && !declared)
       return answersOf({ yes: undefined, no: state });
     const answers = splitBy(state, source, `is ${left.layer} ${name}`, (v) =>
       isInstance(v, left.layer, name),
@@ -212,7 +212,7 @@ export function instanceOf(
 
 /** Whether a class of the file is another one, or extends it. */
 function isSubclass(it: Interpreter, cls: ClassNode | undefined, of: ClassNode): boolean {
-  return cls !== undefined && it.origins.lineOf(cls).includes(of);
+  return cls !== undefined && it.origins.classes.lineOf(cls).includes(of);
 }
 
 /** Compares two values: gives true and false, each with what it tells of an error. */

@@ -270,7 +270,7 @@ export const isCountedOut = (
 
 /** Whether a node stands in a function that calls itself, or in a loop that waits: what is counted there are attempts, or items one after the other. */
 const isRepeated = (it: Interpreter, node: TSESTree.Node): boolean =>
-  it.frames.some(({ fn }) => fn && contains(fn, node) && it.origins.selfCallsOf(fn).length > 0) ||
+  it.frames.some(({ fn }) => fn && contains(fn, node) && it.origins.callers.selfCallsOf(fn).length > 0) ||
   it.loops.some((loop) => contains(loop, node) && someNode(loop, it.sourceCode.visitorKeys, isAwaited));
 
 /** Whether a condition on a counter is true when the counting has come to its end, and not while it goes on. */

@@ -83,7 +83,7 @@ function constructed(
       }
       return [valued(state, native('Error', args))];
     case 'class': {
-      const base = it.origins.baseOf(callee.node);
+      const base = it.origins.classes.baseOf(callee.node);
       const self = madeNow(it, instance(callee.node, `new:${id}`)) as InstanceValue;
       const maker = constructorOf(callee.node);
       if (
@@ -239,7 +239,7 @@ function asked(
 
 function isErrorClass(it: Interpreter, base: Value): boolean {
   if (base.kind !== 'class') return false;
-  const next = it.origins.baseOf(base.node);
+  const next = it.origins.classes.baseOf(base.node);
   return (
     next !== undefined &&
     (next.kind === 'native' ||

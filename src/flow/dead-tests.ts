@@ -99,8 +99,8 @@ function isAskedOfOthers(it: Interpreter, { node }: TestRecord): boolean {
   if (askedOfUnseen.has(node)) return true;
   if (catchesOwnWork(origins, enclosingFunction(node))) return true;
   const fn = askedBy(node);
-  if (!fn || origins.isNamedCallback(fn)) return false;
-  return origins.callsOf(fn)?.some((call) => isNeverExecuted(it, call)) ?? true;
+  if (!fn || origins.callers.isNamedCallback(fn)) return false;
+  return origins.callers.callsOf(fn)?.some((call) => isNeverExecuted(it, call)) ?? true;
 }
 
 /** Whether a function that was not entered stands around a node. */
@@ -124,7 +124,9 @@ function isSharedWithConsumer(it: Interpreter, { node, missing }: TestRecord): b
     );
   };
   return (
-    (fn && it.origins.callsOf(fn))?.some((call) => isNeverExecuted(it, call) && isOfConsumer(call)) === true
+    (fn && it.origins.callers.callsOf(fn))?.some(
+      (call) => isNeverExecuted(it, call) && isOfConsumer(call),
+    ) === true
   );
 }
 

@@ -168,7 +168,7 @@ function changingParameters(it: Interpreter, fn: FunctionNode): ReadonlySet<numb
   if (known) return known;
   const changing = new Set<number>();
   it.changingParameters.set(fn, changing);
-  for (const use of it.origins.selfCallsOf(fn)) {
+  for (const use of it.origins.callers.selfCallsOf(fn)) {
     for (const [index, parameter] of fn.params.entries()) {
       const argument = use.arguments[index];
       const isSame = argument !== undefined && isPassedOn(it, parameter, argument);
@@ -203,14 +203,14 @@ export function selfOf(it: Interpreter, fn: FunctionNode): Value | undefined {
     ) {
       const cls = at.parent.parent;
       if (at.static) return classValue(cls, it.idOf(cls));
-      const own = it.origins.concreteOf(cls);
+      const own = it.origins.classes.concreteOf(cls);
       return instance(own, `this:${it.idOf(own)}`);
     }
     if (at.type === T.FunctionDeclaration || at.type === T.FunctionExpression) {
       if (at.parent.type !== T.MethodDefinition) break;
     }
   }
-  const owner = it.origins.constructorAround(fn.body);
+  const owner = it.origins.classes.constructorAround(fn.body);
   return owner && !isClass(owner) ? instance(owner, `this:${it.idOf(owner)}`) : undefined;
 }
 

@@ -104,7 +104,7 @@ export function initialised(
   depth = 4,
 ): State {
   if (!isClass(cls)) return state;
-  const base = it.origins.baseOf(cls);
+  const base = it.origins.classes.baseOf(cls);
   let next = base?.kind === 'class' && depth > 0 ? initialised(it, state, base.node, self, depth - 1) : state;
   for (const element of cls.body.body) {
     const isMethod = isDecorated(element);
@@ -144,7 +144,7 @@ export const entryArguments = (it: Interpreter, fn: FunctionNode): Value[] =>
       if (variable) return it.origins.variableValue(variable);
     }
     if (target.type === T.RestElement) return unknown(`...arguments:${it.idOf(parameter)}`);
-    return it.origins.patternValue(fn, parameter) ?? unknown(`argument:${it.idOf(parameter)}`);
+    return it.origins.declarations.patternValue(fn, parameter) ?? unknown(`argument:${it.idOf(parameter)}`);
   });
 
 /** The state in which a method is entered: what its class's constructor leaves in fields that the text alone does not explain. */
@@ -189,10 +189,10 @@ function keepFields(
       value.kind === 'function' ||
       value.kind === 'member' ||
       value.kind === 'native' ||
-      (isTableOfCalls(value) && it.origins.isWrittenOnce(of.node, field)) ||
-      it.origins.isFixedField(of.node, field);
+      (isTableOfCalls(value) && it.origins.classes.isWrittenOnce(of.node, field)) ||
+      it.origins.classes.isFixedField(of.node, field);
     // What the text of its class says of another instance's field is not what this one was given.
-    const isOwn = of !== self && value.kind === 'api' && it.origins.isWrittenOnce(of.node, field);
+    const isOwn = of !== self && value.kind === 'api' && it.origins.classes.isWrittenOnce(of.node, field);
     if ((telling && fixed) || isOwn) cells.set(id, value);
     if (value.kind === 'instance' && value.id !== self.id) keepFields(it, state, self, value, cells);
   }

@@ -193,17 +193,17 @@ export function member(
       const cell = state.fact('cell', `${owner.id}.${name}`);
       if (cell) return [valued(state, changingWith(cell.value, owner.changes))];
       if (
-        isMereDefault(it, it.origins.fieldValue(owner.node, name)) &&
+        isMereDefault(it, it.origins.classes.fieldValue(owner.node, name)) &&
         isHookField(it.origins, owner.node, name)
       )
         return [valued(state, unknown(`${owner.key}.${name}`))];
-      const method = it.origins.methodOf(owner.node, name);
+      const method = it.origins.classes.methodOf(owner.node, name);
       if (method && isPlaceholder(it, method.node)) return [valued(state, unknown(`${owner.key}.${name}`))];
       if (method) {
         const value = func(method.node, it.idOf(method.node), { self: owner });
         return method.getter ? callFunction(it, state, value, [], node) : [valued(state, value)];
       }
-      const field = it.origins.fieldValue(owner.node, name);
+      const field = it.origins.classes.fieldValue(owner.node, name);
       if (field) {
         return [
           valued(
@@ -238,11 +238,14 @@ export function member(
         if (
           (owner.name === 'Error' || owner.name === 'AggregateError') &&
           /^(type|code|retriable|fatal|errno|apiId|findBy|is[A-Z]\w*)$/.test(name) &&
-          !it.origins.isPutOnErrors(name)
+          !it.origins.writes.isPutOnErrors(name)
         ) {
           return [valued(state, undefinedValue)];
         }
-        if ((owner.name === 'Error' || owner.name === 'AggregateError') && !it.origins.isPutOnErrors(name)) {
+        if (
+          (owner.name === 'Error' || owner.name === 'AggregateError') &&
+          !it.origins.writes.isPutOnErrors(name)
+        ) {
           if (name === 'name') return [valued(state, native('own-name', []))];
           const options = owner.args[owner.name === 'Error' ? 1 : 2];
           if (name === 'cause' && (options === undefined || options.kind === 'error'))
@@ -279,7 +282,7 @@ export function member(
   const known =
     it.origins.memberOf(owner, name) ??
     (node.type === T.MemberExpression
-      ? (it.origins.exportedAs(node) ?? assignedTo(it.origins, node))
+      ? (it.origins.exports.exportedAs(node) ?? assignedTo(it.origins, node))
       : undefined);
   if (known)
     return [valued(state, known.kind === 'api' && owner.kind === 'api' ? current(state, known) : known)];
@@ -329,7 +332,7 @@ function isPlaceholder(it: Interpreter, { body }: FunctionNode): boolean {
 function ownErrorMember(it: Interpreter, owner: NativeValue, name: string): Value | undefined {
   const cls = it.errorClasses.get(owner.name);
   if (!cls || /^(message|stack|name|cause|errors)$/.test(name)) return undefined;
-  const given = it.origins.isWrittenFromOutside(name) ? undefined : givenAs(cls, name);
+  const given = it.origins.writes.isWrittenFromOutside(name) ? undefined : givenAs(cls, name);
   if (typeof given === 'number' && owner.args[given]) return owner.args[given];
   const known = typeof given === 'object' ? it.origins.valueOf(given) : undefined;
   if (known && known.kind !== 'unknown') return known;
@@ -371,7 +374,7 @@ function errorMember(it: Interpreter, state: State, owner: ErrorValue, name: str
       return [valued(state, native(`error.${name}`, [owner]))];
     default:
       // What the program has put on errors, or keeps there under a symbol, it judges them by.
-      if ((name.startsWith('#') || it.origins.isPutOnErrors(name)) && !hasField(source.table, name))
+      if ((name.startsWith('#') || it.origins.writes.isPutOnErrors(name)) && !hasField(source.table, name))
         return [valued(state, unknown(`${owner.key}.${name}`, [], holds, [owner.error]))];
       if (hasField(source.table, name)) return [valued(state, errorField(owner.error, owner.layer, name))];
       return openField(state, source, owner, name);

@@ -1,6 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { isHookVariable } from '../model/hooks.js';
-import { promisified } from '../model/origins.js';
+import { promisified } from '../model/libraries.js';
 import { type FunctionNode, childrenOf, isFunction, staticName, type LoopNode } from '../model/syntax.js';
 import {
   type FunctionValue,
@@ -73,7 +73,7 @@ export function named(it: Interpreter, node: TSESTree.Identifier, state: State):
   }
   // The fields of an object that changes itself, and of which the state knows nothing, are followed as an instance's are.
   const written = value.kind === 'object' ? it.origins.bindings.initialiserOf(variable) : undefined;
-  if (written?.type === T.ObjectExpression && it.origins.writesItself(written))
+  if (written?.type === T.ObjectExpression && it.origins.classes.writesItself(written))
     return instance(written, `this:${it.idOf(written)}`);
   if (value.kind === 'list' && value.many) return listIn(value, homeOf(it, variable));
   return value.kind === 'unknown' ? partOfParameter(it, variable, value) : value;

@@ -2,9 +2,8 @@ import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { methodsOf } from '../model/api.js';
 import { objectOfPairs } from '../model/factories.js';
 import { hasProducer } from '../model/indirect.js';
-import { builtBy, isBuilder } from '../model/libraries.js';
+import { builtBy, isBuilder, promisified } from '../model/libraries.js';
 import { isPure, isRandom, keepsArguments } from '../model/natives.js';
-import { promisified } from '../model/origins.js';
 import { isRenewal } from '../model/sinks.js';
 import { spelledPath } from '../model/syntax.js';
 import {

@@ -124,7 +124,9 @@ export function bind(it: Interpreter, target: TSESTree.Node, value: Value, state
       return chain(evaluate(it, target.object, state), (s, owner) => {
         const name = memberName(target);
         const setter =
-          owner.kind === 'instance' && name !== undefined && it.origins.methodOf(owner.node, name, 'set');
+          owner.kind === 'instance' &&
+          name !== undefined &&
+          it.origins.classes.methodOf(owner.node, name, 'set');
         if (setter)
           return callFunction(
             it,
@@ -224,7 +226,7 @@ function changedInVariable(
   if (filled && places.every((place) => place.in === 'variable' && bindings.isLocal(place.variable)))
     return storedIn(it, state, places, filled);
   return owner.kind === 'object'
-    ? escape(it, storedIn(it, state, places, it.origins.changeable(owner)), value)
+    ? escape(it, storedIn(it, state, places, it.origins.writes.changeable(owner)), value)
     : undefined;
 }
 

@@ -79,7 +79,7 @@ const LIBRARIES: Readonly<Record<string, Library>> = {
     decide(state, error) {
       if (isMarked(error, 'bailed')) return never(state, error);
       // lib/index.js, onError: an error with `bail` is not retried.
-      return it.origins.isPutOnErrors('bail')
+      return it.origins.writes.isPutOnErrors('bail')
         ? undecided(state, error)
         : tells(it, state, option(options, 'onRetry'), error, node);
     },

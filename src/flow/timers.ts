@@ -112,7 +112,7 @@ function meanwhile(
     const then =
       before.kind === 'literal' || before.kind === 'nil'
         ? unknown(`${variable.name}@${it.idOf(fn)}`)
-        : it.origins.changeable(before);
+        : it.origins.writes.changeable(before);
     if (then.key === before.key) continue;
     later = later.set(variable, then);
     changed.push({ variable, before, then });

@@ -702,9 +702,9 @@ function forgotten(it: Interpreter, state: State, functions: readonly FunctionVa
       if (isWritten(identifier)) {
         if (known.kind === 'literal' || known.kind === 'nil')
           next = next.set(resolved, unknown(`${resolved.name}@${it.idOf(fn.node)}`));
-        else next = next.set(resolved, it.origins.changeable(known));
+        else next = next.set(resolved, it.origins.writes.changeable(known));
       } else if (it.origins.bindings.isAddedToAt(identifier)) {
-        next = next.set(resolved, it.origins.changeable(known));
+        next = next.set(resolved, it.origins.writes.changeable(known));
       }
     }
   }

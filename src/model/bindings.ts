@@ -256,3 +256,28 @@ export function someNode(
   }
   return false;
 }
+
+/** Visits what belongs to a function itself, not to functions inside it. */
+export function walkOwn(
+  body: TSESTree.Node,
+  keys: Readonly<Record<string, readonly string[] | undefined>>,
+  visit: (node: TSESTree.Node) => void,
+): void {
+  const stack: TSESTree.Node[] = [body];
+  for (let at = stack.pop(); at; at = stack.pop()) {
+    visit(at);
+    for (const key of keys[at.type] ?? []) {
+      const child = (at as unknown as Record<string, unknown>)[key];
+      for (const item of Array.isArray(child) ? (child as unknown[]) : [child]) {
+        if (
+          typeof item === 'object' &&
+          item !== null &&
+          'type' in item &&
+          !isFunction(item as TSESTree.Node)
+        ) {
+          stack.push(item as TSESTree.Node);
+        }
+      }
+    }
+  }
+}

@@ -68,10 +68,10 @@ export function changesAtStart(origins: Origins, expression: TSESTree.Node, dept
       if (property && changes(property.value)) return true;
       const owner = classOf(origins, node.object);
       if (!owner || name === undefined) return changes(node.object);
-      const method = origins.methodOf(owner, name);
+      const method = origins.classes.methodOf(owner, name);
       if (method) return method.getter && changes(returnedBy(method.node));
-      const written = origins.writtenTo(owner, name);
-      const isAssigned = node.object.type !== T.ThisExpression && origins.isWrittenFromOutside(name);
+      const written = origins.classes.writtenTo(owner, name);
+      const isAssigned = node.object.type !== T.ThisExpression && origins.writes.isWrittenFromOutside(name);
       return written.length > 0 && !isAssigned && written.every(changes);
     }
     case T.CallExpression:

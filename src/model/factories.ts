@@ -202,9 +202,9 @@ function creationOf({ bindings }: Origins, { id }: ApiValue | InstanceValue): TS
 
 /** Whether an instance makes what one of its fields has, and is not given it. */
 const makesField = (origins: Origins, cls: ConstructorNode, name: string, creation: TSESTree.Node): boolean =>
-  origins
+  origins.classes
     .lineOf(cls)
-    .flatMap((one) => origins.writtenTo(one, name))
+    .flatMap((one) => origins.classes.writtenTo(one, name))
     .some((given) => {
       const made = given.type === T.AwaitExpression ? given.argument : given;
       const called = made.type === T.CallExpression ? origins.valueOf(made.callee) : undefined;
@@ -214,14 +214,14 @@ const makesField = (origins: Origins, cls: ConstructorNode, name: string, creati
 /** Whether others run the same code as an instance. Of one that is known by its type alone there may be any number. */
 const isOneOfSeveral = (origins: Origins, { id, node }: InstanceValue): boolean =>
   id.startsWith('new:')
-    ? id.includes(FOR) || hasSeveral(origins.lineOf(node).at(-1) ?? node, origins)
+    ? id.includes(FOR) || hasSeveral(origins.classes.lineOf(node).at(-1) ?? node, origins)
     : !id.startsWith('this:');
 
 /** Whether instances of a class, or of those that extend it, are made for different owners. */
 const hasSeveral = oncePer((cls: ConstructorNode, origins: Origins): boolean => {
   const made = origins.index.calls.filter((call) => {
     const called = call.type === T.NewExpression ? origins.valueOf(call.callee) : undefined;
-    return called?.kind === 'class' && origins.lineOf(called.node).includes(cls);
+    return called?.kind === 'class' && origins.classes.lineOf(called.node).includes(cls);
   });
   return new Set(made.map(ownerOf)).size > 1;
 });

@@ -32,19 +32,19 @@ export const givenToClasses = oncePer((origins: Origins): Given => {
       const value = origins.valueOf(argument);
       const bare = parameter.type === T.TSParameterProperty ? parameter.parameter : parameter;
       for (const variable of origins.bindings.ownedBy(maker)) {
-        const part = origins.destructured(bare, value, variable);
+        const part = origins.declarations.destructured(bare, value, variable);
         if (part) note(origins.variableValue(variable), part);
       }
       const target = bare.type === T.AssignmentPattern ? bare.left : bare;
       if (parameter.type === T.TSParameterProperty && target.type === T.Identifier)
-        note(origins.fieldValue(callee.node, target.name), value);
+        note(origins.classes.fieldValue(callee.node, target.name), value);
     }
   }
   for (const { left, right } of origins.index.assignments) {
     if (left.type !== T.MemberExpression || left.object.type !== T.ThisExpression) continue;
-    const owner = origins.constructorAround(left);
+    const owner = origins.classes.constructorAround(left);
     const name = memberName(left);
-    if (owner && name !== undefined) note(origins.fieldValue(owner, name), origins.valueOf(right));
+    if (owner && name !== undefined) note(origins.classes.fieldValue(owner, name), origins.valueOf(right));
   }
   return given;
 });

@@ -44,7 +44,7 @@ function streamedTo(origins: Origins, fn: FunctionNode): Value | undefined {
 function handedAsOption(origins: Origins, fn: FunctionNode): Value | undefined {
   const { names } = origins.index;
   if (!handed.some(({ members }) => members.some((name) => names.has(name)))) return undefined;
-  for (const use of origins.usesOf(fn)) {
+  for (const use of origins.callers.usesOf(fn)) {
     const property = use.parent;
     if (property?.type !== T.Property || property.value !== use) continue;
     const call = property.parent.parent;

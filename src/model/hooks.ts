@@ -16,7 +16,7 @@ export const isHookVariable = oncePer(({ references }: TSESLint.Scope.Variable, 
 /** Whether code out of view, or an object that is made of this one, may have put its own function in the place of a field or method. */
 export function isHookField(origins: Origins, cls: ConstructorNode, name: string): boolean {
   return (
-    origins.writtenTo(cls, name).some((written) => mayBeGiven(origins, written)) ||
+    origins.classes.writtenTo(cls, name).some((written) => mayBeGiven(origins, written)) ||
     constructorOf(cls)?.params.some((one) => isDefaultOf(one, name)) === true ||
     (cls.type === T.ObjectExpression && isOverridden(origins, cls, name))
   );

@@ -149,7 +149,7 @@ function rootOf(origins: Origins, place: TSESTree.Node): object | undefined {
   const node = unwrapped(place);
   if (node.type === T.MemberExpression) return rootOf(origins, node.object);
   if (node.type !== T.ThisExpression) return origins.bindings.variableOf(node);
-  let owner: TSESTree.Node = origins.constructorAround(node) ?? node;
+  let owner: TSESTree.Node = origins.classes.constructorAround(node) ?? node;
   if (owner !== node && owner.type !== T.ObjectExpression) return owner;
   for (let at: TSESTree.Node = node; at.parent; at = at.parent)
     if (at.type === T.ObjectExpression) owner = at;
@@ -180,11 +180,11 @@ function listedWith(origins: Origins, callee: TSESTree.Node): readonly Value[] {
 function wrappedIn(origins: Origins, callee: TSESTree.Node): readonly Value[] {
   const cls =
     callee.type === T.MemberExpression && callee.object.type === T.ThisExpression
-      ? origins.constructorAround(callee)
+      ? origins.classes.constructorAround(callee)
       : undefined;
   const made =
     cls && callee.type === T.MemberExpression
-      ? origins.writtenTo(cls, memberName(callee) ?? '')
+      ? origins.classes.writtenTo(cls, memberName(callee) ?? '')
       : [origins.bindings.spelledOut(callee)];
   return made
     .flatMap((call) => (call.type === T.CallExpression ? call.arguments : []))

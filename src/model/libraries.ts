@@ -72,3 +72,9 @@ export function builtBy(
       return undefined;
   }
 }
+
+/** A function value as `util.promisify` gives it. */
+export const promisified = (value: Value): Value | undefined =>
+  value.kind === 'member' || value.kind === 'function'
+    ? { ...value, promisified: true, key: `${value.key}!` }
+    : undefined;

@@ -52,11 +52,12 @@ export class ProducerSurvey {
   #surveyFilled(node: TSESTree.CallExpression | TSESTree.NewExpression): void {
     const callee = unwrapped(node.callee);
     if (callee.type !== T.MemberExpression || callee.object.type !== T.ThisExpression) return;
-    const owner = this.origins.constructorAround(node);
+    const owner = this.origins.classes.constructorAround(node);
     const name = memberName(callee);
-    if (!owner || name === undefined || !this.origins.filledByKey.has(owner)) return;
+    if (!owner || name === undefined || !this.origins.classes.filledByKey.has(owner)) return;
     for (const [, made] of this.#made ?? []) {
-      const value = this.origins.constructorAround(made) === owner ? this.origins.valueOf(made) : undefined;
+      const value =
+        this.origins.classes.constructorAround(made) === owner ? this.origins.valueOf(made) : undefined;
       if (value?.kind === 'api') this.#surveyCall(node, apiMemberOf(value, name));
     }
   }
@@ -126,7 +127,7 @@ export class ProducerSurvey {
 /** Whether code out of view can come by what a variable of the file holds. */
 const isHandedOut = oncePer(
   (variable: TSESLint.Scope.Variable, origins: Origins): boolean =>
-    origins.isExported(variable) ||
+    origins.exports.isExported(variable) ||
     (!origins.bindings.isLocal(variable) &&
       variable.references.some((use) => use.isRead() && goesOut(origins, use.identifier))),
 );
@@ -144,7 +145,7 @@ function goesOut(origins: Origins, value: TSESTree.Node): boolean {
       return parent.object === wrapped(value) && memberName(parent) === undefined;
     case T.VariableDeclarator: {
       const variable = origins.bindings.variableOf(parent.id);
-      return variable !== undefined && origins.isExported(variable);
+      return variable !== undefined && origins.exports.isExported(variable);
     }
     case T.AssignmentExpression:
       return (
@@ -154,7 +155,7 @@ function goesOut(origins: Origins, value: TSESTree.Node): boolean {
     case T.ReturnStatement:
     case T.ArrowFunctionExpression: {
       const fn = enclosingFunction(value);
-      return fn !== undefined && fn.parent.type !== T.CallExpression && !origins.callsOf(fn);
+      return fn !== undefined && fn.parent.type !== T.CallExpression && !origins.callers.callsOf(fn);
     }
     case T.CallExpression: {
       const path = spelledPath(parent.callee);

@@ -20,7 +20,7 @@ export function recordTypeOf(
 /** Whether a name is what a listener for a consumer's records gets. */
 function isEmitted(origins: Origins, name: TSESTree.Identifier): boolean {
   if (!isFunction(name.parent) || name.parent.params[0] !== name) return false;
-  return origins.usesOf(name.parent).some(({ parent: call }) => {
+  return origins.callers.usesOf(name.parent).some(({ parent: call }) => {
     if (call?.type !== T.CallExpression || call.callee.type !== T.MemberExpression) return false;
     const [event] = call.arguments;
     const consumer = event?.type === T.Literal ? origins.valueOf(call.callee.object) : undefined;

@@ -66,7 +66,7 @@ export function wrapperInstance(cls: NativeValue, lookup: ModuleLookup, id: stri
 /** What a function of the file gets from the wrapper that it is given to, or undefined. */
 export function passedTo(origins: Origins, fn: FunctionNode): Value | undefined {
   if (origins.settings.modules.length === 0) return undefined;
-  for (const use of origins.usesOf(fn)) {
+  for (const use of origins.callers.usesOf(fn)) {
     const call = use.parent;
     if (call?.type !== T.CallExpression || !call.arguments.includes(use as TSESTree.Expression)) continue;
     const callee = origins.valueOf(unwrapped(call.callee));

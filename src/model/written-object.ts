@@ -219,23 +219,23 @@ function heldBy(origins: Origins, node: TSESTree.MemberExpression): TSESTree.Nod
   const owner = unwrapped(node.object);
   if (owner.type === T.Identifier) {
     const namespace = origins.bindings.variableOf(owner);
-    const exported = namespace && origins.namespaceMembers(namespace).get(name);
+    const exported = namespace && origins.declarations.namespaceMembers(namespace).get(name);
     if (exported) return givenTo(origins, exported);
   }
   const value = owner.type === T.ThisExpression ? undefined : origins.valueOf(owner);
   const cls =
     owner.type === T.ThisExpression
-      ? origins.constructorAround(node)
+      ? origins.classes.constructorAround(node)
       : value?.kind === 'class'
         ? value.node
         : undefined;
-  const [only, ...others] = cls ? origins.writtenTo(cls, name) : [];
+  const [only, ...others] = cls ? origins.classes.writtenTo(cls, name) : [];
   return others.length > 0 ? undefined : only;
 }
 
 /** Whether a field of that name may be given something from outside of its class, or what it holds be changed. */
 const isFieldChanged = (origins: Origins, name: string): boolean =>
-  origins.isWrittenFromOutside(name) ||
+  origins.writes.isWrittenFromOutside(name) ||
   origins.index.members.some((member) => memberName(member) === name && changesAt(origins, member));
 
 /** What a function's calls give for a parameter, where all of its calls are in the file. */
@@ -247,7 +247,7 @@ export function argumentsOf(
   const index = fn.params.findIndex(
     (param) => param.type === T.Identifier && origins.bindings.variableOf(param) === parameter,
   );
-  const calls = index < 0 ? [] : (origins.callsOf(fn) ?? []);
+  const calls = index < 0 ? [] : (origins.callers.callsOf(fn) ?? []);
   const args = calls.map((call) => call.arguments[index]);
   return args.every((arg) => arg !== undefined && arg.type !== T.SpreadElement) ? args : [];
 }

@@ -33,14 +33,14 @@ export function entryPointsOf({ origins }: Analysis): EntryPoint[] {
   const exported = exportedNames(origins.sourceCode.ast);
   const add = (path: readonly string[], fn: FunctionNode): void => {
     if (!hasBody(fn)) return;
-    const calls = origins.callsOf(fn);
+    const calls = origins.callers.callsOf(fn);
     // What a namespace exports is not known to be called from outside.
     if (calls && !(path.length > 1 && calls.length === 0 && isInNamespace(fn))) return;
     found.push({ name: path.join('.'), path, fn });
   };
   const addClass = (path: readonly string[], cls: ClassNode): void => {
     // A class that others only extend has no instances but theirs.
-    const concrete = origins.concreteOf(cls);
+    const concrete = origins.classes.concreteOf(cls);
     const instance = [...(concrete !== cls && concrete.id ? [concrete.id.name] : path), 'new'];
     for (const member of cls.body.body) {
       if (member.type !== T.MethodDefinition && member.type !== T.PropertyDefinition) continue;

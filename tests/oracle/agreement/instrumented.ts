@@ -342,9 +342,9 @@ export function instrumented(analysis: Analysis): Instrumented {
   const isSetElsewhere = (node: TSESTree.Node): boolean => {
     if (node.type === T.CallExpression) return true;
     if (node.type !== T.MemberExpression || node.object.type !== T.ThisExpression) return false;
-    const cls = origins.constructorAround(node);
+    const cls = origins.classes.constructorAround(node);
     const name = memberName(node);
-    return cls !== undefined && name !== undefined && origins.writtenTo(cls, name).length === 0;
+    return cls !== undefined && name !== undefined && origins.classes.writtenTo(cls, name).length === 0;
   };
   const asked = new Set<string>();
   const edits: Edit[] = [];

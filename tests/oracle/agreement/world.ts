@@ -686,7 +686,7 @@ class World {
     const name = target.type === T.Identifier ? target.name : `argument ${index}`;
     if (bare.type === T.RestElement) return this.standIns.of('rest');
     const annotation = 'typeAnnotation' in target ? target.typeAnnotation?.typeAnnotation : undefined;
-    const value = this.analysis.origins.patternValue(fn, parameter);
+    const value = this.analysis.origins.declarations.patternValue(fn, parameter);
     if (value?.kind === 'api' || value?.kind === 'instance') {
       const made = this.#made(value, name);
       if (made !== undefined) return made;
