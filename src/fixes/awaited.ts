@@ -1,15 +1,27 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { enclosingFunction, isFunction, memberName, unwrapped, type FunctionNode } from '../model/syntax.js';
+import { isAddedTo, isWritten, someNode, walk } from '../model/bindings.js';
+import type { Origins } from '../model/origins.js';
+import {
+  enclosingFunction,
+  enclosingTry,
+  isFunction,
+  isSamePlace,
+  memberName,
+  spelledPath,
+  unwrapped,
+  type FunctionNode,
+} from '../model/syntax.js';
+import type { Operation } from '../taxonomy/index.js';
 import { guardOf } from './abort-text.js';
 import type { Candidate, Situation } from './candidate.js';
 import { inserted, replaced, type Change } from './change.js';
 import { isPlainHandler } from './commit-behind-try.js';
-import { operationsAt } from './handler-deeds.js';
+import { doesOtherWork, isQuiet, operationsAt } from './handler-deeds.js';
 import { indentAt } from './layout.js';
 import { exitsOf } from './leaving.js';
 import { isGlobalName } from './names.js';
 import { disturbsCleanup } from './rejection.js';
-import { enclosingCatch, hasCommentOutside } from './statements.js';
+import { enclosingCatch, hasCommentOutside, statementsAfter } from './statements.js';
 
 type MessageIds = 'await' | 'awaitAll' | 'loop' | 'makeAsync' | 'waitThenAbort';
 
@@ -51,7 +63,7 @@ function waysToWait(situation: Situation): Candidate<MessageIds>[] {
     return [
       {
         change: wait,
-        isSafe: !disturbsCleanup(situation, whole),
+        isSafe: !disturbsCleanup(situation, whole) && mayWaitFor(situation, whole, fn),
         messageId: isMapped ? 'awaitAll' : 'await',
       },
     ];
@@ -64,6 +76,60 @@ function waysToWait(situation: Situation): Candidate<MessageIds>[] {
   const guarding = guard === undefined ? [] : [inserted(call.range[1], guard)];
   const change = [inserted(fn.range[0], 'async '), ...wait, ...guarding];
   return [{ change, isSafe: false, messageId: 'makeAsync' }];
+}
+
+/**
+ * Whether to wait for a promise only puts off what follows. Not so where the promise waits for something that what follows brings about,
+ * where what follows changes what was just handed over, which others may add to meanwhile, or where it settles a promise made by hand.
+ */
+function mayWaitFor(situation: Situation, whole: TSESTree.Node, fn: FunctionNode): boolean {
+  const { origins } = situation.analysis;
+  if (fn.parent.type === T.NewExpression && !enclosingTry(whole)?.handler) return false;
+  if (!isOwnWork(situation, firstLink(whole))) return false;
+  const following = statementsAfter(whole);
+  if (doesOtherWork(situation, whole) && following.some((next) => !isQuiet(situation, next, IN_TRANSACTION)))
+    return false;
+  const read: TSESTree.Node[] = [];
+  walk(whole, situation.sourceCode.visitorKeys, (node) => {
+    if (isShared(origins, node, fn)) read.push(node);
+  });
+  return !following.some((next) =>
+    someNode(
+      next,
+      situation.sourceCode.visitorKeys,
+      (node) => (isWritten(node) || isAddedTo(node)) && read.some((place) => isSamePlace(place, node)),
+    ),
+  );
+}
+
+const IN_TRANSACTION: ReadonlySet<Operation> = new Set(['send', 'sendOffsets', 'commit', 'abort']);
+
+/** Whether a node names something that other code has, too: a field, a parameter, a variable from outside of a function. */
+function isShared({ bindings }: Origins, node: TSESTree.Node, fn: FunctionNode): boolean {
+  if (node.type === T.MemberExpression) return node.object.type === T.ThisExpression;
+  const variable = bindings.variableOf(node);
+  if (!variable) return false;
+  return variable.defs.some((one) => one.node === fn) || bindings.isCaptured(variable);
+}
+
+/** What a chain of a promise's methods begins with. */
+function firstLink(chain: TSESTree.Node): TSESTree.Node {
+  const node = unwrapped(chain);
+  const callee = node.type === T.CallExpression ? unwrapped(node.callee) : undefined;
+  return callee?.type === T.MemberExpression && /^(then|catch|finally)$/.test(memberName(callee) ?? '')
+    ? firstLink(callee.object)
+    : node;
+}
+
+/** Whether a promise is of work that is begun here: that of an event may never be settled. */
+function isOwnWork(situation: Situation, node: TSESTree.Node): boolean {
+  if (node.type !== T.CallExpression) return false;
+  const { entered, operations } = situation.analysis.interpreter;
+  return (
+    operations.has(node) ||
+    node.arguments.some((given) => isFunction(given) && entered.has(given)) ||
+    situation.analysis.origins.relevance.names.has(spelledPath(node.callee).at(-1)?.replace(/^#/, '') ?? '')
+  );
 }
 
 /** In a handler an abort whose error is heard of must not hide the one that is handled. */

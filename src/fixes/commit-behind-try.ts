@@ -6,7 +6,7 @@ import { enclosingTry, isFunction, memberName } from '../model/syntax.js';
 import type { Candidate, Situation } from './candidate.js';
 import { inserted, removed, type Change, type Piece } from './change.js';
 import { declaredBefore } from './declared-before.js';
-import { isQuiet, ENDS } from './handler-deeds.js';
+import { isQuiet, ENDS, isParsing } from './handler-deeds.js';
 import { indentAt, isFirstOnLine, layoutOf, reindented } from './layout.js';
 import { alwaysLeaves, exitsOf, isProcessExit } from './leaving.js';
 import { isRethrow, unwrappedTry } from './unwrapped-try.js';
@@ -94,7 +94,10 @@ function needsAbort(
   return someNode(
     first,
     visitorKeys,
-    (node) => node.type === T.CallExpression && node.range[1] <= commit.range[0] && canFail(node),
+    (node) =>
+      node.type === T.CallExpression &&
+      node.range[1] <= commit.range[0] &&
+      (isParsing(node) || canFail(node)),
   );
 }
 

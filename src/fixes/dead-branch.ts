@@ -12,6 +12,7 @@ import {
   appended,
   declaresNames,
   hasComment,
+  enclosingCatch,
   hasCommentOutside,
   listOf,
   removedWithLine,
@@ -288,12 +289,28 @@ function boundedAbort(situation: Situation): Candidate<MessageIds>[] {
   ];
 }
 
+/** Whether a test stands in a function with a name, which is exported or used in more than one place: not only aborts may come to it. */
+function servesOthers({ analysis: { origins } }: Situation, test: TSESTree.Node): boolean {
+  const fn = enclosingCatch(test) ? undefined : enclosingFunction(test);
+  const name = fn?.parent.type === T.VariableDeclarator ? fn.parent.id : fn?.id;
+  const variable = name ? origins.bindings.variableOf(name) : undefined;
+  return (
+    variable !== undefined &&
+    (origins.exports.isExported(variable) || variable.references.filter((use) => use.isRead()).length > 1)
+  );
+}
+
 function withoutAbortableTest(situation: Situation): Candidate<MessageIds>[] {
   const { node } = situation.finding;
   const removal = isNeverTrue(situation, node) ? withoutTest(situation, node) : undefined;
-  return removal
-    ? [{ change: removal.change, isSafe: !removal.losesComment, messageId: 'removeBranch' }]
-    : [];
+  if (!removal) return [];
+  return [
+    {
+      change: removal.change,
+      isSafe: !removal.losesComment && !servesOthers(situation, node),
+      messageId: 'removeBranch',
+    },
+  ];
 }
 
 /** Whether a test is false for every error that comes to it: it was never true, or all that comes there is an abort's. */

@@ -16,7 +16,8 @@ import {
 import { isRecorder, isPause } from '../model/sinks.js';
 import type { Operation } from '../taxonomy/index.js';
 import type { Situation } from './candidate.js';
-import { isProcessExit } from './leaving.js';
+import { exitsOf, isProcessExit } from './leaving.js';
+import type { StatementList } from './statements.js';
 
 /** The operations that a call does by itself, as far as the analysis has seen. */
 export const operationsAt = ({ analysis }: Situation, call: TSESTree.Node): ReadonlySet<Operation> =>
@@ -56,9 +57,13 @@ export function doesOtherWork(
   return someNode(code, sourceCode.visitorKeys, (node) => {
     if (node.type !== T.CallExpression || contains(node, finding.call)) return false;
     const path = spelledPath(node.callee);
-    if (path.at(-1) === 'parse') return true;
-    const isWaitedFor =
-      isAwaited(node) || (node.parent.type === T.ArrayExpression && !contains(finding.call, node));
+    if (isParsing(node)) return true;
+    const isListed =
+      node.parent.type === T.ArrayExpression ||
+      (node.parent.type === T.CallExpression &&
+        spelledPath(node.parent.callee).at(-1) === 'push' &&
+        node.parent === code);
+    const isWaitedFor = isAwaited(node) || (isListed && !contains(finding.call, node));
     // A function that the code itself is given is the work in question.
     const isGiven = origins.bindings.variableOf(node.callee)?.scope.block === code;
     return (
@@ -80,12 +85,49 @@ export function refusesInput(situation: Situation, block: TSESTree.BlockStatemen
   const { visitorKeys } = situation.sourceCode;
   const { calls } = situation.analysis.interpreter.seen;
   const start = block.body.findIndex((one) => [...calls].some(({ node }) => contains(one, node)));
-  const refuses = (node: TSESTree.Node): boolean =>
-    node.type === T.ThrowStatement ||
-    (node.type === T.CallExpression && spelledPath(node.callee).at(-1) === 'parse');
-  return block.body
-    .slice(0, start < 0 ? undefined : start)
-    .some((one) => someNode(one, visitorKeys, refuses));
+  const { functions } = situation.analysis.origins.relevance;
+  const refuses = (code: TSESTree.Node, depth: number): boolean =>
+    someNode(code, visitorKeys, (node) => {
+      if (node.type === T.ThrowStatement || isParsing(node)) return true;
+      const own =
+        node.type === T.CallExpression && depth > 0 ? ownFunction(situation, node.callee) : undefined;
+      return own !== undefined && !functions.has(own) && refuses(own, depth - 1);
+    });
+  // The first call of the client comes behind its arguments.
+  const first = [...calls].flatMap(({ node }) =>
+    block.body[start] && contains(block.body[start], node) ? node.arguments : [],
+  );
+  return [...block.body.slice(0, start < 0 ? undefined : start), ...first].some((code) =>
+    refuses(code, DEEPEST),
+  );
+}
+
+/** Whether a node makes something of a text or of bytes, and so fails for those that are not as they should be. */
+export const isParsing = (node: TSESTree.Node): boolean =>
+  node.type === T.CallExpression &&
+  /^(parse|decode|deserialize)$/.test(spelledPath(node.callee).at(-1) ?? '');
+
+/**
+ * Whether some code of a handler that not all errors come to may be done for all: it is quiet, and throws on what was caught.
+ *
+ * @param name - The name of the error.
+ */
+export const suitsEveryError = (situation: Situation, code: StatementList, name: string): boolean =>
+  code.every((statement) => isQuiet(situation, statement)) &&
+  exitsOf(code).every(
+    (exit) =>
+      exit.type === T.ThrowStatement && exit.argument.type === T.Identifier && exit.argument.name === name,
+  );
+
+/** Whether a condition asks for nothing but what an error is, and so not for how many tries there were. */
+export function sortsErrors({ sourceCode, analysis }: Situation, test: TSESTree.Node, name: string): boolean {
+  const asks = (part: TSESTree.Node): boolean => {
+    const node = analysis.origins.bindings.spelledOut(part);
+    return node.type === T.LogicalExpression
+      ? asks(node.left) && asks(node.right)
+      : someNode(node, sourceCode.visitorKeys, (at) => at.type === T.Identifier && at.name === name);
+  };
+  return asks(test);
 }
 
 /** How deep calls of the file's own functions are followed. */

@@ -1,5 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { profileOf, type ErrorVariant } from '../clients/index.js';
+import { isAskedOfOthers } from '../flow/dead-tests.js';
 import { variantsIn, type ErrorSource, type VariantTable } from '../flow/errors.js';
 import { flatMapped } from '../flow/outcome.js';
 import { oncePer } from '../memo.js';
@@ -15,15 +16,31 @@ import {
 import type { Candidate, Situation } from './candidate.js';
 import { inserted, replaced } from './change.js';
 import { withoutTest } from './dead-branch.js';
+import { alwaysLeaves } from './leaving.js';
 
 type MessageIds = 'spell' | 'askCause' | 'find' | 'table' | 'removeTest';
 
 /** Makes an error test that is never true ask what it was meant to, or takes it out. */
 export function liveTest(situation: Situation): Candidate<MessageIds>[] {
-  const { finding } = situation;
+  const { finding, analysis } = situation;
   if (finding.quoted?.['property'] === 'throws') return table(situation);
-  return [...spelledRight(situation), ...askedInside(situation), ...removal(situation)];
+  const live = [...spelledRight(situation), ...askedInside(situation)];
+  // Other errors may be just what it asks for; and what a test for all but one error has thrown on would be swallowed.
+  const isDelicate =
+    live.length > 0 &&
+    (isAskedOfOthers(analysis.interpreter, finding.node) || leavesForOthers(finding.node.parent));
+  return [
+    ...live.map((candidate) => (isDelicate ? { ...candidate, isSafe: false } : candidate)),
+    ...removal(situation),
+  ];
 }
+
+/** `if (error.type !== TYPE) throw error` */
+const leavesForOthers = (test: TSESTree.Node | undefined): boolean =>
+  test?.type === T.BinaryExpression &&
+  test.operator.startsWith('!') &&
+  test.parent.type === T.IfStatement &&
+  alwaysLeaves(test.parent.consequent);
 
 function removal(situation: Situation): Candidate<MessageIds>[] {
   const removed = withoutTest(situation, situation.finding.node);

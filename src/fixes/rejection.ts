@@ -187,9 +187,10 @@ function isUseHeard(use: TSESTree.Node): boolean {
   const { parent } = use;
   switch (parent?.type) {
     case T.CallExpression:
-      if (parent.callee === use) return !isDropped(parent) && !leavesRegistered(parent) && !isQueued(parent);
+      if (parent.callee === use)
+        return !isDropped(parent) && !leavesRegistered(parent) && !isLink(enclosingFunction(parent)?.parent);
       // Who is given a function by a call whose result nobody takes has it for later: `app.post('/orders', place)`.
-      return !DEAF.test(spelledPath(parent.callee).at(-1) ?? '') && !isDropped(parent);
+      return !DEAF.test(spelledPath(parent.callee).at(-1) ?? '') && !isDropped(parent) && !isLink(parent);
     case T.NewExpression:
       return false;
     case T.AssignmentExpression:
@@ -215,9 +216,8 @@ function leavesRegistered(call: TSESTree.Node): boolean {
   return taker?.type === T.CallExpression && isDropped(taker) && !enclosingTry(call)?.handler;
 }
 
-/** Whether a call is a link of a chain that goes on with later ones, which its error would skip: `tail = tail.then(() => write())`. */
-function isQueued(call: TSESTree.Node): boolean {
-  const link = enclosingFunction(call)?.parent;
+/** Whether a call is a link of a chain that goes on with later ones, which an error would skip: `tail = tail.then(() => write())`. */
+function isLink(link: TSESTree.Node | undefined): boolean {
   if (link?.type !== T.CallExpression || link.callee.type !== T.MemberExpression) return false;
   return link.parent.type === T.AssignmentExpression && isSamePlace(link.parent.left, link.callee.object);
 }

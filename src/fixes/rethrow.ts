@@ -9,7 +9,7 @@ import {
   type FunctionNode,
   spelledPath,
 } from '../model/syntax.js';
-import { someNode } from '../model/bindings.js';
+import { isAddedTo, someNode } from '../model/bindings.js';
 import { guardOf, isNamedAbort } from './abort-text.js';
 import type { Candidate, Situation } from './candidate.js';
 import { inserted, replaced, type Change, type Edit } from './change.js';
@@ -17,8 +17,16 @@ import { isQuiet, operationsAt, doesOtherWork, refusesInput, ENDS } from './hand
 import { indentAt, layoutOf } from './layout.js';
 import { alwaysLeaves, exitsOf, isJump } from './leaving.js';
 import { freeErrorName, isGlobalName } from './names.js';
-import { isDropped, isPromiseHeard, isRejectionHeard } from './rejection.js';
-import { appended, declaresNames, hasComment, hasCommentOutside, innerIndent, listOf } from './statements.js';
+import { disturbsCleanup, isDropped, isPromiseHeard, isRejectionHeard } from './rejection.js';
+import {
+  appended,
+  declaresNames,
+  hasComment,
+  hasCommentOutside,
+  innerIndent,
+  listOf,
+  statementsAfter,
+} from './statements.js';
 import { unwrappedTry, withoutCatch } from './unwrapped-try.js';
 
 type Source = Readonly<TSESLint.SourceCode>;
@@ -117,9 +125,24 @@ function allOf(
   return [
     {
       change: [replaced(callee.property.range, 'all')],
-      isSafe: isPromiseHeard(situation, call) && !doesOtherWork(situation, call),
+      isSafe:
+        isPromiseHeard(situation, call) &&
+        !sourcesOf(situation, call).some((code) => doesOtherWork(situation, code)),
       messageId: 'all',
     },
+  ];
+}
+
+/** A call, and the code that fills the list which it is given by name. */
+function sourcesOf({ analysis }: Situation, call: TSESTree.CallExpression): readonly TSESTree.Node[] {
+  const [given] = call.arguments;
+  const uses = (given && analysis.origins.bindings.variableOf(given)?.references) ?? [];
+  return [
+    call,
+    ...uses.flatMap(
+      ({ identifier, writeExpr }) =>
+        writeExpr ?? (isAddedTo(identifier) ? (identifier.parent.parent ?? []) : []),
+    ),
   ];
 }
 
@@ -144,6 +167,7 @@ function fromCatch(
   const spared = isSend ? attempt.block.body : attempt.block.body.slice(-1);
   const mayThrow =
     isHeard &&
+    !disturbsCleanup(situation, attempt) &&
     !refusesInput(situation, attempt.block) &&
     !spared.some((work) => doesOtherWork(situation, work));
   const isSafe = isQuiet(situation, body) && mayThrow;
@@ -252,16 +276,9 @@ function isInLoop(node: TSESTree.Node): boolean {
 }
 
 /** Whether nothing that counts follows a statement up to the end of its function: a throw skips it. */
-export function isQuietAfter(situation: Situation, statement: TSESTree.Node): boolean {
-  for (let at: TSESTree.Node = statement; at.parent && !isFunction(at); at = at.parent) {
-    const list = listOf(at);
-    if (!list) continue;
-    const following = list.slice(list.indexOf(at as TSESTree.Statement) + 1);
-    // A transaction that failed has nothing to lose when its end is skipped: what is left open then is found.
-    if (!following.every((other) => isQuiet(situation, other, ENDS))) return false;
-  }
-  return true;
-}
+export const isQuietAfter = (situation: Situation, statement: TSESTree.Node): boolean =>
+  // A transaction that failed has nothing to lose when its end is skipped: what is left open then is found.
+  statementsAfter(statement).every((other) => isQuiet(situation, other, ENDS));
 
 function fromFunction(situation: Situation, fn: FunctionNode, isSend = false): Candidate<MessageIds>[] {
   const call = fn.parent;
@@ -288,6 +305,7 @@ function fromRejectionHandler(
   const statement = statementOf(call);
   const isSafe =
     isPromiseHeard(situation, call) &&
+    !disturbsCleanup(situation, call) &&
     isQuiet(situation, fn.body) &&
     (isSend ||
       (!isInLoop(call) &&

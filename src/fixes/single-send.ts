@@ -18,7 +18,14 @@ import {
 import type { Operation } from '../taxonomy/index.js';
 import type { Candidate, Situation } from './candidate.js';
 import { removed, replaced, type Change, type Edit } from './change.js';
-import { isQuiet, doesOtherWork, operationsAt, ownFunction } from './handler-deeds.js';
+import {
+  isQuiet,
+  doesOtherWork,
+  operationsAt,
+  ownFunction,
+  sortsErrors,
+  suitsEveryError,
+} from './handler-deeds.js';
 import { indentAt, layoutOf, reindented } from './layout.js';
 import { alwaysLeaves, exitsOf } from './leaving.js';
 import { isPause } from './pauses.js';
@@ -238,6 +245,7 @@ function withoutRepeat(situation: Situation, node: TSESTree.CallExpression): Can
       isSafe:
         (bare !== undefined || !cleaned.losesComment) &&
         cleaned.dropsQuietly &&
+        cleaned.keepsOutcomes &&
         !waitsForRoom(situation, handler) &&
         isHeardFrom(situation, attempt),
       messageId: 'throwInstead',
@@ -264,6 +272,8 @@ interface Cleaned {
   readonly losesComment: boolean;
   /** What is dropped with it is waiting, counting and logging. */
   readonly dropsQuietly: boolean;
+  /** What was done after the last try is still done, and no error comes to what was meant for others. */
+  readonly keepsOutcomes: boolean;
 }
 
 /** Takes a statement that tries again, with what guards it, out of a handler, which throws at its end then. */
@@ -299,6 +309,14 @@ function withoutRest(
     isRethrow: index === 0,
     losesComment: hasComment(sourceCode, range),
     dropsQuietly: dropped.slice(1).every((other) => isLeaving(other) || isPause(situation, other)),
+    keepsOutcomes: body
+      .slice(0, index)
+      .every(
+        (other) =>
+          other.type !== T.IfStatement ||
+          sortsErrors(situation, other.test, name) ||
+          suitsEveryError(situation, [other], name),
+      ),
   };
 }
 
@@ -331,6 +349,16 @@ function withoutGuard(
       hasCommentOutside(sourceCode, guard.range, kept ? [kept.range] : []) ||
       rangeWithComments(sourceCode, guard)[0] < guard.range[0],
     dropsQuietly: others.every((other) => isLeaving(other) || isPause(situation, other)),
+    keepsOutcomes:
+      !sortsErrors(situation, guard.test, name) ||
+      suitsEveryError(
+        situation,
+        [
+          ...(kept ? [kept] : []),
+          ...(alwaysLeaves(guard.consequent) ? body.body.slice(body.body.indexOf(guard) + 1) : []),
+        ],
+        name,
+      ),
   };
 }
 
@@ -370,6 +398,7 @@ function fromLoop(situation: Situation, loop: LoopNode): Candidate<MessageIds>[]
       isSafe:
         !unlooped.losesComment &&
         unlooped.runsAtLeastOnce &&
+        unlooped.keepsOutcomes &&
         !doesOtherWork(situation, loop) &&
         !waitsForRoom(situation, loop) &&
         isHeardFrom(situation, loop),

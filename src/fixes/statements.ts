@@ -175,3 +175,13 @@ export function namedFunction(node: TSESTree.Node): FunctionNode | undefined {
   }
   return found;
 }
+
+/** The statements that follow a node up to the end of its function, from the innermost block outwards. */
+export function statementsAfter(node: TSESTree.Node): StatementList {
+  const following: TSESTree.Statement[] = [];
+  for (let at = node; at.parent && !isFunction(at); at = at.parent) {
+    const list = listOf(at) ?? [];
+    following.push(...list.slice(list.indexOf(at as TSESTree.Statement) + 1));
+  }
+  return following;
+}

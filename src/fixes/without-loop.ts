@@ -4,7 +4,7 @@ import { someNode, isWritten } from '../model/bindings.js';
 import { type LoopNode, enclosingFunction } from '../model/syntax.js';
 import type { Situation } from './candidate.js';
 import { replaced, type Change, type Edit } from './change.js';
-import { isQuiet, operationsAt } from './handler-deeds.js';
+import { isQuiet, operationsAt, sortsErrors, suitsEveryError } from './handler-deeds.js';
 import { indentAt, isFirstOnLine, layoutOf, rebuilt, reindented } from './layout.js';
 import { alwaysLeaves, exitsOf, isJump } from './leaving.js';
 import { isPause } from './pauses.js';
@@ -29,6 +29,8 @@ interface Unlooped {
   readonly losesComment: boolean;
   /** Whether the loop's body ran at least once, as far as its text tells. */
   readonly runsAtLeastOnce: boolean;
+  /** What was done after the last try is still done, and no error comes to what was meant for others. */
+  readonly keepsOutcomes: boolean;
 }
 
 /** A loop around a try, and the variables that only count its turns or say when it is over. */
@@ -89,8 +91,32 @@ export function withoutLoop(situation: Situation, loop: LoopNode): Unlooped | un
       hasCommentOutside(sourceCode, whole, [kept]) ||
       (!cleaned.isRethrow && edits.some(({ range }) => hasComment(sourceCode, range))),
     runsAtLeastOnce: runsAtLeastOnce(retry),
+    keepsOutcomes: !isAskedBehind(retry, whole) && !setsApart(retry),
   };
 }
+
+/** Whether the code behind a loop asks how it has ended, by a variable that its handler sets, or its work to a constant. */
+function isAskedBehind({ situation, loop, handler }: Retry, [, end]: TSESTree.Range): boolean {
+  return situation.analysis.origins.bindings.declared.some(
+    ({ references }) =>
+      references.some(
+        ({ identifier, writeExpr }) =>
+          writeExpr &&
+          contains(loop, identifier) &&
+          (contains(handler, identifier) || writeExpr.type === T.Literal),
+      ) && references.some((use) => use.isRead() && use.identifier.range[0] >= end),
+  );
+}
+
+/** Whether a handler tries some errors again, and does something with the others that is not meant for those. */
+const setsApart = ({ situation, handler: { body }, name }: Retry): boolean =>
+  body.body.some(
+    (statement, index) =>
+      statement.type === T.IfStatement &&
+      isRepeatGuard(situation, statement) &&
+      sortsErrors(situation, statement.test, name) &&
+      !suitsEveryError(situation, body.body.slice(index + 1), name),
+  );
 
 /** Whether some work uses what the loop changes from turn to turn, as a position: it is not the same without the loop. */
 function needsTurn(

@@ -58,7 +58,7 @@ export function deadTests(it: Interpreter): void {
     // An error that is not Kafka's may have what it asks for.
     if (
       (test.spelling !== 'Error' && isStandardName(test.spelling)) ||
-      (isAskedOfOthers(it, test) && !isForProducer(it, test))
+      (isAskedOfOthers(it, test.node) && !isForProducer(it, test))
     )
       continue;
     it.findings.add({
@@ -94,7 +94,7 @@ const isForProducer = ({ origins }: Interpreter, { property, spelling, isConstan
   !(OF_GROUP.test(spelling) && origins.index.names.has('heartbeat'));
 
 /** Whether the error of something else than the client can come to a test. */
-function isAskedOfOthers(it: Interpreter, { node }: TestRecord): boolean {
+export function isAskedOfOthers(it: Interpreter, node: TSESTree.Node): boolean {
   const { askedOfUnseen, origins } = it;
   if (askedOfUnseen.has(node)) return true;
   if (catchesOwnWork(origins, enclosingFunction(node))) return true;

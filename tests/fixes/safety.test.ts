@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { CONFLUENT, KAFKAJS, type Template, inTransaction } from '../flow/variations.js';
+import { CONFLUENT, KAFKAJS, RDKAFKA, type Template, inTransaction } from '../flow/variations.js';
 import { messagesOf } from '../lint.js';
 
 /** Tests that a rule reports all variations of a program, and that `--fix` changes the safe ones and no others. */
@@ -7,11 +7,12 @@ function itFixesOnly(
   rule: string,
   program: Template,
   variations: Record<'safe' | 'unsafe', readonly string[][]>,
+  filename = 'program.ts',
 ): void {
   for (const [kind, all] of Object.entries(variations))
     for (const parts of all)
       it(`is ${kind}: ${parts.join(' ').replaceAll(/\s+/g, ' ')}`, () => {
-        const reports = messagesOf(program(...parts), 'program.ts').filter(({ ruleId }) =>
+        const reports = messagesOf(program(...parts), filename).filter(({ ruleId }) =>
           ruleId?.endsWith(`/${rule}`),
         );
 
@@ -42,6 +43,7 @@ describe('moving a commit behind its try', () => {
     unsafe: [
       [`if (await o.verify()) await tx.commit(); else await tx.abort();`],
       [`await Promise.all([o.save(), tx.commit()]);`],
+      [`return { order: JSON.parse(o.text), done: await tx.commit() };`],
       [`if (o.a) return await tx.commit(); await o.more(); await tx.abort();`],
       [`await tx.commit();`, `if (!e.retriable) process.exit(1);`],
       [`await tx.commit();`, `await o.http.get('/alert');`],
@@ -464,4 +466,134 @@ it('does not convert an offset that is a BigInt already', () => {
   );
 
   expect(fix?.text).toContain('offset: String(BigInt(message.offset) + 1n)');
+});
+
+describe('waiting for a promise that was dropped', () => {
+  itFixesOnly('no-floating-transaction-call', (work) => `${KAFKAJS}\n${inTransaction(work)}`, {
+    safe: [
+      ['tx.send({ messages: [...m] }); o.sent();'],
+      ['const own = [...m]; tx.send({ messages: [...own] }); own.length = 0;'],
+      ['m.map(async (record) => { await tx.send(await o.enriched(record)); });'],
+    ],
+    unsafe: [
+      // It may never come.
+      ['o.cancelled.then(() => tx.abort()).catch(o.logger.error); await tx.send(m);'],
+      // What others have put there meanwhile would be lost.
+      ['tx.send({ messages: [...m] }); m.length = 0;'],
+      // They wait for what follows.
+      ['m.map(async () => { await tx.send(await o.queue.take()); }); o.queue.push(m);'],
+      // After a failure it would never be settled.
+      ['await new Promise(async (resolve) => { tx.send(m); resolve(); });'],
+    ],
+  });
+});
+
+describe('sending once where more is done about a failure', () => {
+  const IS_LATE = "e.name === 'KafkaJSNumberOfRetriesExceeded'";
+  const again = (handler: string): string =>
+    `async function again(tx, m, left = 3) { try { return await tx.send(m); } catch (e) { ${handler} return again(tx, m, left - 1); } }`;
+
+  itFixesOnly(
+    'no-transactional-send-retry',
+    (work, helper = '') => `${KAFKAJS}\n${helper}\n${inTransaction(work)}`,
+    {
+      safe: [
+        [
+          `try { await tx.send(m); } catch (e) { if (${IS_LATE}) { await tx.send(m); } else { console.warn(e); throw e; } }`,
+        ],
+        [
+          `for (let i = 0; i < 3; i++) { try { await tx.send(m); break; } catch (e) { if (${IS_LATE}) continue; throw e; } }`,
+        ],
+        ['await again(tx, m);', again('if (left === 0) throw e;')],
+      ],
+      unsafe: [
+        [
+          `try { await tx.send(m); } catch (e) { if (${IS_LATE}) { await tx.send(m); } else { o.discard(m); throw e; } }`,
+        ],
+        [
+          `try { await tx.send(m); } catch (e) { if (${IS_LATE}) { return await tx.send(m); } o.discard(m); throw e; }`,
+        ],
+        [
+          `for (let i = 0; i < 3; i++) { try { await tx.send(m); break; } catch (e) { if (${IS_LATE}) continue; o.discard(m); throw e; } }`,
+        ],
+        [
+          `let last;
+        for (let i = 0; i < 3; i++) { try { await tx.send(m); last = undefined; break; } catch (e) { last = e; } }
+        if (last) { o.markFailed(m); throw last; }`,
+        ],
+        ['await again(tx, m);', again('if (left === 0) { library.markFailed(m); throw e; }')],
+      ],
+    },
+  );
+});
+
+describe('passing on the error of a send beside other work', () => {
+  itFixesOnly('no-commit-after-failed-send', (work) => `${KAFKAJS}\n${inTransaction(work)}`, {
+    safe: [['const jobs = [tx.send(m)]; jobs.push(tx.send(o)); await Promise.allSettled(jobs);']],
+    unsafe: [
+      ['const jobs = [tx.send(m)]; jobs.push(o.cache.warm()); await Promise.allSettled(jobs);'],
+      ['const jobs = [tx.send(m), o.cache.warm()]; await Promise.allSettled(jobs);'],
+      [
+        'const release = await o.lock(); try { await tx.send(m); } catch (e) { console.error(e); } release();',
+      ],
+      ['const release = await o.lock(); await tx.send(m).catch(() => {}); release();'],
+    ],
+  });
+});
+
+describe('throwing on where others depend on its not being thrown', () => {
+  const program = (work: string, use: string): string => `${KAFKAJS}
+    function validate(m) { if (!m.key) throw new Error('no key'); }
+    const keyOf = (m) => m.key;
+    async function flush(m) { try { ${work} } catch (e) { console.error(e); } }
+    let tail = Promise.resolve();
+    export async function run(m) { ${use} }`;
+
+  itFixesOnly('require-application-recoverable-path', program, {
+    safe: [['keyOf(m); await write(m);', 'await flush(m);']],
+    unsafe: [
+      ['validate(m); await write(m);', 'await flush(m);'],
+      ['const value = await library.registry.decode(m); await write(value);', 'await flush(m);'],
+      ['await write(m);', 'tail = tail.then(flush); return tail;'],
+    ],
+  });
+});
+
+describe('making a test live', () => {
+  const program = (handler: string, rest = ''): string => `${KAFKAJS}
+    const isLate = (e) => e.type === 'REQUEST_TIMED_OUT';
+    export async function run(m) {
+      const tx = await producer.transaction();
+      try { await tx.send(m); } catch (e) { await undo(tx); ${handler} }
+      await tx.commit();
+    }
+    ${rest}`;
+  const WARNS = "if (isLate(e)) console.warn('late'); throw e;";
+
+  itFixesOnly(
+    'no-dead-error-check',
+    program,
+    {
+      safe: [[WARNS]],
+      unsafe: [
+        [
+          WARNS,
+          'export async function ask() { try { await library.get(); } catch (e) { if (!isLate(e)) throw e; } }',
+        ],
+        ["if (e.type !== 'REQUEST_TIMED_OUT') throw e;"],
+      ],
+    },
+    'program.mjs',
+  );
+});
+
+describe("taking a test for abortable errors out of an abort's callback", () => {
+  const program = (exported: string): string => `${RDKAFKA}
+    ${exported} function onEnd(error) {
+      if (error?.isTxnRequiresAbort) library.rewind();
+      if (error) throw error;
+    }
+    export function cancel() { producer.abortTransaction(onEnd); }`;
+
+  itFixesOnly('no-abortable-handling-around-abort', program, { safe: [['']], unsafe: [['export']] });
 });
