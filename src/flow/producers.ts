@@ -187,7 +187,9 @@ export function producerAllows(
   const failed = source?.table?.operation;
   // Where the last transaction is still open, that is the mistake.
   const isWholeAgain =
-    deed.operation === 'begin' && !isStillOpen && (failed === 'send' || failed === 'sendOffsets');
+    deed.operation === 'begin' &&
+    !isStillOpen &&
+    (failed === 'send' || failed === 'sendOffsets' || failed === 'commit');
   if (!endless || !(first || isWholeAgain)) return going;
   report(it, going, 'futile-retry', fact.via, fact.error, deed, { rows: endless, detail: 'endless' });
   return without(it, going, fact.error, effects);
@@ -244,13 +246,8 @@ export function isAgain(it: Interpreter, state: State, deed: Deed, { error, via 
 export function evicted(it: Interpreter, state: State, { callee }: CallNode): State {
   if (it.handling.length === 0 || callee.type !== T.MemberExpression) return state;
   const cache = it.origins.valueOf(callee.object);
-  if (
-    cache.kind !== 'list' ||
-    cache.entries !== true ||
-    !it.origins.storedIn(callee.object).some(hasProducer)
-  )
-    return state;
-  return abandoned(it, state);
+  const isCache = cache.kind === 'list' ? cache.entries === true : cache.kind === 'unknown';
+  return isCache && it.origins.storedIn(callee.object).some(hasProducer) ? abandoned(it, state) : state;
 }
 
 /** A handler that looks for its producer in a cache, to take it out, and finds none, comes second: another call has done it. */
@@ -295,6 +292,8 @@ export const abandoned = (it: Interpreter, state: State): State =>
 /** Whether a call puts a producer among those that are done for, or one that was marked so: `broken.add(p)`, `p.dead = true; release(p)`. */
 const isSetAside = (it: Interpreter, call: CallNode): boolean =>
   spelledPath(call.callee).some(isForBroken) ||
+  // A pool that is told how asks each producer whether it is still good before it gives it out.
+  it.origins.index.names.get('validate')?.some(({ parent }) => parent?.type === T.Property) === true ||
   it.origins.index.assignments.some(
     ({ left }) =>
       left.type === T.MemberExpression &&

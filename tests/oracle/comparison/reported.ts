@@ -178,6 +178,13 @@ export function disagreementsBetween(
         continue;
       // That the abort of a producer that has failed for good fails, too, is no other error.
       if (finding.kind === 'unguarded-abort' && isReached(finding.call, answeredByClient.places)) continue;
+      // Nor does any run come to an abort behind a send that librdkafka refuses.
+      if (
+        finding.kind === 'unguarded-abort' &&
+        answeredByClient.places.size > 0 &&
+        !isReached(finding.call, reached)
+      )
+        continue;
       // After how many turns a loop ends that the client refuses to go on with no analysis counts.
       if (finding.kind === 'abort-after-commit' && finding.related && isReached(finding.related, goneOnAfter))
         continue;

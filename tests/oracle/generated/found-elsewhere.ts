@@ -292,4 +292,35 @@ try {
     tests: ["e.findBy?.('apiId', 'PRODUCER_FENCED')"],
     reported: ['left-open 1'],
   },
+  {
+    fault: 'a commit that is configured wrongly is tried for ever with its whole transaction',
+    client: 'confluent',
+    body: `while (true) {
+  const tx = await producer.transaction();
+  try {
+    await tx.sendOffsets({ consumer, topics: [{ topic: 'input', partitions: [{ partition: 0, offset: next.offset }] }] });
+    await tx.commit();
+  } catch (e) {
+    await tx.abort();
+    continue;
+  }
+  return;
+}`,
+    reported: ['futile-retry 1', 'abort-after-commit 7'],
+  },
+  {
+    fault: 'no run comes to an abort behind a send that librdkafka refuses',
+    client: 'confluent',
+    body: `const tx = await producer.transaction();
+try {
+  await tx.send({ topic: 'orders', messages: [{ value: order.r1 }] });
+  await tx.commit();
+} catch (e) {
+  await tx.send({ topic: 'orders', messages: [{ value: order.r1 }] });
+  if (e.type === 'ERR_TOPIC_AUTHORIZATION_FAILED') await tx.abort();
+  throw e;
+}`,
+    tests: ["e.type === 'ERR_TOPIC_AUTHORIZATION_FAILED'"],
+    reported: ['left-open 1', 'resend 6', 'defunct-reuse 6', 'unguarded-abort 7'],
+  },
 ];
