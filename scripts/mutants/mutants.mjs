@@ -123,8 +123,8 @@ export const MUTANTS = [
     ],
     [
       'a continue with a label goes on with any loop',
-      "if (outcome.how === 'value' || (outcome.how === 'continue' && mine)) {\n        if (node.type",
-      "if (outcome.how === 'value' || outcome.how === 'continue') {\n        if (node.type",
+      "if (outcome.how === 'value' || (outcome.how === 'continue' && mine)) {\n        if (isAtEnd",
+      "if (outcome.how === 'value' || outcome.how === 'continue') {\n        if (isAtEnd",
     ],
     [
       'a loop has one turn',
@@ -688,5 +688,30 @@ export const MUTANTS = [
   ]),
   ...inFile('fixes/next-offset.ts', [
     ['a default gets one more, too', 'isAlwaysOwn(situation, from) && ', ''],
+  ]),
+  ...inFile('flow/counted-transactions.ts', [
+    [
+      'a nested call is the outermost',
+      'return hasOpen(state) ? !whenOutermost : undefined;',
+      'return whenOutermost;',
+    ],
+    ['a remainder begins at any time', 'return !hasOpen(state);', 'return undefined;'],
+  ]),
+  ...inFile('flow/last-turn.ts', [
+    [
+      "a loop's flag says the opposite",
+      'return isSetAgain ? undefined : isNegated;',
+      'return isSetAgain ? undefined : !isNegated;',
+    ],
+  ]),
+  ...inFile('model/recovery.ts', [
+    [
+      'what is counted elsewhere is a generation',
+      'if (writes.some((write) => stepAt(write) && !isGuarded(write))) return false;',
+      '',
+    ],
+  ]),
+  ...inFile('fixes/awaited.ts', [
+    ['an event is waited for', 'if (!isOwnWork(situation, firstLink(whole))) return false;', ''],
   ]),
 ];

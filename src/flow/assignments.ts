@@ -54,8 +54,14 @@ export function assignment(
         : made.kind === 'unknown'
           ? unknown(`${operator}@${it.idOf(node)}`, made.varies, made.holds)
           : made;
-    return chain(bind(it, left, value, s), (after) => [valued(after, value)]);
+    return chain(bind(it, left, value, countedUp(it, s, node)), (after) => [valued(after, value)]);
   });
+}
+
+/** A handler that counts a failure has left a flag, where a later call makes a new producer for the first one: `if (this.failures > 0)`. */
+export function countedUp(it: Interpreter, state: State, node: TSESTree.Node): State {
+  const step = it.handling.length > 0 ? stepOf(node) : undefined;
+  return step?.isUp === true ? givenUp(it, state, step.counter, literal(1)) : state;
 }
 
 /** The state before a loop's turn puts an operation's promise in the place of the last turn's, which nobody has read since: `last = send(row)`. */
@@ -91,10 +97,13 @@ export function counted(
   return unknown(`count(${it.idOf(target)})`, variesOf(value));
 }
 
-/** What `count++` and its kin give. A loop's test knows its counter in the first turn, as one that is counted elsewhere: `while (tries++ < 3)`. */
+/** What `count++` and its kin give. A loop's test, or a handler, knows its counter in the first turn, as one that is counted elsewhere: `while (tries++ < 3)`. */
 export function updated(it: Interpreter, node: TSESTree.UpdateExpression, before: Value): Value {
   const loop = it.loops.at(-1);
-  const isTest = loop?.type === T.WhileStatement && contains(loop.test, node);
+  const variable = it.origins.bindings.variableOf(node.argument);
+  const isTest =
+    (loop?.type === T.WhileStatement && contains(loop.test, node)) ||
+    (it.handling.length > 0 && variable !== undefined && !it.origins.bindings.isCaptured(variable));
   if (isTest && before.kind === 'literal' && typeof before.value === 'number')
     return literal(before.value + (!node.prefix ? 0 : node.operator === '++' ? 1 : -1));
   return it.seen.derived(

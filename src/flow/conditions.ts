@@ -2,6 +2,7 @@ import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { shapeOf } from '../model/api.js';
 import { someNode } from '../model/bindings.js';
 import { isCount, mirrored, readsCount, stepAt, isCounter } from '../model/counters.js';
+import { givesSomething } from '../model/natives.js';
 import { isSingleFlight, whenRemedied } from '../model/recovery.js';
 import {
   type FunctionNode,
@@ -30,13 +31,13 @@ import { askedBy, countTest, equalsAnother, emptinessTest } from './asked.js';
 import { equal } from './comparisons.js';
 import { byCount } from './counted-transactions.js';
 import { dependedOn, traced } from './dependence.js';
-import { lookedInto } from './doubts.js';
+import { judgedSuccess, lookedInto } from './doubts.js';
 import { askedOfOwn, record, presenceOf } from './error-tests.js';
 import { type ErrorSource, type Split, fieldIn, splitBy } from './errors.js';
 import { evaluate } from './expressions.js';
 import { fieldOf } from './instances.js';
 import type { Interpreter, Variable } from './interpreter.js';
-import { byTurn } from './last-turn.js';
+import { byEnd, byTurn } from './last-turn.js';
 import { isOptional, toldBy } from './optional.js';
 import { type Outcome, chain, merged, valued, flatMapped } from './outcome.js';
 import { abandoned, goneFrom } from './producers.js';
@@ -191,10 +192,11 @@ function answered(it: Interpreter, node: TSESTree.Node, state: State): Branches 
       continue;
     }
     const asked = it.origins.bindings.spelledOut(node);
+    const plain = branch(it, outcome.state, outcome.value, node);
     const branches = whileRemedied(
       it,
       asked,
-      countedCall(it, asked, branch(it, outcome.state, outcome.value, node)),
+      countedCall(it, asked, byEnd(it, node, plain.yes, plain.no) ?? plain),
     );
     const isShared = branches.yes && branches.no && (asksForShared(it, asked) || asksForLastTurn(it, asked));
     if (branches.yes) yes.push(isShared ? heldOpen(branches.yes) : branches.yes);
@@ -318,7 +320,10 @@ export function branch(
     if (node) record(it, node, source, value.name, value.name, answers);
     return answers;
   }
-  if (isMessage(value)) return { yes: state, no: undefined };
+  // What is read of a variable that a loop changes does not show how it was made.
+  const variable = node && it.origins.bindings.variableOf(node);
+  if (isMessage(value) || isSomething(it, (variable && state.get(variable)) ?? value))
+    return { yes: state, no: undefined };
   let base = state;
   if (value.kind === 'unknown') {
     if (node) it.askedOfUnseen.add(node);
@@ -334,7 +339,7 @@ export function branch(
       if (transaction !== undefined && open && !(isText && open.state === 'must-abort'))
         base = base.withFact(transaction, { ...open, held: true });
     }
-    if (node) base = lookedInto(it, askedOfEither(base, value), node);
+    if (node) base = lookedInto(it, judgedSuccess(it, askedOfEither(base, value), node), node);
     if (value.varies.length > 0) base = askedOfTurn(it, base);
     const assumed = assumption(it, base, value.text, value.varies, node);
     if (assumed !== undefined) return assumed;
@@ -353,6 +358,12 @@ export function branch(
     };
   }
   return { yes: base, no: base };
+}
+
+/** Whether a value that is not known is true by how it was made: a buffer, the time, or some time later. */
+function isSomething(it: Interpreter, value: Value): boolean {
+  const { by = '', from = [] } = it.seen.derivationOf(value) ?? {};
+  return by === '+' ? from.some((part) => isSomething(it, part)) : givesSomething(by);
 }
 
 /** Whether what the text says of an expression is there only at times, and nothing on this way shows that it is now. */
@@ -443,6 +454,8 @@ export function someOrNone(
   items: Value,
   loops: number,
 ): { some: State | undefined; none: State | undefined } | undefined {
+  const { by, from: [list] = [] } = it.seen.derivationOf(items) ?? {};
+  if (by === '.entries()' && list) return someOrNone(it, state, list, loops);
   if (items.kind !== 'unknown' || items.varies.length > 0) return undefined;
   const id = `items(${items.text})`;
   // Whether there are any may have been asked before.

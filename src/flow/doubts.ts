@@ -1,7 +1,9 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { someNode } from '../model/bindings.js';
+import { readBy } from './dependence.js';
 import type { Finding } from './finding.js';
 import type { Interpreter } from './interpreter.js';
+import { over } from './producers.js';
 import type { DoubtFact, State } from './state.js';
 
 /*
@@ -24,6 +26,21 @@ export function lookedInto(it: Interpreter, state: State, condition: TSESTree.No
   return state
     .factsOf('doubt')
     .reduce((next, [id, { dormant }]) => (dormant ? next : next.withoutFact('doubt', id)), state);
+}
+
+/**
+ * The state after a condition that has something out of view judge an error which there is not, since the commit has succeeded:
+ * `if (needsAbort(error))`. Whoever judges knows that, so that nothing which follows is proved to come after that commit.
+ */
+export function judgedSuccess(it: Interpreter, state: State, condition: TSESTree.Node): State {
+  const committed = state.factsOf('transaction').filter(([, fact]) => fact.commit && fact.state === 'ended');
+  if (committed.length === 0) return state;
+  const asked = condition.type === T.SwitchCase ? condition.parent.discriminant : condition;
+  const isJudged = readBy(it, state, asked).some(
+    ({ root, node: { parent } }) =>
+      root && parent?.type === T.CallExpression && state.get(root)?.kind === 'nil',
+  );
+  return isJudged ? committed.reduce((next, [id, fact]) => next.withFact(id, over(fact)), state) : state;
 }
 
 /** Notes a loop that sends the same records again although nothing has gone wrong, and has no way out on success: a heartbeat's. */

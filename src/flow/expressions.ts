@@ -20,7 +20,7 @@ import {
   varyingWith,
 } from '../model/value.js';
 import { placesOf, storedIn, asItIsNow } from './aliases.js';
-import { assignment, counted, updated } from './assignments.js';
+import { assignment, counted, countedUp, updated } from './assignments.js';
 import { call } from './calls.js';
 import { checked } from './checked-values.js';
 import { binary } from './comparisons.js';
@@ -216,7 +216,7 @@ export function evaluate(it: Interpreter, node: TSESTree.Node, state: State): re
       return assignment(it, node, state);
     case T.UpdateExpression:
       return chain(evaluate(it, node.argument, state), (s, value) =>
-        chain(bind(it, node.argument, counted(it, node, value), s), (after) => [
+        chain(bind(it, node.argument, counted(it, node, value), countedUp(it, s, node)), (after) => [
           valued(after, updated(it, node, value)),
         ]),
       );

@@ -1,12 +1,14 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { walk, someNode } from '../model/bindings.js';
 import { stepAt } from '../model/counters.js';
-import { isComparison, unwrapped, type LoopNode } from '../model/syntax.js';
+import type { Origins } from '../model/origins.js';
+import { enclosingFunction, isComparison, isSamePlace, unwrapped, type LoopNode } from '../model/syntax.js';
 import { literal, truthOf } from '../model/value.js';
 import { sourceOf } from './aliases.js';
 import { condition } from './conditions.js';
 import type { Interpreter, Variable } from './interpreter.js';
 import { chain, valued, type Outcome } from './outcome.js';
+import { heldOpen } from './promises.js';
 import { contains } from './sites.js';
 import type { State } from './state.js';
 
@@ -43,7 +45,7 @@ const lastId = (it: Interpreter, loop: LoopNode): string => `last-turn(${it.idOf
 
 /** The state behind a loop, in which it does not matter any more which turn it was. */
 export const uncounted = (it: Interpreter, state: State, loop: LoopNode): State =>
-  state.withoutFact('mark', lastId(it, loop));
+  state.withoutFact('mark', lastId(it, loop)).withoutFact('mark', endId(it, loop));
 
 /**
  * The answers of a condition, with what they say of whether a loop around is in its last turn; of that loop's own test, those that
@@ -78,6 +80,64 @@ export function byTurn(
     );
   }
   return answers;
+}
+
+/**
+ * The ways on from a condition that tells the last turn of a loop which does not count: `index === rows.length - 1` in one over those
+ * rows, or the flag that the loop's test asks next. On the others there is another turn, which may end what is open.
+ */
+export function byEnd(
+  it: Interpreter,
+  node: TSESTree.Node,
+  yes: State | undefined,
+  no: State | undefined,
+): { yes: State; no: State } | undefined {
+  const loop = it.loops.at(-1);
+  const truth = loop && yes && no ? truthAtEnd(node, loop, it.origins) : undefined;
+  if (!loop || !yes || !no || truth === undefined) return undefined;
+  const way = (state: State, isLast: boolean): State =>
+    isLast ? state.withFact(endId(it, loop), { is: 'mark', holds: true }) : heldOpen(state);
+  return { yes: way(yes, truth), no: way(no, !truth) };
+}
+
+const endId = (it: Interpreter, loop: LoopNode): string => `end(${it.idOf(loop)})`;
+
+/** Whether a turn was found to be the last one of a loop that does not count. */
+export const isAtEnd = (it: Interpreter, state: State, loop: LoopNode): boolean =>
+  state.fact('mark', endId(it, loop)) !== undefined;
+
+function truthAtEnd(
+  node: TSESTree.Node,
+  loop: LoopNode,
+  { bindings, sourceCode }: Origins,
+): boolean | undefined {
+  if (!contains(loop.body, node) || enclosingFunction(node) !== enclosingFunction(loop)) return undefined;
+  if (loop.type === T.ForOfStatement) {
+    const index = loop.left.type === T.VariableDeclaration ? loop.left.declarations[0].id : undefined;
+    const [position] = index?.type === T.ArrayPattern ? index.elements : [];
+    const rows = /^(.+)\.entries\(\)$/.exec(sourceCode.getText(loop.right))?.[1];
+    const asked = bindings.spelledOut(node);
+    if (
+      !position ||
+      rows === undefined ||
+      asked.type !== T.BinaryExpression ||
+      !isSamePlace(asked.left, position)
+    )
+      return undefined;
+    if (sourceCode.getText(asked.right).replaceAll(' ', '') !== `${rows}.length-1`) return undefined;
+    return /^(===?|>=)$/.test(asked.operator) ? true : /^(!==?|<)$/.test(asked.operator) ? false : undefined;
+  }
+  const test = loop.type === T.ForInStatement ? null : loop.test;
+  const isNegated = test?.type === T.UnaryExpression && test.operator === '!';
+  const flag = test && bindings.variableOf(isNegated ? test.argument : test);
+  if (!flag || flag !== bindings.variableOf(node) || bindings.isCaptured(flag)) return undefined;
+  const isSetAgain = flag.references.some(
+    (use) =>
+      use.isWrite() &&
+      contains(loop, use.identifier) &&
+      (use.identifier.range[0] > node.range[0] || !contains(loop.body, use.identifier)),
+  );
+  return isSetAgain ? undefined : isNegated;
 }
 
 /** Whether a loop that is entered in a state has no second turn, as a retry helper's that is told to make one attempt. */

@@ -365,16 +365,16 @@ export function callList(
     case 'entries':
       return [valued(state, list(pairsOf(own), own.many, own.varies))];
     case 'delete': {
+      // Whether a transaction was still there tells how far it has come.
+      const wasThere = unknown(`delete@${id}`, [], [], first ? failuresOf(it, state, first) : []);
       if (lastUnder(own, first))
-        return [
-          valued(mutated(it, own, state, node, withLast(own, first, undefined), []), unknown(`delete@${id}`)),
-        ];
+        return [valued(mutated(it, own, state, node, withLast(own, first, undefined), []), wasThere)];
       if (own.entries === true || (first?.kind !== 'api' && first?.kind !== 'function')) break;
       const rest = list(
         own.items.filter(({ key }) => key !== first.key),
         own.many,
       );
-      return [valued(mutated(it, own, state, node, rest, []), unknown(`delete@${id}`))];
+      return [valued(mutated(it, own, state, node, rest, []), wasThere)];
     }
     case 'clear':
       return [valued(mutated(it, own, state, node, list([], false), []), undefinedValue)];

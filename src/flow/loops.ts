@@ -21,7 +21,7 @@ import { listedIn } from './dependence.js';
 import { evaluate } from './expressions.js';
 import type { Interpreter } from './interpreter.js';
 import { isAboutItems } from './item-loops.js';
-import { uncounted, hasOneTurn, inLastTurn } from './last-turn.js';
+import { uncounted, hasOneTurn, inLastTurn, isAtEnd } from './last-turn.js';
 import { swallowed } from './leaving.js';
 import { named } from './names.js';
 import { toldBy } from './optional.js';
@@ -81,7 +81,8 @@ export function loop(it: Interpreter, node: LoopNode, before: State): readonly O
     for (const outcome of statement(it, node.body, s)) {
       const mine = outcome.label === undefined || outcome.label === label;
       if (outcome.how === 'value' || (outcome.how === 'continue' && mine)) {
-        if (node.type === T.ForStatement && node.update) {
+        if (isAtEnd(it, outcome.state, node)) outcomes.push(valued(outcome.state, undefinedValue));
+        else if (node.type === T.ForStatement && node.update) {
           for (const updated of evaluate(it, node.update, outcome.state)) {
             if (updated.how === 'value') again(updated.state);
             else outcomes.push(updated);

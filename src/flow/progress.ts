@@ -11,6 +11,7 @@ import {
   wrapped,
   spelledPath,
   isCalled,
+  enclosingFunction,
 } from '../model/syntax.js';
 import { type Access, accessesIn, overlap, readBy } from './dependence.js';
 import type { Interpreter, Variable } from './interpreter.js';
@@ -55,10 +56,26 @@ function leavesOut(it: Interpreter, counted: TSESTree.Node, error: string, handl
     if (variable && isChangedBeside(it, variable, handler)) return true;
     // What a handler has returned in a result's place is counted with the results.
     if (!isFunction(handler)) return false;
-  }
+  } else if (variable?.references.some(({ identifier }) => isBehindWait(it, identifier, handler)) === true)
+    return true;
   const declared = variable?.defs[0]?.node;
   const made = declared?.type === T.VariableDeclarator ? declared.init : counted;
   return made ? someNode(made, it.sourceCode.visitorKeys, isFilter) : false;
+}
+
+/** Whether a variable is changed in the work that a call settles, behind something that is waited for: `await send(); acked++`. */
+function isBehindWait(it: Interpreter, use: TSESTree.Node, call: TSESTree.Node): boolean {
+  const work = enclosingFunction(use);
+  return (
+    work !== undefined &&
+    contains(call, work) &&
+    isStep(it, use, work) &&
+    someNode(
+      work,
+      it.sourceCode.visitorKeys,
+      (at) => at.type === T.AwaitExpression && at.range[1] <= reachedAt(use),
+    )
+  );
 }
 
 const isFilter = (node: TSESTree.Node): boolean =>
@@ -159,8 +176,17 @@ const isToldBy = ({ settings }: Interpreter, method: TSESTree.MemberExpression):
   method.parent.parent?.type === T.ExpressionStatement &&
   !isRecorder(spelledPath(method), settings);
 
-/** Where control comes to a node: what a `for` does after each turn stands before its body. */
+/** Where control comes to a node: what a `for` does after each turn stands before its body, and a list is added to behind the arguments. */
 function reachedAt(node: TSESTree.Node): number {
+  const { parent: method } = node;
+  if (
+    method?.type === T.MemberExpression &&
+    memberName(method) === 'push' &&
+    method.parent.type === T.CallExpression
+  ) {
+    const last = method.parent.arguments.at(-1);
+    if (last?.type === T.AwaitExpression) return last.range[1];
+  }
   for (let at: TSESTree.Node | undefined = node; at && !isFunction(at); at = at.parent)
     if (at.parent?.type === T.ForStatement && at.parent.update === at) return at.parent.range[1];
   return node.range[0];

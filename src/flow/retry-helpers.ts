@@ -57,12 +57,13 @@ type Library = (retrying: Retrying) => {
 };
 
 const LIBRARIES: Readonly<Record<string, Library>> = {
-  'p-retry': ({ it, node, options, attempt, count }) => ({
+  'p-retry': ({ it, node, fn, options, attempt, count }) => ({
     attempt: (state) => attempt(state, count),
     decide(state, error) {
       if (isMarked(error, 'AbortError')) return never(state, error);
       const observer = option(options, 'onFailedAttempt');
-      if (option(options, 'signal') && abortsSignal(it, observer)) return undecided(state, error);
+      if (option(options, 'signal') && [observer, fn].some((code) => abortsSignal(it, code)))
+        return undecided(state, error);
       const predicate = predicateOf(options, 'shouldRetry');
       return andThen(tells(it, state, observer, contextFor(it, observer, error), node), (s) =>
         asks(it, s, predicate, [contextFor(it, predicate, error)], error, node),
@@ -198,7 +199,7 @@ function predicateOf(options: Value | undefined, name: string): Value | undefine
   return options.fields.get(name) ?? [...options.fields].find(([field]) => field.startsWith('...'))?.[1];
 }
 
-/** Whether a hook may end the retries through an AbortController. */
+/** Whether a hook, or the attempt, may end the retries through an AbortController. */
 const abortsSignal = ({ origins, sourceCode }: Interpreter, hook: Value | undefined): boolean =>
   hook?.kind === 'function' &&
   someNode(

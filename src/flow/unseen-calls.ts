@@ -1,7 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { isWritten, isMutator } from '../model/bindings.js';
 import { functionsBehind, isProducer } from '../model/indirect.js';
-import { remediesIn, isRemediedOn, isShutdownSignal } from '../model/recovery.js';
+import { remediesIn, isRemediedBySubscriber, isRemediedOn, isShutdownSignal } from '../model/recovery.js';
 import { isNamed } from '../model/settings.js';
 import {
   assertsTruth,
@@ -61,7 +61,7 @@ import type { Interpreter } from './interpreter.js';
 import { handOut, functionsIn } from './handed-out.js';
 import { iterate, iterators } from './iteration.js';
 import { type Outcome, merged, thrown, valued } from './outcome.js';
-import { givenBack, abandoned } from './producers.js';
+import { abandoned, evicted, givenBack } from './producers.js';
 import { heldOpen, settled, surfaced } from './promises.js';
 import { repliesFailure, takenErrors } from './replies.js';
 import { asksHowItWent } from './results.js';
@@ -360,7 +360,8 @@ export function opaque(
     : args.filter((a): a is FunctionValue => a.kind === 'function');
   // A method that the profile does not know may do anything with what it is called on.
   let next = owner?.kind === 'api' ? escape(it, state, owner) : state;
-  if (owner?.kind === 'unknown') next = resized(it, next, owner, name);
+  if (owner?.kind === 'unknown')
+    next = resized(it, name === 'delete' ? evicted(it, next, node) : next, owner, name);
   if (it.loops.length > 0 && isPutBack(owner, name, args))
     return [valued(requeued(it, next, args), unknown(`@${it.idOf(node)}`))];
   next = leftToRemedy(
@@ -537,7 +538,10 @@ function handedOver(
     errors.length > 0 &&
     (isRescue(path, it.settings) ||
       isShutdownSignal(it.origins, node.callee) ||
-      (name === 'emit' && args[0]?.kind === 'literal' && isRemediedOn(it.origins, String(args[0].value))) ||
+      isRemediedBySubscriber(it.origins, node.callee) ||
+      (/^emit(Async)?$/.test(name) &&
+        args[0]?.kind === 'literal' &&
+        isRemediedOn(it.origins, String(args[0].value))) ||
       (args.some(isMadeError) && errorsGiven(it, state, args).length === 0))
   )
     next = it.tell(next, errors, 'hands-on', node);

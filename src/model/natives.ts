@@ -194,6 +194,10 @@ export const isPure = (name: string): boolean =>
     name,
   );
 
+/** Whether what a pure function gives is true whatever it gets. */
+export const givesSomething = (name: string): boolean =>
+  /^(Date\.now|Buffer\.(from|alloc|concat))$/.test(name);
+
 /** Whether what a pure function gives has its arguments, or parts of them, in it. */
 export const keepsArguments = (name: string): boolean =>
   /^(Object\.(fromEntries|values|entries|groupBy)|Array|Reflect|Map|Set)(\.|$)/.test(name);

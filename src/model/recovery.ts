@@ -147,10 +147,29 @@ function isStillCurrent(origins: Origins, test: TSESTree.BinaryExpression): bool
 /** Whether the file listens to an event with a function that has a remedy. */
 export const isRemediedOn = (origins: Origins, event: string): boolean =>
   (origins.index.names.get(event) ?? []).some(({ parent }) => {
-    const given = parent?.type === T.CallExpression ? parent.arguments[1] : undefined;
+    // NestJS's `@OnEvent('broken')` stands before its listener.
+    const decorated = parent?.parent?.type === T.Decorator ? parent.parent.parent : undefined;
+    const given =
+      decorated?.type === T.MethodDefinition
+        ? decorated.value
+        : parent?.type === T.CallExpression
+          ? parent.arguments[1]
+          : undefined;
     const listener = given && origins.valueOf(given);
     return listener?.kind === 'function' && remediesIn(listener.node, origins).size > 0;
   });
+
+/** Whether a callee tells a subject of rxjs to which the file subscribes with a remedy: `this.reconnect$.next()`. */
+export function isRemediedBySubscriber(origins: Origins, callee: TSESTree.Node): boolean {
+  if (callee.type !== T.MemberExpression || memberName(callee) !== 'next') return false;
+  return placesLike(origins, callee.object).some((subject) => {
+    let chain = subject;
+    while (chain.parent?.type === T.MemberExpression && chain.parent.parent.type === T.CallExpression)
+      chain = chain.parent.parent;
+    const isSubscribed = chain.type === T.CallExpression && spelledPath(chain.callee).at(-1) === 'subscribe';
+    return isSubscribed && remediesIn(chain, origins).size > 0;
+  });
+}
 
 /** Whether a callee aborts an AbortController that outlasts the function, which tells whoever has its signal to shut down. */
 export function isShutdownSignal(origins: Origins, callee: TSESTree.Node): boolean {
@@ -197,7 +216,14 @@ export function guardedBy(
       return parent.cases.filter(({ test }) => test && origins.valueOf(test).key === literal(constant).key);
     case T.BinaryExpression: {
       const other = origins.valueOf(parent.left === node ? parent.right : parent.left);
-      if (other.kind !== 'literal' || !/^[!=]=/.test(parent.operator)) return [];
+      if (other.kind !== 'literal') return [];
+      if (parent.operator.startsWith('>') && parent.left === node && typeof constant === 'number')
+        return guardedBy(
+          origins,
+          parent,
+          constant > Number(other.value) || (parent.operator === '>=' && constant === other.value),
+        );
+      if (!/^[!=]=/.test(parent.operator)) return [];
       return guardedBy(origins, parent, (other.value === constant) === parent.operator.startsWith('='));
     }
     case T.ConditionalExpression:

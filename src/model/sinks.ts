@@ -105,7 +105,7 @@ export const isTransition = (name: string): boolean =>
 
 /** Whether a collection, a method or a mark is for what must not be used again, by its name. */
 export const isForBroken = (name: string): boolean =>
-  /broken|dead|defunct|failed|fenced|poison|tainted|invalid|unhealthy|quarantin|retire|discard|destroy|evict|clos(e|ing)/i.test(
+  /^bad|broken|grave|trash|zombie|dispos|dead|defunct|failed|fenced|poison|tainted|invalid|unhealthy|quarantin|retire|discard|destroy|evict|clos(e|ing)/i.test(
     name,
   );
 

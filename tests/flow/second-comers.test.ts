@@ -80,3 +80,62 @@ describe('a table of what a class does in each state', () => {
   itLeavesAlone(program, [['await this.producer.disconnect();']]);
   itReports('require-application-recoverable-path', program, [["console.warn('down');"]]);
 });
+
+describe('a handler that leaves the new producer to other code of its class', () => {
+  const program = (member: string, before: string, handling: string): string => `${KAFKAJS}\n${WRITE_WITH}
+    import { OnEvent } from '@nestjs/event-emitter';
+    import { Subject, exhaustMap } from 'rxjs';
+    export class Publisher {
+      own = make(); failures = 0; broken$ = new Subject();
+      ${member} async renew() { await this.own.disconnect(); this.own = make(); this.failures = 0; }
+      async publish(messages) {
+        ${before}
+        try { await writeWith(this.own, messages); } catch (e) { console.error(e); ${handling} }
+      }
+    }`;
+  const subscribed = (work: string): string =>
+    `constructor() { this.broken$.pipe(exhaustMap(() => ${work})).subscribe(); }`;
+
+  itLeavesAlone(program, [
+    ['', 'if (this.failures > 0) await this.renew();', 'this.failures++;'],
+    ['', 'if (this.failures >= 1) await this.renew();', 'this.failures += 1;'],
+    [subscribed('this.renew()'), '', 'this.broken$.next();'],
+    ["@OnEvent('broken')", '', "await library.events.emitAsync('broken');"],
+  ]);
+  itReports('require-application-recoverable-path', program, [
+    ['', 'if (this.failures >= 3) await this.renew();', 'this.failures++;'],
+    [subscribed('library.count()'), '', 'this.broken$.next();'],
+    ["@OnEvent('rotated')", '', "await library.events.emitAsync('broken');"],
+  ]);
+});
+
+describe('a cache of a library', () => {
+  const program = (handling: string): string => `${KAFKAJS}\n${WRITE_WITH}
+    const cache = new library.LRUCache({ max: 10 });
+    export async function publish(key, messages) {
+      let own = cache.get(key);
+      if (!own) { own = make(); cache.set(key, own); }
+      try { await writeWith(own, messages); } catch (e) { console.error(e); ${handling} }
+    }`;
+
+  itLeavesAlone(program, [['cache.delete(key);']]);
+  itReports('require-application-recoverable-path', program, [['library.pending.delete(key);']]);
+});
+
+describe('a producer that is put somewhere after an error', () => {
+  const program = (factory: string, handling: string): string => `${KAFKAJS}\n${WRITE_WITH}
+    import type { Producer } from 'kafkajs';
+    import { createPool } from 'generic-pool';
+    const pool = createPool<Producer>({ create: make, ${factory} }, { testOnBorrow: true });
+    const graveyard = [];
+    export async function publish(messages) {
+      const own = await pool.acquire();
+      try { await writeWith(own, messages); } catch (e) { ${handling} throw e; }
+    }`;
+
+  itLeavesAlone(program, [
+    ['validate: library.isGood', 'await pool.release(own);'],
+    ['', 'graveyard.push(own);'],
+  ]);
+  itReports('no-defunct-producer-reuse', program, [['', 'await pool.release(own);']]);
+});

@@ -1,0 +1,116 @@
+import { describe } from 'vitest';
+import { inTransaction, itLeavesAlone, itReports, KAFKAJS, RDKAFKA } from './variations.js';
+
+/* Programs that are right by something that always holds of their data, and their twins in which it does not. */
+
+const SEND = 'try { await tx.send(row); } catch (e) { await undo(tx); throw e; }';
+
+describe('a transaction that is open as long as a variable has something', () => {
+  const program = (mark: string): string => `${KAFKAJS}
+    export async function run(rows) {
+      let tx;
+      let deadline = null;
+      for await (const row of rows) {
+        if (!deadline) { tx = await producer.transaction(); deadline = ${mark}; }
+        ${SEND}
+        if (Date.now() > deadline) { await tx.commit(); deadline = null; }
+      }
+      if (deadline) await tx.commit();
+    }`;
+
+  itLeavesAlone(program, [['Date.now()'], ['Date.now() + 100']]);
+  itReports('require-transaction-end', program, [['row.deadline']]);
+});
+
+describe('a handler that tells by a buffer whether the send was tried', () => {
+  const program = (made: string): string => `${KAFKAJS}
+    ${inTransaction(`let value;
+      try { value = ${made}; await tx.send({ messages: [{ value }] }); } catch (e) { if (value) throw e; console.warn(e); }`)}`;
+
+  itLeavesAlone(program, [['Buffer.from(JSON.parse(m).body)']]);
+  itReports('no-commit-after-failed-send', program, [['null']]);
+});
+
+describe('successes that are counted before the commit', () => {
+  const program = (work: string, isIncomplete: string): string => `${KAFKAJS}
+    export async function run(rows) {
+      const tx = await producer.transaction();
+      const acks = [];
+      let acked = 0;
+      ${work}
+      if (${isIncomplete}) { await undo(tx); await producer.disconnect(); throw new Error('incomplete'); }
+      await tx.commit();
+    }`;
+  const each = (work: string): string =>
+    `for (const row of rows) try { ${work} } catch (e) { console.error(e); break; }`;
+  const settled = (work: string): string => `await Promise.allSettled(rows.map(async (row) => { ${work} }));`;
+
+  itLeavesAlone(program, [
+    [each('acks.push(await tx.send(row));'), 'acks.length !== rows.length'],
+    [settled('await tx.send(row); acked++;'), 'acked < rows.length'],
+  ]);
+  itReports('no-commit-after-failed-send', program, [
+    [each('acks.push(row); await tx.send(row);'), 'acks.length !== rows.length'],
+    [settled('acked++; await tx.send(row);'), 'acked < rows.length'],
+  ]);
+});
+
+describe('a commit in the last turn of a loop', () => {
+  const program = (loop: string): string => `${KAFKAJS}
+    export async function run(rows, fetchPage) {
+      if (rows.length === 0) return;
+      const tx = await producer.transaction();
+      ${loop}
+    }`;
+  const entries = (isLast: string): string =>
+    `for (const [index, row] of rows.entries()) { ${SEND} if (${isLast}) await tx.commit(); }`;
+  const pages = (isLast: string): string => `let cursor;
+    do { const row = fetchPage(cursor); cursor = row.next; ${SEND} if (${isLast}) await tx.commit(); } while (cursor);`;
+
+  itLeavesAlone(program, [[entries('index === rows.length - 1')], [pages('!cursor')]]);
+  itReports('no-abort-after-commit', program, [
+    [entries('index !== rows.length - 1')],
+    [`${pages('cursor')} await tx.commit();`],
+  ]);
+});
+
+describe("a commit's callback that has its error judged out of view", () => {
+  const program = (needsAbort: string): string => `${RDKAFKA}
+    export const end = (done, options) => producer.commitTransaction(100, (error) => {
+      if (${needsAbort}) return producer.abortTransaction(100, () => done(error));
+      done(error);
+    });`;
+
+  itLeavesAlone(program, [["classify(error) === 'abort'"], ["_.get(error, 'isTxnRequiresAbort')"]]);
+  itReports('no-abort-after-commit', program, [['!error && classify(options)']]);
+});
+
+describe('a set of the transactions that can still be aborted', () => {
+  const program = (isActive: string): string => `${KAFKAJS}
+    export class Publisher {
+      #active = new Set();
+      async publish(record) {
+        const tx = await producer.transaction();
+        this.#active.add(tx);
+        try { await tx.send(record); this.#active.delete(tx); await tx.commit(); }
+        catch (e) { if (${isActive}) await undo(tx); throw e; }
+      }
+    }`;
+
+  itLeavesAlone(program, [['this.#active.delete(tx)']]);
+  itReports('no-abort-after-commit', program, [['this.#active.delete(tx), true']]);
+});
+
+describe('attempts that end with the commit', () => {
+  const attempt = (commit: string): string => `const own = make();
+    try { const tx = await own.transaction(); await tx.send(m); ${commit} } finally { await own.disconnect(); }`;
+  const counted = (before: string): string =>
+    `let left = 3; for (;;) try { ${attempt(`${before} return await tx.commit();`)} } catch (e) { if (left-- <= 0) throw e; }`;
+  const signalled = (handler: string): string => `const controller = new AbortController();
+    await pRetry(async () => { ${attempt(`await tx.commit().catch((e) => { ${handler} throw e; });`)} }, { retries: 3, signal: controller.signal });`;
+  const program = (work: string): string =>
+    `${KAFKAJS}\nimport pRetry from 'p-retry';\nexport async function run(m) { ${work} }`;
+
+  itLeavesAlone(program, [[counted('left = 0;')], [signalled('controller.abort(e);')]]);
+  itReports('no-replay-after-commit', program, [[counted('')], [signalled('')]]);
+});
