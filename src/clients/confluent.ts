@@ -59,11 +59,12 @@ function classOf(code: number): ConfluentClass {
   return CLASS_BY_CODE[code] ?? (code > 0 ? 'KafkaJSProtocolError' : 'KafkaJSError');
 }
 
+const CODES = Object.entries(LIBRDKAFKA_CODES);
+
 /** lib/kafkajs/_error.js, constructor: a code with no name or with several has the type -1. */
 function typeOfCode(code: number): string | number {
-  const names = Object.entries(LIBRDKAFKA_CODES).filter(([, value]) => value === code);
-  const [only] = names;
-  return names.length === 1 && only ? only[0] : LIBRDKAFKA_CODES.ERR_UNKNOWN;
+  const [only, ...others] = CODES.filter((entry) => entry[1] === code);
+  return only && others.length === 0 ? only[0] : LIBRDKAFKA_CODES.ERR_UNKNOWN;
 }
 
 /** The flags read properties that librdkafka's errors do not have: they are false whatever happened. */
