@@ -93,6 +93,8 @@ export interface ClassMember {
   readonly operation?: 'create';
   /** Where in the first argument the settings of the producer stand that comes with it. */
   readonly producerSettings?: readonly string[];
+  /** It is no class, but a decorator that has a field of that type filled. */
+  readonly isDecorator?: boolean;
   /** Methods of the class itself. */
   readonly statics?: Readonly<Record<string, MethodMember>>;
 }

@@ -294,6 +294,7 @@ export class Classes {
           this.origins.types.valueOf(typeExpressionOf(element.typeAnnotation?.typeAnnotation), id) ??
           this.origins.types.tagged(element, id);
         if (element.value) values.push(this.origins.valueOf(element.value));
+        values.push(...this.#injected(element, typed));
       }
     }
     for (const assigned of this.#assignedFields.get(cls)?.get(name) ?? [])
@@ -303,6 +304,17 @@ export class Classes {
     if (typed) return typed;
     const [only] = values;
     return values.length === 1 && only?.kind === 'literal' && this.isFixedField(cls, name) ? only : undefined;
+  }
+
+  /** What a client's decorator puts into a field, where the field's type says that it is of that client. Plain JavaScript has no decorators. */
+  #injected(
+    { decorators = [] }: { readonly decorators?: readonly TSESTree.Decorator[] },
+    typed: Value | undefined,
+  ): readonly Value[] {
+    if (typed?.kind !== 'api') return [];
+    return decorators
+      .map(({ expression }) => this.origins.valueOf(expression))
+      .filter((made) => made.kind === 'api' && made.type === typed.type);
   }
 
   readonly #fixed = new Map<ConstructorNode, Map<string, boolean>>();

@@ -342,6 +342,8 @@ export class Origins {
             ? promise(true, result)
             : result;
         }
+        if (callee.member.is === 'class' && callee.member.isDecorator === true)
+          return apiOf(callee.client, callee.member.constructs, id, { shared: true });
         return this.#explained(node);
       case 'function':
         return this.#keptUnder(madeFor(this, resultAt(this, callee.node, node), node), node);

@@ -477,3 +477,25 @@ describe('an id that a class keeps', () => {
     ['static ID = randomUUID();', 'Bus.ID', 'Bus.ID = process.env.ID;'],
   ]);
 });
+
+describe("a client that NestJS's decorator makes", () => {
+  const program = (options: string, type = 'ClientKafka'): string => `
+    import { Client, ClientKafka, ClientProxy, Transport } from '@nestjs/microservices';
+    import { given } from './elsewhere.js';
+    export class Service {
+      @Client({ transport: Transport.KAFKA, options: ${options} }) private readonly kafka!: ${type};
+      begin() { return this.kafka.producer.transaction(); }
+    }`;
+  const REQUIRED = 'idempotent: true, maxInFlightRequests: 1';
+
+  itReports('valid-transactional-producer', program, [
+    [`{ producer: { ${REQUIRED} } }`],
+    ['{ client: given }'],
+  ]);
+  itLeavesAlone(program, [
+    [`{ producer: { transactionalId: 't', ${REQUIRED} } }`],
+    ['given'],
+    ['{ ...given }'],
+    ['{}', 'ClientProxy'],
+  ]);
+});
