@@ -106,8 +106,8 @@ export const MUTANTS = [
     ],
     [
       'an error of the program itself leaves the try statement',
-      'if (errors.length === 0) {\n    const id = `own:',
-      'if (errors.length === 1) {\n    const id = `own:',
+      'if (errors.length === 0) {\n    const id = ownErrorIdOf',
+      'if (errors.length === 1) {\n    const id = ownErrorIdOf',
     ],
   ]),
   ...inFile('flow/loops.ts', [
@@ -687,7 +687,7 @@ export const MUTANTS = [
     ['a hook goes with its retry helper', 'onlyRetries(situation, node, fn) &&', ''],
   ]),
   ...inFile('fixes/next-offset.ts', [
-    ['a default gets one more, too', 'isAlwaysOwn(situation, from) && ', ''],
+    ['a default gets one more, too', 'isAlwaysOwn(situation, from) &&', ''],
   ]),
   ...inFile('flow/counted-transactions.ts', [
     [

@@ -1,11 +1,10 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { isAddedTo, isWritten, someNode, walk } from '../model/bindings.js';
+import { isWritten, someNode } from '../model/bindings.js';
 import type { Origins } from '../model/origins.js';
 import {
   enclosingFunction,
   enclosingTry,
   isFunction,
-  isSamePlace,
   memberName,
   spelledPath,
   unwrapped,
@@ -16,12 +15,12 @@ import { guardOf } from './abort-text.js';
 import type { Candidate, Situation } from './candidate.js';
 import { inserted, replaced, type Change } from './change.js';
 import { isPlainHandler } from './commit-behind-try.js';
-import { doesOtherWork, isQuiet, operationsAt } from './handler-deeds.js';
+import { doesOtherWork, isQuiet, operationsAt, ownFunction } from './handler-deeds.js';
 import { indentAt } from './layout.js';
-import { exitsOf } from './leaving.js';
+import { exitsOf, isProcessExit } from './leaving.js';
 import { isGlobalName } from './names.js';
 import { disturbsCleanup } from './rejection.js';
-import { enclosingCatch, hasCommentOutside, statementsAfter } from './statements.js';
+import { enclosingCatch, hasCommentOutside, isInLoop, statementsAfter } from './statements.js';
 
 type MessageIds = 'await' | 'awaitAll' | 'loop' | 'makeAsync' | 'waitThenAbort';
 
@@ -80,7 +79,7 @@ function waysToWait(situation: Situation): Candidate<MessageIds>[] {
 
 /**
  * Whether to wait for a promise only puts off what follows. Not so where the promise waits for something that what follows brings about,
- * where what follows changes what was just handed over, which others may add to meanwhile, or where it settles a promise made by hand.
+ * where what follows empties a buffer which others may add to meanwhile, or where it settles a promise made by hand.
  */
 function mayWaitFor(situation: Situation, whole: TSESTree.Node, fn: FunctionNode): boolean {
   const { origins } = situation.analysis;
@@ -89,27 +88,39 @@ function mayWaitFor(situation: Situation, whole: TSESTree.Node, fn: FunctionNode
   const following = statementsAfter(whole);
   if (doesOtherWork(situation, whole) && following.some((next) => !isQuiet(situation, next, IN_TRANSACTION)))
     return false;
-  const read: TSESTree.Node[] = [];
-  walk(whole, situation.sourceCode.visitorKeys, (node) => {
-    if (isShared(origins, node, fn)) read.push(node);
-  });
+  const has = (code: TSESTree.Node, test: (node: TSESTree.Node) => boolean): boolean =>
+    someNode(code, situation.sourceCode.visitorKeys, test);
+  const empties = (node: TSESTree.Node): boolean => isEmptied(node) && isShared(origins, node);
   return !following.some((next) =>
-    someNode(
-      next,
-      situation.sourceCode.visitorKeys,
-      (node) => (isWritten(node) || isAddedTo(node)) && read.some((place) => isSamePlace(place, node)),
-    ),
+    has(next, (node) => {
+      if (node.type !== T.CallExpression) return empties(node);
+      // Records that are flushed together would each wait for others to come.
+      if (spelledPath(node.callee).at(-1) === 'flush' && isInLoop(whole)) return true;
+      const own = ownFunction(situation, node.callee);
+      return own !== undefined && has(own, empties);
+    }),
   );
+}
+
+/** Whether a collection is emptied where it is named: `rows = []`, `rows.length = 0`, `rows.clear()`. */
+function isEmptied(place: TSESTree.Node): boolean {
+  const { parent } = place;
+  if (parent?.type === T.AssignmentExpression)
+    return parent.left === place && /^(Array|Object|New)Expression$/.test(parent.right.type);
+  if (parent?.type !== T.MemberExpression || parent.object !== place) return false;
+  return memberName(parent) === 'length'
+    ? isWritten(parent)
+    : /^(clear|splice)$/.test(memberName(parent) ?? '');
 }
 
 const IN_TRANSACTION: ReadonlySet<Operation> = new Set(['send', 'sendOffsets', 'commit', 'abort']);
 
 /** Whether a node names something that other code has, too: a field, a parameter, a variable from outside of a function. */
-function isShared({ bindings }: Origins, node: TSESTree.Node, fn: FunctionNode): boolean {
-  if (node.type === T.MemberExpression) return node.object.type === T.ThisExpression;
+function isShared({ bindings }: Origins, node: TSESTree.Node): boolean {
+  if (node.type === T.MemberExpression) return true;
   const variable = bindings.variableOf(node);
   if (!variable) return false;
-  return variable.defs.some((one) => one.node === fn) || bindings.isCaptured(variable);
+  return variable.defs.some((one) => isFunction(one.node)) || bindings.isCaptured(variable);
 }
 
 /** What a chain of a promise's methods begins with. */
@@ -144,7 +155,10 @@ function guardedAbort(
   const error = handler ? handler.param : fn && isRejectionHandler(fn) ? fn.params[0] : undefined;
   if (error?.type !== T.Identifier) return undefined;
   const guard = guardOf(sourceCode, handler ?? call, error.name, indentAt(sourceCode, call.range[0]));
-  const isPlain = handler !== undefined && isPlainHandler(situation, handler);
+  const isPlain =
+    handler !== undefined &&
+    isPlainHandler(situation, handler) &&
+    !someNode(handler, sourceCode.visitorKeys, isProcessExit);
   return guard === undefined ? undefined : { guard, isPlain };
 }
 

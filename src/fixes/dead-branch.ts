@@ -1,5 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
 import type { Candidate, Situation } from './candidate.js';
+import { ownErrorIdOf } from '../flow/handlers.js';
 import { inserted, removed, replaced, type Change, type Piece } from './change.js';
 import { isQuiet } from './handler-deeds.js';
 import { profileOf } from '../clients/index.js';
@@ -17,6 +18,7 @@ import {
   listOf,
   removedWithLine,
   rangeWithComments,
+  separatorBefore,
   trimmed,
   unblocked,
 } from './statements.js';
@@ -176,7 +178,11 @@ function withoutIf(source: Source, node: TSESTree.IfStatement, truth: boolean): 
     }
     if (!listOf(node)) return undefined;
     const range = rangeWithComments(source, node);
-    return { change: [removedWithLine(source, node.range)], losesComment: hasComment(source, range) };
+    const list = listOf(node) ?? [];
+    const before = list[list.indexOf(node) - 1];
+    const separator = before ? separatorBefore(source, before, source.getTokenAfter(node)) : '';
+    const edit = separator === '' ? removedWithLine(source, node.range) : replaced(node.range, separator);
+    return { change: [edit], losesComment: hasComment(source, range) };
   }
   const losesComment = hasCommentOutside(source, node.range, [kept.range]);
   if (isElse) return { change: [replaced(node.range, kept.range)], losesComment };
@@ -289,9 +295,14 @@ function boundedAbort(situation: Situation): Candidate<MessageIds>[] {
   ];
 }
 
-/** Whether a test stands in a function with a name, which is exported or used in more than one place: not only aborts may come to it. */
-function servesOthers({ analysis: { origins } }: Situation, test: TSESTree.Node): boolean {
-  const fn = enclosingCatch(test) ? undefined : enclosingFunction(test);
+/**
+ * Whether errors of other operations may come to a test unseen: its `try` gives the producer to code out of view, or it stands in a
+ * function that is exported or used in more than one place.
+ */
+function servesOthers({ analysis: { origins, interpreter } }: Situation, test: TSESTree.Node): boolean {
+  const handler = enclosingCatch(test);
+  if (handler) return interpreter.ofHolders.has(ownErrorIdOf(interpreter, handler));
+  const fn = enclosingFunction(test);
   const name = fn?.parent.type === T.VariableDeclarator ? fn.parent.id : fn?.id;
   const variable = name ? origins.bindings.variableOf(name) : undefined;
   return (

@@ -17,7 +17,7 @@ import { isRecorder, isPause } from '../model/sinks.js';
 import type { Operation } from '../taxonomy/index.js';
 import type { Situation } from './candidate.js';
 import { exitsOf, isProcessExit } from './leaving.js';
-import type { StatementList } from './statements.js';
+import { enclosingCatch, type StatementList } from './statements.js';
 
 /** The operations that a call does by itself, as far as the analysis has seen. */
 export const operationsAt = ({ analysis }: Situation, call: TSESTree.Node): ReadonlySet<Operation> =>
@@ -78,29 +78,37 @@ export function doesOtherWork(
 }
 
 /**
- * Whether a piece of code parses a text, or throws an error of its own, before its transaction begins. A handler that only writes that down
- * skips a bad record, which would come again for ever if its error were thrown on.
+ * Whether a piece of code parses a text or throws an error of its own, by itself or in functions of the file that do nothing with a
+ * transaction. A handler that only writes that down skips a bad record, which would come again for ever if its error were thrown on.
  */
-export function refusesInput(situation: Situation, block: TSESTree.BlockStatement): boolean {
-  const { visitorKeys } = situation.sourceCode;
-  const { calls } = situation.analysis.interpreter.seen;
-  const start = block.body.findIndex((one) => [...calls].some(({ node }) => contains(one, node)));
+export function refusesInput(situation: Situation, code: TSESTree.Node, depth = DEEPEST): boolean {
   const { functions } = situation.analysis.origins.relevance;
-  const refuses = (code: TSESTree.Node, depth: number): boolean =>
-    someNode(code, visitorKeys, (node) => {
-      if (node.type === T.ThrowStatement || isParsing(node)) return true;
-      const own =
-        node.type === T.CallExpression && depth > 0 ? ownFunction(situation, node.callee) : undefined;
-      return own !== undefined && !functions.has(own) && refuses(own, depth - 1);
-    });
-  // The first call of the client comes behind its arguments.
-  const first = [...calls].flatMap(({ node }) =>
-    block.body[start] && contains(block.body[start], node) ? node.arguments : [],
-  );
-  return [...block.body.slice(0, start < 0 ? undefined : start), ...first].some((code) =>
-    refuses(code, DEEPEST),
-  );
+  return someNode(code, situation.sourceCode.visitorKeys, (node) => {
+    // What a handler inside throws, it has caught.
+    if (node.type === T.ThrowStatement)
+      return !contains(code, enclosingCatch(node) ?? situation.sourceCode.ast);
+    if (isParsing(node)) return true;
+    const own = node.type === T.CallExpression && depth > 0 ? ownFunction(situation, node.callee) : undefined;
+    return own !== undefined && !functions.has(own) && refusesInput(situation, own, depth - 1);
+  });
 }
+
+/** Whether some code has a function out of view make something of its input, which may refuse that: `const order = toOrder(record)`. */
+export const convertsInput = (
+  { sourceCode, analysis: { origins } }: Situation,
+  code: TSESTree.Node,
+): boolean =>
+  someNode(
+    code,
+    sourceCode.visitorKeys,
+    (node) =>
+      node.type === T.CallExpression &&
+      node.callee.type === T.Identifier &&
+      node.arguments.length > 0 &&
+      origins.valueOf(node.callee).kind === 'unknown' &&
+      !origins.relevance.names.has(node.callee.name) &&
+      !isRecorder([node.callee.name], origins.settings),
+  );
 
 /** Whether a node makes something of a text or of bytes, and so fails for those that are not as they should be. */
 export const isParsing = (node: TSESTree.Node): boolean =>

@@ -17,6 +17,7 @@ import type { Candidate, Situation } from './candidate.js';
 import { inserted, replaced } from './change.js';
 import { withoutTest } from './dead-branch.js';
 import { alwaysLeaves } from './leaving.js';
+import { hasCommentOutside } from './statements.js';
 
 type MessageIds = 'spell' | 'askCause' | 'find' | 'table' | 'removeTest';
 
@@ -150,7 +151,10 @@ function askedInside(situation: Situation): Candidate<MessageIds>[] {
   const member = comparison.left === node ? comparison.right : comparison.left;
   if (member.type !== T.MemberExpression || memberName(member) !== property || member.computed) return [];
   const arrivals = arrivalsAt(situation);
-  const object = sourceCode.getText(member.object);
+  // The parentheses around what is asked stay.
+  const dot = sourceCode.getTokenBefore(member.property);
+  if (!dot) return [];
+  const asked: TSESTree.Range = [member.range[0], dot.range[1]];
   const meant = rowMeant(node);
   const isOfRow = ({ variant, operation }: Arrival): boolean =>
     meant !== undefined &&
@@ -159,10 +163,9 @@ function askedInside(situation: Situation): Candidate<MessageIds>[] {
     categoryOf(variant.row, operation) === categoryOf(meant, operation);
   const caused = arrivals.filter((arrival) => fieldAt(arrival, 1, property) === node.value);
   if (caused.length > 0) {
-    const range: TSESTree.Range = [member.object.range[1], member.range[1]];
     return [
       {
-        change: [replaced(range, `.cause?.${property}`)],
+        change: [inserted(member.property.range[0], 'cause?.')],
         isSafe: isUntyped && caused.every(isOfRow),
         messageId: 'askCause',
         data: { property },
@@ -176,8 +179,8 @@ function askedInside(situation: Situation): Candidate<MessageIds>[] {
   const not = comparison.operator.startsWith('!') ? '!' : '';
   return [
     {
-      change: [replaced(comparison.range, `${not}${object}.findBy?.('${property}', ${node.raw})`)],
-      isSafe: isUntyped && found.every(isOfRow),
+      change: [replaced(comparison.range, not, asked, `findBy?.('${property}', ${node.raw})`)],
+      isSafe: isUntyped && found.every(isOfRow) && !hasCommentOutside(sourceCode, comparison.range, [asked]),
       messageId: 'find',
       data: { property },
     },

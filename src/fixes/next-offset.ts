@@ -1,10 +1,12 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { profileOf } from '../clients/index.js';
 import { isCount } from '../model/counters.js';
+import type { Origins } from '../model/origins.js';
 import { unwrapped, isCalled, isFunction, memberName, spelledPath } from '../model/syntax.js';
 import type { Candidate, Situation } from './candidate.js';
 import { inserted, replaced, type Piece } from './change.js';
 import { isGlobalName } from './names.js';
+import { enclosingCatch, hasCommentOutside } from './statements.js';
 
 type MessageIds = 'addOne';
 
@@ -18,7 +20,13 @@ export function nextOffset(situation: Situation): Candidate<MessageIds>[] {
   if (!from) return [];
   const next = isNumber ? nextNumber(from) : nextDigits(from);
   const edit = node.shorthand ? inserted(node.range[1], ': ', ...next) : replaced(node.value.range, ...next);
-  const isSafe = isAlwaysOwn(situation, from) && isForThisCall(situation, node);
+  const kept = next.filter((piece) => typeof piece !== 'string');
+  const isSafe =
+    isAlwaysOwn(situation, from) &&
+    isForThisCall(situation, node) &&
+    // A handler may mean to go on at the record that has failed.
+    !enclosingCatch(node) &&
+    !hasCommentOutside(situation.sourceCode, node.value.range, kept);
   return [{ change: [edit], isSafe, messageId: 'addOne' }];
 }
 
@@ -44,7 +52,7 @@ function isAlwaysOwn(situation: Situation, expression: TSESTree.Node, depth = MO
       return (
         memberName(node) === 'offset' &&
         !isShared(situation, node.object) &&
-        !isAmidOthers(origins.bindings.spelledOut(node.object))
+        !isAmidOthers(origins, node.object)
       );
     case T.CallExpression: {
       const name = spelledPath(node.callee).at(-1) ?? '';
@@ -72,7 +80,10 @@ function isAlwaysOwn(situation: Situation, expression: TSESTree.Node, depth = MO
 }
 
 /** Whether a record is read by a position other than the last: which of its neighbours were processed, a person has to say. */
-function isAmidOthers(record: TSESTree.Node): boolean {
+function isAmidOthers({ bindings }: Origins, read: TSESTree.Node): boolean {
+  const record = bindings.spelledOut(read);
+  if (bindings.variableOf(record)?.identifiers[0]?.parent.type === T.ArrayPattern) return true;
+  if (record.type === T.CallExpression) return /^(shift|find)$/.test(spelledPath(record.callee).at(-1) ?? '');
   if (record.type !== T.MemberExpression || !record.computed) return false;
   const position = unwrapped(record.property);
   return !(position.type === T.BinaryExpression && position.operator === '-' && isCount(position.left));
@@ -80,8 +91,13 @@ function isAmidOthers(record: TSESTree.Node): boolean {
 
 /** Whether something comes from a parameter of a function that the file calls in several places: one may give it a position. */
 function isShared({ analysis: { origins } }: Situation, name: TSESTree.Node): boolean {
-  const fn = origins.bindings.variableOf(name)?.defs[0]?.node;
-  return fn !== undefined && isFunction(fn) && origins.callers.usesOf(fn).filter(isCalled).length > 1;
+  const declared = origins.bindings.variableOf(name)?.defs[0]?.node;
+  // `const { offset } = parameter`
+  const fn =
+    declared?.type === T.VariableDeclarator && declared.init
+      ? origins.bindings.variableOf(declared.init)?.defs[0]?.node
+      : declared;
+  return fn !== undefined && isFunction(fn) && origins.callers.mentionsOf(fn).filter(isCalled).length > 1;
 }
 
 /** The offset in `offset + 1`, whatever makes a string of that. */

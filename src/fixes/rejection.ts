@@ -1,7 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import {
   enclosingTry,
-  enclosingClass,
   enclosingFunction,
   isCalled,
   isFunction,
@@ -13,8 +12,9 @@ import {
   spelledPath,
 } from '../model/syntax.js';
 import { ownFunction } from './handler-deeds.js';
-import { someNode, walk } from '../model/bindings.js';
+import { someNode } from '../model/bindings.js';
 import type { Situation } from './candidate.js';
+import { isInLoop } from './statements.js';
 
 /** Those who wait for what a function gives that they call, and act on its failure: kafkajs's and Confluent's consumers. */
 const HEARD_PROPERTIES: ReadonlySet<string> = new Set(['eachMessage', 'eachBatch']);
@@ -42,18 +42,19 @@ export function isHeard(situation: Situation, fn: FunctionNode): boolean {
       const name = staticName(parent.key, parent.computed);
       if (name !== undefined && HEARD_PROPERTIES.has(name)) return true;
       // A function in an object that is given away: who knows what becomes of its promise.
-      return !isGivenAway(parent.parent);
+      return !isGivenAway(parent.parent) && (name === undefined || isMemberHeard(situation, name));
     }
     case T.MethodDefinition:
     case T.PropertyDefinition: {
       if (parent.type === T.MethodDefinition && parent.kind !== 'method') return false;
       const name = staticName(parent.key, parent.computed);
-      return name !== undefined && isMemberHeard(situation, fn, name);
+      return name !== undefined && isMemberHeard(situation, name);
     }
     case T.VariableDeclarator:
     case T.AssignmentExpression: {
       const target = parent.type === T.VariableDeclarator ? parent.id : parent.left;
-      return target.type === T.Identifier ? isNameHeard(situation, target) : true;
+      if (target.type === T.Identifier) return isNameHeard(situation, target);
+      return target.type !== T.MemberExpression || isMemberHeard(situation, memberName(target) ?? '');
     }
     default:
       if (fn.type === T.FunctionDeclaration) return fn.id === null || isNameHeard(situation, fn.id);
@@ -140,20 +141,42 @@ function isNameHeard(situation: Situation, name: TSESTree.Identifier): boolean {
   return variable?.references.every(({ identifier }) => mayFailAt(situation, identifier)) ?? false;
 }
 
-function isMemberHeard(situation: Situation, fn: FunctionNode, name: string): boolean {
-  const { sourceCode } = situation;
-  const owner = enclosingClass(fn);
-  let heard = true;
-  walk(sourceCode.ast, sourceCode.visitorKeys, (node) => {
-    if (node.type !== T.MemberExpression || memberName(node) !== name || !owner) return;
-    if (!mayFailAt(situation, node)) heard = false;
-  });
-  return heard;
-}
+const isMemberHeard = (situation: Situation, name: string): boolean =>
+  situation.analysis.origins.index.members.every(
+    (use) => memberName(use) !== name || mayFailAt(situation, use),
+  );
 
 /** Whether a function may begin to fail where it is used: somebody hears of it, and nothing is left undone for it. */
 const mayFailAt = (situation: Situation, use: TSESTree.Node): boolean =>
-  isUseHeard(use) && !(isCalled(use) && disturbsCleanup(situation, use));
+  isUseHeard(use) &&
+  !(isCalled(use) && (disturbsCleanup(situation, use) || endsMore(situation, use, FURTHEST)));
+
+/** Through how many callers an error is followed. */
+const FURTHEST = 3;
+
+/** Whether an error at a node, which nobody catches on its way, ends a loop over other work, or the process by a listener's promise. */
+function endsMore(situation: Situation, node: TSESTree.Node, depth: number): boolean {
+  const fn = enclosingFunction(node);
+  if (enclosingTry(node)?.handler) return false;
+  if (isInLoop(node)) return true;
+  if (!fn || depth === 0) return false;
+  return situation.analysis.origins.callers
+    .mentionsOf(fn)
+    .some(
+      (use) =>
+        isListener(use) ||
+        (isCalled(use) &&
+          use.parent?.parent?.type === T.AwaitExpression &&
+          endsMore(situation, use, depth - 1)),
+    );
+}
+
+/** Whether a function is given to what calls it later and takes no promise: a timer, an emitter, a job or a stream that is made with it. */
+function isListener({ parent }: TSESTree.Node): boolean {
+  if (parent?.type === T.Property) return parent.parent.parent.type === T.NewExpression;
+  if (parent?.type === T.NewExpression) return true;
+  return parent?.type === T.CallExpression && DEAF.test(spelledPath(parent.callee).at(-1) ?? '');
+}
 
 /** How programs give back what they hold. */
 const RELEASING = /^(release\w*|unlock|close|end|disconnect|clear(Timeout|Interval))$/;

@@ -3,7 +3,6 @@ import {
   enclosingTry,
   enclosingFunction,
   isFunction,
-  isLoop,
   memberName,
   unwrapped,
   type FunctionNode,
@@ -13,7 +12,7 @@ import { isAddedTo, someNode } from '../model/bindings.js';
 import { guardOf, isNamedAbort } from './abort-text.js';
 import type { Candidate, Situation } from './candidate.js';
 import { inserted, replaced, type Change, type Edit } from './change.js';
-import { isQuiet, operationsAt, doesOtherWork, refusesInput, ENDS } from './handler-deeds.js';
+import { isQuiet, operationsAt, doesOtherWork, convertsInput, refusesInput, ENDS } from './handler-deeds.js';
 import { indentAt, layoutOf } from './layout.js';
 import { alwaysLeaves, exitsOf, isJump } from './leaving.js';
 import { freeErrorName, isGlobalName } from './names.js';
@@ -24,6 +23,7 @@ import {
   hasComment,
   hasCommentOutside,
   innerIndent,
+  isInLoop,
   listOf,
   statementsAfter,
 } from './statements.js';
@@ -169,6 +169,7 @@ function fromCatch(
     isHeard &&
     !disturbsCleanup(situation, attempt) &&
     !refusesInput(situation, attempt.block) &&
+    !(isInLoop(attempt) && convertsInput(situation, attempt.block)) &&
     !spared.some((work) => doesOtherWork(situation, work));
   const isSafe = isQuiet(situation, body) && mayThrow;
   // What an error that is thrown skips: the rest of the function, and of the loop.
@@ -266,13 +267,6 @@ export function errorNameOf(
       (node.type === T.VariableDeclarator && node.id.type === T.Identifier && node.id.name === name),
   );
   return isChanged ? undefined : { name, binding: [] };
-}
-
-/** Whether a throw would end a loop, and with it the work on other items. */
-function isInLoop(node: TSESTree.Node): boolean {
-  for (let at: TSESTree.Node | undefined = node.parent; at && !isFunction(at); at = at.parent)
-    if (isLoop(at)) return true;
-  return false;
 }
 
 /** Whether nothing that counts follows a statement up to the end of its function: a throw skips it. */

@@ -71,19 +71,32 @@ function waysToSendOnce(situation: Situation): Candidate<MessageIds>[] {
 const isHeardFrom = (situation: Situation, node: TSESTree.Node): boolean =>
   enclosingTry(node) !== undefined || isRejectionHeard(situation, node);
 
-/** Whether some code tests for back-pressure, after which it is right to send again. */
-const waitsForRoom = ({ analysis }: Situation, code: TSESTree.Node): boolean =>
-  [...analysis.interpreter.tests.values()].some(({ node, property, sources }) => {
-    const constant = contains(code, node) ? analysis.origins.valueOf(node) : undefined;
-    return (
-      constant?.kind === 'literal' &&
-      [...sources].some(({ table }) =>
-        table?.variants.some(
-          (variant) => variant.beforeSend === true && fieldIs(variant, 0, property, constant.value),
-        ),
-      )
-    );
-  });
+/**
+ * Whether a retry may be the wait for room in the client's queue, after which it is right to send again: the error is tested for that,
+ * or the send only queues, and fails for little else.
+ */
+function waitsForRoom({ analysis: { interpreter, origins }, finding }: Situation): boolean {
+  const source = interpreter.sourceOf(finding.error ?? '');
+  const full = source?.table?.variants.filter((variant) => variant.beforeSend === true) ?? [];
+  if (!source || full.length === 0) return false;
+  const called = source.node.type === T.CallExpression ? origins.valueOf(source.node.callee) : undefined;
+  if (called?.kind === 'member' && called.member.is === 'method' && called.member.style === 'sync')
+    return true;
+  // A client's constant may stand in a list that is asked as a whole.
+  const constants = [...interpreter.tests.keys(), ...origins.index.members].map((node) =>
+    origins.valueOf(node),
+  );
+  return [...interpreter.tests.values()].some(
+    ({ property, sources }) =>
+      [...sources].some(({ id }) => id === source.id) &&
+      constants.some(
+        (one) =>
+          one.kind === 'literal' &&
+          typeof one.value !== 'boolean' &&
+          full.some((variant) => fieldIs(variant, 0, property, one.value)),
+      ),
+  );
+}
 
 // ---------------------------------------------------------------- .catch(() => send(records))
 
@@ -143,7 +156,7 @@ function withoutHelper(situation: Situation, node: TSESTree.CallExpression): Can
       ],
       isSafe:
         onlyRetries(situation, node, fn) &&
-        !waitsForRoom(situation, node) &&
+        !waitsForRoom(situation) &&
         isPromiseHeard(situation, node) &&
         !hasCommentOutside(sourceCode, node.range, [send.range]),
       messageId: 'sendOnce',
@@ -246,7 +259,7 @@ function withoutRepeat(situation: Situation, node: TSESTree.CallExpression): Can
         (bare !== undefined || !cleaned.losesComment) &&
         cleaned.dropsQuietly &&
         cleaned.keepsOutcomes &&
-        !waitsForRoom(situation, handler) &&
+        !waitsForRoom(situation) &&
         isHeardFrom(situation, attempt),
       messageId: 'throwInstead',
       data: { name: cleaned.name },
@@ -400,7 +413,7 @@ function fromLoop(situation: Situation, loop: LoopNode): Candidate<MessageIds>[]
         unlooped.runsAtLeastOnce &&
         unlooped.keepsOutcomes &&
         !doesOtherWork(situation, loop) &&
-        !waitsForRoom(situation, loop) &&
+        !waitsForRoom(situation) &&
         isHeardFrom(situation, loop),
       messageId: 'sendOnce',
     },

@@ -1,5 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { isFunction, type FunctionNode } from '../model/syntax.js';
+import { isFunction, type FunctionNode, isLoop } from '../model/syntax.js';
 import { removed, type Edit, type Piece } from './change.js';
 import { indentAt, isFirstOnLine, layoutOf, lineStart, reindented } from './layout.js';
 
@@ -184,4 +184,11 @@ export function statementsAfter(node: TSESTree.Node): StatementList {
     following.push(...list.slice(list.indexOf(at as TSESTree.Statement) + 1));
   }
   return following;
+}
+
+/** Whether a node stands in a loop of its function: a throw there ends the work on other items. */
+export function isInLoop(node: TSESTree.Node): boolean {
+  for (let at: TSESTree.Node | undefined = node.parent; at && !isFunction(at); at = at.parent)
+    if (isLoop(at)) return true;
+  return false;
 }

@@ -106,6 +106,9 @@ export function whileHandling<R>(
   }
 }
 
+/** The name of an error of the application's own that a handler gets. */
+export const ownErrorIdOf = (it: Interpreter, handler: TSESTree.Node): string => `own:${it.idOf(handler)}`;
+
 /** A handler gets what was thrown: an error of the application's own becomes an error of that handler. */
 export function received(
   it: Interpreter,
@@ -117,7 +120,7 @@ export function received(
   let next = state;
   let got = value;
   if (errors.length === 0) {
-    const id = `own:${it.idOf(handler)}`;
+    const id = ownErrorIdOf(it, handler);
     if (value.kind === 'unknown' && it.thrownByHolders.has(value.text)) it.ofHolders.add(id);
     it.addSource({ id, node: handler, table: undefined, transaction: undefined, producer: undefined });
     next = next.withFact(id, { ...freshError(it, state, 0n), handler, ...it.courses?.own(it, state) });

@@ -15,6 +15,14 @@ export class Callers {
     return [fn, ...(variable?.references.map(({ identifier }) => identifier) ?? [])];
   }
 
+  /** As {@link usesOf}; of a method, every member of its name, whosever that is. */
+  mentionsOf(fn: FunctionNode): readonly TSESTree.Node[] {
+    const { parent } = fn;
+    if (parent.type !== T.MethodDefinition && parent.type !== T.PropertyDefinition) return this.usesOf(fn);
+    const name = staticName(parent.key, parent.computed);
+    return this.origins.index.members.filter((node) => name !== undefined && memberName(node) === name);
+  }
+
   /** Calls of a function by its name, when every use of the name is a call; undefined when unseen code can call it. */
   callsOf(fn: FunctionNode): readonly TSESTree.CallExpression[] | undefined {
     const declared =

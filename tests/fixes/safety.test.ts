@@ -1,5 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { CONFLUENT, KAFKAJS, RDKAFKA, type Template, inTransaction } from '../flow/variations.js';
+import {
+  CONFLUENT,
+  KAFKAJS,
+  PLATFORMATIC,
+  RDKAFKA,
+  type Template,
+  inTransaction,
+} from '../flow/variations.js';
 import { messagesOf } from '../lint.js';
 
 /** Tests that a rule reports all variations of a program, and that `--fix` changes the safe ones and no others. */
@@ -596,4 +603,164 @@ describe("taking a test for abortable errors out of an abort's callback", () => 
     export function cancel() { producer.abortTransaction(onEnd); }`;
 
   itFixesOnly('no-abortable-handling-around-abort', program, { safe: [['']], unsafe: [['export']] });
+});
+
+describe('throwing on to callers that are further away', () => {
+  const program = (caller: string): string => `${KAFKAJS}
+    async function flush(m) { try { await write(m); } catch (e) { console.error(e); } }
+    ${caller}`;
+
+  itFixesOnly('require-application-recoverable-path', program, {
+    safe: [
+      ['async function onData(m) { await flush(m); } export async function run(m) { await onData(m); }'],
+      [
+        'export const timer = setInterval(async () => { try { await flush(); } catch (e) { library.stop(e); } }, 9);',
+      ],
+    ],
+    unsafe: [
+      ['export const timer = setInterval(async () => { await flush(); }, 9);'],
+      ['export const sink = new library.Writable({ async write(m) { await flush(m); } });'],
+      [
+        "async function onData(m) { await flush(m); } export const start = (stream) => { stream.on('data', onData); };",
+      ],
+      ['export async function run(stream) { for await (const m of stream) await flush(m); }'],
+    ],
+  });
+});
+
+describe('throwing on where a record may be refused inside of the transaction', () => {
+  itFixesOnly(
+    'require-application-recoverable-path',
+    (value) => `${CONFLUENT}
+      export async function eachMessage({ message }) {
+        try {
+          await producer.transaction();
+          await producer.send({ topic: 't', messages: [{ value: ${value} }] });
+          await producer.commit();
+        } catch (e) { console.error(e); await undo(producer); }
+      }`,
+    { safe: [['message.value']], unsafe: [['JSON.parse(message.value).id']] },
+  );
+  itFixesOnly(
+    'no-commit-after-failed-send',
+    (record) =>
+      `${KAFKAJS}\n${inTransaction(`for (const one of m) try { await tx.send(${record}); } catch (e) { console.warn(e); }`)}`,
+    { safe: [['one']], unsafe: [['classify(one)']] },
+  );
+});
+
+describe("waiting with Confluent's client", () => {
+  const program = (work: string, handler = 'await undo(tx);'): string => `${CONFLUENT}
+    let pending = [];
+    const reset = () => { pending.length = 0; };
+    export async function run(rows) {
+      const tx = await producer.transaction();
+      try { ${work} } catch (e) { ${handler} throw e; }
+      await tx.commit();
+    }`;
+  const COPIED = "const messages = [...pending]; tx.send({ topic: 't', messages });";
+
+  itFixesOnly('no-floating-transaction-call', program, {
+    safe: [[COPIED], ['await tx.send(rows);', 'tx.abort();']],
+    unsafe: [
+      [`${COPIED} pending = [];`],
+      [`${COPIED} reset();`],
+      ['for (const row of rows) tx.send(row); await producer.flush();'],
+      ['await tx.send(rows);', 'tx.abort(); if (e.code === ErrorCodes.ERR__FENCED) process.exit(1);'],
+    ],
+  });
+});
+
+describe('sending once where the retry may be a wait for room', () => {
+  itFixesOnly(
+    'no-transactional-send-retry',
+    (codes) => `${CONFLUENT}
+      const AGAIN = new Set([${codes}]);
+      ${inTransaction('for (let i = 0; ; i++) { try { await tx.send(m); break; } catch (e) { if (!AGAIN.has(e.code) || i > 3) throw e; } }')}`,
+    {
+      safe: [['ErrorCodes.ERR__MSG_TIMED_OUT']],
+      unsafe: [['ErrorCodes.ERR__MSG_TIMED_OUT, ErrorCodes.ERR__QUEUE_FULL']],
+    },
+  );
+  itFixesOnly(
+    'no-transactional-send-retry',
+    () => `${RDKAFKA}
+      export async function run(value) {
+        await begin();
+        try {
+          for (let i = 0; ; i++) { try { producer.produce('t', null, value); break; } catch (e) { if (i > 5) throw e; await sleep(9); } }
+        } catch (e) { await abort().catch(console.warn); throw e; }
+        await commit();
+      }`,
+    { safe: [], unsafe: [[]] },
+  );
+});
+
+describe('adding one to an offset that may be a position', () => {
+  const sent = (offset: string): string =>
+    `await tx.sendOffsets({ consumerGroupId: 'g', topics: [{ topic: 't', partitions: [{ partition: 0, offset: ${offset} }] }] });`;
+  const program = (work: string): string => `${KAFKAJS}\n${inTransaction(work, '{ batch, message }')}`;
+
+  itFixesOnly('require-next-offset', program, {
+    safe: [[sent('message.offset')], [sent('(message.offset + 1).toString()')]],
+    unsafe: [
+      [`try { await library.handle(message); } catch { ${sent('message.offset')} }`],
+      [`const [oldest] = batch.messages; ${sent('oldest.offset')}`],
+      [sent('(message.offset + 1 /* the next one */).toString()')],
+    ],
+  });
+  itFixesOnly(
+    'require-next-offset',
+    (other) => `import type { EachMessagePayload, Transaction } from 'kafkajs';
+      export class Positions {
+        async #store(tx: Transaction, at) { ${sent('at.offset')} }
+        async done(tx: Transaction, { message }: EachMessagePayload) { await this.#store(tx, message); }
+        ${other}
+      }`,
+    {
+      safe: [['']],
+      unsafe: [['async resumeAt(tx: Transaction, offset) { await this.#store(tx, { offset }); }']],
+    },
+  );
+});
+
+describe('taking a test for abortable errors out of a catch', () => {
+  const program = (work: string, rest = ''): string => `${RDKAFKA}
+    export async function cancel() {
+      try { ${work} await abort(); } catch (e) {
+        console.error(e)
+        if (e.isTxnRequiresAbort) { library.rewind() }
+        ${rest}
+        throw e
+      }
+    }`;
+
+  itFixesOnly('no-abortable-handling-around-abort', program, {
+    safe: [['await library.pause();']],
+    unsafe: [['await library.sendPositions(producer);']],
+  });
+
+  it('keeps the statements around it apart', () => {
+    const [report] = messagesOf(program('', '[1].forEach(library.tell)'), 'program.ts');
+
+    expect(report?.fix?.text).toMatch(/console\.error\(e\)\s+;\s+\[1\]/);
+  });
+});
+
+it('keeps the parentheses around an error that is asked for those inside', () => {
+  const [report] = messagesOf(
+    `${PLATFORMATIC}
+    export async function run(messages) {
+      const tx = await producer.beginTransaction();
+      try { await tx.send({ messages }); } catch (e) {
+        await undo(tx);
+        if ((e.cause ?? e).apiId === 'PRODUCER_FENCED') process.exit(1);
+        throw e;
+      }
+      await tx.commit();
+    }`,
+    'program.mjs',
+  );
+
+  expect(report?.fix?.text).toContain("if ((e.cause ?? e).findBy?.('apiId', 'PRODUCER_FENCED'))");
 });
