@@ -296,7 +296,7 @@ export function executed<Result>(it: Interpreter, id: string, execute: () => Res
 export const isCallable = (value: Value | undefined): value is Value =>
   value?.kind === 'function' ||
   (value?.kind === 'native' &&
-    /^(settle|resolve|reject|console\.|bail|give-up|retry-again|function\.)/.test(value.name)) ||
+    /^(settle|resolve|reject|console\.|bail|give-up|retry-again|steps\.next|function\.)/.test(value.name)) ||
   value?.kind === 'member';
 
 /** Calls an error-first callback, or any function whose result nobody takes. */

@@ -374,7 +374,7 @@ function objectOf(it: Interpreter, node: TSESTree.ObjectExpression, got: readonl
       if (value.kind !== 'object' || value.open) open = true;
       continue;
     }
-    const name = staticName(property.key, property.computed);
+    const name = it.origins.keyOf(property);
     texts.push(`${name ?? '?'}:${textOf(value)}`);
     const isNamed = name !== undefined && property.kind === 'init';
     fields.set(isNamed ? name : unnamed(index), value);

@@ -1,7 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { isMutator } from '../model/bindings.js';
 import { itemAt, under } from '../model/factories.js';
-import { isProducer } from '../model/indirect.js';
 import { memberName, unwrapped, enclosingFunction, isSamePlace, type CallNode } from '../model/syntax.js';
 import {
   absent,
@@ -38,7 +37,7 @@ import { homeOfReceiver, isOfFunction } from './homes.js';
 import type { Interpreter } from './interpreter.js';
 import { iterate, iterators } from './iteration.js';
 import { type Outcome, merged, valued } from './outcome.js';
-import { givenBack, goneFrom } from './producers.js';
+import { givenBack, goneFrom, takenBy } from './producers.js';
 import { settled } from './promises.js';
 import { requeued } from './sends.js';
 import type { State } from './state.js';
@@ -89,12 +88,6 @@ function takenOut(it: Interpreter, item: Value): Value {
       return changingWith(item, turns);
   }
 }
-
-/** A producer that is taken out of a pool: another one than those that other calls take. Anything else as it is. */
-const takenBy = (it: Interpreter, item: Value, call: TSESTree.Node): Value =>
-  isProducer(item)
-    ? under(item, `taken ${[...it.callers, call].map((node) => it.idOf(node)).join('.')}`)
-    : item;
 
 /** A list of which items are taken out. */
 const drainedOf = (own: ListValue, turns: readonly string[]): ListValue => ({

@@ -40,7 +40,7 @@ import { observe } from './observables.js';
 import { type Outcome, thrown, valued } from './outcome.js';
 import { patched } from './patches.js';
 import { runPolicy } from './policies.js';
-import { evicted } from './producers.js';
+import { evicted, takenBy } from './producers.js';
 import {
   allSettled,
   callPromise,
@@ -54,6 +54,7 @@ import { raced } from './races.js';
 import { paired } from './results.js';
 import { retryHelper } from './retry-helpers.js';
 import { callOperation } from './retry-operations.js';
+import { callSeries } from './series.js';
 import type { State } from './state.js';
 import { callLater } from './timers.js';
 import { escape, failuresOut, judgedBy, opaque } from './unseen-calls.js';
@@ -89,15 +90,19 @@ export function callNative(
   if (name.startsWith('cockatiel.')) return runPolicy(it, state, callee, args, node);
   if (name.startsWith('operation.')) return callOperation(it, state, callee, args, node);
   if (name.startsWith('rxjs.')) return observe(it, state, callee, args, node);
+  const stepped = name.startsWith('steps.') ? callSeries(it, state, callee, args, node) : undefined;
+  if (stepped) return stepped;
   switch (name) {
     case 'returns': {
-      if (owner && isRenewal(spelledPath(node.callee).at(-1) ?? '') && !(own && hasProducer(own)))
+      const method = spelledPath(node.callee).at(-1) ?? '';
+      if (owner && isRenewal(method) && !(own && hasProducer(own)))
         return opaque(it, state, unknown(name), args, node, owner);
       const next = args.reduce<State>((s, a) => escape(it, s, a), state);
       const failed = failuresOut(it, next, args, node).map((o) =>
         own?.kind === 'promise' ? valued(o.state, promise(false, o.value)) : o,
       );
-      return [valued(next, own ? changingWith(own, it.turns.toSorted()) : unknown(`@${id}`)), ...failed];
+      const given = own && method === 'acquire' ? takenBy(it, own, node) : own;
+      return [valued(next, given ? changingWith(given, it.turns.toSorted()) : unknown(`@${id}`)), ...failed];
     }
     case 'limited':
       if (first?.kind !== 'function') break;

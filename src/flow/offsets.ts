@@ -3,12 +3,14 @@ import { profileOf } from '../clients/index.js';
 import { shapeOf } from '../model/api.js';
 import { isWritten, someNode } from '../model/bindings.js';
 import { stepAt } from '../model/counters.js';
+import type { Origins } from '../model/origins.js';
 import { recordTypeOf } from '../model/record-types.js';
 import { memberName, staticName, isSamePlace } from '../model/syntax.js';
 import { takesUnprocessedOffset } from '../model/unprocessed-records.js';
 import { textOf, type ObjectValue, type Value, literal } from '../model/value.js';
 import type { Interpreter } from './interpreter.js';
 import type { CallSighting, Sightings } from './sightings.js';
+import { contains } from './sites.js';
 
 /**
  * Finds offsets of records that were read already among those that are sent as a group's position, and those to which one
@@ -168,6 +170,28 @@ const isItem = (by: string): boolean => ITEMS.has(by) || /^\.\d+$/.test(by);
 /** What only a consumed record has beside its offset. */
 const CONTENTS: ReadonlySet<string> = new Set(['.value', '.key', '.headers']);
 
+/** Whether the file makes things that look like records, and have the next offset already: `{ value, offset: record.offset + 1 }`. */
+function makesOwnRecords({ index, sourceCode, bindings }: Origins, { calls }: Sightings): boolean {
+  // What is made for a call of the client is not kept.
+  const handed = [...calls].filter(
+    ({ callee }) => callee.member.is === 'method' && callee.member.operation === 'sendOffsets',
+  );
+  return (index.names.get('offset') ?? []).some(
+    ({ parent }) =>
+      parent?.type === T.Property &&
+      parent.parent.type === T.ObjectExpression &&
+      !handed.some(({ node }) => contains(node, parent)) &&
+      parent.parent.properties.some(
+        (one) => one.type === T.SpreadElement || CONTENTS.has(`.${staticName(one.key, one.computed) ?? ''}`),
+      ) &&
+      someNode(
+        bindings.spelledOut(parent.value),
+        sourceCode.visitorKeys,
+        (node) => node.type === T.BinaryExpression && node.operator === '+',
+      ),
+  );
+}
+
 /** Offsets of the records of a batch by the clients' own names (kafkajs and the Confluent KafkaJS API, Batch). */
 const BATCH_OFFSETS: ReadonlySet<string> = new Set(['.lastOffset()', '.firstOffset()']);
 
@@ -191,6 +215,7 @@ class Records {
       this.#read.add(type === 'list' ? `item(${name})` : name);
       this.#typed.add(type === 'list' ? `item(${name})` : name);
     }
+    if (makesOwnRecords(origins, seen)) return;
     for (const { by, from } of seen.derivations) {
       const [owner] = from;
       if (!owner || !CONTENTS.has(by)) continue;

@@ -1,17 +1,18 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import type { ClientId } from '../clients/index.js';
 import { kindOf } from '../model/api.js';
-import { madeBy, madeFor, kinOf } from '../model/factories.js';
-import { hasProducer } from '../model/indirect.js';
+import { madeBy, madeFor, kinOf, under } from '../model/factories.js';
+import { hasProducer, isProducer } from '../model/indirect.js';
 import { isForBroken } from '../model/sinks.js';
 import { enclosingFunction, isSamePlace, memberName, spelledPath, type CallNode } from '../model/syntax.js';
-import { type Value, errorsIn, holdsOf } from '../model/value.js';
+import { type Value, errorsIn, holdsOf, object } from '../model/value.js';
 import type { Effect } from './errors.js';
 import { defunctRows, errorIdOf, without } from './failures.js';
 import type { Interpreter } from './interpreter.js';
 import { swallowedError } from './leaving.js';
 import type { Deed } from './operations.js';
 import { unpatched } from './patches.js';
+import { heldOpen } from './promises.js';
 import { report, rowsOf } from './reports.js';
 import type { ProducerFact, State, TransactionFact } from './state.js';
 
@@ -33,6 +34,19 @@ const isListed = (state: State, transaction: string): boolean =>
 export function madeNow({ origins, frames }: Interpreter, made: Value): Value {
   const value = frames.reduceRight((inner, { call }) => madeFor(origins, inner, call), made);
   return madeBy(origins, value, frames.findLast(({ self }) => self)?.self);
+}
+
+/** A producer that is taken out of a pool, alone or in an object: another one than those that other calls take. Anything else as it is. */
+export function takenBy(it: Interpreter, item: Value, call: TSESTree.Node): Value {
+  if (item.kind === 'object' && item.fields.has('promise'))
+    return object(
+      item.text,
+      new Map([...item.fields].map(([name, field]) => [name, takenBy(it, field, call)])),
+      item.open,
+    );
+  return isProducer(item)
+    ? under(item, `taken ${[...it.callers, call].map((node) => it.idOf(node)).join('.')}`)
+    : item;
 }
 
 /** A new producer: whatever was known under its name is past, and it replaces one that an error made unusable. */
@@ -276,7 +290,7 @@ export function deleted(it: Interpreter, state: State, property: TSESTree.Node):
   return it.origins.index.assignments.some(
     ({ left, right }) => isAlike(left) && hasProducer(it.origins.valueOf(right)),
   )
-    ? abandoned(it, state)
+    ? heldOpen(abandoned(it, state))
     : state;
 }
 

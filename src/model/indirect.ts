@@ -11,7 +11,7 @@ import {
   type FunctionNode,
   enclosingFunction,
 } from './syntax.js';
-import { list, native, promise, type Value, type ApiValue } from './value.js';
+import { list, native, object, promise, type Value, type ApiValue } from './value.js';
 
 /* The detours by which a producer gets from where it is made to where it is used. */
 
@@ -48,6 +48,15 @@ export function handedOnBy(
   if (name === 'then')
     return result && fulfilment(result).kind === 'api' ? promise(true, fulfilment(result)) : undefined;
   return result && isProducer(result) ? native('returns', [result]) : undefined;
+}
+
+/** What generic-pool makes of a factory whose `create` gives a producer; undefined for any other. */
+export function poolOf(origins: Origins, factory: TSESTree.Node): Value | undefined {
+  const create = origins.memberOf(origins.valueOf(factory), 'create');
+  const made = create?.kind === 'function' ? origins.returned(create.node) : undefined;
+  if (!made || !isProducer(made)) return undefined;
+  const acquire = native('returns', [promise(true, fulfilment(made))]);
+  return object(`pool@${origins.bindings.idOf(factory)}`, new Map([['acquire', acquire]]), true);
 }
 
 /** What a function gives at a call: the producer that it gets there, where it returns a parameter. */

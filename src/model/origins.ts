@@ -1,6 +1,6 @@
 import { DeclaredTypes } from './declared-types.js';
 import { madeFor, itemAt, keptUnder } from './factories.js';
-import { assignedTo, handedOnBy, resultAt, isProducer } from './indirect.js';
+import { assignedTo, handedOnBy, poolOf, resultAt, isProducer } from './indirect.js';
 import { builtBy, isBuilder, libraryMemberOf, promisified } from './libraries.js';
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
 import { profileOf, type ClientId } from '../clients/index.js';
@@ -231,7 +231,7 @@ export class Origins {
             if (spread.kind !== 'object' || spread.open) open = true;
             continue;
           }
-          const name = staticName(property.key, property.computed);
+          const name = this.keyOf(property);
           if (name === undefined) open = true;
           else if (property.kind === 'get') fields.set(name, this.returned(property.value as FunctionNode));
           else fields.set(name, this.valueOf(property.value));
@@ -282,6 +282,12 @@ export class Origins {
       default:
         return this.#opaque(node);
     }
+  }
+
+  /** The name of an object literal's property: as it is written, or the constant that it is computed of, `[ErrorCodes.ERR__FENCED]`. */
+  keyOf({ key, computed }: TSESTree.Property): string | undefined {
+    const constant = computed ? this.valueOf(key) : undefined;
+    return staticName(key, computed) ?? (constant?.kind === 'literal' ? String(constant.value) : undefined);
   }
 
   #listOf({ elements }: TSESTree.ArrayExpression): Value {
@@ -352,6 +358,8 @@ export class Origins {
         if (callee.name === 'returns') return callee.args[0] ?? this.#opaque(node);
         if (callee.name === 'require' && first?.type === T.Literal)
           return asCalled(this, this.required(String(first.value)), node) ?? this.#opaque(node);
+        const pool = callee.name === 'pool' && first ? poolOf(this, first) : undefined;
+        if (pool) return pool;
         if (callee.name === 'createRequire') return native('require');
         if (callee.name === 'promisifyAll' && first) return this.valueOf(first);
         if (callee.name === 'promisify' && first)

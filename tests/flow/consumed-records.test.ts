@@ -66,3 +66,19 @@ describe('an offset that is committed beside a transaction', () => {
     [['Kafka.KafkaConsumer.createReadStream'], ['Kafka.createReadStream']],
   );
 });
+
+describe('what the file makes of a record, with its contents', () => {
+  const program = (offset: string): string => `${RDKAFKA}
+    const sendOffsets = promisify(producer.sendOffsetsToTransaction.bind(producer));
+    const buffer = [];
+    export const take = (record) => buffer.push({ value: record.value, offset: ${offset} });
+    export async function flush(consumer) {
+      for (const item of buffer.splice(0)) {
+        producer.produce('out', null, item.value);
+        await sendOffsets([{ topic: 't', partition: 0, offset: item.offset }], consumer);
+      }
+    }`;
+
+  itLeavesAlone(program, [['record.offset + 1']]);
+  itReports('require-next-offset', program, [['record.offset']]);
+});

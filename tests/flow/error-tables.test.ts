@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import { itLeavesAlone, itReports, KAFKAJS, PLATFORMATIC } from './variations.js';
+import { CONFLUENT, itLeavesAlone, itReports, KAFKAJS, PLATFORMATIC } from './variations.js';
 
 describe('a table of what to do about each type of error', () => {
   const program = (table: string, action: string): string => `${KAFKAJS}
@@ -49,4 +49,19 @@ describe('the errors inside of one, gathered by a recursion', () => {
     ['[e]', 'apiId'],
     ['listed(e)', 'type'],
   ]);
+});
+
+describe("a table whose keys are the client's constants", () => {
+  const program = (code: string): string => `${CONFLUENT}
+    const ACTIONS = { [ErrorCodes.${code}]: 'again' };
+    export async function run(m) {
+      const tx = await producer.transaction();
+      try {
+        try { await tx.send(m); } catch (e) { if (ACTIONS[e.code] !== 'again') throw e; await tx.send(m); }
+      } catch (e) { await undo(tx); throw e; }
+      await tx.commit();
+    }`;
+
+  itReports('no-transactional-send-retry', program, [['ERR__MSG_TIMED_OUT']]);
+  itLeavesAlone(program, [['ERR__QUEUE_FULL']]);
 });

@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import { itLeavesAlone, itReports } from './variations.js';
+import { CONFLUENT, itLeavesAlone, itReports } from './variations.js';
 
 describe('what a generic type of a library keeps', () => {
   const program = (
@@ -32,6 +32,23 @@ describe('what a generic type of a library keeps', () => {
   ]);
 });
 
+describe("two producers of tarn's pool", () => {
+  itLeavesAlone(
+    (acquired) => `${CONFLUENT}
+      import { Pool } from 'tarn';
+      const pool = new Pool<KafkaJS.Producer>(library.factory);
+      export async function publish(record) {
+        const [first, second] = [await ${acquired}, await ${acquired}];
+        await first.transaction();
+        await second.transaction();
+        await first.commit();
+        try { await second.send(record); } catch (e) { await undo(second); throw e; }
+        await second.commit();
+      }`,
+    [['pool.acquire().promise']],
+  );
+});
+
 describe('a transaction that is kept for the calls inside of it', () => {
   itLeavesAlone(
     (emit) => `import type { Producer, Transaction } from 'kafkajs';
@@ -49,4 +66,33 @@ describe('a transaction that is kept for the calls inside of it', () => {
       ['await (tx ?? producer).send(record);'],
     ],
   );
+});
+
+describe('a pool whose factory is in view', () => {
+  const program = (create: string, work: string): string => `${CONFLUENT}
+    import { createPool } from 'generic-pool';
+    const make = (kafka) => new Kafka({}).producer({ 'transactional.id': 't' });
+    const pool = createPool({ create: async () => ${create} });
+    export async function publish(record) {
+      const own = await pool.acquire();
+      ${work}
+    }`;
+  const RELEASED =
+    'try { await own.transaction(); await own.commit(); } finally { await pool.release(own); }';
+
+  itReports('no-defunct-producer-reuse', program, [['make()', RELEASED]]);
+  itLeavesAlone(program, [
+    ['library.connect()', RELEASED],
+    ['make()', 'await own.transaction(); await own.commit(); await pool.release(own);'],
+    // Two of them are two producers.
+    [
+      'make()',
+      `const other = await pool.acquire();
+      await own.transaction();
+      await other.transaction();
+      await own.commit();
+      try { await other.send(record); } catch (e) { await undo(other); throw e; }
+      await other.commit();`,
+    ],
+  ]);
 });

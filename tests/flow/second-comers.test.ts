@@ -139,3 +139,16 @@ describe('a producer that is put somewhere after an error', () => {
   ]);
   itReports('no-defunct-producer-reuse', program, [['', 'await pool.release(own);']]);
 });
+
+describe('a producer that a handler takes out of its holder', () => {
+  itLeavesAlone(
+    (handling) => `${KAFKAJS}
+      const state = {};
+      const current = () => (state.own ||= make());
+      export async function run(records) {
+        for (const record of records)
+          try { const tx = await current().transaction(); await tx.send(record); await tx.commit(); } catch (e) { console.error(e); ${handling} }
+      }`,
+    [['const { own } = state; delete state.own; await own?.disconnect();']],
+  );
+});

@@ -31,6 +31,7 @@ export const LIBRARIES: Readonly<Record<string, unknown>> = {
   'ts-retry-promise': compiled(tsRetryPromise),
   async: require('async') as unknown,
   bluebird,
+  'generic-pool': require('generic-pool') as unknown,
   neverthrow: require('neverthrow') as unknown,
   'fp-ts/Either': require('fp-ts/Either') as unknown,
   'fp-ts/Task': require('fp-ts/Task') as unknown,

@@ -53,6 +53,8 @@ export const EXCEPTIONS: Readonly<Record<string, string>> = {
 
 /** Mistakes that a run shows and the rules do not report: limits of the analysis. What is reported in these programs has to happen. */
 export const MISSED: Readonly<Record<string, string>> = {
+  'tests/programs/libraries/image-thumbs.ts':
+    'generic-pool tells of an error of its factory by an event alone, to which nobody listens.',
   'tests/programs/twins/auction.ts': 'An error that was kept as a value is overwritten.',
   'tests/programs/twins/bakery.ts':
     'Records that `??=` keeps are taken for others at the next attempt: the commit is reported, not the retry.',
@@ -86,7 +88,6 @@ export const NOT_WHOLE: Readonly<Record<string, string>> = {
   'tests/programs/edges/invoice-router.ts': MISSING.form,
   'tests/programs/near-misses/poison-letters.mjs': MISSING.form,
   'tests/programs/near-misses/poison-records.ts': MISSING.form,
-  'tests/programs/near-misses/transaction.interceptor.ts': MISSING.order,
   'tests/programs/near-misses/renewed-in-field.js': MISSING.order,
   'tests/programs/mixtures/csv-stream-import.ts': MISSING.library,
   'tests/programs/mixtures/sensor-validation.ts': MISSING.library,
@@ -96,6 +97,7 @@ export const NOT_WHOLE: Readonly<Record<string, string>> = {
   'tests/programs/ways/g3-12-error-event.ts': MISSING.order,
   'tests/programs/data-flow/gondola-lifts.ts': MISSING.form,
   'tests/programs/edge-cases/crash-var-consumer-consumer.js': MISSING.form,
+  'tests/programs/edge-cases/asynclocalstorage.ts': MISSING.order,
   'tests/programs/edge-cases/decorator.ts': MISSING.order,
   'tests/programs/edge-cases/emit-error-process-exit-exitcode.ts': MISSING.order,
   'tests/programs/edge-cases/interceptors-observable-nest.ts': MISSING.order,
@@ -114,7 +116,6 @@ export const NOT_WHOLE: Readonly<Record<string, string>> = {
   'tests/programs/libraries/tram-delays.ts': MISSING.task,
   'tests/programs/surroundings/apiary-hives.ts': MISSING.task,
   'tests/programs/right-ways/sensor-fusion.mjs': MISSING.order,
-  'tests/programs/shop-floor/gym-memberships.service.ts': MISSING.order,
   'tests/programs/techniques/kafka-transaction.interceptor.ts': MISSING.order,
   'tests/programs/right-functions/nest-services.ts': MISSING.order,
   'tests/programs/right-functions/rdkafka-callbacks-two.js': MISSING.order,
