@@ -363,7 +363,6 @@ export const platformatic: ClientProfile = {
         Consumer: 'consumer',
         Admin: 'other',
         MessagesStream: 'messagesStream',
-        Message: 'message',
         ...Object.fromEntries(CLASS_NAMES.map((name) => [name, 'other'])),
       },
       records: ['Message'],

@@ -4,6 +4,7 @@ import { producerOf, underValue } from '../model/factories.js';
 import { isHookField } from '../model/hooks.js';
 import { assignedTo, isPromisifiedInPlace } from '../model/indirect.js';
 import { givenAs } from '../model/own-errors.js';
+import { methodOfRecord } from '../model/record-types.js';
 import { memberName, isCalled, type FunctionNode, propertiesNamed, staticName } from '../model/syntax.js';
 import {
   absent,
@@ -282,7 +283,9 @@ export function member(
   const known =
     it.origins.memberOf(owner, name) ??
     (node.type === T.MemberExpression
-      ? (it.origins.exports.exportedAs(node) ?? assignedTo(it.origins, node))
+      ? (it.origins.exports.exportedAs(node) ??
+        assignedTo(it.origins, node) ??
+        methodOfRecord(it.origins, node))
       : undefined);
   if (known)
     return [valued(state, known.kind === 'api' && owner.kind === 'api' ? current(state, known) : known)];

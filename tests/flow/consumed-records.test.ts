@@ -51,6 +51,7 @@ describe('an offset that is committed beside a transaction', () => {
     [
       ['message: Message', 'await message.commit();'],
       ['messages: Message[]', 'await messages[0].commit();'],
+      ['messages: Message[]', 'for (const message of messages) await message.commit();'],
       ['stream: MessagesStream', 'for await (const message of stream) await message.commit();'],
     ],
   );
@@ -81,4 +82,21 @@ describe('what the file makes of a record, with its contents', () => {
 
   itLeavesAlone(program, [['record.offset + 1']]);
   itReports('require-next-offset', program, [['record.offset']]);
+});
+
+describe("a record that is known by Platformatic's type", () => {
+  const program = (code: string): string => `${PLATFORMATIC}
+    import type { Message } from '@platformatic/kafka';
+    async function relay(message: Message) {
+      const tx = await producer.beginTransaction();
+      try { await tx.send({ messages: [{ topic: 't', value: message.value }] }); } catch (e) { ${code} }
+      await tx.commit();
+    }
+    export async function run(one, other) {
+      try { await relay(one); } catch (e) { await producer.close(); await relay(other); throw e; }
+    }`;
+
+  // Two of them are not the same, and who gets one has not got the transaction.
+  itLeavesAlone(program, [['await undo(tx); throw e;']]);
+  itReports('no-commit-after-failed-send', program, [['await library.park(message, e);']]);
 });
