@@ -47,7 +47,7 @@ import { contains } from './sites.js';
 import type { State } from './state.js';
 import { toldByProgress } from './progress.js';
 import { steers } from './steering.js';
-import { notFound } from './transactions.js';
+import { heldWith } from './transactions.js';
 import { judging, judgedIn, feedsRecorder } from './unseen-calls.js';
 import { distinct } from './statements.js';
 
@@ -350,7 +350,7 @@ export function branch(
       yes: storedIn(it, base, [place], { ...value, maybe: false, key: value.key.replace(/\?$/, '') }),
       no:
         place.in === 'variable' && place.path.length === 0
-          ? notFound(goneFrom(it, base, it.origins.bindings.spelledOut(node)), [value]).set(
+          ? heldWith(goneFrom(it, base, it.origins.bindings.spelledOut(node)), [value]).set(
               place.variable,
               undefinedValue,
             )

@@ -41,7 +41,7 @@ import { givenBack, goneFrom, takenBy } from './producers.js';
 import { settled } from './promises.js';
 import { requeued } from './sends.js';
 import type { State } from './state.js';
-import { notFound } from './transactions.js';
+import { heldWith } from './transactions.js';
 import { escape, failuresOf, givenLists, judging, textsIn, judgedBy } from './unseen-calls.js';
 
 /** A member of a list: its length, an item, or a method. */
@@ -300,7 +300,7 @@ export function callList(
         ...(name === 'get' || own.many
           ? [
               valued(
-                notFound(
+                heldWith(
                   drains ? judgedBy(settled(rest, holdsOf(own)), own) : goneFrom(it, rest, node),
                   items,
                 ),

@@ -148,8 +148,8 @@ export function endedLocally(state: State, owner: ApiValue): State {
   return fact ? state.withFact(owner.id, over(fact)) : state;
 }
 
-/** A look-up that finds nothing says nothing of the producers that it could have found: who has these can end their transactions. */
-export function notFound(state: State, items: readonly Value[]): State {
+/** The state in which whoever has some producers can end their transactions: those that a look-up could have found, say, which has found none. */
+export function heldWith(state: State, items: readonly Value[]): State {
   const things = new Set(items.flatMap(holdsOf));
   return state.factsOf('transaction').reduce((s, [id, fact]) => {
     const isAmong = things.has(`a:${id}`) || things.has(`a:${fact.producer}`);

@@ -6,6 +6,7 @@ import { isNamed } from '../model/settings.js';
 import {
   assertsTruth,
   isExit,
+  isForBroken,
   isRecorder,
   isRewind,
   isRescue,
@@ -69,6 +70,7 @@ import { shortened } from './rounds.js';
 import { requeued } from './sends.js';
 import type { State } from './state.js';
 import { dropped } from './statements.js';
+import { heldWith } from './transactions.js';
 
 /** The errors that whoever branches on a value judges. */
 export const judgedIn = (value: Value): readonly string[] =>
@@ -519,6 +521,8 @@ function handedOver(
     if (arg.kind !== 'function' && functionsIn(arg).some((step) => touchesOpen(it, state, step)))
       next = heldOpen(next);
   }
+  // Whoever is to destroy a producer closes it, and so ends its transaction: `pool.destroy(producer)`.
+  if (args.some(isProducer) && isForBroken(name)) next = heldWith(next, args);
   // Whoever gets a send's error with its transaction decides whether that goes on.
   if (args.some(({ kind }) => kind === 'api'))
     next = judging(

@@ -96,3 +96,18 @@ describe('a pool whose factory is in view', () => {
     ],
   ]);
 });
+
+describe('a producer of kafkajs that goes to its pool with a transaction open', () => {
+  const program = (method: string): string => `import type { Producer } from 'kafkajs';
+    import { createPool } from 'generic-pool';
+    const pool = createPool<Producer>({ create, validate });
+    export async function publish(record) {
+      const own = await pool.acquire();
+      const tx = await own.transaction();
+      try { await tx.send(record); } catch (e) { await pool.${method}(own); throw e; }
+      await tx.commit();
+    }`;
+
+  itLeavesAlone(program, [['destroy']]);
+  itReports('require-transaction-end', program, [['release']]);
+});
