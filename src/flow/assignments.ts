@@ -61,7 +61,9 @@ export function assignment(
 /** A handler that counts a failure has left a flag, where a later call makes a new producer for the first one: `if (this.failures > 0)`. */
 export function countedUp(it: Interpreter, state: State, node: TSESTree.Node): State {
   const step = it.handling.length > 0 ? stepOf(node) : undefined;
-  return step?.isUp === true ? givenUp(it, state, step.counter, literal(1)) : state;
+  const variable = step && it.origins.bindings.variableOf(step.counter);
+  if (step?.isUp !== true || (variable && isInView(it, variable))) return state;
+  return callsForRenewal(it.origins, step.counter, 1, ['create']) ? heldOpen(takenCareOf(it, state)) : state;
 }
 
 /** The state before a loop's turn puts an operation's promise in the place of the last turn's, which nobody has read since: `last = send(row)`. */

@@ -196,7 +196,10 @@ function runsOut(origins: Origins, node: TSESTree.Node): boolean {
 /** Whether a variable is set when the time is up: `setTimeout(() => { expired = true; }, 30_000)`. */
 const isSetByTimer = ({ bindings }: Origins, node: TSESTree.Node): boolean =>
   bindings.variableOf(node)?.references.some((use) => {
-    const call = use.isWrite() && use.init !== true ? enclosingFunction(use.identifier)?.parent : undefined;
+    const call =
+      use.writeExpr?.type === T.Literal && use.writeExpr.value === true
+        ? enclosingFunction(use.identifier)?.parent
+        : undefined;
     return call?.type === T.CallExpression && spelledPath(call.callee).at(-1) === 'setTimeout';
   }) === true;
 

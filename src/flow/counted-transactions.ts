@@ -1,10 +1,11 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { oncePer } from '../memo.js';
-import { someNode } from '../model/bindings.js';
+import { someNode, walk } from '../model/bindings.js';
 import { stepAt } from '../model/counters.js';
 import type { Origins } from '../model/origins.js';
 import { guardedBy, operationsIn, placesLike } from '../model/recovery.js';
-import { enclosingFunction, isFunction, memberName } from '../model/syntax.js';
+import { enclosingFunction, isFunction, isLoop, memberName, unwrapped } from '../model/syntax.js';
+import type { Operation } from '../taxonomy/index.js';
 import type { Interpreter } from './interpreter.js';
 import type { State } from './state.js';
 
@@ -33,18 +34,35 @@ const hasOpen = (state: State): boolean =>
 
 const truthWhenOutermost = oncePer((test: TSESTree.Node, origins: Origins): boolean | undefined => {
   const fn = enclosingFunction(test);
-  const isOfDepth = (node: TSESTree.Node): boolean =>
-    node.type === T.MemberExpression && memberName(node) === 'getStore' ? true : isDepth(origins, node);
-  if (!fn || !someNode(origins.bindings.spelledOut(test), origins.sourceCode.visitorKeys, isOfDepth))
-    return undefined;
-  if (!operationsIn(fn, origins).has('begin')) return undefined;
-  const [yes, no] = [true, false].map((truth) =>
-    guardedBy(origins, test, truth).some((code) =>
-      (['begin', 'commit', 'abort'] as const).some((bound) => operationsIn(code, origins).has(bound)),
-    ),
+  const depth = fn && depthIn(test, origins);
+  if (!fn || depth === undefined) return undefined;
+  const leadsTo = (condition: TSESTree.Node, truth: boolean, operations: readonly Operation[]): boolean =>
+    guardedBy(origins, condition, truth).some((code) =>
+      operations.some((one) => operationsIn(code, origins).has(one)),
+    );
+  // What does not decide on the begin counts something else: calls under way, or attempts that are left.
+  const decidesOnBegin = origins.index.conditions.some(
+    (other) =>
+      enclosingFunction(other) === fn &&
+      depthIn(other, origins) === depth &&
+      leadsTo(other, true, ['begin']) !== leadsTo(other, false, ['begin']),
   );
-  return yes === no ? undefined : yes;
+  const [yes, no] = [true, false].map((truth) => leadsTo(test, truth, ['begin', 'commit', 'abort']));
+  return decidesOnBegin && yes !== no ? yes : undefined;
 });
+
+/** The text of what may tell a condition how deep its call is: a counter, or a store of the outer call's. */
+function depthIn(test: TSESTree.Node, origins: Origins): string | undefined {
+  const { bindings, sourceCode } = origins;
+  const asked = unwrapped(test);
+  if (asked.type === T.UnaryExpression) return depthIn(asked.argument, origins);
+  let depth: string | undefined;
+  walk(bindings.spelledOut(asked), sourceCode.visitorKeys, (node) => {
+    const isStore = node.type === T.MemberExpression && memberName(node) === 'getStore';
+    if (isStore || isDepth(origins, node)) depth ??= sourceCode.getText(node);
+  });
+  return depth;
+}
 
 /** Whether the function in which a place is read counts it both up and down, for other calls to see. */
 function isDepth(origins: Origins, place: TSESTree.Node): boolean {
@@ -57,7 +75,7 @@ function isDepth(origins: Origins, place: TSESTree.Node): boolean {
   return steps.some(({ isUp }) => isUp) && steps.some(({ isUp }) => !isUp);
 }
 
-/** Whether a condition asks for a remainder, to begin a transaction and to end none. */
+/** Whether a condition asks for a remainder, to begin a transaction that another part of its loop commits. */
 const beginsByRemainder = oncePer((test: TSESTree.Node, origins: Origins): boolean => {
   const { parent } = test;
   if (parent?.type !== T.IfStatement) return false;
@@ -65,7 +83,10 @@ const beginsByRemainder = oncePer((test: TSESTree.Node, origins: Origins): boole
     node.type === T.BinaryExpression && node.operator === '%';
   if (!someNode(origins.bindings.spelledOut(test), origins.sourceCode.visitorKeys, isRemainder)) return false;
   const operations = operationsIn(parent.consequent, origins);
-  return operations.has('begin') && !operations.has('commit');
+  let loop: TSESTree.Node | undefined = parent;
+  while (loop && !isLoop(loop)) loop = loop.parent;
+  const turn = loop && operationsIn(loop, origins);
+  return operations.has('begin') && !operations.has('commit') && turn?.has('commit') === true;
 });
 
 /** Whether a transaction is begun at every so many turns: when it ends is a matter of arithmetic. */

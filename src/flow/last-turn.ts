@@ -2,6 +2,7 @@ import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { walk, someNode } from '../model/bindings.js';
 import { stepAt } from '../model/counters.js';
 import type { Origins } from '../model/origins.js';
+import { operationsIn } from '../model/recovery.js';
 import { enclosingFunction, isComparison, isSamePlace, unwrapped, type LoopNode } from '../model/syntax.js';
 import { literal, truthOf } from '../model/value.js';
 import { sourceOf } from './aliases.js';
@@ -95,6 +96,8 @@ export function byEnd(
   const loop = it.loops.at(-1);
   const truth = loop && yes && no ? truthAtEnd(node, loop, it.origins) : undefined;
   if (!loop || !yes || !no || truth === undefined) return undefined;
+  // The next turn ends no transaction that each turn begins.
+  if (operationsIn(loop.body, it.origins).has('begin')) return undefined;
   const way = (state: State, isLast: boolean): State =>
     isLast ? state.withFact(endId(it, loop), { is: 'mark', holds: true }) : heldOpen(state);
   return { yes: way(yes, truth), no: way(no, !truth) };

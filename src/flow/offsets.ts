@@ -9,7 +9,7 @@ import { memberName, staticName, isSamePlace } from '../model/syntax.js';
 import { takesUnprocessedOffset } from '../model/unprocessed-records.js';
 import { textOf, type ObjectValue, type Value, literal } from '../model/value.js';
 import type { Interpreter } from './interpreter.js';
-import type { CallSighting, Sightings } from './sightings.js';
+import type { CallSighting, Derivation, Sightings } from './sightings.js';
 import { contains } from './sites.js';
 
 /**
@@ -187,7 +187,11 @@ function makesOwnRecords({ index, sourceCode, bindings }: Origins, { calls }: Si
       someNode(
         bindings.spelledOut(parent.value),
         sourceCode.visitorKeys,
-        (node) => node.type === T.BinaryExpression && node.operator === '+',
+        (node) =>
+          node.type === T.BinaryExpression &&
+          node.operator === '+' &&
+          node.right.type === T.Literal &&
+          Number(node.right.value) === 1,
       ),
   );
 }
@@ -290,25 +294,32 @@ class Records {
           : undefined;
     if (list === undefined) return false;
     return (
-      this.#isBatch(list, by === '.0') ||
+      this.#isBatch(list, this.#isLast(derivation)) ||
       this.itemsOf(list).some((item) => item.key !== value.key && this.has(item))
     );
   }
 
   /**
-   * Whether a list has the records of a batch: as they are, in reverse, the last of them, or a piece. The first record of a piece may be
-   * the first that was not processed.
+   * Whether a list has the records of a batch: as they are, in reverse, the first or the last of them. Of another piece only the last one
+   * counts: the first may be the first that was not processed.
    */
-  #isBatch(list: Value, isForFirst: boolean): boolean {
+  #isBatch(list: Value, isForLast: boolean): boolean {
     const { by = '', from: [whole, start, end] = [] } = this.seen.derivationOf(list) ?? {};
+    const isFromEdge = !start || start.key === literal(-1).key || start.key === literal(0).key;
     const isCopy =
       /^\.(reverse|toReversed)\(\)$/.test(by) ||
-      (by === '.slice()' && (!start || start.key === literal(-1).key || (end !== undefined && !isForFirst)));
+      (by === '.slice()' && (isFromEdge || (end !== undefined && isForLast)));
     return (
       by === '.messages' ||
       by === 'records' ||
-      (isCopy && whole !== undefined && this.#isBatch(whole, isForFirst))
+      (isCopy && whole !== undefined && this.#isBatch(whole, isForLast))
     );
+  }
+
+  /** `.at(-1)`, `[list.length - 1]` */
+  #isLast({ by, from: [, position] }: Derivation): boolean {
+    if (!position) return false;
+    return by === '.at()' ? position.key === literal(-1).key : this.seen.derivationOf(position)?.by === '-';
   }
 
   /** Whether a value is the item behind another one, `messages[index + 1]`: its offset is that one's next. */

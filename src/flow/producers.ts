@@ -2,7 +2,7 @@ import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import type { ClientId } from '../clients/index.js';
 import { kindOf } from '../model/api.js';
 import { madeBy, madeFor, kinOf, under } from '../model/factories.js';
-import { hasProducer, isProducer } from '../model/indirect.js';
+import { hasProducer, isProducer, mayValidate } from '../model/indirect.js';
 import { isForBroken } from '../model/sinks.js';
 import { enclosingFunction, isSamePlace, memberName, spelledPath, type CallNode } from '../model/syntax.js';
 import { type Value, errorsIn, holdsOf, object } from '../model/value.js';
@@ -306,8 +306,7 @@ export const abandoned = (it: Interpreter, state: State): State =>
 /** Whether a call puts a producer among those that are done for, or one that was marked so: `broken.add(p)`, `p.dead = true; release(p)`. */
 const isSetAside = (it: Interpreter, call: CallNode): boolean =>
   spelledPath(call.callee).some(isForBroken) ||
-  // A pool that is told how asks each producer whether it is still good before it gives it out.
-  it.origins.index.names.get('validate')?.some(({ parent }) => parent?.type === T.Property) === true ||
+  mayValidate(it.origins, call) ||
   it.origins.index.assignments.some(
     ({ left }) =>
       left.type === T.MemberExpression &&

@@ -241,7 +241,7 @@ const isEnding = (it: Interpreter, state: State, debt: string, node: TSESTree.No
 };
 
 /** Whether a rejection handler does more with the error than write it down, as its text shows. */
-function tellsSomebody(
+export function tellsSomebody(
   it: Interpreter,
   handler: Value,
   node: TSESTree.CallExpression | TSESTree.NewExpression,

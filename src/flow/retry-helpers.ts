@@ -31,6 +31,7 @@ import {
   boundBy,
 } from './retries.js';
 import { thrown, valued, type Outcome } from './outcome.js';
+import { contains } from './sites.js';
 import type { State } from './state.js';
 
 /* The libraries that call a function again when it fails. */
@@ -208,7 +209,9 @@ const abortsSignal = ({ origins, sourceCode }: Interpreter, hook: Value | undefi
     (node) =>
       node.type === T.MemberExpression &&
       memberName(node) === 'abort' &&
-      origins.valueOf(node).kind !== 'member',
+      origins.valueOf(node).kind !== 'member' &&
+      // One that it makes for itself is not the helper's.
+      !contains(hook.node, origins.bindings.variableOf(node.object)?.identifiers[0] ?? sourceCode.ast),
   );
 
 /** Tells an observer of the options of an error; what it throws ends the retries. */

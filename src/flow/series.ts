@@ -9,7 +9,7 @@ import {
   type NativeValue,
   type Value,
 } from '../model/value.js';
-import { callback } from './calls.js';
+import { callback, calledBack } from './calls.js';
 import { branch } from './conditions.js';
 import type { Interpreter } from './interpreter.js';
 import { inState, merged, type Outcome } from './outcome.js';
@@ -38,8 +38,11 @@ export function callSeries(
   if (steps?.kind !== 'list' || steps.many || last?.kind !== 'function') return undefined;
   if (!steps.items.every((step) => step.kind === 'function' && !step.node.async)) return undefined;
   const rest = native(NEXT, [steps, last, literal(callee.name === 'steps.waterfall')]);
-  // A step may have given its callback to somebody out of view, who goes on with it.
-  return goOn(it, state, rest, [], node).map((o) => inState(o, heldOpen(o.state)));
+  const { unseenCalls } = it;
+  const outcomes = goOn(it, state, rest, [], node);
+  // A step may have given its callback to somebody out of view, who goes on with it, or tells it of an error of their own.
+  if (it.unseenCalls > unseenCalls) calledBack(it, heldOpen(state), last, node);
+  return outcomes.map((o) => inState(o, heldOpen(o.state)));
 }
 
 const NEXT = 'steps.next';

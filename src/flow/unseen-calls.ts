@@ -7,6 +7,7 @@ import {
   assertsTruth,
   isExit,
   isForBroken,
+  isGivenRecorder,
   isRecorder,
   isRewind,
   isRescue,
@@ -25,6 +26,7 @@ import {
   enclosingFunction,
   type CallNode,
   isSamePlace,
+  memberName,
 } from '../model/syntax.js';
 import { isExpectedToFail } from '../model/test-hooks.js';
 import {
@@ -63,7 +65,7 @@ import { handOut, functionsIn } from './handed-out.js';
 import { iterate, iterators } from './iteration.js';
 import { type Outcome, merged, thrown, valued } from './outcome.js';
 import { abandoned, evicted, givenBack } from './producers.js';
-import { heldOpen, settled, surfaced } from './promises.js';
+import { heldOpen, settled, surfaced, tellsSomebody } from './promises.js';
 import { repliesFailure, takenErrors } from './replies.js';
 import { asksHowItWent } from './results.js';
 import { shortened } from './rounds.js';
@@ -522,7 +524,8 @@ function handedOver(
       next = heldOpen(next);
   }
   // Whoever is to destroy a producer closes it, and so ends its transaction: `pool.destroy(producer)`.
-  if (args.some(isProducer) && isForBroken(name)) next = heldWith(next, args);
+  const isComputed = node.callee.type === T.MemberExpression && node.callee.computed;
+  if (args.some(isProducer) && (isForBroken(name) || isComputed)) next = heldWith(next, args);
   // Whoever gets a send's error with its transaction decides whether that goes on.
   if (args.some(({ kind }) => kind === 'api'))
     next = judging(
@@ -646,10 +649,11 @@ function calledUnseen(
 }
 
 /** Whether a call gives a task to a queue that is waited for as a whole, and not the task: `queue.add(task); await queue.onIdle()`. */
-const isQueued = ({ origins }: Interpreter, call: CallNode): boolean =>
+const isQueued = (it: Interpreter, call: CallNode): boolean =>
   !isAwaited(call) &&
+  !isOnlyLogged(it, call) &&
   ['onIdle', 'drain', 'drained'].some((name) =>
-    origins.index.names
+    it.origins.index.names
       .get(name)
       ?.some(
         ({ parent }) =>
@@ -659,6 +663,18 @@ const isQueued = ({ origins }: Interpreter, call: CallNode): boolean =>
           enclosingFunction(parent) === enclosingFunction(call),
       ),
   );
+
+/** Whether the rejection of a call's promise goes to a handler that only writes it down. */
+function isOnlyLogged(it: Interpreter, { parent: method }: CallNode): boolean {
+  const chained =
+    method.type === T.MemberExpression && memberName(method) === 'catch' ? method.parent : undefined;
+  const [handler] = chained?.type === T.CallExpression ? chained.arguments : [];
+  if (chained?.type !== T.CallExpression || !handler) return false;
+  return (
+    isGivenRecorder(spelledPath(handler), it.settings) ||
+    !tellsSomebody(it, it.origins.valueOf(handler), chained)
+  );
+}
 
 /** Whether a call keeps a function for later: on a stack of disposals, or in another function, `const send = throttle(sendNow)`. */
 function isPutOff(it: Interpreter, call: CallNode): boolean {

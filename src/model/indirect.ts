@@ -8,6 +8,7 @@ import {
   memberName,
   spelledPath,
   unwrapped,
+  type CallNode,
   type FunctionNode,
   enclosingFunction,
 } from './syntax.js';
@@ -57,6 +58,27 @@ export function poolOf(origins: Origins, factory: TSESTree.Node): Value | undefi
   if (!made || !isProducer(made)) return undefined;
   const acquire = native('returns', [promise(true, fulfilment(made))]);
   return object(`pool@${origins.bindings.idOf(factory)}`, new Map([['acquire', acquire]]), true);
+}
+
+/** Whether a library's pool may ask a producer whether it is still good before it gives it out: its factory says how, or is out of view. */
+export function mayValidate(origins: Origins, { callee }: CallNode): boolean {
+  const factoriesWith = (name: string): readonly TSESTree.Node[] =>
+    (origins.index.names.get(name) ?? []).flatMap(({ parent }) =>
+      parent?.type === T.Property ||
+      parent?.type === T.MethodDefinition ||
+      parent?.type === T.PropertyDefinition
+        ? [parent.parent]
+        : [],
+    );
+  const factories = factoriesWith('create');
+  if (factoriesWith('validate').some((factory) => factories.includes(factory))) return true;
+  const pool = callee.type === T.MemberExpression ? origins.valueOf(callee.object) : undefined;
+  return (
+    factories.length === 0 &&
+    pool?.kind === 'object' &&
+    pool.fields.get('acquire')?.kind === 'native' &&
+    /generic-pool|tarn/.test(origins.sourceCode.text)
+  );
 }
 
 /** What a function gives at a call: the producer that it gets there, where it returns a parameter. */

@@ -52,13 +52,15 @@ export const remediesIn = (code: TSESTree.Node, origins: Origins): ReadonlySet<(
   new Set(REMEDIES.filter((remedy) => operationsIn(code, origins).has(remedy)));
 
 /** Whether the file makes a new producer, or ends the process, where it finds a constant in a flag: `if (this.broken) await this.renew()`. */
-export function callsForRenewal(origins: Origins, flag: TSESTree.Node, constant: Literal['value']): boolean {
+export function callsForRenewal(
+  origins: Origins,
+  flag: TSESTree.Node,
+  constant: Literal['value'],
+  renewals: readonly (typeof REMEDIES)[number][] = ['create', 'exit'],
+): boolean {
   return placesLike(origins, flag)
     .flatMap((read) => guardedBy(origins, read, constant))
-    .some((code) => {
-      const remedies = remediesIn(code, origins);
-      return remedies.has('create') || remedies.has('exit');
-    });
+    .some((code) => renewals.some((renewal) => remediesIn(code, origins).has(renewal)));
 }
 
 /**

@@ -23,8 +23,8 @@ export function isRecorder(path: readonly string[], settings: Settings = NO_SETT
   if (path.length === 1) return bare.test(name);
   const owner = path.at(-2)?.replace(/^#/, '') ?? '';
   if (recorders.test(name)) return true;
-  // What is pushed to is a list, whatever it is called.
-  if (channels.test(owner)) return name !== 'push' && name !== 'unshift';
+  // A log that is pushed to is a list.
+  if (channels.test(owner)) return !(/^(push|unshift)$/.test(name) && /logs?$/i.test(owner));
   // What a class inherits as `error` ends a command of oclif, and goes to a flow's handler in Node-RED.
   if (owner === 'this' && name === 'error') return false;
   // Moleculer's broker ends the process.

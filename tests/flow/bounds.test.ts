@@ -323,6 +323,7 @@ describe('a bound that is neither a counter nor the clock', () => {
   ]);
   itReports('no-futile-retry', program, [
     [untilExpired('')],
+    [untilExpired('setTimeout(() => { isOver = false; }, 30_000);')],
     // Each pause has a deadline of its own.
     [bySignal('', 'AbortSignal.timeout(30_000)')],
     [byDelays('[100]')],

@@ -72,3 +72,20 @@ describe('a transaction for every so many records', () => {
     ['!tx', 'if (count % 500 === 0) { await tx.commit(); tx = undefined; }', ''],
   ]);
 });
+
+describe('what only looks like a count of calls or of records', () => {
+  const program = (before: string, inside: string): string => `${KAFKAJS}
+    let active = 0;
+    export async function run(rows) {
+      ${before}
+      const tx = await producer.transaction();
+      ${inside}
+      await tx.commit();
+    }`;
+
+  itReports('require-transaction-end', program, [
+    ['', 'if (library.context.getStore()?.isDryRun) return;'],
+    ['active++;', 'if (active > 10) return; active--;'],
+    ['', 'let n = 0, own; for (const row of rows) if (n++ % 500 === 0) own = await producer.transaction();'],
+  ]);
+});

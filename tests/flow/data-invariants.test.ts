@@ -74,6 +74,18 @@ describe('a commit in the last turn of a loop', () => {
   ]);
 });
 
+describe('a commit in the last turn of a loop that begins in each', () => {
+  itReports(
+    'require-transaction-end',
+    () => `${KAFKAJS}
+      export async function run(fetchPage) {
+        let cursor;
+        do { const tx = await producer.transaction(); cursor = fetchPage(cursor); if (!cursor) await tx.commit(); } while (cursor);
+      }`,
+    [[]],
+  );
+});
+
 describe("a commit's callback that has its error judged out of view", () => {
   const program = (needsAbort: string): string => `${RDKAFKA}
     export const end = (done, options) => producer.commitTransaction(100, (error) => {
@@ -112,5 +124,9 @@ describe('attempts that end with the commit', () => {
     `${KAFKAJS}\nimport pRetry from 'p-retry';\nexport async function run(m) { ${work} }`;
 
   itLeavesAlone(program, [[counted('left = 0;')], [signalled('controller.abort(e);')]]);
-  itReports('no-replay-after-commit', program, [[counted('')], [signalled('')]]);
+  itReports('no-replay-after-commit', program, [
+    [counted('')],
+    [signalled('')],
+    [signalled('const own = new AbortController(); own.abort();')],
+  ]);
 });

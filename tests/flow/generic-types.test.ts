@@ -97,6 +97,18 @@ describe('a pool whose factory is in view', () => {
   ]);
 });
 
+describe('a pool whose factory is out of view, and may validate', () => {
+  itLeavesAlone(
+    () => `import type { Producer } from 'kafkajs';
+      import type { Pool } from 'generic-pool';
+      export async function publish(pool: Pool<Producer>) {
+        const own = await pool.acquire();
+        try { await (await own.transaction()).commit(); } finally { await pool.release(own); }
+      }`,
+    [[]],
+  );
+});
+
 describe('a producer of kafkajs that goes to its pool with a transaction open', () => {
   const program = (method: string): string => `import type { Producer } from 'kafkajs';
     import { createPool } from 'generic-pool';
@@ -104,10 +116,10 @@ describe('a producer of kafkajs that goes to its pool with a transaction open', 
     export async function publish(record) {
       const own = await pool.acquire();
       const tx = await own.transaction();
-      try { await tx.send(record); } catch (e) { await pool.${method}(own); throw e; }
+      try { await tx.send(record); } catch (e) { await pool${method}(own); throw e; }
       await tx.commit();
     }`;
 
-  itLeavesAlone(program, [['destroy']]);
-  itReports('require-transaction-end', program, [['release']]);
+  itLeavesAlone(program, [['.destroy'], ['[record.disposal]']]);
+  itReports('require-transaction-end', program, [['.release']]);
 });

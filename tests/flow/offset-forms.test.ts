@@ -29,6 +29,7 @@ describe('the offset that is sent', () => {
     ['batch.highWatermark'],
     // The first record of the next piece.
     ['batch.messages.slice(100, 200)[0].offset'],
+    ['next.offset', 'const [next] = batch.messages.slice(100, 101);'],
     ['String(Math.max(...batch.messages.map((m) => Number(m.offset) + 1)))'],
     ['String(Math.max(...batch.messages.map((m) => Number(m.offset))) + 1)'],
     ['String(Math.max(...library.positions))'],
@@ -41,6 +42,7 @@ describe('the offset that is sent', () => {
     ['_.last(batch.messages).offset'],
     ['_.maxBy(batch.messages, (m) => Number(m.offset)).offset'],
     ['piece.at(-1).offset', 'const piece = batch.messages.slice(0, 100);'],
+    ['piece[piece.length - 1].offset', 'const piece = batch.messages.slice(100, 200);'],
     ['String(Math.max(...batch.messages.map((m) => Number(m.offset))))'],
     ['last.offset', 'const [last] = batch.messages.toReversed();'],
     ['String(message.offset) + 1'],

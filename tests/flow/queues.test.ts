@@ -1,4 +1,5 @@
-import { describe } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { reported } from './reports.js';
 import { inTransaction, itLeavesAlone, itReports, KAFKAJS } from './variations.js';
 
 describe('sends that take turns by p-limit', () => {
@@ -23,14 +24,20 @@ describe('sends that take turns by p-limit', () => {
 });
 
 describe('sends in a queue', () => {
-  const program = (wait: string): string => `${KAFKAJS}
+  const program = (wait: string, handler = '(error) => errors.push(error)'): string => `${KAFKAJS}
     ${inTransaction(`const errors = [];
-      for (const record of m) o.queue.add(() => tx.send(record)).catch((error) => errors.push(error));
+      for (const record of m) o.queue.add(() => tx.send(record)).catch(${handler});
       ${wait}
       if (errors.length > 0) throw new AggregateError(errors);`)}`;
 
   itLeavesAlone(program, [['await o.queue.onIdle();']]);
   itReports('no-floating-transaction-call', program, [[''], ['await o.other.onIdle();']]);
+
+  it('are reported where their errors are only written down', () => {
+    expect(
+      reported('no-commit-after-failed-send', program('await o.queue.onIdle();', 'console.warn')),
+    ).toHaveLength(1);
+  });
 });
 
 describe('sends that count themselves down', () => {

@@ -104,6 +104,7 @@ describe('a handler that leaves the new producer to other code of its class', ()
   ]);
   itReports('require-application-recoverable-path', program, [
     ['', 'if (this.failures >= 3) await this.renew();', 'this.failures++;'],
+    ['stop() { if (this.failures) process.exit(1); }', '', 'this.failures++;'],
     [subscribed('library.count()'), '', 'this.broken$.next();'],
     ["@OnEvent('rotated')", '', "await library.events.emitAsync('broken');"],
   ]);
@@ -137,7 +138,10 @@ describe('a producer that is put somewhere after an error', () => {
     ['validate: library.isGood', 'await pool.release(own);'],
     ['', 'graveyard.push(own);'],
   ]);
-  itReports('no-defunct-producer-reuse', program, [['', 'await pool.release(own);']]);
+  itReports('no-defunct-producer-reuse', program, [
+    ['', 'await pool.release(own);'],
+    ['', 'library.route({ validate: true }); await pool.release(own);'],
+  ]);
 });
 
 describe('a producer that a handler takes out of its holder', () => {

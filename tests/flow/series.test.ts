@@ -21,6 +21,11 @@ describe('the steps of async', () => {
       "(next) => next(null, value), (own, next) => { producer.produce('t', null, own); next(); }",
       `if (error) return ${ABORT} producer.commitTransaction(100, done);`,
     ],
+    [
+      'series',
+      `(next) => library.insert(value, next), ${COMMIT}`,
+      "if (error?.code === 'ER_DUP_ENTRY') console.warn('twice'); done(error);",
+    ],
   ]);
   itReports('no-abort-after-commit', program, [
     ['series', `${SEND}, ${COMMIT}`, `if (error) return ${ABORT} done();`],

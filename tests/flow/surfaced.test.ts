@@ -141,5 +141,6 @@ describe('what only looks like a logger', () => {
   itReports('require-application-recoverable-path', program, [
     [observed('(e) => library.error(e)')],
     [logged('errorLog.write({ error })')],
+    [logged('library.metrics.push({ error })')],
   ]);
 });
