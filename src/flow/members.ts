@@ -51,6 +51,7 @@ import { settledByHand, heldOpen } from './promises.js';
 import type { State } from './state.js';
 import { hasEnded, isActive, current } from './transactions.js';
 import { judgedIn, judging, escape } from './unseen-calls.js';
+import { addedTo, argumentOf } from './wrappers.js';
 
 export function memberExpression(
   it: Interpreter,
@@ -224,7 +225,7 @@ export function member(
       const [error] = owner.args;
       if (owner.name === 'error.constructor' && name === 'name' && error?.kind === 'error')
         return [valued(state, errorField(error.error, error.layer, CLASS_NAME))];
-      const own = ownErrorMember(it, owner, name);
+      const own = addedTo(owner).get(name) ?? ownErrorMember(it, owner, name);
       if (own) return [valued(state, own)];
       if (owner.args.length > 0) {
         // What is made of values (an error that wraps another, an observable) still holds them.
@@ -248,7 +249,7 @@ export function member(
           !it.origins.writes.isPutOnErrors(name)
         ) {
           if (name === 'name') return [valued(state, native('own-name', []))];
-          const options = owner.args[owner.name === 'Error' ? 1 : 2];
+          const options = argumentOf(owner, owner.name === 'Error' ? 1 : 2);
           if (name === 'cause' && (options === undefined || options.kind === 'error'))
             return [valued(state, undefinedValue)];
         }
@@ -336,7 +337,8 @@ function ownErrorMember(it: Interpreter, owner: NativeValue, name: string): Valu
   const cls = it.errorClasses.get(owner.name);
   if (!cls || /^(message|stack|name|cause|errors)$/.test(name)) return undefined;
   const given = it.origins.writes.isWrittenFromOutside(name) ? undefined : givenAs(cls, name);
-  if (typeof given === 'number' && owner.args[given]) return owner.args[given];
+  const argument = typeof given === 'number' ? argumentOf(owner, given) : undefined;
+  if (argument) return argument;
   const known = typeof given === 'object' ? it.origins.valueOf(given) : undefined;
   if (known && known.kind !== 'unknown') return known;
   return unknown(`${owner.key}.${name}`, variesOf(owner), holdsOf(owner), errorsIn(owner));

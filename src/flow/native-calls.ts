@@ -28,7 +28,7 @@ import {
   changingWith,
 } from '../model/value.js';
 import { callOwn, dispatch } from './calls.js';
-import { equal } from './comparisons.js';
+import { equal, isOwnError } from './comparisons.js';
 import { branch, isCountedOut } from './conditions.js';
 import { foundBy, isOfType } from './error-tests.js';
 import type { Interpreter } from './interpreter.js';
@@ -58,6 +58,7 @@ import { callSeries } from './series.js';
 import type { State } from './state.js';
 import { callLater } from './timers.js';
 import { escape, failuresOut, judgedBy, opaque } from './unseen-calls.js';
+import { addedInPlace, withAdded } from './wrappers.js';
 
 /** Calls a function of the platform or a library that the analysis knows. */
 export function callNative(
@@ -237,6 +238,18 @@ export function callNative(
     case 'Object.assign':
     case 'Object.freeze':
     case 'Object.seal':
+      if (
+        first?.kind === 'native' &&
+        isOwnError(first) &&
+        second?.kind === 'object' &&
+        !second.open &&
+        args.length === 2
+      ) {
+        const [target] = node.arguments;
+        const after =
+          target?.type === T.NewExpression ? state : addedInPlace(it, state, target, first, second.fields);
+        if (after) return [valued(after, withAdded(first, second.fields))];
+      }
       // What is put into a thing that others have is theirs, too.
       if (first && first.kind !== 'object')
         return [

@@ -37,6 +37,7 @@ import { type Outcome, chain, valued } from './outcome.js';
 import { patched } from './patches.js';
 import { redirected } from './records.js';
 import { isFailureStatus, takenErrors } from './replies.js';
+import { addedInPlace } from './wrappers.js';
 import type { State } from './state.js';
 import { escape, judgedIn } from './unseen-calls.js';
 
@@ -165,6 +166,9 @@ function written(
     return name === undefined ? escape(it, state, value) : setField(it, state, owner, name, value);
   if (owner.kind === 'api' && name !== undefined && (isCallable(value) || name in shapeOf(owner).members))
     return patched(escape(it, state, value), owner, name, value);
+  const wrapper =
+    name === undefined ? undefined : addedInPlace(it, state, target.object, owner, [[name, value]]);
+  if (wrapper) return wrapper;
   if (owner.kind === 'list' && name === 'length' && truthOf(value) === false)
     return storedIn(it, state, placesOf(it, target.object), list([], false));
   const other = name === 'topic' && it.inHand(state).length > 0 ? redirected(owner, value) : undefined;

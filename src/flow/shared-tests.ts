@@ -44,8 +44,11 @@ export const asShared = ({ tests }: Interpreter, finding: Finding): Finding =>
 const isPassedByOthers = (test: TestRecord | undefined): boolean =>
   test?.everTrue === true && [...test.sources].some(({ table }) => table?.operation !== 'abort');
 
-const isConstant = ({ type }: TSESTree.Node): boolean =>
-  type === T.Literal || type === T.Identifier || type === T.MemberExpression;
+/** What a counter begins with is no verdict. */
+const isConstant = ({ type, parent }: TSESTree.Node): boolean =>
+  (type === T.Literal && parent.type !== T.VariableDeclarator) ||
+  type === T.Identifier ||
+  type === T.MemberExpression;
 
 /** Whether a test is negated in what a function gives: `error.isRetriable && !error.isTxnRequiresAbort`. */
 function isExclusion(test: TSESTree.Node): boolean {

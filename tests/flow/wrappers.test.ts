@@ -1,0 +1,57 @@
+import { describe } from 'vitest';
+import { itLeavesAlone, itReports, KAFKAJS, RDKAFKA } from './variations.js';
+
+describe("an error that gets a commit's as a field after it was made", () => {
+  const program = (wrapping: string, needsAbort: string): string => `${RDKAFKA}
+    export async function ship() {
+      await begin();
+      try {
+        await commit().catch((cause) => { ${wrapping} });
+      } catch (e) {
+        if (${needsAbort}) await abort().catch(console.warn);
+        throw e;
+      }
+    }`;
+  const ASSIGNED = "const own = new Error('failed'); own.cause = cause; throw own;";
+  const LAID_OVER =
+    "throw Object.assign(new Error('failed'), { cause, isInDoubt: !cause.isTxnRequiresAbort });";
+
+  itLeavesAlone(program, [
+    [ASSIGNED, 'e.cause.isTxnRequiresAbort'],
+    ["const own = new Error('failed'); own.original = cause; throw own;", 'e.original.isTxnRequiresAbort'],
+    [
+      "const own = new Error('failed'); Object.assign(own, { cause }); throw own;",
+      'e.cause.isTxnRequiresAbort',
+    ],
+    [LAID_OVER, '!e.isInDoubt'],
+  ]);
+  itReports('no-abort-after-commit', program, [
+    [ASSIGNED, 'e.cause.isRetriable'],
+    [LAID_OVER, 'e.isInDoubt'],
+  ]);
+});
+
+describe('an error that gets another one as its cause', () => {
+  const program = (use: string): string => `${KAFKAJS}
+    export async function run(m) {
+      try { await write(m); } catch (e) { const own = new Error('failed'); own.cause = e; ${use} }
+    }`;
+
+  itLeavesAlone(program, [['throw own;'], ['return own;'], ['library.escalate(own);']]);
+  itReports('require-application-recoverable-path', program, [['console.error(own);']]);
+});
+
+describe('a classifier with numbers for verdicts, which commits and aborts share', () => {
+  itLeavesAlone(
+    () => `${RDKAFKA}
+      const severity = (e) => (e.isTxnRequiresAbort ? 1 : e.isRetriable ? 0 : 2);
+      async function resumed(end) {
+        for (let n = 1; ; n++) try { return await end(); } catch (e) { if (severity(e) > 0 || n === 4) throw e; }
+      }
+      export async function ship() {
+        await begin();
+        try { await resumed(commit); } catch (e) { if (e.isTxnRequiresAbort) await resumed(abort).catch(console.warn); throw e; }
+      }`,
+    [[]],
+  );
+});
