@@ -611,7 +611,8 @@ export const MUTANTS = [
   ]),
   ...inFile('flow/dependence.ts', [
     ['no condition is computed from an error', 'isComputedFrom(id) ||', ''],
-    ['no condition asks what a handler has changed', '(handler && isLeftBy(handler))', 'false'],
+    ['no condition asks what a handler has changed', 'isLeftBy(handler) ||', ''],
+    ['what replaces an error tells nothing of it', '|| isReplacedBy(handler)', ''],
     [
       'a last operand depends on all before it',
       'errors.length === 0 || answer.isTraced === true',

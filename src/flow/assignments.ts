@@ -4,6 +4,7 @@ import { isProducer } from '../model/indirect.js';
 import { callsForRenewal, remediesIn } from '../model/recovery.js';
 import { type Value, literal, native, textOf, union, unknown, variesOf } from '../model/value.js';
 import { isInView } from './aliases.js';
+import { bitwise } from './comparisons.js';
 import { branch } from './conditions.js';
 import { composed, evaluate, evaluateAll } from './expressions.js';
 import type { Interpreter } from './interpreter.js';
@@ -46,7 +47,9 @@ export function assignment(
     });
   }
   return evaluateAll(it, [left, step?.by ?? right], state, (s, values) => {
-    const made = composed(it, operator, values);
+    const made =
+      bitwise(operator.slice(0, -1), values[0] as Value, values[1] as Value) ??
+      composed(it, operator, values);
     // The same text each time, so that a counter settles.
     const value: Value =
       step?.isUp === true && values[1]?.kind === 'literal' && typeof values[1].value === 'number'
@@ -105,7 +108,7 @@ export function updated(it: Interpreter, node: TSESTree.UpdateExpression, before
   const variable = it.origins.bindings.variableOf(node.argument);
   const isTest =
     (loop?.type === T.WhileStatement && contains(loop.test, node)) ||
-    (it.handling.length > 0 && variable !== undefined && !it.origins.bindings.isCaptured(variable));
+    (it.handling.length > 0 && !(variable && it.origins.bindings.isCaptured(variable)));
   if (isTest && before.kind === 'literal' && typeof before.value === 'number')
     return literal(before.value + (!node.prefix ? 0 : node.operator === '++' ? 1 : -1));
   return it.seen.derived(

@@ -110,7 +110,10 @@ export function binary(it: Interpreter, node: TSESTree.BinaryExpression, state: 
         if (answer !== undefined) return [valued(s, literal(answer))];
         break;
       }
-      default:
+      default: {
+        const bits = bitwise(node.operator, left, right);
+        if (bits) return [valued(s, bits)];
+      }
     }
     const opposite = OPPOSITES[node.operator];
     return [
@@ -120,6 +123,15 @@ export function binary(it: Interpreter, node: TSESTree.BinaryExpression, state: 
       ),
     ];
   });
+}
+
+/** What `&` or `|` makes of two numbers that are known, as flags are; undefined for anything else. */
+export function bitwise(operator: string, left: Value, right: Value): Value | undefined {
+  if (left.kind !== 'literal' || right.kind !== 'literal') return undefined;
+  if (typeof left.value !== 'number' || typeof right.value !== 'number') return undefined;
+  if (variesOf(left).length + variesOf(right).length > 0) return undefined;
+  if (operator === '&') return literal(left.value & right.value);
+  return operator === '|' ? literal(left.value | right.value) : undefined;
 }
 
 /** What a comparison says of a counter that has been counted up and a number that it has left behind: `attempt > 0` in a later turn. */

@@ -13,7 +13,7 @@ import {
   isCalled,
   isFunction,
 } from '../model/syntax.js';
-import { byText, errorsIn, type Unknown, union, unknown } from '../model/value.js';
+import { byText, errorsIn, type Unknown, union, unknown, undefinedValue } from '../model/value.js';
 import { sourceOf } from './aliases.js';
 import { evaluate } from './expressions.js';
 import type { Interpreter, Variable } from './interpreter.js';
@@ -59,7 +59,12 @@ export function dependedOn(
       if (!value || !errorsIn(value).includes(error)) return false;
       if (value.kind === 'error' || value.kind === 'error-field')
         return !answer.judged.includes(byText(error)) && !isText(read);
-      if (value.kind === 'object' && read.path[0] !== undefined) return false;
+      // What is not among an object's own fields may be one of an error that was spread into it.
+      if (value.kind === 'object' && read.path[0] !== undefined)
+        return (
+          !value.fields.has(read.path[0]) &&
+          [...value.fields].some(([name, { kind }]) => name.startsWith('...') && kind === 'error')
+        );
       return (
         !hasLimit() &&
         (value.kind !== 'unknown' || (!answer.judged.includes(byText(error)) && !sourceOf(it, read.root)))
@@ -74,6 +79,13 @@ export function dependedOn(
         reads.some((read) => overlap(change, read)) &&
         (stops(change) || !it.loops.some((loop) => contains(loop, handler))),
     );
+  // What a handler has thrown in an error's place may tell of that error, by what it was given in a way that is not followed.
+  const isReplacedBy = (handler: TSESTree.Node): boolean =>
+    !it.handling.some((active) => active.node === handler) &&
+    reads.some(({ root }) =>
+      errorsIn((root && state.get(root)) ?? undefinedValue).some((id) => !it.sourceOf(id)?.table),
+    ) &&
+    throwsIn(handler, it);
   // Also on the way on which a default has taken the text's place: `/busy/.test(error.cause?.message ?? '')`.
   const asksTextOf = (error: string): boolean =>
     unwrapped(node).type !== T.MemberExpression &&
@@ -82,7 +94,7 @@ export function dependedOn(
       return value?.kind === 'error' && value.error === error && isText(read);
     });
   return errors.flatMap(([id, { handler }]) => {
-    if (isComputedFrom(id) || (handler && isLeftBy(handler))) return [id];
+    if (isComputedFrom(id) || (handler && (isLeftBy(handler) || isReplacedBy(handler)))) return [id];
     return asksTextOf(id) ? [byText(id)] : [];
   });
 }
@@ -222,6 +234,14 @@ const changedBy = oncePer((handler: TSESTree.Node, it: Interpreter): readonly Ac
     return loop?.type === T.ForOfStatement ? [access, ...accessesIn(loop.right, it)] : [access];
   });
 });
+
+/** Whether a handler throws something else than what it has got. */
+const throwsIn = oncePer((handler: TSESTree.Node, { sourceCode, origins }: Interpreter): boolean =>
+  someNode(handler, sourceCode.visitorKeys, (node) => {
+    if (node.type !== T.ThrowStatement) return false;
+    return origins.bindings.variableOf(node.argument)?.defs[0]?.node !== handler;
+  }),
+);
 
 /** Whether a change is one by which a loop is told to end: `job.running = false`, `controller.abort()`. */
 const stops = ({ node: { parent }, path }: Access): boolean =>

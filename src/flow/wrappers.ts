@@ -1,6 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { unwrapped } from '../model/syntax.js';
-import { native, object, type NativeValue, type Value } from '../model/value.js';
+import { isWritten } from '../model/bindings.js';
+import { memberName, unwrapped } from '../model/syntax.js';
+import { holdsOf, native, object, unknown, type NativeValue, type Value } from '../model/value.js';
 import { isOwnError } from './comparisons.js';
 import type { Interpreter } from './interpreter.js';
 import type { State } from './state.js';
@@ -46,7 +47,21 @@ export function addedInPlace(
   const { bindings } = it.origins;
   const variable = bindings.variableOf(unwrapped(place));
   const made = bindings.initialiserOf(variable);
-  return variable && made && unwrapped(made).type === T.NewExpression && bindings.isLocal(variable)
-    ? state.set(variable, withAdded(error, fields))
-    : undefined;
+  if (!variable || !made || unwrapped(made).type !== T.NewExpression || !bindings.isLocal(variable))
+    return undefined;
+  // What is written under another name, or deleted, may be anything by then, and may tell of the errors in hand.
+  const isChangedElsewhere = (name: string): boolean =>
+    it.origins.index.members.some(
+      (node) =>
+        memberName(node) === name &&
+        isWritten(node) &&
+        (node.parent.type === T.UnaryExpression || bindings.variableOf(unwrapped(node.object)) !== variable),
+    );
+  const known = [...fields].map(([name, value]): [string, Value] => [
+    name,
+    holdsOf(value).length === 0 && isChangedElsewhere(name)
+      ? unknown(`${name}@${it.idOf(made)}`, [], [], it.inHand(state))
+      : value,
+  ]);
+  return state.set(variable, withAdded(error, known));
 }

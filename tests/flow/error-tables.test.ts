@@ -65,3 +65,34 @@ describe("a table whose keys are the client's constants", () => {
   itReports('no-transactional-send-retry', program, [['ERR__MSG_TIMED_OUT']]);
   itLeavesAlone(program, [['ERR__QUEUE_FULL']]);
 });
+
+describe('a verdict that is a number', () => {
+  const program = (verdict: string, isWorthIt: string): string => `${KAFKAJS}
+    async function sent(m) {
+      const tx = await producer.transaction();
+      try { await tx.send(m); } catch (e) { await undo(tx); throw e; }
+      return tx;
+    }
+    export async function run(m) {
+      for (let i = 0; ; i++) {
+        let tx;
+        try { tx = await sent(m); } catch (e) {
+          const isLate = e instanceof KafkaJSNumberOfRetriesExceeded;
+          ${verdict}
+          if (i < 3 && ${isWorthIt}) continue;
+          throw e;
+        }
+        return tx.commit();
+      }
+    }`;
+  const FLAGS = 'let flags = 1; if (isLate) flags |= 2;';
+
+  itLeavesAlone(program, [
+    [FLAGS, 'flags & 2'],
+    ['const budget = { left: isLate ? 3 : 0 };', 'budget.left-- > 0'],
+  ]);
+  itReports('no-futile-retry', program, [
+    [FLAGS, 'flags & (1 | 2)'],
+    ['const budget = { left: isLate ? 3 : 1 };', 'budget.left-- > 0'],
+  ]);
+});

@@ -24,10 +24,19 @@ describe("an error that gets a commit's as a field after it was made", () => {
       'e.cause.isTxnRequiresAbort',
     ],
     [LAID_OVER, '!e.isInDoubt'],
+    [
+      "const own = new Error('failed'); own.aborts = true; if (!cause.isTxnRequiresAbort) delete own.aborts; throw own;",
+      'e.aborts',
+    ],
+    ['const own = new library.Failure(); own.cause = cause; throw own;', 'e.cause.isTxnRequiresAbort'],
+    ["throw new Error(cause.isTxnRequiresAbort ? 'abortable' : 'fatal');", "e.message === 'abortable'"],
+    ["throw { ...cause, step: 'commit' };", 'e.isTxnRequiresAbort'],
   ]);
   itReports('no-abort-after-commit', program, [
     [ASSIGNED, 'e.cause.isRetriable'],
     [LAID_OVER, 'e.isInDoubt'],
+    ["throw new Error('failed');", 'library.shouldAbort'],
+    ["throw { ...cause, step: 'commit' };", "e.step === 'commit'"],
   ]);
 });
 
