@@ -715,4 +715,5 @@ export const MUTANTS = [
   ...inFile('fixes/awaited.ts', [
     ['an event is waited for', 'if (!isOwnWork(situation, firstLink(whole))) return false;', ''],
   ]),
+  ...inFile('flow/outcome.ts', [['of many ways the first rows are enough', ' || known.rows !== rows', '']]),
 ];

@@ -29,8 +29,11 @@ export function tryStatement(it: Interpreter, node: TSESTree.TryStatement, state
       it.tries--;
     }
     const { handler } = node;
-    if (it.calls === calls && !tried.some((o) => o.how === 'throw') && failsUnseen(it, node.block))
-      tried = [...tried, thrown(heldOpen(withoutDebts(state)), unknown(`own@${it.idOf(node)}`))];
+    if (it.calls === calls && !tried.some((o) => o.how === 'throw') && failsUnseen(it, node.block)) {
+      // That a text is no JSON is the one such failure that surely happens.
+      const failed = someNode(node.block, it.sourceCode.visitorKeys, parsesJson) ? state : heldOpen(state);
+      tried = [...tried, thrown(withoutDebts(failed), unknown(`own@${it.idOf(node)}`))];
+    }
     outcomes = merged(flatMapped(tried, (o) => (o.how === 'throw' ? caught(it, handler, o) : [o])));
   } else {
     outcomes = merged(statement(it, node.block, state));
@@ -67,6 +70,9 @@ function failsUnseen(it: Interpreter, block: TSESTree.Node): boolean {
       : isFailingFunction(root);
   });
 }
+const parsesJson = (node: TSESTree.Node): boolean =>
+  node.type === T.CallExpression && spelledPath(node.callee).join() === 'JSON,parse';
+
 /** What throws where the analysis sees it. */
 const THROWING: ReadonlySet<string> = new Set([T.AwaitExpression, T.ThrowStatement, T.ForOfStatement]);
 

@@ -77,19 +77,22 @@ const wayOf = ({ how, value }: Outcome): Outcome['how'] | 'rejected' =>
 /** Whether a fact is of an error that a handler has taken, and of which nobody has heard: of each one way is kept. */
 const isTaken = (fact: Fact): boolean => fact.is === 'error' && fact.handler !== undefined && !fact.surfaced;
 
-/** Of very many outcomes the first of each way, and those that show something new. */
+/** Of very many outcomes the first of each way, and those that show something new: an error that was taken, or other rows of what is thrown. */
 function limited(outcomes: readonly Outcome[]): readonly Outcome[] {
   if (outcomes.length <= MOST) return outcomes;
   const counts = { value: 0, throw: 0, return: 0, break: 0, continue: 0, rejected: 0 };
-  const met = new Map<string, Set<string>>();
+  const met = new Map<string, { readonly taken: Set<string>; rows: bigint }>();
   return outcomes.filter((outcome) => {
+    const { state, value } = outcome;
     const way = wayOf(outcome);
-    const what = `${way}|${outcome.label ?? ''}|${outcome.value.plain ? '' : outcome.value.key}`;
-    let errors = met.get(what);
-    const before = errors?.size;
-    if (!errors) met.set(what, (errors = new Set()));
-    for (const { id, fact } of outcome.state.facts) if (isTaken(fact)) errors.add(id);
-    return counts[way]++ < MOST || errors.size !== before;
+    const what = `${way}|${outcome.label ?? ''}|${value.plain ? '' : value.key}`;
+    let known = met.get(what);
+    const [size, rows] = [known?.taken.size, known?.rows];
+    if (!known) met.set(what, (known = { taken: new Set(), rows: 0n }));
+    for (const { id, fact } of state.facts) if (isTaken(fact)) known.taken.add(id);
+    const error = value.kind === 'promise' ? value.value : value;
+    if (error.kind === 'error') known.rows |= state.fact('error', error.error)?.mask ?? 0n;
+    return counts[way]++ < MOST || known.taken.size !== size || known.rows !== rows;
   });
 }
 
