@@ -360,9 +360,10 @@ export function branch(
   return { yes: base, no: base };
 }
 
-/** Whether a value that is not known is true by how it was made: a buffer, the time, or some time later. */
+/** Whether a value that is not known is true by how it was made: an instance, a buffer, the time, or some time later. */
 function isSomething(it: Interpreter, value: Value): boolean {
   const { by = '', from = [] } = it.seen.derivationOf(value) ?? {};
+  if (by === '' && value.kind === 'unknown') return /^new [\w.]+\([^()]*\)$/.test(value.text);
   return by === '+' ? from.some((part) => isSomething(it, part)) : givesSomething(by);
 }
 

@@ -1,5 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { someNode } from '../model/bindings.js';
+import { spelledPath } from '../model/syntax.js';
+import type { Value } from '../model/value.js';
 import { readBy } from './dependence.js';
 import type { Finding } from './finding.js';
 import type { Interpreter } from './interpreter.js';
@@ -38,10 +40,15 @@ export function judgedSuccess(it: Interpreter, state: State, condition: TSESTree
   const asked = condition.type === T.SwitchCase ? condition.parent.discriminant : condition;
   const isJudged = readBy(it, state, asked).some(
     ({ root, node: { parent } }) =>
-      root && parent?.type === T.CallExpression && state.get(root)?.kind === 'nil',
+      root && parent?.type === T.CallExpression && isTelling(state.get(root), parent),
   );
   return isJudged ? committed.reduce((next, [id, fact]) => next.withFact(id, over(fact)), state) : state;
 }
+
+/** Whether a call is given no error, or a transaction to look for among others: `active.has(transaction)`. */
+const isTelling = (given: Value | undefined, call: TSESTree.CallExpression): boolean =>
+  given?.kind === 'nil' ||
+  (given?.kind === 'api' && /^(has|delete|includes)$/.test(spelledPath(call.callee).at(-1) ?? ''));
 
 /** Notes a loop that sends the same records again although nothing has gone wrong, and has no way out on success: a heartbeat's. */
 export function notePeriodic(it: Interpreter, { dormant, via }: DoubtFact): void {

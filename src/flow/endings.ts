@@ -9,6 +9,7 @@ import { siteFrom } from './sites.js';
 import type { DoubtFact, State } from './state.js';
 import { isCalledSince } from './timers.js';
 import { transactionOf, withTransaction } from './transactions.js';
+import { judging } from './unseen-calls.js';
 
 export function commit(it: Interpreter, before: State, deed: Deed, result: Value): Ended[] {
   const allowed = repeatAllows(it, before, deed);
@@ -107,6 +108,16 @@ function payDebts(it: Interpreter, state: State, deed: Deed): void {
   }
 }
 
+/** The state without the debts of promises that are kept to be waited for, where another operation has failed before it came to that. */
+function overtaken(it: Interpreter, state: State): State {
+  const failed = it.inHand(state).filter((id) => it.sourceOf(id)?.table);
+  if (failed.length === 0) return state;
+  return state
+    .factsOf('debt')
+    .filter(([id]) => !it.settling.includes(id) && !failed.includes(id))
+    .reduce((next, [id]) => judging(next.withoutFact('debt', id), [id]), state);
+}
+
 export function abort(it: Interpreter, before: State, deed: Deed, result: Value): Ended[] {
   let state = before;
   const fact = transactionOf(state, deed);
@@ -163,6 +174,7 @@ export function abort(it: Interpreter, before: State, deed: Deed, result: Value)
       state = rest;
     }
   }
+  state = overtaken(it, state);
   payDebts(it, state, deed);
   it.abortSites.set(errorIdOf(it, deed), siteFrom(it, it.handling.at(-1)?.node, deed.node));
   const clean = state.withoutFact('error', errorIdOf(it, deed));

@@ -176,6 +176,8 @@ export function callList(
         own.items.some((i) => i.key === first.key)
       )
         return [valued(state, literal(true))];
+      if (first?.kind === 'api' && !own.many && own.items.some(({ key }) => key === first.key))
+        return [valued(state, literal(true))];
       if (own.items.length === 0 && !own.many) return [valued(state, literal(false))];
       if (first?.kind === 'nil') return [valued(state, own.many ? unknown(`has@${id}`) : literal(false))];
       for (const item of own.items)

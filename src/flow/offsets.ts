@@ -39,7 +39,12 @@ const advancesInPlace = ({ origins, sourceCode }: Interpreter): boolean =>
       ((node.type === T.BinaryExpression && node.operator === '+') ||
         (node.type === T.MemberExpression && memberName(node) === 'add')) &&
       has(node, (part) => isSamePlace(part, field));
-    return stepAt(field) !== undefined || has(field.parent, isSum);
+    // `position.offset = next(position.offset)`
+    const isComputed = (node: TSESTree.Node): boolean =>
+      node.type === T.CallExpression &&
+      origins.valueOf(node.callee).kind !== 'native' &&
+      node.arguments.some((given) => given.type === T.MemberExpression && memberName(given) === 'offset');
+    return stepAt(field) !== undefined || has(field.parent, isSum) || has(field.parent, isComputed);
   });
 
 /** What lists that are sent as positions are in, where other functions may have put something into them. */

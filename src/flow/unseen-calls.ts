@@ -14,6 +14,7 @@ import {
   isAssertion,
   isDeadline,
   isGuard,
+  isOfOwnError,
   isTaking,
   isUnreachable,
   isRenewal,
@@ -120,6 +121,18 @@ const asksText = (owner: Value | undefined, name: string): owner is Value =>
     owner.kind === 'list' ||
     owner.kind === 'error-field' ||
     (owner.kind === 'unknown' && (owner.text.startsWith(PATTERN) || errorsIn(owner).length > 0)));
+
+/** Whether what is looked for in an error's text picks out the program's own errors. */
+function asksForOwn({ origins }: Interpreter, values: readonly Value[]): boolean {
+  const wanted = values.flatMap((value) => {
+    if (value.kind === 'literal') return [String(value.value)];
+    if (value.kind !== 'unknown' || !value.text.startsWith(PATTERN)) return [];
+    const node = origins.bindings.thingOf(value.text.slice(PATTERN.length)) as
+      TSESTree.RegExpLiteral | undefined;
+    return node?.regex.pattern ?? [];
+  });
+  return wanted.length > 0 && wanted.every(isOfOwnError);
+}
 
 /** The errors whose text is in values, as what judges by it, and those that have judged them already. */
 export const textsIn = (values: readonly Value[]): readonly string[] => [
@@ -407,7 +420,9 @@ export function opaque(
   const judged = records
     ? []
     : asksText(owner, name)
-      ? textsIn([owner, ...args])
+      ? asksForOwn(it, [owner, ...args])
+        ? [owner, ...args].flatMap(errorsIn)
+        : textsIn([owner, ...args])
       : union(errorsGiven(it, state, args), judgedIn(callee));
   const result = it.seen.derived(
     unknown(text, varies, holds, judged),

@@ -72,7 +72,7 @@ export const isUnreachable = (name: string): boolean =>
 
 /** Whether a function keeps the failure of what it is given to itself, by its name: `ignoreErrors(transaction.abort())`. */
 export const isGuard = (name: string): boolean =>
-  /^(ignor|swallow|suppress|quiet|silent|safe|bestEffort)/.test(name) || expectsFailure(name);
+  /^(ignor|swallow|suppress|quiet|silent|safe|bestEffort|(to|tryCatch)$)/.test(name) || expectsFailure(name);
 
 /** Whether a function gives a promise a deadline, and else hands on how it ends, by its name: `withTimeout(transaction.send(...), 5000)`. */
 export const isDeadline = (name: string): boolean =>
@@ -121,3 +121,7 @@ export const isCallback = (name: string): boolean => /^(callback|cb|done|ack)$/.
 
 /** Whether a function tells how the program is configured, by its name. */
 export const isSetting = (name: string): boolean => /transactional|exactlyOnce|enabled$/i.test(name);
+
+/** Whether a text that is looked for in an error speaks of input that was refused, which no error of a transactional producer does. */
+export const isOfOwnError = (text: string): boolean =>
+  /json|unexpected (token|end)|pars(e|ing)|validat|payload|schema|malformed|decod|deserial/i.test(text);

@@ -130,3 +130,41 @@ describe('attempts that end with the commit', () => {
     [signalled('const own = new AbortController(); own.abort();')],
   ]);
 });
+
+describe('a finally that asks whether the commit was tried', () => {
+  const program = (declared: string, marked: string, isOpen: string): string => `${KAFKAJS}
+    const live = new Set();
+    export async function run(rows) {
+      const tx = await producer.transaction();
+      ${declared}
+      try {
+        for (const row of rows) { if (row.isBad) return; await tx.send(row); }
+        ${marked}
+        await tx.commit();
+      } finally { if (${isOpen}) await undo(tx); }
+    }`;
+
+  itLeavesAlone(program, [
+    ['let at;', 'at = new Date();', 'at === undefined'],
+    ['live.add(tx);', 'live.delete(tx);', 'live.has(tx)'],
+    ['const own = new Set([tx]);', 'own.delete(tx);', 'own.has(tx)'],
+  ]);
+  itReports('no-abort-after-commit', program, [
+    ['let at;', '', 'at === undefined'],
+    ['const own = new Set([tx]);', '', 'own.has(tx)'],
+  ]);
+});
+
+describe("a dead letter for the errors whose text is of the program's own", () => {
+  const program = (isOwn: string): string => `${KAFKAJS}
+    ${inTransaction(`try { await tx.send(await library.converted(m)); } catch (e) {
+      if (!${isOwn}) throw e;
+      await tx.send({ topic: 'dead', messages: [o] });
+    }`)}`;
+
+  itLeavesAlone(program, [
+    ["e.message.startsWith('Invalid payload')"],
+    ['/Unexpected token/.test(e.message)'],
+  ]);
+  itReports('no-commit-after-failed-send', program, [["e.message.includes('timed out')"]]);
+});

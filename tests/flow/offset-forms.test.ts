@@ -27,6 +27,7 @@ describe('the offset that is sent', () => {
     ],
     ['batch.messages[i + 1].offset', 'const i = library.position;'],
     ['batch.highWatermark'],
+    ['message.offset', 'message.offset = library.next(message.offset);'],
     // The first record of the next piece.
     ['batch.messages.slice(100, 200)[0].offset'],
     ['next.offset', 'const [next] = batch.messages.slice(100, 101);'],

@@ -52,3 +52,16 @@ describe('sends that count themselves down', () => {
   itLeavesAlone(program, [['reject'], ['(error) => reject(error)']]);
   itReports('no-commit-after-failed-send', program, [['(error) => { console.warn(error); counted(); }']]);
 });
+
+describe('a send that is waited for behind another operation', () => {
+  const program = (work: string, after = ''): string =>
+    `${KAFKAJS}\n${inTransaction(work).replace('try {', 'let kept; try {').replace('await tx.commit();', `await tx.commit(); ${after}`)}`;
+
+  itLeavesAlone(program, [
+    ['const first = tx.send(m), second = tx.send(o); await first; await second;'],
+    ['const all = m.map((record) => tx.send(record)); await tx.send(o); await Promise.all(all);'],
+  ]);
+  itReports('no-floating-transaction-call', program, [
+    ['kept = tx.send(m); await tx.send(o);', 'await kept;'],
+  ]);
+});

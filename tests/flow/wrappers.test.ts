@@ -64,3 +64,15 @@ describe('a classifier with numbers for verdicts, which commits and aborts share
     [[]],
   );
 });
+
+describe('an abort whose promise a helper out of view gets', () => {
+  const program = (helper: string): string => `${KAFKAJS}
+    export async function run(m) {
+      const tx = await producer.transaction();
+      try { await tx.send(m); } catch (e) { await library.${helper}(tx.abort()); throw e; }
+      await tx.commit();
+    }`;
+
+  itLeavesAlone(program, [['to']]);
+  itReports('no-unguarded-abort', program, [['total']]);
+});
