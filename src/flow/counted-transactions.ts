@@ -83,10 +83,10 @@ const beginsByRemainder = oncePer((test: TSESTree.Node, origins: Origins): boole
     node.type === T.BinaryExpression && node.operator === '%';
   if (!someNode(origins.bindings.spelledOut(test), origins.sourceCode.visitorKeys, isRemainder)) return false;
   const operations = operationsIn(parent.consequent, origins);
-  let loop: TSESTree.Node | undefined = parent;
-  while (loop && !isLoop(loop)) loop = loop.parent;
-  const turn = loop && operationsIn(loop, origins);
-  return operations.has('begin') && !operations.has('commit') && turn?.has('commit') === true;
+  if (!operations.has('begin') || operations.has('commit')) return false;
+  for (let at: TSESTree.Node | undefined = parent; at; at = at.parent)
+    if (isLoop(at)) return operationsIn(at, origins).has('commit');
+  return false;
 });
 
 /** Whether a transaction is begun at every so many turns: when it ends is a matter of arithmetic. */
