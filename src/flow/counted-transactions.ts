@@ -83,11 +83,15 @@ const beginsByRemainder = oncePer((test: TSESTree.Node, origins: Origins): boole
     node.type === T.BinaryExpression && node.operator === '%';
   if (!someNode(origins.bindings.spelledOut(test), origins.sourceCode.visitorKeys, isRemainder)) return false;
   const operations = operationsIn(parent.consequent, origins);
-  if (!operations.has('begin') || operations.has('commit')) return false;
-  for (let at: TSESTree.Node | undefined = parent; at; at = at.parent)
-    if (isLoop(at)) return operationsIn(at, origins).has('commit');
-  return false;
+  const loop = loopAround(parent);
+  const isCommitted = loop !== undefined && operationsIn(loop, origins).has('commit');
+  return operations.has('begin') && !operations.has('commit') && isCommitted;
 });
+
+function loopAround(node: TSESTree.Node): TSESTree.Node | undefined {
+  for (let at = node.parent; at; at = at.parent) if (isLoop(at)) return at;
+  return undefined;
+}
 
 /** Whether a transaction is begun at every so many turns: when it ends is a matter of arithmetic. */
 export function isBegunByRemainder(origins: Origins, begin: TSESTree.Node): boolean {
