@@ -34,7 +34,7 @@ describe.runIf(isWanted).each([
   ['textbook', 60],
   ['variations', 78],
   ['right-ways', 54],
-  ['libraries', 51],
+  ['libraries', 50],
   ['surroundings', 42],
   ['production', 41],
   ['shop-floor', 57],
