@@ -1,10 +1,18 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { oncePer } from '../memo.js';
-import { someNode, walk } from '../model/bindings.js';
-import { stepAt } from '../model/counters.js';
+import { someNode, walk, walkOwn } from '../model/bindings.js';
+import { stepOf, type Step } from '../model/counters.js';
 import type { Origins } from '../model/origins.js';
-import { guardedBy, operationsIn, placesLike } from '../model/recovery.js';
-import { enclosingFunction, isFunction, isLoop, memberName, unwrapped } from '../model/syntax.js';
+import { guardedBy, operationsIn } from '../model/recovery.js';
+import {
+  enclosingFunction,
+  isFunction,
+  isLoop,
+  isSamePlace,
+  memberName,
+  unwrapped,
+  type FunctionNode,
+} from '../model/syntax.js';
 import type { Operation } from '../taxonomy/index.js';
 import type { Interpreter } from './interpreter.js';
 import type { State } from './state.js';
@@ -64,14 +72,22 @@ function depthIn(test: TSESTree.Node, origins: Origins): string | undefined {
   return depth;
 }
 
+/** What a function counts by itself. */
+const stepsIn = oncePer((fn: FunctionNode, { sourceCode }: Origins): readonly Step[] => {
+  const steps: Step[] = [];
+  walkOwn(fn.body, sourceCode.visitorKeys, (node) => {
+    const step = stepOf(node);
+    if (step) steps.push(step);
+  });
+  return steps;
+});
+
 /** Whether the function in which a place is read counts it both up and down, for other calls to see. */
 function isDepth(origins: Origins, place: TSESTree.Node): boolean {
   if (place.type !== T.Identifier && place.type !== T.MemberExpression) return false;
   const fn = enclosingFunction(place);
-  if (origins.bindings.variableOf(place)?.scope.variableScope.block === fn) return false;
-  const steps = placesLike(origins, place).flatMap((use) =>
-    enclosingFunction(use) === fn ? (stepAt(use) ?? []) : [],
-  );
+  if (!fn || origins.bindings.variableOf(place)?.scope.variableScope.block === fn) return false;
+  const steps = stepsIn(fn, origins).filter(({ counter }) => isSamePlace(counter, place));
   return steps.some(({ isUp }) => isUp) && steps.some(({ isUp }) => !isUp);
 }
 

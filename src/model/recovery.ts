@@ -189,7 +189,7 @@ export function isShutdownSignal(origins: Origins, callee: TSESTree.Node): boole
 }
 
 /** Where the file names the same variable or field. */
-export function placesLike({ bindings, index }: Origins, place: TSESTree.Node): readonly TSESTree.Node[] {
+function placesLike({ bindings, index }: Origins, place: TSESTree.Node): readonly TSESTree.Node[] {
   if (place.type !== T.MemberExpression)
     return bindings.variableOf(place)?.references.map(({ identifier }) => identifier) ?? [];
   const names = index.names.get(memberName(place)?.replace(/^#/, '') ?? '') ?? [];
