@@ -122,6 +122,9 @@ export const isCallback = (name: string): boolean => /^(callback|cb|done|ack)$/.
 /** Whether a function tells how the program is configured, by its name. */
 export const isSetting = (name: string): boolean => /transactional|exactlyOnce|enabled$/i.test(name);
 
-/** Whether a text that is looked for in an error speaks of input that was refused, which no error of a transactional producer does. */
+/**
+ * Whether a text that is looked for in an error speaks of input that was refused, and so is taken to be about the program's own errors.
+ * A broker's message may do so too (`INVALID_RECORD`): a test for such a one is missed.
+ */
 export const isOfOwnError = (text: string): boolean =>
   /json|unexpected (token|end)|pars(e|ing)|validat|payload|schema|malformed|decod|deserial/i.test(text);
