@@ -3,6 +3,7 @@ import type { Operation } from '../taxonomy/index.js';
 import { TOPIC_OFFSETS, objectOf } from './argument-shapes.js';
 import { LIBRDKAFKA_CODES } from './codes/librdkafka.js';
 import { chainsOf, UNKNOWN_VARIANT, withoutDoubles } from './error-shapes.js';
+import { withForks } from './forks.js';
 import type {
   ApiType,
   ArgumentShape,
@@ -277,7 +278,7 @@ export const confluent: ClientProfile = {
   id: 'confluent',
   label: '@confluentinc/kafka-javascript',
   versions: ['1.10.1'],
-  modules: {
+  modules: withForks({
     '@confluentinc/kafka-javascript': {
       namespace: 'module',
       types: {
@@ -299,7 +300,7 @@ export const confluent: ClientProfile = {
       records: ['Message'],
     },
     '@confluentinc/kafka-javascript/lib/kafkajs': { namespace: 'namespace', types: KAFKAJS_EXPORTS },
-  },
+  }),
   types: TYPES,
   // Raw errors of the callback API leave connect and send, too.
   errorClasses: { ...CHAINS, ...rdkafka.errorClasses },

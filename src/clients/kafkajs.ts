@@ -3,6 +3,7 @@ import { rowsRaisedBy, type Operation, type Row, type RowId } from '../taxonomy/
 import { TOPIC_OFFSETS, objectOf } from './argument-shapes.js';
 import { KAFKAJS_ERRORS, UNKNOWN_CODE } from './codes/kafkajs.js';
 import { chainsOf, TYPE_ERROR, UNKNOWN_VARIANT, withoutDoubles } from './error-shapes.js';
+import { withForks } from './forks.js';
 import { NEST_MODULES, NEST_TYPES } from './nestjs.js';
 import type {
   ApiType,
@@ -411,7 +412,12 @@ export const kafkajs: ClientProfile = {
   id: 'kafkajs',
   label: 'kafkajs',
   versions: ['2.2.4'],
-  modules: { kafkajs: MODULE, 'kafkajs/types': MODULE, 'kafkajs/types/index': MODULE, ...NEST_MODULES },
+  modules: withForks({
+    kafkajs: MODULE,
+    'kafkajs/types': MODULE,
+    'kafkajs/types/index': MODULE,
+    ...NEST_MODULES,
+  }),
   types: { ...TYPES, ...NEST_TYPES },
   errorClasses: CHAINS,
   behaviour: {

@@ -3,6 +3,7 @@ import { rows, rowsRaisedBy, type Operation, type Row, type RowId } from '../tax
 import { objectOf } from './argument-shapes.js';
 import { LIBRDKAFKA_CODES, type LibrdkafkaConstant } from './codes/librdkafka.js';
 import { TYPE_ERROR, UNKNOWN_VARIANT, withoutDoubles } from './error-shapes.js';
+import { withForks } from './forks.js';
 import { handlingOf, HEALED_BY_ABORT, READ_AS, type Handling, type Request } from './librdkafka-handling.js';
 import type {
   ApiType,
@@ -471,7 +472,7 @@ export const rdkafka: ClientProfile = {
   id: 'rdkafka',
   label: 'node-rdkafka',
   versions: ['node-rdkafka 3.6.1', '@confluentinc/kafka-javascript 1.10.1'],
-  modules: { 'node-rdkafka': MODULE, '@platformatic/rdkafka': MODULE },
+  modules: withForks({ 'node-rdkafka': MODULE, '@platformatic/rdkafka': MODULE }),
   types: TYPES,
   // lib/error.js; not exported, so that no program can name it in an instanceof.
   errorClasses: { LibrdKafkaError: ['LibrdKafkaError', 'Error'] },
