@@ -23,11 +23,13 @@ export const MAP_HELP = `Usage: ${NAME} map [options] <files, folders or globs..
 
 For each transaction of the files, a table of its operations by the error categories of
 KIP-1050, which says what the program does next: aborts, commits again, surfaces, ...
-It is the analysis of the rules of eslint-plugin-kafka-transactions; a cell is wrong where
-one of them reports it.
+
+A cell is wrong if a rule of the strict preset reports it, whichever rules the project
+enables. A report that an eslint-disable comment turns off is shown as suppressed and does
+not count for the exit code.
 
 ESLint finds and parses the files: ignored files, parsers and
-settings['kafka-transactions'] are those of the project's ESLint configuration, where it
+settings['kafka-transactions'] are those of the project's flat configuration, if it
 has one. TypeScript needs @typescript-eslint/parser or typescript-eslint in the project.
 
 Options:
@@ -44,7 +46,8 @@ Options:
 Exit codes:
   0  no cell is wrong
   1  some cell is wrong
-  2  the command was called wrongly, or a file could not be read or parsed
+  2  the command was called wrongly, ESLint is missing or too old, or a file could not
+     be read or parsed
 `;
 
 export const TAXONOMY_HELP = `Usage: ${NAME} taxonomy [options] [error]

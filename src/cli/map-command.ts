@@ -1,8 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import manifest from '../../package.json' with { type: 'json' };
-import { SCHEMA_VERSION, type HandlingMap } from '../map/handling-map.js';
+import { withVisibleControls } from '../map/control-characters.js';
 import { htmlPage } from '../map/html.js';
+import { jsonText } from '../map/json.js';
 import { markdownText } from '../map/markdown.js';
 import { totalsOf } from '../map/phrases.js';
 import { terminalText } from '../map/terminal.js';
@@ -34,14 +35,14 @@ export async function mapCommand(args: readonly string[], around: Surroundings):
   if (forms.length > 1) throw new UsageError(`Only one of --${forms.join(' and --')} can be had at a time.`);
   if (positionals.length === 0) throw new UsageError('No files given: name files, folders or globs.');
   const progress = progressOn(around);
-  const { maps, faults } = await mappedFiles(positionals, {
+  const { maps, faults, warnings } = await mappedFiles(positionals, {
     cwd: around.cwd,
     config: values.config,
     onFile: progress.file,
   }).finally(progress.end);
   const rows = values.rows ?? false;
   const text = {
-    json: () => jsonText(maps),
+    json: () => jsonText(maps, manifest.version),
     markdown: () => markdownText(maps, { rows }),
     html: () => htmlPage(maps, { rows }),
     terminal: () =>
@@ -53,7 +54,7 @@ export async function mapCommand(args: readonly string[], around: Surroundings):
   }[forms[0] ?? 'terminal']();
   if (values.output === undefined) around.stdout.write(text);
   else write(resolve(around.cwd, values.output), text);
-  for (const { message } of faults) around.stderr.write(`${message}\n`);
+  for (const message of [...warnings, ...faults]) around.stderr.write(`${withVisibleControls(message)}\n`);
   if (faults.length > 0) return 2;
   return totalsOf(maps).cells.wrong > 0 ? 1 : 0;
 }
@@ -66,9 +67,6 @@ function write(file: string, text: string): void {
   }
 }
 
-const jsonText = (maps: readonly HandlingMap[]): string =>
-  `${JSON.stringify({ schema: SCHEMA_VERSION, version: manifest.version, totals: totalsOf(maps), files: maps }, null, 2)}\n`;
-
 /** How many files it takes before a terminal is told which one it is. */
 const MANY = 5;
 
@@ -77,7 +75,7 @@ function progressOn({ stderr }: Surroundings): { file: (file: string) => void; e
   if (stderr.isTTY !== true) return { file: () => undefined, end: () => undefined };
   let count = 0;
   const line = (text: string): void => {
-    stderr.write(`\r\u001B[K${text.slice(0, (stderr.columns ?? 80) - 1)}`);
+    stderr.write(`\r\u001B[K${withVisibleControls(text).slice(0, (stderr.columns ?? 80) - 1)}`);
   };
   return {
     file: (file) => {

@@ -1,21 +1,21 @@
+import { readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, relative } from 'node:path';
 import type { TSESLint } from '@typescript-eslint/utils';
-import { ESLint, type Linter, type Rule } from 'eslint';
+import type { Linter, Rule } from 'eslint';
 import { analysisOf, recordedAnalysisOf } from '../flow/analysis.js';
 import type { HandlingMap } from '../map/handling-map.js';
 import { handlingMapOf } from '../map/handling-map-of.js';
+import { reportsOf, withSuppressions } from '../map/suppressions.js';
+import { installedESLint } from './installed-eslint.js';
+import { suppressedReports, type FileConfig } from './suppressed-reports.js';
 import { UsageError } from './usage-error.js';
-
-/** A file that could not be mapped, and why. */
-export interface FileFault {
-  readonly file: string;
-  readonly message: string;
-}
 
 export interface MappedFiles {
   readonly maps: readonly HandlingMap[];
-  readonly faults: readonly FileFault[];
+  /** One message for each file that could not be mapped. */
+  readonly faults: readonly string[];
+  readonly warnings: readonly string[];
 }
 
 const SCRIPTS = '**/*.{js,mjs,cjs,jsx}';
@@ -45,8 +45,10 @@ export async function mappedFiles(
   patterns: readonly string[],
   { cwd, config, onFile }: Project,
 ): Promise<MappedFiles> {
+  const { ESLint, linter, canFilterRules } = await installedESLint();
   const maps = new Map<string, HandlingMap>();
-  const faults: FileFault[] = [];
+  const reportedSources = new Map<string, Rule.RuleContext['sourceCode']>();
+  const faults: string[] = [];
   const nameOf = (file: string): string => relative(cwd, file).replaceAll('\\', '/');
   const map: Rule.RuleModule = {
     meta: { type: 'problem', schema: [] },
@@ -58,18 +60,17 @@ export async function mappedFiles(
         const sourceCode = context.sourceCode as unknown as TSESLint.SourceCode;
         const analysis = recordedAnalysisOf(sourceCode, context);
         const reported = analysisOf(sourceCode, context)?.findings;
-        maps.set(context.filename, analysis ? handlingMapOf(analysis, file, reported) : empty(file));
+        const fileMap = analysis ? handlingMapOf(analysis, file, reported) : empty(file);
+        maps.set(context.filename, fileMap);
+        if (reportsOf(fileMap).length > 0) reportedSources.set(context.filename, context.sourceCode);
       },
     }),
   };
   const parser = parserFor(cwd);
+  const hasConfig = config !== undefined || (await new ESLint({ cwd }).findConfigFile()) !== undefined;
   const eslint = new ESLint({
     cwd,
-    ...(config !== undefined
-      ? { overrideConfigFile: config }
-      : (await hasConfig(cwd))
-        ? {}
-        : { overrideConfigFile: true }),
+    overrideConfigFile: config ?? (hasConfig ? undefined : true),
     baseConfig: [
       { files: [SCRIPTS], languageOptions: { parserOptions: { ecmaFeatures: { jsx: true } } } },
       { files: [TYPED], ...(parser ? { languageOptions: { parser } } : {}) },
@@ -81,13 +82,13 @@ export async function mappedFiles(
         rules: { [`${NAMESPACE}/map`]: 'error' },
       },
     ],
-    ruleFilter: ({ ruleId }) => ruleId === `${NAMESPACE}/map`,
+    ...(canFilterRules ? { ruleFilter: ({ ruleId }) => ruleId === `${NAMESPACE}/map` } : {}),
   });
   const results = await eslint.lintFiles([...patterns]).catch(failed);
   for (const { filePath, messages } of results) {
     for (const message of messages) {
       if (isIgnored(message)) {
-        faults.push({ file: nameOf(filePath), message: `${nameOf(filePath)}: ${message.message}` });
+        faults.push(`${nameOf(filePath)}: ${message.message}`);
       }
       if (message.fatal !== true) continue;
       const isTyped = /\.[mc]?tsx?$/.test(filePath);
@@ -95,18 +96,29 @@ export async function mappedFiles(
         isTyped && !parser
           ? ' TypeScript is parsed by @typescript-eslint/parser, which is not installed here: npm install --save-dev @typescript-eslint/parser'
           : '';
-      faults.push({
-        file: nameOf(filePath),
-        message: `${nameOf(filePath)}:${message.line}:${message.column} ${message.message}${hint}`,
-      });
+      faults.push(`${nameOf(filePath)}:${message.line}:${message.column} ${message.message}${hint}`);
     }
   }
-  const order = results.map((r) => r.filePath);
-  return {
-    maps: order.flatMap((file) => maps.get(file) ?? []),
-    faults,
-  };
+  const fileMaps: HandlingMap[] = [];
+  for (const { filePath } of results) {
+    const fileMap = maps.get(filePath);
+    const sourceCode = reportedSources.get(filePath);
+    if (fileMap && sourceCode) {
+      const fileConfig = (await eslint.calculateConfigForFile(filePath)) as FileConfig;
+      const suppressed = suppressedReports(reportsOf(fileMap), sourceCode, fileConfig, linter);
+      fileMaps.push(withSuppressions(fileMap, suppressed));
+    } else if (fileMap) fileMaps.push(fileMap);
+  }
+  return { maps: fileMaps, faults, warnings: hasConfig ? [] : eslintrcWarnings(cwd) };
 }
+
+const eslintrcWarnings = (cwd: string): string[] =>
+  readdirSync(cwd)
+    .filter((name) => /^\.eslintrc(?:\.(?:c?js|json|ya?ml))?$/.test(name))
+    .map(
+      (name) =>
+        `map reads only flat configuration, so the settings and ignore patterns of ${name} are not applied. Pass a flat configuration with --config.`,
+    );
 
 /** ESLint warns of a file that was named and is ignored, or has no configuration. */
 const isIgnored = ({ ruleId, severity, fatal, message }: Linter.LintMessage): boolean =>
@@ -119,10 +131,6 @@ function failed(error: unknown): never {
 }
 
 const empty = (file: string): HandlingMap => ({ file, tables: [], others: [], complete: true });
-
-async function hasConfig(cwd: string): Promise<boolean> {
-  return (await new ESLint({ cwd }).findConfigFile()) !== undefined;
-}
 
 /** The parser for TypeScript that the project has, or undefined. */
 function parserFor(cwd: string): Linter.Parser | undefined {

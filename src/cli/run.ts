@@ -1,4 +1,5 @@
 import manifest from '../../package.json' with { type: 'json' };
+import { withVisibleControls } from '../map/control-characters.js';
 import { HELP } from './help.js';
 import { mapCommand } from './map-command.js';
 import { parsed } from './options.js';
@@ -37,7 +38,8 @@ export async function run(args: readonly string[], around: Surroundings): Promis
     return 0;
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    around.stderr.write(`kafka-transactions: ${error.message}\n`);
+    const message = error.message.split('\n').map(withVisibleControls).join('\n');
+    around.stderr.write(`kafka-transactions: ${message}\n`);
     const help = first !== undefined && Object.hasOwn(COMMANDS, first) ? `${first} --help` : '--help';
     around.stderr.write(`Try: kafka-transactions ${help}\n`);
     return 2;

@@ -19,6 +19,7 @@ export interface Surroundings {
 const STYLES = {
   right: ['green'],
   wrong: ['red', 'bold'],
+  suppressed: ['magenta'],
   open: ['yellow'],
   impossible: ['dim'],
   strong: ['bold'],

@@ -13,10 +13,15 @@ export interface Place {
 }
 
 /**
- * How a cell is to be read. `wrong`: a rule reports it. `right`: on every way in view the error reaches somebody, or what its category
- * asks for is done. `open`: no rule objects, but in view nothing settles it. `impossible`: the operation does not raise such errors.
+ * The verdict on a cell.
+ *
+ * - `wrong`: a rule reports it.
+ * - `suppressed`: a rule would report it, but a comment turns the report off.
+ * - `right`: on every path the error is propagated, or the work is retried.
+ * - `open`: no rule reports it, but the visible code neither propagates the error nor retries.
+ * - `impossible`: the operation does not raise such errors.
  */
-export type Verdict = 'right' | 'wrong' | 'open' | 'impossible';
+export type Verdict = 'right' | 'wrong' | 'suppressed' | 'open' | 'impossible';
 
 /** One step of what the program does next, in the words that a cell shows, and where. */
 export interface MapStep {
@@ -74,6 +79,8 @@ export interface MapReport {
   readonly rule: RuleName;
   readonly place: Place;
   readonly message: string;
+  /** Present if a comment turns the report off. */
+  readonly suppressed?: true;
 }
 
 /** A transaction of the program, or a producer that is initialised. */

@@ -1,5 +1,6 @@
 import { categoryDoc, CATEGORIES } from '../taxonomy/index.js';
 import { rules } from '../rules/index.js';
+import { withVisibleControls } from './control-characters.js';
 import type {
   Cell,
   HandlingMap,
@@ -12,8 +13,9 @@ import type {
   Way,
 } from './handling-map.js';
 import { STYLE } from './html-style.js';
-import { columnsOf, groupsOf, ownName, titleOf, totalsOf, type Group } from './phrases.js';
-import { HEADS, LEGEND, MARKS } from './words.js';
+import { columnsOf, groupsOf, ownName, reportNote, titleOf, totalsOf, type Group } from './phrases.js';
+import { reportsOf } from './suppressions.js';
+import { HEADS, LEGEND, legendVerdicts, MARKS } from './words.js';
 
 /** How a page is made. */
 export interface PageOptions {
@@ -22,7 +24,11 @@ export interface PageOptions {
 }
 
 const escaped = (text: string): string =>
-  text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;');
+  withVisibleControls(text)
+    .replaceAll('&', '&amp;')
+    .replaceAll('<', '&lt;')
+    .replaceAll('>', '&gt;')
+    .replaceAll('"', '&quot;');
 
 /** A message quotes code in backticks. */
 const prose = (text: string): string => escaped(text).replaceAll(/`([^`]+)`/g, '<code>$1</code>');
@@ -33,6 +39,7 @@ const hidden = (text: string): string => `<span class="hidden">${escaped(text)}<
 const SPOKEN: Readonly<Record<Verdict, string>> = {
   right: 'Handled: ',
   wrong: 'Wrong: ',
+  suppressed: 'Suppressed: ',
   open: 'Open: ',
   impossible: 'Cannot happen',
 };
@@ -85,12 +92,12 @@ export function htmlPage(maps: readonly HandlingMap[], options: PageOptions): st
 <ul class="totals">
 <li><b>${totals.transactions}</b><span>${totals.transactions === 1 ? 'transaction' : 'transactions'} in ${shown.length} ${shown.length === 1 ? 'file' : 'files'}</span></li>
 ${total('wrong', `cells wrong, ${totals.reports} ${totals.reports === 1 ? 'report' : 'reports'}`)}
-${total('open', 'cells open')}
+${totals.suppressedReports > 0 ? total('suppressed', 'cells suppressed') : ''}${total('open', 'cells open')}
 ${total('right', 'cells handled')}
 </ul>
 <div class="tools">
 <label><input type="checkbox" id="wrong-only"> Only what is wrong</label>
-${guide()}
+${guide(totals.suppressedReports > 0)}
 </div>
 ${contents(shown)}
 </header>
@@ -104,8 +111,8 @@ ${shown.map((map, index) => section(map, { options, file: map.file, anchor: `f${
 `;
 }
 
-function guide(): string {
-  const marks = (Object.keys(MARKS) as Verdict[])
+function guide(hasSuppressed: boolean): string {
+  const marks = legendVerdicts(hasSuppressed)
     .map((verdict) => `<dt>${MARKS[verdict]}</dt><dd>${LEGEND[verdict]}</dd>`)
     .join('');
   const categories = CATEGORIES.map(
@@ -123,14 +130,14 @@ function contents(maps: readonly HandlingMap[]): string {
   return `<nav aria-label="Files"><details${maps.length <= 12 ? ' open' : ''}><summary>Files</summary><ul>${items.join('')}</ul></details></nav>`;
 }
 
-const hasWrong = (table: TransactionTable): boolean => table.reports.length > 0;
+const isActive = (report: MapReport): boolean => report.suppressed !== true;
 
 function section(map: HandlingMap, page: Page): string {
-  const isWrong = map.tables.some(hasWrong) || map.others.length > 0;
+  const isWrong = reportsOf(map).some(isActive);
   const others =
     map.others.length === 0
       ? ''
-      : `<article class="has-wrong"><h3>Also reported</h3>${reportList(map.others, page, 'o')}</article>`;
+      : `<article class="${map.others.some(isActive) ? 'has-wrong' : ''}"><h3>Also reported</h3>${reportList(map.others, page, 'o')}</article>`;
   const note = map.complete
     ? ''
     : '<p class="note">This file was too much to follow to its end: cells may lack ways.</p>';
@@ -146,11 +153,13 @@ function article(table: TransactionTable, page: Page, anchor: string): string {
   const at = table.begun ?? table.operations[0]?.call;
   const title = titleOf(table);
   const columns = columnsOf(table);
-  const count = table.reports.length;
+  const count = table.reports.filter(isActive).length;
   const tag =
     count > 0
       ? `<span class="tag">${MARKS.wrong} ${count} ${count === 1 ? 'report' : 'reports'}</span>`
-      : `<span class="tag fine">${MARKS.right} no report</span>`;
+      : table.reports.length > 0
+        ? `<span class="place">${MARKS.suppressed} ${table.reports.length} suppressed</span>`
+        : `<span class="tag fine">${MARKS.right} no report</span>`;
   const lines = table.operations.map((line) => {
     const cells = columns.map(({ head, cellOf }) => {
       const cell = cellOf(line);
@@ -171,7 +180,7 @@ ${[...lines, ...own].join('\n')}
 </tbody>
 </table>
 </div>
-${count > 0 ? reportList(table.reports, page, `${anchor}r`) : ''}
+${table.reports.length > 0 ? reportList(table.reports, page, `${anchor}r`) : ''}
 </article>`;
 }
 
@@ -233,9 +242,10 @@ function ownHtml(
 }
 
 function reportList(reports: readonly MapReport[], { file }: Page, anchor: string): string {
-  const items = reports.map(({ number, rule, place: at, message }) => {
+  const items = reports.map((report) => {
+    const { number, rule, place: at, message } = report;
     const url = rules[rule].meta.docs?.url ?? '';
-    return `<li id="${anchor}${number}" value="${number}"><a href="${escaped(url)}"><code>${rule}</code></a> <span class="place">${escaped(file)}:${at.line}:${at.column}</span><p>${prose(message)}</p></li>`;
+    return `<li id="${anchor}${number}" value="${number}"><a href="${escaped(url)}"><code>${rule}</code></a>${reportNote(report)} <span class="place">${escaped(file)}:${at.line}:${at.column}</span><p>${prose(message)}</p></li>`;
   });
   return `<ol class="reports">${items.join('')}</ol>`;
 }

@@ -1,3 +1,4 @@
+import { withVisibleControls } from './control-characters.js';
 import type { HandlingMap, MapReport, TransactionTable } from './handling-map.js';
 import {
   cellPhrases,
@@ -5,23 +6,38 @@ import {
   ownName,
   ownPhrase,
   phraseText,
+  reportNote,
   rowPhrases,
   titleOf,
   totalsOf,
   totalsText,
   type Phrase,
 } from './phrases.js';
-import { LEGEND, MARKS } from './words.js';
+import { LEGEND, legendVerdicts, MARKS } from './words.js';
 
-/** Text as it stands, whatever Markdown or HTML would make of it. */
+/**
+ * Escapes text outside of code spans. Beside CommonMark's syntax this covers that of GitHub and GitLab: tables, strikethrough, math,
+ * mentions and bare URLs.
+ */
 const escaped = (text: string): string =>
-  text.replaceAll(/[\\`*_[\]<>|#]/g, (c) => (c === '<' ? '&lt;' : c === '>' ? '&gt;' : `\\${c}`));
+  withVisibleControls(text).replaceAll(
+    /[\\`*_[\]<>|#&~$@]|:(?=\/\/)|(?<=www)\./gi,
+    (c) => ENTITIES[c] ?? `\\${c}`,
+  );
 
-/** Code in a cell of a table. */
-const code = (text: string): string => {
-  const fence = text.includes('`') ? '``' : '`';
-  return `${fence}${text.replaceAll('|', '\\|')}${fence}`;
-};
+const ENTITIES: Readonly<Record<string, string>> = { '<': '&lt;', '>': '&gt;', '&': '&amp;' };
+
+/** A code span, fenced by more backticks than the text has in a row. */
+function code(text: string): string {
+  const longest = Math.max(0, ...(text.match(/`+/g) ?? []).map((run) => run.length));
+  const fence = '`'.repeat(longest + 1);
+  const padding = longest > 0 ? ' ' : '';
+  return `${fence}${padding}${withVisibleControls(text)}${padding}${fence}`;
+}
+
+/** Code in a table. A pipe ends the cell even inside a code span, and renderers disagree on one that follows a backslash. */
+const cellCode = (text: string): string =>
+  text.includes('\\|') ? escaped(text) : code(text).replaceAll('|', '\\|');
 
 const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
 
@@ -30,14 +46,17 @@ const phrase = (p: Phrase): string => {
   return p.verdict === 'wrong' ? `**${text}**` : text;
 };
 
-const reportLine = (file: string, { number, rule, place, message }: MapReport): string =>
-  `${number}. ${code(rule)} ${escaped(file)}:${place.line}:${place.column}: ${escapedMessage(message)}`;
+function reportLine(file: string, report: MapReport): string {
+  const { number, rule, place, message } = report;
+  const where = `${escaped(file)}:${place.line}:${place.column}`;
+  return `${number}. ${code(rule)}${reportNote(report)} ${where}: ${escapedMessage(message)}`;
+}
 
-/** A message quotes code in backticks, which Markdown reads as it is meant. */
+/** A message quotes code in backticks. The code may hold backticks itself: those that pair with none, or touch another, are text. */
 const escapedMessage = (message: string): string =>
   message
-    .split('`')
-    .map((part, index) => (index % 2 === 1 ? `\`${part}\`` : escaped(part)))
+    .split(/(?<!`)`([^`]+)`(?!`)/)
+    .map((part, index) => (index % 2 === 1 ? code(part) : escaped(part)))
     .join('');
 
 function tableLines(table: TransactionTable, rows: boolean): string[] {
@@ -47,7 +66,7 @@ function tableLines(table: TransactionTable, rows: boolean): string[] {
     line(['---', ...columns.map(() => '---')]),
     ...table.operations.map((operation) =>
       line([
-        `**${operation.operation}** :${operation.call.line}<br>${code(operation.code)}`,
+        `**${operation.operation}** :${operation.call.line}<br>${cellCode(operation.code)}`,
         ...columns.map((column) => {
           const cell = column.cellOf(operation);
           if (!cell) return '';
@@ -71,7 +90,8 @@ function tableLines(table: TransactionTable, rows: boolean): string[] {
  * @returns The text, with a line feed at its end.
  */
 export function markdownText(maps: readonly HandlingMap[], { rows }: { readonly rows: boolean }): string {
-  const out: string[] = ['# Handling of transaction errors', '', totalsText(totalsOf(maps)), ''];
+  const totals = totalsOf(maps);
+  const out: string[] = ['# Handling of transaction errors', '', totalsText(totals), ''];
   for (const map of maps) {
     if (map.tables.length === 0 && map.others.length === 0) continue;
     out.push(`## ${escaped(map.file)}`, '');
@@ -85,8 +105,8 @@ export function markdownText(maps: readonly HandlingMap[], { rows }: { readonly 
     if (!map.complete) out.push('This file was too much to follow to its end: cells may lack ways.', '');
   }
   out.push(
-    Object.entries(MARKS)
-      .map(([verdict, mark]) => `${mark} ${LEGEND[verdict as keyof typeof LEGEND]}`)
+    legendVerdicts(totals.suppressedReports > 0)
+      .map((verdict) => `${MARKS[verdict]} ${LEGEND[verdict]}`)
       .join(', '),
   );
   return `${out.join('\n')}\n`;

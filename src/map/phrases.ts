@@ -89,7 +89,7 @@ export function groupsOf(cell: Cell): readonly Group[] {
   const said = new Set(groups.flatMap((g) => g.reports));
   const more = cell.reports.filter((r) => !said.has(r));
   return more.length > 0
-    ? [...groups, { verdict: 'wrong', ways: [], rows: undefined, reports: more }]
+    ? [...groups, { verdict: cell.verdict, ways: [], rows: undefined, reports: more }]
     : groups;
 }
 
@@ -113,7 +113,7 @@ export const ownPhrase = ({ verdict, ways, reports }: OwnLine): Phrase => ({
   reports,
 });
 
-const ORDER: readonly Verdict[] = ['wrong', 'open', 'right', 'impossible'];
+const ORDER: readonly Verdict[] = ['wrong', 'suppressed', 'open', 'right', 'impossible'];
 const worst = (verdicts: readonly Verdict[]): Verdict =>
   ORDER.find((verdict) => verdicts.includes(verdict)) ?? 'impossible';
 
@@ -171,6 +171,9 @@ export function titleOf({ of, within, begun, client }: TransactionTable): string
   return `${what} ${where} (${profileOf(client).label})`;
 }
 
+/** What follows the rule's name in a list of reports. */
+export const reportNote = ({ suppressed }: MapReport): string => (suppressed ? ' (suppressed)' : '');
+
 export const ownName = (line: OwnLine): string => OWN_NAMES[line.of];
 
 /** How many cells of each verdict there are, and how many reports. */
@@ -178,16 +181,20 @@ export interface Totals {
   readonly files: number;
   readonly transactions: number;
   readonly cells: Readonly<Record<Verdict, number>>;
+  /** Not counting the suppressed ones. */
   readonly reports: number;
+  readonly suppressedReports: number;
 }
 
 /** The totals of maps. */
 export function totalsOf(maps: readonly HandlingMap[]): Totals {
-  const cells: Record<Verdict, number> = { right: 0, wrong: 0, open: 0, impossible: 0 };
+  const cells: Record<Verdict, number> = { right: 0, wrong: 0, suppressed: 0, open: 0, impossible: 0 };
   const reports = new Set<string>();
+  const suppressed = new Set<string>();
   let transactions = 0;
   const count = (file: string, all: readonly MapReport[]): void => {
-    for (const r of all) reports.add(`${file}:${r.place.line}:${r.place.column} ${r.rule}`);
+    for (const r of all)
+      (r.suppressed ? suppressed : reports).add(`${file}:${r.place.line}:${r.place.column} ${r.rule}`);
   };
   for (const map of maps) {
     count(map.file, map.others);
@@ -198,17 +205,26 @@ export function totalsOf(maps: readonly HandlingMap[]): Totals {
       for (const line of table.own) cells[line.verdict]++;
     }
   }
-  return { files: maps.length, transactions, cells, reports: reports.size };
+  return {
+    files: maps.length,
+    transactions,
+    cells,
+    reports: reports.size,
+    suppressedReports: suppressed.size,
+  };
 }
 
 const counted = (n: number, thing: string): string => `${n} ${thing}${n === 1 ? '' : 's'}`;
 
 /** The totals in a line. */
-export function totalsText({ files, transactions, cells, reports }: Totals): string {
+export function totalsText({ files, transactions, cells, reports, suppressedReports }: Totals): string {
   return [
     `${counted(transactions, 'transaction')} in ${counted(files, 'file')}`,
     `${MARKS.right} ${cells.right} handled`,
     `${MARKS.wrong} ${cells.wrong} wrong (${counted(reports, 'report')})`,
+    ...(suppressedReports > 0
+      ? [`${MARKS.suppressed} ${cells.suppressed} suppressed (${counted(suppressedReports, 'report')})`]
+      : []),
     `${MARKS.open} ${cells.open} open`,
   ].join(', ');
 }

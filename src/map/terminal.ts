@@ -1,3 +1,4 @@
+import { withVisibleControls } from './control-characters.js';
 import type { HandlingMap, MapReport, OperationLine, TransactionTable, Verdict } from './handling-map.js';
 import {
   cellPhrases,
@@ -6,13 +7,14 @@ import {
   ownName,
   ownPhrase,
   phraseText,
+  reportNote,
   rowPhrases,
   titleOf,
   totalsOf,
   totalsText,
   type Phrase,
 } from './phrases.js';
-import { HEADS, LEGEND, MARKS } from './words.js';
+import { HEADS, LEGEND, legendVerdicts, MARKS } from './words.js';
 
 /** How a text is to look. */
 export type Look = Verdict | 'strong' | 'faint';
@@ -67,11 +69,12 @@ export function terminalText(maps: readonly HandlingMap[], options: TerminalOpti
     if (!map.complete)
       out.push(...wrapped(`${map.file} was too much to follow to its end: cells may lack ways.`, width), '');
   }
-  const legend = (Object.keys(MARKS) as Verdict[])
+  const totals = totalsOf(maps);
+  const legend = legendVerdicts(totals.suppressedReports > 0)
     .map((verdict) => paint(verdict, `${MARKS[verdict]} ${LEGEND[verdict]}`))
     .join('   ');
   if (out.length > 0) out.push(legend);
-  out.push(totalsText(totalsOf(maps)));
+  out.push(totalsText(totals));
   return `${out.join('\n')}\n`;
 }
 
@@ -81,26 +84,31 @@ function footnotes(
   width: number,
   { paint }: TerminalOptions,
 ): string[] {
-  return reports.flatMap(({ number, rule, place, message }) => {
+  return reports.flatMap((report) => {
+    const { number, rule, place, message } = report;
+    const look = report.suppressed ? 'suppressed' : 'wrong';
     const head = `[${number}] `;
     const [first = '', ...rest] = wrapped(
-      `${file}:${place.line}:${place.column} ${rule}`,
+      `${file}:${place.line}:${place.column} ${rule}${reportNote(report)}`,
       width - head.length,
     );
     const indent = ' '.repeat(head.length);
     return [
-      paint('wrong', `${head}${first}`),
-      ...rest.map((l) => paint('wrong', indent + l)),
+      paint(look, `${head}${first}`),
+      ...rest.map((l) => paint(look, indent + l)),
       ...wrapped(message, width - head.length).map((l) => indent + l),
     ];
   });
 }
 
-/** Breaks a text into lines; a word that is longer than a line is cut. */
+/**
+ * Breaks a text into lines, cutting words that are longer than a line. All text from the user's files passes through here, so this is
+ * where its control characters are made visible.
+ */
 export function wrapped(text: string, width: number): string[] {
   const lines: string[] = [];
   let line = '';
-  for (const given of text.split(' ')) {
+  for (const given of withVisibleControls(text).split(' ')) {
     let word = given;
     if (line !== '' && line.length + 1 + word.length > width) {
       const room = width - line.length - 1;

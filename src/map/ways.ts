@@ -2,7 +2,8 @@ import type { TSESTree } from '@typescript-eslint/utils';
 import type { Course, SeenCourse, StepKind } from '../flow/courses.js';
 import type { Category, Operation } from '../taxonomy/index.js';
 import type { MapStep, Place, Way } from './handling-map.js';
-import { settles, stepWords } from './words.js';
+import { isHandled } from './handled.js';
+import { stepWords } from './words.js';
 
 /** Where a node starts. */
 export const placeOf = (node: TSESTree.Node): Place => ({
@@ -28,6 +29,8 @@ function whole(courses: readonly Course[]): readonly Course[] {
 /** The kinds of steps that tell nothing by themselves. */
 const SILENT: ReadonlySet<StepKind> = new Set(['throws', 'ends', 'abort-fails']);
 
+const kindsOf = (steps: readonly Pick<MapStep, 'kind'>[]): MapStep['kind'][] => steps.map(({ kind }) => kind);
+
 /** The steps of a course that a cell shows. */
 function shown(course: Course, after: Operation | 'own', category: Category | undefined): Way {
   const isOver = category === 'application-recoverable' && after !== 'own';
@@ -37,7 +40,7 @@ function shown(course: Course, after: Operation | 'own', category: Category | un
       // After an error that leaves the producer unusable there is nothing to abort.
       !(isOver && (kind === 'left-open' || kind === 'left-to-holder')),
   );
-  const settled = steps.some(({ kind }) => settles(kind, after, category));
+  const settled = isHandled(kindsOf(steps), after, category);
   return steps
     .filter(({ kind }, index) => kind !== 'goes-on' || index === steps.length - 1)
     .filter(({ kind }, index) => !(kind === 'unseen' && index > 0))
@@ -94,16 +97,20 @@ function telling(ways: readonly Way[]): readonly Way[] {
 const isSame = (a: MapStep, b: MapStep | undefined): boolean =>
   a.kind === b?.kind && a.place.line === b.place.line;
 
-/** Whether every way settles the error. A way that repeats the call goes on as the repeated one does. */
+/**
+ * Whether every path handles the error. The analysis stops following an error once the producer is closed, unless it is rethrown. A path
+ * that stops there counts if a longer one continues it and is handled: that is a restart loop, whose last attempt rethrows.
+ */
 export function isSettled(
   ways: readonly Way[],
   after: Operation | 'own',
   category: Category | undefined,
 ): boolean {
-  return (
-    ways.length > 0 &&
-    ways.every((way) => way.some(({ kind }) => kind === 'tries-again' || settles(kind, after, category)))
-  );
+  const handled = ways.filter((way) => isHandled(kindsOf(way), after, category));
+  const isRestart = (way: Way): boolean =>
+    way.some(({ kind }) => kind === 'closes' || kind === 'replaces') &&
+    handled.some((longer) => way.every((step, index) => isSame(step, longer[index])));
+  return ways.length > 0 && ways.every((way) => handled.includes(way) || isRestart(way));
 }
 
 /** The text by which ways are told from others. */

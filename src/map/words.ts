@@ -1,28 +1,6 @@
 import type { StepKind } from '../flow/courses.js';
 import type { Category, Operation } from '../taxonomy/index.js';
-import type { MapStep, OwnLine, Verdict } from './handling-map.js';
-
-/*
- * The vocabulary of a cell: for an operation and a category, what the program does next, as the analysis has seen it.
- *
- * What a category asks for (KIP-1050, and the clients' ways to do it), and so what makes a cell right, where no rule objects:
- *
- *   send, sendOffsets   retriable          abort; the same sendOffsets again; surface; close
- *                       abortable          abort; surface; close
- *                       recoverable        surface; close or replace the producer
- *                       configuration      surface; close
- *   commit              retriable          commit again; surface; close
- *                       abortable          abort; surface; close
- *                       recoverable        surface; close or replace
- *   abort               retriable          abort again; surface, or let the first error surface; close
- *                       abortable          cannot happen
- *                       recoverable        surface, or let the first error surface; close or replace
- *   init, begin         retriable          try again; surface; close
- *                       the rest           surface; close or replace
- *   the program's own   any                abort; surface; close
- *
- * Whether a cell is wrong is never decided here: a rule's report says so. A cell that is neither is open.
- */
+import type { OwnLine, Verdict } from './handling-map.js';
 
 type Subject = Operation | 'own' | 'none';
 
@@ -84,47 +62,11 @@ export function stepWords(kind: StepKind, after: Subject): string {
   return WORDS[kind];
 }
 
-const HEARD: readonly MapStep['kind'][] = [
-  'surfaces',
-  'replaced',
-  'hidden',
-  'returns',
-  'hands-on',
-  'stores',
-  'exits',
-  'closes',
-  'replaces',
-];
-
-/** The steps that settle an error of an operation: what its category asks for, or somebody who hears of it. */
-export function settles(kind: MapStep['kind'], after: Subject, category: Category | undefined): boolean {
-  if (HEARD.includes(kind)) return true;
-  const isRetriable = category === 'producer-retriable' || category === 'producer-refresh-retriable';
-  switch (after) {
-    case 'send':
-    case 'sendOffsets':
-      if (kind === 'sends-again' || kind === 'tries-again') return after === 'sendOffsets' && isRetriable;
-      return kind === 'aborts' && (isRetriable || category === 'producer-abortable');
-    case 'commit':
-      if (kind === 'commits' || kind === 'tries-again') return isRetriable;
-      return kind === 'aborts' && category === 'producer-abortable';
-    case 'abort':
-      if (kind === 'aborts' || kind === 'tries-again') return isRetriable;
-      return kind === 'yields';
-    case 'init':
-    case 'begin':
-      return (kind === 'tries-again' || kind === 'begins' || kind === 'initialises') && isRetriable;
-    case 'own':
-      return kind === 'aborts';
-    default:
-      return false;
-  }
-}
-
 /** The mark of a verdict; each is told from the others by its shape alone. */
 export const MARKS: Readonly<Record<Verdict, string>> = {
   right: '✓',
   wrong: '✗',
+  suppressed: '⊘',
   open: '○',
   impossible: '–',
 };
@@ -133,9 +75,14 @@ export const MARKS: Readonly<Record<Verdict, string>> = {
 export const LEGEND: Readonly<Record<Verdict, string>> = {
   right: 'handled',
   wrong: 'a rule reports it',
+  suppressed: 'suppressed by a comment',
   open: 'nothing in view settles it',
   impossible: 'cannot happen',
 };
+
+/** The verdicts that a legend explains: `suppressed` only if it occurs. */
+export const legendVerdicts = (hasSuppressed: boolean): readonly Verdict[] =>
+  (Object.keys(MARKS) as Verdict[]).filter((verdict) => verdict !== 'suppressed' || hasSuppressed);
 
 /** The heads of the columns. */
 export const HEADS: Readonly<Record<Category, string>> = {

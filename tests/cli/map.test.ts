@@ -67,7 +67,7 @@ describe('kafka-transactions map', () => {
     expect(out).toContain('src/lost.js:4\ntransaction begun in publish (kafkajs)\n');
     expect(out).toMatch(/│ send :6 +│.*✗ aborts :8 →/);
     expect(out).toContain('[1] src/lost.js:7:5 require-application-recoverable-path');
-    expect(out).toContain('1 transaction in 1 file, ✓ 16 handled, ✗ 1 wrong (1 report), ○ 1 open');
+    expect(out).toContain('1 transaction in 1 file, ✓ 13 handled, ✗ 1 wrong (1 report), ○ 4 open');
   });
 
   it('ends with 0 where none is', async () => {
@@ -126,7 +126,7 @@ describe('kafka-transactions map', () => {
     const { out } = await invoked(['map', 'src', '--json'], folder);
     const kinds = new Set([...out.matchAll(/"kind": "([\w-]+)"/g)].map(([, kind]) => kind));
 
-    expect([...kinds].sort()).toEqual(['aborts', 'goes-on', 'surfaces', 'swallowed', 'yields']);
+    expect([...kinds].sort()).toEqual(['aborts', 'surfaces', 'swallowed', 'yields']);
   });
 
   it('writes Markdown that stays a table whatever the code says', async () => {
@@ -153,7 +153,7 @@ describe('kafka-transactions map', () => {
     const { out } = await invoked(['map', '--rows', 'src/lost.js'], folder);
 
     expect(out).toMatch(/ {4}✗ ProducerFencedException: aborts :8 → swallowed :7 \[1\]/);
-    expect(out).toMatch(/ {4}✓ TimeoutException: aborts :8 → goes on :7/);
+    expect(out).toMatch(/ {4}○ TimeoutException: aborts :8 → swallowed :7/);
   });
 
   it.each([30, 40, 60, 80, 100, 110, 120, 200])('fits into %i columns', async (columns) => {

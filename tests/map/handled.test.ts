@@ -1,0 +1,44 @@
+import { describe, expect, it } from 'vitest';
+import { mapOf } from './map-of.js';
+
+/** The verdict on an abortable error of `send`, for a handler inside the given loop. */
+function verdictOf(handler: string, loop = 'for (const messages of batches)'): string | undefined {
+  const code = `import { Kafka } from 'kafkajs';
+    const producer = new Kafka({ brokers: ['b'] }).producer({ transactionalId: 't' });
+    export async function publish(batches, messages) {
+      ${loop} {
+        const tx = await producer.transaction();
+        try {
+          await tx.send({ topic: 't', messages });
+        } catch (error) {
+          await tx.abort();
+          ${handler}
+        }
+        await tx.commit();
+        if (batches.length === 1) return;
+      }
+      ${loop.includes('attempt') ? "throw new Error('gave up');" : ''}
+    }`;
+  return mapOf(code, 'publish.js')
+    ?.tables[0]?.operations.find(({ operation }) => operation === 'send')
+    ?.cells.find(({ category }) => category === 'producer-abortable')?.verdict;
+}
+
+describe('a failed send that is aborted', () => {
+  it.each([
+    ['returns', 'return;'],
+    ['only logs', 'console.error(error); return;'],
+    ['goes on with the next batch', 'continue;'],
+    ['closes the producer and returns', 'await producer.disconnect(); return;'],
+  ])('is open if the handler %s', (_, handler) => {
+    expect(verdictOf(handler)).toBe('open');
+  });
+
+  it('is handled if the handler rethrows', () => {
+    expect(verdictOf('throw error;')).toBe('right');
+  });
+
+  it('is handled if the same records are retried', () => {
+    expect(verdictOf('continue;', 'for (let attempt = 0; attempt < 3; attempt++)')).toBe('right');
+  });
+});
