@@ -80,6 +80,7 @@ export function analyse(
     .filter(
       (f) =>
         !mocked.includes(f.client) &&
+        !isAboutPlainProducer(it, f) &&
         !isGuard(it, f) &&
         !isForOthers(it, f) &&
         !isClosedByCallers(it, f) &&
@@ -300,6 +301,18 @@ function isClosedByCallers(it: Interpreter, { kind, detail, node, entries }: Fin
   if (kind !== 'left-open' || detail !== 'throws') return false;
   const left = it.closedBehind.get(node);
   return left !== undefined && [...(entries ?? [])].every((entry) => entry !== undefined && left.has(entry));
+}
+
+/** Whether a finding concerns only the connects and sends of a producer that is not transactional. */
+function isAboutPlainProducer(it: Interpreter, { kind, node, call, operation, error }: Finding): boolean {
+  if (kind === 'invalid-producer') return false;
+  const source = error === undefined ? undefined : it.sourceOf(error);
+  const sources = kind === 'dead-test' ? [...(it.tests.get(node)?.sources ?? [])] : source ? [source] : [];
+  const isPlain = (at: TSESTree.Node, done: string | undefined): boolean =>
+    (done === 'send' || done === 'init') && it.operations.has(at) && !it.transactionalCalls.has(at);
+  return sources.length > 0
+    ? sources.every((one) => isPlain(one.node, one.table?.operation))
+    : isPlain(call, operation);
 }
 
 /** Whether what is found to be left open is left for a later call to commit. */

@@ -104,6 +104,8 @@ export class Interpreter {
   unseenCalls = 0;
   /** The loops that send the same records at each turn, whatever has come of the last. */
   readonly periodic = new Set<TSESTree.Node>();
+  /** The calls that are an operation of a transactional producer on some path. */
+  readonly transactionalCalls = new Set<TSESTree.Node>();
   /** The calls of retry helpers. */
   readonly helpers = new Set<TSESTree.Node>();
   /** Retry helpers that have no bound, by the call that repeats, and loops over what has no end. */

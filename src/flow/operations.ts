@@ -22,6 +22,7 @@ import { recordsIn } from './records.js';
 import { isMomentary, partsOf, plainSend, send, sendOffsets, sendOutside } from './sends.js';
 import type { State } from './state.js';
 import { begin, toldApart } from './transactions.js';
+import { hasTransactionalId } from './producer-settings.js';
 import { withNamesakes } from './unseen-things.js';
 
 /** An operation about to be done: who, on what, with which records. */
@@ -99,6 +100,8 @@ export function operate(
     ),
   };
   it.operations.add(node);
+  const isExplicitInit = operation === 'init' && profileOf(deed.client).behaviour.initialisedBy === 'init';
+  if (isExplicitInit || isTransactional(it, before, deed)) it.transactionalCalls.add(node);
   const closing = operation === 'close' ? closedWith(before, owner, producer) : [];
   const state = it.courses?.operation(it, before, deed, errorIdOf(it, deed), closing) ?? before;
   if (transaction !== undefined && operation !== 'begin' && operation !== 'close') {
@@ -151,8 +154,11 @@ export function isTransactional(
   state: State,
   of: { readonly client: ClientId; readonly producer: string },
 ): boolean {
-  if (profileOf(of.client).behaviour.operationsOn === 'handle') return true;
+  const { operationsOn, initialisedBy } = profileOf(of.client).behaviour;
+  if (operationsOn === 'handle') return true;
   return (
-    state.fact('transaction', `tx:${of.producer}`) !== undefined || it.origins.producers.begins(of.producer)
+    state.fact('transaction', `tx:${of.producer}`) !== undefined ||
+    it.origins.producers.begins(of.producer) ||
+    (initialisedBy === 'connect' && hasTransactionalId(it, of.client, of.producer))
   );
 }

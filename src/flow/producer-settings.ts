@@ -45,6 +45,17 @@ function givenFor(it: Interpreter, id: string): Making | undefined {
   return others.length > 0 ? undefined : only;
 }
 
+/** Whether a producer has a transactional id. Where its settings are unknown: whether the file's code names one. */
+export function hasTransactionalId(it: Interpreter, client: ClientId, id: string): boolean {
+  const found = (making(it, id)?.settings ?? [undefined]).flatMap((written) =>
+    profileOf(client).transactional.idKeys.map((path) => settingIn(it, written, path)),
+  );
+  if (found.some((setting) => typeof setting !== 'string')) return true;
+  return (
+    found.includes('unseen') && it.sourceCode.ast.tokens.some(({ value }) => /transactional.?id/i.test(value))
+  );
+}
+
 /** How a producer was made. */
 interface Making {
   readonly client: ClientId;

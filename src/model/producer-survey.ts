@@ -1,4 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESTree, type TSESLint } from '@typescript-eslint/utils';
+import { profileOf } from '../clients/index.js';
 import { oncePer } from '../memo.js';
 import { apiMemberOf } from './api.js';
 import { creationIdOf } from './factories.js';
@@ -50,7 +51,9 @@ export class ProducerSurvey {
     if (called?.kind !== 'member' || called.member.is !== 'method' || !called.owner) return;
     const { operation } = called.member;
     const id = creationIdOf(called.owner.id);
-    if (operation === 'begin' || operation === 'init' || operation === 'commit' || operation === 'abort')
+    // A connect initialises transactions only on a producer with a transactional id.
+    const isInit = operation === 'init' && profileOf(called.client).behaviour.initialisedBy !== 'connect';
+    if (isInit || operation === 'begin' || operation === 'commit' || operation === 'abort')
       this.#begun.add(id);
     if (operation === 'abort' || operation === 'close')
       this.#ended?.set(id, [...(this.#ended.get(id) ?? []), node]);
