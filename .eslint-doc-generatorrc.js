@@ -6,7 +6,12 @@ export default {
     ['recommended', '✅'],
     ['strict', '🔒'],
   ],
-  ignoreConfig: ['recommended-type-checked'],
+  ignoreConfig: [
+    'recommended-type-checked',
+    'recommended-legacy',
+    'strict-legacy',
+    'recommended-type-checked-legacy',
+  ],
   postprocess: async (content, path) =>
     format(content, { ...(await resolveConfig(path)), parser: 'markdown' }),
 };

@@ -6,7 +6,7 @@
   entry: kafka-transactions-hook recommended
   language: node
   types_or: [javascript, jsx, ts, tsx]
-  additional_dependencies: [./pre-commit, '@typescript-eslint/parser@8.72.0', esbuild@0.28.2]
+  additional_dependencies: [./pre-commit, '@typescript-eslint/parser@8.72.0']
 
 - id: kafka-transactions-strict
   name: Kafka transactions (strict)
@@ -14,4 +14,4 @@
   entry: kafka-transactions-hook strict
   language: node
   types_or: [javascript, jsx, ts, tsx]
-  additional_dependencies: [./pre-commit, '@typescript-eslint/parser@8.72.0', esbuild@0.28.2]
+  additional_dependencies: [./pre-commit, '@typescript-eslint/parser@8.72.0']

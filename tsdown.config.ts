@@ -1,9 +1,8 @@
 import { defineConfig, type Rolldown, type UserConfig } from 'tsdown';
 
 /**
- * Writes `'Identifier'` for `AST_NODE_TYPES.Identifier`, which is its value. The enum is a dependency's, so the bundler does not, and a
- * switch over a node's type would look up a property for each case that it passes. Without the enums nothing of that dependency is
- * loaded before it is needed.
+ * Replaces `AST_NODE_TYPES.Identifier` with its value, `'Identifier'`, and removes the import. The enums are all that the source takes
+ * from @typescript-eslint/utils at run time, so the package does not depend on it.
  */
 const inlineNodeTypes: Rolldown.Plugin = {
   name: 'inline-node-types',
@@ -22,6 +21,7 @@ const shared = {
   platform: 'node',
   target: 'es2022',
   fixedExtension: false,
+  deps: { neverBundle: ['@typescript-eslint/utils'] },
   plugins: [inlineNodeTypes],
 } satisfies UserConfig;
 const modules = { index: 'src/index.ts', taxonomy: 'src/taxonomy-table.ts' };

@@ -3,24 +3,44 @@ import { defineConfig } from 'vitest/config';
 /** Whether V8 has its quick optimising compiler beside the thorough one. */
 const hasMaglev = Number.parseInt(process.versions.node, 10) >= 24;
 
+/** Tests that need more than Node.js (a registry, git, pre-commit, Chromium, librdkafka), or that run other linters. */
+const HOST_TESTS = [
+  'tests/packed/*.test.ts',
+  'tests/linters.test.ts',
+  'tests/map/page.test.ts',
+  'tests/oracle/real/{kafka-20310,kafkajs,kafkajs-agreement}.test.ts',
+];
+
+const shared = {
+  // What the files share is read once and not for each: they leave nothing behind for one another.
+  isolate: false,
+  testTimeout: 180_000,
+  hookTimeout: 180_000,
+  // Node imports the modules itself: Vite's runner makes a getter's call of each use of an imported name.
+  experimental: { viteModuleRunner: false, nodeLoader: false },
+  execArgv: [
+    '--import=@oxc-node/core/register',
+    // Runs and analyses leave much short-lived garbage: with Node's own young generation they take a quarter longer.
+    '--max-semi-space-size=64',
+    // The optimising compiler has no core of its own, and little code is hot for long: with all that it does they take a quarter longer.
+    hasMaglev ? '--no-turbofan' : '--no-turbo-inlining',
+  ],
+};
+
 export default defineConfig({
   test: {
-    include: ['tests/**/*.test.ts'],
-    exclude: ['tests/programs/**', 'tests/fixtures/**'],
-    // What the files share is read once and not for each: they leave nothing behind for one another.
-    isolate: false,
-    testTimeout: 180_000,
-    hookTimeout: 180_000,
     // By itself it leaves one of two cores idle.
     maxWorkers: 2,
-    // Node imports the modules itself: Vite's runner makes a getter's call of each use of an imported name.
-    experimental: { viteModuleRunner: false, nodeLoader: false },
-    execArgv: [
-      '--import=@oxc-node/core/register',
-      // Runs and analyses leave much short-lived garbage: with Node's own young generation they take a quarter longer.
-      '--max-semi-space-size=64',
-      // The optimising compiler has no core of its own, and little code is hot for long: with all that it does they take a quarter longer.
-      hasMaglev ? '--no-turbofan' : '--no-turbo-inlining',
+    projects: [
+      {
+        test: {
+          ...shared,
+          name: 'unit',
+          include: ['tests/**/*.test.ts'],
+          exclude: ['tests/programs/**', 'tests/fixtures/**', ...HOST_TESTS],
+        },
+      },
+      { test: { ...shared, name: 'hosts', include: HOST_TESTS, testTimeout: 600_000, hookTimeout: 600_000 } },
     ],
   },
 });

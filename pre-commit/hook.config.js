@@ -1,11 +1,11 @@
-// What ESLint is told when a hook runs it: see run-eslint.js, which sets the two variables.
+// The ESLint configuration of the hooks. run-eslint.js names the preset.
 
 import { createRequire } from 'node:module';
-import { pathToFileURL } from 'node:url';
 
-const { KAFKA_TRANSACTIONS_PRESET: preset, KAFKA_TRANSACTIONS_PLUGIN: entry } = process.env;
-const { default: plugin } = await import(pathToFileURL(entry).href);
-const parser = createRequire(import.meta.url)('@typescript-eslint/parser');
+const require = createRequire(import.meta.url);
+const plugin = require('eslint-plugin-kafka-transactions');
+const parser = require('@typescript-eslint/parser');
+const preset = process.env.KAFKA_TRANSACTIONS_PRESET;
 
 if (!Object.hasOwn(plugin.configs, preset)) {
   throw new Error(`The preset is "${preset}", but must be one of ${Object.keys(plugin.configs).join(', ')}.`);

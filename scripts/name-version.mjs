@@ -1,10 +1,12 @@
-// Writes the package's version to the places that name it for users: the examples, and the documents that quote them.
+// Writes the package's version, and the current commit as the revision for pre-commit, to the examples and the documents that quote them.
 
+import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from './built-plugin.mjs';
 
 const { name, version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+const revision = execFileSync('git', ['rev-parse', 'HEAD'], { cwd: root, encoding: 'utf8' }).trim();
 
 for (const folder of ['examples', 'docs']) {
   for (const file of readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })) {
@@ -14,7 +16,7 @@ for (const folder of ['examples', 'docs']) {
     const text = readFileSync(join(root, folder, file), 'utf8');
     const named = text
       .replaceAll(new RegExp(`("${name}": ")\\^[^"]*`, 'g'), `$1^${version}`)
-      .replaceAll(new RegExp(`(/${name}\\n\\s+rev: )v.*`, 'g'), `$1v${version}`);
+      .replaceAll(new RegExp(`(/${name}\\n\\s+rev: ).*`, 'g'), (_, key) => `${key}${revision}`);
     if (named !== text) {
       writeFileSync(join(root, folder, file), named);
     }

@@ -2,7 +2,7 @@ import type { ESLint, Linter, Rule } from 'eslint';
 import manifest from '../package.json' with { type: 'json' };
 import { NAMESPACE, presets, typeCheckedPresets, type PresetName } from './configs/index.js';
 import { SETTINGS_KEY, type KafkaTransactionsSettings } from './model/settings.js';
-import { rules, type RuleName } from './rules/index.js';
+import { rules } from './rules/index.js';
 
 /** A preset; the type of its settings is that of what a configuration may say below `settings`. */
 type Preset = Linter.Config & {
@@ -10,27 +10,40 @@ type Preset = Linter.Config & {
   readonly settings?: { readonly [SETTINGS_KEY]?: KafkaTransactionsSettings };
 };
 
+/** A preset for `.eslintrc`. */
+interface LegacyPreset {
+  readonly plugins: string[];
+  readonly rules: Linter.RulesRecord;
+  readonly settings?: NonNullable<Preset['settings']>;
+}
+
+/** Gives the rules ESLint's own type, so that the published declarations need nothing from typescript-eslint. */
+const withESLintTypes = <Name extends string>(
+  modules: Record<Name, unknown>,
+): Record<Name, Rule.RuleModule> => modules as Record<Name, Rule.RuleModule>;
+
+const ruleModules = withESLintTypes(rules);
+
 /** The plugin as a configuration sees it. */
 interface KafkaTransactions extends ESLint.Plugin {
   readonly meta: { readonly name: string; readonly version: string; readonly namespace: string };
-  readonly rules: Record<RuleName, Rule.RuleModule>;
-  readonly configs: Record<PresetName, Preset>;
+  readonly rules: typeof ruleModules;
+  readonly configs: Record<PresetName, Preset> & Record<`${PresetName}-legacy`, LegacyPreset>;
 }
 
 const plugin: KafkaTransactions = {
   meta: { name: manifest.name, version: manifest.version, namespace: NAMESPACE },
-  // The two declare the same contract in different types.
-  rules: rules as unknown as Record<RuleName, Rule.RuleModule>,
+  rules: ruleModules,
   configs: {} as KafkaTransactions['configs'],
 };
 
-for (const [name, severities] of Object.entries(presets)) {
-  plugin.configs[name as PresetName] = {
-    name: `${NAMESPACE}/${name}`,
-    plugins: { [NAMESPACE]: plugin },
-    rules: severities,
-    ...(typeCheckedPresets.has(name as PresetName) ? { settings: { [SETTINGS_KEY]: { types: true } } } : {}),
+for (const name of Object.keys(presets) as PresetName[]) {
+  const config = {
+    rules: presets[name],
+    ...(typeCheckedPresets.has(name) ? { settings: { [SETTINGS_KEY]: { types: true } } } : {}),
   };
+  plugin.configs[name] = { name: `${NAMESPACE}/${name}`, plugins: { [NAMESPACE]: plugin }, ...config };
+  plugin.configs[`${name}-legacy`] = { plugins: [NAMESPACE], ...config };
 }
 
 export default plugin;

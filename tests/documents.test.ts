@@ -253,7 +253,7 @@ describe('README.md', () => {
     const section = text.slice(text.indexOf('## Presets'), text.indexOf('## Clients'));
 
     expect([...section.matchAll(/^\| `(\S+)`/gm)].map(([, name]) => name)).toEqual(
-      Object.keys(plugin.configs),
+      Object.keys(plugin.configs).filter((name) => !name.endsWith('-legacy')),
     );
   });
 
@@ -269,10 +269,10 @@ describe('README.md', () => {
 
     expect(manifest.engines.node).toBe('^20.19.0 || ^22.13.0 || >=24.0.0');
     expect(row('Node.js')).toBe('20.19 and later 20, 22.13 and later 22, 24 and later');
-    expect(manifest.peerDependencies.eslint).toBe('^9.39.0 || ^10.0.0');
-    expect(row('ESLint')).toMatch(/^9\.39 and later, 10;/);
-    expect(manifest.peerDependencies['@typescript-eslint/parser']).toBe('^8.72.0');
-    expect(row('typescript-eslint')).toMatch(/^8\.72 and later;/);
+    expect(manifest.peerDependencies.eslint).toBe('^8.57.0 || ^9.0.0 || ^10.0.0');
+    expect(row('ESLint')).toMatch(/^8\.57, 9 and 10;/);
+    expect(manifest.peerDependencies['@typescript-eslint/parser']).toBe('^8.0.0');
+    expect(row('typescript-eslint')).toMatch(/^8\.0 and later;/);
     expect(manifest.devDependencies.oxlint).toBe('~1.94.0');
     expect(row('oxlint')).toMatch(/^1\.94,/);
   });
@@ -281,13 +281,11 @@ describe('README.md', () => {
 describe('the examples', () => {
   it('name the version of the package', () => {
     const named = readdirSync(path.join(root, 'examples'), { recursive: true, encoding: 'utf8' })
-      .filter((file) => /(?:package\.json|\.yaml)$/.test(file) && !file.includes('node_modules'))
+      .filter((file) => file.endsWith('package.json') && !file.includes('node_modules'))
       .flatMap((file) => [
-        ...textOf(path.join('examples', file)).matchAll(
-          /"eslint-plugin-kafka-transactions": "\^(.*)"|rev: v(.*)/g,
-        ),
+        ...textOf(path.join('examples', file)).matchAll(/"eslint-plugin-kafka-transactions": "\^(.*)"/g),
       ])
-      .map(([, range, rev]) => range ?? rev);
+      .map(([, range]) => range);
 
     expect(named.length).toBeGreaterThan(8);
     // Else run scripts/name-version.mjs.

@@ -117,11 +117,20 @@ describe('the plugin', () => {
     );
   });
 
-  it.each(Object.entries(plugin.configs))(
-    'names the preset %s and refers to itself in it',
-    (name, preset) => {
-      expect(preset.name).toBe(`kafka-transactions/${name}`);
-      expect(preset.plugins['kafka-transactions']).toBe(plugin);
-    },
-  );
+  const presetNames = ['recommended', 'strict', 'recommended-type-checked'] as const;
+
+  it.each(presetNames)('names the preset %s and refers to itself in it', (name) => {
+    expect(plugin.configs[name].name).toBe(`kafka-transactions/${name}`);
+    expect(plugin.configs[name].plugins['kafka-transactions']).toBe(plugin);
+  });
+
+  it.each(presetNames)('offers the preset %s for .eslintrc', (name) => {
+    const { rules: severities, settings } = plugin.configs[name];
+
+    expect(plugin.configs[`${name}-legacy`]).toEqual({
+      plugins: ['kafka-transactions'],
+      rules: severities,
+      settings,
+    });
+  });
 });

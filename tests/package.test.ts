@@ -1,5 +1,7 @@
 import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 
 const require = createRequire(import.meta.url);
@@ -40,6 +42,14 @@ describe('the built package', () => {
     );
   });
 
+  it('does not refer to @typescript-eslint/utils, which is only a development dependency', () => {
+    const dist = path.join(import.meta.dirname, '../dist');
+    const refers = (file: string): boolean =>
+      readFileSync(path.join(dist, file), 'utf8').includes('@typescript-eslint/utils');
+
+    expect(readdirSync(dist).filter(refers)).toEqual([]);
+  });
+
   it('gives the same rules and presets to import', async () => {
     const required = require(name) as LoadedPlugin;
     const imported = (await import(name)) as { default: LoadedPlugin };
@@ -48,4 +58,14 @@ describe('the built package', () => {
     expect(Object.keys(imported.default.rules)).toEqual(Object.keys(required.rules));
     expect(Object.keys(imported.default.configs)).toEqual(Object.keys(required.configs));
   });
+});
+
+// An install from git would run them. Such packages belong in scripts/install-native-packages.mjs.
+it('has no development dependency with an install script', () => {
+  const { packages } = require('../package-lock.json') as {
+    packages: Record<string, { hasInstallScript?: true; optional?: true }>;
+  };
+  const scripted = Object.entries(packages).filter(([, entry]) => entry.hasInstallScript && !entry.optional);
+
+  expect(scripted.map(([location]) => location)).toEqual([]);
 });

@@ -13,10 +13,14 @@ jobs:
     timeout-minutes: 20
     steps:
       - uses: actions/checkout@v6
+        with:
+          # A test looks up the revision that the pre-commit recipe names.
+          fetch-depth: 0
       - uses: actions/setup-node@v6
         with:
           node-version: 22
           cache: npm
+      # Includes `npm run test:hosts`, and installs the tools that it needs.
       - run: .ci/run
 
   # .ci/run tries generated programs for as long as its time lasts; here all are tried.

@@ -1,4 +1,4 @@
-# Gathers the changesets on main in a pull request; when that is merged, publishes, and tags the version for the pre-commit hooks.
+# Gathers the changesets on main in a pull request; when that is merged, publishes and tags the version.
 
 name: Release
 on:

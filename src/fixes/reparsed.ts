@@ -23,8 +23,7 @@ const NAME = 'captured';
 const load = createRequire(import.meta.url);
 
 /** ESLint's classes. They take longer to load than this plugin, and most runs check no fix. */
-const eslint = (): typeof TSESLint =>
-  (classes ??= load('@typescript-eslint/utils/ts-eslint') as typeof TSESLint);
+const eslint = (): typeof TSESLint => (classes ??= load('eslint') as typeof TSESLint);
 
 let classes: typeof TSESLint | undefined;
 let linter: TSESLint.Linter | undefined;

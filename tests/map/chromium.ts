@@ -12,14 +12,14 @@ const places = [
 ];
 
 /** Where a Chromium is installed; undefined where none is. CHROMIUM names another one than the first in PATH. */
-export const chromiumPath: string | undefined = places.find(
-  (place) => place !== undefined && existsSync(place),
-);
+const chromiumPath: string | undefined = places.find((place) => place !== undefined && existsSync(place));
 
 /** Starts that Chromium, which talks to nobody. */
-export const startChromium = (): Promise<Browser> =>
-  chromium.launch({
-    ...(chromiumPath === undefined ? {} : { executablePath: chromiumPath }),
+export function startChromium(): Promise<Browser> {
+  if (chromiumPath === undefined)
+    throw new Error('Chromium was not found. Install it (apt-get install chromium), or set CHROMIUM.');
+  return chromium.launch({
+    executablePath: chromiumPath,
     args: [
       '--no-sandbox',
       '--disable-gpu',
@@ -30,3 +30,4 @@ export const startChromium = (): Promise<Browser> =>
       '--disable-sync',
     ],
   });
+}

@@ -7,7 +7,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { htmlPage } from '../../src/map/html.js';
 import { IS_EXHAUSTIVE } from '../thoroughness.js';
-import { chromiumPath, startChromium } from './chromium.js';
+import { startChromium } from './chromium.js';
 import { mapOf } from './map-of.js';
 
 const root = path.resolve(import.meta.dirname, '../..');
@@ -26,14 +26,7 @@ const WINDOWS = [
   ['a phone', 390],
 ] as const;
 
-// Continuous integration sets it: there, a missing browser is a failure.
-const isRequired = process.env['REQUIRE_CHROMIUM'] !== undefined;
-if (chromiumPath === undefined && !isRequired)
-  console.warn(
-    'NO CHROMIUM: the tests of the HTML page are skipped. Install it (apt-get install chromium), or set CHROMIUM.',
-  );
-
-describe.skipIf(chromiumPath === undefined && !isRequired)('the HTML page in Chromium', () => {
+describe('the HTML page in Chromium', () => {
   let browser: Browser;
   const file = path.join(root, '.cache', 'map-page.html');
   const requested: string[] = [];

@@ -4,6 +4,7 @@ import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { IS_EXHAUSTIVE } from '../thoroughness.js';
 import { INSTALL, copied, run, succeeds } from './fresh-project.js';
+import { committedRepository, IDENTITY } from './repository.js';
 
 const SLOW = 600_000;
 const root = path.join(import.meta.dirname, '../..');
@@ -25,9 +26,6 @@ export async function publish(messages) {
 
 const fixable = (): Promise<string> => readFile(path.join(setups, 'esm/src/publish.js'), 'utf8');
 const FIXED = '    throw error;\n  }\n  await transaction.commit();\n}\n';
-
-/** Has git remember who commits. */
-const IDENTITY = 'git config user.name Somebody && git config user.email somebody@example.com';
 
 /** What the last commit holds of a file. */
 const committed = (folder: string, file: string): Promise<string> =>
@@ -67,11 +65,12 @@ describe('husky with lint-staged', () => {
     SLOW,
   );
 
-  it(
-    'blocks a bad commit, and says why',
-    async () => {
-      await writeFile(path.join(folder, 'src/bad.js'), BAD);
+  it.each(['src/bad.js', 'src/bad.ts'])(
+    'blocks a commit of %s, and says why',
+    async (file) => {
+      await writeFile(path.join(folder, file), BAD);
       const { status, stderr, stdout } = await commit();
+      await rm(path.join(folder, file));
 
       expect(status).toBe(1);
       expect(stdout + stderr).toContain('kafka-transactions/require-transaction-end');
@@ -81,39 +80,38 @@ describe('husky with lint-staged', () => {
   );
 });
 
-const hasPreCommit = (await run('pre-commit --version', root)).status === 0;
-if (!hasPreCommit && process.env['REQUIRE_PRE_COMMIT'] !== undefined) {
-  throw new Error('REQUIRE_PRE_COMMIT is set, but there is no pre-commit: apt-get install pre-commit');
-}
-if (!hasPreCommit)
-  console.warn('SKIPPED: the hooks for pre-commit, for there is no pre-commit (apt-get install pre-commit)');
+it('names a revision for pre-commit that is in the history and has the hooks', async () => {
+  const config = await readFile(path.join(setups, 'pre-commit/.pre-commit-config.yaml'), 'utf8');
+  const revision = /rev: (\S+)/.exec(config)?.[1] ?? '';
 
-describe.skipIf(!hasPreCommit)('the pre-commit framework', () => {
+  // A tag is not in every clone, and pre-commit never updates a branch.
+  expect(revision).toMatch(/^[\da-f]{40}$/);
+  if ((await succeeds('git rev-parse --is-shallow-repository', root)).trim() === 'true') return;
+  await succeeds(`git merge-base --is-ancestor ${revision} HEAD`, root);
+  expect(await succeeds(`git show ${revision}:.pre-commit-hooks.yaml`, root)).toContain(
+    'id: kafka-transactions',
+  );
+});
+
+describe('the pre-commit framework', () => {
   let folder = '';
   let repository = '';
+  let revision = '';
   let env: Record<string, string> = {};
   const commit = (): ReturnType<typeof run> => run('git add -A && git commit -m change', folder, env);
 
   beforeAll(async () => {
     folder = await realpath(await mkdtemp(path.join(tmpdir(), 'hooks-')));
-    repository = path.join(folder, '../', `${path.basename(folder)}-repository`);
     env = { PRE_COMMIT_HOME: `${folder}-home`, npm_config_prefer_offline: 'true', npm_config_audit: 'false' };
-    // This repository as it stands, for pre-commit only takes what is committed.
-    await succeeds(
-      `mkdir ${repository} && git ls-files -z --cached --others --exclude-standard | xargs -0 cp --parents -t ${repository}`,
-      root,
-    );
-    // pre-commit would install the development dependencies as `npm ci` has done already; the hooks need none of them.
-    if (!IS_EXHAUSTIVE)
-      await succeeds('npm pkg delete devDependencies && rm -r package-lock.json tests', repository);
-    await succeeds(
-      `git init -q && ${IDENTITY} && git add -A && git commit -qm all && git tag v0.1.0`,
-      repository,
-    );
+    await succeeds('pre-commit --version', root);
+    ({ folder: repository, revision } = await committedRepository(tmpdir()));
     await cp(path.join(setups, 'pre-commit'), folder, { recursive: true });
     const config = path.join(folder, '.pre-commit-config.yaml');
     const text = await readFile(config, 'utf8');
-    await writeFile(config, text.replace(/repo: .*/, `repo: ${repository}`));
+    await writeFile(
+      config,
+      text.replace(/repo: .*/, `repo: ${repository}`).replace(/rev: .*/, `rev: ${revision}`),
+    );
     await succeeds(`git init -q && ${IDENTITY} && pre-commit install --install-hooks`, folder, env);
     await succeeds('git add -A && git commit -m first', folder, env);
   }, SLOW);
@@ -165,7 +163,7 @@ describe.skipIf(!hasPreCommit)('the pre-commit framework', () => {
       const hooks = [{ id: 'kafka-transactions' }, { id: 'kafka-transactions-strict' }];
       await writeFile(
         path.join(folder, 'both.yaml'),
-        JSON.stringify({ repos: [{ repo: repository, rev: 'v0.1.0', hooks }] }),
+        JSON.stringify({ repos: [{ repo: repository, rev: revision, hooks }] }),
       );
       const from = command === 'run' ? '--config both.yaml' : repository;
       const good = await readFile(path.join(folder, 'src/publish.js'), 'utf8');

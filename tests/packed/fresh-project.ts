@@ -71,7 +71,7 @@ export function packed(): Promise<Packed> {
     const cache = path.join(root, '.cache');
     await mkdir(cache, { recursive: true });
     const folder = await mkdtemp(path.join(cache, 'packed-'));
-    const told = await succeeds(`npm pack --json --pack-destination ${folder}`, root);
+    const told = await succeeds(`npm pack --ignore-scripts --json --pack-destination ${folder}`, root);
     const [first] = JSON.parse(told) as (Packed & { filename: string })[];
     if (!first) throw new Error('npm pack has packed nothing');
     return { ...first, tarball: path.join(folder, first.filename) };

@@ -111,13 +111,9 @@ describe('the package', () => {
   });
 
   it(
-    'is of the size that the README states, and brings as few packages',
+    'is of the size that the README states, and brings neither TypeScript nor typescript-eslint',
     async () => {
-      const text = await readme();
-      const [, size = '', brought = ''] =
-        /takes less than ([\d.]+) MB on the disk\..* brings (\d+) packages/.exec(
-          text.replaceAll(/\s+/g, ' '),
-        ) ?? [];
+      const [, size = ''] = /takes less than ([\d.]+) MB on disk/.exec(await readme()) ?? [];
       const { unpackedSize } = await packed();
       const { folder, remove } = await copied('setups/esm');
       onTestFinished(remove);
@@ -139,7 +135,7 @@ describe('the package', () => {
 
       expect(unpackedSize).toBeLessThan(Number(size) * 1e6);
       expect(unpackedSize).toBeGreaterThan(Number(size) * 0.7e6);
-      expect(all.filter((name) => !before.has(name))).toHaveLength(Number(brought));
+      expect(all.filter((name) => !before.has(name) && name.includes('typescript'))).toEqual([]);
     },
     SLOW,
   );

@@ -52,6 +52,7 @@ describe('the packed plugin, installed as the example says', () => {
     ['commonjs', 'v10'],
     ['typescript', 'v10'],
     ['eslint-9', 'v9'],
+    ['eslintrc', 'v8'],
   ])(
     '%s: reports and fixes with ESLint %s',
     async (name, version) => {

@@ -1,0 +1,130 @@
+import { cp, rm, writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import type { ESLint } from 'eslint';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { copied, INSTALL, run, succeeds, type Project } from './fresh-project.js';
+
+const root = path.join(import.meta.dirname, '../..');
+
+const FLAT_CONFIG = `import parser from '@typescript-eslint/parser';
+import kafkaTransactions from 'eslint-plugin-kafka-transactions';
+
+export default [{ ...kafkaTransactions.configs.strict, files: ['**/*.{js,cjs,mjs,ts}'], languageOptions: { parser } }];
+`;
+const LEGACY_CONFIG = {
+  parser: '@typescript-eslint/parser',
+  parserOptions: { ecmaVersion: 'latest', sourceType: 'module' },
+  env: { es2024: true },
+  extends: 'plugin:kafka-transactions/strict-legacy',
+};
+const ESLINTRC =
+  'ESLINT_USE_FLAT_CONFIG=false npx eslint --no-eslintrc --config legacy.json --ext .js,.cjs,.mjs,.ts';
+
+/** A project with the given versions, both kinds of configuration, and the programs with mistakes in `mistakes`. */
+async function projectWith(versions: string): Promise<Project> {
+  const project = await copied('setups/eslintrc');
+  const { folder } = project;
+  await succeeds(`${INSTALL} --save-dev --save-exact ${versions}`, folder);
+  await cp(path.join(root, 'tests/programs/mistakes'), path.join(folder, 'mistakes'), { recursive: true });
+  await writeFile(path.join(folder, 'eslint.config.js'), FLAT_CONFIG);
+  await writeFile(path.join(folder, 'legacy.json'), JSON.stringify(LEGACY_CONFIG));
+  return project;
+}
+
+/** Each report of an ESLint command, with its fix and suggestions. */
+async function reportsOf(command: string, { folder }: Project): Promise<object[]> {
+  const { stdout, stderr } = await run(`${command} --format json`, folder);
+  if (!stdout.startsWith('[')) throw new Error(stdout + stderr);
+  return (JSON.parse(stdout) as ESLint.LintResult[])
+    .sort((a, b) => (a.filePath < b.filePath ? -1 : 1))
+    .flatMap(({ filePath, messages }) =>
+      messages.map(({ line, ruleId, message, fix, suggestions }) => ({
+        place: `${path.relative(folder, filePath)}:${line}`,
+        ruleId,
+        message,
+        fix,
+        suggestions: suggestions?.map((suggestion) => suggestion.fix),
+      })),
+    );
+}
+
+/** Expects `map` to fail on the example's mistake, and to pass once a comment suppresses it. */
+async function expectWorkingMap({ folder }: Project): Promise<void> {
+  await succeeds(`(echo '/* eslint-disable */'; cat src/publish.ts) > disabled.ts`, folder);
+
+  expect(await run('npx kafka-transactions map src', folder)).toMatchObject({ status: 1, stderr: '' });
+  expect(await succeeds('npx kafka-transactions map disabled.ts', folder)).toContain('(suppressed)');
+}
+
+let expected: object[];
+
+beforeAll(async () => {
+  const highest = await projectWith('eslint@10 @typescript-eslint/parser@8 typescript@6.0');
+  expected = await reportsOf('npx eslint mistakes', highest).finally(highest.remove);
+});
+
+it('reports and fixes with the highest ESLint and typescript-eslint', () => {
+  expect(expected.length).toBeGreaterThan(50);
+  expect(expected).not.toContainEqual(expect.objectContaining({ ruleId: null }));
+  expect(expected).toContainEqual(expect.objectContaining({ fix: expect.any(Object) as object }));
+});
+
+describe('ESLint 8.57.0 with typescript-eslint 8.0.0', () => {
+  let project: Project;
+
+  beforeAll(async () => {
+    project = await projectWith('eslint@8.57.0 @typescript-eslint/parser@8.0.0');
+  });
+  afterAll(() => project.remove());
+
+  it('gives the same reports and fixes with flat configuration', async () => {
+    expect(await reportsOf('npx eslint mistakes', project)).toEqual(expected);
+  });
+
+  it('gives the same reports and fixes with .eslintrc', async () => {
+    expect(await reportsOf(`${ESLINTRC} mistakes`, project)).toEqual(expected);
+  });
+
+  it('reports what only types tell', async () => {
+    const typed = path.join(project.folder, 'typed');
+    await cp(path.join(root, 'examples/setups/typescript-typed'), typed, { recursive: true });
+    await writeFile(
+      path.join(typed, 'legacy.json'),
+      JSON.stringify({
+        ...LEGACY_CONFIG,
+        parserOptions: { project: true },
+        extends: 'plugin:kafka-transactions/recommended-type-checked-legacy',
+      }),
+    );
+
+    expect(await reportsOf(`cd typed && ${ESLINTRC} src`, project)).toMatchObject([
+      { ruleId: 'kafka-transactions/no-abort-after-commit' },
+    ]);
+  });
+
+  it('runs map', () => expectWorkingMap(project));
+});
+
+it('gives the same reports and fixes, and runs map, with ESLint 9.0.0', async () => {
+  const project = await projectWith('eslint@9.0.0 @typescript-eslint/parser@8.0.0');
+  onTestFinished(project.remove);
+
+  expect(await reportsOf('npx eslint mistakes', project)).toEqual(expected);
+  await expectWorkingMap(project);
+});
+
+it('says why map cannot run with an older ESLint, or without one', async () => {
+  const { folder, remove } = await copied('setups/esm');
+  onTestFinished(remove);
+  await succeeds(`${INSTALL} --legacy-peer-deps --save-dev eslint@8.56.0`, folder);
+  const failure = (text: string): object => ({ status: 2, stderr: expect.stringContaining(text) as string });
+
+  expect(await run('npx kafka-transactions map src', folder)).toMatchObject(
+    failure('map needs ESLint 8.57 or later, but 8.56.0 is installed.'),
+  );
+  await rm(path.join(folder, 'node_modules/eslint'), { recursive: true });
+  expect(await run('npx kafka-transactions map src', folder)).toMatchObject(
+    failure('map needs ESLint to find and parse files'),
+  );
+  await succeeds('npx kafka-transactions taxonomy', folder);
+});
