@@ -151,7 +151,7 @@ export const MUTANTS = [
   ...inFile('model/unprocessed-records.ts', [
     ['a record that was processed is kept for later', 'uses.every(({ range })', 'uses.some(({ range })'],
   ]),
-  ...inFile('fixes/rejection.ts', [
+  ...inFile('fixes/effects.ts', [
     [
       'a throw may replace the error in a finally',
       'parent.finalizer === at) return true',
@@ -394,7 +394,7 @@ export const MUTANTS = [
   ...inFile('fixes/single-send.ts', [
     [
       'a helper’s loop is taken away from all',
-      'if (!doesItself(situation, loop, situation.finding.call)) return [];',
+      'if (!sendsDirectly(context, loop, context.finding.call)) return [];',
       '',
     ],
   ]),
@@ -670,18 +670,14 @@ export const MUTANTS = [
     ],
   ]),
   ...inFile('flow/dead-tests.ts', [['a fallback is a test', ' || isOnlyRead(it, test)', '']]),
-  ...inFile('fixes/commit-behind-try.ts', [
-    [
-      'a condition leaves the try with its commit',
-      'if (needsAbort(situation, commit, moved)) return [];',
-      '',
-    ],
+  ...inFile('fixes/commit-after-try.ts', [
+    ['a condition leaves the try with its commit', 'if (needsAbort(context, commit, moved)) return [];', ''],
   ]),
   ...inFile('fixes/single-send.ts', [
-    ['a hook goes with its retry helper', 'onlyRetries(situation, node, fn) &&', ''],
+    ['a hook goes with its retry helper', 'onlyRetries(context, node, fn) &&', ''],
   ]),
   ...inFile('fixes/next-offset.ts', [
-    ['a default gets one more, too', 'isAlwaysOwn(situation, from) &&', ''],
+    ['a default gets one more, too', 'isRecordOffset(context, from) &&', ''],
   ]),
   ...inFile('flow/counted-transactions.ts', [
     [
@@ -705,9 +701,7 @@ export const MUTANTS = [
       '',
     ],
   ]),
-  ...inFile('fixes/awaited.ts', [
-    ['an event is waited for', 'if (!isOwnWork(situation, firstLink(whole))) return false;', ''],
-  ]),
+  ...inFile('fixes/awaited.ts', [['an event is waited for', 'startsAtOnce && ', '']]),
   ...inFile('flow/outcome.ts', [['of many ways the first rows are enough', ' || known.rows !== rows', '']]),
   ...inFile('flow/typed-values.ts', [
     ['one annotation tells of one producer', 'changingWith(one, varies)', 'changingWith(typed, varies)'],
@@ -740,5 +734,5 @@ export const MUTANTS = [
       '? [valued(state, undefinedValue)]',
     ],
   ]),
-  ...inFile('model/syntax.ts', [['a this parameter gets an argument', 'params.slice(1)', 'params']]),
+  ...inFile('syntax/parameters.ts', [['a this parameter gets an argument', 'params.slice(1)', 'params']]),
 ];

@@ -1,32 +1,30 @@
 import type { TSESLint } from '@typescript-eslint/utils';
-import type { Analysis } from '../flow/analysis.js';
-import type { Finding, FindingKind } from '../flow/finding.js';
+import type { Analysis, Finding, FindingKind } from '../analysis/result.js';
 import type { Change } from './change.js';
+import type { Target } from './target.js';
 
-/** Something that can be done about a finding. */
+/** A change that may resolve a finding. */
 export interface Candidate<MessageIds extends string> {
   readonly change: Change;
-  /**
-   * Whether it may be applied without a person looking: it changes the outcome for no error that was handled rightly, and every error still
-   * reaches someone. Whether the finding is gone then, and no other has come, is checked afterwards.
-   */
+  /** Whether its preconditions allow it as an autofix. Verification then checks that it removes the finding and adds none. */
   readonly isSafe: boolean;
-  /** Offered only where nothing else is. */
+  /** Suggested only if no earlier candidate is. */
   readonly isLastResort?: boolean;
-  /** What the suggestion says, if it becomes one. */
+  /** The message if it becomes a suggestion. */
   readonly messageId: MessageIds;
   readonly data?: Readonly<Record<string, string>>;
   /**
-   * What the suggestion says instead where something else is reported after it, by its kind: each says what is left to do. It is not
-   * offered where it brings something of which none speaks.
+   * The messages to use instead when the change leads to a new finding, by its kind. Each says what remains to be done. A change that
+   * leads to a kind without a message is not suggested.
    */
-  readonly leaves?: Readonly<Partial<Record<FindingKind | 'any', MessageIds>>>;
+  readonly followUps?: Readonly<Partial<Record<FindingKind | 'any', MessageIds>>>;
 }
 
-/** A finding in its file. */
-export interface Situation {
+/** What a fix generator works from: a finding and its file. */
+export interface FixContext {
   readonly finding: Finding;
   readonly analysis: Analysis;
   readonly sourceCode: Readonly<TSESLint.SourceCode>;
   readonly filename: string;
+  readonly target: Target;
 }

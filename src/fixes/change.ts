@@ -1,45 +1,45 @@
 import type { TSESTree } from '@typescript-eslint/utils';
 
-/** A part of the changed text: new text, or a part of the old one that is kept or moved there. */
+/** Part of the changed text: new text, or a range of the old text that is kept or moved. */
 export type Piece = string | TSESTree.Range;
 
-/** Puts pieces in the place of a range of the text. */
+/** Replaces a range of the text. */
 export interface Edit {
   readonly range: TSESTree.Range;
   readonly pieces: readonly Piece[];
 }
 
-/** Edits that are done together. Their ranges do not overlap. */
+/** Edits that are applied together. Their ranges do not overlap. */
 export type Change = readonly Edit[];
 
 export const replaced = (range: TSESTree.Range, ...pieces: readonly Piece[]): Edit => ({ range, pieces });
 export const removed = (range: TSESTree.Range): Edit => ({ range, pieces: [] });
 export const inserted = (at: number, ...pieces: readonly Piece[]): Edit => ({ range: [at, at], pieces });
 
-/** A stretch of the changed text: where it starts there, and where it comes from. */
-interface Stretch {
+/** A segment of the changed text, and its origin. */
+interface Segment {
   readonly start: number;
   readonly end: number;
-  /** Where the old text has it; undefined for new text. */
+  /** Its offset in the old text; undefined for new text. */
   readonly old: number | undefined;
-  /** Where the edit that made it stands in the old text. */
+  /** The offset in the old text of the edit that produced it. */
   readonly at: number;
 }
 
-/** A text after a change, and where each part of it comes from. */
+/** The text after a change, with a map back to the old text. */
 export class ChangedText {
   readonly text: string;
-  readonly #stretches: readonly Stretch[];
+  readonly #segments: readonly Segment[];
 
   constructor(old: string, change: Change) {
-    const stretches: Stretch[] = [];
+    const segments: Segment[] = [];
     let text = '';
     const add = (piece: Piece, at: number): void => {
       const part = typeof piece === 'string' ? piece : old.slice(...piece);
       if (part === '') return;
       const start = text.length;
       text += part;
-      stretches.push({ start, end: text.length, old: typeof piece === 'string' ? undefined : piece[0], at });
+      segments.push({ start, end: text.length, old: typeof piece === 'string' ? undefined : piece[0], at });
     };
     let from = 0;
     for (const { range, pieces } of inOrder(change)) {
@@ -49,34 +49,34 @@ export class ChangedText {
     }
     add([from, old.length], from);
     this.text = text;
-    this.#stretches = stretches;
+    this.#segments = segments;
   }
 
-  /** Where the old text has what the changed text has at an offset; undefined for new text. */
+  /** Maps an offset to the old text; undefined for new text. */
   oldOffset(offset: number): number | undefined {
-    const stretch = this.#stretchAt(offset);
-    return stretch?.old === undefined ? undefined : stretch.old + offset - stretch.start;
+    const segment = this.#segmentAt(offset);
+    return segment?.old === undefined ? undefined : segment.old + offset - segment.start;
   }
 
-  /** As `oldOffset`, but for new text where the edit stands that made it. */
-  oldPlace(offset: number): number | undefined {
-    return this.oldOffset(offset) ?? this.#stretchAt(offset)?.at;
+  /** Like `oldOffset`, but maps new text to the start of its edit. */
+  oldPosition(offset: number): number | undefined {
+    return this.oldOffset(offset) ?? this.#segmentAt(offset)?.at;
   }
 
-  #stretchAt(offset: number): Stretch | undefined {
-    return this.#stretches.find(({ start, end }) => start <= offset && offset < end);
+  #segmentAt(offset: number): Segment | undefined {
+    return this.#segments.find(({ start, end }) => start <= offset && offset < end);
   }
 }
 
-/** The edits in the order of the text; insertions at the start of a range come before it. */
+/** The edits in source order. An insertion comes before a range that starts at the same offset. */
 export const inOrder = (change: Change): readonly Edit[] =>
   [...change].sort((a, b) => a.range[0] - b.range[0] || a.range[1] - b.range[1]);
 
-/** The text that an edit puts in. */
+/** The text that an edit inserts. */
 export const newText = (old: string, { pieces }: Edit): string =>
   pieces.map((piece) => (typeof piece === 'string' ? piece : old.slice(...piece))).join('');
 
-/** Whether no two edits of a change touch the same text. */
+/** Whether no two edits overlap. */
 export function isConsistent(change: Change): boolean {
   const edits = inOrder(change);
   return edits.every(({ range }, index) => {

@@ -1,23 +1,18 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import type { Candidate, Situation } from './candidate.js';
-import { ownErrorIdOf } from '../flow/handlers.js';
-import { inserted, removed, replaced, type Change, type Piece } from './change.js';
-import { isQuiet } from './handler-deeds.js';
-import { profileOf } from '../clients/index.js';
-import { someNode } from '../model/bindings.js';
-import { enclosingFunction, isLoop } from '../model/syntax.js';
-import { indentAt, isFirstOnLine, layoutOf, reindented } from './layout.js';
-import { alwaysLeaves } from './leaving.js';
-import { errorNameOf } from './rethrow.js';
+import { enclosingFunction } from '../syntax/enclosing.js';
+import { alwaysLeaves } from '../syntax/exits.js';
+import { someNode } from '../syntax/walk.js';
+import type { FixContext } from './candidate.js';
+import { removed, replaced, type Change, type Piece } from './change.js';
+import { isInert, NO_OPERATIONS } from './effects.js';
+import { indentAt, reindented } from './layout.js';
 import {
-  appended,
   declaresNames,
   hasComment,
-  enclosingCatch,
   hasCommentOutside,
   listOf,
-  removedWithLine,
   rangeWithComments,
+  removedWithLine,
   separatorBefore,
   trimmed,
   unblocked,
@@ -25,61 +20,60 @@ import {
 
 type Source = Readonly<TSESLint.SourceCode>;
 
-/** A change that leaves a test out, and whether a comment goes with it. */
+/** A change that removes a test, and whether it removes a comment too. */
 interface Removal {
   readonly change: Change;
   readonly losesComment: boolean;
 }
 
 /**
- * Takes a test that is never true out of the code, with the branch that it guards.
+ * Removes a test that is never true, together with the branch that it guards.
  *
- * @param situation - The finding in its file.
  * @param node - The test, or the value that it compares with.
- * @returns The change; undefined where the test stands somewhere from which it cannot be taken just so.
+ * @returns Undefined if the test is in a position from which it cannot be removed.
  */
-export function withoutTest(situation: Situation, node: TSESTree.Node): Removal | undefined {
+export function withoutTest(context: FixContext, node: TSESTree.Node): Removal | undefined {
   const { parent } = node;
   switch (parent?.type) {
     case T.SwitchCase:
-      return parent.test === node ? withoutCase(situation.sourceCode, parent) : undefined;
+      return parent.test === node ? withoutCase(context.sourceCode, parent) : undefined;
     case T.ArrayExpression:
-      return withoutElement(situation.sourceCode, parent, node);
+      return withoutElement(context.sourceCode, parent, node);
     case T.BinaryExpression:
-      if (isFlag(node)) break;
-      if (parent.operator === '===' || parent.operator === '==') return decided(situation, parent, false);
-      if (parent.operator === '!==' || parent.operator === '!=') return decided(situation, parent, true);
+      if (isWholeTest(node)) break;
+      if (parent.operator === '===' || parent.operator === '==') return decided(context, parent, false);
+      if (parent.operator === '!==' || parent.operator === '!=') return decided(context, parent, true);
       return undefined;
     case T.CallExpression:
       // error.findBy('apiId', 'TRANSACTION_ABORTABLE')
       return parent.arguments.includes(node as TSESTree.Expression)
-        ? decided(situation, parent, false)
+        ? decided(context, parent, false)
         : undefined;
     default:
   }
-  return decided(situation, node, false);
+  return decided(context, node, false);
 }
 
-/** A comparison is decided as a whole. */
-const isFlag = (node: TSESTree.Node): boolean =>
+/** Whether a node is a whole test rather than an operand. */
+const isWholeTest = (node: TSESTree.Node): boolean =>
   node.type === T.BinaryExpression || node.type === T.CallExpression;
 
-/** Takes out an expression that always has the same truth. */
-function decided(situation: Situation, node: TSESTree.Node, truth: boolean): Removal | undefined {
-  const { sourceCode } = situation;
+/** Removes an expression whose truth value is constant. */
+function decided(context: FixContext, node: TSESTree.Node, truth: boolean): Removal | undefined {
+  const { sourceCode } = context;
   const { parent } = node;
   switch (parent?.type) {
     case T.TSAsExpression:
     case T.TSNonNullExpression:
     case T.ChainExpression:
-      return decided(situation, parent, truth);
+      return decided(context, parent, truth);
     case T.UnaryExpression:
-      return parent.operator === '!' ? decided(situation, parent, !truth) : undefined;
+      return parent.operator === '!' ? decided(context, parent, !truth) : undefined;
     case T.LogicalExpression: {
       const other = parent.left === node ? parent.right : parent.left;
       if (parent.operator === '??') return undefined;
       if ((parent.operator === '||') === truth)
-        return isQuiet(situation, other, new Set()) ? decided(situation, parent, truth) : undefined;
+        return isInert(context, other, NO_OPERATIONS) ? decided(context, parent, truth) : undefined;
       if (parent.right === node && !isTested(parent)) return undefined;
       return withoutOperand(sourceCode, parent, other);
     }
@@ -99,7 +93,7 @@ function decided(situation: Situation, node: TSESTree.Node, truth: boolean): Rem
   }
 }
 
-/** Whether only the truth of an expression counts. */
+/** Whether only the truth value of an expression is used. */
 function isTested(node: TSESTree.Node): boolean {
   const { parent } = node;
   switch (parent?.type) {
@@ -120,7 +114,7 @@ function isTested(node: TSESTree.Node): boolean {
   }
 }
 
-/** A node with the parentheses around it. */
+/** The range of a node with its parentheses. */
 function withParentheses(source: Source, node: TSESTree.Node): TSESTree.Range {
   let [start, end] = node.range;
   let before = source.getTokenBefore(node);
@@ -141,14 +135,14 @@ function withParentheses(source: Source, node: TSESTree.Node): TSESTree.Range {
   return [start, end];
 }
 
-/** Leaves the other operand of `||` or `&&`. */
+/** Replaces `||` or `&&` with one of its operands. */
 function withoutOperand(
   source: Source,
   whole: TSESTree.LogicalExpression,
   other: TSESTree.Expression,
 ): Removal {
   const kept = withParentheses(source, other);
-  // `(a || dead) && b`: what is in parentheses for the sake of the operator that goes can do without.
+  // In `(a || dead) && b` the parentheses go with the operator.
   const parenthesised =
     source.getTokenBefore(whole)?.value === '(' && source.getTokenAfter(whole)?.value === ')';
   const outer =
@@ -202,7 +196,7 @@ function withoutIf(source: Source, node: TSESTree.IfStatement, truth: boolean): 
   return { change: [replaced(node.range, ...pieces)], losesComment };
 }
 
-/** Whether the statements of a block may stand outside of it: it declares nothing, or names that nothing around it has. */
+/** Whether the statements of a block can move out of it without a name clash. */
 function isFreeOfNames(source: Source, block: TSESTree.BlockStatement): boolean {
   if (!declaresNames(block.body)) return true;
   const fn = enclosingFunction(block);
@@ -253,93 +247,4 @@ function withoutElement(
         ? [before.range[0], node.range[1]]
         : node.range;
   return { change: [removed(range)], losesComment: hasComment(source, range) };
-}
-
-type MessageIds = 'removeBranch' | 'throwInLoop' | 'throwThenGuard' | 'retryRetriable';
-
-/** Takes out a test for abortable errors from the handler of an abort. */
-export function abortHandling(situation: Situation): Candidate<MessageIds>[] {
-  const { finding } = situation;
-  return finding.kind === 'abortable-test' ? withoutAbortableTest(situation) : boundedAbort(situation);
-}
-
-/** Lets a loop around an abort end with its first failure, or, where the client resumes an abort, with the first that is not retriable. */
-function boundedAbort(situation: Situation): Candidate<MessageIds>[] {
-  const { finding, sourceCode } = situation;
-  const { handler, node, client } = finding;
-  if (handler?.type !== T.CatchClause || !isLoop(node) || alwaysLeaves(handler.body)) return [];
-  const named = errorNameOf(sourceCode, handler);
-  if (!named) return [];
-  const { name, binding } = named;
-  const data = { name };
-  const thrown: Candidate<MessageIds> = {
-    change: [...binding, appended(sourceCode, handler.body, `throw ${name}`)],
-    isSafe: false,
-    messageId: 'throwInLoop',
-    data,
-    leaves: { 'unguarded-abort': 'throwThenGuard' },
-  };
-  const [first] = handler.body.body;
-  const flag = profileOf(client).behaviour.retriableFlag;
-  if (flag === undefined || !first || !isFirstOnLine(sourceCode, first.range[0])) return [thrown];
-  const { newline, semicolon } = layoutOf(sourceCode);
-  const guard = `if (!${name}.${flag}) throw ${name}${semicolon}${newline}${indentAt(sourceCode, first.range[0])}`;
-  return [
-    {
-      change: [...binding, inserted(first.range[0], guard)],
-      isSafe: false,
-      messageId: 'retryRetriable',
-      data,
-    },
-    thrown,
-  ];
-}
-
-/**
- * Whether errors of other operations may come to a test unseen: its `try` gives the producer to code out of view, or it stands in a
- * function that is exported or used in more than one place.
- */
-function servesOthers({ analysis: { origins, interpreter } }: Situation, test: TSESTree.Node): boolean {
-  const handler = enclosingCatch(test);
-  if (handler) return interpreter.ofHolders.has(ownErrorIdOf(interpreter, handler));
-  const fn = enclosingFunction(test);
-  const name = fn?.parent.type === T.VariableDeclarator ? fn.parent.id : fn?.id;
-  const variable = name ? origins.bindings.variableOf(name) : undefined;
-  return (
-    variable !== undefined &&
-    (origins.exports.isExported(variable) || variable.references.filter((use) => use.isRead()).length > 1)
-  );
-}
-
-function withoutAbortableTest(situation: Situation): Candidate<MessageIds>[] {
-  const { node } = situation.finding;
-  const removal = isNeverTrue(situation, node) ? withoutTest(situation, node) : undefined;
-  if (!removal) return [];
-  return [
-    {
-      change: removal.change,
-      isSafe: !removal.losesComment && !servesOthers(situation, node),
-      messageId: 'removeBranch',
-    },
-  ];
-}
-
-/** Whether a test is false for every error that comes to it: it was never true, or all that comes there is an abort's. */
-function isNeverTrue(situation: Situation, node: TSESTree.Node): boolean {
-  const test = situation.analysis.interpreter.tests.get(node);
-  const { interpreter } = situation.analysis;
-  if (test) return !test.everTrue && !interpreter.exhausted && !interpreter.leftOut;
-  // A predicate may ask for more than that.
-  if (interpreter.affirming.has(node)) return false;
-  for (let at: TSESTree.Node | undefined = node; at; at = at.parent) {
-    if (at.type === T.CatchClause) return isQuiet(situation, at.parent.block);
-    if (
-      (at.type === T.ArrowFunctionExpression || at.type === T.FunctionExpression) &&
-      at.parent.type === T.CallExpression
-    ) {
-      const { callee } = at.parent;
-      return callee.type === T.MemberExpression && isQuiet(situation, callee.object);
-    }
-  }
-  return false;
 }

@@ -1,25 +1,25 @@
-import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { contains } from '../flow/sites.js';
-import { unwrapped } from '../model/syntax.js';
-import type { Situation } from './candidate.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { contains } from '../syntax/enclosing.js';
+import { unwrapped } from '../syntax/unwrapped.js';
+import { isCaptured, variableOf, type Variable } from '../syntax/variables.js';
+import { someNode } from '../syntax/walk.js';
+import type { FixContext } from './candidate.js';
 import { inserted, type Change, type Edit } from './change.js';
 import { indentAt, isFirstOnLine, layoutOf } from './layout.js';
 import { hasComment, rangeWithComments } from './statements.js';
 
-type Variable = TSESLint.Scope.Variable;
-
 /**
- * Declares variables of a try's block before the try, so that what is moved behind it still has them: `let result;` and, where it was
- * declared, `result = await work();`.
+ * Hoists declarations out of a `try` block so that code moved after the `try` still sees them: `let result;` before it, and
+ * `result = await work();` in place.
  *
- * @returns The change; undefined where that cannot be done for one of them.
+ * @returns Undefined if one of the variables cannot be hoisted.
  */
 export function declaredBefore(
-  situation: Situation,
+  context: FixContext,
   attempt: TSESTree.TryStatement,
   variables: readonly Variable[],
 ): Change | undefined {
-  const { sourceCode } = situation;
+  const { sourceCode } = context;
   const { newline, semicolon } = layoutOf(sourceCode);
   const [start] = rangeWithComments(sourceCode, attempt);
   const gap = isFirstOnLine(sourceCode, start)
@@ -28,7 +28,7 @@ export function declaredBefore(
   const edits: Edit[] = [];
   for (const variable of variables) {
     const declarator = variable.defs[0]?.node;
-    if (declarator?.type !== T.VariableDeclarator || !isMovable(situation, attempt, variable, declarator))
+    if (declarator?.type !== T.VariableDeclarator || !isMovable(context, attempt, variable, declarator))
       return undefined;
     const { id, parent } = declarator;
     const keyword: TSESTree.Range = [parent.range[0], id.range[0]];
@@ -41,24 +41,27 @@ export function declaredBefore(
   return edits;
 }
 
-/** Whether a variable means the same, and has the same type, when it is declared before a try and given its value inside. */
+/** Whether a variable keeps its meaning and type when its declaration is hoisted. */
 function isMovable(
-  { sourceCode, analysis }: Situation,
+  { sourceCode }: FixContext,
   attempt: TSESTree.TryStatement,
   variable: Variable,
   { id, init, parent }: TSESTree.VariableDeclarator,
 ): boolean {
   if (id.type !== T.Identifier || !init || parent.declarations.length > 1 || parent.parent !== attempt.block)
     return false;
-  // TypeScript widens a constant that is assigned, and does not follow an assignment into a function.
-  const keepsType =
-    /^(Await|Call|New)Expression$/.test(unwrapped(init).type) &&
-    !analysis.origins.bindings.isCaptured(variable);
-  // No other thing of that name may be declared or meant where it is seen now.
+  // TypeScript widens an assigned literal, and does not infer the type of a captured `let`.
+  const keepsType = /^(Await|Call|New)Expression$/.test(unwrapped(init).type) && !isCaptured(variable);
+  // The wider scope must not declare or use the name already.
   const { block } = sourceCode.getScope(attempt).variableScope;
-  const isOnly = (analysis.origins.index.names.get(variable.name) ?? []).every(
-    (name) =>
-      !contains(block, name) || contains(attempt.block, name) || !analysis.origins.bindings.variableOf(name),
+  const isOnly = !someNode(
+    block,
+    sourceCode.visitorKeys,
+    (node) =>
+      node.type === T.Identifier &&
+      node.name === variable.name &&
+      !contains(attempt.block, node) &&
+      variableOf(sourceCode, node) !== undefined,
   );
   return keepsType && isOnly;
 }

@@ -1,13 +1,15 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
 import { methodsOf } from '../clients/index.js';
-import { memberName, unwrapped } from '../model/syntax.js';
-import type { Candidate, Situation } from './candidate.js';
+import { memberName } from '../syntax/static-name.js';
+import { unwrapped } from '../syntax/unwrapped.js';
+import { variableNamed, variableOf } from '../syntax/variables.js';
+import type { Candidate, FixContext } from './candidate.js';
 import { replaced } from './change.js';
 
 type MessageIds = 'sendInside';
 
-/** Sends through the transaction that is open instead of past it. */
-export function insideTransaction({ finding, sourceCode }: Situation): Candidate<MessageIds>[] {
+/** Sends through the open transaction instead of the producer. */
+export function insideTransaction({ finding, sourceCode }: FixContext): Candidate<MessageIds>[] {
   const { node, related, detail, client } = finding;
   if (detail === 'consumer' || node.type !== T.CallExpression) return [];
   const callee = unwrapped(node.callee);
@@ -26,7 +28,7 @@ export function insideTransaction({ finding, sourceCode }: Situation): Candidate
   ];
 }
 
-/** The variable that takes what a begin gives. */
+/** The variable that receives the result of a begin. */
 function handleOf(begin: TSESTree.Node | undefined): TSESTree.Identifier | undefined {
   const waited = begin?.parent?.type === T.AwaitExpression ? begin.parent : begin;
   const { parent } = waited ?? {};
@@ -36,19 +38,12 @@ function handleOf(begin: TSESTree.Node | undefined): TSESTree.Identifier | undef
     : undefined;
 }
 
-/** Whether a name stands for the same variable at both places. */
+/** Whether a name refers to the same variable at another node. */
 function isInScope(
   source: Readonly<TSESLint.SourceCode>,
   name: TSESTree.Identifier,
   at: TSESTree.Node,
 ): boolean {
-  const variableAt = (node: TSESTree.Node): TSESLint.Scope.Variable | undefined => {
-    for (let scope: TSESLint.Scope.Scope | null = source.getScope(node); scope; scope = scope.upper) {
-      const found = scope.set.get(name.name);
-      if (found) return found;
-    }
-    return undefined;
-  };
-  const variable = variableAt(name);
-  return variable !== undefined && variable === variableAt(at);
+  const variable = variableOf(source, name);
+  return variable !== undefined && variable === variableNamed(source, name.name, at);
 }

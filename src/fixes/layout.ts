@@ -4,17 +4,17 @@ import { inOrder, type Change, type Piece } from './change.js';
 
 type Source = Readonly<TSESLint.SourceCode>;
 
-/** How a file is written. */
+/** The formatting conventions of a file. */
 export interface Layout {
   /** One level of indentation. */
   readonly indent: string;
   readonly newline: string;
   readonly quote: "'" | '"';
-  /** What ends a statement. */
+  /** The statement terminator. */
   readonly semicolon: ';' | '';
 }
 
-/** How a file is written, as most of it is. */
+/** The conventions that most of a file follows. */
 export const layoutOf = oncePer((source: Source): Layout => ({
   indent: indentOf(source),
   newline: source.text.includes('\r\n') ? '\r\n' : '\n',
@@ -22,7 +22,7 @@ export const layoutOf = oncePer((source: Source): Layout => ({
   semicolon: endsWithSemicolons(source) ? ';' : '',
 }));
 
-/** The step in indentation that most lines take that are deeper than the one before. */
+/** The most common increase in indentation from one line to the next. */
 function indentOf(source: Source): string {
   const steps = new Map<string, number>();
   let last = '';
@@ -71,22 +71,22 @@ function endsWithSemicolons(source: Source): boolean {
   return ended >= bare;
 }
 
-/** Where the line of an offset starts. */
+/** The offset at which the line of an offset starts. */
 export const lineStart = (source: Source, offset: number): number => {
   const newline = source.text.lastIndexOf('\n', offset - 1);
   return newline + 1;
 };
 
-/** The white space that the line of an offset starts with. */
+/** The indentation of the line of an offset. */
 export function indentAt(source: Source, offset: number): string {
   return /^[\t ]*/.exec(source.text.slice(lineStart(source, offset)))?.[0] ?? '';
 }
 
-/** Whether nothing but white space stands before an offset on its line. */
+/** Whether only white space precedes an offset on its line. */
 export const isFirstOnLine = (source: Source, offset: number): boolean =>
   source.text.slice(lineStart(source, offset), offset).trim() === '';
 
-/** The offsets of the lines that start inside of a template or a comment: what stands there is no indentation. */
+/** Whether an offset is inside a template literal, where leading white space is content. */
 function startsInside(source: Source, offset: number): boolean {
   const token = source.getTokenByRangeStart(offset);
   if (token) return false;
@@ -95,7 +95,7 @@ function startsInside(source: Source, offset: number): boolean {
   );
 }
 
-/** A range of the text with the indentation of its lines, but not of the first, changed from one to another. */
+/** A range with the indentation of every line but the first changed from `from` to `to`. */
 export function reindented(source: Source, [start, end]: TSESTree.Range, from: string, to: string): Piece[] {
   if (from === to) return [[start, end]];
   const pieces: Piece[] = [];
@@ -117,10 +117,7 @@ export function reindented(source: Source, [start, end]: TSESTree.Range, from: s
   return pieces;
 }
 
-/**
- * A range of the text with some edits in it done and the indentation of its lines, but not of the first, changed from one to
- * another.
- */
+/** Like `reindented`, with some edits applied inside the range. */
 export function rebuilt(
   source: Source,
   [start, end]: TSESTree.Range,
@@ -131,7 +128,7 @@ export function rebuilt(
   const pieces: Piece[] = [];
   const keep = (a: number, b: number): void => {
     if (a >= b) return;
-    // What follows an edit that took whole lines starts with indentation.
+    // The text after an edit that removed whole lines starts with indentation.
     const isLineStart = a > start && a === lineStart(source, a) && source.text.startsWith(from, a);
     if (isLineStart && from !== to) {
       pieces.push(to, ...reindented(source, [Math.min(a + from.length, b), b], from, to));

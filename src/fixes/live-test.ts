@@ -1,10 +1,12 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { profileOf, type ErrorVariant } from '../clients/index.js';
-import { isAskedOfOthers } from '../flow/dead-tests.js';
-import { variantsIn, type ErrorSource, type VariantTable } from '../flow/errors.js';
-import { flatMapped } from '../flow/outcome.js';
+import { variantsIn, variantTable, type VariantTable } from '../flow/errors.js';
 import { oncePer } from '../memo.js';
-import { memberName, staticName, lastNameOf } from '../model/syntax.js';
+import { enclosingCatch, enclosingFunction } from '../syntax/enclosing.js';
+import { alwaysLeaves, exitsOf } from '../syntax/exits.js';
+import { referencesTo } from '../syntax/function-references.js';
+import { lastNameOf, memberName, staticName } from '../syntax/static-name.js';
+import { variableOf } from '../syntax/variables.js';
 import {
   categoryOf,
   isRowId,
@@ -13,61 +15,78 @@ import {
   type Operation,
   type RowId,
 } from '../taxonomy/index.js';
-import type { Candidate, Situation } from './candidate.js';
+import type { Candidate, FixContext } from './candidate.js';
 import { inserted, replaced } from './change.js';
 import { withoutTest } from './dead-branch.js';
-import { alwaysLeaves } from './leaving.js';
+import { isThrowHandled } from './rejection.js';
 import { hasCommentOutside } from './statements.js';
 
 type MessageIds = 'spell' | 'askCause' | 'find' | 'table' | 'removeTest';
 
-/** Makes an error test that is never true ask what it was meant to, or takes it out. */
-export function liveTest(situation: Situation): Candidate<MessageIds>[] {
-  const { finding, analysis } = situation;
-  if (finding.quoted?.['property'] === 'throws') return table(situation);
-  const live = [...spelledRight(situation), ...askedInside(situation)];
-  // Other errors may be just what it asks for; and what a test for all but one error has thrown on would be swallowed.
-  const isDelicate =
+/** Rewrites an error test that is never true to what it was meant to test, or removes it. */
+export function liveTest(context: FixContext): Candidate<MessageIds>[] {
+  const { finding, analysis } = context;
+  if (finding.quoted?.['property'] === 'throws') return table(context);
+  const live = [...respelled(context), ...testsNestedError(context)];
+  const needsReview =
     live.length > 0 &&
-    (isAskedOfOthers(analysis.interpreter, finding.node) || leavesForOthers(finding.node.parent));
+    (analysis.errorTests.get(finding.node)?.seesOtherErrors !== false ||
+      rethrowsOthers(finding.node.parent) ||
+      mayAddRejection(context, finding.node));
   return [
-    ...live.map((candidate) => (isDelicate ? { ...candidate, isSafe: false } : candidate)),
-    ...removal(situation),
+    ...live.map((candidate) => (needsReview ? { ...candidate, isSafe: false } : candidate)),
+    ...removal(context),
   ];
 }
 
-/** `if (error.type !== TYPE) throw error` */
-const leavesForOthers = (test: TSESTree.Node | undefined): boolean =>
+/** Whether a branch that becomes reachable may throw an error that is swallowed today and that no known caller handles. */
+function mayAddRejection(context: FixContext, test: TSESTree.Node, isInPredicate = false): boolean {
+  const { sourceCode } = context;
+  const handler = enclosingCatch(test);
+  if (!handler) {
+    const fn = isInPredicate ? undefined : enclosingFunction(test);
+    const uses = fn && referencesTo(sourceCode, fn);
+    return uses?.some((use) => mayAddRejection(context, use, true)) ?? true;
+  }
+  const exits = exitsOf(handler.body.body).map(({ type }) => type === T.ThrowStatement);
+  const alwaysThrows = alwaysLeaves(handler.body) && !exits.includes(false);
+  return exits.includes(true) && !alwaysThrows && !isThrowHandled(context, handler);
+}
+
+/** `if (error.type !== TYPE) throw error`: once the test works, one error is no longer rethrown. */
+const rethrowsOthers = (test: TSESTree.Node | undefined): boolean =>
   test?.type === T.BinaryExpression &&
   test.operator.startsWith('!') &&
   test.parent.type === T.IfStatement &&
   alwaysLeaves(test.parent.consequent);
 
-function removal(situation: Situation): Candidate<MessageIds>[] {
-  const removed = withoutTest(situation, situation.finding.node);
-  // That it is never true is sure; that nobody wants it is not.
+function removal(context: FixContext): Candidate<MessageIds>[] {
+  const removed = withoutTest(context, context.finding.node);
+  // The test is dead, but the author may still want its branch.
   return removed && !removed.losesComment
     ? [{ change: removed.change, isSafe: false, messageId: 'removeTest' }]
     : [];
 }
 
-/** A variant of an error that comes to a test, with the operation that raises it. */
+/** An error variant that reaches a test, and the operation that raises it. */
 interface Arrival {
   readonly variant: ErrorVariant;
   readonly operation: Operation;
 }
 
-function arrivalsAt({ analysis, finding }: Situation): readonly Arrival[] {
-  const sources: Iterable<ErrorSource> = analysis.interpreter.tests.get(finding.node)?.sources ?? [];
-  const tables = new Set([...sources].flatMap((source) => source.table ?? []));
-  return flatMapped([...tables], arrivalsFrom);
+function arrivalsAt({ analysis, finding }: FixContext): readonly Arrival[] {
+  const sources = analysis.errorTests.get(finding.node)?.sources ?? [];
+  const tables = new Set(
+    sources.map(({ client, operation, style }) => variantTable(client, operation, style)),
+  );
+  return [...tables].flatMap(arrivalsFrom);
 }
 
 const arrivalsFrom = oncePer((from: VariantTable): readonly Arrival[] =>
   variantsIn(from, from.raised).map((variant) => ({ variant, operation: from.operation })),
 );
 
-/** The row that a literal of a test is meant to stand for. */
+/** The row that a literal is meant to name. */
 function rowMeant({ value }: TSESTree.Literal): RowId | undefined {
   if (typeof value === 'number') return rowByProtocolCode(value)?.id;
   if (typeof value !== 'string') return undefined;
@@ -77,15 +96,15 @@ function rowMeant({ value }: TSESTree.Literal): RowId | undefined {
 const fieldAt = ({ variant }: Arrival, layer: number, name: string): string | number | boolean | undefined =>
   variant.layers[layer]?.fields[name];
 
-/** The client's own spelling of the row that a literal is meant to stand for. */
-function spelledRight(situation: Situation): Candidate<MessageIds>[] {
-  const { node, quoted } = situation.finding;
+/** Replaces a literal with the client's spelling of the same row. */
+function respelled(context: FixContext): Candidate<MessageIds>[] {
+  const { node, quoted } = context.finding;
   const property = quoted?.['property'];
   if (node.type !== T.Literal || property === undefined) return [];
   const meant = rowMeant(node);
-  const arrivals = arrivalsAt(situation);
+  const arrivals = arrivalsAt(context);
   const own = meant && spellingOf(arrivals, meant, property, typeof node.value);
-  // Brokers tell a client as old as kafkajs of fencing by the epoch's error.
+  // Brokers report fencing to a client as old as kafkajs as an invalid epoch.
   const other =
     meant === 'ProducerFencedException'
       ? spellingOf(arrivals, 'InvalidProducerEpochException', property, typeof node.value)
@@ -105,12 +124,12 @@ function spelledRight(situation: Situation): Candidate<MessageIds>[] {
   ];
 }
 
-/** Whether a list says a constant already. */
+/** Whether an array literal already contains a value. */
 const isListed = (list: TSESTree.Node, value: string | number): boolean =>
   list.type === T.ArrayExpression &&
   list.elements.some((element) => element?.type === T.Literal && element.value === value);
 
-/** The only value of a property by which a row comes to a test, and whether no error of another category has it. */
+/** The one value of a property with which a row reaches a test, and whether no error of another category has it. */
 function spellingOf(
   arrivals: readonly Arrival[],
   row: RowId,
@@ -139,22 +158,24 @@ function spellingOf(
   };
 }
 
-/** Asks the error's cause, or the errors inside of it, where the error itself does not have the property. */
-function askedInside(situation: Situation): Candidate<MessageIds>[] {
-  const { finding, sourceCode, filename } = situation;
+/** Tests the error's cause, or its inner errors, where the error itself lacks the property. */
+function testsNestedError(context: FixContext): Candidate<MessageIds>[] {
+  const { finding, sourceCode, filename, target } = context;
+  // Both rewrites use optional chaining.
+  if (target.syntax < 2020) return [];
   const { node, quoted } = finding;
   const property = quoted?.['property'];
-  // The types of an error rarely say what its cause has.
+  // In TypeScript the cause of an error rarely has a type with this property.
   const isUntyped = /\.[cm]?jsx?$/.test(filename);
   const comparison = node.parent;
   if (node.type !== T.Literal || comparison?.type !== T.BinaryExpression || property === undefined) return [];
   const member = comparison.left === node ? comparison.right : comparison.left;
   if (member.type !== T.MemberExpression || memberName(member) !== property || member.computed) return [];
-  const arrivals = arrivalsAt(situation);
-  // The parentheses around what is asked stay.
+  const arrivals = arrivalsAt(context);
+  // Keep the parentheses around the receiver.
   const dot = sourceCode.getTokenBefore(member.property);
   if (!dot) return [];
-  const asked: TSESTree.Range = [member.range[0], dot.range[1]];
+  const receiver: TSESTree.Range = [member.range[0], dot.range[1]];
   const meant = rowMeant(node);
   const isOfRow = ({ variant, operation }: Arrival): boolean =>
     meant !== undefined &&
@@ -179,17 +200,18 @@ function askedInside(situation: Situation): Candidate<MessageIds>[] {
   const not = comparison.operator.startsWith('!') ? '!' : '';
   return [
     {
-      change: [replaced(comparison.range, not, asked, `findBy?.('${property}', ${node.raw})`)],
-      isSafe: isUntyped && found.every(isOfRow) && !hasCommentOutside(sourceCode, comparison.range, [asked]),
+      change: [replaced(comparison.range, not, receiver, `findBy?.('${property}', ${node.raw})`)],
+      isSafe:
+        isUntyped && found.every(isOfRow) && !hasCommentOutside(sourceCode, comparison.range, [receiver]),
       messageId: 'find',
       data: { property },
     },
   ];
 }
 
-/** The client's name of a table of codes of which the program uses another name. */
-function table(situation: Situation): Candidate<MessageIds>[] {
-  const { finding, analysis } = situation;
+/** Corrects the name of the client's table of error codes. */
+function table(context: FixContext): Candidate<MessageIds>[] {
+  const { finding, sourceCode } = context;
   const { node, client } = finding;
   const access = node.type === T.MemberExpression ? node.object : node;
   const wrong = lastNameOf(access);
@@ -201,13 +223,13 @@ function table(situation: Situation): Candidate<MessageIds>[] {
       isSafe: true,
       messageId: 'table',
       data: { name: right },
-      // Nothing behind a TypeError was to be seen.
-      leaves: { any: 'table' },
+      // The TypeError hid the code after it from the analysis.
+      followUps: { any: 'table' },
     },
   ];
   if (access.type === T.MemberExpression)
     return access.computed ? [] : candidate([replaced(access.property.range, right)]);
-  const name = analysis.origins.bindings.variableOf(access)?.defs[0]?.name;
+  const name = variableOf(sourceCode, access)?.defs[0]?.name;
   const declaration = name?.parent;
   if (declaration?.type === T.Property && declaration.shorthand && name)
     return candidate([inserted(name.range[0], `${right}: `)]);
@@ -218,8 +240,8 @@ function table(situation: Situation): Candidate<MessageIds>[] {
   return [];
 }
 
-/** The one table of the client's codes whose name begins with, or is the beginning of, a name. */
-function similarTable(client: Situation['finding']['client'], wrong: string): string | undefined {
+/** The only table of the client whose name is a prefix or an extension of a name. */
+function similarTable(client: FixContext['finding']['client'], wrong: string): string | undefined {
   const names = new Set(
     Object.values(profileOf(client).types).flatMap(({ members }) =>
       Object.entries(members).flatMap(([name, member]) => (member.is === 'codes' ? [name] : [])),

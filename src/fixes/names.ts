@@ -1,9 +1,10 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { walk } from '../model/bindings.js';
+import { someNode, walk } from '../syntax/walk.js';
+import { inserted, type Change } from './change.js';
 
 type Source = Readonly<TSESLint.SourceCode>;
 
-/** The names that stand in a node, of whatever kind. */
+/** The names of all identifiers in a node. */
 export function namesIn(source: Source, node: TSESTree.Node): Set<string> {
   const names = new Set<string>();
   walk(node, source.visitorKeys, (at) => {
@@ -12,7 +13,7 @@ export function namesIn(source: Source, node: TSESTree.Node): Set<string> {
   return names;
 }
 
-/** A name for the error of a handler that nothing in a node stands for: what the file's other handlers use, if it is free. */
+/** A name for a caught error that a node does not use. Prefers the one that the file's other handlers use. */
 export function freeErrorName(source: Source, node: TSESTree.Node): string {
   const taken = namesIn(source, node);
   const used = new Map<string, number>();
@@ -20,8 +21,8 @@ export function freeErrorName(source: Source, node: TSESTree.Node): string {
     if (at.type === T.CatchClause && at.param?.type === T.Identifier)
       used.set(at.param.name, (used.get(at.param.name) ?? 0) + 1);
   });
-  const habits = [...used].sort((a, b) => b[1] - a[1]).map(([name]) => name);
-  const names = [...habits.slice(0, 1), 'error', 'err', 'cause', 'failure'];
+  const usual = [...used].sort((a, b) => b[1] - a[1]).map(([name]) => name);
+  const names = [...usual.slice(0, 1), 'error', 'err', 'cause', 'failure'];
   return names.find((name) => !taken.has(name)) ?? unusedNumber('error', taken);
 }
 
@@ -31,7 +32,7 @@ function unusedNumber(stem: string, taken: ReadonlySet<string>): string {
   return `${stem}${number}`;
 }
 
-/** The variables declared in some statements that others read or write. */
+/** The variables that some statements declare and others use. */
 export function variablesUsedIn(
   source: Source,
   declared: readonly TSESTree.Node[],
@@ -48,10 +49,25 @@ export function variablesUsedIn(
     );
 }
 
-/** Whether a name, read at a node, is a global one: nothing in the file declares it. */
-export function isGlobalName(source: Source, name: string, node: TSESTree.Node): boolean {
-  for (let scope: TSESLint.Scope.Scope | null = source.getScope(node); scope; scope = scope.upper) {
-    if (scope.set.get(name)?.defs.length) return false;
+/** The name of a caught error, and the edit that adds one where the clause has none. Undefined if it is destructured or reassigned. */
+export function errorNameOf(
+  source: Source,
+  handler: TSESTree.CatchClause,
+): { readonly name: string; readonly binding: Change } | undefined {
+  const { param, body } = handler;
+  if (!param) {
+    const name = freeErrorName(source, handler);
+    const keyword = source.getFirstToken(handler);
+    return keyword ? { name, binding: [inserted(keyword.range[1], ` (${name})`)] } : undefined;
   }
-  return true;
+  if (param.type !== T.Identifier) return undefined;
+  const { name } = param;
+  const isChanged = someNode(
+    body,
+    source.visitorKeys,
+    (node) =>
+      (node.type === T.AssignmentExpression && node.left.type === T.Identifier && node.left.name === name) ||
+      (node.type === T.VariableDeclarator && node.id.type === T.Identifier && node.id.name === name),
+  );
+  return isChanged ? undefined : { name, binding: [] };
 }

@@ -1,77 +1,91 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { profileOf } from '../clients/index.js';
-import { isCount } from '../model/counters.js';
-import type { Origins } from '../model/origins.js';
-import { parametersOf, unwrapped, isCalled, isFunction, memberName, spelledPath } from '../model/syntax.js';
-import type { Candidate, Situation } from './candidate.js';
+import { enclosingCatch } from '../syntax/enclosing.js';
+import { referencesTo } from '../syntax/function-references.js';
+import { isFunction } from '../syntax/node-kinds.js';
+import { parametersOf } from '../syntax/parameters.js';
+import { calledMethod, lastNameOf, memberName } from '../syntax/static-name.js';
+import { unwrapped } from '../syntax/unwrapped.js';
+import { isCalled } from '../syntax/usage.js';
+import { initialiserOf, isGlobalName, isReassigned, resolved, variableOf } from '../syntax/variables.js';
+import type { Candidate, FixContext } from './candidate.js';
 import { inserted, replaced, type Piece } from './change.js';
-import { isGlobalName } from './names.js';
-import { enclosingCatch, hasCommentOutside } from './statements.js';
+import { hasCommentOutside } from './statements.js';
 
 type MessageIds = 'addOne';
 
-/** Adds one to an offset, in the form in which the client has offsets: a number, or a string of digits. */
-export function nextOffset(situation: Situation): Candidate<MessageIds>[] {
-  const { node, client, detail } = situation.finding;
+/** Adds one to an offset, in the client's representation: a number or a string of digits. */
+export function nextOffset(context: FixContext): Candidate<MessageIds>[] {
+  const { node, client, detail } = context.finding;
   if (node.type !== T.Property || node.kind !== 'init' || node.method) return [];
   const isNumber = profileOf(client).behaviour.offsets === 'number';
-  if (isNumber ? !isNumeric(node.value) : !isGlobalName(situation.sourceCode, 'BigInt', node)) return [];
+  const { sourceCode, target } = context;
+  const hasBigInt = target.syntax >= 2020 && target.builtIns >= 2020;
+  const globals = hasBigInt ? ['BigInt'] : ['Number', 'String'];
+  if (isNumber ? !isNumeric(node.value) : !globals.every((name) => isGlobalName(sourceCode, name, node)))
+    return [];
   const from = detail === 'appended' ? appendedTo(node.value) : node.value;
   if (!from) return [];
-  const next = isNumber ? nextNumber(from) : nextDigits(from);
+  const next = isNumber ? nextNumber(from) : hasBigInt ? nextDigits(from) : nextDigitsByNumber(from);
   const edit = node.shorthand ? inserted(node.range[1], ': ', ...next) : replaced(node.value.range, ...next);
   const kept = next.filter((piece) => typeof piece !== 'string');
   const isSafe =
-    isAlwaysOwn(situation, from) &&
-    isForThisCall(situation, node) &&
-    // A handler may mean to go on at the record that has failed.
+    isRecordOffset(context, from) &&
+    isForThisCall(context, node) &&
+    // A handler may intend to resume at the failed record.
     !enclosingCatch(node) &&
-    !hasCommentOutside(situation.sourceCode, node.value.range, kept);
+    !hasCommentOutside(context.sourceCode, node.value.range, kept);
   return [{ change: [edit], isSafe, messageId: 'addOne' }];
 }
 
-/** How many names lead from a position to the record's offset. */
-const MOST_NAMES = 6;
+/** How many expressions and variables are followed back from an offset. */
+const MAX_DEPTH = 6;
 
 /**
- * Whether an expression gives a record's own offset on every way, and not just on the one that was found. One more would be added to an
- * alternative, too, that may be right as it is, and a record skipped: `last?.offset ?? '0'`, or what another caller gives.
+ * Whether an expression is the offset of a record on every path. Adding one to an alternative that is already right, such as
+ * the default in `last?.offset ?? '0'`, would skip a record.
  */
-function isAlwaysOwn(situation: Situation, expression: TSESTree.Node, depth = MOST_NAMES): boolean {
-  const { origins } = situation.analysis;
-  const isOwn = (part: TSESTree.Node | null | undefined): boolean =>
-    Boolean(part && depth > 0 && isAlwaysOwn(situation, part, depth - 1));
+function isRecordOffset(context: FixContext, expression: TSESTree.Node, depth = MAX_DEPTH): boolean {
+  const { sourceCode } = context;
+  const isOffset = (part: TSESTree.Node | null | undefined): boolean =>
+    Boolean(part && depth > 0 && isRecordOffset(context, part, depth - 1));
   if (expression.type === T.ChainExpression) return false;
   const node = unwrapped(expression);
   switch (node.type) {
     case T.TemplateLiteral:
-      return node.expressions.every(isOwn);
+      return node.expressions.every(isOffset);
     case T.UnaryExpression:
-      return isOwn(node.argument);
+      return isOffset(node.argument);
     case T.MemberExpression:
       return (
         memberName(node) === 'offset' &&
-        !isShared(situation, node.object) &&
-        !isAmidOthers(origins, node.object)
+        !isShared(context, node.object) &&
+        !isAmidOthers(context, node.object)
       );
     case T.CallExpression: {
-      const name = spelledPath(node.callee).at(-1) ?? '';
-      if (name === 'toString') return node.callee.type === T.MemberExpression && isOwn(node.callee.object);
+      const name = lastNameOf(unwrapped(node.callee)) ?? '';
+      if (name === 'toString') return node.callee.type === T.MemberExpression && isOffset(node.callee.object);
       return (
-        name === 'lastOffset' || (/^(String|Number|BigInt|parseInt)$/.test(name) && isOwn(node.arguments[0]))
+        name === 'lastOffset' ||
+        (/^(String|Number|BigInt|parseInt)$/.test(name) && isOffset(node.arguments[0]))
       );
     }
     case T.Identifier: {
-      const variable = origins.bindings.variableOf(node);
+      const variable = variableOf(sourceCode, node);
       const [definition] = variable?.defs ?? [];
       if (!variable || !definition) return false;
-      if (origins.bindings.isReassigned(variable) || definition.name.parent.type === T.VariableDeclarator)
-        return isOwn(origins.bindings.initialiserOf(variable));
-      if (definition.name.parent.type === T.Property) return !isShared(situation, node);
+      if (isReassigned(variable) || definition.name.parent.type === T.VariableDeclarator)
+        return isOffset(initialiserOf(variable));
+      if (definition.name.parent.type === T.Property) return !isShared(context, node);
       if (!isFunction(definition.node)) return false;
       const position = parametersOf(definition.node).findIndex((parameter) => parameter === definition.name);
       return (
-        origins.callers.callsOf(definition.node)?.every((call) => isOwn(call.arguments[position])) === true
+        referencesTo(sourceCode, definition.node)?.every(
+          (use) =>
+            isCalled(use) &&
+            use.parent?.type === T.CallExpression &&
+            isOffset(use.parent.arguments[position]),
+        ) === true
       );
     }
     default:
@@ -79,28 +93,34 @@ function isAlwaysOwn(situation: Situation, expression: TSESTree.Node, depth = MO
   }
 }
 
-/** Whether a record is read by a position other than the last: which of its neighbours were processed, a person has to say. */
-function isAmidOthers({ bindings }: Origins, read: TSESTree.Node): boolean {
-  const record = bindings.spelledOut(read);
-  if (bindings.variableOf(record)?.identifiers[0]?.parent.type === T.ArrayPattern) return true;
-  if (record.type === T.CallExpression) return /^(shift|find)$/.test(spelledPath(record.callee).at(-1) ?? '');
+/** Whether a record is selected by a position other than the last. Only the author knows which of its neighbours were processed. */
+function isAmidOthers({ sourceCode }: FixContext, read: TSESTree.Node): boolean {
+  const record = resolved(sourceCode, read);
+  if (variableOf(sourceCode, record)?.identifiers[0]?.parent.type === T.ArrayPattern) return true;
+  if (record.type === T.CallExpression) return /^(shift|find)$/.test(calledMethod(record)?.name ?? '');
   if (record.type !== T.MemberExpression || !record.computed) return false;
-  const position = unwrapped(record.property);
-  return !(position.type === T.BinaryExpression && position.operator === '-' && isCount(position.left));
+  const index = unwrapped(record.property);
+  return !(
+    index.type === T.BinaryExpression &&
+    index.operator === '-' &&
+    lastNameOf(index.left) === 'length'
+  );
 }
 
-/** Whether something comes from a parameter of a function that the file calls in several places: one may give it a position. */
-function isShared({ analysis: { origins } }: Situation, name: TSESTree.Node): boolean {
-  const declared = origins.bindings.variableOf(name)?.defs[0]?.node;
+/** Whether a value comes from a parameter of a function with several callers, one of which may pass the next offset already. */
+function isShared({ sourceCode }: FixContext, name: TSESTree.Node): boolean {
+  const declared = variableOf(sourceCode, name)?.defs[0]?.node;
   // `const { offset } = parameter`
   const fn =
     declared?.type === T.VariableDeclarator && declared.init
-      ? origins.bindings.variableOf(declared.init)?.defs[0]?.node
+      ? variableOf(sourceCode, declared.init)?.defs[0]?.node
       : declared;
-  return fn !== undefined && isFunction(fn) && origins.callers.mentionsOf(fn).filter(isCalled).length > 1;
+  return (
+    fn !== undefined && isFunction(fn) && (referencesTo(sourceCode, fn) ?? []).filter(isCalled).length > 1
+  );
 }
 
-/** The offset in `offset + 1`, whatever makes a string of that. */
+/** The `offset` in `offset + 1`, inside any conversion to a string. */
 function appendedTo(node: TSESTree.Node): TSESTree.Node | undefined {
   const value = unwrapped(node);
   switch (value.type) {
@@ -136,13 +156,20 @@ function nextDigits(value: TSESTree.Node): readonly Piece[] {
   return ['String(', ...asBigInt(argument), ' + 1n)'];
 }
 
+/** For targets without BigInt. Exact up to 2^53. */
+const nextDigitsByNumber = (value: TSESTree.Node): readonly Piece[] => [
+  'String(Number(',
+  value.range,
+  ') + 1)',
+];
+
 const asBigInt = (value: TSESTree.Node): readonly Piece[] =>
-  value.type === T.CallExpression && spelledPath(value.callee).join() === 'BigInt'
+  value.type === T.CallExpression && lastNameOf(value.callee) === 'BigInt'
     ? [value.range]
     : ['BigInt(', value.range, ')'];
 
-/** Whether an offset is written down for nothing but the call that sends it. */
-function isForThisCall({ finding, analysis }: Situation, node: TSESTree.Node): boolean {
+/** Whether only the call of the finding uses an offset. */
+function isForThisCall({ finding, sourceCode }: FixContext, node: TSESTree.Node): boolean {
   const isInside = ({ range }: TSESTree.Node): boolean =>
     finding.call.range[0] <= range[0] && range[1] <= finding.call.range[1];
   if (isInside(node)) return true;
@@ -152,11 +179,11 @@ function isForThisCall({ finding, analysis }: Situation, node: TSESTree.Node): b
       return false;
     at = at.parent;
   }
-  const variable = analysis.origins.bindings.variableOf(at.id);
+  const variable = variableOf(sourceCode, at.id);
   return variable?.references.every(({ identifier, init }) => init === true || isInside(identifier)) ?? false;
 }
 
-/** What is a number where offsets are numbers: not what is made into a string first. */
+/** Whether an expression may be a number, and is not converted to a string. */
 function isNumeric(node: TSESTree.Node): boolean {
   const value = unwrapped(node);
   switch (value.type) {
@@ -179,7 +206,7 @@ function isNumeric(node: TSESTree.Node): boolean {
   }
 }
 
-/** Whether an expression may stand beside `+` as it is. */
+/** Whether an expression needs no parentheses as an operand of `+`. */
 const isOperand = (node: TSESTree.Node): boolean =>
   node.type === T.Identifier ||
   node.type === T.MemberExpression ||

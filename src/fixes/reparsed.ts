@@ -1,12 +1,12 @@
 import { createRequire } from 'node:module';
 import { extname } from 'node:path';
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
-import { childrenOf } from '../model/syntax.js';
+import { childrenOf } from '../syntax/walk.js';
 
 type Context = Readonly<TSESLint.RuleContext<string, readonly unknown[]>>;
 type Source = Readonly<TSESLint.SourceCode>;
 
-/** What ties a parser to a project on disk: a changed text is in none. */
+/** Parser options that refer to a project on disk. A changed text belongs to none. */
 const PROJECT_OPTIONS = [
   'project',
   'projectService',
@@ -15,44 +15,44 @@ const PROJECT_OPTIONS = [
   'EXPERIMENTAL_useProjectService',
 ];
 
-/** What typescript-eslint's parser need not do for an analysis that asks no types: declare the language's own, read JSDoc, keep TypeScript's nodes. */
+/** Switches off work of typescript-eslint's parser that an analysis without types does not need. */
 const WITHOUT_TYPES = { lib: [], jsDocParsingMode: 'none', preserveNodeMaps: false };
 
 const NAME = 'captured';
 
 const load = createRequire(import.meta.url);
 
-/** ESLint's classes. They take longer to load than this plugin, and most runs check no fix. */
+/** ESLint's classes, loaded lazily: most runs verify no fix. */
 const eslint = (): typeof TSESLint => (classes ??= load('eslint') as typeof TSESLint);
 
 let classes: typeof TSESLint | undefined;
 let linter: TSESLint.Linter | undefined;
 
 /**
- * Parses a changed text as its file was parsed.
+ * Parses a changed text with the parser and options of its file.
  *
- * @param text - The changed text.
- * @param context - The context of a rule that lints the file.
- * @returns The parsed text; undefined where it does not parse, or where whoever lints has no parser to lend.
+ * @returns Undefined if it does not parse, or if the linter's parser cannot be called.
  */
 export function reparsed(text: string, context: Context): Source | undefined {
   try {
     const extension = extname(context.filename) || '.js';
     const options = context.languageOptions as Options;
     const parser = parserFor(extension, context);
-    return readBy(parser, text, extension, options) ?? readByLinter(parser, text, extension, options);
+    return (
+      parseDirectly(parser, text, extension, options) ?? parseWithLinter(parser, text, extension, options)
+    );
   } catch {
     return undefined;
   }
 }
 
 /**
- * Reads a text with a parser that finds the scopes, too, as ESLint would, but without what ESLint does next: going through the
- * whole tree for its code paths. Undefined for a parser that leaves scopes to ESLint.
+ * Calls a parser that also computes scopes, which skips ESLint's code path analysis. Undefined for a parser that leaves scopes
+ * to ESLint.
  *
- * @throws Whatever the parser throws about a text that it cannot read.
+ * @throws The parser's syntax error.
  */
-function readBy(
+function parseDirectly(
   parser: Parser | undefined,
   text: string,
   extension: string,
@@ -82,7 +82,7 @@ function readBy(
   return source;
 }
 
-/** Tells every node what it is part of, as ESLint does before rules see a tree. */
+/** Sets `parent` on every node, as ESLint does before it runs rules. */
 function setParents(root: TSESTree.Node, keys: Parameters<typeof childrenOf>[1]): void {
   const stack: TSESTree.Node[] = [root];
   for (let node = stack.pop(); node; node = stack.pop()) {
@@ -93,7 +93,7 @@ function setParents(root: TSESTree.Node, keys: Parameters<typeof childrenOf>[1])
   }
 }
 
-function readByLinter(
+function parseWithLinter(
   parser: Parser | undefined,
   text: string,
   extension: string,
@@ -137,20 +137,17 @@ function readByLinter(
 type Options = Partial<TSESLint.FlatConfig.LanguageOptions>;
 type Parser = NonNullable<Options['parser']>;
 
-/** Whether the file was read by a parser that lends itself to nobody: oxlint's, which throws when it is called. */
-export const keepsItsParser = ({ languageOptions }: Context): boolean =>
+/** Whether the file was parsed by oxlint, whose parser throws when a rule calls it. */
+export const hasPrivateParser = ({ languageOptions }: Context): boolean =>
   (languageOptions as { readonly parser?: { readonly name?: unknown } }).parser?.name === 'oxlint';
 
-/**
- * What reads a changed text: the parser that has read the file, or, where that one cannot be had, the one that ESLint's users take for
- * such a file. Undefined for ESLint's own.
- */
+/** The file's parser or, under oxlint, the usual one for its extension. Undefined stands for ESLint's default. */
 function parserFor(extension: string, context: Context): Parser | undefined {
-  if (!keepsItsParser(context)) return (context.languageOptions as Options).parser;
+  if (!hasPrivateParser(context)) return (context.languageOptions as Options).parser;
   return /^\.[cm]?tsx?$/.test(extension) ? typescriptParser() : undefined;
 }
 
-/** The parser for TypeScript, which is not installed for JavaScript alone. */
+/** An optional peer dependency, so it is loaded on demand. */
 const typescriptParser = (): Parser => load('@typescript-eslint/parser') as Parser;
 
 const without = (options: object, keys: readonly string[]): object =>

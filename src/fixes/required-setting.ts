@@ -1,12 +1,12 @@
 import { AST_NODE_TYPES as T } from '@typescript-eslint/utils';
-import type { Candidate, Situation } from './candidate.js';
+import type { Candidate, FixContext } from './candidate.js';
 import { inserted, replaced } from './change.js';
-import { indentAt, isFirstOnLine } from './layout.js';
+import { indentAt, isFirstOnLine, layoutOf } from './layout.js';
 
 type MessageIds = 'setRequired';
 
-/** Gives a producer the value of a setting that the client requires for transactions. */
-export function requiredSetting({ finding, sourceCode }: Situation): Candidate<MessageIds>[] {
+/** Sets a producer option to the value that the client requires for transactions. */
+export function requiredSetting({ finding, sourceCode }: FixContext): Candidate<MessageIds>[] {
   const { node, detail, quoted } = finding;
   const setting = quoted?.['setting'];
   const value = quoted?.['value'];
@@ -16,11 +16,11 @@ export function requiredSetting({ finding, sourceCode }: Situation): Candidate<M
   ];
   if (node.type === T.Property && !node.shorthand) return candidate([replaced(node.value.range, value)]);
   if (node.type === T.AssignmentExpression) return candidate([replaced(node.right.range, value)]);
-  // A setting at a path stands in an object of its own.
+  // A nested setting belongs in an object of its own.
   if (node.type !== T.ObjectExpression || setting.includes('.')) return [];
   const last = node.properties.at(-1);
   if (!last) return candidate([replaced(node.range, `{ ${setting}: ${value} }`)]);
-  const { newline } = { newline: sourceCode.text.includes('\r\n') ? '\r\n' : '\n' };
+  const { newline } = layoutOf(sourceCode);
   const separator = isFirstOnLine(sourceCode, last.range[0])
     ? `,${newline}${indentAt(sourceCode, last.range[0])}`
     : ', ';

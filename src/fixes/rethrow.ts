@@ -1,30 +1,27 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import {
-  parametersOf,
-  enclosingTry,
-  enclosingFunction,
-  isFunction,
-  memberName,
-  unwrapped,
-  type FunctionNode,
-  spelledPath,
-} from '../model/syntax.js';
-import { isAddedTo, someNode } from '../model/bindings.js';
-import { guardOf, isNamedAbort } from './abort-text.js';
-import type { Candidate, Situation } from './candidate.js';
+import { contains, enclosingFunction, enclosingTry, isInLoop } from '../syntax/enclosing.js';
+import { alwaysLeaves, exitsOf, isJump } from '../syntax/exits.js';
+import { isFunction, type FunctionNode } from '../syntax/node-kinds.js';
+import { parametersOf } from '../syntax/parameters.js';
+import { chainEnd, discardOf, rejectionHandlerOf } from '../syntax/promise-chain.js';
+import { memberName } from '../syntax/static-name.js';
+import { unwrapped } from '../syntax/unwrapped.js';
+import { isAddedTo } from '../syntax/usage.js';
+import { globalPathOf, isGlobalName, variableOf } from '../syntax/variables.js';
+import { abortGuard, hasAbortMethod } from './abort-guard.js';
+import type { Candidate, FixContext } from './candidate.js';
 import { inserted, replaced, type Change, type Edit } from './change.js';
-import { isQuiet, operationsAt, doesOtherWork, convertsInput, refusesInput, ENDS } from './handler-deeds.js';
+import { directOperationsAt, ENDS, hasOtherFailures, isInert, skipsCleanup } from './effects.js';
 import { indentAt, layoutOf } from './layout.js';
-import { alwaysLeaves, exitsOf, isJump } from './leaving.js';
-import { freeErrorName, isGlobalName } from './names.js';
-import { disturbsCleanup, isDropped, isPromiseHeard, isRejectionHeard } from './rejection.js';
+import { errorNameOf, freeErrorName } from './names.js';
+import { isRejectionHandled, isThrowHandled } from './rejection.js';
 import {
   appended,
   declaresNames,
+  enclosingStatement,
   hasComment,
   hasCommentOutside,
   innerIndent,
-  isInLoop,
   listOf,
   statementsAfter,
 } from './statements.js';
@@ -35,52 +32,48 @@ type MessageIds = 'rethrow' | 'removeCatch' | 'exitCode' | 'callBack';
 type SendMessageIds = 'rethrow' | 'removeCatch' | 'all' | 'abortAndThrow' | 'surfaceThenAbort';
 
 /**
- * Lets the error of a send that a handler swallows go on to whoever aborts. What a throw skips is work of the same transaction, which
- * is aborted then.
+ * Propagates a swallowed send error to the code that aborts. The statements that the throw skips belong to the aborted
+ * transaction.
  */
-export function surfacedSend(situation: Situation): Candidate<SendMessageIds>[] {
-  const { finding, sourceCode } = situation;
-  const { node } = finding;
-  const going: Candidate<SendMessageIds>[] =
+export function surfacedSend(context: FixContext): Candidate<SendMessageIds>[] {
+  const { node } = context.finding;
+  const propagating: Candidate<SendMessageIds>[] =
     node.type === T.CatchClause
-      ? fromCatch(situation, node, true).filter(isOfSend)
+      ? fromCatch(context, node, true).filter(isOfSend)
       : isFunction(node)
-        ? fromFunction(situation, node, true).filter(isOfSend)
+        ? fromFunction(context, node, true).filter(isOfSend)
         : node.type === T.CallExpression
-          ? allOf(situation, sourceCode, node)
+          ? allOf(context, node)
           : [];
-  if (isAbortedAround(situation)) return going;
-  const aborted = node.type === T.CatchClause ? abortedSend(situation, node) : [];
+  if (isAbortedAround(context)) return propagating;
+  const aborted = node.type === T.CatchClause ? abortedSend(context, node) : [];
   return [
     ...aborted,
-    ...going.map((candidate): Candidate<SendMessageIds> => ({
+    ...propagating.map((candidate): Candidate<SendMessageIds> => ({
       ...candidate,
       isSafe: false,
       isLastResort: aborted.length > 0,
-      leaves: { 'left-open': 'surfaceThenAbort' },
+      followUps: { 'left-open': 'surfaceThenAbort' },
     })),
   ];
 }
 
-/** Aborts in the handler that swallows the error of a send, and throws it. */
-function abortedSend(
-  { finding, sourceCode }: Situation,
-  handler: TSESTree.CatchClause,
-): Candidate<SendMessageIds>[] {
+/** Aborts and rethrows in the handler that swallows a send error. */
+function abortedSend(context: FixContext, handler: TSESTree.CatchClause): Candidate<SendMessageIds>[] {
+  const { finding, sourceCode } = context;
   const { call, client } = finding;
   const named = errorNameOf(sourceCode, handler);
-  if (!named || call.type !== T.CallExpression || !isNamedAbort(client) || alwaysLeaves(handler.body))
+  if (!named || call.type !== T.CallExpression || !hasAbortMethod(client) || alwaysLeaves(handler.body))
     return [];
   const fn = enclosingFunction(handler);
   const callee = unwrapped(call.callee);
   if (!fn?.async || enclosingFunction(call) !== fn || callee.type !== T.MemberExpression) return [];
-  // What the handler reads has to be what the try has written.
-  const path = spelledPath(callee.object);
-  if (path.length === 0 || declaresNames(handler.parent.block.body)) return [];
+  // The receiver may be declared inside the `try`, out of the handler's scope.
+  if (declaresNames(handler.parent.block.body)) return [];
   const { name, binding } = named;
   const { newline, semicolon } = layoutOf(sourceCode);
   const inner = innerIndent(sourceCode, handler.body);
-  const guard = guardOf(sourceCode, handler, name, inner);
+  const guard = abortGuard(context, handler, name, inner);
   if (guard === undefined) return [];
   const abort = `await ${sourceCode.getText(callee.object)}.abort()${guard}${semicolon}`;
   return [
@@ -93,99 +86,92 @@ function abortedSend(
   ];
 }
 
-/** Whether a try around the send has a catch, or the transaction was begun by somebody else: who begins it, ends it. */
-function isAbortedAround(situation: Situation): boolean {
-  const { node } = situation.finding;
+/** Whether an outer `catch` receives the error, or the transaction belongs to the caller. */
+function isAbortedAround(context: FixContext): boolean {
+  const { node } = context.finding;
   const from = node.parent;
   if (!from) return false;
   for (let at = enclosingTry(from); at; at = enclosingTry(at)) if (at.handler) return true;
   const fn = enclosingFunction(from);
-  const begins = [...situation.analysis.interpreter.sources].filter(
-    ({ table }) => table?.operation === 'begin',
-  );
   return (
     fn !== undefined &&
-    !begins.some(({ node: begin }) => fn.range[0] <= begin.range[0] && begin.range[1] <= fn.range[1])
+    !context.analysis.sources.some((source) => source.operation === 'begin' && contains(fn, source.node))
   );
 }
 
 const isOfSend = (candidate: Candidate<MessageIds>): candidate is Candidate<'rethrow' | 'removeCatch'> =>
   candidate.messageId === 'rethrow' || candidate.messageId === 'removeCatch';
 
-/** `Promise.allSettled` of which nobody takes what it gives: `Promise.all` fails with the first error. */
-function allOf(
-  situation: Situation,
-  source: Source,
-  call: TSESTree.CallExpression,
-): Candidate<SendMessageIds>[] {
+/** Replaces a `Promise.allSettled` whose result is unused with `Promise.all`. */
+function allOf(context: FixContext, call: TSESTree.CallExpression): Candidate<SendMessageIds>[] {
+  const { sourceCode } = context;
   const { callee } = call;
-  if (spelledPath(callee).join('.') !== 'Promise.allSettled' || callee.type !== T.MemberExpression) return [];
+  if (globalPathOf(sourceCode, callee) !== 'Promise.allSettled' || callee.type !== T.MemberExpression)
+    return [];
   const isUnused =
     call.parent.type === T.AwaitExpression && call.parent.parent.type === T.ExpressionStatement;
-  if (!isUnused || hasComment(source, callee.range)) return [];
+  if (!isUnused || hasComment(sourceCode, callee.range)) return [];
   return [
     {
       change: [replaced(callee.property.range, 'all')],
       isSafe:
-        isPromiseHeard(situation, call) &&
-        !sourcesOf(situation, call).some((code) => doesOtherWork(situation, code)),
+        isRejectionHandled(context, call) &&
+        !sourcesOf(context, call).some((code) => hasOtherFailures(context, code)),
       messageId: 'all',
     },
   ];
 }
 
-/** A call, and the code that fills the list which it is given by name. */
-function sourcesOf({ analysis }: Situation, call: TSESTree.CallExpression): readonly TSESTree.Node[] {
+/** A call, and the expressions that fill the array that it is passed. */
+function sourcesOf({ sourceCode }: FixContext, call: TSESTree.CallExpression): readonly TSESTree.Node[] {
   const [given] = call.arguments;
-  const uses = (given && analysis.origins.bindings.variableOf(given)?.references) ?? [];
+  const uses = (given && variableOf(sourceCode, given)?.references) ?? [];
   return [
     call,
     ...uses.flatMap(
       ({ identifier, writeExpr }) =>
-        writeExpr ?? (isAddedTo(identifier) ? (identifier.parent.parent ?? []) : []),
+        writeExpr ??
+        (isAddedTo(identifier) && identifier.parent.parent?.type === T.CallExpression
+          ? identifier.parent.parent.arguments
+          : []),
     ),
   ];
 }
 
-/** Lets an error that a handler swallows go on to whoever waits for the function: throws it at the end of the handler. */
-export function rethrow(situation: Situation): Candidate<MessageIds>[] {
-  const { node } = situation.finding;
-  if (node.type === T.CatchClause) return fromCatch(situation, node);
-  if (isFunction(node)) return fromFunction(situation, node);
+/** Propagates a swallowed error by throwing it at the end of its handler. */
+export function rethrow(context: FixContext): Candidate<MessageIds>[] {
+  const { node } = context.finding;
+  if (node.type === T.CatchClause) return fromCatch(context, node);
+  if (isFunction(node)) return fromFunction(context, node);
   return [];
 }
 
 function fromCatch(
-  situation: Situation,
+  context: FixContext,
   handler: TSESTree.CatchClause,
   isSend = false,
 ): Candidate<MessageIds>[] {
-  const { sourceCode } = situation;
+  const { sourceCode } = context;
   const attempt = handler.parent;
   const { body } = handler;
-  const isHeard = (isSend && enclosingTry(attempt) !== undefined) || isRejectionHeard(situation, handler);
-  // A bad record that was skipped must not abort the rest, nor what fails behind a commit have the caller do it all again.
-  const spared = isSend ? attempt.block.body : attempt.block.body.slice(-1);
   const mayThrow =
-    isHeard &&
-    !disturbsCleanup(situation, attempt) &&
-    !refusesInput(situation, attempt.block) &&
-    !(isInLoop(attempt) && convertsInput(situation, attempt.block)) &&
-    !spared.some((work) => doesOtherWork(situation, work));
-  const isSafe = isQuiet(situation, body) && mayThrow;
-  // What an error that is thrown skips: the rest of the function, and of the loop.
-  const skipsNothing = isSafe && (isSend || (!isInLoop(handler) && isQuietAfter(situation, attempt)));
+    isThrowHandled(context, handler) &&
+    !skipsCleanup(context, attempt) &&
+    !hasOtherFailures(context, attempt.block);
+  const isSafe = isInert(context, body) && mayThrow;
+  // A throw skips the rest of the function and of any loop.
+  const skipsNothing = isSafe && (isSend || (!isInLoop(handler) && isInertAfter(context, attempt)));
   if (body.body.length === 0) {
-    const unwrapped = attempt.finalizer
+    const change = attempt.finalizer
       ? withoutCatch(sourceCode, attempt, handler)
       : unwrappedTry(sourceCode, attempt);
-    if (unwrapped) return [{ change: unwrapped, isSafe: skipsNothing, messageId: 'removeCatch' }];
+    if (change) return [{ change, isSafe: skipsNothing, messageId: 'removeCatch' }];
   }
   const named = errorNameOf(sourceCode, handler);
   if (!named) return [];
   const { name, binding } = named;
-  // An abort whose own error somebody hears of now must not hide the one that it is for.
-  const guards = isSend ? [] : guardsIn(situation, handler, name);
+  // Now that errors leave the handler, that of an abort must not replace the one being handled.
+  const guards = isSend ? [] : guardsIn(context, handler, name);
   const candidate = (edits: Change, safe: boolean): Candidate<MessageIds> => ({
     change: [...binding, ...guards, ...edits],
     isSafe: safe,
@@ -197,7 +183,7 @@ function fromCatch(
   );
   const edits = returns.map((exit) => thrownAt(exit, name));
   const candidates = returns.map((exit, index) =>
-    candidate(edits.slice(index, index + 1), isPathQuiet(situation, exit, body) && mayThrow),
+    candidate(edits.slice(index, index + 1), isPathInert(context, exit, body) && mayThrow),
   );
   if (!alwaysLeaves(body))
     return [...candidates, candidate([appended(sourceCode, body, `throw ${name}`)], skipsNothing)];
@@ -207,25 +193,25 @@ function fromCatch(
   return candidates;
 }
 
-/** A guard for each abort that a handler waits for. */
-function guardsIn(situation: Situation, { body }: TSESTree.CatchClause, name: string): Change {
-  const { sourceCode } = situation;
+/** A guard for each abort that a handler awaits. */
+function guardsIn(context: FixContext, { body }: TSESTree.CatchClause, name: string): Change {
+  const { sourceCode } = context;
   return body.body.flatMap((statement) => {
     if (statement.type !== T.ExpressionStatement || statement.expression.type !== T.AwaitExpression)
       return [];
     const call = statement.expression.argument;
-    if (call.type !== T.CallExpression || !operationsAt(situation, call).has('abort')) return [];
-    const guard = guardOf(sourceCode, body, name, indentAt(sourceCode, statement.range[0]));
+    if (call.type !== T.CallExpression || !directOperationsAt(context, call).has('abort')) return [];
+    const guard = abortGuard(context, body, name, indentAt(sourceCode, statement.range[0]));
     return guard === undefined ? [] : [inserted(call.range[1], guard)];
   });
 }
 
-/** Whether what is done in a handler on the way to a statement is quiet. */
-function isPathQuiet(situation: Situation, statement: TSESTree.Statement, body: TSESTree.Node): boolean {
+/** Whether everything in a handler on the path to a statement is inert. */
+function isPathInert(context: FixContext, statement: TSESTree.Statement, body: TSESTree.Node): boolean {
   for (let at: TSESTree.Node = statement; at !== body && at.parent; at = at.parent) {
     const list = listOf(at) ?? [];
     const before = list.slice(0, list.indexOf(at as TSESTree.Statement));
-    if (!before.every((other) => isQuiet(situation, other))) return false;
+    if (!before.every((other) => isInert(context, other))) return false;
   }
   return true;
 }
@@ -236,7 +222,7 @@ const KEYWORDS: Readonly<Partial<Record<string, string>>> = {
   [T.BreakStatement]: 'break',
 };
 
-/** Throws where a statement left without a word. */
+/** Replaces a `return`, `break` or `continue` with a throw. */
 function thrownAt(exit: TSESTree.Statement, name: string): Edit {
   const [start] = exit.range;
   const label =
@@ -247,66 +233,39 @@ function thrownAt(exit: TSESTree.Statement, name: string): Edit {
   return replaced([start, end], `throw ${name}`);
 }
 
-/** The name of what a catch clause has caught, and the edit that gives it one where it has none. */
-export function errorNameOf(
-  source: Source,
-  handler: TSESTree.CatchClause,
-): { readonly name: string; readonly binding: Change } | undefined {
-  const { param, body } = handler;
-  if (!param) {
-    const name = freeErrorName(source, handler);
-    const keyword = source.getFirstToken(handler);
-    return keyword ? { name, binding: [inserted(keyword.range[1], ` (${name})`)] } : undefined;
-  }
-  if (param.type !== T.Identifier) return undefined;
-  const { name } = param;
-  const isChanged = someNode(
-    body,
-    source.visitorKeys,
-    (node) =>
-      (node.type === T.AssignmentExpression && node.left.type === T.Identifier && node.left.name === name) ||
-      (node.type === T.VariableDeclarator && node.id.type === T.Identifier && node.id.name === name),
-  );
-  return isChanged ? undefined : { name, binding: [] };
-}
+/** Whether everything after a statement, up to the end of its function, is inert. */
+const isInertAfter = (context: FixContext, statement: TSESTree.Node): boolean =>
+  // Skipping a commit or an abort is allowed here: verification finds a transaction that stays open.
+  statementsAfter(statement).every((other) => isInert(context, other, ENDS));
 
-/** Whether nothing that counts follows a statement up to the end of its function: a throw skips it. */
-export const isQuietAfter = (situation: Situation, statement: TSESTree.Node): boolean =>
-  // A transaction that failed has nothing to lose when its end is skipped: what is left open then is found.
-  statementsAfter(statement).every((other) => isQuiet(situation, other, ENDS));
-
-function fromFunction(situation: Situation, fn: FunctionNode, isSend = false): Candidate<MessageIds>[] {
+function fromFunction(context: FixContext, fn: FunctionNode, isSend = false): Candidate<MessageIds>[] {
   const call = fn.parent;
   if (call.type !== T.CallExpression) return [];
-  const index = call.arguments.indexOf(fn as TSESTree.Expression);
-  const callee = unwrapped(call.callee);
-  const name = callee.type === T.MemberExpression ? memberName(callee) : undefined;
-  if ((name === 'catch' && index === 0) || (name === 'then' && index === 1))
-    return fromRejectionHandler(situation, fn, call, isSend);
-  return fromCallback(situation, fn);
+  if (rejectionHandlerOf(call) === fn) return fromRejectionHandler(context, fn, call, isSend);
+  return fromCallback(context, fn);
 }
 
-/** `.catch((error) => log(error))`: throws what it has written down. */
+/** Rethrows in `.catch((error) => log(error))`. */
 function fromRejectionHandler(
-  situation: Situation,
+  context: FixContext,
   fn: FunctionNode,
   call: TSESTree.CallExpression,
   isSend: boolean,
 ): Candidate<MessageIds>[] {
-  const { sourceCode } = situation;
-  if (isAtTopLevel(call) && isDropped(call)) return exitCode(situation, fn);
-  if (isDropped(call)) return [];
+  const { sourceCode } = context;
+  if (discardOf(chainEnd(call))) return enclosingFunction(call) ? [] : exitCode(context, fn);
   const isAwaited = call.parent.type === T.AwaitExpression;
-  const statement = statementOf(call);
+  const statement = enclosingStatement(call);
   const isSafe =
-    isPromiseHeard(situation, call) &&
-    !disturbsCleanup(situation, call) &&
-    isQuiet(situation, fn.body) &&
+    isRejectionHandled(context, call) &&
+    !skipsCleanup(context, call) &&
+    isInert(context, fn.body) &&
+    !hasOtherFailures(context, call.callee) &&
     (isSend ||
       (!isInLoop(call) &&
-        (!isAwaited || (statement?.type === T.ExpressionStatement && isQuietAfter(situation, statement)))));
+        (!isAwaited || (statement?.type === T.ExpressionStatement && isInertAfter(context, statement)))));
   const { callee } = call;
-  // A handler that does nothing at all can go.
+  // An empty handler can be removed.
   if (
     isEmpty(fn) &&
     callee.type === T.MemberExpression &&
@@ -322,14 +281,6 @@ function fromRejectionHandler(
   return change ? [{ change: change.change, isSafe, messageId: 'rethrow', data: { name: change.name } }] : [];
 }
 
-const statementOf = (node: TSESTree.Node): TSESTree.Node | undefined => {
-  for (let at: TSESTree.Node | undefined = node; at && !isFunction(at); at = at.parent)
-    if (at.type.endsWith('Statement') || at.type === T.VariableDeclaration) return at;
-  return undefined;
-};
-
-const isAtTopLevel = (node: TSESTree.Node): boolean => enclosingFunction(node) === undefined;
-
 /** `() => {}`, `() => undefined`, `() => null` */
 const isEmpty = (fn: { readonly body: TSESTree.Node }): boolean => {
   const { body } = fn;
@@ -341,8 +292,8 @@ const isEmpty = (fn: { readonly body: TSESTree.Node }): boolean => {
   );
 };
 
-/** A function with a throw of its first parameter at its end. Undefined where its value is wanted, or a comment would be lost. */
-export function withThrow(
+/** Appends a throw of its first parameter to a function. Undefined if its result is needed or a comment would be lost. */
+function withThrow(
   source: Source,
   fn: FunctionNode,
 ): { readonly change: Change; readonly name: string } | undefined {
@@ -377,7 +328,7 @@ export function withThrow(
   return { change: [...binding, replaced([arrow.range[1], end], ...block)], name };
 }
 
-/** Whether an arrow function's value stands in parentheses. */
+/** Whether the body of an arrow function is in parentheses. */
 function isParenthesised(source: Source, body: TSESTree.Node): boolean {
   const open = source.getTokenBefore(body);
   return open?.value === '(' && source.getTokenBefore(open)?.value === '=>';
@@ -389,8 +340,8 @@ function parameterAdded(source: Source, fn: FunctionNode, name: string): Change 
   return close?.value === ')' ? [inserted(open?.range[1] ?? 0, name)] : undefined;
 }
 
-/** `main().catch(console.error)` at the end of a script: the process says that it has failed. */
-function exitCode({ sourceCode }: Situation, fn: FunctionNode): Candidate<MessageIds>[] {
+/** Sets the exit code in `main().catch(...)` at the end of a script. */
+function exitCode({ sourceCode }: FixContext, fn: FunctionNode): Candidate<MessageIds>[] {
   if (fn.body.type !== T.BlockStatement || !isGlobalName(sourceCode, 'process', fn)) return [];
   return [
     {
@@ -401,8 +352,8 @@ function exitCode({ sourceCode }: Situation, fn: FunctionNode): Candidate<Messag
   ];
 }
 
-/** An error-first callback that ends by calling back without the error. */
-function fromCallback({ sourceCode }: Situation, fn: FunctionNode): Candidate<MessageIds>[] {
+/** Passes the error on where an error-first callback ends by calling back without it. */
+function fromCallback({ sourceCode }: FixContext, fn: FunctionNode): Candidate<MessageIds>[] {
   if (fn.body.type !== T.BlockStatement) return [];
   const [param] = parametersOf(fn);
   if (param?.type !== T.Identifier) return [];
@@ -414,8 +365,10 @@ function fromCallback({ sourceCode }: Situation, fn: FunctionNode): Candidate<Me
         ? last.argument
         : null;
   if (expression?.type !== T.CallExpression) return [];
-  const name = spelledPath(expression.callee).at(-1) ?? '';
-  if (!/^(done|next|callback|cb|fn|finish|end)$/.test(name)) return [];
+  // The callback of an enclosing function is its last parameter.
+  const [definition] = variableOf(sourceCode, expression.callee)?.defs ?? [];
+  if (!definition || !isFunction(definition.node) || definition.node.params.at(-1) !== definition.name)
+    return [];
   const [first] = expression.arguments;
   const isEmptyCall = expression.arguments.length === 0;
   const isNull =

@@ -1,43 +1,35 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { fieldIs } from '../flow/errors.js';
-import { contains } from '../flow/sites.js';
-import { isWritten, someNode } from '../model/bindings.js';
-import { isWrapped } from '../model/libraries.js';
-import {
-  enclosingTry,
-  enclosingFunction,
-  isFunction,
-  isLoop,
-  memberName,
-  unwrapped,
-  type FunctionNode,
-  type LoopNode,
-  spelledPath,
-  staticName,
-} from '../model/syntax.js';
+import { profileOf } from '../clients/index.js';
+import { contains, enclosingCatch, enclosingFunction } from '../syntax/enclosing.js';
+import { alwaysLeaves } from '../syntax/exits.js';
+import { declaredFunction } from '../syntax/function-references.js';
+import { isFunction, isLoop, type FunctionNode, type LoopNode } from '../syntax/node-kinds.js';
+import { memberName, staticName } from '../syntax/static-name.js';
+import { unwrapped } from '../syntax/unwrapped.js';
+import { resolved } from '../syntax/variables.js';
+import { someNode, walk } from '../syntax/walk.js';
 import type { Operation } from '../taxonomy/index.js';
-import type { Candidate, Situation } from './candidate.js';
+import type { Candidate, FixContext } from './candidate.js';
 import { removed, replaced, type Change, type Edit } from './change.js';
 import {
-  isQuiet,
-  doesOtherWork,
-  operationsAt,
-  ownFunction,
-  sortsErrors,
+  directOperationsAt,
+  hasExternalEffects,
+  isBackoff,
+  isInert,
+  localCallee,
   suitsEveryError,
-} from './handler-deeds.js';
+  testsOnlyError,
+} from './effects.js';
 import { indentAt, layoutOf, reindented } from './layout.js';
-import { alwaysLeaves, exitsOf } from './leaving.js';
-import { isPause } from './pauses.js';
-import { isPromiseHeard, isRejectionHeard } from './rejection.js';
-import { errorNameOf } from './rethrow.js';
+import { errorNameOf } from './names.js';
+import { isRejectionHandled, isThrowHandled } from './rejection.js';
 import {
   appended,
   declaresNames,
-  enclosingCatch,
   hasComment,
   hasCommentOutside,
   listOf,
+  onlyExpression,
   rangeWithComments,
   removedWithLine,
   unblocked,
@@ -49,59 +41,34 @@ type MessageIds = 'sendOnce' | 'throwInstead' | 'sendOnceThenAbort';
 
 const SEND: ReadonlySet<Operation> = new Set(['send']);
 
-/** Sends the records of a transactional send only once: the error of the first try goes on to whoever aborts. */
-export const singleSend = (situation: Situation): Candidate<MessageIds>[] =>
-  waysToSendOnce(situation).map((candidate) => ({
+/** Removes the retry of a transactional send, so that the first error propagates to the code that aborts. */
+export const singleSend = (context: FixContext): Candidate<MessageIds>[] =>
+  sendOnceCandidates(context).map((candidate) => ({
     ...candidate,
-    leaves: { 'left-open': 'sendOnceThenAbort' },
+    isSafe: candidate.isSafe && !mayWaitForQueue(context),
+    followUps: { 'left-open': 'sendOnceThenAbort' },
   }));
 
-function waysToSendOnce(situation: Situation): Candidate<MessageIds>[] {
-  const { node } = situation.finding;
-  if (isLoop(node)) return fromLoop(situation, node);
+function sendOnceCandidates(context: FixContext): Candidate<MessageIds>[] {
+  const { node } = context.finding;
+  if (isLoop(node)) return fromLoop(context, node);
   if (node.type !== T.CallExpression) return [];
-  return [
-    ...withoutHandler(situation, node),
-    ...withoutHelper(situation, node),
-    ...withoutRepeat(situation, node),
-  ];
+  return [...withoutHandler(context, node), ...withoutHelper(context, node), ...withoutRepeat(context, node)];
 }
 
-/** Whether an error that is thrown at a node comes to a handler in the same function, or to whoever called it. */
-const isHeardFrom = (situation: Situation, node: TSESTree.Node): boolean =>
-  enclosingTry(node) !== undefined || isRejectionHeard(situation, node);
-
-/**
- * Whether a retry may be the wait for room in the client's queue, after which it is right to send again: the error is tested for that,
- * or the send only queues, and fails for little else.
- */
-function waitsForRoom({ analysis: { interpreter, origins }, finding }: Situation): boolean {
-  const source = interpreter.sourceOf(finding.error ?? '');
-  const full = source?.table?.variants.filter((variant) => variant.beforeSend === true) ?? [];
-  if (!source || full.length === 0) return false;
-  const called = source.node.type === T.CallExpression ? origins.valueOf(source.node.callee) : undefined;
-  if (called?.kind === 'member' && called.member.is === 'method' && called.member.style === 'sync')
-    return true;
-  // A client's constant may stand in a list that is asked as a whole.
-  const constants = [...interpreter.tests.keys(), ...origins.index.members].map((node) =>
-    origins.valueOf(node),
+/** Whether the send can fail because the client's queue is full. Sending again is then right, and the retry may exist for that. */
+const mayWaitForQueue = ({ analysis, finding }: FixContext): boolean =>
+  analysis.sources.some(
+    ({ id, client, operation, style }) =>
+      id === finding.error &&
+      profileOf(client)
+        .variantsOf(operation, style)
+        .some(({ beforeSend }) => beforeSend),
   );
-  return [...interpreter.tests.values()].some(
-    ({ property, sources }) =>
-      [...sources].some(({ id }) => id === source.id) &&
-      constants.some(
-        (one) =>
-          one.kind === 'literal' &&
-          typeof one.value !== 'boolean' &&
-          full.some((variant) => fieldIs(variant, 0, property, one.value)),
-      ),
-  );
-}
 
-// ---------------------------------------------------------------- .catch(() => send(records))
-
-function withoutHandler(situation: Situation, node: TSESTree.Node): Candidate<MessageIds>[] {
-  const { sourceCode } = situation;
+/** Removes `.catch(() => send(records))`. */
+function withoutHandler(context: FixContext, node: TSESTree.Node): Candidate<MessageIds>[] {
+  const { sourceCode } = context;
   const fn = enclosingFunction(node);
   const call = fn?.parent;
   if (!fn || call?.type !== T.CallExpression || call.arguments[0] !== fn || call.arguments.length !== 1)
@@ -113,23 +80,22 @@ function withoutHandler(situation: Situation, node: TSESTree.Node): Candidate<Me
     {
       change: [removed(range)],
       isSafe:
-        isQuiet(situation, fn.body, SEND) &&
+        isInert(context, fn.body, SEND) &&
         !someNode(
           fn,
           sourceCode.visitorKeys,
-          (other) => other !== node && operationsAt(situation, other).size > 0,
+          (other) => other !== node && directOperationsAt(context, other).size > 0,
         ) &&
-        isPromiseHeard(situation, call) &&
+        isRejectionHandled(context, call) &&
         !hasComment(sourceCode, range),
       messageId: 'sendOnce',
     },
   ];
 }
 
-// ---------------------------------------------------------------- retry(() => send(records))
-
-function withoutHelper(situation: Situation, node: TSESTree.CallExpression): Candidate<MessageIds>[] {
-  const { sourceCode, finding } = situation;
+/** Replaces `retry(() => send(records))` with the send. */
+function withoutHelper(context: FixContext, node: TSESTree.CallExpression): Candidate<MessageIds>[] {
+  const { sourceCode, finding } = context;
   const { call } = finding;
   const fn = node.arguments.find(
     (argument): argument is FunctionNode & TSESTree.CallExpressionArgument =>
@@ -137,7 +103,7 @@ function withoutHelper(situation: Situation, node: TSESTree.CallExpression): Can
   );
   if (!fn || fn.generator) return [];
   const send = sendIn(fn, call);
-  if (!send || fn.params.some((parameter) => mentions(situation, send, parameter))) return [];
+  if (!send || fn.params.some((parameter) => mentions(context, send, parameter))) return [];
   const isUsed =
     node.parent.type !== T.ExpressionStatement && node.parent.parent?.type !== T.ExpressionStatement;
   if (isUsed && fn.body.type === T.BlockStatement && fn.body.body[0]?.type !== T.ReturnStatement) return [];
@@ -155,51 +121,42 @@ function withoutHelper(situation: Situation, node: TSESTree.CallExpression): Can
         ),
       ],
       isSafe:
-        onlyRetries(situation, node, fn) &&
-        !waitsForRoom(situation) &&
-        isPromiseHeard(situation, node) &&
+        onlyRetries(context, node, fn) &&
+        isRejectionHandled(context, node) &&
         !hasCommentOutside(sourceCode, node.range, [send.range]),
       messageId: 'sendOnce',
     },
   ];
 }
 
-/** Whether nothing but the retries goes with a helper's call: no hook that acts, no deadline, no other policy, no result of its own. */
-function onlyRetries(situation: Situation, call: TSESTree.CallExpression, work: FunctionNode): boolean {
-  const { origins } = situation.analysis;
+/** Whether a helper does nothing but retry: it has no hook with an effect, no deadline and no result of its own. */
+function onlyRetries(context: FixContext, call: TSESTree.CallExpression, work: FunctionNode): boolean {
+  const { sourceCode } = context;
   const has = (code: TSESTree.Node, test: (node: TSESTree.Node) => boolean): boolean =>
-    someNode(code, situation.sourceCode.visitorKeys, test);
+    someNode(code, sourceCode.visitorKeys, test);
   const isDeadline = (node: TSESTree.Node): boolean =>
     node.type === T.Property && /^(signal|timeout)$/.test(staticName(node.key, node.computed) ?? '');
   const options = call.arguments
     .filter((argument) => argument !== work)
-    .map((argument) => origins.bindings.spelledOut(argument));
-  if (options.some((option) => !isQuiet(situation, option) || has(option, isDeadline))) return false;
-  if (has(work, (node) => node.type === T.CatchClause && !isQuiet(situation, node.body, SEND))) return false;
-  const own = ownFunction(situation, call.callee);
-  if (!own) return !isWrapped(origins.valueOf(call.callee));
-  const doesMore = (node: TSESTree.Node): boolean => {
-    if (node.type === T.ReturnStatement)
-      return /^(Object|Array|Member)Expression$|^Literal$/.test(node.argument?.type ?? '');
-    if (node.type === T.CallExpression) return isWrapped(origins.valueOf(node.callee));
-    const declared = origins.bindings.variableOf(node)?.identifiers[0];
-    return isWritten(node) && !(declared && contains(own, declared));
-  };
-  return !doesOtherWork(situation, own) && !has(own, doesMore);
+    .map((argument) => resolved(sourceCode, argument));
+  if (options.some((option) => !isInert(context, option) || has(option, isDeadline))) return false;
+
+  const helper = localCallee(context, call);
+  // A policy object, such as cockatiel's, may combine the retry with other policies.
+  if (!helper)
+    return (
+      call.callee.type === T.Identifier &&
+      context.analysis.calleesAt(call).some(({ kind }) => kind === 'library')
+    );
+  const returnsOwnValue = (node: TSESTree.Node): boolean =>
+    node.type === T.ReturnStatement &&
+    /^(Object|Array|Member)Expression$|^Literal$/.test(node.argument?.type ?? '');
+  return !hasExternalEffects(context, helper) && !has(helper, returnsOwnValue);
 }
 
-/** The expression that a function does nothing but evaluate. */
-function onlyExpression({ body }: FunctionNode): TSESTree.Expression | undefined {
-  if (body.type !== T.BlockStatement) return body;
-  const [only] = body.body;
-  if (body.body.length !== 1) return undefined;
-  if (only?.type === T.ReturnStatement) return only.argument ?? undefined;
-  return only?.type === T.ExpressionStatement ? only.expression : undefined;
-}
-
-/** The send's call in a piece of work that only waits for it, or hands its error to the helper. */
+/** The send in a callback that only awaits it, or passes its error to the helper. */
 function sendIn(fn: FunctionNode, call: TSESTree.Node): TSESTree.Node | undefined {
-  const work = onlyExpression(fn) ?? onlyAttempt(fn);
+  const work = onlyExpression(fn);
   if (!work) return undefined;
   let at: TSESTree.Node = unwrapped(work);
   if (at.type === T.AwaitExpression) at = unwrapped(at.argument);
@@ -214,41 +171,20 @@ function sendIn(fn: FunctionNode, call: TSESTree.Node): TSESTree.Node | undefine
   return isHanded && at.callee.object === call ? call : undefined;
 }
 
-/** The expression in a try whose catch throws the error on, as it is or as one that the helper does not try again. */
-function onlyAttempt({ body }: FunctionNode): TSESTree.Expression | undefined {
-  const [attempt] = body.type === T.BlockStatement && body.body.length === 1 ? body.body : [];
-  if (attempt?.type !== T.TryStatement || !attempt.handler || attempt.finalizer) return undefined;
-  const { block, handler } = attempt;
-  const [only] = block.body;
-  const { param } = handler;
-  if (block.body.length !== 1 || param?.type !== T.Identifier || !alwaysLeaves(handler.body))
-    return undefined;
-  const throwsOn = exitsOf(handler.body.body).every((exit) => {
-    const thrown = exit.type === T.ThrowStatement ? exit.argument : null;
-    const error =
-      thrown?.type === T.NewExpression && spelledPath(thrown.callee).at(-1) === 'AbortError'
-        ? thrown.arguments[0]
-        : thrown;
-    return error?.type === T.Identifier && error.name === param.name;
-  });
-  return throwsOn && only?.type === T.ExpressionStatement ? only.expression : undefined;
-}
-
-const mentions = (situation: Situation, node: TSESTree.Node, parameter: TSESTree.Node): boolean =>
+const mentions = (context: FixContext, node: TSESTree.Node, parameter: TSESTree.Node): boolean =>
   parameter.type !== T.Identifier ||
   someNode(
     node,
-    situation.sourceCode.visitorKeys,
+    context.sourceCode.visitorKeys,
     (at) => at.type === T.Identifier && at.name === parameter.name,
   );
 
-// ---------------------------------------------------------------- catch { send(records) } and recursion
-
-function withoutRepeat(situation: Situation, node: TSESTree.CallExpression): Candidate<MessageIds>[] {
-  const { sourceCode } = situation;
+/** Replaces a send or a recursive call in a `catch` with a rethrow. */
+function withoutRepeat(context: FixContext, node: TSESTree.CallExpression): Candidate<MessageIds>[] {
+  const { sourceCode } = context;
   const handler = enclosingCatch(node);
   const statement = onlyStatementOf(node);
-  const cleaned = handler && statement && withoutStatement(situation, handler, statement);
+  const cleaned = handler && statement && withoutStatement(context, handler, statement);
   if (!cleaned) return [];
   const attempt = handler.parent;
   const bare = cleaned.isRethrow ? unwrappedTry(sourceCode, attempt) : undefined;
@@ -257,17 +193,16 @@ function withoutRepeat(situation: Situation, node: TSESTree.CallExpression): Can
       change: bare ?? cleaned.edits,
       isSafe:
         (bare !== undefined || !cleaned.losesComment) &&
-        cleaned.dropsQuietly &&
-        cleaned.keepsOutcomes &&
-        !waitsForRoom(situation) &&
-        isHeardFrom(situation, attempt),
+        cleaned.dropsOnlyBackoff &&
+        cleaned.keepsErrorPaths &&
+        isThrowHandled(context, attempt),
       messageId: 'throwInstead',
       data: { name: cleaned.name },
     },
   ];
 }
 
-/** The statement that does nothing but wait for a call, or return what it gives. */
+/** The statement that only awaits or returns a call. */
 function onlyStatementOf(call: TSESTree.Node): TSESTree.Statement | undefined {
   const whole = call.parent?.type === T.AwaitExpression ? call.parent : call;
   const { parent } = whole;
@@ -275,43 +210,43 @@ function onlyStatementOf(call: TSESTree.Node): TSESTree.Statement | undefined {
   return parent?.type === T.ExpressionStatement && whole !== call ? parent : undefined;
 }
 
-/** A handler without what it does to try again. */
+/** A handler without its retry. */
 interface Cleaned {
   readonly edits: Change;
   /** The name of the error. */
   readonly name: string;
-  /** Nothing is left but a throw of what was caught. */
+  /** Only a rethrow remains. */
   readonly isRethrow: boolean;
   readonly losesComment: boolean;
-  /** What is dropped with it is waiting, counting and logging. */
-  readonly dropsQuietly: boolean;
-  /** What was done after the last try is still done, and no error comes to what was meant for others. */
-  readonly keepsOutcomes: boolean;
+  /** The other statements that are removed only wait, count and log. */
+  readonly dropsOnlyBackoff: boolean;
+  /** What ran after the last attempt still runs, and no error reaches a branch meant for other errors. */
+  readonly keepsErrorPaths: boolean;
 }
 
-/** Takes a statement that tries again, with what guards it, out of a handler, which throws at its end then. */
+/** Removes a statement that retries, with its condition, from a handler, which then rethrows. */
 function withoutStatement(
-  situation: Situation,
+  context: FixContext,
   handler: TSESTree.CatchClause,
   statement: TSESTree.Statement,
 ): Cleaned | undefined {
-  const named = errorNameOf(situation.sourceCode, handler);
+  const named = errorNameOf(context.sourceCode, handler);
   if (!named) return undefined;
   return listOf(statement) === handler.body.body
-    ? withoutRest(situation, handler, statement, named)
-    : withoutGuard(situation, handler, statement, named);
+    ? withoutRest(context, handler, statement, named)
+    : withoutGuard(context, handler, statement, named);
 }
 
 type Named = NonNullable<ReturnType<typeof errorNameOf>>;
 
-/** Throws in the place of a statement of the handler, and of what follows it. */
+/** Replaces a statement of the handler, and those after it, with a rethrow. */
 function withoutRest(
-  situation: Situation,
+  context: FixContext,
   handler: TSESTree.CatchClause,
   statement: TSESTree.Statement,
   { name, binding }: Named,
 ): Cleaned {
-  const { sourceCode } = situation;
+  const { sourceCode } = context;
   const { body } = handler.body;
   const index = body.indexOf(statement);
   const dropped = body.slice(index);
@@ -321,26 +256,26 @@ function withoutRest(
     name,
     isRethrow: index === 0,
     losesComment: hasComment(sourceCode, range),
-    dropsQuietly: dropped.slice(1).every((other) => isLeaving(other) || isPause(situation, other)),
-    keepsOutcomes: body
+    dropsOnlyBackoff: dropped.slice(1).every((other) => isLeaving(other) || isBackoff(context, other)),
+    keepsErrorPaths: body
       .slice(0, index)
       .every(
         (other) =>
           other.type !== T.IfStatement ||
-          sortsErrors(situation, other.test, name) ||
-          suitsEveryError(situation, [other], name),
+          testsOnlyError(context, other.test, name) ||
+          suitsEveryError(context, [other], name),
       ),
   };
 }
 
-/** Leaves the `if` out that decides to try again; what its `else` does is done always. */
+/** Removes the `if` that decides to retry. Its `else` branch becomes unconditional. */
 function withoutGuard(
-  situation: Situation,
+  context: FixContext,
   handler: TSESTree.CatchClause,
   statement: TSESTree.Statement,
   { name, binding }: Named,
 ): Cleaned | undefined {
-  const { sourceCode } = situation;
+  const { sourceCode } = context;
   const { body } = handler;
   const branch = statement.parent.type === T.BlockStatement ? statement.parent : statement;
   const guard = branch.parent;
@@ -361,11 +296,11 @@ function withoutGuard(
     losesComment:
       hasCommentOutside(sourceCode, guard.range, kept ? [kept.range] : []) ||
       rangeWithComments(sourceCode, guard)[0] < guard.range[0],
-    dropsQuietly: others.every((other) => isLeaving(other) || isPause(situation, other)),
-    keepsOutcomes:
-      !sortsErrors(situation, guard.test, name) ||
+    dropsOnlyBackoff: others.every((other) => isLeaving(other) || isBackoff(context, other)),
+    keepsErrorPaths:
+      !testsOnlyError(context, guard.test, name) ||
       suitsEveryError(
-        situation,
+        context,
         [
           ...(kept ? [kept] : []),
           ...(alwaysLeaves(guard.consequent) ? body.body.slice(body.body.indexOf(guard) + 1) : []),
@@ -381,29 +316,21 @@ const isLeaving = ({ type }: TSESTree.Statement): boolean =>
   type === T.ContinueStatement ||
   type === T.ThrowStatement;
 
-// ---------------------------------------------------------------- for (;;) { try { send(records) } catch {} }
-
-/** Whether what stands at a node is done there, or by a function that it calls by name: what it is given by others may be other work, too. */
-function doesItself({ analysis, sourceCode }: Situation, node: TSESTree.Node, call: TSESTree.Node): boolean {
-  const visited = new Set<TSESTree.Node>();
-  const does = (at: TSESTree.Node): boolean => {
-    if (visited.has(at)) return false;
-    visited.add(at);
-    return (
-      contains(at, call) ||
-      someNode(at, sourceCode.visitorKeys, (inner) => {
-        if (inner.type !== T.CallExpression) return false;
-        const called = analysis.origins.valueOf(inner.callee);
-        return called.kind === 'function' && does(called.node);
-      })
-    );
-  };
-  return does(node);
+/** Whether a loop sends by itself or through functions that it names. A callback may be other work for other callers. */
+function sendsDirectly({ sourceCode }: FixContext, loop: LoopNode, send: TSESTree.Node): boolean {
+  const reached = new Set<TSESTree.Node>([loop]);
+  for (const code of reached)
+    walk(code, sourceCode.visitorKeys, (node) => {
+      const callee = node.type === T.CallExpression ? declaredFunction(sourceCode, node.callee) : undefined;
+      if (callee) reached.add(callee);
+    });
+  return [...reached].some((code) => contains(code, send));
 }
 
-function fromLoop(situation: Situation, loop: LoopNode): Candidate<MessageIds>[] {
-  if (!doesItself(situation, loop, situation.finding.call)) return [];
-  const unlooped = withoutLoop(situation, loop);
+/** Removes the loop from `for (;;) { try { send(records); break; } catch {} }`. */
+function fromLoop(context: FixContext, loop: LoopNode): Candidate<MessageIds>[] {
+  if (!sendsDirectly(context, loop, context.finding.call)) return [];
+  const unlooped = withoutLoop(context, loop);
   if (!unlooped) return [];
   return [
     {
@@ -411,10 +338,9 @@ function fromLoop(situation: Situation, loop: LoopNode): Candidate<MessageIds>[]
       isSafe:
         !unlooped.losesComment &&
         unlooped.runsAtLeastOnce &&
-        unlooped.keepsOutcomes &&
-        !doesOtherWork(situation, loop) &&
-        !waitsForRoom(situation) &&
-        isHeardFrom(situation, loop),
+        unlooped.keepsErrorPaths &&
+        !unlooped.retriesOtherWork &&
+        isThrowHandled(context, loop),
       messageId: 'sendOnce',
     },
   ];

@@ -1,14 +1,14 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { isFunction, type FunctionNode, isLoop } from '../model/syntax.js';
+import { isFunction, type FunctionNode } from '../syntax/node-kinds.js';
 import { removed, type Edit, type Piece } from './change.js';
 import { indentAt, isFirstOnLine, layoutOf, lineStart, reindented } from './layout.js';
 
 type Source = Readonly<TSESLint.SourceCode>;
 
-/** Statements that stand one after the other. */
+/** Consecutive statements. */
 export type StatementList = readonly TSESTree.Statement[];
 
-/** The statements among which a statement stands, or undefined where it stands alone (`if (x) statement`). */
+/** The list that contains a statement; undefined for the body of `if (x) statement`. */
 export function listOf(statement: TSESTree.Node): StatementList | undefined {
   const { parent } = statement;
   switch (parent?.type) {
@@ -24,7 +24,7 @@ export function listOf(statement: TSESTree.Node): StatementList | undefined {
   }
 }
 
-/** The statement that a node is part of, in the function that the node stands in. */
+/** The innermost statement of a list that contains a node, within its function. */
 export function enclosingStatement(node: TSESTree.Node): TSESTree.Statement | undefined {
   for (let at: TSESTree.Node | undefined = node; at && !isFunction(at); at = at.parent) {
     const list = listOf(at);
@@ -33,18 +33,11 @@ export function enclosingStatement(node: TSESTree.Node): TSESTree.Statement | un
   return undefined;
 }
 
-/** The catch clause that a node stands in, within one function. */
-export function enclosingCatch(node: TSESTree.Node): TSESTree.CatchClause | undefined {
-  for (let at: TSESTree.Node | undefined = node; at && !isFunction(at); at = at.parent)
-    if (at.type === T.CatchClause) return at;
-  return undefined;
-}
-
-/** Whether comments stand in a range. */
+/** Whether a range contains a comment. */
 export const hasComment = (source: Source, [start, end]: TSESTree.Range): boolean =>
   source.getAllComments().some(({ range }) => range[0] < end && range[1] > start);
 
-/** Whether comments stand in a range but outside of some others. */
+/** Whether a range contains a comment outside of the ranges that are kept. */
 export const hasCommentOutside = (
   source: Source,
   [start, end]: TSESTree.Range,
@@ -65,7 +58,7 @@ export function endBefore(source: Source, offset: number): number {
   return end;
 }
 
-/** The end of an offset's line as far as only comments stand on it; the offset itself where more does. */
+/** The end of the comments that finish the line of an offset; the offset itself if code follows. */
 export function endOfLineComments(source: Source, offset: number): number {
   let end = offset;
   for (const { range, loc } of source.getAllComments()) {
@@ -79,7 +72,7 @@ export function endOfLineComments(source: Source, offset: number): number {
   return rest.trim() === '' ? end : offset;
 }
 
-/** A statement with the comments that stand before it on lines of their own, and behind it on its line. */
+/** The range of a statement with its leading comment lines and its trailing comments. */
 export function rangeWithComments(source: Source, statement: TSESTree.Node): TSESTree.Range {
   let [start] = statement.range;
   if (isFirstOnLine(source, start)) {
@@ -91,7 +84,7 @@ export function rangeWithComments(source: Source, statement: TSESTree.Node): TSE
   return [start, endOfLineComments(source, statement.range[1])];
 }
 
-/** Removes a range and, where nothing else stands on its lines, the lines with it. */
+/** Removes a range, and its lines if nothing else is on them. */
 export function removedWithLine(source: Source, [start, end]: TSESTree.Range): Edit {
   const rest = source.text.slice(end).split('\n', 1)[0] ?? '';
   if (!isFirstOnLine(source, start) || rest.trim() !== '') {
@@ -101,7 +94,7 @@ export function removedWithLine(source: Source, [start, end]: TSESTree.Range): E
   return removed([lineStart(source, start), Math.min(end + rest.length + 1, source.text.length)]);
 }
 
-/** What has to stand between a statement's text and the next token, so that the two do not become one. */
+/** The semicolon that a statement needs so that the next token does not continue it. */
 export function separatorBefore(
   source: Source,
   statement: TSESTree.Node,
@@ -112,7 +105,7 @@ export function separatorBefore(
   return next && /^[([`+\-/*.,]/.test(next.value) ? ';' : '';
 }
 
-/** Adds a statement at the end of a block. */
+/** Appends a statement to a block. */
 export function appended(source: Source, block: TSESTree.BlockStatement, statement: string): Edit {
   const { newline, semicolon } = layoutOf(source);
   const close = block.range[1] - 1;
@@ -128,7 +121,7 @@ export function appended(source: Source, block: TSESTree.BlockStatement, stateme
   return { range: [end, close], pieces: [`${newline}${inner}${text}${newline}${outer}`] };
 }
 
-/** How far the statements of a block are indented. */
+/** The indentation of the statements of a block. */
 export function innerIndent(source: Source, block: TSESTree.BlockStatement): string {
   const last = block.body.at(-1);
   return last && isFirstOnLine(source, last.range[0])
@@ -136,7 +129,7 @@ export function innerIndent(source: Source, block: TSESTree.BlockStatement): str
     : indentAt(source, block.range[0]) + layoutOf(source).indent;
 }
 
-/** What has to stand behind a statement for another one to follow it on its line. */
+/** The semicolon that a statement needs before another one on the same line. */
 const separatorAfter = (source: Source, statement: TSESTree.Node, semicolon: string): string => {
   const last = source.getLastToken(statement)?.value;
   return last === ';' || (last === '}' && semicolon === ';') ? '' : ';';
@@ -148,14 +141,14 @@ export function trimmed(source: Source, [start, end]: TSESTree.Range): TSESTree.
   return [start + text.length - text.trimStart().length, end - (text.length - text.trimEnd().length)];
 }
 
-/** The statements of a block, for the place of the statement that the block is part of. */
+/** The statements of a block, indented to replace the statement that contains the block. */
 export function unblocked(source: Source, block: TSESTree.BlockStatement, statement: TSESTree.Node): Piece[] {
   const [start, end] = trimmed(source, [block.range[0] + 1, block.range[1] - 1]);
   const inner = isFirstOnLine(source, start) ? indentAt(source, start) : indentAt(source, statement.range[0]);
   return reindented(source, [start, end], inner, indentAt(source, statement.range[0]));
 }
 
-/** Whether a block declares names of its own, so that its statements cannot stand elsewhere just so. */
+/** Whether some statements declare block-scoped names. */
 export const declaresNames = (statements: StatementList): boolean =>
   statements.some(
     (statement) =>
@@ -165,7 +158,7 @@ export const declaresNames = (statements: StatementList): boolean =>
       statement.type.startsWith('TS'),
   );
 
-/** The innermost function with a name that a node stands in: not a callback that is written where it is given away. */
+/** The innermost function around a node that is not an inline callback. */
 export function namedFunction(node: TSESTree.Node): FunctionNode | undefined {
   let found: FunctionNode | undefined;
   for (let at: TSESTree.Node | undefined = node; at; at = at.parent) {
@@ -176,7 +169,7 @@ export function namedFunction(node: TSESTree.Node): FunctionNode | undefined {
   return found;
 }
 
-/** The statements that follow a node up to the end of its function, from the innermost block outwards. */
+/** The statements after a node up to the end of its function, from the innermost block outwards. */
 export function statementsAfter(node: TSESTree.Node): StatementList {
   const following: TSESTree.Statement[] = [];
   for (let at = node; at.parent && !isFunction(at); at = at.parent) {
@@ -186,9 +179,11 @@ export function statementsAfter(node: TSESTree.Node): StatementList {
   return following;
 }
 
-/** Whether a node stands in a loop of its function: a throw there ends the work on other items. */
-export function isInLoop(node: TSESTree.Node): boolean {
-  for (let at: TSESTree.Node | undefined = node.parent; at && !isFunction(at); at = at.parent)
-    if (isLoop(at)) return true;
-  return false;
+/** The expression of a function whose body consists of nothing else. */
+export function onlyExpression({ body }: FunctionNode): TSESTree.Expression | undefined {
+  if (body.type !== T.BlockStatement) return body;
+  const [only] = body.body;
+  if (body.body.length !== 1) return undefined;
+  if (only?.type === T.ReturnStatement) return only.argument ?? undefined;
+  return only?.type === T.ExpressionStatement ? only.expression : undefined;
 }

@@ -1,23 +1,24 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
 import { profileOf } from '../clients/index.js';
-import { contains } from '../flow/sites.js';
-import { enclosingFunction, isFunction, unwrapped } from '../model/syntax.js';
-import { guardOf, isNamedAbort } from './abort-text.js';
-import type { Candidate, Situation } from './candidate.js';
+import { contains, enclosingCatch, enclosingFunction } from '../syntax/enclosing.js';
+import { exitsOf, type Exit } from '../syntax/exits.js';
+import { isFunction } from '../syntax/node-kinds.js';
+import { unwrapped } from '../syntax/unwrapped.js';
+import { variableOf } from '../syntax/variables.js';
+import { someNode } from '../syntax/walk.js';
+import { abortGuard, hasAbortMethod } from './abort-guard.js';
+import type { Candidate, FixContext } from './candidate.js';
 import { inserted, replaced, type Edit } from './change.js';
-import { operationsAt } from './handler-deeds.js';
+import { directOperationsAt } from './effects.js';
 import { indentAt, isFirstOnLine, layoutOf, lineStart, reindented } from './layout.js';
-import { exitsOf, type Exit } from './leaving.js';
-import { isGlobalName, namesIn, variablesUsedIn } from './names.js';
+import { namesIn, variablesUsedIn } from './names.js';
 import {
-  enclosingCatch,
   enclosingStatement,
   listOf,
   rangeWithComments,
   removedWithLine,
   type StatementList,
 } from './statements.js';
-import { someNode } from '../model/bindings.js';
 
 type Source = Readonly<TSESLint.SourceCode>;
 type MessageIds =
@@ -29,32 +30,32 @@ type MessageIds =
   | 'assign'
   | 'assignThenCommit';
 
-/** What can be done about a transaction that is left open. What an abort there means to the program, a person has to say. */
-export function transactionEnd(situation: Situation): Candidate<MessageIds>[] {
-  const begin = beginningOf(situation);
+/** Suggestions for a transaction that is left open. Only the author can say what an abort means there, so none is an autofix. */
+export function transactionEnd(context: FixContext): Candidate<MessageIds>[] {
+  const begin = beginningOf(context);
   if (!begin) return [];
   const declared = [assigned, beganBefore]
-    .map((ways) => ways(situation, begin))
+    .map((generate) => generate(context, begin))
     .find(({ length }) => length > 0);
-  return declared ?? [...abortedBefore(situation, begin), ...wrapped(situation, begin)];
+  return declared ?? [...abortedBefore(context, begin), ...wrappedInTry(context, begin)];
 }
 
-/** Where a transaction begins, and how it is aborted from there. */
+/** Where a transaction begins, and the call that aborts it. */
 interface Beginning {
   readonly statement: TSESTree.Statement;
-  /** The name of the handle, where the client gives one. */
+  /** The variable of the transaction, if the client returns one. */
   readonly handle: TSESTree.Identifier | undefined;
   /** `transaction.abort()` */
   readonly abort: string;
 }
 
-function beginningOf({ finding, sourceCode }: Situation): Beginning | undefined {
+function beginningOf({ finding, sourceCode }: FixContext): Beginning | undefined {
   const { node, client } = finding;
   const statement = enclosingStatement(node);
   if (!statement || node.type !== T.CallExpression || node.parent.type !== T.AwaitExpression)
     return undefined;
   const target = node.parent.parent;
-  if (!isNamedAbort(client)) return undefined;
+  if (!hasAbortMethod(client)) return undefined;
   const handle =
     target.type === T.VariableDeclarator && target.id.type === T.Identifier ? target.id : undefined;
   if (handle) return { statement, handle, abort: `${handle.name}.abort()` };
@@ -65,11 +66,11 @@ function beginningOf({ finding, sourceCode }: Situation): Beginning | undefined 
     : undefined;
 }
 
-/** `const transaction` that hides the variable which the catch reads. */
-function assigned(situation: Situation, { statement, handle }: Beginning): Candidate<MessageIds>[] {
+/** Removes the `const` that shadows the variable which the `catch` reads. */
+function assigned(context: FixContext, { statement, handle }: Beginning): Candidate<MessageIds>[] {
   if (!handle || statement.type !== T.VariableDeclaration || statement.declarations.length !== 1) return [];
   if (statement.kind === 'var' || handle.typeAnnotation) return [];
-  const own = situation.analysis.origins.bindings.variableOf(handle);
+  const own = variableOf(context.sourceCode, handle);
   for (let scope = own?.scope.upper; scope && scope !== own?.scope.variableScope.upper; scope = scope.upper) {
     const outer = scope.set.get(handle.name);
     const definition = outer?.defs[0]?.node;
@@ -80,15 +81,15 @@ function assigned(situation: Situation, { statement, handle }: Beginning): Candi
         isSafe: false,
         messageId: 'assign',
         data: { name: handle.name },
-        leaves: { 'abort-after-commit': 'assignThenCommit' },
+        followUps: { 'abort-after-commit': 'assignThenCommit' },
       },
     ];
   }
   return [];
 }
 
-/** Begins the transaction before the try whose catch has to know of it. */
-function beganBefore({ sourceCode }: Situation, { statement, handle }: Beginning): Candidate<MessageIds>[] {
+/** Moves the begin before the `try` whose `catch` uses the transaction. */
+function beganBefore({ sourceCode }: FixContext, { statement, handle }: Beginning): Candidate<MessageIds>[] {
   const attempt = statement.parent.parent;
   if (!handle || attempt?.type !== T.TryStatement || attempt.block.body[0] !== statement || !listOf(attempt))
     return [];
@@ -107,44 +108,44 @@ function beganBefore({ sourceCode }: Situation, { statement, handle }: Beginning
       ],
       isSafe: false,
       messageId: 'beginBefore',
-      leaves: { 'abort-after-commit': 'beginBeforeThenCommit' },
+      followUps: { 'abort-after-commit': 'beginBeforeThenCommit' },
     },
   ];
 }
 
-/** Of how many exits each is tried by itself. Whoever has more of them would not choose from such a list. */
-const MOST_EXITS = 5;
+/** With more exits than this, there is no suggestion for each single one. */
+const MAX_EXITS = 5;
 
-/** Aborts before control leaves. */
-function abortedBefore(situation: Situation, begin: Beginning): Candidate<MessageIds>[] {
-  const { sourceCode, analysis } = situation;
+/** Inserts an abort before an exit. */
+function abortedBefore(context: FixContext, begin: Beginning): Candidate<MessageIds>[] {
+  const { sourceCode } = context;
   const { statement, handle, abort } = begin;
   const fn = enclosingFunction(statement);
   if (!fn?.async || fn.body.type !== T.BlockStatement) return [];
-  const scope = handle && analysis.origins.bindings.variableOf(handle)?.scope.block;
+  const scope = handle && variableOf(sourceCode, handle)?.scope.block;
   const all = [...exitsOf(fn.body.body), ...innerJumps(fn.body)];
   const exits = all.filter(
     (exit) =>
       exit.range[0] > statement.range[1] &&
       (!scope || (scope.range[0] <= exit.range[0] && exit.range[1] <= scope.range[1])) &&
-      !isEndedBefore(situation, exit, statement),
+      !isEndedBefore(context, exit, statement),
   );
   const candidate = (chosen: readonly Exit[], isLastResort: boolean): Candidate<MessageIds> => ({
-    change: chosen.map((exit) => withAbort(sourceCode, exit, abort)),
+    change: chosen.map((exit) => withAbort(context, exit, abort)),
     isSafe: false,
     isLastResort,
     messageId: 'abortBefore',
-    // In a try whose catch aborts, too.
-    leaves: { 'abort-loop': 'abortBeforeOnce' },
+    // The exit may be inside a `try` whose `catch` also aborts.
+    followUps: { 'abort-loop': 'abortBeforeOnce' },
   });
   const last = exits.filter((exit) => !leadsToAnother(exit, exits));
   return [
-    ...(exits.length > MOST_EXITS ? [] : exits.map((exit) => candidate([exit], false))),
+    ...(exits.length > MAX_EXITS ? [] : exits.map((exit) => candidate([exit], false))),
     ...(exits.length > 1 ? [candidate(last, true)] : []),
   ];
 }
 
-/** Whether an exit is a throw for a catch that leaves by another one of them: an abort before both would be done twice. */
+/** Whether an exit throws to a `catch` with another exit. An abort before both would run twice. */
 function leadsToAnother(exit: Exit, exits: readonly Exit[]): boolean {
   if (exit.type !== T.ThrowStatement) return false;
   for (let at: TSESTree.Node = exit; at.parent && !isFunction(at); at = at.parent) {
@@ -154,7 +155,7 @@ function leadsToAnother(exit: Exit, exits: readonly Exit[]): boolean {
   return false;
 }
 
-/** `continue` and `break` of the loops inside. */
+/** The `continue` statements of the loops in a block. */
 function innerJumps(body: TSESTree.BlockStatement): Exit[] {
   const jumps: Exit[] = [];
   const visit = (statements: StatementList): void => {
@@ -175,11 +176,11 @@ function innerJumps(body: TSESTree.BlockStatement): Exit[] {
   return jumps;
 }
 
-/** Whether the transaction is committed or aborted on the way to an exit, or in it. */
-function isEndedBefore(situation: Situation, exit: TSESTree.Statement, begin: TSESTree.Statement): boolean {
+/** Whether the transaction is committed or aborted on the path to an exit, or in it. */
+function isEndedBefore(context: FixContext, exit: TSESTree.Statement, begin: TSESTree.Statement): boolean {
   const ends = (node: TSESTree.Node): boolean =>
-    someNode(node, situation.sourceCode.visitorKeys, (at) => {
-      const operations = operationsAt(situation, at);
+    someNode(node, context.sourceCode.visitorKeys, (at) => {
+      const operations = directOperationsAt(context, at);
       return operations.has('abort') || operations.has('commit');
     });
   for (let at: TSESTree.Node = exit; at.range[0] > begin.range[0] && at.parent; at = at.parent) {
@@ -191,12 +192,13 @@ function isEndedBefore(situation: Situation, exit: TSESTree.Statement, begin: TS
   return false;
 }
 
-/** A statement with an abort before it. */
-function withAbort(source: Source, exit: TSESTree.Statement, abort: string): Edit {
+/** Inserts an abort before a statement. */
+function withAbort(context: FixContext, exit: TSESTree.Statement, abort: string): Edit {
+  const source = context.sourceCode;
   const { newline, indent, semicolon } = layoutOf(source);
   const own = indentAt(source, exit.range[0]);
   const isInList = listOf(exit) !== undefined;
-  const guarded = abort + (guardAt(source, exit, isInList ? own : own + indent) ?? '');
+  const guarded = abort + (guardAt(context, exit, isInList ? own : own + indent) ?? '');
   const text = `await ${guarded}${semicolon}`;
   if (isInList) {
     return isFirstOnLine(source, exit.range[0])
@@ -211,51 +213,55 @@ function withAbort(source: Source, exit: TSESTree.Statement, abort: string): Edi
   );
 }
 
-/** An abort must not hide the error that is handled, or that is thrown after it. */
-function guardAt(source: Source, exit: TSESTree.Statement, indentation: string): string | undefined {
+/** An abort must not replace the error being handled or about to be thrown. */
+function guardAt(context: FixContext, exit: TSESTree.Statement, indentation: string): string | undefined {
+  const source = context.sourceCode;
   const handler = enclosingCatch(exit);
-  if (handler?.param?.type === T.Identifier) return guardOf(source, handler, handler.param.name, indentation);
+  if (handler?.param?.type === T.Identifier)
+    return abortGuard(context, handler, handler.param.name, indentation);
   const thrown = exit.type === T.ThrowStatement ? exit.argument : undefined;
-  return thrown && isMadeAtWill(source, thrown)
-    ? guardOf(source, exit, source.getText(thrown), indentation)
+  return thrown && canBeRepeated(source, thrown)
+    ? abortGuard(context, exit, source.getText(thrown), indentation)
     : undefined;
 }
 
-/** Whether an error can be written twice: a variable, or a new one of which nothing else comes. */
-const isMadeAtWill = (source: Source, thrown: TSESTree.Expression): boolean =>
+/** Whether the expression of an error can be evaluated twice. */
+const canBeRepeated = (source: Source, thrown: TSESTree.Expression): boolean =>
   thrown.type === T.Identifier ||
   (thrown.type === T.NewExpression &&
     thrown.loc.start.line === thrown.loc.end.line &&
-    !thrown.arguments.some((argument) => someNode(argument, source.visitorKeys, isDeed)));
+    !thrown.arguments.some((argument) => someNode(argument, source.visitorKeys, hasEffect)));
 
-const isDeed = ({ type }: TSESTree.Node): boolean =>
+const hasEffect = ({ type }: TSESTree.Node): boolean =>
   type === T.CallExpression ||
   type === T.AwaitExpression ||
   type === T.AssignmentExpression ||
   type === T.UpdateExpression;
 
-/** Puts what is done in the transaction into a try whose catch aborts. */
-function wrapped(situation: Situation, { statement, abort }: Beginning): Candidate<MessageIds>[] {
-  const { sourceCode } = situation;
+/** Wraps the work of the transaction in a `try` whose `catch` aborts. */
+function wrappedInTry(context: FixContext, { statement, abort }: Beginning): Candidate<MessageIds>[] {
+  const { sourceCode } = context;
   const list = listOf(statement) ?? [];
   const index = list.indexOf(statement);
   const end = list.findIndex(
     (other, at) =>
       at > index &&
-      someNode(other, sourceCode.visitorKeys, (node) => operationsAt(situation, node).has('commit')),
+      someNode(other, sourceCode.visitorKeys, (node) => directOperationsAt(context, node).has('commit')),
   );
   const work = list.slice(index + 1, end);
   const [first] = work;
   const last = work.at(-1);
   if (end < 0 || !first || !last || enclosingFunction(statement)?.async !== true) return [];
   if (variablesUsedIn(sourceCode, work, list.slice(end)).length > 0) return [];
-  if (!isGlobalName(sourceCode, 'AggregateError', statement)) return [];
+
   if (work.some(({ type }) => type === T.TryStatement) || !isFirstOnLine(sourceCode, first.range[0]))
     return [];
-  const { newline, indent, semicolon, quote } = layoutOf(sourceCode);
+  const { newline, indent, semicolon } = layoutOf(sourceCode);
   const [start] = rangeWithComments(sourceCode, first);
   const [, stop] = rangeWithComments(sourceCode, last);
   const own = indentAt(sourceCode, start);
+  const guard = abortGuard(context, statement, 'error', own + indent);
+  if (guard === undefined) return [];
   const line = (text: string, depth: number): string => `${newline}${own}${indent.repeat(depth)}${text}`;
   return [
     {
@@ -265,12 +271,7 @@ function wrapped(situation: Situation, { statement, abort }: Beginning): Candida
           `${own}try {${newline}${own}${indent}`,
           ...reindented(sourceCode, [start, stop], own, own + indent),
           line('} catch (error) {', 0),
-          line(`await ${abort}.catch((abortError) => {`, 1),
-          line(
-            `throw new AggregateError([error, abortError], ${quote}the transaction was not aborted${quote})${semicolon}`,
-            2,
-          ),
-          line(`})${semicolon}`, 1),
+          line(`await ${abort}${guard}${semicolon}`, 1),
           line(`throw error${semicolon}`, 1),
           line('}', 0),
         ),

@@ -1,17 +1,17 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { replaced, type Change, removed } from './change.js';
+import { removed, replaced, type Change } from './change.js';
 import {
   declaresNames,
+  hasComment,
   hasCommentOutside,
   listOf,
   separatorBefore,
   trimmed,
   unblocked,
   type StatementList,
-  hasComment,
 } from './statements.js';
 
-/** Whether a handler with only these statements does nothing but throw what it has caught. */
+/** Whether some statements only rethrow the error of a handler. */
 export function isRethrow(statements: StatementList, handler: TSESTree.CatchClause): boolean {
   const [only] = statements;
   return (
@@ -23,10 +23,7 @@ export function isRethrow(statements: StatementList, handler: TSESTree.CatchClau
   );
 }
 
-/**
- * Puts the statements of a try's block in the place of the try. Undefined where a comment would be lost, or where the block
- * declares names or the try has a finally.
- */
+/** Replaces a `try` with its block. Undefined if a comment would be lost, the block declares names, or there is a `finally`. */
 export function unwrappedTry(
   source: Readonly<TSESLint.SourceCode>,
   attempt: TSESTree.TryStatement,
@@ -40,7 +37,7 @@ export function unwrappedTry(
   return [replaced(attempt.range, ...unblocked(source, block, attempt), separator)];
 }
 
-/** Takes the catch out of a try that has a finally. Undefined where a comment would be lost. */
+/** Removes the `catch` of a `try` that has a `finally`. Undefined if a comment would be lost. */
 export function withoutCatch(
   source: Readonly<TSESLint.SourceCode>,
   { block }: TSESTree.TryStatement,

@@ -1,14 +1,29 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { contains } from '../flow/sites.js';
-import { someNode, isWritten } from '../model/bindings.js';
-import { type LoopNode, enclosingFunction } from '../model/syntax.js';
-import type { Situation } from './candidate.js';
+import { contains, enclosingFunction } from '../syntax/enclosing.js';
+import { alwaysLeaves, exitsOf, isJump } from '../syntax/exits.js';
+import type { LoopNode } from '../syntax/node-kinds.js';
+import { isWritten } from '../syntax/usage.js';
+import {
+  isDeclaredAsExport,
+  isReassigned,
+  resolved,
+  variableOf,
+  type Variable,
+} from '../syntax/variables.js';
+import { someNode } from '../syntax/walk.js';
+import type { FixContext } from './candidate.js';
 import { replaced, type Change, type Edit } from './change.js';
-import { isQuiet, operationsAt, sortsErrors, suitsEveryError } from './handler-deeds.js';
+import {
+  directOperationsAt,
+  hasOtherFailures,
+  isBackoff,
+  isInert,
+  NO_OPERATIONS,
+  suitsEveryError,
+  testsOnlyError,
+} from './effects.js';
 import { indentAt, isFirstOnLine, layoutOf, rebuilt, reindented } from './layout.js';
-import { alwaysLeaves, exitsOf, isJump } from './leaving.js';
-import { isPause } from './pauses.js';
-import { errorNameOf } from './rethrow.js';
+import { errorNameOf } from './names.js';
 import {
   hasComment,
   hasCommentOutside,
@@ -21,42 +36,42 @@ import {
 import { isRethrow } from './unwrapped-try.js';
 
 type Source = Readonly<TSESLint.SourceCode>;
-type Variable = TSESLint.Scope.Variable;
-
-/** What is left of a loop that tries again until it has succeeded. */
+/** A retry loop reduced to one attempt. */
 interface Unlooped {
   readonly change: Change;
   readonly losesComment: boolean;
-  /** Whether the loop's body ran at least once, as far as its text tells. */
+  /** The attempt can also fail in code other than the send, for which the retry may be right. */
+  readonly retriesOtherWork: boolean;
+  /** Whether the body certainly ran at least once. */
   readonly runsAtLeastOnce: boolean;
-  /** What was done after the last try is still done, and no error comes to what was meant for others. */
-  readonly keepsOutcomes: boolean;
+  /** What ran after the last attempt still runs, and no error reaches a branch meant for other errors. */
+  readonly keepsErrorPaths: boolean;
 }
 
-/** A loop around a try, and the variables that only count its turns or say when it is over. */
+/** A loop around a `try`, and the variables that only control it. */
 interface Retry {
-  readonly situation: Situation;
+  readonly context: FixContext;
   readonly loop: LoopNode;
   readonly attempt: TSESTree.TryStatement;
   readonly handler: TSESTree.CatchClause;
-  /** The name of the error that is caught. */
+  /** The name of the caught error. */
   readonly name: string;
   readonly controls: ReadonlySet<Variable>;
 }
 
 /**
- * Takes the loop away from `for (;;) { try { work; break; } catch (error) { ... } }`: what the catch did to try again becomes a throw of the
- * error. Undefined for loops that are built otherwise.
+ * Removes the loop from `for (;;) { try { work; break; } catch (error) { ... } }`, and rethrows where the `catch` retried.
+ * Undefined for loops of another shape.
  */
-export function withoutLoop(situation: Situation, loop: LoopNode): Unlooped | undefined {
-  const { sourceCode } = situation;
+export function withoutLoop(context: FixContext, loop: LoopNode): Unlooped | undefined {
+  const { sourceCode } = context;
   const { body } = loop;
   if (loop.type === T.ForOfStatement || loop.type === T.ForInStatement || !listOf(loop)) return undefined;
   if (body.type !== T.BlockStatement || body.body.length !== 1) return undefined;
   if (
     loop.type === T.ForStatement &&
     loop.init?.type === T.VariableDeclaration &&
-    !isPause(situation, loop.init)
+    !isBackoff(context, loop.init)
   )
     return undefined;
   const [attempt] = body.body;
@@ -64,11 +79,11 @@ export function withoutLoop(situation: Situation, loop: LoopNode): Unlooped | un
   const { handler } = attempt;
   const named = errorNameOf(sourceCode, handler);
   if (!named) return undefined;
-  const controls = controlsOf(situation, loop);
-  const retry: Retry = { situation, loop, attempt, handler, name: named.name, controls };
+  const controls = controlsOf(context, loop);
+  const retry: Retry = { context, loop, attempt, handler, name: named.name, controls };
   const work = workOf(retry);
   const cleaned = cleanedHandler(retry);
-  if (!work || work.statements.some((statement) => needsTurn(retry, statement))) return undefined;
+  if (!work || work.statements.some((statement) => dependsOnIteration(retry, statement))) return undefined;
   const edits = [...named.binding, ...work.edits, ...cleaned.edits];
   if (!cleaned.isRethrow && mentionsControls(retry, handler.body, cleaned.edits)) return undefined;
   if (
@@ -90,41 +105,41 @@ export function withoutLoop(situation: Situation, loop: LoopNode): Unlooped | un
     losesComment:
       hasCommentOutside(sourceCode, whole, [kept]) ||
       (!cleaned.isRethrow && edits.some(({ range }) => hasComment(sourceCode, range))),
+    retriesOtherWork: hasOtherFailures(context, attempt.block),
     runsAtLeastOnce: runsAtLeastOnce(retry),
-    keepsOutcomes: !isAskedBehind(retry, whole) && !setsApart(retry),
+    keepsErrorPaths: !isOutcomeReadLater(retry, whole) && !separatesErrors(retry),
   };
 }
 
-/** Whether the code behind a loop asks how it has ended, by a variable that its handler sets, or its work to a constant. */
-function isAskedBehind({ situation, loop, handler }: Retry, [, end]: TSESTree.Range): boolean {
-  return situation.analysis.origins.bindings.declared.some(
-    ({ references }) =>
-      references.some(
-        ({ identifier, writeExpr }) =>
-          writeExpr &&
-          contains(loop, identifier) &&
-          (contains(handler, identifier) || writeExpr.type === T.Literal),
-      ) && references.some((use) => use.isRead() && use.identifier.range[0] >= end),
-  );
+/** Whether code after the loop reads a variable that records how it ended. */
+function isOutcomeReadLater({ context, loop, handler }: Retry, [, end]: TSESTree.Range): boolean {
+  return (context.sourceCode.scopeManager?.scopes ?? [])
+    .flatMap(({ variables }) => variables)
+    .some(
+      ({ references }) =>
+        references.some(
+          ({ identifier, writeExpr }) =>
+            writeExpr &&
+            contains(loop, identifier) &&
+            (contains(handler, identifier) || writeExpr.type === T.Literal),
+        ) && references.some((use) => use.isRead() && use.identifier.range[0] >= end),
+    );
 }
 
-/** Whether a handler tries some errors again, and does something with the others that is not meant for those. */
-const setsApart = ({ situation, handler: { body }, name }: Retry): boolean =>
+/** Whether a handler retries some errors and does something with the others that would not suit the former. */
+const separatesErrors = ({ context, handler: { body }, name }: Retry): boolean =>
   body.body.some(
     (statement, index) =>
       statement.type === T.IfStatement &&
-      isRepeatGuard(situation, statement) &&
-      sortsErrors(situation, statement.test, name) &&
-      !suitsEveryError(situation, body.body.slice(index + 1), name),
+      isRepeatGuard(context, statement) &&
+      testsOnlyError(context, statement.test, name) &&
+      !suitsEveryError(context, body.body.slice(index + 1), name),
   );
 
-/** Whether some work uses what the loop changes from turn to turn, as a position: it is not the same without the loop. */
-function needsTurn(
-  { situation: { sourceCode, analysis }, loop, attempt }: Retry,
-  work: TSESTree.Node,
-): boolean {
+/** Whether the work reads a variable that changes between iterations. */
+function dependsOnIteration({ context: { sourceCode }, loop, attempt }: Retry, work: TSESTree.Node): boolean {
   return someNode(work, sourceCode.visitorKeys, (node) => {
-    const variable = analysis.origins.bindings.variableOf(node);
+    const variable = variableOf(sourceCode, node);
     if (!variable || contains(attempt, variable.scope.block)) return false;
     const isOnlySet = isWritten(node) && node.parent?.parent?.type === T.ExpressionStatement;
     return !isOnlySet && variable.references.some((use) => use.isWrite() && contains(loop, use.identifier));
@@ -136,9 +151,8 @@ const workRange = (block: TSESTree.BlockStatement, statements: StatementList): T
   statements.at(-1)?.range[1] ?? block.range[1],
 ];
 
-/** The variables that are declared, changed and read for the sake of a loop alone. */
-function controlsOf({ sourceCode, analysis }: Situation, loop: LoopNode): ReadonlySet<Variable> {
-  const { bindings } = analysis.origins;
+/** The reassigned variables that are used only inside a loop. */
+function controlsOf({ sourceCode }: FixContext, loop: LoopNode): ReadonlySet<Variable> {
   const isInside = (node: TSESTree.Node): boolean =>
     loop.range[0] <= node.range[0] && node.range[1] <= loop.range[1];
   const controls = new Set<Variable>();
@@ -147,8 +161,8 @@ function controlsOf({ sourceCode, analysis }: Situation, loop: LoopNode): Readon
       const [definition] = variable.defs;
       if (
         definition?.node.type !== T.VariableDeclarator ||
-        !bindings.isReassigned(variable) ||
-        analysis.origins.exports.isExported(variable)
+        !isReassigned(variable) ||
+        isDeclaredAsExport(variable)
       )
         continue;
       if (variable.references.every(({ identifier, init }) => init === true || isInside(identifier)))
@@ -158,8 +172,8 @@ function controlsOf({ sourceCode, analysis }: Situation, loop: LoopNode): Readon
   return controls;
 }
 
-/** The statement assigns to, or counts, a variable that steers the loop: `sent = true`, `attempts += 1`. */
-function isControl({ situation, controls }: Retry, statement: TSESTree.Statement): boolean {
+/** Whether a statement updates a control variable: `sent = true`, `attempts += 1`. */
+function isControl({ context, controls }: Retry, statement: TSESTree.Statement): boolean {
   if (statement.type !== T.ExpressionStatement) return false;
   const { expression } = statement;
   const target =
@@ -168,21 +182,21 @@ function isControl({ situation, controls }: Retry, statement: TSESTree.Statement
       : expression.type === T.UpdateExpression
         ? expression.argument
         : undefined;
-  const variable = target && situation.analysis.origins.bindings.variableOf(target);
-  return variable !== undefined && controls.has(variable) && isPause(situation, statement);
+  const variable = target && variableOf(context.sourceCode, target);
+  return variable !== undefined && controls.has(variable) && isBackoff(context, statement);
 }
 
-/** Whether a node, apart from what some edits replace, mentions a variable that steers the loop. */
-function mentionsControls({ situation, controls }: Retry, node: TSESTree.Node, edits: Change = []): boolean {
-  const { sourceCode, analysis } = situation;
+/** Whether a node still mentions a control variable after some edits. */
+function mentionsControls({ context, controls }: Retry, node: TSESTree.Node, edits: Change = []): boolean {
+  const { sourceCode } = context;
   return someNode(node, sourceCode.visitorKeys, (at) => {
     if (at.type !== T.Identifier) return false;
-    const variable = analysis.origins.bindings.variableOf(at);
+    const variable = variableOf(sourceCode, at);
     return variable !== undefined && controls.has(variable) && isKept(at, edits);
   });
 }
 
-/** Whether a node is still there after some edits. */
+/** Whether a node survives some edits. */
 function isKept({ range: [start, end] }: TSESTree.Node, edits: Change): boolean {
   const isIn = (range: TSESTree.Range): boolean => range[0] <= start && end <= range[1];
   return edits.every(
@@ -193,18 +207,18 @@ function isKept({ range: [start, end] }: TSESTree.Node, edits: Change): boolean 
 interface Work {
   readonly statements: StatementList;
   readonly edits: Change;
-  /** A throw behind the loop that nothing leads to any more. */
+  /** A throw after the loop that becomes unreachable. */
   readonly following: TSESTree.Statement | undefined;
 }
 
-/** The work that is tried, without what ends the loop. Undefined where the loop may go on after the work was done. */
+/** The attempt without the statements that end the loop. Undefined if the loop may continue after a success. */
 function workOf(retry: Retry): Work | undefined {
-  const { situation, loop, attempt } = retry;
-  const { sourceCode } = situation;
+  const { context, loop, attempt } = retry;
+  const { sourceCode } = context;
   const statements = [...attempt.block.body];
   const edits: Edit[] = [];
-  const behind = (listOf(loop) ?? []).slice((listOf(loop) ?? []).indexOf(loop) + 1);
-  const [next] = behind;
+  const later = (listOf(loop) ?? []).slice((listOf(loop) ?? []).indexOf(loop) + 1);
+  const [next] = later;
   const isOutermost = loop.parent === enclosingFunction(loop)?.body;
   let ends = false;
   let returns = false;
@@ -212,9 +226,9 @@ function workOf(retry: Retry): Work | undefined {
     const isBare = last.type === T.ReturnStatement && last.argument === null;
     if (isBare) returns = true;
     else if (!isControl(retry, last) && !(last.type === T.BreakStatement && last.label === null)) break;
-    // A count, or a flag that is read off something, may have the loop go on after a success.
+    // With a counter or a computed flag, the loop may continue after a success.
     ends ||= last.type !== T.ExpressionStatement || setsConstant(last.expression);
-    // What returns must still do so, unless nothing follows.
+    // A `return` must stay unless nothing follows the loop.
     if (isBare && (!isOutermost || (next && next.type !== T.ThrowStatement))) break;
     edits.push(removedWithLine(sourceCode, last.range));
     statements.pop();
@@ -229,7 +243,7 @@ function workOf(retry: Retry): Work | undefined {
   if (earlier.some((statement) => statement.type === T.VariableDeclaration)) return undefined;
   if (!returns) return { statements, edits, following: undefined };
   const isUnreachable = next?.type === T.ThrowStatement;
-  if (behind.length > 1 || (next && !isUnreachable)) return undefined;
+  if (later.length > 1 || (next && !isUnreachable)) return undefined;
   return { statements, edits, following: next };
 }
 
@@ -238,29 +252,29 @@ const setsConstant = (node: TSESTree.Node): boolean =>
 
 interface Cleaned {
   readonly edits: Change;
-  /** Nothing is left but a throw of what was caught. */
+  /** Only a rethrow remains. */
   readonly isRethrow: boolean;
 }
 
-/** The handler without what makes the loop come round again. */
+/** The handler without the statements that lead to another iteration. */
 function cleanedHandler(retry: Retry): Cleaned {
-  const { situation, handler, name } = retry;
-  const { sourceCode } = situation;
+  const { context, handler, name } = retry;
+  const { sourceCode } = context;
   const { newline, semicolon } = layoutOf(sourceCode);
   const edits: Edit[] = [];
   const drop = (statement: TSESTree.Statement): void => {
     edits.push(removedWithLine(sourceCode, statement.range));
   };
-  // Guards that try again, and what only counts.
+  // Remove the branches that retry, and the counters.
   let rest = handler.body.body.filter((statement) => {
     const isDropped =
-      isControl(retry, statement) || isJumpBack(statement) || isRepeatGuard(situation, statement);
+      isControl(retry, statement) || isJumpBack(statement) || isRepeatGuard(context, statement);
     if (isDropped) drop(statement);
     return !isDropped;
   });
   if (rest.some(alwaysLeaves)) return { edits, isRethrow: isRethrow(rest, handler) };
-  // At its end the handler comes round again: what it does there to wait goes.
-  for (let last = rest.at(-1); last && isPause(situation, last); last = rest.at(-1)) {
+  // The handler falls through to the next iteration: remove its back-off.
+  for (let last = rest.at(-1); last && isBackoff(context, last); last = rest.at(-1)) {
     drop(last);
     rest = rest.slice(0, -1);
   }
@@ -270,10 +284,10 @@ function cleanedHandler(retry: Retry): Cleaned {
   if (last.type === T.IfStatement && guarded?.some(alwaysLeaves)) {
     if (isRethrow(guarded, handler)) {
       edits.push(replaced(last.range, `throw ${name}${semicolon}`));
-      const others = rest.slice(0, -1).filter((other) => !isReadOnlyBy(situation, other, last));
+      const others = rest.slice(0, -1).filter((other) => !isReadOnlyBy(context, other, last));
       return { edits, isRethrow: others.length === 0 };
     }
-    // What was done after the last try is done after the only one.
+    // What ran after the last attempt now runs after the only one.
     if (mentionsControls(retry, last.test) || abortsAndThrows(retry, guarded)) {
       edits.push(replaced(last.range, ...withoutGuard(sourceCode, last)));
       return { edits, isRethrow: false };
@@ -286,11 +300,11 @@ function cleanedHandler(retry: Retry): Cleaned {
   return { edits, isRethrow: false };
 }
 
-/** Whether statements abort the transaction and throw what was caught: right after every error of a send. */
-function abortsAndThrows({ situation, name }: Retry, statements: StatementList): boolean {
+/** Whether statements abort and rethrow, which is right after every send error. */
+function abortsAndThrows({ context, name }: Retry, statements: StatementList): boolean {
   const last = statements.at(-1);
   const aborts = statements.some((statement) =>
-    someNode(statement, situation.sourceCode.visitorKeys, (at) => operationsAt(situation, at).has('abort')),
+    someNode(statement, context.sourceCode.visitorKeys, (at) => directOperationsAt(context, at).has('abort')),
   );
   const throwsCaught = exitsOf(statements).every(
     (exit) =>
@@ -300,7 +314,7 @@ function abortsAndThrows({ situation, name }: Retry, statements: StatementList):
     aborts &&
     throwsCaught &&
     last?.type === T.ThrowStatement &&
-    statements.every((other) => isQuiet(situation, other))
+    statements.every((other) => isInert(context, other))
   );
 }
 
@@ -317,32 +331,28 @@ const isJumpBack = (node: TSESTree.Statement | undefined): boolean =>
   node?.type === T.ContinueStatement && node.label === null;
 
 /** `if (...) { await sleep(100); continue; }` */
-function isRepeatGuard(situation: Situation, node: TSESTree.Statement): boolean {
+function isRepeatGuard(context: FixContext, node: TSESTree.Statement): boolean {
   if (node.type !== T.IfStatement || node.alternate) return false;
   const statements = bodyOf(node.consequent);
-  return isJumpBack(statements.at(-1)) && statements.slice(0, -1).every((other) => isPause(situation, other));
+  return isJumpBack(statements.at(-1)) && statements.slice(0, -1).every((other) => isBackoff(context, other));
 }
 
-/** A declaration that nothing reads but one statement. */
-function isReadOnlyBy(situation: Situation, statement: TSESTree.Statement, reader: TSESTree.Node): boolean {
-  if (statement.type !== T.VariableDeclaration || !isQuiet(situation, statement, new Set())) return false;
-  return (
-    situation.analysis.origins.sourceCode.scopeManager !== null &&
-    statement.declarations.every((declarator) =>
-      (situation.sourceCode.scopeManager?.getDeclaredVariables(declarator) ?? []).every(({ references }) =>
-        references.every(
-          ({ identifier, init }) =>
-            init === true ||
-            (reader.range[0] <= identifier.range[0] && identifier.range[1] <= reader.range[1]),
-        ),
+/** Whether a statement is a declaration that only one other node reads. */
+function isReadOnlyBy(context: FixContext, statement: TSESTree.Statement, reader: TSESTree.Node): boolean {
+  if (statement.type !== T.VariableDeclaration || !isInert(context, statement, NO_OPERATIONS)) return false;
+  return statement.declarations.every((declarator) =>
+    (context.sourceCode.scopeManager?.getDeclaredVariables(declarator) ?? []).every(({ references }) =>
+      references.every(
+        ({ identifier, init }) =>
+          init === true || (reader.range[0] <= identifier.range[0] && identifier.range[1] <= reader.range[1]),
       ),
-    )
+    ),
   );
 }
 
-/** Removes the declarations, before the loop, of the variables that steer it. */
-function declarationsOf({ situation, loop, controls }: Retry): Change {
-  const { sourceCode } = situation;
+/** Removes the declarations of the control variables before the loop. */
+function declarationsOf({ context, loop, controls }: Retry): Change {
+  const { sourceCode } = context;
   const edits: Edit[] = [];
   for (const variable of controls) {
     const declarator = variable.defs[0]?.node;
@@ -351,24 +361,24 @@ function declarationsOf({ situation, loop, controls }: Retry): Change {
     const isPlain =
       declaration.declarations.length === 1 &&
       listOf(declaration) !== undefined &&
-      (!declarator.init || isQuiet(situation, declarator.init, new Set())) &&
+      (!declarator.init || isInert(context, declarator.init, NO_OPERATIONS)) &&
       !hasComment(sourceCode, rangeWithComments(sourceCode, declaration));
     if (isPlain) edits.push(removedWithLine(sourceCode, declaration.range));
   }
   return edits;
 }
 
-/** Whether the loop's test is true when the loop begins. */
+/** Whether the loop's condition depends only on its control variables and constants. */
 function runsAtLeastOnce(retry: Retry): boolean {
-  const { loop, situation } = retry;
+  const { loop, context } = retry;
   if (loop.type === T.DoWhileStatement) return true;
   const test = 'test' in loop ? loop.test : undefined;
   if (!test || (test.type === T.Literal && test.value === true)) return true;
-  return !someNode(test, situation.sourceCode.visitorKeys, (at) => {
+  return !someNode(test, context.sourceCode.visitorKeys, (at) => {
     if (at.type === T.CallExpression || at.type === T.MemberExpression) return true;
     if (at.type !== T.Identifier) return false;
-    const variable = situation.analysis.origins.bindings.variableOf(at);
-    const isConstant = situation.analysis.origins.valueOf(at).kind === 'literal';
+    const variable = variableOf(context.sourceCode, at);
+    const isConstant = resolved(context.sourceCode, at).type === T.Literal;
     return !(variable && retry.controls.has(variable)) && !isConstant;
   });
 }

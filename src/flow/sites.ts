@@ -1,6 +1,9 @@
 import type { TSESTree } from '@typescript-eslint/utils';
 import { enclosingFunction } from '../model/syntax.js';
 import type { Frame, Interpreter } from './interpreter.js';
+import { contains } from '../syntax/enclosing.js';
+
+export { contains };
 
 /**
  * Where to point for something done at a node because of what a handler decided: the node itself, or, where that is deeper in
@@ -64,6 +67,3 @@ export function siteAmong(
   // A call that does whatever it is told says nothing: the entry's own call does.
   return it.works.get(transaction)?.has(node) === true ? (frames[2]?.call ?? node) : node;
 }
-
-export const contains = (outer: TSESTree.Node, inner: TSESTree.Node): boolean =>
-  inner.range[0] >= outer.range[0] && inner.range[1] <= outer.range[1];

@@ -1,7 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
 import {
   parametersOf,
-  childrenOf,
   memberName,
   type FunctionNode,
   enclosingClass,
@@ -10,6 +9,10 @@ import {
   wrapped,
   unwrapped,
 } from './syntax.js';
+import { isAddedTo } from '../syntax/usage.js';
+
+export { isAddedTo, isMutator, isWritten } from '../syntax/usage.js';
+export { someNode, walk } from '../syntax/walk.js';
 
 type Variable = TSESLint.Scope.Variable;
 
@@ -190,73 +193,6 @@ function variablesOf({ block, childScopes, variables }: TSESLint.Scope.Scope): I
   const used = new Set<Variable>();
   for (const { resolved } of inner.through) if (resolved) used.add(resolved);
   return used;
-}
-
-const adders = new Set(['push', 'unshift', 'add', 'set', 'splice', 'delete', 'clear', 'pop', 'shift']);
-
-/** Whether a method of a list, a Set or a Map changes it in place. */
-export const isMutator = (name: string): boolean => adders.has(name);
-
-/** Whether what an expression gives is changed in place there: `x.push(...)`, `x.y.z = ...`, `x[y]++`, `delete x.y`. */
-export function isAddedTo(expression: TSESTree.Node): boolean {
-  let access: TSESTree.Node = expression;
-  for (
-    let at = wrapped(access);
-    at.parent?.type === T.MemberExpression && at.parent.object === at;
-    at = wrapped(access)
-  )
-    access = at.parent;
-  if (access === expression || access.type !== T.MemberExpression) return false;
-  if (isWritten(access)) return true;
-  const { parent } = access;
-  const name = memberName(access);
-  return (
-    parent.type === T.CallExpression && parent.callee === access && name !== undefined && isMutator(name)
-  );
-}
-
-/** Whether an expression is what an assignment, `++` or `delete` writes to. */
-export function isWritten(written: TSESTree.Node): boolean {
-  const target = wrapped(written);
-  const { parent } = target;
-  switch (parent?.type) {
-    case T.AssignmentExpression:
-      return parent.left === target;
-    case T.UpdateExpression:
-      return true;
-    case T.UnaryExpression:
-      return parent.operator === 'delete';
-    default:
-      return false;
-  }
-}
-
-/** Visits a node and everything below it, in the order of the text. */
-export function walk(
-  node: TSESTree.Node,
-  keys: Readonly<Record<string, readonly string[] | undefined>>,
-  visit: (node: TSESTree.Node) => void,
-): void {
-  const stack: TSESTree.Node[] = [node];
-  for (let at = stack.pop(); at; at = stack.pop()) {
-    visit(at);
-    const children = childrenOf(at, keys);
-    for (let i = children.length - 1; i >= 0; i--) stack.push(children[i] as TSESTree.Node);
-  }
-}
-
-/** Whether a node, or one below it, passes a test. */
-export function someNode(
-  node: TSESTree.Node,
-  keys: Readonly<Record<string, readonly string[] | undefined>>,
-  test: (node: TSESTree.Node) => boolean,
-): boolean {
-  const stack: TSESTree.Node[] = [node];
-  for (let at = stack.pop(); at; at = stack.pop()) {
-    if (test(at)) return true;
-    stack.push(...childrenOf(at, keys));
-  }
-  return false;
 }
 
 /** Visits what belongs to a function itself, not to functions inside it. */

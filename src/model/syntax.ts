@@ -1,67 +1,18 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { oncePer } from '../memo.js';
+import { isClass, isFunction, isLoop, type ClassNode, type FunctionNode } from '../syntax/node-kinds.js';
+import { unwrapped } from '../syntax/unwrapped.js';
 
-export type FunctionNode =
-  TSESTree.FunctionDeclaration | TSESTree.FunctionExpression | TSESTree.ArrowFunctionExpression;
+export { enclosingClass, enclosingFunction, enclosingTry } from '../syntax/enclosing.js';
+export * from '../syntax/node-kinds.js';
+export { parametersOf } from '../syntax/parameters.js';
+export { unwrapped, wrapped } from '../syntax/unwrapped.js';
+export { isAwaited, isCalled } from '../syntax/usage.js';
+export { childrenOf } from '../syntax/walk.js';
+
 export type CallNode = TSESTree.CallExpression | TSESTree.NewExpression;
-export type ClassNode = TSESTree.ClassDeclaration | TSESTree.ClassExpression;
 /** What `this` is an instance of: a class, a function with methods on its prototype, or an object literal, which is its only one. */
 export type ConstructorNode = ClassNode | FunctionNode | TSESTree.ObjectExpression;
-export type LoopNode =
-  | TSESTree.ForStatement
-  | TSESTree.ForOfStatement
-  | TSESTree.ForInStatement
-  | TSESTree.WhileStatement
-  | TSESTree.DoWhileStatement;
-
-export const isFunction = (node: TSESTree.Node): node is FunctionNode =>
-  node.type === T.FunctionDeclaration ||
-  node.type === T.FunctionExpression ||
-  node.type === T.ArrowFunctionExpression;
-
-export const isClass = (node: TSESTree.Node): node is ClassNode =>
-  node.type === T.ClassDeclaration || node.type === T.ClassExpression;
-
-export const isLoop = (node: TSESTree.Node): node is LoopNode =>
-  node.type === T.ForStatement ||
-  node.type === T.ForOfStatement ||
-  node.type === T.ForInStatement ||
-  node.type === T.WhileStatement ||
-  node.type === T.DoWhileStatement;
-
-/** The expression inside type assertions, `satisfies`, `!` and optional chains, which leave the value as it is. */
-export function unwrapped(node: TSESTree.Node): TSESTree.Node {
-  let inner = node;
-  for (;;) {
-    switch (inner.type) {
-      case T.TSAsExpression:
-      case T.TSSatisfiesExpression:
-      case T.TSNonNullExpression:
-      case T.TSTypeAssertion:
-      case T.TSInstantiationExpression:
-      case T.ChainExpression:
-        inner = inner.expression;
-        break;
-      default:
-        return inner;
-    }
-  }
-}
-
-/** An expression with the type assertions and the like around it: its parent is what uses the value. */
-export function wrapped(node: TSESTree.Node): TSESTree.Node {
-  let outer = node;
-  while (outer.parent && unwrapped(outer.parent) !== outer.parent) outer = outer.parent;
-  return outer;
-}
-
-/** Whether an expression is waited for where it stands. */
-export const isAwaited = (node: TSESTree.Node): boolean => wrapped(node).parent?.type === T.AwaitExpression;
-
-/** Whether an expression is what a call calls. */
-export const isCalled = (node: TSESTree.Node): boolean =>
-  node.parent?.type === T.CallExpression && node.parent.callee === node;
-
 /** Whether two expressions spell the same variable, or the same member of one or of `this`. */
 export function isSamePlace(one: TSESTree.Node, other: TSESTree.Node): boolean {
   const [a, b] = [unwrapped(one), unwrapped(other)];
@@ -130,37 +81,6 @@ export const hasBody = (fn: FunctionNode): boolean => (fn as { body?: unknown })
 export const memberName = (node: TSESTree.MemberExpression): string | undefined =>
   staticName(node.property, node.computed);
 
-/** The function that a node stands in, or undefined at the top level. */
-export function enclosingFunction(node: TSESTree.Node): FunctionNode | undefined {
-  for (let at = node.parent; at; at = at.parent) if (isFunction(at)) return at;
-  return undefined;
-}
-
-/** The class whose body a node stands in, not counting nested functions' own `this`. */
-export function enclosingClass(node: TSESTree.Node): ClassNode | undefined {
-  for (let at = node.parent; at; at = at.parent) if (isClass(at)) return at;
-  return undefined;
-}
-
-/** The nodes directly below a node, in the order of the text. `keys` are the parser's visitor keys. */
-export function childrenOf(
-  node: TSESTree.Node,
-  keys: Readonly<Record<string, readonly string[] | undefined>>,
-): TSESTree.Node[] {
-  const children: TSESTree.Node[] = [];
-  for (const key of keys[node.type] ?? []) {
-    const child = (node as unknown as Record<string, unknown>)[key];
-    if (Array.isArray(child)) {
-      for (const item of child) if (isNode(item)) children.push(item);
-    } else if (isNode(child)) {
-      children.push(child);
-    }
-  }
-  return children;
-}
-const isNode = (value: unknown): value is TSESTree.Node =>
-  typeof value === 'object' && value !== null && typeof (value as { type?: unknown }).type === 'string';
-
 /**
  * `if (done) return;` of a function that sets `done` afterwards, so that the rest of it runs once: the flag is a variable or a
  * field, and the rest gives it the truth value that the test asks for.
@@ -226,13 +146,6 @@ export function spelledPath(node: TSESTree.Node): string[] {
   }
 }
 
-/** The try statement in whose block, not in whose handler, a node stands, within one function. */
-export function enclosingTry(node: TSESTree.Node): TSESTree.TryStatement | undefined {
-  for (let at: TSESTree.Node = node; at.parent && !isFunction(at); at = at.parent)
-    if (at.parent.type === T.TryStatement && at.parent.block === at) return at.parent;
-  return undefined;
-}
-
 /** The properties of a name that an object literal ends up with: none where a spread behind them may bring others. */
 export function propertiesNamed(
   { properties }: TSESTree.ObjectExpression,
@@ -244,16 +157,6 @@ export function propertiesNamed(
       (one): one is TSESTree.Property =>
         one.type === T.Property && staticName(one.key, one.computed) === name,
     );
-}
-
-/** The parameters that get a call's arguments: all but the `this` by which TypeScript says what a function is called on. */
-export function parametersOf({
-  params,
-}: {
-  readonly params: TSESTree.Parameter[];
-}): readonly TSESTree.Parameter[] {
-  const [first] = params;
-  return first?.type === T.Identifier && first.name === 'this' ? params.slice(1) : params;
 }
 
 /** The name of an identifier, or of the member that is read; undefined for a key that is not known, and for any other node. */

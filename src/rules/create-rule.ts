@@ -1,9 +1,9 @@
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
-import { analysisOf, isWithoutClient } from '../flow/analysis.js';
-import type { Candidate, Situation } from '../fixes/candidate.js';
-import { offered } from '../fixes/offered.js';
-import { isSpent } from '../fixes/verified.js';
-import type { Finding, FindingKind } from '../flow/finding.js';
+import type { Finding, FindingKind } from '../analysis/result.js';
+import type { Candidate, FixContext } from '../fixes/candidate.js';
+import { offersFor } from '../fixes/offers.js';
+import { targetOf } from '../fixes/target.js';
+import { analysisOf, isWithoutClient } from '../flow/adapter.js';
 
 /** What a rule says of itself in its documentation. */
 export interface RuleDocs {
@@ -29,8 +29,8 @@ export interface RuleParts<MessageIds extends string> {
   };
   readonly kinds: readonly FindingKind[];
   readonly message: (finding: Finding) => Message<MessageIds>;
-  /** What can be done about a finding, the best first: it becomes a fix where it is safe, a suggestion elsewhere. */
-  readonly candidates?: (situation: Situation) => readonly Candidate<MessageIds>[];
+  /** The changes that may resolve a finding, best first. A safe one becomes the autofix, the others suggestions. */
+  readonly candidates?: (context: FixContext) => readonly Candidate<MessageIds>[];
 }
 
 /** A rule of this plugin, with what it takes of the analysis and what it says of it. */
@@ -61,19 +61,27 @@ export function createRule<MessageIds extends string>({
         ? {}
         : {
             'Program:exit'() {
-              const { sourceCode, filename } = context;
+              const { sourceCode, filename, languageOptions } = context;
               const analysis = analysisOf(sourceCode, context);
-              for (const finding of analysis?.findings ?? []) {
-                if (!analysis || !kinds.includes(finding.kind)) continue;
-                const situation = { finding, analysis, sourceCode, filename };
+              const findings = analysis?.findings.filter(({ kind }) => kinds.includes(kind)) ?? [];
+              if (!analysis || findings.length === 0) return;
+              const target = targetOf(filename, languageOptions.ecmaVersion);
+              // A finding whose cause is in another file has no fix.
+              const candidatesFor = (finding: Finding): readonly Candidate<MessageIds>[] =>
+                candidates && !finding.remote
+                  ? candidates({ finding, analysis, sourceCode, filename, target })
+                  : [];
+              const offers = offersFor(
+                new Map(findings.map((finding) => [finding, candidatesFor(finding)])),
+                analysis,
+                context,
+              );
+              for (const finding of findings)
                 context.report({
                   loc: headOf(finding.node, sourceCode),
                   ...message(finding),
-                  ...(candidates && !isSpent(sourceCode)
-                    ? offered(candidates(situation), situation, context)
-                    : {}),
+                  ...offers.get(finding),
                 });
-              }
             },
           },
     kinds,

@@ -1,5 +1,5 @@
 import { profileOf } from '../clients/index.js';
-import { commitBehindTry } from '../fixes/commit-behind-try.js';
+import { commitAfterTry } from '../fixes/commit-after-try.js';
 import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
 
@@ -40,10 +40,10 @@ export const noAbortAfterCommit = createRule({
           : 'inDoubt',
     data: wordsOf(finding),
   }),
-  candidates(situation) {
-    const { client, detail } = situation.finding;
+  candidates(context) {
+    const { client, detail } = context.finding;
     const advice = detail !== 'done' && profileOf(client).behaviour.abortsAfterFailedCommit ? ABORTABLE : '';
-    return commitBehindTry(situation).map((candidate) => ({
+    return commitAfterTry(context).map((candidate) => ({
       ...candidate,
       data: { ...candidate.data, advice },
     }));

@@ -1,6 +1,6 @@
+import type { Finding } from '../analysis/result.js';
 import { profileOf } from '../clients/index.js';
-import { abortHandling } from '../fixes/dead-branch.js';
-import type { Finding } from '../flow/finding.js';
+import { abortHandling } from '../fixes/abort-handling.js';
 import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
 
@@ -33,7 +33,6 @@ export const noAbortableHandlingAroundAbort = createRule({
       throwInLoop: 'Throw `{{name}}`, so that the abort is not repeated.',
       throwThenGuard:
         'Throw `{{name}}`, so that the abort is not repeated. It must not take the place of the error that is aborted for: catch it there.',
-      retryRetriable: 'Throw `{{name}}` unless it is retriable.',
     },
   },
   kinds: ['abortable-test', 'abort-loop'],

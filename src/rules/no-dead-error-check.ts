@@ -1,5 +1,5 @@
+import type { Finding } from '../analysis/result.js';
 import { liveTest } from '../fixes/live-test.js';
-import type { Finding } from '../flow/finding.js';
 import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
 

@@ -1,6 +1,6 @@
 import type { TSESTree } from '@typescript-eslint/utils';
+import type { Finding } from '../analysis/result.js';
 import { profileOf } from '../clients/index.js';
-import type { Finding } from '../flow/finding.js';
 import {
   CATEGORIES,
   categoryOf,

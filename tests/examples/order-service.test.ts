@@ -92,6 +92,8 @@ const payload = { topic: 'orders.paid', partition: 0, message: { key: 'k', value
 
 describe.each(['before', 'after', 'correct'] as const)('the order service, %s --fix', (version) => {
   const isFixed = version !== 'before';
+  // A function with unknown callers gets no autofix that makes it reject more often.
+  const isCorrect = version === 'correct';
 
   interface Payments {
     confirm(of: typeof payment): Promise<void>;
@@ -152,7 +154,7 @@ describe.each(['before', 'after', 'correct'] as const)('the order service, %s --
     const producer = new FakeProducer({ send: [timeOut] });
     const outcome = await outcomeOf((await placeOrder(producer))(order));
 
-    if (isFixed) {
+    if (isCorrect) {
       expect(producer.deeds).toEqual(['begin', 'send orders.placed', 'abort']);
       expect(outcome).toEqual({ error: timeOut });
     } else {
@@ -168,7 +170,7 @@ describe.each(['before', 'after', 'correct'] as const)('the order service, %s --
     expect(outcome).toEqual({ error: fenced });
   });
 
-  it('tells whoever relays the outbox that it failed', async () => {
+  it('adds no rejection to the relay, which a timer calls', async () => {
     if (version === 'correct') return;
     const marked: unknown[] = [];
     const relay = async (failures: Failures): Promise<unknown> => {
@@ -187,7 +189,7 @@ describe.each(['before', 'after', 'correct'] as const)('the order service, %s --
       return outcomeOf(call());
     };
 
-    expect(await relay({ send: [fenced] })).toEqual(isFixed ? { error: fenced } : { value: undefined });
+    expect(await relay({ send: [fenced] })).toEqual({ value: undefined });
     expect(marked).toEqual([]);
     expect(await relay({})).toEqual({ value: undefined });
     expect(marked).toEqual([[1]]);
@@ -213,8 +215,31 @@ describe.each(['before', 'after', 'correct'] as const)('the order service, %s --
     const producer = new FakeProducer({ send: [fenced] });
     const outcome = await outcomeOf((await stockKeeper(producer)).reserve(payload));
 
-    expect(producer.deeds.includes('commit')).toBe(!isFixed);
-    expect(producer.deeds.includes('abort')).toBe(isFixed);
+    expect(producer.deeds.includes('commit')).toBe(!isCorrect);
+    expect(producer.deeds.includes('abort')).toBe(isCorrect);
+    expect(outcome).toEqual(isCorrect ? { error: fenced } : { value: undefined });
+  });
+
+  /** Delivers one record to a consumer of ship-order.ts. */
+  async function ship(start: string, producer: FakeProducer): Promise<unknown> {
+    const consumer = {
+      run: ({ eachMessage }: { eachMessage: (of: typeof payload) => Promise<void> }) => eachMessage(payload),
+    };
+    return outcomeOf(made(version, 'ship-order', start, producer, { consumer }));
+  }
+
+  it('requests a shipment once when the send times out', async () => {
+    const producer = new FakeProducer({ send: [timeOut] });
+
+    expect(await ship('requestShipments', producer)).toEqual(
+      isFixed ? { error: timeOut } : { value: undefined },
+    );
+    expect(producer.deeds.filter((deed) => deed.startsWith('send'))).toHaveLength(isFixed ? 1 : 2);
+  });
+
+  it('tells the consumer that a dispatch was not announced', async () => {
+    const outcome = await ship('announceDispatches', new FakeProducer({ send: [fenced] }));
+
     expect(outcome).toEqual(isFixed ? { error: fenced } : { value: undefined });
   });
 });

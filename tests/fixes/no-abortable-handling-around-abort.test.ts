@@ -7,12 +7,12 @@ new RuleTester().run('what no-abortable-handling-around-abort offers', noAbortab
   invalid: [
     {
       name: 'removes a branch, and keeps what else there is',
-      code: rdkafka(`
+      code: confluent(`
 export async function rollBack() {
   try {
-    await abort();
+    await producer.abort();
   } catch (error) {
-    if (error.isTxnRequiresAbort) {
+    if (error.abortable) {
       console.warn('still to be aborted');
     } else {
       const reason = error.message; // why
@@ -22,10 +22,10 @@ export async function rollBack() {
   }
 }
 `),
-      output: rdkafka(`
+      output: confluent(`
 export async function rollBack() {
   try {
-    await abort();
+    await producer.abort();
   } catch (error) {
     const reason = error.message; // why
     console.error(reason);
@@ -37,12 +37,12 @@ export async function rollBack() {
     },
     {
       name: 'puts the statements of what is left in the place of the branch',
-      code: rdkafka(`
+      code: confluent(`
 export async function rollBack() {
   try {
-    await abort();
+    await producer.abort();
   } catch (error) {
-    if (error.isTxnRequiresAbort) {
+    if (error.abortable) {
       console.warn('still to be aborted');
     } else {
       console.error(error);
@@ -51,10 +51,10 @@ export async function rollBack() {
   }
 }
 `),
-      output: rdkafka(`
+      output: confluent(`
 export async function rollBack() {
   try {
-    await abort();
+    await producer.abort();
   } catch (error) {
     console.error(error);
     throw error;
@@ -65,14 +65,14 @@ export async function rollBack() {
     },
     {
       name: 'removes the middle of a chain of branches',
-      code: rdkafka(`
+      code: confluent(`
 export async function rollBack() {
   try {
-    await abort();
+    await producer.abort();
   } catch (error) {
-    if (error.isFatal) {
+    if (error.code === KafkaJS.ErrorCodes.ERR__FENCED) {
       process.exit(1);
-    } else if (error.isTxnRequiresAbort) {
+    } else if (error.abortable) {
       console.warn('still to be aborted');
     } else {
       throw error;
@@ -80,12 +80,12 @@ export async function rollBack() {
   }
 }
 `),
-      output: rdkafka(`
+      output: confluent(`
 export async function rollBack() {
   try {
-    await abort();
+    await producer.abort();
   } catch (error) {
-    if (error.isFatal) {
+    if (error.code === KafkaJS.ErrorCodes.ERR__FENCED) {
       process.exit(1);
     } else {
       throw error;
@@ -97,22 +97,22 @@ export async function rollBack() {
     },
     {
       name: 'removes one of two alternatives',
-      code: rdkafka(`
+      code: confluent(`
 export async function rollBack() {
   try {
-    await abort();
+    await producer.abort();
   } catch (error) {
-    if (error.isFatal || error.isTxnRequiresAbort) process.exit(1);
+    if (error.code === KafkaJS.ErrorCodes.ERR__FENCED || error.abortable) process.exit(1);
     throw error;
   }
 }
 `),
-      output: rdkafka(`
+      output: confluent(`
 export async function rollBack() {
   try {
-    await abort();
+    await producer.abort();
   } catch (error) {
-    if (error.isFatal) process.exit(1);
+    if (error.code === KafkaJS.ErrorCodes.ERR__FENCED) process.exit(1);
     throw error;
   }
 }
@@ -121,21 +121,21 @@ export async function rollBack() {
     },
     {
       name: 'removes what is negated',
-      code: rdkafka(`
+      code: confluent(`
 export async function rollBack() {
   try {
-    await abort();
+    await producer.abort();
   } catch (error) {
-    if (!error.isTxnRequiresAbort) {
+    if (!error.abortable) {
       throw error;
     }
   }
 }
 `),
-      output: rdkafka(`
+      output: confluent(`
 export async function rollBack() {
   try {
-    await abort();
+    await producer.abort();
   } catch (error) {
     throw error;
   }
@@ -145,13 +145,14 @@ export async function rollBack() {
     },
     {
       name: 'removes the case of a switch',
-      code: confluent(`
+      code: kafkajs(`
 export async function rollBack() {
+  const transaction = await producer.transaction();
   try {
-    await producer.abort();
+    await transaction.abort();
   } catch (error) {
     switch (error.code) {
-      case KafkaJS.ErrorCodes.ERR__FENCED:
+      case 47:
         process.exit(1);
       case 120:
         console.warn('still to be aborted');
@@ -162,13 +163,14 @@ export async function rollBack() {
   }
 }
 `),
-      output: confluent(`
+      output: kafkajs(`
 export async function rollBack() {
+  const transaction = await producer.transaction();
   try {
-    await producer.abort();
+    await transaction.abort();
   } catch (error) {
     switch (error.code) {
-      case KafkaJS.ErrorCodes.ERR__FENCED:
+      case 47:
         process.exit(1);
       default:
         throw error;
@@ -180,20 +182,20 @@ export async function rollBack() {
     },
     {
       name: 'chooses the other side of a conditional',
-      code: rdkafka(`
+      code: confluent(`
 export async function rollBack() {
   try {
-    await abort();
+    await producer.abort();
   } catch (error) {
-    console.error(error.isTxnRequiresAbort ? 'again' : error.message);
+    console.error(error.abortable ? 'again' : error.message);
     throw error;
   }
 }
 `),
-      output: rdkafka(`
+      output: confluent(`
 export async function rollBack() {
   try {
-    await abort();
+    await producer.abort();
   } catch (error) {
     console.error(error.message);
     throw error;
@@ -204,12 +206,12 @@ export async function rollBack() {
     },
     {
       name: 'asks a person where a comment would be lost',
-      code: rdkafka(`
+      code: confluent(`
 export async function rollBack() {
   try {
-    await abort();
+    await producer.abort();
   } catch (error) {
-    if (error.isTxnRequiresAbort) {
+    if (error.abortable) {
       // The transaction is still open.
       console.warn('still to be aborted');
       return;
@@ -224,10 +226,10 @@ export async function rollBack() {
           suggestions: [
             {
               messageId: 'removeBranch',
-              output: rdkafka(`
+              output: confluent(`
 export async function rollBack() {
   try {
-    await abort();
+    await producer.abort();
   } catch (error) {
     throw error;
   }
@@ -326,7 +328,7 @@ export async function rollBack() {
       ],
     },
     {
-      name: 'asks a person which errors to resume after',
+      name: 'keeps a loop with a client for which a second abort can succeed',
       code: rdkafka(`
 export async function rollBack() {
   for (let left = 3; left > 0; left -= 1) {
@@ -340,49 +342,26 @@ export async function rollBack() {
   throw new Error('not aborted');
 }
 `),
-      errors: [
-        {
-          messageId: 'again',
-          suggestions: [
-            {
-              messageId: 'retryRetriable',
-              data: { name: 'error' },
-              output: rdkafka(`
-export async function rollBack() {
-  for (let left = 3; left > 0; left -= 1) {
-    try {
-      await abort();
-      return;
-    } catch (error) {
-      if (!error.isRetriable) throw error;
-      console.warn(error);
-    }
-  }
-  throw new Error('not aborted');
-}
-`),
-            },
-            {
-              messageId: 'throwInLoop',
-              data: { name: 'error' },
-              output: rdkafka(`
-export async function rollBack() {
-  for (let left = 3; left > 0; left -= 1) {
-    try {
-      await abort();
-      return;
-    } catch (error) {
-      console.warn(error);
-      throw error;
-    }
-  }
-  throw new Error('not aborted');
-}
-`),
-            },
-          ],
-        },
-      ],
+      errors: [{ messageId: 'again' }],
     },
+    ...[
+      'if (error.isTxnRequiresAbort) return abort();',
+      'if (error.isTxnRequiresAbort) await library.recover();',
+      'if (!error.isTxnRequiresAbort) console.warn(error);',
+      'if (error.isFatal || error.isTxnRequiresAbort) process.exit(1);',
+    ].map((branch) => ({
+      name: `keeps a branch that runs when librdkafka refuses an abort: ${branch}`,
+      code: rdkafka(`
+export async function rollBack(library) {
+  try {
+    await abort();
+  } catch (error) {
+    ${branch}
+    throw error;
+  }
+}
+`),
+      errors: [{ messageId: 'abortableTest' as const }],
+    })),
   ],
 });

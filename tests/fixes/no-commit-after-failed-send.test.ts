@@ -1,13 +1,14 @@
 import { RuleTester } from '../rule-tester.js';
 import { noCommitAfterFailedSend } from '../../src/rules/no-commit-after-failed-send.js';
-import { confluent, kafkajs } from '../rules/clients.js';
+import { confluent, consumed, kafkajs } from '../rules/clients.js';
 
 new RuleTester().run('what no-commit-after-failed-send offers', noCommitAfterFailedSend, {
   valid: [],
   invalid: [
     {
       name: 'throws what was logged, for the catch around it',
-      code: kafkajs(`
+      code: consumed(
+        kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
@@ -26,7 +27,9 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
-      output: kafkajs(`
+      ),
+      output: consumed(
+        kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
@@ -45,11 +48,13 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
+      ),
       errors: [{ messageId: 'records' }],
     },
     {
       name: 'removes a handler that does nothing',
-      code: kafkajs(`
+      code: consumed(
+        kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
@@ -61,7 +66,9 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
-      output: kafkajs(`
+      ),
+      output: consumed(
+        kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
@@ -73,11 +80,13 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
+      ),
       errors: [{ messageId: 'records' }],
     },
     {
       name: 'waits for all with the first error',
-      code: kafkajs(`
+      code: consumed(
+        kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
@@ -89,7 +98,9 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
-      output: kafkajs(`
+      ),
+      output: consumed(
+        kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
@@ -101,6 +112,7 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
+      ),
       errors: [{ messageId: 'records' }],
     },
     {

@@ -231,27 +231,7 @@ export async function publish(messages) {
   }
 }
 `),
-      output: [
-        platformatic(`
-export async function publish(messages) {
-  const transaction = await producer.beginTransaction();
-  try {
-    await transaction.send({ messages });
-  } catch (error) {
-    if (error.findBy?.('apiId', 'PRODUCER_FENCED')) console.warn('fenced');
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  try {
-    await transaction.commit();
-  } catch (error) {
-    if (error.apiId !== 'PRODUCER_FENCED') console.warn('not fenced');
-    await producer.close(true);
-    throw error;
-  }
-}
-`),
-        platformatic(`
+      output: platformatic(`
 export async function publish(messages) {
   const transaction = await producer.beginTransaction();
   try {
@@ -270,7 +250,6 @@ export async function publish(messages) {
   }
 }
 `),
-      ],
       errors: [{ messageId: 'deadValue' }, { messageId: 'deadValue' }],
     },
     {

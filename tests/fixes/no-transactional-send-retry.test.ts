@@ -1,6 +1,6 @@
 import { RuleTester } from '../rule-tester.js';
 import { noTransactionalSendRetry } from '../../src/rules/no-transactional-send-retry.js';
-import { kafkajs } from '../rules/clients.js';
+import { consumed, kafkajs } from '../rules/clients.js';
 
 new RuleTester().run('what no-transactional-send-retry offers', noTransactionalSendRetry, {
   valid: [],
@@ -33,7 +33,8 @@ export async function publish(batches) {
     })),
     {
       name: 'takes a loop away that counts down before it throws',
-      code: kafkajs(`
+      code: consumed(
+        kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
@@ -55,7 +56,9 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
-      output: kafkajs(`
+      ),
+      output: consumed(
+        kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
@@ -67,11 +70,13 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
+      ),
       errors: [{ messageId: 'loop' }],
     },
     {
       name: 'keeps what a loop did after its last try',
-      code: kafkajs(`
+      code: consumed(
+        kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   for (let attempt = 0; ; attempt++) {
@@ -89,7 +94,9 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
-      output: kafkajs(`
+      ),
+      output: consumed(
+        kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
@@ -102,11 +109,13 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
+      ),
       errors: [{ messageId: 'loop' }],
     },
     {
       name: 'throws after what a loop logged',
-      code: kafkajs(`
+      code: consumed(
+        kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
@@ -128,7 +137,9 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
-      output: kafkajs(`
+      ),
+      output: consumed(
+        kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
@@ -147,6 +158,7 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
+      ),
       errors: [{ messageId: 'loop' }],
     },
     {

@@ -107,7 +107,7 @@ export async function publish(messages) {
       ],
     },
     {
-      name: 'offers nothing where AggregateError is something else',
+      name: 'throws a plain error with both where AggregateError is something else',
       code: kafkajs(`
 import { AggregateError } from './errors.js';
 export async function publish(messages) {
@@ -116,6 +116,22 @@ export async function publish(messages) {
     await transaction.send({ topic: 'orders', messages });
   } catch (error) {
     await transaction.abort();
+    throw error;
+  }
+  await transaction.commit();
+}
+export const both = (errors) => new AggregateError(errors);
+`),
+      output: kafkajs(`
+import { AggregateError } from './errors.js';
+export async function publish(messages) {
+  const transaction = await producer.transaction();
+  try {
+    await transaction.send({ topic: 'orders', messages });
+  } catch (error) {
+    await transaction.abort().catch((abortError) => {
+      throw Object.assign(new Error('the transaction was not aborted'), { errors: [error, abortError] });
+    });
     throw error;
   }
   await transaction.commit();

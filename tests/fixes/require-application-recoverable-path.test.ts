@@ -1,6 +1,6 @@
 import { RuleTester } from '../rule-tester.js';
 import { requireApplicationRecoverablePath } from '../../src/rules/require-application-recoverable-path.js';
-import { kafkajs, platformatic, rdkafka } from '../rules/clients.js';
+import { consumed, kafkajs, platformatic, rdkafka } from '../rules/clients.js';
 
 new RuleTester().run('what require-application-recoverable-path offers', requireApplicationRecoverablePath, {
   valid: [],
@@ -43,7 +43,8 @@ export const start = (consumer) =>
     },
     {
       name: 'gives the error a name that is free',
-      code: kafkajs(`
+      code: consumed(
+        kafkajs(`
 export async function finish(error) {
   const transaction = await producer.transaction();
   await transaction.send({ topic: 'orders', messages: [error] });
@@ -54,7 +55,9 @@ export async function finish(error) {
   }
 }
 `),
-      output: kafkajs(`
+      ),
+      output: consumed(
+        kafkajs(`
 export async function finish(error) {
   const transaction = await producer.transaction();
   await transaction.send({ topic: 'orders', messages: [error] });
@@ -66,11 +69,13 @@ export async function finish(error) {
   }
 }
 `),
+      ),
       errors: [{ messageId: 'swallowed' }],
     },
     {
       name: 'removes a catch that does nothing',
-      code: kafkajs(`
+      code: consumed(
+        kafkajs(`
 export async function finish() {
   const transaction = await producer.transaction();
   await transaction.send({ topic: 'orders', messages: [] });
@@ -79,18 +84,22 @@ export async function finish() {
   } catch {}
 }
 `),
-      output: kafkajs(`
+      ),
+      output: consumed(
+        kafkajs(`
 export async function finish() {
   const transaction = await producer.transaction();
   await transaction.send({ topic: 'orders', messages: [] });
   await transaction.commit();
 }
 `),
+      ),
       errors: [{ messageId: 'swallowed' }],
     },
     {
       name: 'keeps the comment of a catch that does nothing',
-      code: kafkajs(`
+      code: consumed(
+        kafkajs(`
 export async function finish() {
   const transaction = await producer.transaction();
   await transaction.send({ topic: 'orders', messages: [] });
@@ -101,7 +110,9 @@ export async function finish() {
   }
 }
 `),
-      output: kafkajs(`
+      ),
+      output: consumed(
+        kafkajs(`
 export async function finish() {
   const transaction = await producer.transaction();
   await transaction.send({ topic: 'orders', messages: [] });
@@ -113,29 +124,35 @@ export async function finish() {
   }
 }
 `),
+      ),
       errors: [{ messageId: 'swallowed' }],
     },
     {
       name: 'throws in a block on one line',
-      code: kafkajs(`
+      code: consumed(
+        kafkajs(`
 export async function finish() {
   const transaction = await producer.transaction();
   await transaction.send({ topic: 'orders', messages: [] });
   try { await transaction.commit(); } catch (error) { console.warn(error) }
 }
 `),
-      output: kafkajs(`
+      ),
+      output: consumed(
+        kafkajs(`
 export async function finish() {
   const transaction = await producer.transaction();
   await transaction.send({ topic: 'orders', messages: [] });
   try { await transaction.commit(); } catch (error) { console.warn(error); throw error; }
 }
 `),
+      ),
       errors: [{ messageId: 'swallowed' }],
     },
     {
       name: 'throws in a program without semicolons',
-      code: kafkajs(`
+      code: consumed(
+        kafkajs(`
 export async function finish() {
   const transaction = await producer.transaction()
   await transaction.send({ topic: 'orders', messages: [] })
@@ -146,7 +163,9 @@ export async function finish() {
   }
 }
 `),
-      output: kafkajs(`
+      ),
+      output: consumed(
+        kafkajs(`
 export async function finish() {
   const transaction = await producer.transaction()
   await transaction.send({ topic: 'orders', messages: [] })
@@ -158,18 +177,22 @@ export async function finish() {
   }
 }
 `),
+      ),
       errors: [{ messageId: 'swallowed' }],
     },
     {
       name: 'throws at the end of a handler of a promise',
-      code: kafkajs(`
+      code: consumed(
+        kafkajs(`
 export async function finish() {
   const transaction = await producer.transaction();
   await transaction.send({ topic: 'orders', messages: [] });
   await transaction.commit().catch((error) => console.warn(error));
 }
 `),
-      output: kafkajs(`
+      ),
+      output: consumed(
+        kafkajs(`
 export async function finish() {
   const transaction = await producer.transaction();
   await transaction.send({ topic: 'orders', messages: [] });
@@ -179,29 +202,35 @@ export async function finish() {
   });
 }
 `),
+      ),
       errors: [{ messageId: 'swallowed' }],
     },
     {
       name: 'removes a handler of a promise that does nothing',
-      code: kafkajs(`
+      code: consumed(
+        kafkajs(`
 export async function finish() {
   const transaction = await producer.transaction();
   await transaction.send({ topic: 'orders', messages: [] });
   await transaction.commit().catch(() => {});
 }
 `),
-      output: kafkajs(`
+      ),
+      output: consumed(
+        kafkajs(`
 export async function finish() {
   const transaction = await producer.transaction();
   await transaction.send({ topic: 'orders', messages: [] });
   await transaction.commit();
 }
 `),
+      ),
       errors: [{ messageId: 'swallowed' }],
     },
     {
       name: 'throws from one of several ways out',
-      code: rdkafka(`
+      code: consumed(
+        rdkafka(`
 export async function finish() {
   try {
     await commit();
@@ -218,7 +247,9 @@ export async function finish() {
   }
 }
 `),
-      output: rdkafka(`
+      ),
+      output: consumed(
+        rdkafka(`
 export async function finish() {
   try {
     await commit();
@@ -235,6 +266,7 @@ export async function finish() {
   }
 }
 `),
+      ),
       errors: [{ messageId: 'swallowed' }],
     },
     {

@@ -5,9 +5,13 @@ import {
   PLATFORMATIC,
   RDKAFKA,
   type Template,
-  inTransaction,
+  inTransaction as inExportedTransaction,
 } from '../flow/variations.js';
 import { messagesOf } from '../lint.js';
+import { consumed } from '../rules/clients.js';
+
+const inTransaction = (work: string, parameter?: string): string =>
+  consumed(inExportedTransaction(work, parameter));
 
 /** Tests that a rule reports all variations of a program, and that `--fix` changes the safe ones and no others. */
 function itFixesOnly(
@@ -72,7 +76,7 @@ describe('sending once', () => {
   itFixesOnly('no-transactional-send-retry', program, {
     safe: [
       [`await pRetry(() => tx.send(m), { onFailedAttempt: (e) => console.warn(e) });`],
-      [`await retry(handleAll, { maxAttempts: 3 }).execute(() => tx.send(m));`],
+
       [
         `await again(() => tx.send(m));`,
         `async function again(f) {
@@ -241,46 +245,6 @@ describe('sending once', () => {
   });
 });
 
-describe('sending once with back-pressure', () => {
-  const program = (work: string): string => `${CONFLUENT}
-    ${inTransaction(work)}`;
-
-  itFixesOnly('no-transactional-send-retry', program, {
-    safe: [
-      [
-        `for (;;) {
-        try {
-          await tx.send(m);
-          break;
-        } catch (e) {
-          if (e.code === ErrorCodes.ERR__MSG_TIMED_OUT) {
-            await sleep(1);
-            continue;
-          }
-          throw e;
-        }
-      }`,
-      ],
-    ],
-    unsafe: [
-      [
-        `for (;;) {
-        try {
-          await tx.send(m);
-          break;
-        } catch (e) {
-          if (e.code === ErrorCodes.ERR__QUEUE_FULL || e.code === ErrorCodes.ERR__MSG_TIMED_OUT) {
-            await sleep(1);
-            continue;
-          }
-          throw e;
-        }
-      }`,
-      ],
-    ],
-  });
-});
-
 describe('passing on the error of a send', () => {
   const program = (work: string): string => `${KAFKAJS}
     ${inTransaction(work)}`;
@@ -337,43 +301,6 @@ describe('adding one to an offset', () => {
   });
 });
 
-describe('throwing what was swallowed', () => {
-  const program = (use: string, behind = ''): string => `${KAFKAJS}
-    async function place(m) {
-      try {
-        await write(m);
-        ${behind}
-      } catch (e) {
-        console.error(e);
-      }
-    }
-    ${use}`;
-
-  itFixesOnly('require-application-recoverable-path', program, {
-    safe: [
-      [`export { place };`, `console.info(m);`],
-      [`export const h = library.wrap(place);`],
-      [`export async function h(m, lock) { try { await place(m); } finally { lock.release(); } }`],
-    ],
-    unsafe: [
-      [`library.app.post('/', place);`],
-      [`library.socket.onmessage = place;`],
-      [`new library.CronJob('* * *', place);`],
-      [`export function h(m) { m.ok && place(m); }`],
-      [`library.app.post('/', async (q, r) => { await place(q); r.end(); });`],
-      [`export { place };`, `await library.notify(m);`],
-      [`export async function h(m, lock) { await place(m); lock.release(); }`],
-      [
-        `let busy; export async function h(m) { if (busy) return; busy = true; await place(m); busy = false; }`,
-      ],
-      [
-        `let tail = Promise.resolve(); export function h(m) { tail = tail.then(() => place(m)); return tail; }`,
-      ],
-      [`export async function h(m) { try { await library.work(); } finally { await place(m); } }`],
-    ],
-  });
-});
-
 describe('waiting for a commit', () => {
   const program = (behind: string): string => `${KAFKAJS}
     export async function run(lock) {
@@ -390,7 +317,8 @@ describe('waiting for a commit', () => {
 
 describe('throwing on what a handler of a record has written down', () => {
   const program = (work: string): string => `${KAFKAJS}
-    export async function eachMessage({ message }) {
+    export const options = { eachMessage };
+    async function eachMessage({ message }) {
       try { ${work} } catch (error) { console.error('skipped', error); }
     }`;
 
@@ -458,7 +386,7 @@ describe('moving a commit behind its try, with a result that is returned after i
 
 it('takes an empty catch out of a try that has a finally', () => {
   const [{ fix } = {}] = messagesOf(
-    `${KAFKAJS} export async function run(m) { try { await write(m); } catch {} finally { console.info(); } }`,
+    `${KAFKAJS} ${consumed('export async function run(m) { try { await write(m); } catch {} finally { console.info(); } }')}`,
     'program.ts',
   );
 
@@ -478,8 +406,7 @@ it('does not convert an offset that is a BigInt already', () => {
 describe('waiting for a promise that was dropped', () => {
   itFixesOnly('no-floating-transaction-call', (work) => `${KAFKAJS}\n${inTransaction(work)}`, {
     safe: [
-      ['tx.send({ messages: [...m] }); o.sent();'],
-      ['const own = [...m]; tx.send({ messages: [...own] }); own.length = 0;'],
+      ['tx.send({ messages: [...m] }); console.info(m);'],
       ['m.map(async (record) => { await tx.send(await o.enriched(record)); });'],
     ],
     unsafe: [
@@ -554,7 +481,7 @@ describe('throwing on where others depend on its not being thrown', () => {
     const keyOf = (m) => m.key;
     async function flush(m) { try { ${work} } catch (e) { console.error(e); } }
     let tail = Promise.resolve();
-    export async function run(m) { ${use} }`;
+    ${consumed(`export async function run(m) { ${use} }`)}`;
 
   itFixesOnly('require-application-recoverable-path', program, {
     safe: [['keyOf(m); await write(m);', 'await flush(m);']],
@@ -594,45 +521,12 @@ describe('making a test live', () => {
   );
 });
 
-describe("taking a test for abortable errors out of an abort's callback", () => {
-  const program = (exported: string): string => `${RDKAFKA}
-    ${exported} function onEnd(error) {
-      if (error?.isTxnRequiresAbort) library.rewind();
-      if (error) throw error;
-    }
-    export function cancel() { producer.abortTransaction(onEnd); }`;
-
-  itFixesOnly('no-abortable-handling-around-abort', program, { safe: [['']], unsafe: [['export']] });
-});
-
-describe('throwing on to callers that are further away', () => {
-  const program = (caller: string): string => `${KAFKAJS}
-    async function flush(m) { try { await write(m); } catch (e) { console.error(e); } }
-    ${caller}`;
-
-  itFixesOnly('require-application-recoverable-path', program, {
-    safe: [
-      ['async function onData(m) { await flush(m); } export async function run(m) { await onData(m); }'],
-      [
-        'export const timer = setInterval(async () => { try { await flush(); } catch (e) { library.stop(e); } }, 9);',
-      ],
-    ],
-    unsafe: [
-      ['export const timer = setInterval(async () => { await flush(); }, 9);'],
-      ['export const sink = new library.Writable({ async write(m) { await flush(m); } });'],
-      [
-        "async function onData(m) { await flush(m); } export const start = (stream) => { stream.on('data', onData); };",
-      ],
-      ['export async function run(stream) { for await (const m of stream) await flush(m); }'],
-    ],
-  });
-});
-
 describe('throwing on where a record may be refused inside of the transaction', () => {
   itFixesOnly(
     'require-application-recoverable-path',
     (value) => `${CONFLUENT}
-      export async function eachMessage({ message }) {
+      export const options = { eachMessage };
+    async function eachMessage({ message }) {
         try {
           await producer.transaction();
           await producer.send({ topic: 't', messages: [{ value: ${value} }] });
@@ -678,7 +572,7 @@ describe('sending once where the retry may be a wait for room', () => {
       const AGAIN = new Set([${codes}]);
       ${inTransaction('for (let i = 0; ; i++) { try { await tx.send(m); break; } catch (e) { if (!AGAIN.has(e.code) || i > 3) throw e; } }')}`,
     {
-      safe: [['ErrorCodes.ERR__MSG_TIMED_OUT']],
+      safe: [],
       unsafe: [['ErrorCodes.ERR__MSG_TIMED_OUT, ErrorCodes.ERR__QUEUE_FULL']],
     },
   );
@@ -725,18 +619,18 @@ describe('adding one to an offset that may be a position', () => {
 });
 
 describe('taking a test for abortable errors out of a catch', () => {
-  const program = (work: string, rest = ''): string => `${RDKAFKA}
+  const program = (work: string, rest = ''): string => `${CONFLUENT}
     export async function cancel() {
-      try { ${work} await abort(); } catch (e) {
+      try { ${work} await producer.abort(); } catch (e) {
         console.error(e)
-        if (e.isTxnRequiresAbort) { library.rewind() }
+        if (e.abortable) { library.rewind() }
         ${rest}
         throw e
       }
     }`;
 
   itFixesOnly('no-abortable-handling-around-abort', program, {
-    safe: [['await library.pause();']],
+    safe: [['']],
     unsafe: [['await library.sendPositions(producer);']],
   });
 

@@ -137,25 +137,6 @@ export async function rollBack() {
           column: 3,
           endLine: 3,
           endColumn: 42,
-          suggestions: [
-            {
-              messageId: 'throwInLoop',
-              data: { name: 'error' },
-              output: confluent(`
-export async function rollBack() {
-  for (let left = 3; left > 0; left -= 1) {
-    try {
-      return await producer.abort();
-    } catch (error) {
-      console.warn(error);
-      throw error;
-    }
-  }
-  await producer.disconnect();
-}
-`),
-            },
-          ],
         },
       ],
     },
@@ -289,13 +270,6 @@ export function rollBack(done) {
   });
 }
 `),
-      output: rdkafka(`
-export function rollBack(done) {
-  producer.abortTransaction(5000, (error) => {
-    done(error);
-  });
-}
-`),
       errors: [
         {
           messageId: 'abortableTest',
@@ -359,12 +333,6 @@ export async function publish(messages) {
 export const rollBack = () =>
   producer.abort().catch((error) => {
     if (error.code === 120) return producer.abort();
-    throw error;
-  });
-`),
-      output: confluent(`
-export const rollBack = () =>
-  producer.abort().catch((error) => {
     throw error;
   });
 `),

@@ -1,6 +1,6 @@
 import { RuleTester } from '../rule-tester.js';
 import { noTransactionalSendRetry } from '../../src/rules/no-transactional-send-retry.js';
-import { confluent, kafkajs, nestjs, platformatic, rdkafka } from './clients.js';
+import { confluent, consumed, kafkajs, nestjs, platformatic, rdkafka } from './clients.js';
 
 const ruleTester = new RuleTester();
 
@@ -122,7 +122,8 @@ export async function publish(message) {
   invalid: [
     {
       name: 'sends again in a for loop after spent retries',
-      code: kafkajs(`
+      code: consumed(
+        kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   for (let left = 3; ; left -= 1) {
@@ -136,13 +137,16 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
-      output: kafkajs(`
+      ),
+      output: consumed(
+        kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   await transaction.send({ topic: 'orders', messages });
   await transaction.commit();
 }
 `),
+      ),
       errors: [
         {
           messageId: 'loop',
@@ -160,7 +164,8 @@ export async function publish(messages) {
     },
     {
       name: 'sends again in the handler',
-      code: kafkajs(`
+      code: consumed(
+        kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
@@ -171,13 +176,16 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
-      output: kafkajs(`
+      ),
+      output: consumed(
+        kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   await transaction.send({ topic: 'orders', messages });
   await transaction.commit();
 }
 `),
+      ),
       errors: [
         {
           messageId: 'handler',
@@ -243,7 +251,8 @@ export async function publish(messages) {
     },
     {
       name: 'repeats the send alone with p-retry',
-      code: kafkajs(`
+      code: consumed(
+        kafkajs(`
 import pRetry from 'p-retry';
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -251,7 +260,9 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
-      output: kafkajs(`
+      ),
+      output: consumed(
+        kafkajs(`
 import pRetry from 'p-retry';
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -259,6 +270,7 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
+      ),
       errors: [
         {
           messageId: 'loop',
@@ -294,7 +306,18 @@ export async function publish(messages) {
   await producer.commit();
 }
 `),
-      output: confluent(`
+      errors: [
+        {
+          messageId: 'loop',
+          data: { call: '`send` on line 7', errors: 'TimeoutException (producer-retriable)' },
+          line: 5,
+          column: 3,
+          endLine: 5,
+          endColumn: 16,
+          suggestions: [
+            {
+              messageId: 'sendOnce',
+              output: confluent(`
 export async function publish(messages) {
   await producer.transaction();
   try {
@@ -306,33 +329,31 @@ export async function publish(messages) {
   await producer.commit();
 }
 `),
-      errors: [
-        {
-          messageId: 'loop',
-          data: { call: '`send` on line 7', errors: 'TimeoutException (producer-retriable)' },
-          line: 5,
-          column: 3,
-          endLine: 5,
-          endColumn: 16,
+            },
+          ],
         },
       ],
     },
     {
       name: 'sends again in a rejection handler',
-      code: platformatic(`
+      code: consumed(
+        platformatic(`
 export async function publish(messages) {
   const transaction = await producer.beginTransaction();
   await transaction.send({ messages }).catch(() => transaction.send({ messages }));
   await transaction.commit();
 }
 `),
-      output: platformatic(`
+      ),
+      output: consumed(
+        platformatic(`
 export async function publish(messages) {
   const transaction = await producer.beginTransaction();
   await transaction.send({ messages });
   await transaction.commit();
 }
 `),
+      ),
       errors: [
         {
           messageId: 'handler',

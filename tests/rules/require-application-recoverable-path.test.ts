@@ -1,6 +1,6 @@
 import { RuleTester } from '../rule-tester.js';
 import { requireApplicationRecoverablePath } from '../../src/rules/require-application-recoverable-path.js';
-import { confluent, kafkajs, nestjs, platformatic, rdkafka } from './clients.js';
+import { confluent, consumed, kafkajs, nestjs, platformatic, rdkafka } from './clients.js';
 
 const ruleTester = new RuleTester();
 
@@ -116,7 +116,8 @@ export async function publishAll(batches) {
   invalid: [
     {
       name: 'only logs the error of a commit',
-      code: kafkajs(`
+      code: consumed(
+        kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   await transaction.send({ topic: 'orders', messages });
@@ -127,7 +128,9 @@ export async function publish(messages) {
   }
 }
 `),
-      output: kafkajs(`
+      ),
+      output: consumed(
+        kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   await transaction.send({ topic: 'orders', messages });
@@ -139,6 +142,7 @@ export async function publish(messages) {
   }
 }
 `),
+      ),
       errors: [
         {
           messageId: 'swallowed',
@@ -156,7 +160,8 @@ export async function publish(messages) {
     },
     {
       name: 'swallows the error after an abort',
-      code: kafkajs(`
+      code: consumed(
+        kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
@@ -168,7 +173,9 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
-      output: kafkajs(`
+      ),
+      output: consumed(
+        kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
@@ -182,6 +189,7 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
+      ),
       errors: [
         {
           messageId: 'swallowed',
@@ -199,7 +207,8 @@ export async function publish(messages) {
     },
     {
       name: 'rethrows spent retries only',
-      code: kafkajs(`
+      code: consumed(
+        kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
@@ -211,7 +220,9 @@ export async function publish(messages) {
   }
 }
 `),
-      output: kafkajs(`
+      ),
+      output: consumed(
+        kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
@@ -224,6 +235,7 @@ export async function publish(messages) {
   }
 }
 `),
+      ),
       errors: [
         {
           messageId: 'swallowed',
@@ -290,16 +302,6 @@ export async function start() {
   }
 }
 `),
-      output: confluent(`
-export async function start() {
-  try {
-    await producer.connect();
-  } catch (error) {
-    console.error(error);
-    throw error;
-  }
-}
-`),
       errors: [
         {
           messageId: 'swallowed',
@@ -312,6 +314,22 @@ export async function start() {
           column: 5,
           endLine: 5,
           endColumn: 18,
+          suggestions: [
+            {
+              messageId: 'rethrow',
+              data: { name: 'error' },
+              output: confluent(`
+export async function start() {
+  try {
+    await producer.connect();
+  } catch (error) {
+    console.error(error);
+    throw error;
+  }
+}
+`),
+            },
+          ],
         },
       ],
     },
@@ -406,7 +424,23 @@ export class Orders {
   }
 }
 `),
-      output: nestjs(`
+      errors: [
+        {
+          messageId: 'swallowed',
+          data: {
+            call: '`commit` on line 9',
+            errors:
+              'ProducerFencedException, InvalidProducerEpochException and 10 more (application-recoverable)',
+          },
+          line: 10,
+          column: 7,
+          endLine: 10,
+          endColumn: 20,
+          suggestions: [
+            {
+              messageId: 'rethrow',
+              data: { name: 'error' },
+              output: nestjs(`
 export class Orders {
   constructor(private readonly client: ClientKafka) {}
   async publish(messages: { value: string }[]) {
@@ -422,18 +456,8 @@ export class Orders {
   }
 }
 `),
-      errors: [
-        {
-          messageId: 'swallowed',
-          data: {
-            call: '`commit` on line 9',
-            errors:
-              'ProducerFencedException, InvalidProducerEpochException and 10 more (application-recoverable)',
-          },
-          line: 10,
-          column: 7,
-          endLine: 10,
-          endColumn: 20,
+            },
+          ],
         },
       ],
     },

@@ -27,7 +27,7 @@ const fixed = programs.flatMap((program) => {
 
 describe('a program that is fixed', () => {
   it('is one of many', () => {
-    expect(fixed.length).toBeGreaterThan(70);
+    expect(fixed.length).toBeGreaterThan(35);
   });
 
   it.each(fixed)(

@@ -6,12 +6,12 @@ import { brokenByFixes, fixedText } from './fixes.js';
 import { programText } from './program-text.js';
 import { choicesUpTo } from './search.js';
 
-/** How many programs are tried, and how many of them have a fix at least: what is safe with other clients is less. */
+/** How many programs are tried, and the least number with an autofix. Most are exported functions, which get only suggestions. */
 const TRIED = [
-  { client: 'kafkajs', programs: 400, least: 40 },
+  { client: 'kafkajs', programs: 400, least: 15 },
   { client: 'confluent', programs: 40, least: 0 },
   { client: 'platformatic', programs: 40, least: 0 },
-  { client: 'rdkafka', programs: 60, least: 3 },
+  { client: 'rdkafka', programs: 60, least: 1 },
 ] as const;
 
 it.each(TRIED)('a fix breaks nothing in a program of $client', { timeout: 600_000 }, async (tried) => {

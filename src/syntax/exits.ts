@@ -1,7 +1,9 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { isFunction, memberName, unwrapped } from '../model/syntax.js';
+import { isFunction } from './node-kinds.js';
+import { memberName } from './static-name.js';
+import { unwrapped } from './unwrapped.js';
 
-/** Whether control never comes to the end of a statement: on every way it throws, returns, or goes on elsewhere. */
+/** Whether a statement never completes normally: every path throws, returns, jumps or exits the process. */
 export function alwaysLeaves(node: TSESTree.Statement): boolean {
   switch (node.type) {
     case T.ThrowStatement:
@@ -34,7 +36,7 @@ export function alwaysLeaves(node: TSESTree.Statement): boolean {
   }
 }
 
-/** Whether a case leaves more than its switch. */
+/** Whether a case leaves more than its `switch`. */
 const leavesSwitch = (consequent: readonly TSESTree.Statement[]): boolean =>
   consequent.some(alwaysLeaves) && !exitsOf(consequent).some((exit) => exit.type === T.BreakStatement);
 
@@ -50,11 +52,11 @@ export const isProcessExit = (node: TSESTree.Node): boolean => {
   );
 };
 
-/** A statement by which control leaves. */
+/** A statement that completes abruptly. */
 export type Exit =
   TSESTree.ThrowStatement | TSESTree.ReturnStatement | TSESTree.BreakStatement | TSESTree.ContinueStatement;
 
-/** The statements by which control leaves some statements for somewhere else. Functions in them are left out. */
+/** The statements that transfer control out of a list of statements, not counting nested functions. */
 export function exitsOf(statements: readonly TSESTree.Statement[]): Exit[] {
   const exits: Exit[] = [];
   const visit = (node: TSESTree.Node, loops: number, breakables: number, labels: readonly string[]): void => {
@@ -103,6 +105,6 @@ export function exitsOf(statements: readonly TSESTree.Statement[]): Exit[] {
   return exits;
 }
 
-/** Whether a statement goes to the end of a loop or of its turn. */
+/** Whether a statement is `break` or `continue`. */
 export const isJump = (node: TSESTree.Node): boolean =>
   node.type === T.ContinueStatement || node.type === T.BreakStatement;

@@ -1,64 +1,62 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
 import { profileOf } from '../clients/index.js';
-import { contains } from '../flow/sites.js';
-import { someNode } from '../model/bindings.js';
-import { enclosingTry, isFunction, memberName } from '../model/syntax.js';
-import type { Candidate, Situation } from './candidate.js';
+import { contains, enclosingTry } from '../syntax/enclosing.js';
+import { alwaysLeaves, exitsOf, isProcessExit } from '../syntax/exits.js';
+import { isFunction } from '../syntax/node-kinds.js';
+import { lastNameOf, memberName } from '../syntax/static-name.js';
+import { variableOf } from '../syntax/variables.js';
+import { someNode } from '../syntax/walk.js';
+import type { Candidate, FixContext } from './candidate.js';
 import { inserted, removed, type Change, type Piece } from './change.js';
 import { declaredBefore } from './declared-before.js';
-import { isQuiet, ENDS, isParsing } from './handler-deeds.js';
+import { ENDS, isInert } from './effects.js';
 import { indentAt, isFirstOnLine, layoutOf, reindented } from './layout.js';
-import { alwaysLeaves, exitsOf, isProcessExit } from './leaving.js';
-import { isRethrow, unwrappedTry } from './unwrapped-try.js';
 import { freeErrorName, variablesUsedIn } from './names.js';
 import {
   appended,
   enclosingStatement,
   endBefore,
   endOfLineComments,
+  hasComment,
   listOf,
+  rangeWithComments,
   removedWithLine,
   separatorBefore,
-  rangeWithComments,
-  hasComment,
 } from './statements.js';
+import { isRethrow, unwrappedTry } from './unwrapped-try.js';
 
 type Source = Readonly<TSESLint.SourceCode>;
 type MessageIds = 'moveCommit' | 'moveCommitAndThrow' | 'removeAbort' | 'markBefore';
 
-/**
- * Keeps the abort away from a commit's errors: moves the commit, and what follows it, from the try whose catch aborts to behind it. The
- * catch must not let control come there.
- */
-export function commitBehindTry(situation: Situation): Candidate<MessageIds>[] {
-  const { finding, sourceCode } = situation;
+/** Moves the commit, and what follows it, out of the `try` whose `catch` aborts. The `catch` must not fall through to it. */
+export function commitAfterTry(context: FixContext): Candidate<MessageIds>[] {
+  const { finding, sourceCode } = context;
   const commit = finding.related ?? finding.call;
-  const chained = withoutHandler(situation, commit);
+  const chained = withoutHandler(context, commit);
   if (chained.length > 0) return chained;
   const statement = enclosingStatement(commit);
   const attempt = statement && enclosingTry(statement);
   if (!statement || !attempt) return [];
-  if (attempt.finalizer) return attempt.handler ? [] : markBefore(situation, statement, attempt);
+  if (attempt.finalizer) return attempt.handler ? [] : markBefore(context, statement, attempt);
   const { handler } = attempt;
   if (!handler || !contains(handler, finding.node)) return [];
   const index = attempt.block.body.indexOf(statement);
   const moved = attempt.block.body.slice(index);
   const kept = attempt.block.body.slice(0, index);
   if (index < 0 || !listOf(attempt)) return [];
-  if (needsAbort(situation, commit, moved)) return [];
-  if (kept.length === 0) return removeAbort(situation, handler, attempt);
+  if (needsAbort(context, commit, moved)) return [];
+  if (kept.length === 0) return removeAbort(context, handler, attempt);
   if (kept.some((s) => s.type === T.VariableDeclaration && s.kind.includes('using'))) return [];
-  const declared = declaredBefore(situation, attempt, variablesUsedIn(sourceCode, kept, moved));
+  const declared = declaredBefore(context, attempt, variablesUsedIn(sourceCode, kept, moved));
   if (!declared) return [];
-  const move = [...declared, ...movedBehind(sourceCode, attempt, kept, moved)];
+  const move = [...declared, ...movedAfter(sourceCode, attempt, kept, moved)];
   if (alwaysLeaves(handler.body)) {
     const { stuckAfterFailedEnd } = profileOf(finding.client).behaviour;
     return [
       {
         change: move,
-        // Other clients may have to abort after a failed commit.
-        isSafe:
-          stuckAfterFailedEnd && isPlainHandler(situation, handler) && !endsProcess(sourceCode, handler),
+        // Other clients may need an abort after a failed commit.
+        isSafe: stuckAfterFailedEnd && isPlainHandler(context, handler) && !endsProcess(sourceCode, handler),
         messageId: 'moveCommit',
       },
     ];
@@ -79,25 +77,22 @@ export function commitBehindTry(situation: Situation): Candidate<MessageIds>[] {
   ];
 }
 
-/** Whether something in the statements from a commit on can fail while the transaction is open: a condition, or a way round the commit. */
+/** Whether the moved statements can fail before the commit, or on a path that skips it. */
 function needsAbort(
-  situation: Situation,
+  context: FixContext,
   commit: TSESTree.Node,
   statements: readonly TSESTree.Statement[],
 ): boolean {
   const [first] = statements;
   if (!first) return false;
-  const { visitorKeys } = situation.sourceCode;
-  const canFail = (node: TSESTree.Node): boolean => !isQuiet(situation, node, ENDS);
+  const { visitorKeys } = context.sourceCode;
+  const canFail = (node: TSESTree.Node): boolean => !isInert(context, node, ENDS);
   if (someNode(first, visitorKeys, (node) => BRANCHING.has(node.type) && contains(node, commit)))
     return statements.some(canFail);
   return someNode(
     first,
     visitorKeys,
-    (node) =>
-      node.type === T.CallExpression &&
-      node.range[1] <= commit.range[0] &&
-      (isParsing(node) || canFail(node)),
+    (node) => node.type === T.CallExpression && node.range[1] <= commit.range[0] && canFail(node),
   );
 }
 
@@ -111,27 +106,23 @@ const BRANCHING: ReadonlySet<string> = new Set([
 const endsProcess = (source: Source, handler: TSESTree.Node): boolean =>
   someNode(handler, source.visitorKeys, isProcessExit);
 
-/** A handler that aborts, writes down, and throws what it has caught: without it an error goes the same way. */
-export function isPlainHandler(situation: Situation, handler: TSESTree.CatchClause): boolean {
+/** Whether a handler only aborts, logs and rethrows, so that an error takes the same path without it. */
+export function isPlainHandler(context: FixContext, handler: TSESTree.CatchClause): boolean {
   const { param, body } = handler;
-  if (param?.type !== T.Identifier || !isQuiet(situation, body)) return false;
+  if (param?.type !== T.Identifier || !isInert(context, body)) return false;
   return exitsOf(body.body).every(
     (exit) => exit.type === T.ThrowStatement && throwsOnly(exit.argument, param.name),
   );
 }
 
-/** The caught error itself, or one that has it beside the abort's. */
+/** Whether an expression is the caught error, or an error that lists it together with that of the abort. */
 function throwsOnly(argument: TSESTree.Expression | null, name: string): boolean {
   if (argument?.type === T.Identifier && argument.name === name) return true;
-  return (
-    argument?.type === T.NewExpression &&
-    argument.callee.type === T.Identifier &&
-    argument.callee.name === 'AggregateError'
-  );
+  return argument?.type === T.NewExpression && lastNameOf(argument.callee) === 'AggregateError';
 }
 
-/** Moves the last statements of a try's block to behind the try, with all comments. */
-export function movedBehind(
+/** Moves the last statements of a `try` block, with their comments, to after the `try`. */
+function movedAfter(
   source: Source,
   attempt: TSESTree.TryStatement,
   kept: readonly TSESTree.Statement[],
@@ -145,7 +136,7 @@ export function movedBehind(
   const outer = indentAt(source, attempt.range[0]);
   const close = attempt.block.range[1] - 1;
   const end = endBefore(source, close);
-  const behind = endOfLineComments(source, attempt.range[1]);
+  const after = endOfLineComments(source, attempt.range[1]);
   const next = source.getTokenAfter(attempt);
   const separator = separatorBefore(source, last, next);
   const ownLine = isFirstOnLine(source, first.range[0]);
@@ -153,23 +144,23 @@ export function movedBehind(
     const start = endBefore(source, first.range[0]);
     const [from] = rangeWithComments(source, first);
     const pieces: Piece[] = [`${newline}${outer}`, [from, end], separator];
-    return [removed([start, end]), inserted(behind, ...pieces)];
+    return [removed([start, end]), inserted(after, ...pieces)];
   }
   const start = endOfLineComments(source, lastKept.range[1]);
   const inner = indentAt(source, first.range[0]);
   return [
     removed([start, end]),
-    inserted(behind, ...reindented(source, [start, end], inner, outer), separator),
+    inserted(after, ...reindented(source, [start, end], inner, outer), separator),
   ];
 }
 
-/** Where the try has nothing else to lose than the commit, its catch need not abort at all. */
+/** Removes the abort from the `catch` of a `try` that contains only the commit. */
 function removeAbort(
-  situation: Situation,
+  context: FixContext,
   handler: TSESTree.CatchClause,
   attempt: TSESTree.TryStatement,
 ): Candidate<MessageIds>[] {
-  const { finding, sourceCode } = situation;
+  const { finding, sourceCode } = context;
   const statement = enclosingStatement(finding.node);
   if (statement?.type !== T.ExpressionStatement || statement.parent !== handler.body) return [];
   if (attempt.block.body.length > 1) return [];
@@ -180,22 +171,19 @@ function removeAbort(
   return [
     {
       change: unwrapped ?? [removedWithLine(sourceCode, statement.range)],
-      isSafe: stuckAfterFailedEnd && isPlainHandler(situation, handler) && alwaysLeaves(handler.body),
+      isSafe: stuckAfterFailedEnd && isPlainHandler(context, handler) && alwaysLeaves(handler.body),
       messageId: 'removeAbort',
     },
   ];
 }
 
-/**
- * Where a finally aborts unless a flag says that the commit is done: sets the flag before the commit, so that it says that the commit
- * was tried.
- */
+/** Where a `finally` aborts unless a flag is set after the commit, sets the flag before the commit. */
 function markBefore(
-  situation: Situation,
+  context: FixContext,
   statement: TSESTree.Statement,
   attempt: TSESTree.TryStatement,
 ): Candidate<MessageIds>[] {
-  const { finding, sourceCode } = situation;
+  const { finding, sourceCode } = context;
   const { finalizer } = attempt;
   const body = attempt.block.body;
   const mark = body[body.indexOf(statement) + 1];
@@ -210,8 +198,8 @@ function markBefore(
     hasComment(sourceCode, [mark.range[1], endOfLineComments(sourceCode, mark.range[1])])
   )
     return [];
-  // Nobody else must read the flag: it means something else now.
-  const flag = situation.analysis.origins.bindings.variableOf(left);
+  // The flag changes its meaning, so only the `finally` may read it.
+  const flag = variableOf(sourceCode, left);
   const readers = flag?.references.filter((reference) => reference.isRead()) ?? [];
   const isOwn = readers.length > 0 && readers.every(({ identifier }) => contains(finalizer, identifier));
   const plain =
@@ -219,7 +207,7 @@ function markBefore(
       finalizer,
       sourceCode.visitorKeys,
       (node) => node.type === T.ThrowStatement || node.type === T.ReturnStatement,
-    ) && isQuiet(situation, finalizer);
+    ) && isInert(context, finalizer);
   const { stuckAfterFailedEnd } = profileOf(finding.client).behaviour;
   return [
     {
@@ -234,9 +222,9 @@ function markBefore(
   ];
 }
 
-/** Where only the commit's own `.catch` aborts, it can go. */
-function withoutHandler(situation: Situation, commit: TSESTree.Node): Candidate<MessageIds>[] {
-  const { finding, sourceCode } = situation;
+/** Removes the `.catch` of a commit that aborts. */
+function withoutHandler(context: FixContext, commit: TSESTree.Node): Candidate<MessageIds>[] {
+  const { finding, sourceCode } = context;
   const access = commit.parent;
   if (access?.type !== T.MemberExpression || access.object !== commit || memberName(access) !== 'catch')
     return [];
@@ -257,7 +245,7 @@ function withoutHandler(situation: Situation, commit: TSESTree.Node): Candidate<
       isSafe:
         stuckAfterFailedEnd &&
         throwsOn &&
-        isQuiet(situation, body) &&
+        isInert(context, body) &&
         !endsProcess(sourceCode, body) &&
         !hasComment(sourceCode, range),
       messageId: 'removeAbort',

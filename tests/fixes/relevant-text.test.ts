@@ -2,9 +2,9 @@ import * as parser from '@typescript-eslint/parser';
 import type { TSESLint } from '@typescript-eslint/utils';
 import { Linter } from 'eslint';
 import { expect, it } from 'vitest';
-import { textInQuestion } from '../../src/fixes/text-in-question.js';
+import { relevantText } from '../../src/fixes/relevant-text.js';
 import { ChangedText, inserted, type Change } from '../../src/fixes/change.js';
-import { analyse } from '../../src/flow/analysis.js';
+import { analyse } from '../../src/flow/adapter.js';
 
 const code = `import { Kafka, type Producer } from 'kafkajs';
 
@@ -39,8 +39,8 @@ export const count = () => { failures += 1; };
 export const unrelated = () => new Cart().total();
 `;
 
-/** The names of which the text in question of a change lacks the declarations. */
-function asked(change: Change): { lacks: string[] } {
+/** The declarations that the relevant text for a change omits. */
+function omittedBy(change: Change): { lacks: string[] } {
   const { text } = changedOf(code, change);
   const names = [
     'limits',
@@ -70,8 +70,9 @@ function changedOf(whole: string, change: Change, sourceType: 'module' | 'common
         own: {
           rules: {
             ask: {
-              create: ({ sourceCode }) => {
-                text = textInQuestion(analyse(sourceCode as unknown as TSESLint.SourceCode), change);
+              create: (context) => {
+                const source = context.sourceCode as unknown as TSESLint.SourceCode;
+                text = relevantText(source, analyse(source, context), change);
                 return {};
               },
             },
@@ -86,16 +87,16 @@ function changedOf(whole: string, change: Change, sourceType: 'module' | 'common
 }
 
 it('keeps what works on a transaction, what that uses, and what changes that', () => {
-  expect(asked([]).lacks).toEqual(['Price', 'format', 'Cart', 'unrelated']);
+  expect(omittedBy([]).lacks).toEqual(['Price', 'format', 'Cart', 'unrelated']);
 });
 
 it('keeps what a change touches, and what its new text names', () => {
-  expect(asked([inserted(code.indexOf("'kafkajs'"), 'new Cart();')]).lacks).toEqual([
+  expect(omittedBy([inserted(code.indexOf("'kafkajs'"), 'new Cart();')]).lacks).toEqual([
     'Price',
     'format',
     'unrelated',
   ]);
-  expect(asked([inserted(code.indexOf('price.amount'), ' ')]).lacks).toEqual(['Cart', 'unrelated']);
+  expect(omittedBy([inserted(code.indexOf('price.amount'), ' ')]).lacks).toEqual(['Cart', 'unrelated']);
 });
 
 it('knows where the file has what is left', () => {

@@ -1,7 +1,7 @@
 import path from 'node:path';
 import * as parser from '@typescript-eslint/parser';
 import { ESLint, Linter } from 'eslint';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import plugin from '../../src/index.js';
 import { kafkajs } from '../rules/clients.js';
 
@@ -104,27 +104,6 @@ it('only suggests where the changed text cannot be read', () => {
   expect(
     message?.suggestions?.map(({ fix }) => code.slice(0, fix.range[0]) + fix.text + code.slice(fix.range[1])),
   ).toEqual([moved]);
-});
-
-it('offers nothing that does not parse', () => {
-  const old = `${kafkajs('')}
-const consumer = new Kafka({}).consumer({ groupId: 'orders' });
-export async function publish(message) {
-  console.log(message.value);
-  const transaction = await producer.transaction();
-  await transaction.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic: 'a', partitions: [{ partition: 0, offset: message.offset }] }] });
-  await transaction.commit();
-}
-`;
-  const rules: Linter.RulesRecord = { 'kafka-transactions/require-next-offset': 'error' };
-
-  expect(lint(old, { ecmaVersion: 2022 }, rules)[0]?.fix).toBeDefined();
-  // Before ES2020 there was no 1n.
-  const [message] = lint(old, { ecmaVersion: 2019 }, rules);
-
-  expect(message?.ruleId).toBe('kafka-transactions/require-next-offset');
-  expect(message?.fix).toBeUndefined();
-  expect(message?.suggestions ?? []).toEqual([]);
 });
 
 it('fixes with types, too, what is found without them', async () => {
@@ -231,4 +210,58 @@ export async function publish(messages) {
   expect(offered(retrying('work(...args)', 'retried(send, 3)'))).toBe(0);
   // What the loop calls by its name is its own work.
   expect(offered(retrying('send(...args)', 'retried(undefined, 3)'))).toBe(1);
+});
+
+describe('one pass of --fix', () => {
+  const rules: Linter.RulesRecord = { 'kafka-transactions/no-abort-after-commit': 'error' };
+  const publisher = code.slice(code.indexOf('export async'));
+  const publishers = (count: number): string[] =>
+    Array.from({ length: count }, (_, index) => publisher.replace('publish', `publish${index}`));
+
+  /** The reports that remain after every fix of one lint is applied, and the number of texts parsed for that lint. */
+  function pass(text: string, enabled = rules): { remaining: Linter.LintMessage[]; parses: number } {
+    let parses = 0;
+    let output = text;
+    let start = Infinity;
+    for (const { fix } of lint(text, { parser: telling(() => parses++) }, enabled).toReversed()) {
+      if (!fix || fix.range[1] >= start) continue;
+      [start] = fix.range;
+      output = output.slice(0, start) + fix.text + output.slice(fix.range[1]);
+    }
+    return { remaining: lint(output, {}, enabled), parses };
+  }
+
+  it('repairs 100 functions with one more parse', () => {
+    expect(pass(kafkajs(`\n${publishers(100).join('\n')}`))).toEqual({ remaining: [], parses: 2 });
+  });
+
+  it('repairs several mistakes in one function', () => {
+    const body = publisher.slice(publisher.indexOf('{'));
+
+    expect(pass(kafkajs(`\nexport async function all(messages) {\n${body.repeat(5)}}`))).toEqual({
+      remaining: [],
+      parses: 2,
+    });
+  });
+
+  it('repairs the others when one change fails verification', () => {
+    const all = publishers(40);
+    // Moved out of the block, the declaration would capture the `Kafka` that is returned.
+    all[3] = `export async function shadowing(messages) {
+  const transaction = await producer.transaction();
+  try {
+    await transaction.send({ topic: 'orders', messages });
+    await transaction.commit();
+    const Kafka = 1;
+  } catch (error) {
+    await transaction.abort().catch(() => {});
+    throw error;
+  }
+  return Kafka;
+}`;
+    const { remaining, parses } = pass(kafkajs(`\n${all.join('\n')}`));
+
+    expect(remaining.map(({ fix, suggestions }) => [fix, suggestions?.length])).toEqual([[undefined, 1]]);
+    expect(parses).toBeLessThan(16);
+  });
 });

@@ -1,0 +1,60 @@
+import type { Consumer, Producer, Transaction } from 'kafkajs';
+import type { Log } from '../domain.js';
+
+interface Deps {
+  producer: Producer;
+  consumer: Consumer;
+  log: Log;
+}
+
+/** An abort never raises an abortable error, so the first branch is dead. */
+async function rollBack(transaction: Transaction, log: Log): Promise<void> {
+  try {
+    await transaction.abort();
+  } catch (error) {
+    if ((error as { type?: string }).type === 'TRANSACTION_ABORTABLE') {
+      log.warn('the transaction still needs an abort', error);
+    }
+    log.error('the abort failed, too', error);
+  }
+}
+
+/** The send is repeated although its first copy may have arrived: the parcel can be requested twice. */
+export function requestShipments({ producer, consumer, log }: Deps): Promise<void> {
+  return consumer.run({
+    eachMessage: async ({ message: { key, value } }) => {
+      const transaction = await producer.transaction();
+      try {
+        for (let attempt = 1; ; attempt += 1) {
+          try {
+            await transaction.send({ topic: 'shipments.requested', messages: [{ key, value }] });
+            break;
+          } catch (error) {
+            if (attempt === 3) throw error;
+          }
+        }
+      } catch (error) {
+        await rollBack(transaction, log);
+        throw error;
+      }
+      await transaction.commit();
+    },
+  });
+}
+
+/** The error is only logged, so the consumer moves on to the next record with a producer that may be fenced. */
+export function announceDispatches({ producer, consumer, log }: Deps): Promise<void> {
+  return consumer.run({
+    eachMessage: async ({ message: { key, value } }) => {
+      const transaction = await producer.transaction();
+      try {
+        await transaction.send({ topic: 'orders.dispatched', messages: [{ key, value }] });
+      } catch (error) {
+        log.error('the dispatch was not announced', error);
+        await rollBack(transaction, log);
+        return;
+      }
+      await transaction.commit();
+    },
+  });
+}

@@ -1,0 +1,120 @@
+/*
+ * What the analysis of one file gives to the rules, the fixes, the handling map and the oracle. Everything here is read-only, and every
+ * node belongs to the linted file.
+ */
+import type { TSESTree } from '@typescript-eslint/utils';
+import type { CallStyle, ClientId } from '../clients/index.js';
+import type { Operation, RowId } from '../taxonomy/index.js';
+
+/** The kind of a mistake. Each kind belongs to one rule. */
+export type FindingKind =
+  | 'resend'
+  | 'abortable-test'
+  | 'abort-loop'
+  | 'swallowed'
+  | 'abort-after-commit'
+  | 'replay'
+  | 'commit-after-failed-send'
+  | 'left-open'
+  | 'futile-retry'
+  | 'defunct-reuse'
+  | 'floating'
+  | 'outside'
+  | 'unguarded-abort'
+  | 'dead-test'
+  | 'invalid-call'
+  | 'invalid-producer'
+  | 'raw-offset';
+
+/** A position in another file of the project. */
+export interface RemoteLocation {
+  /** Relative to the linted file's folder, with forward slashes. */
+  readonly file: string;
+  readonly line: number;
+}
+
+/** One mistake, with what its message and its fixes need. */
+export interface Finding {
+  readonly kind: FindingKind;
+  /** A variant of the kind that the message tells apart. */
+  readonly detail: string;
+  /** Where it is reported. */
+  readonly node: TSESTree.Node;
+  readonly client: ClientId;
+  /** The operation that the finding is about. */
+  readonly operation: Operation;
+  /** The call of that operation. */
+  readonly call: TSESTree.Node;
+  /** The operation that must not happen (the second send, the abort), however deep in helpers. */
+  readonly offender?: TSESTree.Node | undefined;
+  /** The rows of the errors that lead here. */
+  readonly rows: ReadonlySet<RowId | 'unknown'>;
+  /** Text from the code or the client that the message quotes, by placeholder. */
+  readonly quoted?: Readonly<Record<string, string>> | undefined;
+  /** The {@link ErrorSource.id} of the error that leads here, if an error does. */
+  readonly error: string | undefined;
+  /** Another place that the message names: the commit, the begin, the exit. */
+  readonly related: TSESTree.Node | undefined;
+  /** The catch clause or function that handles the error. */
+  readonly handler: TSESTree.Node | undefined;
+  /** Set when the cause is in another file. Such a finding has no fix. */
+  readonly remote?: RemoteLocation | undefined;
+}
+
+/** A call of a client's operation, as the origin of errors. `variantTable(client, operation, style)` lists them. */
+export interface ErrorSource {
+  readonly id: string;
+  /** The call, or the call in the linted file that leads to it. */
+  readonly node: TSESTree.Node;
+  readonly client: ClientId;
+  readonly operation: Operation;
+  readonly style: CallStyle;
+}
+
+/** An expression that tests a caught error: a comparison, `instanceof`, a flag, a `case`. */
+export interface ErrorTest {
+  /** The operations whose errors reach it. */
+  readonly sources: readonly ErrorSource[];
+  /** Whether it is true for some of those errors. */
+  readonly canBeTrue: boolean;
+  /** Whether errors that no client raised can reach it, too. */
+  readonly seesOtherErrors: boolean;
+  /** The field that it reads, or `instanceof`. */
+  readonly property: string;
+  /** What it compares with: the value or the class name. */
+  readonly expected: string | number | boolean | undefined;
+}
+
+/** What a call expression calls. */
+export type Callee =
+  /** A function of the project; `node` is undefined for one in another file. */
+  | { readonly kind: 'function'; readonly node: TSESTree.Node | undefined }
+  /** A method of a client; `type` names the receiver's type in the profile. `exists` is false for another client's method. */
+  | {
+      readonly kind: 'client';
+      readonly client: ClientId;
+      readonly type: string;
+      readonly method: string;
+      readonly exists: boolean;
+    }
+  /** A built-in or an export of an installed package: `setTimeout`, `Promise.all`, `p-retry:default`. */
+  | { readonly kind: 'library'; readonly name: string }
+  | { readonly kind: 'logger' }
+  | { readonly kind: 'unknown' };
+
+/** The result of analysing one file. */
+export interface Analysis {
+  /** What is reported: one finding for each mistake. */
+  readonly findings: readonly Finding[];
+  /** The same, together with the findings that a more specific one supersedes. */
+  readonly allFindings: readonly Finding[];
+  /** False if a limit was reached, so that findings may be missing. */
+  readonly complete: boolean;
+  /** Every call of an operation that was reached. */
+  readonly sources: readonly ErrorSource[];
+  readonly errorTests: ReadonlyMap<TSESTree.Node, ErrorTest>;
+  /** The operations that a call performs, itself or through the functions that it runs. */
+  operationsAt(call: TSESTree.Node): ReadonlySet<Operation>;
+  /** What a call was seen to call. Empty for a call that the analysis did not reach. */
+  calleesAt(call: TSESTree.Node): readonly Callee[];
+}

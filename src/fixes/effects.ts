@@ -1,0 +1,197 @@
+/*
+ * What a piece of code does besides the operations of a transaction. Fixes use this to decide whether the code may be skipped, removed or
+ * run for other errors. Calls are classified by scope and by the analysis, and a call that neither resolves may do anything.
+ */
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import type { Analysis } from '../analysis/result.js';
+import { oncePer } from '../memo.js';
+import { contains, enclosingCatch, enclosingFunction } from '../syntax/enclosing.js';
+import { exitsOf, isProcessExit } from '../syntax/exits.js';
+import { declaredFunction } from '../syntax/function-references.js';
+import { isFunction, isLoop, type FunctionNode } from '../syntax/node-kinds.js';
+import { isChainCall } from '../syntax/promise-chain.js';
+import { calledMethod } from '../syntax/static-name.js';
+import { isAwaited, isWritten } from '../syntax/usage.js';
+import { globalPathOf, resolved, variableOf } from '../syntax/variables.js';
+import { childrenOf, someNode } from '../syntax/walk.js';
+import type { Operation } from '../taxonomy/index.js';
+import type { FixContext } from './candidate.js';
+import { listOf, type StatementList } from './statements.js';
+import { isSleep } from './sleep.js';
+
+export const NO_OPERATIONS: ReadonlySet<Operation> = new Set();
+export const ENDS: ReadonlySet<Operation> = new Set(['abort', 'commit']);
+const ABORT: ReadonlySet<Operation> = new Set(['abort']);
+
+/** The operations of a call that goes straight to the client, without a function of the project in between. */
+export const directOperationsAt = ({ analysis }: FixContext, call: TSESTree.Node): ReadonlySet<Operation> =>
+  operationsByCall(analysis).get(call) ?? NO_OPERATIONS;
+
+const operationsByCall = oncePer((analysis: Analysis) => {
+  const byCall = new Map<TSESTree.Node, Set<Operation>>();
+  for (const { node, operation } of analysis.sources)
+    if (!analysis.calleesAt(node).some(({ kind }) => kind === 'function'))
+      byCall.set(node, (byCall.get(node) ?? new Set<Operation>()).add(operation));
+  return byCall;
+});
+
+/** The function of this file that a call runs. */
+export function localCallee(
+  { analysis, sourceCode }: FixContext,
+  call: TSESTree.CallExpression,
+): FunctionNode | undefined {
+  const [callee, ...others] = analysis.calleesAt(call);
+  const node = callee?.kind === 'function' && others.length === 0 ? callee.node : undefined;
+  return node && isFunction(node) ? node : declaredFunction(sourceCode, call.callee);
+}
+
+/** Built-ins that only compute. `JSON.parse` is not among them: it throws on bad input. */
+const PURE_GLOBAL =
+  /^(String|Number|Boolean|BigInt|Date|Set|Map|\w*Error|parse(Int|Float)|JSON\.stringify|Buffer\.(from|alloc|concat)|(Math|Date|Number|Array)\.\w+|Object\.(keys|values|entries|fromEntries)|Promise\.(all|allSettled|resolve)|process\.(uptime|hrtime))$/;
+
+/** Methods of strings, arrays, collections and Platformatic's errors that only compute. */
+const PURE_METHOD =
+  /^(to(ISO|UTC)?String|toFixed|to(Lower|Upper)Case|trim|pad(Start|End)|(starts|ends)With|join|map|flatMap|filter|slice|concat|includes|some|every|find|findBy|at|has|get|keys|values|entries)$/;
+
+/** Methods of tracing and metrics libraries that end something, and so must run on every path. */
+const LOGGER_CLEANUP = /^(end|finish|dec|decrement|flush|close)$/;
+
+/** Whether a call only computes a value, chains a promise or logs. Its receiver and arguments are not considered. */
+function isHarmless({ analysis, sourceCode }: FixContext, call: TSESTree.CallExpression): boolean {
+  const global = globalPathOf(sourceCode, call.callee) ?? '';
+  if (PURE_GLOBAL.test(global) || global.startsWith('console.') || isChainCall(call)) return true;
+  if (global === 'Object.assign') return /^(Object|New)Expression$/.test(call.arguments[0]?.type ?? '');
+  const name = calledMethod(call)?.name ?? '';
+  const callees = analysis.calleesAt(call);
+  if (callees.length > 0 && callees.every(({ kind }) => kind === 'logger')) return !LOGGER_CLEANUP.test(name);
+  return PURE_METHOD.test(name) && !isAwaited(call) && call.parent.type !== T.ExpressionStatement;
+}
+
+/** Whether some node of a piece of code, or of the functions of this file that it calls, passes a test. */
+function reaches(
+  context: FixContext,
+  code: TSESTree.Node,
+  test: (node: TSESTree.Node, root: TSESTree.Node) => boolean,
+  visited = new Set<TSESTree.Node>(),
+): boolean {
+  if (visited.has(code)) return false;
+  visited.add(code);
+  const visit = (node: TSESTree.Node): boolean => {
+    // The timer inside a sleep is no unknown call.
+    if (isSleep(context.sourceCode, node)) return false;
+    const callee = node.type === T.CallExpression ? localCallee(context, node) : undefined;
+    return (
+      (callee ? reaches(context, callee, test, visited) : test(node, code)) ||
+      childrenOf(node, context.sourceCode.visitorKeys).some(visit)
+    );
+  };
+  return visit(code);
+}
+
+/** Whether a node calls code that may do anything. A call of a parameter of `root` is accounted for where the argument is written. */
+function isUnknownCall(context: FixContext, node: TSESTree.Node, root: TSESTree.Node): boolean {
+  if (node.type === T.TaggedTemplateExpression || node.type === T.ImportExpression) return true;
+  if (node.type !== T.CallExpression) return false;
+  const [definition] = variableOf(context.sourceCode, node.callee)?.defs ?? [];
+  return (
+    definition?.node !== root && directOperationsAt(context, node).size === 0 && !isHarmless(context, node)
+  );
+}
+
+/** Whether a node is assigned to, and is not a variable declared inside `root`. */
+function isOuterWrite({ sourceCode }: FixContext, node: TSESTree.Node, root: TSESTree.Node): boolean {
+  if ((node.type !== T.Identifier && node.type !== T.MemberExpression) || !isWritten(node)) return false;
+  const declaration = variableOf(sourceCode, node)?.identifiers[0];
+  return !declaration || !contains(root, declaration);
+}
+
+/**
+ * Whether code can fail for reasons other than the client's: it throws, or calls unknown code. A handler around it may then be right for
+ * those failures. One that skips a malformed record is: rethrown, the record would be delivered again for ever.
+ */
+export const hasOtherFailures = (context: FixContext, code: TSESTree.Node): boolean =>
+  reaches(context, code, (node, root) => {
+    if (node.type !== T.ThrowStatement) return isUnknownCall(context, node, root);
+    const handler = enclosingCatch(node);
+    return !handler || !contains(root, handler);
+  });
+
+/** Whether code calls unknown code or changes state that outlives its function. */
+export const hasExternalEffects = (context: FixContext, code: TSESTree.Node): boolean =>
+  reaches(
+    context,
+    code,
+    (node, root) =>
+      isUnknownCall(context, node, root) ||
+      isOuterWrite(context, node, isFunction(root) ? root : (enclosingFunction(root) ?? root)),
+  );
+
+/**
+ * Whether a new exception at a node would skip a statement with an effect, such as the release of a lock, or replace another exception in a
+ * `finally`.
+ */
+export function skipsCleanup(context: FixContext, node: TSESTree.Node): boolean {
+  for (let at = node; at.parent && !isFunction(at); at = at.parent) {
+    const { parent, range } = at;
+    if (parent.type === T.TryStatement && parent.finalizer === at) return true;
+    if (parent.type === T.TryStatement && parent.block === at && parent.handler) return false;
+    if (listOf(at)?.some((next) => next.range[0] >= range[1] && hasExternalEffects(context, next)))
+      return true;
+  }
+  return false;
+}
+
+/** Whether code does nothing but compute, log, sleep, throw, exit and perform the allowed operations. */
+export const isInert = (
+  context: FixContext,
+  code: TSESTree.Node,
+  allowed: ReadonlySet<Operation> = ABORT,
+): boolean =>
+  !reaches(context, code, (node, root) => {
+    if (isLoop(node) || node.type === T.YieldExpression) return true;
+    if (node.type === T.NewExpression)
+      return (
+        node.parent.type !== T.ThrowStatement &&
+        !PURE_GLOBAL.test(globalPathOf(context.sourceCode, node.callee) ?? '')
+      );
+    if (isProcessExit(node)) return false;
+    return (
+      [...directOperationsAt(context, node)].some((operation) => !allowed.has(operation)) ||
+      isUnknownCall(context, node, context.sourceCode.ast) ||
+      isOuterWrite(context, node, root)
+    );
+  });
+
+/** Whether a statement only waits, counts, computes or logs, as code between two attempts does. */
+export function isBackoff(context: FixContext, statement: TSESTree.Statement): boolean {
+  if (statement.type === T.VariableDeclaration) return isInert(context, statement, NO_OPERATIONS);
+  if (statement.type !== T.ExpressionStatement) return false;
+  const { expression } = statement;
+  if (expression.type === T.UpdateExpression) return expression.argument.type === T.Identifier;
+  if (expression.type === T.AssignmentExpression)
+    return expression.left.type === T.Identifier && isInert(context, expression.right, NO_OPERATIONS);
+  return isInert(context, expression, NO_OPERATIONS);
+}
+
+/**
+ * Whether statements that a handler runs for some errors may run for all: they are inert and rethrow.
+ *
+ * @param name - The name of the caught error.
+ */
+export const suitsEveryError = (context: FixContext, code: StatementList, name: string): boolean =>
+  code.every((statement) => isInert(context, statement)) &&
+  exitsOf(code).every(
+    (exit) =>
+      exit.type === T.ThrowStatement && exit.argument.type === T.Identifier && exit.argument.name === name,
+  );
+
+/** Whether a condition tests only the error, and not, for example, the number of attempts. */
+export function testsOnlyError({ sourceCode }: FixContext, test: TSESTree.Node, name: string): boolean {
+  const readsError = (part: TSESTree.Node): boolean => {
+    const node = resolved(sourceCode, part);
+    return node.type === T.LogicalExpression
+      ? readsError(node.left) && readsError(node.right)
+      : someNode(node, sourceCode.visitorKeys, (at) => at.type === T.Identifier && at.name === name);
+  };
+  return readsError(test);
+}

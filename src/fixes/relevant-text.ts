@@ -1,0 +1,99 @@
+import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
+import type { Analysis } from '../analysis/result.js';
+import { isAddedTo } from '../syntax/usage.js';
+import { ChangedText, replaced, type Change } from './change.js';
+
+type Source = Readonly<TSESLint.SourceCode>;
+type Statement = TSESTree.ProgramStatement;
+
+/**
+ * The changed text without the top-level statements that cannot affect the result, so that verification parses less. A statement stays if
+ * it is changed, performs an operation, uses one that does, or is used by one that stays.
+ */
+export function relevantText(source: Source, analysis: Analysis, change: Change): ChangedText {
+  const kept = analysis.complete ? relevantStatements(source, analysis, change) : undefined;
+  const omitted = kept ? source.ast.body.filter((statement) => !kept.has(statement)) : [];
+  // A line break separates neighbours that have no semicolons.
+  return new ChangedText(source.text, [...change, ...omitted.map(({ range }) => replaced(range, '\n'))]);
+}
+
+const REMOVABLE: ReadonlySet<string> = new Set([
+  T.FunctionDeclaration,
+  T.ClassDeclaration,
+  T.VariableDeclaration,
+  T.TSInterfaceDeclaration,
+  T.TSTypeAliasDeclaration,
+]);
+
+/** Imports, re-exports and directives always stay. */
+const isRemovable = (statement: Statement): boolean =>
+  REMOVABLE.has(statement.type) ||
+  (statement.type === T.ExpressionStatement && statement.directive === undefined) ||
+  (statement.type === T.ExportNamedDeclaration &&
+    statement.declaration !== null &&
+    REMOVABLE.has(statement.declaration.type));
+
+function relevantStatements(source: Source, analysis: Analysis, change: Change): ReadonlySet<Statement> {
+  const { body } = source.ast;
+  const seeds = [...analysis.sources, ...analysis.allFindings].map(({ node }) => topLevelOf(node));
+  for (const { range } of change)
+    seeds.push(
+      ...body.filter((statement) => statement.range[0] <= range[1] && range[0] <= statement.range[1]),
+    );
+
+  const uses = new Graph();
+  const users = new Graph();
+  const kept = body.filter((statement) => !isRemovable(statement));
+  // New text may mention a top-level name, whose declaration must then stay for the binding check.
+  const mentioned = new Set(
+    change.flatMap(({ pieces }) =>
+      pieces.flatMap((piece) =>
+        typeof piece === 'string' ? (piece.match(/[\p{ID_Continue}$]+/gu) ?? []) : [],
+      ),
+    ),
+  );
+  for (const scope of source.scopeManager?.scopes ?? []) {
+    if (scope.block.type === T.Program)
+      for (const name of mentioned) kept.push(...(scope.set.get(name)?.identifiers.map(topLevelOf) ?? []));
+    for (const reference of scope.references) {
+      const declaration = reference.resolved?.defs[0]?.name;
+      if (!declaration) continue;
+      const from = topLevelOf(reference.identifier);
+      const to = topLevelOf(declaration);
+      if (from === to) continue;
+      users.add(to, from);
+      // `module.exports = { a, b }` stays for `a` without keeping `b`.
+      if (scope.block.type !== T.Program || !isCommonJsExport(source, from)) uses.add(from, to);
+      if (reference.isWrite() || isAddedTo(reference.identifier)) uses.add(to, from);
+    }
+  }
+  return uses.reachableFrom([...kept, ...users.reachableFrom(seeds)]);
+}
+
+function topLevelOf(node: TSESTree.Node): Statement {
+  let at = node;
+  while (at.parent?.parent) at = at.parent;
+  return at as Statement;
+}
+
+/** A directed graph of statements. */
+class Graph {
+  readonly #edges = new Map<Statement, Set<Statement>>();
+
+  add(from: Statement, to: Statement): void {
+    this.#edges.set(from, (this.#edges.get(from) ?? new Set<Statement>()).add(to));
+  }
+
+  reachableFrom(start: readonly Statement[]): Set<Statement> {
+    const reached = new Set(start);
+    // Iterating a set also visits what is added meanwhile.
+    for (const statement of reached) this.#edges.get(statement)?.forEach((next) => reached.add(next));
+    return reached;
+  }
+}
+
+/** `module.exports = ...` or `exports.x = ...`. */
+const isCommonJsExport = (source: Source, statement: Statement): boolean =>
+  statement.type === T.ExpressionStatement &&
+  statement.expression.type === T.AssignmentExpression &&
+  /^(module\.exports|exports\.)/.test(source.getText(statement.expression.left));

@@ -1,0 +1,55 @@
+import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
+import { enclosingClass } from './enclosing.js';
+import { isFunction, type FunctionNode } from './node-kinds.js';
+import { memberName, staticName } from './static-name.js';
+import { unwrapped, wrapped } from './unwrapped.js';
+import { isDeclaredAsExport, isReassigned, resolved, variableOf } from './variables.js';
+import { walk } from './walk.js';
+
+type Source = Readonly<TSESLint.SourceCode>;
+
+/**
+ * Every expression that refers to a function: the reads of its name, the members that name a private method, or the function expression
+ * itself. Undefined if other files can name it, as they can an exported declaration or a public method.
+ */
+export function referencesTo(source: Source, fn: FunctionNode): readonly TSESTree.Node[] | undefined {
+  const { parent } = wrapped(fn);
+  if (parent?.type === T.MethodDefinition || parent?.type === T.PropertyDefinition) {
+    const isPrivate = parent.key.type === T.PrivateIdentifier || parent.accessibility === 'private';
+    const name = staticName(parent.key, parent.computed);
+    // A framework may call a decorated method.
+    const { decorators = [] } = parent as { readonly decorators?: readonly unknown[] };
+    if (!isPrivate || name === undefined || decorators.length > 0) return undefined;
+    const members: TSESTree.Node[] = [];
+    walk(parent.parent, source.visitorKeys, (node) => {
+      if (node.type === T.MemberExpression && memberName(node) === name) members.push(node);
+    });
+    return members;
+  }
+  if (parent?.type !== T.VariableDeclarator && fn.type !== T.FunctionDeclaration) return [fn];
+  const name = parent?.type === T.VariableDeclarator ? parent.id : fn.id;
+  const variable = name && variableOf(source, name);
+  if (!variable || isDeclaredAsExport(variable)) return undefined;
+  return variable.references.filter((use) => use.isRead()).map(({ identifier }) => identifier);
+}
+
+/** The function of this file that a name, `this.name` or a function expression stands for. */
+export function declaredFunction(source: Source, expression: TSESTree.Node): FunctionNode | undefined {
+  const node = resolved(source, expression);
+  if (isFunction(node)) return node;
+  if (node.type === T.MemberExpression && node.object.type === T.ThisExpression) {
+    const element = enclosingClass(node)?.body.body.find(
+      (one) => 'key' in one && staticName(one.key, one.computed) === memberName(node),
+    );
+    const value = element && 'value' in element && element.value ? unwrapped(element.value) : undefined;
+    return value && isFunction(value) ? value : undefined;
+  }
+  const variable = variableOf(source, node);
+  const declaration = variable?.defs.findLast((one) => one.node.type === T.FunctionDeclaration);
+  return variable &&
+    declaration?.node.type === T.FunctionDeclaration &&
+    !isReassigned(variable) &&
+    declaration.node.id === declaration.name
+    ? declaration.node
+    : undefined;
+}

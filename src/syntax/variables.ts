@@ -1,0 +1,69 @@
+import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
+import { unwrapped } from './unwrapped.js';
+
+type Source = Readonly<TSESLint.SourceCode>;
+export type Variable = TSESLint.Scope.Variable;
+
+/** The variable that the file declares under a name, as seen from a node. */
+export function variableNamed(source: Source, name: string, from: TSESTree.Node): Variable | undefined {
+  for (let scope: TSESLint.Scope.Scope | null = source.getScope(from); scope; scope = scope.upper) {
+    const variable = scope.set.get(name);
+    if (variable?.defs.length) return variable;
+  }
+  return undefined;
+}
+
+/** The declared variable that an identifier defines or refers to; undefined for property names, globals and other nodes. */
+export function variableOf(source: Source, node: TSESTree.Node): Variable | undefined {
+  if (node.type !== T.Identifier) return undefined;
+  for (let scope: TSESLint.Scope.Scope | null = source.getScope(node); scope; scope = scope.upper) {
+    const variable = scope.set.get(node.name);
+    if (
+      variable?.defs.length &&
+      (variable.identifiers.includes(node) || variable.references.some((use) => use.identifier === node))
+    )
+      return variable;
+  }
+  return undefined;
+}
+
+/** Whether nothing in the file shadows a global name at a node. */
+export const isGlobalName = (source: Source, name: string, from: TSESTree.Node): boolean =>
+  variableNamed(source, name, from) === undefined;
+
+/** The global that an expression names, `setTimeout` or `JSON.parse`; undefined for any other expression. */
+export function globalPathOf(source: Source, expression: TSESTree.Node): string | undefined {
+  const node = unwrapped(expression);
+  if (node.type === T.Identifier) return isGlobalName(source, node.name, node) ? node.name : undefined;
+  if (node.type !== T.MemberExpression || node.computed) return undefined;
+  const owner = globalPathOf(source, node.object);
+  return owner && `${owner}.${node.property.name}`;
+}
+
+/** Whether a variable is assigned after its declaration. */
+export const isReassigned = ({ references }: Variable): boolean =>
+  references.some((use) => use.isWrite() && use.init !== true);
+
+/** Whether a nested function uses a variable. */
+export const isCaptured = ({ references, scope }: Variable): boolean =>
+  references.some(({ from }) => from.variableScope !== scope.variableScope);
+
+/** Whether a variable is declared by an `export` statement. */
+export const isDeclaredAsExport = ({ defs }: Variable): boolean =>
+  defs.some(({ name, node }) => {
+    const declaration = node.type === T.VariableDeclarator ? node.parent : node;
+    const isOwnName = node.type === T.VariableDeclarator || ('id' in node && node.id === name);
+    return isOwnName && /^Export(Named|Default)Declaration$/.test(declaration.parent.type);
+  });
+
+/** The initialiser of a variable that is never reassigned. */
+export function initialiserOf(variable: Variable | undefined): TSESTree.Node | undefined {
+  const declarator = variable?.defs[0]?.node;
+  if (!variable || declarator?.type !== T.VariableDeclarator || declarator.id.type !== T.Identifier)
+    return undefined;
+  return isReassigned(variable) ? undefined : (declarator.init ?? undefined);
+}
+
+/** The initialiser of a constant, or the expression itself. */
+export const resolved = (source: Source, node: TSESTree.Node): TSESTree.Node =>
+  unwrapped(initialiserOf(variableOf(source, unwrapped(node))) ?? node);
