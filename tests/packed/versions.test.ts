@@ -1,7 +1,8 @@
-import { cp, rm, writeFile } from 'node:fs/promises';
+import { cp, readdir, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { ESLint } from 'eslint';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { IS_EXHAUSTIVE } from '../thoroughness.js';
 import { copied, INSTALL, run, succeeds, type Project } from './fresh-project.js';
 
 const root = path.join(import.meta.dirname, '../..');
@@ -20,12 +21,16 @@ const LEGACY_CONFIG = {
 const ESLINTRC =
   'ESLINT_USE_FLAT_CONFIG=false npx eslint --no-eslintrc --config legacy.json --ext .js,.cjs,.mjs,.ts';
 
-/** A project with the given versions, both kinds of configuration, and the programs with mistakes in `mistakes`. */
+/** A project with the given versions, both kinds of configuration, and a sample of the programs with mistakes in `mistakes`. */
 async function projectWith(versions: string): Promise<Project> {
   const project = await copied('setups/eslintrc');
   const { folder } = project;
   await succeeds(`${INSTALL} --save-dev --save-exact ${versions}`, folder);
-  await cp(path.join(root, 'tests/programs/mistakes'), path.join(folder, 'mistakes'), { recursive: true });
+  const mistakes = path.join(root, 'tests/programs/mistakes');
+  for (const [index, name] of (await readdir(mistakes)).sort().entries()) {
+    if (IS_EXHAUSTIVE || index % 3 === 0)
+      await cp(path.join(mistakes, name), path.join(folder, 'mistakes', name), { recursive: true });
+  }
   await writeFile(path.join(folder, 'eslint.config.js'), FLAT_CONFIG);
   await writeFile(path.join(folder, 'legacy.json'), JSON.stringify(LEGACY_CONFIG));
   return project;
@@ -64,7 +69,7 @@ beforeAll(async () => {
 });
 
 it('reports and fixes with the highest ESLint and typescript-eslint', () => {
-  expect(expected.length).toBeGreaterThan(50);
+  expect(expected.length).toBeGreaterThan(20);
   expect(expected).not.toContainEqual(expect.objectContaining({ ruleId: null }));
   expect(expected).toContainEqual(expect.objectContaining({ fix: expect.any(Object) as object }));
 });
