@@ -16,10 +16,6 @@ export function methodOf(callee: NativeValue): { owner: NativeValue; method: str
   return { owner: { ...callee, ...native(parts.slice(0, 2).join('.'), callee.args) }, method: parts[2] };
 }
 
-/** Whether a retry policy, or its method, stands for other policies, too, with which `wrap` has put it together. */
-export const isWrapped = (value: Value): boolean =>
-  value.kind === 'native' && value.name.startsWith('cockatiel.policy') && value.at !== undefined;
-
 /** Options, with defaults for what they do not say. */
 export function withDefaults(options: Value | undefined, defaults: Value | undefined): Value | undefined {
   if (!options || !defaults) return options ?? defaults;

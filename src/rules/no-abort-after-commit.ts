@@ -23,9 +23,9 @@ export const noAbortAfterCommit = createRule({
       ended:
         '`commit` on line {{line}} can fail with {{errors}}, and then this aborts, although the commit has ended the transaction for {{client}}: the abort can only be rejected, and unless it is guarded that hides the error. Abort only for errors from before the commit; after it, the producer has to be closed.',
       done: '`commit` on line {{line}} may have succeeded when control comes to this abort: there is nothing left to abort. Keep what can fail after the commit out of reach of the abort.',
-      moveCommit: 'Move the commit behind the try, where the abort is out of its reach.{{advice}}',
+      moveCommit: 'Move the commit after the try, so that no abort follows it.{{advice}}',
       moveCommitAndThrow:
-        'Move the commit behind the try, where the abort is out of its reach, and throw `{{name}}` at the end of the catch.{{advice}}',
+        'Move the commit after the try, so that no abort follows it, and throw `{{name}}` at the end of the catch.{{advice}}',
       removeAbort: 'Remove the abort: there is nothing left that it could end.{{advice}}',
       markBefore: 'Set `{{name}}` before the commit, so that only what fails earlier is aborted.{{advice}}',
     },

@@ -27,10 +27,10 @@ export const requireTransactionEnd = createRule({
       wrap: 'Abort when something fails before the commit.',
       beginBefore: 'Begin before the try, so that the catch knows of the transaction.',
       beginBeforeThenCommit:
-        'Begin before the try, so that the catch knows of the transaction. The commit belongs behind the try, where no abort follows it.',
+        'Begin before the try, so that the catch knows of the transaction. The commit belongs after the try, where no abort follows it.',
       assign: 'Assign to the outer `{{name}}`, which the catch reads.',
       assignThenCommit:
-        'Assign to the outer `{{name}}`, which the catch reads. The commit belongs behind the try, where no abort follows it.',
+        'Assign to the outer `{{name}}`, which the catch reads. The commit belongs after the try, where no abort follows it.',
     },
   },
   kinds: ['left-open'],

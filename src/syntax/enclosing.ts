@@ -1,36 +1,37 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { isClass, isFunction, isLoop, type ClassNode, type FunctionNode } from './node-kinds.js';
 
+/** Whether a node lies within another. */
 export const contains = (outer: TSESTree.Node, inner: TSESTree.Node): boolean =>
   inner.range[0] >= outer.range[0] && inner.range[1] <= outer.range[1];
 
-/** The function that a node stands in, or undefined at the top level. */
+/** The innermost function around a node; undefined at the top level. */
 export function enclosingFunction(node: TSESTree.Node): FunctionNode | undefined {
   for (let at = node.parent; at; at = at.parent) if (isFunction(at)) return at;
   return undefined;
 }
 
-/** The class whose body a node stands in, not counting nested functions' own `this`. */
+/** The innermost class around a node. */
 export function enclosingClass(node: TSESTree.Node): ClassNode | undefined {
   for (let at = node.parent; at; at = at.parent) if (isClass(at)) return at;
   return undefined;
 }
 
-/** The try statement in whose block, not in whose handler, a node stands, within one function. */
+/** The innermost `try` whose block contains a node, within one function. */
 export function enclosingTry(node: TSESTree.Node): TSESTree.TryStatement | undefined {
   for (let at: TSESTree.Node = node; at.parent && !isFunction(at); at = at.parent)
     if (at.parent.type === T.TryStatement && at.parent.block === at) return at.parent;
   return undefined;
 }
 
-/** The catch clause that a node stands in, within one function. */
+/** The innermost catch clause around a node, within one function. */
 export function enclosingCatch(node: TSESTree.Node): TSESTree.CatchClause | undefined {
   for (let at: TSESTree.Node | undefined = node; at && !isFunction(at); at = at.parent)
     if (at.type === T.CatchClause) return at;
   return undefined;
 }
 
-/** Whether a node stands in a loop of its function: a throw there ends the work on other items. */
+/** Whether a node is inside a loop of its function. */
 export function isInLoop(node: TSESTree.Node): boolean {
   for (let at: TSESTree.Node | undefined = node.parent; at && !isFunction(at); at = at.parent)
     if (isLoop(at)) return true;

@@ -1,6 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 
-/** The parameters that get a call's arguments: all but the `this` by which TypeScript says what a function is called on. */
+/** The parameters that receive arguments, which excludes TypeScript's `this` parameter. */
 export function parametersOf({
   params,
 }: {

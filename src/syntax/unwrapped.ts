@@ -19,7 +19,7 @@ export function unwrapped(node: TSESTree.Node): TSESTree.Node {
   }
 }
 
-/** An expression with the type assertions and the like around it: its parent is what uses the value. */
+/** An expression together with the type assertions around it, so that its parent is what uses the value. */
 export function wrapped(node: TSESTree.Node): TSESTree.Node {
   let outer = node;
   while (outer.parent && unwrapped(outer.parent) !== outer.parent) outer = outer.parent;

@@ -2,14 +2,14 @@ import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { memberName } from './static-name.js';
 import { wrapped } from './unwrapped.js';
 
-/** Whether an expression is waited for where it stands. */
+/** Whether an expression is the operand of `await`. */
 export const isAwaited = (node: TSESTree.Node): boolean => wrapped(node).parent?.type === T.AwaitExpression;
 
-/** Whether an expression is what a call calls. */
+/** Whether an expression is the callee of a call. */
 export const isCalled = (node: TSESTree.Node): boolean =>
   node.parent?.type === T.CallExpression && node.parent.callee === node;
 
-/** Whether an expression is what an assignment, `++` or `delete` writes to. */
+/** Whether an expression is the target of an assignment, `++` or `delete`. */
 export function isWritten(written: TSESTree.Node): boolean {
   const target = wrapped(written);
   const { parent } = target;
@@ -25,12 +25,12 @@ export function isWritten(written: TSESTree.Node): boolean {
   }
 }
 
-const adders = new Set(['push', 'unshift', 'add', 'set', 'splice', 'delete', 'clear', 'pop', 'shift']);
+const MUTATORS = new Set(['push', 'unshift', 'add', 'set', 'splice', 'delete', 'clear', 'pop', 'shift']);
 
-/** Whether a method of a list, a Set or a Map changes it in place. */
-export const isMutator = (name: string): boolean => adders.has(name);
+/** Whether a method of an array, a Set or a Map mutates it. */
+export const isMutator = (name: string): boolean => MUTATORS.has(name);
 
-/** Whether what an expression gives is changed in place there: `x.push(...)`, `x.y.z = ...`, `x[y]++`, `delete x.y`. */
+/** Whether the value of an expression is mutated there: `x.push(...)`, `x.y.z = ...`, `x[y]++`, `delete x.y`. */
 export function isAddedTo(expression: TSESTree.Node): boolean {
   let access: TSESTree.Node = expression;
   for (

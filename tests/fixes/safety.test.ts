@@ -32,7 +32,7 @@ function itFixesOnly(
       });
 }
 
-describe('moving a commit behind its try', () => {
+describe('moving a commit after its try', () => {
   const program = (end: string, handler = ''): string => `${KAFKAJS}
     export async function run(m, o) {
       const tx = await producer.transaction();
@@ -348,7 +348,7 @@ describe('guarding an abort with an AggregateError', () => {
   });
 });
 
-describe('moving a commit behind its try, with a result that is returned after it', () => {
+describe('moving a commit after its try, with a result that is returned after it', () => {
   const program = (declaration: string, before = '', result = 'out'): string => `${KAFKAJS}
     export async function within(work) {
       const tx = await producer.transaction();

@@ -1,5 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { childrenOf, isFunction } from '../../src/model/syntax.js';
+import { isFunction } from '../../src/syntax/node-kinds.js';
+import { childrenOf } from '../../src/syntax/walk.js';
 
 type Node = TSESTree.Node;
 

@@ -1,5 +1,4 @@
-import type { Analysis } from '../../../src/flow/analysis.js';
-import type { Finding, FindingKind } from '../../../src/flow/finding.js';
+import type { Analysis, Finding, FindingKind } from '../../../src/analysis/result.js';
 import { INVARIANTS, type Invariant, type Speakers } from '../invariants.js';
 
 /**
@@ -10,7 +9,7 @@ import { INVARIANTS, type Invariant, type Speakers } from '../invariants.js';
  * @param isFix - It is a fix that is looked at: only what was found for that row counts.
  */
 export function wasFound(
-  { interpreter }: Analysis,
+  { allFindings }: Analysis,
   invariant: string,
   row: string | undefined,
   isFix: boolean,
@@ -22,5 +21,5 @@ export function wasFound(
     kind === 'unguarded-abort' ||
     [...rows].some((one) => one === row) ||
     (!isFix && (row === undefined || rows.size === 0));
-  return interpreter.findings.all.some((finding) => kinds.includes(finding.kind) && isOfRow(finding));
+  return allFindings.some((finding) => kinds.includes(finding.kind) && isOfRow(finding));
 }

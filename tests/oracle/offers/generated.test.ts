@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { IS_EXHAUSTIVE } from '../../thoroughness.js';
-import { analysisOfText } from '../comparison/analysed.js';
+import { resultOfText } from './result-of-text.js';
 import type { Explored } from '../comparison/explored.js';
 import { Choices } from '../generated/choices.js';
 import { dialectOf } from '../generated/dialects/index.js';
-import { analysisOfProgram, runsOf } from '../generated/disagreement.js';
+import { runsOf } from '../generated/disagreement.js';
 import { programText, type GeneratedProgram } from '../generated/program-text.js';
 import { choicesUpTo } from '../generated/search.js';
 import { wasFound } from './found-before.js';
@@ -40,8 +40,9 @@ async function wrongWith(
 ): Promise<string[]> {
   const { rule, id, changed } = offer;
   const { brings = [], breaks = [] } = LEFT_TO_DO[`${rule} ${id}`] ?? {};
-  const analysis = analysisOfProgram(program);
-  const outcome = outcomeOf(offer, analysis, analysisOfText(changed));
+  const analysis = resultOfText(program.text);
+  if (!analysis) throw new Error(`No analysis of\n${program.text}`);
+  const outcome = outcomeOf(offer, analysis, resultOfText(changed));
   const broken = brokenIn(await runsOf({ ...program, text: changed }, false), false);
   return [
     ...(outcome.isStillReported ? ['it is still reported'] : []),

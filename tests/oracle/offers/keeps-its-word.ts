@@ -1,15 +1,15 @@
 import { expect, it } from 'vitest';
 import { brokenBy, languageOf } from '../agreement/agreement.js';
 import type { KnownProgram } from '../agreement/programs.js';
-import { analysisOfText } from '../comparison/analysed.js';
-import type { Analysis } from '../../../src/flow/analysis.js';
+import { resultOfText } from './result-of-text.js';
+import type { Analysis } from '../../../src/analysis/result.js';
 import { wasFound } from './found-before.js';
 import { LEFT_TO_DO } from './left-to-do.js';
 import { offersIn, type Offer } from './offers.js';
 import { outcomeOf } from './outcome.js';
 
 const analysisOfProgram = ({ filename }: KnownProgram, text: string): Analysis | undefined =>
-  analysisOfText(text, languageOf(filename), filename);
+  resultOfText(text, languageOf(filename), filename);
 
 /** What an offer does to the reports that it must not. */
 function misreported(offer: Offer, before: Analysis, after: Analysis | undefined): string[] {

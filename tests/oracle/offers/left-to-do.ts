@@ -1,4 +1,4 @@
-import type { FindingKind } from '../../../src/flow/finding.js';
+import type { FindingKind } from '../../../src/analysis/result.js';
 import type { Invariant } from '../invariants.js';
 
 /** What a suggestion leaves to whoever takes it. */

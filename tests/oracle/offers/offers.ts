@@ -21,6 +21,7 @@ export interface Offer {
   /** What the change puts in the place of a part of the text. */
   readonly range: readonly [number, number];
   readonly put: string;
+  readonly original: string;
   /** The program's text with this change alone. */
   readonly changed: string;
 }
@@ -37,6 +38,7 @@ export function offersIn(text: string, filename: string): Offer[] {
       column: column - 1,
       range,
       put,
+      original: text,
       changed: text.slice(0, range[0]) + put + text.slice(range[1]),
     });
     return [

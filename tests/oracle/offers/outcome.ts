@@ -1,6 +1,5 @@
 import { diffChars } from 'diff';
-import type { Analysis } from '../../../src/flow/analysis.js';
-import type { Finding, FindingKind } from '../../../src/flow/finding.js';
+import type { Analysis, Finding, FindingKind } from '../../../src/analysis/result.js';
 import { rules } from '../../../src/rules/index.js';
 import type { Offer } from './offers.js';
 
@@ -28,15 +27,15 @@ function oldPlaces(text: string, { range: [start, end], put }: Offer): (at: numb
 
 /** Compares what is reported of a program with what is reported of it after a change. */
 export function outcomeOf(offer: Offer, before: Analysis, after: Analysis | undefined): Outcome {
-  const place = oldPlaces(before.origins.sourceCode.text, offer);
+  const place = oldPlaces(offer.original, offer);
   const { kinds } = rules[offer.rule as keyof typeof rules];
   const isOwn = ({ kind, node: { loc } }: Finding): boolean =>
     kinds.includes(kind) && loc.start.line === offer.line && loc.start.column === offer.column;
-  const known = before.interpreter.findings.all;
+  const known = before.allFindings;
   const stood = ({ kind, node }: Finding): Finding | undefined =>
     known.find((one) => one.kind === kind && one.node.range[0] === place(node.range[0]));
   const reported = after?.findings ?? [];
-  const kept = new Set(after?.interpreter.findings.all.map(stood));
+  const kept = new Set(after?.allFindings.map(stood));
   /** Where much is moved, letters alone do not tell what was where. */
   const moved = known.filter(
     (one) =>
