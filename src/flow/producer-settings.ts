@@ -45,14 +45,16 @@ function givenFor(it: Interpreter, id: string): Making | undefined {
   return others.length > 0 ? undefined : only;
 }
 
-/** Whether a producer has a transactional id. Where its settings are unknown: whether the file's code names one. */
+/** Whether a producer has a transactional id. Where its settings are unknown: whether the file names one, or wrappers are configured. */
 export function hasTransactionalId(it: Interpreter, client: ClientId, id: string): boolean {
   const found = (making(it, id)?.settings ?? [undefined]).flatMap((written) =>
     profileOf(client).transactional.idKeys.map((path) => settingIn(it, written, path)),
   );
   if (found.some((setting) => typeof setting !== 'string')) return true;
   return (
-    found.includes('unseen') && it.sourceCode.ast.tokens.some(({ value }) => /transactional.?id/i.test(value))
+    found.includes('unseen') &&
+    (it.settings.modules.length > 0 ||
+      it.sourceCode.ast.tokens.some(({ value }) => /transactional.?id/i.test(value)))
   );
 }
 
