@@ -1,7 +1,7 @@
 import type { ESLint, Linter, Rule } from 'eslint';
 import manifest from '../package.json' with { type: 'json' };
 import { NAMESPACE, presets, typeCheckedPresets, type PresetName } from './configs/index.js';
-import { SETTINGS_KEY, type KafkaTransactionsSettings } from './model/settings.js';
+import { SETTINGS_KEY, type KafkaTransactionsSettings } from './settings.js';
 import { rules } from './rules/index.js';
 
 /** A preset; the type of its settings is that of what a configuration may say below `settings`. */

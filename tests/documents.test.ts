@@ -13,7 +13,7 @@ import { describe, expect, it } from 'vitest';
 import { parse as parseYaml } from 'yaml';
 import manifest from '../package.json' with { type: 'json' };
 import plugin from '../src/index.js';
-import { CLIENT_MODULES } from '../src/model/settings.js';
+import { CLIENT_MODULES } from '../src/settings.js';
 import { parses } from './lint.js';
 
 const root = path.join(import.meta.dirname, '..');

@@ -4,7 +4,7 @@ import * as parser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { describe, expect, it } from 'vitest';
 import plugin from '../src/index.js';
-import { settingsOf } from '../src/model/settings.js';
+import { settingsOf } from '../src/settings.js';
 
 const root = resolve(import.meta.dirname, '..');
 const text = readFileSync(resolve(root, 'docs', 'settings.md'), 'utf8');

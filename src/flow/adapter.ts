@@ -2,7 +2,7 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
 import type { Analysis, Callee, ErrorSource, ErrorTest } from '../analysis/result.js';
 import { oncePer } from '../memo.js';
-import { SETTINGS_KEY, settingsOf } from '../model/settings.js';
+import { SETTINGS_KEY, settingsOf } from '../settings.js';
 import { isRecorder } from '../model/sinks.js';
 import { isFunction, spelledPath } from '../model/syntax.js';
 import { declaredFunction } from '../syntax/function-references.js';

@@ -1,6 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
 import { Origins } from '../model/origins.js';
-import { SETTINGS_KEY, settingsOf, type Settings } from '../model/settings.js';
+import { SETTINGS_KEY, settingsOf, type Settings } from '../settings.js';
 import { enclosingFunction, isFunction, staticName, type FunctionNode } from '../model/syntax.js';
 import { isExpectedToFail, mockedClients } from '../model/test-hooks.js';
 import { hasTraceOfClient } from '../model/traces.js';

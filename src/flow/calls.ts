@@ -2,7 +2,7 @@ import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { foreignOperationOf } from '../clients/index.js';
 import { keptUnder } from '../model/factories.js';
 import { isProducer } from '../model/indirect.js';
-import { isNamed } from '../model/settings.js';
+import { isNamed } from '../settings.js';
 import { isGivenRecorder, isScope } from '../model/sinks.js';
 import { parametersOf, memberName, unwrapped, spelledPath } from '../model/syntax.js';
 import {

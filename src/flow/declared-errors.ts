@@ -1,5 +1,5 @@
 import { profileOf, type ErrorVariant } from '../clients/index.js';
-import { categoryOfClass, categoryOfCode, type Settings } from '../model/settings.js';
+import { categoryOfClass, categoryOfCode, type Settings } from '../settings.js';
 import { categoryOf, type Category } from '../taxonomy/index.js';
 import type { VariantTable } from './errors.js';
 

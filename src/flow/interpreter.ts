@@ -1,7 +1,7 @@
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 import type { Origins } from '../model/origins.js';
 import { isRecursive } from '../model/recursion.js';
-import type { Settings } from '../model/settings.js';
+import type { Settings } from '../settings.js';
 import type { ClassNode, ConstructorNode, FunctionNode, LoopNode } from '../model/syntax.js';
 import { type FunctionValue, type Value, union } from '../model/value.js';
 import type { Operation } from '../taxonomy/index.js';

@@ -1,7 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { apiMemberOf } from '../model/api.js';
 import { walkOwn } from '../model/bindings.js';
-import { isNamed } from '../model/settings.js';
+import { isNamed } from '../settings.js';
 import { isGivenRecorder, isRecorder } from '../model/sinks.js';
 import { spelledPath } from '../model/syntax.js';
 import {

@@ -3,7 +3,7 @@ import { isWritten, isMutator } from '../model/bindings.js';
 import { functionsBehind, isProducer } from '../model/indirect.js';
 import { remediesIn, isRemediedBySubscriber, isRemediedOn, isShutdownSignal } from '../model/recovery.js';
 import { alternativesOf, writtenText } from '../model/searched-texts.js';
-import { isNamed } from '../model/settings.js';
+import { isNamed } from '../settings.js';
 import {
   assertsTruth,
   isExit,

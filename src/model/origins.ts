@@ -6,7 +6,7 @@ import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-e
 import { profileOf, type ClientId } from '../clients/index.js';
 import { apiMemberOf, apiOf, moduleValue, resultOf, type ModuleLookup } from './api.js';
 import { ProducerSurvey } from './producer-survey.js';
-import { NO_SETTINGS, type Settings } from './settings.js';
+import { NO_SETTINGS, type Settings } from '../settings.js';
 import { WRAPPER_CLASS, wrapperInstance, asCalled } from './wrapper-modules.js';
 import { Bindings, walkOwn } from './bindings.js';
 import { FileIndex } from './file-index.js';

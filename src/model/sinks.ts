@@ -1,4 +1,4 @@
-import { isNamed, NO_SETTINGS, type Settings } from './settings.js';
+import { isNamed, NO_SETTINGS, type Settings } from '../settings.js';
 
 /**
  * Who gets an error and does nothing with it but write it down. A function that cannot be seen into is judged by its name here,

@@ -1,7 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
 import { profiles } from '../clients/index.js';
 import { someNode } from './bindings.js';
-import type { Settings } from './settings.js';
+import type { Settings } from '../settings.js';
 import type { CheckedTypes } from './type-checker.js';
 import { isOperationName } from './use.js';
 import { mentionsWrapper } from './wrapper-modules.js';

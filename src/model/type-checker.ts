@@ -4,7 +4,7 @@ import type * as ts from 'typescript';
 import { moduleShapeOf, profileOf, type ClientId, type ModuleShape } from '../clients/index.js';
 import { apiOf } from './api.js';
 import type { Bindings } from './bindings.js';
-import { SETTINGS_KEY } from './settings.js';
+import { SETTINGS_KEY } from '../settings.js';
 import { enclosingClass, memberName, unwrapped } from './syntax.js';
 import { mayBeThing } from './use.js';
 import { promise, undefinedValue, type ApiValue, type Value } from './value.js';

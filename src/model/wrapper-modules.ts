@@ -11,7 +11,7 @@ import {
   type Settings,
   type Thing,
   type WrapperModule,
-} from './settings.js';
+} from '../settings.js';
 import { api, literal, member, native, object, type NativeValue, type Value } from './value.js';
 
 /** Where a file is: what its imports are relative to, and what the paths in the settings are relative to. */

@@ -10,7 +10,7 @@ import {
   settingsOf,
   type ExportSetting,
   type KafkaTransactionsSettings,
-} from '../../src/model/settings.js';
+} from '../../src/settings.js';
 
 const cwd = resolve('/repository');
 const linter = new Linter({ cwd });

@@ -1,5 +1,5 @@
-import { moduleShapeOf, profileOf, type ClientId, type ModuleShape } from '../clients/index.js';
-import { CATEGORIES, type Category } from '../taxonomy/index.js';
+import { moduleShapeOf, profileOf, type ClientId, type ModuleShape } from './clients/index.js';
+import { CATEGORIES, type Category } from './taxonomy/index.js';
 
 /** The key below which a configuration's `settings` speak to this plugin. */
 export const SETTINGS_KEY = 'kafka-transactions';

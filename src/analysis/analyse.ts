@@ -1,0 +1,88 @@
+/* Analyses one file. */
+import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
+import { reportedAmong } from '../checks/precedence.js';
+import type { OperationCall } from '../domain/errors.js';
+import type { Site } from '../domain/sites.js';
+import { fieldNameOf, libraryNameOf, shapeOf } from '../domain/values.js';
+import type { Location } from '../ir/instructions.js';
+import { lowerModule, type Source } from '../ir/lower.js';
+import type { Operation } from '../taxonomy/index.js';
+import { errorIdOf, findingsOf, nodeOf, type Nodes } from './findings.js';
+import type { Analysis, Callee, ErrorSource, ErrorTest } from './result.js';
+import { runChecks, type Environment, type Resolution, type Run } from './run-checks.js';
+
+function sourceOf(nodes: Nodes, { site, table: { client, operation, style } }: OperationCall): ErrorSource[] {
+  const node = nodeOf(nodes, site);
+  return node ? [{ id: errorIdOf(nodes, site, operation), node, client, operation, style }] : [];
+}
+
+const distinct = (sources: readonly ErrorSource[]): ErrorSource[] => [
+  ...new Map(sources.map((source) => [source.id, source])).values(),
+];
+
+function calleeOf(nodes: Nodes, { callee, kind }: Resolution): Callee {
+  if (kind === 'function')
+    return { kind, node: callee.kind === 'closure' ? nodes.get(callee.fn.at) : undefined };
+  const shape = shapeOf(callee);
+  const owner = callee.kind === 'term' ? shapeOf(callee.args[0]) : undefined;
+  if (shape?.is === 'member')
+    return { kind: 'client', client: shape.client, type: shape.type, method: shape.name, exists: true };
+  if (owner?.is === 'client' && kind !== 'logger')
+    return {
+      kind: 'client',
+      client: owner.client,
+      type: owner.type,
+      method: fieldNameOf(callee) ?? '',
+      exists: false,
+    };
+  return kind === 'library'
+    ? { kind, name: (libraryNameOf(callee) ?? '').replace(/:$/, ':default') }
+    : { kind };
+}
+
+function operationsByCall({ operations }: Run, nodes: Nodes): Map<TSESTree.Node, Set<Operation>> {
+  const byCall = new Map<TSESTree.Node, Set<Operation>>();
+  for (const { site, table } of operations.values()) {
+    for (let at: Site | undefined = site; at?.caller; at = at.caller) {
+      const node = nodes.get(at.at);
+      if (node) byCall.set(node, (byCall.get(node) ?? new Set<Operation>()).add(table.operation));
+    }
+  }
+  return byCall;
+}
+
+function errorTestsOf({ tests }: Run, nodes: Nodes): Map<TSESTree.Node, ErrorTest> {
+  const byNode = new Map<TSESTree.Node, ErrorTest>();
+  for (const [at, { faults, canBeTrue, seesOtherErrors, property, expected }] of tests) {
+    const node = nodes.get(at);
+    const sources = distinct([...faults.values()].flatMap(({ call }) => (call ? sourceOf(nodes, call) : [])));
+    if (node && sources.length > 0)
+      byNode.set(node, { sources, canBeTrue, seesOtherErrors, property, expected });
+  }
+  return byNode;
+}
+
+export function analyseSource(
+  sourceCode: Readonly<TSESLint.SourceCode>,
+  file: string,
+  environment: Environment,
+  checkedTypeOf?: Source['checkedTypeOf'],
+): Analysis {
+  const nodes = new Map<Location, TSESTree.Node>();
+  const run = runChecks(
+    lowerModule({ file, text: sourceCode.text, ast: sourceCode.ast, nodes, checkedTypeOf }),
+    environment,
+  );
+  const allFindings = findingsOf(run, nodes, environment);
+  const operations = operationsByCall(run, nodes);
+  const callees = new Map([...run.resolutions].map(([at, resolutions]) => [nodes.get(at), resolutions]));
+  return {
+    findings: reportedAmong(allFindings),
+    allFindings,
+    complete: run.limits.length + run.project.limits.length === 0,
+    sources: distinct([...run.operations.values()].flatMap((call) => sourceOf(nodes, call))),
+    errorTests: errorTestsOf(run, nodes),
+    operationsAt: (call) => operations.get(call) ?? new Set(),
+    calleesAt: (call) => (callees.get(call) ?? []).map((resolution) => calleeOf(nodes, resolution)),
+  };
+}

@@ -1,0 +1,78 @@
+/*
+ * Turns the checks' reports into findings of the linted file. A report inside a library model is placed at the user's call. One in another
+ * file belongs to that file if it also arises there alone; otherwise it is placed at the last call in the linted file.
+ */
+import { dirname, relative, sep } from 'node:path';
+import type { TSESTree } from '@typescript-eslint/utils';
+import type { Report } from '../checks/check.js';
+import type { Site } from '../domain/sites.js';
+import { rowsIn } from '../domain/variants.js';
+import type { Location } from '../ir/instructions.js';
+import { onceByKey } from '../memo.js';
+import { isModelCode } from '../modules/project.js';
+import type { Finding, RemoteLocation } from './result.js';
+import { runChecks, type Environment, type Run } from './run-checks.js';
+
+export type Nodes = ReadonlyMap<Location, TSESTree.Node>;
+
+/** The nearest site in the project's own code. */
+export function userSite(site: Site): Site {
+  return isModelCode(site.at) && site.caller ? userSite(site.caller) : site;
+}
+
+/** The node of a site, or of the nearest of its callers that is in the linted file. */
+export function nodeOf(nodes: Nodes, site: Site | undefined): TSESTree.Node | undefined {
+  return site && (nodes.get(site.at) ?? nodeOf(nodes, site.caller));
+}
+
+/** Identifies the errors of a call, as the linted file sees it. */
+export function errorIdOf(nodes: Nodes, site: Site, operation: string): string {
+  return `${operation}@${nodeOf(nodes, site)?.range.join('-') ?? ''}`;
+}
+
+export function remoteLocationOf(linted: string, { file, line }: Location): RemoteLocation | undefined {
+  return file === linted ? undefined : { file: relative(dirname(linted), file).split(sep).join('/'), line };
+}
+
+const placeOf = ({ kind, site }: Report): string => `${kind} ${userSite(site).at.start}`;
+
+export function findingsOf({ reports, project }: Run, nodes: Nodes, environment: Environment): Finding[] {
+  const linted = project.linted.file;
+  const ownPlacesOf = onceByKey((file: string): ReadonlySet<string> => {
+    const module = project.moduleOf(file);
+    const own = module ? runChecks(module, environment).reports : [];
+    return new Set(own.filter(({ site }) => userSite(site).at.file === file).map(placeOf));
+  });
+  const findings = new Map<string, Finding>();
+  for (const report of reports) {
+    const { kind, detail = '', site, client, operation, fault, quoted } = report;
+    const { at } = userSite(site);
+    const node = nodeOf(nodes, site);
+    if (!node || (at.file !== linted && ownPlacesOf(at.file).has(placeOf(report)))) continue;
+    const error = fault?.call && errorIdOf(nodes, fault.site, fault.call.table.operation);
+    const rows = fault?.call ? rowsIn(fault.call.table, fault.mask) : new Set<never>();
+    const key = `${kind} ${detail} ${node.range.join()} ${error ?? ''}`;
+    const known = findings.get(key);
+    findings.set(
+      key,
+      known
+        ? { ...known, rows: rows === known.rows ? rows : new Set([...known.rows, ...rows]) }
+        : {
+            kind,
+            detail,
+            node,
+            client,
+            operation,
+            call: nodeOf(nodes, report.call) ?? node,
+            offender: nodeOf(nodes, report.offender),
+            related: nodeOf(nodes, report.related),
+            handler: nodeOf(nodes, fault?.handler),
+            rows,
+            quoted,
+            error,
+            remote: remoteLocationOf(linted, at),
+          },
+    );
+  }
+  return [...findings.values()];
+}

@@ -1,0 +1,106 @@
+/* Runs the engine and all checks on one module. */
+import type { Check, CheckContext, Report } from '../checks/check.js';
+import type { TestRecord } from '../checks/error-checks.js';
+import { startChecks } from '../checks/index.js';
+import type { OperationCall } from '../domain/errors.js';
+import type { Site } from '../domain/sites.js';
+import { Values, type Value } from '../domain/values.js';
+import type { Limit, Machine } from '../engine/machine.js';
+import { runEngine } from '../engine/run.js';
+import type { IrModule, Location } from '../ir/instructions.js';
+import { ErrorTests } from '../kafka/error-tests.js';
+import type { Observer } from '../kafka/events.js';
+import { KafkaHost } from '../kafka/host.js';
+import type { Settings } from '../settings.js';
+import { modelsFor } from '../models/index.js';
+import type { Parser } from '../modules/parse.js';
+import { Project } from '../modules/project.js';
+
+export interface Environment {
+  readonly settings: Settings;
+  readonly cwd: string;
+  /** The project's root; undefined if imports are not followed. */
+  readonly root: string | undefined;
+  readonly parser: Parser | undefined;
+}
+
+/** What a call was resolved to. */
+export interface Resolution {
+  readonly callee: Value;
+  readonly kind: 'function' | 'library' | 'logger' | 'unknown';
+}
+
+export interface Run {
+  readonly project: Project;
+  readonly reports: readonly Report[];
+  readonly limits: readonly Limit[];
+  readonly operations: ReadonlyMap<Site, OperationCall>;
+  readonly tests: ReadonlyMap<Location, TestRecord>;
+  readonly resolutions: ReadonlyMap<Location, readonly Resolution[]>;
+}
+
+/** One observer that passes each event on to all of `observers`. Only creations are passed on while the machine is muted. */
+function broadcast(m: Machine, observers: readonly Observer[]): Required<Observer> {
+  const to = <Name extends keyof Observer>(name: Name): Required<Observer>[Name] => {
+    const listeners = observers.flatMap(
+      (observer) => (observer[name] as ((...args: unknown[]) => void) | undefined) ?? [],
+    );
+    return (...args: unknown[]): void => {
+      if (!m.isMuted || name === 'created') for (const listener of listeners) listener(...args);
+    };
+  };
+  return {
+    created: to('created'),
+    called: to('called'),
+    calledForeign: to('calledForeign'),
+    operation: to('operation'),
+    abandoned: to('abandoned'),
+    tested: to('tested'),
+    retained: to('retained'),
+    outOfScope: to('outOfScope'),
+    raised: to('raised'),
+    step: to('step'),
+    exit: to('exit'),
+    finish: to('finish'),
+  };
+}
+
+export function runChecks(
+  module: IrModule,
+  { settings, cwd, root, parser }: Environment,
+  further?: Check,
+): Run {
+  const seeds = settings.modules.flatMap(({ exports }) =>
+    [...exports].flatMap(([name, setting]) => [
+      name,
+      ...Object.keys('class' in setting ? setting.class.members : {}),
+    ]),
+  );
+  const project = new Project(module, { root, parser, seeds });
+  const reports: Report[] = [];
+  const operations = new Map<Site, OperationCall>();
+  const tests = new Map<Location, TestRecord>();
+  const resolutions = new Map<Location, Resolution[]>();
+  const resolved = ({ at }: Site, callee: Value, kind: Resolution['kind']): void => {
+    if (at.file !== module.file) return;
+    const known = resolutions.get(at) ?? [];
+    if (known.length < 8 && !known.some((one) => one.callee === callee))
+      resolutions.set(at, [...known, { callee, kind }]);
+  };
+  let observer: Required<Observer> | undefined;
+  const { limits } = runEngine({
+    module,
+    project,
+    values: new Values(),
+    models: modelsFor(settings),
+    createHost(m) {
+      const errorTests = new ErrorTests(settings);
+      const context: CheckContext = { m, tests: errorTests, report: (report) => reports.push(report) };
+      const checks = [...startChecks(context, tests), ...(further ? [further(context)] : [])];
+      observer = broadcast(m, [...checks, { operation: ({ site, call }) => operations.set(site, call) }]);
+      return new KafkaHost(m, { settings, cwd, tests: errorTests, observer, resolved });
+    },
+  });
+  observer?.finish();
+  return { project, reports, limits, operations, tests, resolutions };
+}

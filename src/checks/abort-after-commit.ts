@@ -1,0 +1,45 @@
+/* An abort follows a commit that has succeeded or is in doubt. It is excused if every path then surfaces the error and gives up the producer. */
+import { has, Status } from '../domain/errors.js';
+import type { Site } from '../domain/sites.js';
+import { inDoubtVariants } from '../kafka/effects.js';
+import { relationOf } from '../kafka/transitions.js';
+import { certainFaults, reportFault, type Check } from './check.js';
+import { surfacedAtExit } from './exits.js';
+
+export const abortAfterCommit: Check = (context) => {
+  const reports: { readonly abort: Site; readonly report: () => void }[] = [];
+  const isExcused = new Map<Site, boolean>();
+  return {
+    operation(event) {
+      const { state, site, operation, session, client } = event;
+      if (operation !== 'abort' || session.isEscaped || session.isClosed) return;
+      const parts = { kind: 'abort-after-commit', site, offender: site, related: session.end } as const;
+      if (
+        session.phase === 'committed' &&
+        state.errors.every((error) => certainFaults(error).length > 0 && error.table?.operation !== 'begin')
+      )
+        context.report({ ...parts, detail: 'done', client, operation: 'commit', call: session.end ?? site });
+      for (const error of session.phase === 'committing' ? state.errors : []) {
+        if (error.table?.operation !== 'commit' || relationOf(error, event) !== 'continuation') continue;
+        for (const fault of certainFaults(error, inDoubtVariants(error.table)))
+          reports.push({
+            abort: site,
+            report: () => {
+              reportFault(context, fault, { ...parts, detail: 'doubt' });
+            },
+          });
+      }
+    },
+    exit(exit) {
+      const surfaced = surfacedAtExit(context.m, exit);
+      for (const error of exit.state.errors) {
+        if (error.table?.operation !== 'commit' || !error.abort) continue;
+        const isHandled = (surfaced & error.bit) !== 0 && has(error, Status.Recovered);
+        isExcused.set(error.abort, isHandled && isExcused.get(error.abort) !== false);
+      }
+    },
+    finish() {
+      for (const { abort, report } of reports) if (isExcused.get(abort) !== true) report();
+    },
+  };
+};

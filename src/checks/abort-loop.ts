@@ -1,0 +1,21 @@
+/* An abort is repeated after an error that does not let it resume. */
+import { finalAbortVariants } from '../kafka/effects.js';
+import { relationOf } from '../kafka/transitions.js';
+import { certainFaults, repetitionOf, reportFault, type Check } from './check.js';
+
+export const abortLoop: Check = (context) => ({
+  operation(event) {
+    const { state, site, operation } = event;
+    if (operation !== 'abort') return;
+    for (const error of state.errors) {
+      if (!error.table || relationOf(error, event) !== 'retry') continue;
+      for (const fault of certainFaults(error, finalAbortVariants(error.table)))
+        reportFault(context, fault, {
+          kind: 'abort-loop',
+          site: repetitionOf(error, fault, site),
+          offender: site,
+          related: site,
+        });
+    }
+  },
+});

@@ -1,0 +1,26 @@
+/* What leaves an entry point. */
+import { has, Status } from '../domain/errors.js';
+import { reachable, sharedAddresses } from '../domain/reachability.js';
+import type { Value } from '../domain/values.js';
+import { errorsIn } from '../engine/error-flow.js';
+import type { Exit, Machine } from '../engine/machine.js';
+
+/** The errors that somebody learns of: those in the result, and those that were passed on before. */
+export function surfacedAtExit(m: Machine, { state, value }: Exit): number {
+  return state.errors.reduce(
+    (bits, error) => (has(error, Status.Surfaced) ? bits | error.bit : bits),
+    errorsIn(m, state, [value], 'all'),
+  );
+}
+
+/** The values that outlive an entry point: its result, and what it has stored where other code can read it. */
+export function outliving(m: Machine, { state, value, entry }: Exit): ReadonlySet<Value> {
+  const roots =
+    entry.kind === 'module'
+      ? []
+      : sharedAddresses(state).flatMap((address) => {
+          const object = state.heap.get(address);
+          return object ? [...object.fields.values(), ...object.items] : [];
+        });
+  return reachable(m.values, state, [value, ...roots], 'all');
+}

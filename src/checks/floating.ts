@@ -1,0 +1,83 @@
+/* The promise of an operation is not awaited before its transaction ends, or at all. */
+import { profileOf } from '../clients/index.js';
+import { has, Status } from '../domain/errors.js';
+import { isWithin, type Site } from '../domain/sites.js';
+import type { Pending } from '../domain/state.js';
+import { errorsIn } from '../engine/error-flow.js';
+import { isModelCode } from '../modules/project.js';
+import { certainFaults, type Check } from './check.js';
+import { outliving } from './exits.js';
+
+export const floating: Check = ({ m, report }) => {
+  const note = (
+    { site, call }: Pick<Pending, 'site' | 'call'>,
+    detail: string,
+    related: Site | undefined,
+  ): void => {
+    report({
+      kind: 'floating',
+      detail,
+      site,
+      client: call.table.client,
+      operation: call.table.operation,
+      call: call.site,
+      offender: call.site,
+      related,
+    });
+  };
+  const isDirect = ({ site, call }: Pending): boolean => site === call.site;
+  /** Whether the promise covers a whole transaction, from its begin on. */
+  const isWhole = (pending: Pending): boolean =>
+    !isDirect(pending) &&
+    (!pending.call.begin ||
+      isWithin(pending.call.begin, pending.site) ||
+      pending.call.table.operation === 'init');
+  return {
+    operation({ state, site, operation, producer, client }) {
+      if (operation !== 'commit' || state.errors.length > 0 || profileOf(client).behaviour.commitFlushes)
+        return;
+      for (const pending of state.pending)
+        if (pending.call.producer === producer && !isWhole(pending)) note(pending, 'before-end', site);
+    },
+    exit(exit) {
+      const { state, kind, entry, value } = exit;
+      if (kind === 'throw' && entry.kind === 'detached') {
+        const leaving = errorsIn(m, state, [value]);
+        for (const error of state.errors)
+          for (const { call } of leaving & error.bit &&
+          !has(error, Status.Surfaced | Status.Recovered) &&
+          exit.isRejection
+            ? certainFaults(error)
+            : [])
+            if (call) note({ site: exit.site, call }, 'unheard', call.site);
+      }
+      if (state.pending.length === 0 || kind === 'exit') return;
+      const kept = outliving(m, exit);
+      for (const pending of state.pending) {
+        const { promise, call, site } = pending;
+        const held = errorsIn(m, state, [promise]);
+        // A path that has failed otherwise leaves early, and need not wait.
+        if (
+          kept.has(promise) ||
+          state.errors.some(
+            (error) => !(error.bit & held) && (call.table.operation !== 'abort' || !error.abort),
+          )
+        )
+          continue;
+        const isRejected =
+          promise.kind === 'promise' &&
+          promise.isRejected &&
+          state.errors.some((error) => error.bit & held && error.table && certainFaults(error).length > 0);
+        const isTopLevel = entry.kind === 'module' && site.chain.length === 1;
+        if (
+          isWhole(pending)
+            ? isRejected && !isTopLevel
+            : kind !== 'throw' || call.table.operation === 'abort'
+              ? isRejected || call.table.operation !== 'abort'
+              : false
+        )
+          note(pending, isDirect(pending) && !isModelCode(site.at) ? 'never-awaited' : 'dropped', call.site);
+      }
+    },
+  };
+};

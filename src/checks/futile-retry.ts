@@ -1,0 +1,33 @@
+/* An error that no retry cures is retried on the same producer, or one that may last is retried without a bound. */
+import { has, Status } from '../domain/errors.js';
+import { maskOf } from '../domain/variants.js';
+import { defunctVariants } from '../kafka/effects.js';
+import { isOnProducer, relationOf } from '../kafka/transitions.js';
+import { certainFaults, repetitionOf, reportFault, type Check } from './check.js';
+
+export const futileRetry: Check = (context) => ({
+  operation(event) {
+    const { state, site, producer, operation } = event;
+    for (const error of state.errors) {
+      const { table } = error;
+      const relation = relationOf(error, event);
+      if (!table || operation === 'abort' || (relation !== 'retry' && relation !== 'same-work')) continue;
+      const isReplaced = has(error, Status.Recovered) || !isOnProducer(error, producer);
+      const isStart = table.operation === 'init' || table.operation === 'begin';
+      const incurable = isReplaced ? 0n : defunctVariants(table);
+      const lasting =
+        has(error, Status.Bounded) || isReplaced
+          ? 0n
+          : table.raised & (isStart ? table.all : maskOf(table, 'configuration'));
+      const isEndless = lasting !== 0n && (isStart || certainFaults(error, incurable).length === 0);
+      for (const fault of certainFaults(error, isEndless ? lasting : incurable))
+        reportFault(context, fault, {
+          kind: 'futile-retry',
+          detail: isEndless ? 'endless' : 'same-work',
+          site: repetitionOf(error, fault, site),
+          offender: site,
+          related: site,
+        });
+    }
+  },
+});

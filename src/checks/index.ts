@@ -1,0 +1,42 @@
+import type { Location } from '../ir/instructions.js';
+import type { Observer } from '../kafka/events.js';
+import { abortAfterCommit } from './abort-after-commit.js';
+import { abortLoop } from './abort-loop.js';
+import type { Check, CheckContext } from './check.js';
+import { commitAfterFailedSend } from './commit-after-failed-send.js';
+import { defunctReuse } from './defunct-reuse.js';
+import { errorChecks, type TestRecord } from './error-checks.js';
+import { floating } from './floating.js';
+import { futileRetry } from './futile-retry.js';
+import { invalidCall } from './invalid-call.js';
+import { invalidProducer } from './invalid-producer.js';
+import { leftOpen } from './left-open.js';
+import { outside } from './outside.js';
+import { rawOffset } from './raw-offset.js';
+import { replay } from './replay.js';
+import { resend } from './resend.js';
+import { swallowed } from './swallowed.js';
+import { unguardedAbort } from './unguarded-abort.js';
+
+const CHECKS: readonly Check[] = [
+  resend,
+  abortLoop,
+  swallowed,
+  abortAfterCommit,
+  replay,
+  commitAfterFailedSend,
+  leftOpen,
+  futileRetry,
+  defunctReuse,
+  floating,
+  outside,
+  unguardedAbort,
+  invalidCall,
+  invalidProducer,
+  rawOffset,
+];
+
+/** Starts all checks for one analysis. */
+export function startChecks(context: CheckContext, tests: Map<Location, TestRecord>): Observer[] {
+  return [...CHECKS.map((check) => check(context)), errorChecks(context, tests)];
+}

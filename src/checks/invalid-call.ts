@@ -1,0 +1,146 @@
+/* A call that the client does not have, or understands otherwise than it is meant. */
+import { methodsOf, profileOf, typeOf, type ArgumentShape, type ClientId } from '../clients/index.js';
+import type { State } from '../domain/state.js';
+import { fieldNameOf, isFunction, isNullish, textOf, type Value } from '../domain/values.js';
+import { kindOf } from '../kafka/api.js';
+import { callbackOf } from '../kafka/client-calls.js';
+import type { ClientCall } from '../kafka/events.js';
+import { isModelCode } from '../modules/project.js';
+import type { Operation } from '../taxonomy/index.js';
+import type { Check, Report } from './check.js';
+
+/** Whether a value is certainly not what a method wants. An unknown value is believed. */
+function isMismatch(state: State, value: Value, shape: ArgumentShape): boolean {
+  if (value.kind === 'term') {
+    const kind = kindOf(value);
+    if (value.op === 'absent') return true;
+    return (
+      kind !== undefined &&
+      shape.is !== 'any' &&
+      (shape.is === 'consumer' ? kind !== 'consumer' && kind !== 'other' : kind !== 'other')
+    );
+  }
+  if (shape.is === 'any' || isNullish(value)) return false;
+  const object = value.kind === 'object' ? state.get(value) : undefined;
+  if (!object) return value.kind !== 'object' && value.kind !== 'promise';
+  if (object.kind === 'list')
+    return (
+      shape.is !== 'list' || object.items.some((item) => shape.item && isMismatch(state, item, shape.item))
+    );
+  if (shape.is !== 'object')
+    return shape.is === 'list' || (shape.is === 'consumer' && !object.isOpen && !object.prototype);
+  if (shape.refused?.some((name) => !isNullish(object.fields.get(name) ?? value) && object.fields.has(name)))
+    return true;
+  return Object.entries(shape.fields).some(([name, wanted]) => {
+    const field = object.fields.get(name);
+    return field
+      ? isMismatch(state, field, wanted)
+      : !object.isOpen && !object.prototype && !state.shared.has(value);
+  });
+}
+
+/** A shape as a program would write it: `{ consumer, topics: [{ topic, partitions: [{ partition, offset }] }] }`. */
+function spell(shape: ArgumentShape | undefined): string {
+  if (shape?.is === 'list') return `[${spell(shape.item)}]`;
+  if (shape?.is !== 'object') return '';
+  return `{ ${Object.entries(shape.fields)
+    .map(([name, field]) => (spell(field) === '' ? name : `${name}: ${spell(field)}`))
+    .join(', ')} }`;
+}
+
+const describe = (shape: ArgumentShape): string =>
+  shape.is === 'consumer'
+    ? 'the consumer'
+    : shape.is === 'options'
+      ? 'its options first, and a callback after them'
+      : `\`${spell(shape)}\``;
+
+function wrongArgument({
+  method: { takes = [], record },
+  invocation: { state, args, rest, code, site },
+}: ClientCall): Pick<Report, 'site' | 'quoted'> | undefined {
+  const index = takes.findIndex((shape, position) => {
+    const arg = args[position];
+    return arg ? isMismatch(state, arg, shape) : args.length === 0 && shape.is !== 'options';
+  });
+  const wrong = args[index];
+  const offset = record === 'taken' && args[0] ? state.get(args[0])?.fields.get('offset') : undefined;
+  if (rest || (index < 0 && !(offset?.kind === 'term' && offset.op === '+'))) return undefined;
+  const absent = [wrong, ...((wrong && state.get(wrong)?.fields.values()) ?? [])].find(
+    (part) => part?.kind === 'term' && part.op === 'absent',
+  );
+  const cause =
+    absent?.kind === 'term'
+      ? `\`${textOf(absent.args[0]) ?? ''}\` does not exist there, so the call gets undefined. `
+      : '';
+  const advice =
+    record === 'taken'
+      ? 'It takes the consumed record as it is, and adds one to the offset itself.'
+      : `${cause}It takes ${takes.map(describe).join(', then ')}.`;
+  return { site: site.beside(code?.args[Math.max(index, 0)]?.at), quoted: { advice } };
+}
+
+/** What this client has instead of another client's method. */
+function adviceFor(client: ClientId, type: string, operation: Operation): string {
+  const all = methodsOf(client, operation);
+  const own = all.filter(({ on }) => on === typeOf(client, type).kind);
+  const methods = own.length > 0 ? own : all;
+  const names = [...new Set(methods.map(({ name }) => `\`${name}()\``))];
+  if (!methods[0]) return operation === 'init' ? 'It initialises the producer by itself.' : '';
+  return `Use ${(operation === 'sendOffsets' ? names : names.slice(0, 1)).join(' and ')}${own.length > 0 ? '' : ` of the ${methods[0].on}`}.`;
+}
+
+const mentions = (value: Value, name: string): boolean =>
+  value.kind === 'term' && (fieldNameOf(value) === name || value.args.some((arg) => mentions(arg, name)));
+
+function detailOf(event: ClientCall, usesGetter: boolean): string | undefined {
+  const { method, client, invocation } = event;
+  const { operation, style } = method;
+  const { args, rest, code } = invocation;
+  if (style === 'promise' && args.some(isFunction))
+    return operation === 'begin' ? 'useless-callback' : 'ignored-callback';
+  if (style === 'callback' && operation !== 'send' && operation !== 'close' && !rest && !callbackOf(event))
+    return 'no-promise';
+  const givesHandle =
+    operation === 'begin' && profileOf(client).behaviour.operationsOn === 'handle' && !callbackOf(event);
+  return givesHandle && code?.isDiscarded && !usesGetter ? 'discarded-handle' : undefined;
+}
+
+export const invalidCall: Check = ({ m, report }) => ({
+  called(event) {
+    const {
+      method: { operation },
+      client,
+      type,
+      invocation: { site },
+    } = event;
+    if (operation === undefined || operation === 'create') return;
+    const { names } = m.project.linted.main;
+    const usesGetter = Object.entries(typeOf(client, type).members).some(
+      ([name, member]) => member.is === 'value' && member.type === 'transaction' && names.has(name),
+    );
+    const detail = detailOf(event, usesGetter);
+    const wrong = detail === undefined ? wrongArgument(event) : undefined;
+    // Promisifying a method that takes no callback is the same mistake, made in the library.
+    if (detail !== undefined && !(detail === 'no-promise' && isModelCode(site.at)))
+      report({ kind: 'invalid-call', detail, site, client, operation, call: site });
+    else if (wrong)
+      report({ kind: 'invalid-call', detail: 'arguments', client, operation, call: site, ...wrong });
+  },
+  calledForeign({ client, type, name, invocation: { state, site, code } }, operation) {
+    const isGuarded =
+      code?.isOptional === true ||
+      state.facts.some(({ term }) => mentions(term, name)) ||
+      m.project.propertyWriters(name).length > 0;
+    if (!isGuarded)
+      report({
+        kind: 'invalid-call',
+        detail: 'foreign-method',
+        site,
+        client,
+        operation,
+        call: site,
+        quoted: { method: name, advice: adviceFor(client, type, operation) },
+      });
+  },
+});

@@ -1,0 +1,117 @@
+/* A producer that begins transactions was made without a stable transactional id, or without the settings that transactions need. */
+import { profileOf, profiles } from '../clients/index.js';
+import { reachable } from '../domain/reachability.js';
+import type { Site } from '../domain/sites.js';
+import { State } from '../domain/state.js';
+import { Flag, libraryNameOf, type Value } from '../domain/values.js';
+import type { Machine } from '../engine/machine.js';
+import type { Location } from '../ir/instructions.js';
+import type { Creation } from '../kafka/events.js';
+import { firstSetting, settingIn, type Setting } from '../kafka/settings-reader.js';
+import type { Check } from './check.js';
+
+interface Problem {
+  readonly detail: 'no-id' | 'random-id' | 'random-by-default' | 'misplaced-id' | 'setting';
+  readonly at: Location | undefined;
+  readonly quoted?: Readonly<Record<string, string>>;
+}
+
+interface Verdict {
+  readonly hasId: boolean;
+  readonly problems: readonly Problem[];
+}
+
+const changesAtStart = (value: Value): boolean =>
+  (value.flags & Flag.Volatile) !== 0 ||
+  /^process[.:]p?pid$/.test(libraryNameOf(value) ?? '') ||
+  (value.kind === 'term' && value.args.some(changesAtStart));
+
+function judge(m: Machine, { client, state, settings, path, at }: Creation): Verdict {
+  const { idKeys, refusedIdKeys = [], required, randomByDefault } = profileOf(client).transactional;
+  const read = (key: readonly string[]): Setting => firstSetting(m, state, settings, [...path, ...key]);
+  const ids = idKeys.map(read);
+  const isAbsent = ids.every((id) => id === 'absent');
+  const strayKeys = isAbsent ? profiles.flatMap(({ transactional }) => transactional.idKeys) : [];
+  for (const key of [...refusedIdKeys, ...strayKeys]) {
+    const stray = settings[0] && settingIn(m, state, settings[0], [...path, ...key]);
+    if (typeof stray !== 'object') continue;
+    const quoted = { setting: key.join('.'), advice: `Name it \`${idKeys[0]?.join('.') ?? ''}\`.` };
+    return { hasId: true, problems: [{ detail: 'misplaced-id', at: stray.written?.at ?? at, quoted }] };
+  }
+  if (isAbsent)
+    return { hasId: false, problems: [{ detail: randomByDefault ? 'random-by-default' : 'no-id', at }] };
+  const problems = ids.flatMap((id): Problem[] =>
+    typeof id === 'object' && changesAtStart(id.value)
+      ? [{ detail: 'random-id', at: id.written?.at ?? at }]
+      : [],
+  );
+  const missing = required.filter(
+    (setting) => setting.whenAbsent === 'fault' && read(setting.path) === 'absent',
+  );
+  for (const { path: key, value } of required) {
+    const given = read(key);
+    if (typeof given === 'object' && given.value.kind === 'constant' && given.value.value !== value)
+      problems.push({
+        detail: 'setting',
+        at: given.written?.at ?? at,
+        quoted: { setting: key.join('.'), value: String(value) },
+      });
+  }
+  const last = missing.at(-1);
+  // The message has one setting and one value; the earlier ones are written into the name of the last.
+  const setting = missing
+    .map((one) => (one === last ? one.path.join('.') : `${one.path.join('.')}: ${String(one.value)}`))
+    .join(', ');
+  if (last) problems.push({ detail: 'setting', at, quoted: { setting, value: String(last.value) } });
+  return { hasId: ids.some((id) => typeof id === 'object'), problems };
+}
+
+export const invalidProducer: Check = ({ m, report }) => {
+  /** The verdict of each path on which a producer is made. */
+  const made = new Map<Value, { readonly creation: Creation; readonly verdicts: Verdict[] }>();
+  const begins = new Map<Value, Site>();
+  return {
+    created(creation) {
+      const entry = made.get(creation.created) ?? { creation, verdicts: [] };
+      entry.verdicts.push(judge(m, creation));
+      made.set(creation.created, entry);
+    },
+    called({ method, client, producer, invocation: { site } }) {
+      const isStart =
+        method.operation === 'begin' ||
+        (method.operation === 'init' && profileOf(client).behaviour.initialisedBy === 'init');
+      if (isStart && !begins.has(producer)) begins.set(producer, site);
+    },
+    finish() {
+      const exported = reachable(m.values, new State(m.shared), m.exported, 'data');
+      for (const [
+        producer,
+        {
+          creation: { client, site },
+          verdicts,
+        },
+      ] of made) {
+        const begin = begins.get(producer);
+        // A producer with an id that the module hands out is there for transactions, wherever they begin.
+        const isOffered =
+          site.at.file === m.project.linted.file && (exported.has(producer) || m.returned.has(producer));
+        const withId = verdicts.filter(({ hasId }) => hasId);
+        const relevant = withId.length > 0 ? withId : begin ? verdicts : [];
+        for (const { detail, at, quoted = {} } of begin || isOffered ? (relevant[0]?.problems ?? []) : []) {
+          if (!relevant.every(({ problems }) => problems.some((other) => other.detail === detail))) continue;
+          const isRemote = at && at.file !== m.project.linted.file && site.at.file !== m.project.linted.file;
+          report({
+            kind: 'invalid-producer',
+            detail,
+            site: (isRemote && begin ? begin : site).beside(at),
+            client,
+            operation: 'create',
+            call: site,
+            related: begin,
+            quoted,
+          });
+        }
+      }
+    },
+  };
+};

@@ -1,0 +1,77 @@
+/* A transaction is still open when its entry point ends or the next one begins, and nobody is left who could end it. */
+import { has, Status, type ErrorRecord } from '../domain/errors.js';
+import { reachable } from '../domain/reachability.js';
+import type { Session } from '../domain/sessions.js';
+import type { Site } from '../domain/sites.js';
+import { State } from '../domain/state.js';
+import type { Value } from '../domain/values.js';
+import { maskOf } from '../domain/variants.js';
+import { certainFaults, type Check, type Report } from './check.js';
+import { outliving } from './exits.js';
+
+/** Whether an error leaves a transaction that needs an abort. After the others there is nothing to abort, or nothing is certain. */
+function needsAbort(error: ErrorRecord): boolean {
+  const { table } = error;
+  if (has(error, Status.Recovered) || table?.operation === 'abort' || table?.operation === 'commit')
+    return false;
+  return certainFaults(error, table ? table.raised & ~maskOf(table, 'recoverable') : -1n).length > 0;
+}
+
+export const leftOpen: Check = ({ m, report }) => {
+  /** The reports that stand only if nobody else can end the transaction through its producer. */
+  const onProducers: { readonly report: Report; readonly producer: Value; readonly hasFailed: boolean }[] =
+    [];
+  const endedElsewhere = new Map<Value, Set<string>>();
+  const isOpen = (state: State, session: Session): boolean =>
+    session.phase === 'open' && !session.isClosed && !session.isEscaped && state.errors.every(needsAbort);
+  const describe = ({ client, begin }: Session, detail: string, related?: Site): Report[] =>
+    begin
+      ? [{ kind: 'left-open', detail, site: begin, client, operation: 'begin', call: begin, related }]
+      : [];
+  return {
+    operation({ state, site, operation, session, producer }) {
+      if (operation === 'begin' && isOpen(state, session) && state.pending.length === 0)
+        describe(session, 'again', site).forEach(report);
+      if (!session.begin)
+        endedElsewhere.set(producer, (endedElsewhere.get(producer) ?? new Set<string>()).add(operation));
+    },
+    outOfScope(state) {
+      for (const session of state.sessions)
+        if (session.phase === 'open') describe(session, 'stranded').forEach(report);
+    },
+    exit(exit) {
+      const { state, kind } = exit;
+      const open =
+        kind === 'return' || kind === 'throw'
+          ? state.sessions.filter((session) => session.begin && isOpen(state, session))
+          : [];
+      const kept = open.length > 0 ? outliving(m, exit) : undefined;
+      for (const session of open) {
+        const { producer, handle } = session;
+        if (kept?.has(handle) && (handle !== producer || kind === 'return')) continue;
+        for (const found of describe(session, kind === 'throw' ? 'throws' : 'returns')) {
+          if (handle === producer)
+            onProducers.push({ report: found, producer, hasFailed: state.errors.length > 0 });
+          else report(found);
+        }
+      }
+    },
+    finish() {
+      const exported = reachable(m.values, new State(m.shared), m.exported, 'data');
+      for (const { report: found, producer, hasFailed } of onProducers) {
+        const others = endedElsewhere.get(producer);
+        const isMadeHere =
+          producer.kind === 'term' &&
+          producer.op === 'resource' &&
+          producer.site?.at.file === m.project.linted.file;
+        const hasHolder =
+          !isMadeHere ||
+          exported.has(producer) ||
+          others?.has('abort') ||
+          others?.has('close') ||
+          (others?.has('commit') && !hasFailed);
+        if (!hasHolder) report(found);
+      }
+    },
+  };
+};

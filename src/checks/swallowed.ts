@@ -1,0 +1,48 @@
+/*
+ * An application-recoverable error ends in a handler that goes on as if nothing had happened. The verdict falls when the path leaves its
+ * entry point or starts other work. The error of an abort that cleans up after another error may be logged.
+ */
+import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
+import type { State } from '../domain/state.js';
+import { maskOf } from '../domain/variants.js';
+import type { Location } from '../ir/instructions.js';
+import { certainFaults, reportFault, type Check } from './check.js';
+import { surfacedAtExit } from './exits.js';
+
+export const swallowed: Check = (context) => {
+  const cleanUps = new Set<Location>();
+  const faults: Fault[] = [];
+  const judge = (state: State, error: ErrorRecord): void => {
+    if (
+      !error.table ||
+      !has(error, Status.Caught) ||
+      has(error, Status.Surfaced | Status.Recovered | Status.Returned)
+    )
+      return;
+    // What is said of an abort's failure speaks for the error that led to it.
+    if (state.errors.some((other) => other !== error && other.table?.operation === 'abort')) return;
+    faults.push(...certainFaults(error, maskOf(error.table, 'recoverable') & error.table.raised));
+  };
+  return {
+    operation({ operation, state, site, session }) {
+      if (
+        operation === 'abort' &&
+        (state.errors.some(({ table }) => table?.operation !== 'abort') || session.phase !== 'open')
+      )
+        cleanUps.add(site.at);
+    },
+    abandoned(state, error) {
+      if (!has(error, Status.Stored)) judge(state, error);
+    },
+    exit(exit) {
+      if (exit.kind !== 'return' || exit.state.errors.length === 0) return;
+      const surfaced = surfacedAtExit(context.m, exit);
+      for (const error of exit.state.errors) if (!(surfaced & error.bit)) judge(exit.state, error);
+    },
+    finish() {
+      for (const fault of faults)
+        if (fault.handler && !cleanUps.has(fault.site.at))
+          reportFault(context, fault, { kind: 'swallowed', site: fault.handler });
+    },
+  };
+};

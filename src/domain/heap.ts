@@ -1,0 +1,64 @@
+/* Heap objects. They are immutable: a store replaces the object at its address. */
+import type { Location } from '../ir/instructions.js';
+import type { LazyShape, Shape, Value } from './values.js';
+
+export interface HeapObject {
+  /**
+   * A `cell` holds a captured variable, and a `deferred` the settlement of `new Promise`, in `items[0]`. A `patch` holds the fields that this
+   * path has read or assigned on a shared or unknown object.
+   */
+  readonly kind: 'record' | 'list' | 'map' | 'cell' | 'deferred' | 'patch';
+  readonly fields: ReadonlyMap<string, Value>;
+  /** The elements of a list in order if it is exact; otherwise the values that its elements may have. */
+  readonly items: readonly Value[];
+  readonly isExact: boolean;
+  /** It may have fields or elements that are not listed. */
+  readonly isOpen: boolean;
+  readonly isNonEmpty: boolean;
+  readonly prototype: Value | undefined;
+  /** The declared type of a collection. */
+  readonly shape: Shape | undefined;
+  /** The declared types of a prototype's fields. */
+  readonly types: ReadonlyMap<string, LazyShape> | undefined;
+  /** Where its literal gives each field, or each element by its index. */
+  readonly written: ReadonlyMap<string, Written> | undefined;
+}
+
+export interface Written {
+  readonly at: Location;
+  readonly valueAt: Location;
+}
+
+const NO_FIELDS: ReadonlyMap<string, Value> = new Map();
+const NO_ITEMS: readonly Value[] = [];
+
+export function heapObject(kind: HeapObject['kind'], parts: Partial<HeapObject> = {}): HeapObject {
+  const items = parts.items ?? NO_ITEMS;
+  return {
+    kind,
+    fields: parts.fields ?? NO_FIELDS,
+    items,
+    isExact: parts.isExact ?? true,
+    isOpen: parts.isOpen ?? false,
+    isNonEmpty: parts.isNonEmpty ?? items.length > 0,
+    prototype: parts.prototype,
+    shape: parts.shape,
+    types: parts.types,
+    written: parts.written,
+  };
+}
+
+export const cell = (value: Value): HeapObject => heapObject('cell', { items: [value] });
+
+export const withField = (object: HeapObject, name: string, value: Value): HeapObject => ({
+  ...object,
+  fields: new Map(object.fields).set(name, value),
+});
+
+/** A collection about whose size nothing is known. */
+export const opened = (object: HeapObject): HeapObject => ({
+  ...object,
+  isExact: false,
+  isOpen: true,
+  isNonEmpty: false,
+});

@@ -1,0 +1,200 @@
+/*
+ * Joins the states that meet at a program point (property simulation). States with different typestates or error statuses are never joined.
+ * Others are joined precisely where they differ only in unknown values. If too many remain, differing constants are given up too.
+ */
+import { joinErrors, joinPayloads } from './errors.js';
+import type { HeapObject } from './heap.js';
+import { digest, isTracked, reachable } from './reachability.js';
+import type { Site } from './sites.js';
+import type { State } from './state.js';
+import { Flag, rootsOf, union, type Value, type Values } from './values.js';
+
+/** How many states with one key are kept apart by their constants: during a transaction or a failure, and otherwise. */
+const PRECISE_STATES = { busy: 8, idle: 2 };
+
+/** Joins two states. Its methods give undefined where the join would lose something. */
+class Join {
+  /** Whether the second state adds anything to the first. */
+  isChanged = false;
+
+  constructor(
+    private readonly values: Values,
+    private readonly site: Site,
+    private readonly isPrecise: boolean,
+    private readonly a: State,
+    private readonly b: State,
+  ) {}
+
+  #canForget(value: Value, state: State): boolean {
+    if (this.isPrecise) return value.kind === 'term' && !isTracked(value) && value.shape === undefined;
+    return value.kind === 'object'
+      ? ![...reachable(this.values, state, [value], 'data')].some(isTracked)
+      : !isTracked(value);
+  }
+
+  #value(a: Value, b: Value, slot: string | number): Value | undefined {
+    if (a === b) return a;
+    if (!this.#canForget(a, this.a) || !this.#canForget(b, this.b)) return undefined;
+    const roots = union(rootsOf(digest(this.values, this.a, a)), rootsOf(digest(this.values, this.b, b)));
+    const joined = this.values.summary(`join ${slot}`, roots, {
+      site: this.site,
+      flags: ((a.flags | b.flags) & ~Flag.Volatile) | (a.flags & b.flags),
+    });
+    this.isChanged ||= joined !== a;
+    return joined;
+  }
+
+  #fields(a: HeapObject, b: HeapObject, address: Value): HeapObject | undefined {
+    const fields = new Map<string, Value>();
+    for (const name of new Set([...a.fields.keys(), ...b.fields.keys()])) {
+      const [left, right] = [a.fields.get(name), b.fields.get(name)];
+      const absent =
+        a.kind === 'patch' || a.kind === 'map' ? this.values.term('unread') : this.values.undefined;
+      const value = this.#value(left ?? absent, right ?? absent, `${address.id}.${name}`);
+      if (!value) return undefined;
+      fields.set(name, value);
+    }
+    return { ...a, fields };
+  }
+
+  #object(a: HeapObject, b: HeapObject, address: Value): HeapObject | undefined {
+    if (a.kind !== b.kind || a.prototype !== b.prototype) return undefined;
+    let joined = a.fields === b.fields ? a : this.#fields(a, b, address);
+    if (!joined) return undefined;
+    if (b.isOpen && !a.isOpen) {
+      this.isChanged = true;
+      joined = { ...joined, isOpen: true };
+    }
+    if (
+      a.items.length === b.items.length &&
+      a.isExact === b.isExact &&
+      a.isNonEmpty === b.isNonEmpty &&
+      a.items.every((item, at) => item === b.items[at])
+    )
+      return joined;
+    if (a.kind === 'list' || a.kind === 'map') {
+      if (this.isPrecise && a.isNonEmpty !== b.isNonEmpty) return undefined;
+      const items = union(a.items, b.items);
+      const isNonEmpty = a.isNonEmpty && b.isNonEmpty;
+      this.isChanged ||= a.isExact || items !== a.items || isNonEmpty !== a.isNonEmpty;
+      return { ...joined, items, isExact: false, isNonEmpty };
+    }
+    const item = a.items[0] && b.items[0] && this.#value(a.items[0], b.items[0], address.id);
+    return item && { ...joined, items: [item] };
+  }
+
+  /** The other side of an object that only one path has changed; undefined if that path has allocated it. */
+  #unchanged(object: HeapObject, address: Value): HeapObject | undefined {
+    if (object.kind === 'patch') return { ...object, fields: new Map() };
+    const shared = this.a.shared.get(address);
+    return shared?.kind === 'cell' ? { ...shared, items: [this.values.term('unread')] } : shared;
+  }
+
+  #heap(): Map<Value, HeapObject> | undefined {
+    const heap = new Map(this.a.heap);
+    for (const [address, right] of this.b.heap) {
+      const left = heap.get(address) ?? this.#unchanged(right, address);
+      const joined = !left || left === right ? right : this.#object(left, right, address);
+      if (!joined) return undefined;
+      heap.set(address, joined);
+    }
+    for (const [address, left] of this.a.heap) {
+      const right = this.b.heap.has(address) ? undefined : this.#unchanged(left, address);
+      const joined = right && this.#object(left, right, address);
+      if (right && !joined) return undefined;
+      if (joined) heap.set(address, joined);
+    }
+    return heap;
+  }
+
+  #keep<T>(before: T, after: T): T {
+    this.isChanged ||= before !== after;
+    return after;
+  }
+
+  states(live: readonly number[]): State | undefined {
+    const { a, b } = this;
+    const registers: Value[] = [];
+    for (const register of live) {
+      const value = this.#value(
+        a.registers[register] ?? this.values.undefined,
+        b.registers[register] ?? this.values.undefined,
+        `r${register}`,
+      );
+      if (!value) return undefined;
+      registers[register] = value;
+    }
+    const heap = a.heap === b.heap ? undefined : this.#heap();
+    if (!heap && a.heap !== b.heap) return undefined;
+    const state = a.fork();
+    state.registers = registers;
+    if (heap) state.replaceHeap(heap);
+    state.facts =
+      a.facts === b.facts
+        ? a.facts
+        : a.facts.filter(({ term, holds }) =>
+            b.facts.some((fact) => fact.term === term && fact.holds === holds),
+          );
+    this.#keep(a.facts.length, state.facts.length);
+    state.errors = a.errors.map((error, at) => this.#keep(error, joinErrors(error, b.errors[at] ?? error)));
+    state.sessions = a.sessions.map((session, at) => {
+      const payloads = this.#keep(
+        session.payloads,
+        joinPayloads(session.payloads, b.sessions[at]?.payloads ?? []),
+      );
+      return payloads === session.payloads ? session : { ...session, payloads };
+    });
+    if (a.pending !== b.pending) {
+      const known = new Set(a.pending.map(({ promise }) => promise));
+      state.pending = [...a.pending, ...b.pending.filter(({ promise }) => !known.has(promise))];
+      this.#keep(a.pending.length, state.pending.length);
+    }
+    state.last = a.last ?? b.last;
+    state.isEnteringLoop = this.#keep(a.isEnteringLoop, a.isEnteringLoop && b.isEnteringLoop);
+    return state;
+  }
+}
+
+/** The states at one program point. */
+export class StateSet {
+  readonly #groups = new Map<string, State[]>();
+  /** The states that were added or have grown since the last {@link take}. */
+  readonly #fresh = new Set<State>();
+  size = 0;
+
+  constructor(
+    private readonly values: Values,
+    private readonly site: Site,
+    private readonly live: readonly number[],
+  ) {}
+
+  add(state: State): void {
+    const { key } = state;
+    let group = this.#groups.get(key);
+    if (!group) this.#groups.set(key, (group = []));
+    const isCrowded = group.length >= PRECISE_STATES[state.isBusy ? 'busy' : 'idle'];
+    if (this.#joinInto(group, state, true) || (isCrowded && this.#joinInto(group, state, false))) return;
+    group.push(state);
+    this.#fresh.add(state);
+    this.size++;
+  }
+
+  #joinInto(group: State[], state: State, isPrecise: boolean): boolean {
+    for (const [index, known] of group.entries()) {
+      const join = new Join(this.values, this.site, isPrecise, known, state);
+      const joined = join.states(this.live);
+      if (!joined) continue;
+      group[index] = joined;
+      if (this.#fresh.delete(known) || join.isChanged) this.#fresh.add(joined);
+      return true;
+    }
+    return false;
+  }
+
+  /** The states that have not been executed yet. */
+  take(): State[] {
+    const fresh = [...this.#fresh];
+    this.#fresh.clear();
+    return fresh;
+  }
+}

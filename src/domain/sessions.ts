@@ -1,0 +1,31 @@
+/* The typestate of a producer and of its current transaction. A producer without a session is in an unknown state. */
+import type { ClientId } from '../clients/index.js';
+import type { Site } from './sites.js';
+import type { Term, Value } from './values.js';
+
+/** `committing` and `aborting` follow a commit or an abort that has failed. */
+export type Phase = 'unknown' | 'open' | 'committing' | 'committed' | 'aborting' | 'aborted';
+
+export interface Session {
+  readonly client: ClientId;
+  readonly producer: Value;
+  /** The value whose methods end the transaction: a handle, or the producer itself. */
+  readonly handle: Value;
+  readonly phase: Phase;
+  readonly begin: Site | undefined;
+  /** The last commit or abort. */
+  readonly end: Site | undefined;
+  /** The records sent in the transaction. */
+  readonly payloads: readonly Term[];
+  /** Unknown code has received the handle and may have ended the transaction. */
+  readonly isEscaped: boolean;
+  readonly isClosed: boolean;
+}
+
+export const isActive = ({ phase, isClosed }: Session): boolean =>
+  !isClosed && (phase === 'open' || phase === 'committing' || phase === 'aborting');
+
+export function sessionKey(session: Session): string {
+  const sites = isActive(session) ? `${session.begin?.id ?? ''} ${session.end?.id ?? ''}` : '';
+  return `${session.producer.id} ${session.phase} ${sites} ${Number(session.isEscaped)}${Number(session.isClosed)};`;
+}

@@ -1,0 +1,41 @@
+import type { Location } from '../ir/instructions.js';
+
+/** A place in the code together with the chain of calls that led to it. Sites are interned: equal sites are the same object. */
+export class Site {
+  static #count = 0;
+  readonly id = Site.#count++;
+  #children: Map<object, Site> | undefined;
+
+  constructor(
+    readonly at: Location,
+    /** The call of the function that contains this site; undefined for an entry point. */
+    readonly caller?: Site,
+  ) {}
+
+  /** The site of `key` (an instruction, a variable) inside the function that this site calls. */
+  child(key: object, at: Location): Site {
+    let child = (this.#children ??= new Map<object, Site>()).get(key);
+    if (!child) this.#children.set(key, (child = new Site(at, this)));
+    return child;
+  }
+
+  /** Another place that this site's code has to do with, such as a literal that it reads. */
+  beside(at: Location | undefined): Site {
+    return at ? this.child(at, at) : this;
+  }
+
+  /** This site and its callers, outermost first. The entry point is not among them. */
+  get chain(): readonly Site[] {
+    return this.caller ? [...this.caller.chain, this] : [];
+  }
+}
+
+export const contains = (outer: Location, inner: Location): boolean =>
+  outer.file === inner.file && outer.start <= inner.start && inner.end <= outer.end;
+
+/** Whether a site is in the range of `outer`, or in a function called from there. */
+export function isWithin(site: Site, outer: Site): boolean {
+  for (let at: Site | undefined = site; at; at = at.caller)
+    if (at.caller === outer.caller) return contains(outer.at, at.at);
+  return false;
+}

@@ -1,0 +1,124 @@
+import { errorKey, type ErrorRecord, type OperationCall } from './errors.js';
+import type { HeapObject } from './heap.js';
+import { isActive, sessionKey, type Session } from './sessions.js';
+import type { Site } from './sites.js';
+import type { Term, Value } from './values.js';
+
+/** An entry of the path condition. */
+export interface Fact {
+  readonly term: Term;
+  readonly holds: boolean;
+  readonly site: Site;
+}
+
+/** A promise that depends on an operation and that nobody has awaited yet. */
+export interface Pending {
+  readonly promise: Value;
+  /** The outermost call that has returned it. */
+  readonly site: Site;
+  readonly call: OperationCall;
+}
+
+export type Heap = ReadonlyMap<Value, HeapObject>;
+
+/** The abstract state of one path. The evaluator changes it in place and forks it where the path splits. */
+export class State {
+  registers: (Value | undefined)[] = [];
+  facts: readonly Fact[] = [];
+  errors: readonly ErrorRecord[] = [];
+  sessions: readonly Session[] = [];
+  pending: readonly Pending[] = [];
+  /** The last operation that the running function has performed or awaited. */
+  last: OperationCall | undefined;
+  /** The path has entered a loop and has not taken its back edge yet. */
+  isEnteringLoop = false;
+  /** The size of the heap after the last garbage collection. */
+  liveSize = 0;
+  #heap = new Map<Value, HeapObject>();
+  #ownsHeap = true;
+
+  /** @param shared - The objects that outlive an entry point: what module top levels and constructors have made. */
+  constructor(readonly shared: Heap) {}
+
+  fork(): State {
+    const state = new State(this.shared);
+    state.registers = this.registers.slice();
+    state.facts = this.facts;
+    state.errors = this.errors;
+    state.sessions = this.sessions;
+    state.pending = this.pending;
+    state.last = this.last;
+    state.isEnteringLoop = this.isEnteringLoop;
+    state.liveSize = this.liveSize;
+    state.#heap = this.#heap;
+    state.#ownsHeap = this.#ownsHeap = false;
+    return state;
+  }
+
+  /** The objects that this path has allocated or changed. */
+  get heap(): Heap {
+    return this.#heap;
+  }
+
+  /** The heap as it is now; later stores do not change it. */
+  snapshot(): Heap {
+    this.#ownsHeap = false;
+    return this.#heap;
+  }
+
+  replaceHeap(heap: Map<Value, HeapObject>): void {
+    this.#heap = heap;
+    this.#ownsHeap = true;
+  }
+
+  /** The object at an address, without a patch that this path has for it. */
+  get(address: Value): HeapObject | undefined {
+    const own = this.#heap.get(address);
+    return own && own.kind !== 'patch' ? own : this.shared.get(address);
+  }
+
+  set(address: Value, object: HeapObject): void {
+    if (!this.#ownsHeap) this.replaceHeap(new Map(this.#heap));
+    this.#heap.set(address, object);
+  }
+
+  updateErrors(change: (error: ErrorRecord) => ErrorRecord | undefined): void {
+    if (this.errors.length > 0) this.errors = this.errors.map(change).filter((error) => error !== undefined);
+  }
+
+  putError(error: ErrorRecord): void {
+    this.errors = [...this.errors.filter(({ bit }) => bit !== error.bit), error];
+  }
+
+  sessionOf(producer: Value): Session | undefined {
+    return this.sessions.find((session) => session.producer === producer);
+  }
+
+  putSession(session: Session): void {
+    const others = this.sessions.filter(({ producer }) => producer !== session.producer);
+    this.sessions = [...others, session].sort((a, b) => a.producer.id - b.producer.id);
+  }
+
+  /** Whether a transaction is under way or an error is being handled. */
+  get isBusy(): boolean {
+    return this.errors.length > 0 || this.sessions.some(isActive);
+  }
+
+  /** States are joined only if their keys are equal. */
+  get key(): string {
+    let key = '';
+    for (const error of this.errors) key += errorKey(error);
+    for (const session of this.sessions) key += sessionKey(session);
+    return key;
+  }
+}
+
+/** The result of a call or an instruction on one path. */
+export interface Outcome {
+  readonly state: State;
+  readonly value: Value;
+  readonly isThrow: boolean;
+}
+
+export const returning = (state: State, value: Value): Outcome => ({ state, value, isThrow: false });
+export const throwing = (state: State, value: Value): Outcome => ({ state, value, isThrow: true });

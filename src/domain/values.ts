@@ -1,0 +1,300 @@
+/* Abstract values. They are interned, so that equality is `===`. */
+import type { ClientId } from '../clients/index.js';
+import type { IrFunction, Primitive } from '../ir/instructions.js';
+import type { Site } from './sites.js';
+
+/** What a value derives from. A term inherits the flags of its arguments. */
+export const Flag = {
+  /** A variable changed by `++` or `+=`. */
+  Counter: 1,
+  /** A comparison of numbers. */
+  Numeric: 2,
+  /** The time, a random number or the process id. */
+  Volatile: 4,
+  /** A location that other entry points assign. */
+  Shared: 8,
+} as const;
+
+interface Base {
+  readonly id: number;
+  /** The errors that the value depends on, as a set of {@link ErrorRecord.bit}. */
+  readonly taint: number;
+  readonly flags: number;
+}
+
+export interface Constant extends Base {
+  readonly kind: 'constant';
+  readonly value: Primitive;
+}
+
+/** A declared type, resolved on demand. Undefined if it tells nothing that the analysis uses. */
+export type LazyShape = () => Shape | undefined;
+
+/** What is known of an unknown value from its type or its origin. */
+export type Shape =
+  /** `isInTransaction` marks a producer whose declared type is the client's transaction. */
+  | {
+      readonly is: 'client';
+      readonly client: ClientId;
+      readonly type: string;
+      readonly isInTransaction?: boolean;
+    }
+  /** A member of a client's type that is not itself such a type: a method, a class, a table of codes. */
+  | { readonly is: 'member'; readonly client: ClientId; readonly type: string; readonly name: string }
+  | { readonly is: 'object'; readonly fields: ReadonlyMap<string, LazyShape>; readonly rest?: Shape }
+  | { readonly is: 'list' | 'promise'; readonly item: LazyShape }
+  /** `role` is what the settings say a wrapper's function does with the client's value. */
+  | { readonly is: 'function'; readonly returns: LazyShape; readonly role?: 'begins' | 'passes' }
+  | { readonly is: 'instance'; readonly file: string; readonly name: string }
+  /** A built-in (`Promise.all`), an export of an installed package (`util:promisify`), or what calling one gives (`pg:Pool()`). */
+  | { readonly is: 'library'; readonly name: string }
+  /** A record that a consumer has delivered. */
+  | { readonly is: 'record' };
+
+/** A symbolic value: an operator applied to other values, or a symbol. */
+export interface Term extends Base {
+  readonly kind: 'term';
+  readonly op: string;
+  readonly args: readonly Value[];
+  /** The loop-variant symbols that it derives from. */
+  readonly roots: readonly Term[];
+  readonly depth: number;
+  readonly shape: Shape | undefined;
+  readonly site: Site | undefined;
+}
+
+/** The address of an object or a cell in the heap: its allocation site. */
+export interface Ref extends Base {
+  readonly kind: 'object';
+  readonly site: Site;
+}
+
+export interface Closure extends Base {
+  readonly kind: 'closure';
+  readonly fn: IrFunction;
+  /** The activation of each enclosing function, by depth. Captured variables live in cells of these. */
+  readonly scopes: readonly Site[];
+}
+
+/** A function with its receiver and first arguments fixed. */
+export interface Bound extends Base {
+  readonly kind: 'bound';
+  readonly target: Value;
+  readonly receiver: Value;
+  readonly args: readonly Value[];
+}
+
+/** A settled promise. Asynchronous calls run at once, so that most promises are settled from the start. */
+export interface Settled extends Base {
+  readonly kind: 'promise';
+  readonly isRejected: boolean;
+  readonly value: Value;
+}
+
+/** The position of an iterator in `source`, or the content of a completion register. */
+export interface Token extends Base {
+  readonly kind: 'token';
+  readonly index: number;
+  readonly source: Value | undefined;
+}
+
+export type Value = Constant | Term | Ref | Closure | Bound | Settled | Token;
+
+export interface TermOptions {
+  /** Tells the term apart from the same term made elsewhere. */
+  readonly site?: Site | undefined;
+  readonly shape?: Shape | undefined;
+  readonly flags?: number;
+  readonly taint?: number;
+  /** The term is a root: it stands for another value each time that it is produced. */
+  readonly isRoot?: boolean;
+}
+
+/** Terms are cut off at this depth, which keeps their number finite. */
+const MAX_DEPTH = 14;
+const NO_ROOTS: readonly Term[] = [];
+
+export const union = <T>(a: readonly T[], b: readonly T[]): readonly T[] => {
+  if (a === b || b.length === 0) return a;
+  if (a.length === 0) return b;
+  const known = a.length > 8 ? new Set(a) : undefined;
+  const added = b.filter((item) => !(known ? known.has(item) : a.includes(item)));
+  return added.length === 0 ? a : [...a, ...added];
+};
+
+export const rootsOf = (value: Value): readonly Term[] => (value.kind === 'term' ? value.roots : NO_ROOTS);
+export const shapeOf = (value: Value | undefined): Shape | undefined =>
+  value?.kind === 'term' ? value.shape : undefined;
+export const isNullish = (value: Value): boolean =>
+  value.kind === 'constant' && (value.value ?? null) === null;
+export const textOf = (value: Value | undefined): string | undefined =>
+  value?.kind === 'constant' && typeof value.value === 'string' ? value.value : undefined;
+export const isFunction = (value: Value | undefined): value is Closure | Bound =>
+  value?.kind === 'closure' || value?.kind === 'bound';
+
+/** A field access has the operator `.name`. */
+export const fieldNameOf = (value: Value): string | undefined =>
+  value.kind === 'term' && value.op.startsWith('.') ? value.op.slice(1) : undefined;
+
+/** Whether a value is a raised error or a chain of fields of one. */
+export function isErrorPath(value: Value | undefined): value is Term {
+  return (
+    value?.kind === 'term' &&
+    value.taint !== 0 &&
+    (value.op === 'error' || (value.op.startsWith('.') && isErrorPath(value.args[0])))
+  );
+}
+
+export function libraryNameOf(value: Value | undefined): string | undefined {
+  const shape = shapeOf(value);
+  return shape?.is === 'library' ? shape.name : undefined;
+}
+
+/** Makes and interns the values of one analysis. */
+export class Values {
+  #count = 0;
+  readonly #constants = new Map<Primitive, Constant>();
+  readonly #interned = new Map<string, Value>();
+  readonly #refs = new Map<Site, Ref>();
+  readonly #shapeKeys = new Map<Shape, string>();
+  readonly undefined = this.constant(undefined);
+
+  #intern<V extends Value>(key: string, make: (id: number) => V): V {
+    let value = this.#interned.get(key) as V | undefined;
+    if (!value) this.#interned.set(key, (value = make(this.#count++)));
+    return value;
+  }
+
+  constant(value: Primitive, flags = 0): Constant {
+    if (flags !== 0)
+      return this.#intern(`${String(value)}!${flags}`, (id) => ({
+        kind: 'constant',
+        id,
+        taint: 0,
+        flags,
+        value,
+      }));
+    let constant = this.#constants.get(value);
+    if (!constant)
+      this.#constants.set(
+        value,
+        (constant = { kind: 'constant', id: this.#count++, taint: 0, flags, value }),
+      );
+    return constant;
+  }
+
+  #shapeKey(shape: Shape): string {
+    if (shape.is === 'library') return shape.name;
+    if (shape.is === 'client' || shape.is === 'member') return `${shape.client}/${shape.type}`;
+    let key = this.#shapeKeys.get(shape);
+    if (key === undefined) this.#shapeKeys.set(shape, (key = String(this.#shapeKeys.size)));
+    return key;
+  }
+
+  term(op: string, args: readonly Value[] = [], options: TermOptions = {}): Term {
+    const { site, shape, isRoot = false } = options;
+    let { flags = 0, taint = 0 } = options;
+    let key = `${op}|${flags}|${taint}|${site?.id ?? ''}|${shape ? this.#shapeKey(shape) : ''}`;
+    for (const arg of args) key += `,${arg.id}`;
+    let term = this.#interned.get(key) as Term | undefined;
+    if (term) return term;
+    let roots = NO_ROOTS;
+    let depth = 0;
+    for (const arg of args) {
+      flags |= arg.flags;
+      taint |= arg.taint;
+      if (arg.kind !== 'term') continue;
+      roots = union(roots, arg.roots);
+      depth = Math.max(depth, arg.depth + 1);
+    }
+    if (depth > MAX_DEPTH) term = this.summary('deep', roots, { site, shape, flags, taint, isRoot });
+    else {
+      const own = isRoot ? [...roots] : undefined;
+      term = {
+        kind: 'term',
+        id: this.#count++,
+        taint,
+        flags,
+        op,
+        args,
+        roots: own ?? roots,
+        depth,
+        shape,
+        site,
+      };
+      own?.push(term);
+    }
+    this.#interned.set(key, term);
+    return term;
+  }
+
+  /** A term of which only the roots are known. */
+  summary(op: string, roots: readonly Term[], options: TermOptions): Term {
+    const shallow = roots.filter(({ depth }) => depth < MAX_DEPTH / 2);
+    return this.term(
+      op,
+      shallow.sort((a, b) => a.id - b.id),
+      options,
+    );
+  }
+
+  library(name: string): Term {
+    return this.term('library', [], { shape: { is: 'library', name } });
+  }
+
+  /** An unknown value with a shape. One that has a shape already keeps it, unless it only came from a library. */
+  typed(value: Value, shape: Shape | undefined): Value {
+    if (
+      !shape ||
+      value.kind !== 'term' ||
+      value.taint !== 0 ||
+      (value.shape && (value.shape.is !== 'library' || shape.is === 'library'))
+    )
+      return value;
+    return this.term('typed', [value], { shape });
+  }
+
+  ref(site: Site): Ref {
+    let ref = this.#refs.get(site);
+    if (!ref) this.#refs.set(site, (ref = { kind: 'object', id: this.#count++, taint: 0, flags: 0, site }));
+    return ref;
+  }
+
+  closure(fn: IrFunction, scopes: readonly Site[], site: Site): Closure {
+    return this.#intern(`closure ${site.id}`, (id) => ({
+      kind: 'closure',
+      id,
+      taint: 0,
+      flags: 0,
+      fn,
+      scopes,
+    }));
+  }
+
+  bound(target: Value, receiver: Value, args: readonly Value[] = []): Bound {
+    const key = `bound ${[target, receiver, ...args].map(({ id }) => id).join()}`;
+    return this.#intern(key, (id) => ({ kind: 'bound', id, taint: 0, flags: 0, target, receiver, args }));
+  }
+
+  settled(site: Site, isRejected: boolean, value: Value): Settled {
+    return this.#intern(`promise ${site.id} ${String(isRejected)} ${value.id}`, (id) => ({
+      kind: 'promise',
+      id,
+      taint: 0,
+      flags: 0,
+      isRejected,
+      value,
+    }));
+  }
+
+  token(index: number, source?: Value): Token {
+    return this.#intern(`token ${index} ${source?.id ?? ''}`, (id) => ({
+      kind: 'token',
+      id,
+      taint: 0,
+      flags: 0,
+      index,
+      source,
+    }));
+  }
+}

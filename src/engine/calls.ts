@@ -1,0 +1,202 @@
+/* Resolves a call: to a client, to the settings, to the project's source, to a library model, to a logger, or to unknown code. */
+import { heapObject } from '../domain/heap.js';
+import { isTracked, reachable } from '../domain/reachability.js';
+import { returning, type Outcome } from '../domain/state.js';
+import {
+  fieldNameOf,
+  isNullish,
+  libraryNameOf,
+  type Closure,
+  type Term,
+  type Value,
+} from '../domain/values.js';
+import { isModelCode } from '../modules/project.js';
+import { allocate } from './collections.js';
+import { caughtErrors, errorsIn, setHandler, surface } from './error-flow.js';
+import { execute } from './execute.js';
+import type { Frame, Invocation, Machine, Model } from './machine.js';
+import { load, nameOf, outcomesOf, resolveObject } from './objects.js';
+import { runAsync } from './promises.js';
+import { callUnknown, isRelevant, uninterpreted } from './unknown-calls.js';
+
+export const MAX_CALL_DEPTH = 64;
+/** A function that has nothing to do with transactions is entered for the values that it makes, if it is this small and this shallow. */
+const PLAIN = { size: 120, depth: 2, depthInHandler: 4 };
+
+/** Recursion is followed once. That shows what it repeats, and no arithmetic is folded, so that the inner call takes every branch. */
+function isRecursive(closure: Closure, { site, frame }: Invocation): boolean {
+  let count = 0;
+  for (let at: Frame | undefined = frame; at; at = at.parent)
+    if (at.closure.fn === closure.fn && at.site.at === site.at) count += at.closure === closure ? 2 : 1;
+  return count >= 2;
+}
+
+function callClosure(m: Machine, closure: Closure, call: Invocation): Outcome[] {
+  const { fn } = closure;
+  const { state, site, frame } = call;
+  const isModel = isModelCode(fn.at);
+  const isNeeded =
+    isModel ||
+    !frame ||
+    fn.kind === 'constructor' ||
+    m.project.isRelevant(fn) ||
+    [...reachable(m.values, state, call.args, 'local')].some(isTracked);
+  const plainDepth = isNeeded ? (isModel ? (frame?.plainDepth ?? 0) : 0) : frame.plainDepth + 1;
+  const isFailing = state.errors.length > 0;
+  if (!isModel) m.host.resolved(site, closure, 'function');
+  if (fn.isGenerator && frame) {
+    m.expose(state, m.values.bound(closure, call.receiver, call.args), 'exported');
+    return callUnknown(m, closure, call, false);
+  }
+  if (
+    !isNeeded &&
+    (isFailing
+      ? plainDepth > PLAIN.depthInHandler
+      : plainDepth > PLAIN.depth || fn.instructionCount > PLAIN.size)
+  )
+    return callUnknown(m, closure, call, isFailing);
+  if (!isModel && !isModelCode(site.at) && isRecursive(closure, call))
+    return m.project.isRelevant(fn) ? [] : callUnknown(m, closure, call, false);
+  if ((frame?.depth ?? 0) >= MAX_CALL_DEPTH) {
+    m.limits.push({ kind: 'depth', site });
+    return callUnknown(m, closure, call, true);
+  }
+  if (!m.isMuted) m.entered.add(fn);
+  // A function that a library calls with an error is its handler.
+  if (!isModel && isModelCode(site.at))
+    setHandler(
+      state,
+      errorsIn(m, state, call.args.slice(0, 1)) & caughtErrors(state),
+      site.child(fn.blocks, fn.at),
+    );
+  const run = (): Outcome[] => execute(m, closure, call, plainDepth);
+  if (fn.isAsync) return runAsync(m, state, site, run);
+  const outcomes = run();
+  for (const { state: after, value } of outcomes)
+    if (after.pending.some(({ promise }) => promise === value))
+      after.pending = after.pending.map((one) => (one.promise === value ? { ...one, site } : one));
+  return outcomes;
+}
+
+function construct(m: Machine, closure: Closure, call: Invocation): Outcome[] {
+  const { site } = call;
+  return outcomesOf(call.state, load(m, call.state, closure, m.values.constant('prototype'), call)).flatMap(
+    ({ state, value: prototype }) => {
+      const receiver = allocate(m, state, site, heapObject('record', { prototype }));
+      return callClosure(m, closure, { ...call, state, receiver, isNew: false }).map((outcome) =>
+        outcome.isThrow || outcome.value.kind === 'object' ? outcome : returning(outcome.state, receiver),
+      );
+    },
+  );
+}
+
+function callModel(m: Machine, model: Model, call: Invocation): Outcome[] {
+  if (typeof model === 'function') return model(m, call);
+  const closure = m.variable(call.state, model.module, model.name);
+  return closure ? m.call(closure, call) : [];
+}
+
+function callTerm(m: Machine, callee: Term, call: Invocation): Outcome[] {
+  const { state, site, code } = call;
+  const byClient = m.host.call(callee, call);
+  if (byClient) return byClient;
+  const library = libraryNameOf(callee);
+  const path = code?.path ?? pathOfTerm(callee);
+  if (m.models.isSurfacing(path)) {
+    surface(state, caughtErrors(state), site);
+    m.host.step(state, caughtErrors(state), 'hands-on', site);
+  }
+  const model = library === undefined ? undefined : m.models.find(library);
+  if (!model && m.models.isLogger(path, library)) {
+    m.host.resolved(site, callee, 'logger');
+    return [
+      returning(
+        state,
+        uninterpreted(m, callee, { ...call, args: [] }, 'logged', { is: 'library', name: 'console()' }),
+      ),
+    ];
+  }
+  const isFailing = state.errors.length > 0;
+  const resolved =
+    !model && (isFailing || [...reachable(m.values, state, call.args, 'local')].some(isTracked))
+      ? m.force(state, callee)
+      : callee;
+  if (resolved !== callee)
+    return callValue(m, resolved, { ...call, receiver: m.force(state, call.receiver) });
+  m.host.resolved(site, callee, library === undefined ? 'unknown' : 'library');
+  return model ? callModel(m, model, call) : callUnknown(m, callee, call, library === undefined);
+}
+
+/** The names that spell a function that is passed as a value, as far as its term has them. */
+function pathOfTerm(term: Value | undefined): readonly string[] {
+  if (term?.kind !== 'term') return [];
+  if (term.op === 'typed') return pathOfTerm(term.args[0]);
+  const name = fieldNameOf(term) ?? /^(?:import|parameter|global) (.*)/.exec(term.op)?.[1];
+  return name === undefined
+    ? ['']
+    : [...pathOfTerm(term.op.startsWith('.') ? term.args[0] : undefined), name];
+}
+
+export function callValue(m: Machine, callee: Value, call: Invocation): Outcome[] {
+  switch (callee.kind) {
+    case 'closure':
+      return call.isNew ? construct(m, callee, call) : callClosure(m, callee, call);
+    case 'bound':
+      return callValue(m, callee.target, {
+        ...call,
+        code: undefined,
+        receiver: callee.receiver,
+        args: [...callee.args, ...call.args],
+      });
+    case 'term':
+      return callTerm(m, callee, call);
+    default:
+      if (isNullish(callee)) return call.code?.isOptional ? [returning(call.state, callee)] : [];
+      return callUnknown(m, callee, call, true);
+  }
+}
+
+/** Whether a built-in method of that name applies: the receiver is a built-in object, or unknown. */
+function builtInMethod(m: Machine, { state, receiver }: Invocation, name: string): Model | undefined {
+  const kind = receiver.kind === 'object' ? state.get(receiver)?.kind : undefined;
+  if (receiver.kind === 'term') {
+    const library = libraryNameOf(receiver);
+    const shape = receiver.shape?.is;
+    if (
+      state.heap.get(receiver)?.fields.has(name) === true ||
+      (library !== undefined && m.models.find(`${library}${library.endsWith(':') ? '' : '.'}${name}`))
+    )
+      return undefined;
+    if (shape === 'client' && name !== 'then' && name !== 'catch' && name !== 'finally') return undefined;
+    return m.models.find(`unknown.${name}`) ?? (shape === 'list' ? m.models.find(`list.${name}`) : undefined);
+  }
+  if (kind === 'list' || kind === 'map')
+    return m.models.find(`${kind}.${name}`) ?? m.models.find(`unknown.${name}`) ?? m.models.find('pure');
+  if (kind === 'record') return undefined;
+  if (receiver.kind === 'closure' && name !== 'call' && name !== 'apply' && name !== 'bind') return undefined;
+  return (
+    m.models.find(`unknown.${name}`) ?? (receiver.kind === 'constant' ? m.models.find('pure') : undefined)
+  );
+}
+
+export function callMethod(m: Machine, key: Value, original: Invocation): Outcome[] {
+  const receiver = resolveObject(m, original.state, original.receiver);
+  if (isNullish(receiver)) return [];
+  const call = { ...original, receiver };
+  const name = nameOf(key);
+  const model = builtInMethod(m, call, name);
+  if (model) {
+    m.host.resolved(call.site, m.values.library(`.${name}`), 'library');
+    return callModel(m, model, { ...call, method: name });
+  }
+  return outcomesOf(call.state, load(m, call.state, receiver, key, call)).flatMap((loaded) => {
+    if (loaded.isThrow) return [loaded];
+    // A method that the object is not known to have is inherited from a built-in class, or from one that is unknown.
+    const inherited =
+      loaded.value.kind === 'term' && receiver.kind === 'object' && !isRelevant(m, loaded.value)
+        ? m.models.find(`inherited.${name}`)
+        : undefined;
+    const next = { ...call, state: loaded.state };
+    return inherited ? callModel(m, inherited, next) : callValue(m, loaded.value, next);
+  });
+}

@@ -1,0 +1,124 @@
+/* Lists and iteration. A list is exact, or a summary of the values that its elements may have. */
+import { Status } from '../domain/errors.js';
+import { heapObject, type HeapObject, type Written } from '../domain/heap.js';
+import { digest, isTracked } from '../domain/reachability.js';
+import type { Site } from '../domain/sites.js';
+import type { State } from '../domain/state.js';
+import { rootsOf, shapeOf, union, type Term, type Value } from '../domain/values.js';
+import type { Location } from '../ir/instructions.js';
+import { age, caughtErrors, mark, rejuvenate } from './error-flow.js';
+import type { Machine } from './machine.js';
+import { itemShape } from './shapes.js';
+
+/** A list with more untracked elements than this is summarised by one of them. */
+const MAX_PLAIN_ITEMS = 24;
+
+/** Any element of an unknown collection. */
+export function elementOf(m: Machine, source: Value, shape = shapeOf(source)): Term {
+  return m.values.term('element', [source], { shape: itemShape(m, shape), isRoot: true });
+}
+
+export interface Elements {
+  readonly items: readonly Value[];
+  readonly isExact: boolean;
+  /** The roots that tell one element of a summary from the next. */
+  readonly roots: readonly Term[];
+  readonly digest: Value;
+}
+
+/** The values that iterating over `source` gives. */
+export function elementsOf(m: Machine, state: State, source: Value): Elements {
+  const object = state.get(source);
+  const whole = digest(m.values, state, source);
+  if (object?.kind !== 'list') {
+    const element = elementOf(m, whole, object?.shape ?? shapeOf(source));
+    return { items: [element], isExact: false, roots: [element], digest: whole };
+  }
+  const items =
+    object.isOpen && !object.items.some(isTracked)
+      ? [...object.items, elementOf(m, source, object.shape)]
+      : object.items;
+  const roots = object.isExact
+    ? []
+    : items.map((item) => rootsOf(digest(m.values, state, item))).reduce(union, []);
+  return { items, isExact: object.isExact, roots, digest: whole };
+}
+
+export function append(list: HeapObject, value: Value): HeapObject {
+  if (list.items.includes(value) && !(list.isExact && value.kind === 'constant' && list.items.length < 4))
+    return { ...list, isExact: false, isNonEmpty: true };
+  if (list.items.length >= MAX_PLAIN_ITEMS && value.kind !== 'promise' && value.taint === 0)
+    return { ...list, isExact: false, isOpen: true, isNonEmpty: true };
+  return { ...list, items: [...list.items, value], isNonEmpty: true };
+}
+
+export interface ListItem {
+  readonly value: Value;
+  readonly isSpread: boolean;
+  readonly at?: Location;
+}
+
+/** The list of an array literal or of arguments. */
+export function listOf(m: Machine, state: State, parts: readonly ListItem[]): HeapObject {
+  const items: Value[] = [];
+  const written = new Map<string, Written>();
+  let isExact = true;
+  let isNonEmpty = false;
+  for (const { value, isSpread, at } of parts) {
+    if (isSpread) {
+      const elements = elementsOf(m, state, value);
+      const source = state.get(value);
+      for (const [index, place] of source?.written ?? [])
+        written.set(String(items.length + Number(index)), place);
+      items.push(...elements.items);
+      isExact &&= elements.isExact;
+      isNonEmpty ||= source?.isNonEmpty === true;
+    } else {
+      if (at && value.kind === 'constant') written.set(String(items.length), { at, valueAt: at });
+      items.push(value);
+      isNonEmpty = true;
+    }
+  }
+  return heapObject('list', { items, isExact, isNonEmpty, written });
+}
+
+export function allocate(m: Machine, state: State, site: Site, object: HeapObject): Value {
+  const address = m.values.ref(site);
+  state.set(address, object);
+  return address;
+}
+
+export function sizeOf(m: Machine, state: State, address: Value, list: HeapObject): Value {
+  const count = list.kind === 'map' ? list.fields.size : list.items.length;
+  if (list.isExact || (count === 0 && !list.isOpen)) return m.values.constant(count);
+  // A counter's first argument is its minimum.
+  if (list.isNonEmpty)
+    return m.values.term('counter', [m.values.constant(1)], {
+      site: address.kind === 'object' ? address.site : undefined,
+    });
+  return m.values.term('size', [digest(m.values, state, address)]);
+}
+
+/** One step of an iteration: the element and the iterator after it, or the end. */
+export interface Step {
+  readonly state: State;
+  readonly next?: { readonly item: Value; readonly iterator: Value };
+}
+
+/** Advances an iterator. A collection of unknown size is taken to have an element. */
+export function advance(m: Machine, state: State, iterator: Value): Step[] {
+  if (iterator.kind !== 'token' || !iterator.source) return [{ state }];
+  const { index, source } = iterator;
+  const { items, isExact, roots } = elementsOf(m, state, source);
+  const at = (path: State, position: number): Step[] => {
+    const item = items[position];
+    return item ? [{ state: path, next: { item, iterator: m.values.token(position + 1, source) } }] : [];
+  };
+  mark(state, caughtErrors(state), Status.Bounded);
+  if (index < items.length) return at(state, index);
+  if (isExact || items.length === 0) return [{ state }];
+  const again = state.fork();
+  for (const root of roots) age(again, root);
+  rejuvenate(state, roots);
+  return [{ state }, ...at(again, 0)];
+}

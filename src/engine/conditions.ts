@@ -1,0 +1,91 @@
+/* Splits a state by a condition. The path condition holds the truthiness of terms; there is no solver. */
+import { has, Status } from '../domain/errors.js';
+import type { Site } from '../domain/sites.js';
+import type { State } from '../domain/state.js';
+import { Flag, type Term, type Value } from '../domain/values.js';
+import type { Branch } from '../ir/instructions.js';
+import { caughtErrors, guess, mark } from './error-flow.js';
+import type { Machine, Position } from './machine.js';
+import { isObject } from './operators.js';
+
+/** The states in which a condition is true and false. */
+export type Split = readonly [State | undefined, State | undefined];
+
+const MAX_FACTS = 24;
+
+/** What the path condition says of a term. */
+function recall({ facts }: State, term: Term): boolean | undefined {
+  const [subject, expected] = term.args;
+  for (const { term: known, holds } of facts) {
+    if (known === term) return holds;
+    if (!holds) continue;
+    const isAbsent = known.op === 'nullish';
+    if (term.op === 'nullish' ? known === subject : isAbsent && known.args[0] === term) return false;
+    if (
+      term.op === '===' &&
+      known.args[0] === subject &&
+      expected?.kind === 'constant' &&
+      (isAbsent || (known.op === '===' && known.args[1]?.kind === 'constant'))
+    )
+      return false;
+  }
+  return undefined;
+}
+
+const isDecided = (condition: Value): boolean => condition.kind === 'constant' || isObject(condition);
+
+export function assume(m: Machine, state: State, condition: Value, site: Site): Split {
+  if (condition.kind !== 'term' || isDecided(condition))
+    return condition.kind === 'constant' && !condition.value ? [undefined, state] : [state, undefined];
+  const [operand] = condition.args;
+  if (condition.op === '!' && operand) {
+    const [yes, no] = assume(m, state, operand, site);
+    return [no, yes];
+  }
+  const known = recall(state, condition);
+  if (known !== undefined) return known ? [state, undefined] : [undefined, state];
+  const [yes, no] = state.errors.some(({ bit }) => bit & condition.taint)
+    ? m.host.split(state, condition, site)
+    : [state, state.fork()];
+  if (yes && no && !(condition.flags & Flag.Volatile)) {
+    const facts = state.facts.slice(-MAX_FACTS);
+    yes.facts = [...facts, { term: condition, holds: true, site }];
+    no.facts = [...facts, { term: condition, holds: false, site }];
+  }
+  return [yes, no];
+}
+
+/** The test of a loop that could not be decided. */
+function atLoopTest(code: Branch, test: Value, [yes, no]: readonly [State, State]): Split {
+  const staying = code.no === code.loopExit ? yes : code.yes === code.loopExit ? no : undefined;
+  if (!staying) return [yes, no];
+  // A loop is taken to run at least once. A handler that compares the counter is taken to recognise the last attempt.
+  const isLastAttemptHandled =
+    (test.flags & Flag.Counter) !== 0 && staying.errors.some((error) => has(error, Status.Counted));
+  if (!staying.isEnteringLoop && !isLastAttemptHandled) return [yes, no];
+  return staying === yes ? [yes, undefined] : [undefined, no];
+}
+
+/** Executes a branch, and notes what it means for the errors being handled. */
+export function branch(
+  m: Machine,
+  state: State,
+  code: Branch,
+  test: Value,
+  { site, isInLoop }: Position,
+): Split {
+  const caught = caughtErrors(state);
+  const isNumeric =
+    (test.flags & (Flag.Counter | Flag.Numeric)) !== 0 ||
+    (test.kind === 'constant' && typeof test.value === 'number');
+  if (isNumeric && test.taint === 0)
+    mark(state, caught, code.loopExit ? Status.Bounded : Status.Bounded | Status.Counted);
+  const [yes, no] = assume(m, state, test, site);
+  if (!yes || !no || test.taint !== 0) return [yes, no];
+  for (const side of [yes, no]) {
+    mark(side, caught, Status.Bounded);
+    // After a loop, its counter tells how far the work came, and so whether something has failed.
+    if (test.flags & Flag.Counter && !isInLoop && !code.loopExit) guess(side, caught, site, side === yes);
+  }
+  return code.loopExit ? atLoopTest(code, test, [yes, no]) : [yes, no];
+}

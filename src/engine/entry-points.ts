@@ -1,0 +1,235 @@
+/*
+ * Runs a module: its top level, then every function that code outside of the analysis can call. These are its exports, the methods of its
+ * classes, the functions that it gives to unknown code, and any other function that may perform an operation and was never reached.
+ */
+import { reachable } from '../domain/reachability.js';
+import { Site } from '../domain/sites.js';
+import { State, type Outcome } from '../domain/state.js';
+import type { Closure, Value } from '../domain/values.js';
+import type { IrFunction, IrModule } from '../ir/instructions.js';
+import { exportedValue, runModule, scopeOf } from './imports.js';
+import type { Entry, EntryKind, Machine } from './machine.js';
+import { awaitValue } from './promises.js';
+import { publish } from './shared-state.js';
+import { isRelevant } from './unknown-calls.js';
+import { closureIn } from './variables.js';
+
+/** The instructions that one entry point may execute: a base, and a share for each instruction of the module. */
+export const FUEL = { base: 200_000, perInstruction: 200 };
+/** How often one function is entered with different captured values. */
+const MAX_ACTIVATIONS = 3;
+
+const closureOf = (value: Value): Closure | undefined =>
+  value.kind === 'bound' ? closureOf(value.target) : value.kind === 'closure' ? value : undefined;
+
+/** Calls a function with unknown arguments, and awaits its result. */
+export function invoke(
+  m: Machine,
+  { callee, receiver, shapes = [] }: Omit<Entry, 'kind'>,
+  site: Site,
+  isNew = false,
+): Outcome[] {
+  const { values } = m;
+  const position = { site, frame: undefined, isInTry: false, isInLoop: false };
+  const rest = values.term('arguments', [], { site });
+  const args = shapes.map((shape, index) => values.term(`parameter ${index}`, [rest], { shape }));
+  const outcomes = m.call(callee, {
+    ...position,
+    state: new State(m.shared),
+    receiver: receiver ?? values.term('parameter this', [rest]),
+    args,
+    rest,
+    isNew,
+  });
+  return outcomes.flatMap((outcome) =>
+    outcome.isThrow || outcome.value.kind === 'term'
+      ? [outcome]
+      : awaitValue(m, outcome.state, outcome.value, position).map((settled) => ({
+          ...settled,
+          isRejection: true,
+        })),
+  );
+}
+
+export class EntryPoints {
+  readonly #queue: Entry[] = [];
+  readonly #exposed = new Set<Value>();
+  readonly #activations = new Map<IrFunction, number>();
+  /** The methods that are entered only if nothing calls them. */
+  readonly #reserve: Entry[] = [];
+  readonly #fuel: number;
+
+  constructor(
+    private readonly m: Machine,
+    private readonly module: IrModule,
+  ) {
+    this.#fuel =
+      FUEL.base + FUEL.perInstruction * module.functions.reduce((sum, fn) => sum + fn.instructionCount, 0);
+  }
+
+  #isOwn(value: Value): boolean {
+    const fn = closureOf(value)?.fn;
+    if (value.kind === 'bound' && value.args.some((arg) => this.#isOwn(arg))) return true;
+    if (!fn || fn.at.file === this.module.file) return fn !== undefined && isRelevant(this.m, value);
+    // A wrapper from another module that has captured a function of this one.
+    return (
+      value.kind === 'closure' &&
+      fn.depth > 1 &&
+      value.scopes.some(({ at }) => at.file === this.module.file) &&
+      this.m.project.isRelevant(fn)
+    );
+  }
+
+  #add(entry: Entry): void {
+    const fn = closureOf(entry.callee)?.fn;
+    const key = entry.receiver ? this.m.values.bound(entry.callee, entry.receiver) : entry.callee;
+    if (!fn || this.#exposed.has(key)) return;
+    this.#exposed.add(key);
+    const count = this.#activations.get(fn) ?? 0;
+    this.#activations.set(fn, count + 1);
+    if (count < MAX_ACTIVATIONS)
+      (fn.isPrivate && entry.kind === 'exported' ? this.#reserve : this.#queue).push(entry);
+  }
+
+  /** Queues the functions that a value holds, each with the object that holds it as its receiver. */
+  expose(state: State, value: Value, kind: EntryKind, shapes?: Entry['shapes']): void {
+    const { m } = this;
+    if (m.isMuted || value.kind === 'constant' || value.kind === 'term') return;
+    const found = reachable(m.values, state, [value], 'data');
+    if (![...found].some((part) => this.#isOwn(part) || this.#isClass(state, part))) return;
+    publish(m, state, [value]);
+    const visited = new Set<Value>();
+    const visit = (part: Value, receiver: Value | undefined): void => {
+      if (this.#isClass(state, part)) this.#add({ callee: part, receiver: undefined, kind: 'exported' });
+      else if (this.#isOwn(part) && closureOf(part)?.fn.kind !== 'constructor')
+        this.#add({
+          callee: part,
+          receiver: part.kind === 'closure' && part.fn.kind !== 'arrow' ? receiver : undefined,
+          kind,
+          ...(shapes && { shapes }),
+        });
+      if (visited.has(part)) return;
+      visited.add(part);
+      if (part.kind === 'promise') visit(part.value, undefined);
+      const names = new Set(['prototype', 'constructor']);
+      for (let object = state.get(part); object; object = object.prototype && state.get(object.prototype)) {
+        for (const item of object.items) visit(item, undefined);
+        for (const [name, field] of object.fields)
+          if (!names.has(name) && names.add(name)) visit(field, part);
+      }
+    };
+    visit(value, undefined);
+  }
+
+  /** Whether a value is a class of this module that has something to do with transactions. */
+  #isClass(state: State, value: Value): boolean {
+    if (value.kind !== 'closure' || value.fn.at.file !== this.module.file) return false;
+    const prototype = state.get(value)?.fields.get('prototype');
+    return (
+      prototype !== undefined &&
+      [...reachable(this.m.values, state, [prototype], 'data'), value].some((method) => this.#isOwn(method))
+    );
+  }
+
+  #enter(entry: Entry): void {
+    const { m } = this;
+    const closure = closureOf(entry.callee);
+    if (!closure) return;
+    const site = new Site(closure.fn.at);
+    const isNew = this.#isClass(new State(m.shared), entry.callee);
+    m.entry = entry;
+    m.fuel = this.#fuel;
+    const outcomes = invoke(m, entry, site, isNew);
+    this.#finish(entry, site, isNew ? outcomes.filter(({ isThrow }) => !isThrow).slice(0, 1) : outcomes);
+  }
+
+  #finish(entry: Entry, site: Site, outcomes: readonly (Outcome & { isRejection?: boolean })[]): void {
+    const { m } = this;
+    if (m.fuel <= 0) m.limits.push({ kind: 'steps', site });
+    for (const { state, value, isThrow, isRejection = false } of outcomes) {
+      m.host.exit({
+        state,
+        kind: isThrow ? 'throw' : 'return',
+        value,
+        entry,
+        site,
+        isRejection: isThrow && isRejection,
+      });
+      if (!isThrow) m.returned.add(value);
+      if (!isThrow && state.errors.length === 0 && entry.kind !== 'module')
+        this.expose(state, value, 'exported');
+    }
+  }
+
+  #drain(): void {
+    for (let entry = this.#queue.shift(); entry; entry = this.#queue.shift()) this.#enter(entry);
+  }
+
+  run(): void {
+    const { m, module } = this;
+    const entry: Entry = { callee: m.values.undefined, receiver: undefined, kind: 'module' };
+    m.entry = entry;
+    m.fuel = this.#fuel;
+    const { site, outcomes } = runModule(m, module);
+    this.#finish(entry, site, outcomes);
+    m.fuel = this.#fuel;
+    const state = new State(m.shared);
+    for (const name of module.exports.size > 0 ? module.exports.keys() : [undefined]) {
+      const isLocal = name === undefined || typeof module.exports.get(name) === 'string';
+      const value = isLocal ? exportedValue(m, state, module.file, name) : undefined;
+      if (value) this.expose(state, value, 'exported');
+      if (value) m.exported.push(value);
+    }
+    this.#drain();
+    for (const name of module.variables.keys()) {
+      const value = m.shared.get(m.values.ref(site.child(module.variables.get(name) ?? module, site.at)))
+        ?.items[0];
+      const isUnused =
+        value &&
+        [...reachable(m.values, state, [value], 'data')].some(
+          (part) =>
+            part.kind === 'closure' &&
+            part.fn.kind !== 'constructor' &&
+            this.#isOwn(part) &&
+            !m.entered.has(part.fn) &&
+            !part.fn.isPrivate,
+        );
+      if (isUnused && (value.kind === 'object' || this.#isClass(state, value)))
+        this.#exposeUnused(state, value);
+    }
+    for (const reserved of this.#reserve) {
+      if (!m.entered.has(closureOf(reserved.callee)?.fn ?? module.main)) this.#queue.push(reserved);
+      this.#drain();
+    }
+    this.#enterRest();
+  }
+
+  /** The methods of an object that is not exported are entered only if nothing has called them. */
+  #exposeUnused(state: State, value: Value): void {
+    this.expose(state, value, 'exported');
+    for (let entry = this.#queue.shift(); entry; entry = this.#queue.shift()) {
+      const fn = closureOf(entry.callee)?.fn;
+      if (fn && (fn.kind === 'constructor' || !this.m.entered.has(fn))) this.#enter(entry);
+    }
+  }
+
+  /** Enters the functions that nothing has reached, callers first. */
+  #enterRest(): void {
+    const { m, module } = this;
+    const rest = module.functions.filter(
+      (fn) => fn.depth === 1 && fn.kind !== 'constructor' && m.project.isRelevant(fn),
+    );
+    const isCalled = (fn: IrFunction): boolean =>
+      rest.some((other) => other !== fn && !m.entered.has(other) && other.names.has(fn.name ?? ''));
+    for (const callersOnly of [true, false]) {
+      for (const fn of rest) {
+        const callee =
+          m.entered.has(fn) || (callersOnly && isCalled(fn))
+            ? undefined
+            : closureIn(m, [scopeOf(m, module)], fn);
+        if (callee) this.#enter({ callee, receiver: undefined, kind: 'exported' });
+        this.#drain();
+      }
+    }
+  }
+}

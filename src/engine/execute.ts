@@ -1,0 +1,263 @@
+/*
+ * Executes one function over its control-flow graph. Blocks are taken in source order, so that all states of an acyclic region reach a block
+ * before it runs and are joined there. Loop headers keep their states, and a loop runs until they no longer grow.
+ */
+import { Status } from '../domain/errors.js';
+import { StateSet } from '../domain/join.js';
+import { collectGarbage } from '../domain/reachability.js';
+import { isWithin, type Site } from '../domain/sites.js';
+import type { Outcome, State } from '../domain/state.js';
+import type { Closure, Value } from '../domain/values.js';
+import {
+  EXCEPTION,
+  RECEIVER,
+  REST,
+  type Block,
+  type Instruction,
+  type Location,
+  type Terminator,
+} from '../ir/instructions.js';
+import { liveRegisters } from '../ir/liveness.js';
+import { isModelCode } from '../modules/project.js';
+import { advance, allocate, listOf } from './collections.js';
+import { branch } from './conditions.js';
+import { mark, onBackEdge, onThrow, signal } from './error-flow.js';
+import type { Frame, Invocation, Machine, Position } from './machine.js';
+import { transfer, valueOf } from './transfer.js';
+
+/** The most states that one block keeps apart. */
+export const MAX_STATES = 256;
+const RESULT = [EXCEPTION];
+
+/** Paths without an error run first: what they do is the routine that the others are compared with. */
+const byErrorCount = (a: State, b: State): number => a.errors.length - b.errors.length;
+
+class Execution {
+  readonly #waiting: (State[] | undefined)[] = [];
+  readonly #headers = new Map<Block, StateSet>();
+  readonly #returns: State[] = [];
+  readonly #throws: State[] = [];
+  #next = 0;
+
+  constructor(
+    private readonly m: Machine,
+    private readonly frame: Frame,
+  ) {}
+
+  run(state: State): Outcome[] {
+    const { blocks } = this.frame.closure.fn;
+    this.#waiting[0] = [state];
+    while (this.#next < this.#waiting.length && this.m.fuel > 0) {
+      const index = this.#next++;
+      const states = this.#waiting[index];
+      const block = blocks[index];
+      if (!states || !block) continue;
+      this.#waiting[index] = undefined;
+      for (const joined of this.#join(block, states)) this.#runFrom(block, 0, joined);
+    }
+    return [...this.#finish(this.#returns, false), ...this.#finish(this.#throws, true)];
+  }
+
+  #collect(state: State, live: readonly number[], keepsCells: boolean): void {
+    const { site, inherited } = this.frame;
+    const roots = live.flatMap((register) => state.registers[register] ?? []);
+    if (keepsCells)
+      for (const [address, { kind }] of state.heap)
+        if (kind === 'cell' && address.kind === 'object' && address.site.caller === site) roots.push(address);
+    collectGarbage(this.m.values, state, roots, inherited);
+  }
+
+  #join(block: Block, states: State[]): State[] {
+    const [first] = states;
+    if (first && states.length === 1 && !block.isLoopHeader && first.heap.size < 2 * first.liveSize + 48)
+      return states;
+    const { fn } = this.frame.closure;
+    const live = liveRegisters(block, fn);
+    const site = this.frame.site.child(block, fn.at);
+    const set = this.#headers.get(block) ?? new StateSet(this.m.values, site, live);
+    if (block.isLoopHeader) this.#headers.set(block, set);
+    for (const state of states) {
+      if (block.isLoopHeader || state.heap !== first?.heap || state === first)
+        this.#collect(state, live, true);
+      if (set.size < MAX_STATES) set.add(state);
+      else this.m.limits.push({ kind: 'states', site });
+    }
+    const fresh = set.take().sort(byErrorCount);
+    return block.isLoopHeader ? fresh.map((state) => state.fork()) : fresh;
+  }
+
+  #finish(states: State[], isThrow: boolean): Outcome[] {
+    let joined = states;
+    if (this.frame.closure.fn.kind !== 'module')
+      for (const state of states) this.#collect(state, RESULT, false);
+    if (states.length > 1) {
+      const set = new StateSet(this.m.values, this.frame.site, RESULT);
+      for (const state of states) set.add(state);
+      joined = set.take().sort(byErrorCount);
+    }
+    return joined.map((state) => ({ state, value: valueOf(this.m, state, EXCEPTION), isThrow }));
+  }
+
+  #goTo(block: Block, state: State): void {
+    (this.#waiting[block.index] ??= []).push(state);
+    this.#next = Math.min(this.#next, block.index);
+  }
+
+  #raise(block: Block, state: State, value: Value): void {
+    state.registers[EXCEPTION] = value;
+    if (block.handler) this.#goTo(block.handler, state);
+    else this.#throws.push(state);
+  }
+
+  #position(block: Block, code: { readonly at: Location }): Position {
+    const { frame } = this;
+    const isModel = isModelCode(code.at);
+    return {
+      site: frame.site.child(code, code.at),
+      frame,
+      isInTry: frame.isInTry || (!isModel && block.handler !== undefined),
+      isInLoop: frame.isInLoop || block.isInLoop,
+    };
+  }
+
+  #runFrom(block: Block, start: number, state: State): void {
+    const { m, frame } = this;
+    const { instructions } = block;
+    const isTopLevel = frame.closure.fn.kind === 'module' && !block.handler && !state.isBusy;
+    let code: Instruction | undefined;
+    const at = (): Position => this.#position(block, code ?? frame.closure.fn);
+    for (let index = start; (code = instructions[index]); index++) {
+      m.fuel--;
+      const before = code.op === 'call' && isTopLevel && state.errors.length === 0 ? state.fork() : undefined;
+      const result = transfer(m, state, code, frame, at);
+      // The top level of a service may never get past the call that starts it. What it declares afterwards still exists.
+      if (
+        before &&
+        Array.isArray(result) &&
+        !result.some((outcome) => !outcome.isThrow && outcome.state.errors.length === 0)
+      )
+        result.push({
+          state: before,
+          value: m.values.term('unknown', [], { site: at().site }),
+          isThrow: false,
+        });
+      if (!result || !('to' in code)) continue;
+      if (!Array.isArray(result)) {
+        state.registers[code.to] = result;
+        continue;
+      }
+      for (const outcome of result) {
+        if (outcome.isThrow) this.#raise(block, outcome.state, outcome.value);
+        else {
+          outcome.state.registers[code.to] = outcome.value;
+          this.#runFrom(block, index + 1, outcome.state);
+        }
+      }
+      return;
+    }
+    this.#terminate(block, block.terminator, state);
+  }
+
+  #return(state: State, value: Value): void {
+    state.registers[EXCEPTION] = value;
+    this.#returns.push(state);
+  }
+
+  /** A handler that returns a value tells its caller of the failure. */
+  #noteResult(state: State, value: Value, site: Site): void {
+    const { m, frame } = this;
+    if (value === m.values.undefined || isModelCode(site.at)) return;
+    const isOwnHandler = (handler: Site | undefined): boolean =>
+      handler?.caller === frame.site && isWithin(site, handler);
+    const taint = state.errors.reduce(
+      (bits, { bit, faults }) => (faults.some(({ handler }) => isOwnHandler(handler)) ? bits | bit : bits),
+      0,
+    );
+    mark(state, taint, Status.Returned);
+    if (!frame.parent) signal(m, state, frame.site, [value], 'returns');
+  }
+
+  #terminate(block: Block, code: Terminator, state: State): void {
+    const { m } = this;
+    m.fuel--;
+    switch (code.op) {
+      case 'jump':
+        if (code.target.isLoopHeader) state.isEnteringLoop = true;
+        this.#goTo(code.target, state);
+        break;
+      case 'repeat':
+        if (this.frame.closure.fn.kind === 'module' && state.errors.length === 0)
+          m.moduleStates.set(this.frame.site, state.fork());
+        onBackEdge(state, this.#position(block, code).site);
+        this.#goTo(code.target, state);
+        break;
+      case 'branch': {
+        const [yes, no] = branch(m, state, code, valueOf(m, state, code.test), this.#position(block, code));
+        if (yes) this.#goTo(code.yes, yes);
+        if (no) this.#goTo(code.no, no);
+        break;
+      }
+      case 'next':
+        for (const { state: path, next } of advance(m, state, valueOf(m, state, code.iterator))) {
+          path.registers[code.iterator] = next?.iterator;
+          path.registers[code.to] = next?.item;
+          this.#goTo(next ? code.body : code.done, path);
+        }
+        break;
+      case 'resume': {
+        const token = valueOf(m, state, code.token);
+        const target = token.kind === 'token' ? code.targets[token.index] : undefined;
+        if (target) this.#goTo(target, state);
+        break;
+      }
+      case 'return': {
+        const value = valueOf(m, state, code.value);
+        this.#noteResult(state, value, this.#position(block, code).site);
+        this.#return(state, value);
+        break;
+      }
+      case 'throw': {
+        const value = valueOf(m, state, code.value);
+        onThrow(m, state, value, this.#position(block, code).site);
+        this.#raise(block, state, value);
+        break;
+      }
+      case 'unreachable':
+        break;
+    }
+  }
+}
+
+export function execute(m: Machine, closure: Closure, call: Invocation, plainDepth: number): Outcome[] {
+  const { fn } = closure;
+  const { state, site, args, rest, frame: parent, isInTry, isInLoop } = call;
+  const frame: Frame = {
+    closure,
+    site,
+    scopes: [...closure.scopes, site],
+    parent,
+    inherited: state.snapshot(),
+    depth: (parent?.depth ?? 0) + 1,
+    plainDepth,
+    isInTry,
+    isInLoop,
+  };
+  const saved = state.registers;
+  const registers: Value[] = [];
+  registers[RECEIVER] = call.receiver;
+  for (const [index, register] of fn.parameters.entries())
+    registers[register] =
+      args[index] ??
+      (rest ? m.values.term(`parameter ${fn.parameterNames[index] ?? index}`, [rest]) : m.values.undefined);
+  if (fn.restIndex !== undefined) {
+    const items = [
+      ...args.slice(fn.restIndex).map((value) => ({ value, isSpread: false })),
+      ...(rest ? [{ value: rest, isSpread: true }] : []),
+    ];
+    registers[REST] = allocate(m, state, site.child(fn.parameters, fn.at), listOf(m, state, items));
+  }
+  state.registers = registers;
+  const outcomes = new Execution(m, frame).run(state);
+  for (const { state: after } of outcomes) after.registers = saved.slice();
+  return outcomes;
+}

@@ -1,0 +1,170 @@
+/*
+ * Modules. An import from the project is a lazy reference. It is resolved at once if its module reaches a client, and otherwise only when
+ * something tracked depends on it. Resolving runs the module's top level, without findings.
+ */
+import { Site } from '../domain/sites.js';
+import { State, type Outcome } from '../domain/state.js';
+import { fieldNameOf, isNullish, type Term, type Value } from '../domain/values.js';
+import type { Import, IrModule } from '../ir/instructions.js';
+import { oncePer } from '../memo.js';
+import type { Machine } from './machine.js';
+import { load, outcomesOf } from './objects.js';
+import { publish } from './shared-state.js';
+import { readVariable } from './variables.js';
+
+const scopes = oncePer<Machine, [], Map<IrModule, Site>>(() => new Map());
+/** The file that each lazy reference names. */
+const lazyFiles = oncePer<Machine, [], Map<Value, string>>(() => new Map());
+
+/** Runs a module's top level and shares what it leaves. The top level of a service may never return, so that a failing path counts too. */
+export function runModule(m: Machine, module: IrModule): { site: Site; outcomes: Outcome[] } {
+  const site = new Site(module.main.at);
+  scopes(m).set(module, site);
+  const closure = m.values.closure(module.main, [], site);
+  const state = new State(m.shared);
+  const outcomes = m.call(closure, {
+    site,
+    frame: undefined,
+    isInTry: false,
+    isInLoop: false,
+    state,
+    receiver: m.values.undefined,
+    args: [],
+  });
+  const rank = ({ state: { errors }, isThrow }: Outcome): number => errors.length + (isThrow ? 2 : 0);
+  const [best] = outcomes.toSorted((a, b) => rank(a) - rank(b) || b.state.heap.size - a.state.heap.size);
+  for (const final of [best?.state, m.moduleStates.get(site)])
+    if (final) publish(m, final, final.heap.keys());
+  return { site, outcomes };
+}
+
+export function scopeOf(m: Machine, module: IrModule): Site {
+  const known = scopes(m).get(module);
+  if (known) return known;
+  const { isMuted } = m;
+  m.isMuted = true;
+  const { site } = runModule(m, module);
+  m.isMuted = isMuted;
+  return site;
+}
+
+/** The first value of a result that is not nullish. */
+const firstOf = (state: State, result: Value | Outcome[]): Value | undefined =>
+  outcomesOf(state, result).find(({ value, isThrow }) => !isThrow && !isNullish(value))?.value;
+
+export function moduleVariable(m: Machine, state: State, module: IrModule, name: string): Value | undefined {
+  const variable = module.variables.get(name);
+  return variable && firstOf(state, readVariable(m, state.fork(), [scopeOf(m, module)], variable));
+}
+
+function field(m: Machine, state: State, object: Value, name: string, site: Site): Value | undefined {
+  return firstOf(
+    state,
+    load(m, state.fork(), object, m.values.constant(name), {
+      site,
+      frame: undefined,
+      isInTry: false,
+      isInLoop: false,
+    }),
+  );
+}
+
+const bindingValue = (
+  m: Machine,
+  state: State,
+  module: IrModule,
+  binding: string | Import,
+): Value | undefined => {
+  const imported =
+    typeof binding === 'string'
+      ? module.variables.has(binding)
+        ? undefined
+        : module.imports.get(binding)
+      : binding;
+  if (imported) return force(m, state, importValue(m, state, imported.specifier, imported.name, module.file));
+  return typeof binding === 'string' ? moduleVariable(m, state, module, binding) : undefined;
+};
+
+/** An export of a file, or all of them if `name` is undefined. */
+export function exportedValue(
+  m: Machine,
+  state: State,
+  file: string,
+  name: string | undefined,
+): Value | undefined {
+  const found = name === undefined ? undefined : m.project.findExport(file, name);
+  if (found) return bindingValue(m, state, found.module, found.binding);
+  const module = m.project.load(file);
+  if (!module || module.exports.size + module.reexports.length > 0) return undefined;
+  const site = scopeOf(m, module);
+  const commonJs = moduleVariable(m, state, module, 'module');
+  const exports = commonJs && field(m, state, commonJs, 'exports', site);
+  if (!exports || name === undefined) return exports && force(m, state, exports);
+  const value =
+    name === 'default'
+      ? (state.get(exports)?.fields.get(name) ?? exports)
+      : field(m, state, force(m, state, exports), name, site);
+  return value && force(m, state, value);
+}
+
+function lazyFileOf(m: Machine, value: Value | undefined): string | undefined {
+  if (value?.kind !== 'term') return undefined;
+  return (
+    lazyFiles(m).get(value) ??
+    (value.op === 'typed' || fieldNameOf(value) !== undefined ? lazyFileOf(m, value.args[0]) : undefined)
+  );
+}
+
+/** Whether a value is an unresolved reference into a module that reaches a client. */
+export function isEager(m: Machine, value: Value): boolean {
+  const file = lazyFileOf(m, value);
+  return file !== undefined && m.project.reachesClient(file);
+}
+
+const resolving = oncePer<Machine, [], Set<Value>>(() => new Set());
+
+function resolve(m: Machine, state: State, value: Term, file: string): Value | undefined {
+  const [owner] = value.args;
+  const name = fieldNameOf(value);
+  if (!owner || lazyFiles(m).has(value)) return exportedValue(m, state, file, undefined);
+  if (name === undefined) return m.values.typed(force(m, state, owner), value.shape);
+  if (lazyFiles(m).has(owner)) return exportedValue(m, state, file, name);
+  const object = force(m, state, owner);
+  const member =
+    object === owner
+      ? undefined
+      : field(m, state, object, name, new Site({ file, start: 0, end: 0, line: 1 }));
+  return member && force(m, state, member);
+}
+
+export function force(m: Machine, state: State, value: Value): Value {
+  const file = lazyFileOf(m, value);
+  const active = resolving(m);
+  if (file === undefined || value.kind !== 'term' || active.has(value)) return value;
+  active.add(value);
+  const resolved = resolve(m, state, value, file);
+  active.delete(value);
+  return resolved ?? value;
+}
+
+export function importValue(
+  m: Machine,
+  state: State,
+  specifier: string,
+  name: string | undefined,
+  from: string,
+): Value {
+  const { values } = m;
+  const known = m.host.importModule(specifier, from);
+  const target = known ? undefined : m.project.resolve(specifier, from);
+  let module =
+    known ??
+    (target?.kind === 'package' ? values.library(`${target.name}:`) : values.term(`import ${specifier}`));
+  if (target?.kind === 'file')
+    lazyFiles(m).set((module = values.term('module', [values.constant(target.file)])), target.file);
+  if (name === undefined) return isEager(m, module) ? force(m, state, module) : module;
+  return (
+    field(m, state, module, name, new Site({ file: from, start: 0, end: 0, line: 1 })) ??
+    values.term(`import ${name}`)
+  );
+}

@@ -1,0 +1,162 @@
+/* The interfaces between the parts of the engine, and between the engine and its host. The engine knows no Kafka and no rule. */
+import type { Site } from '../domain/sites.js';
+import type { Heap, Outcome, State } from '../domain/state.js';
+import type { HeapObject } from '../domain/heap.js';
+import type { Closure, Shape, Term, Value, Values } from '../domain/values.js';
+import type { Call, IrFunction, IrModule } from '../ir/instructions.js';
+import type { Project } from '../modules/project.js';
+
+/** One activation of a function. */
+export interface Frame {
+  readonly closure: Closure;
+  /** The call that made it. */
+  readonly site: Site;
+  /** The activation of each enclosing function by depth, this one last. */
+  readonly scopes: readonly Site[];
+  readonly parent: Frame | undefined;
+  /** The heap at the call. */
+  readonly inherited: Heap;
+  readonly depth: number;
+  /** How many of the activations on the stack in a row have nothing to do with transactions. */
+  readonly plainDepth: number;
+  /** Whether a caller is inside a `try` block, or a loop. */
+  readonly isInTry: boolean;
+  readonly isInLoop: boolean;
+}
+
+/** Where an instruction executes. */
+export interface Position {
+  readonly site: Site;
+  readonly frame: Frame | undefined;
+  readonly isInTry: boolean;
+  readonly isInLoop: boolean;
+}
+
+export interface Invocation extends Position {
+  readonly state: State;
+  readonly receiver: Value;
+  readonly args: readonly Value[];
+  /** Stands for the arguments after `args`, if their number is unknown. */
+  readonly rest?: Value | undefined;
+  /** The instruction, unless the engine or a model makes the call. */
+  readonly code?: Call | undefined;
+  readonly isNew?: boolean;
+  /** The name of the built-in method that is called. */
+  readonly method?: string;
+}
+
+/** A built-in or a library function that is implemented in TypeScript. */
+export type Native = (machine: Machine, call: Invocation) => Outcome[];
+
+/** A native, or a top-level variable of a module that is written in JavaScript and analysed like the user's code. */
+export type Model = Native | { readonly module: IrModule; readonly name: string };
+
+/** How code outside of the analysis calls an entry point. `detached`: nobody takes its result (timers, listeners). */
+export type EntryKind = 'module' | 'exported' | 'callback' | 'detached';
+
+export interface Entry {
+  readonly callee: Value;
+  readonly receiver: Value | undefined;
+  readonly kind: EntryKind;
+  /** The shapes of its first arguments. */
+  readonly shapes?: readonly (Shape | undefined)[];
+}
+
+/** The end of a path. `exit` ends the process; `side` ends a listener that was run in the middle of another path. */
+export interface Exit {
+  readonly state: State;
+  readonly kind: 'return' | 'throw' | 'exit' | 'side';
+  readonly value: Value;
+  readonly entry: Entry;
+  readonly site: Site;
+  /** The entry point has returned a promise, and that is rejected. */
+  readonly isRejection?: boolean;
+}
+
+export interface Limit {
+  readonly kind: 'states' | 'depth' | 'steps';
+  readonly site: Site;
+}
+
+/** What the engine asks of, and tells, the layer that knows the clients. */
+export interface Host {
+  /** A module that the host knows. */
+  importModule(specifier: string, file: string): Value | undefined;
+  /** A type that such a module exports. */
+  importType(specifier: string, path: readonly string[], file: string): Shape | undefined;
+  /** A member of a value with a client's shape. */
+  member(state: State, object: Term, name: string): Value | undefined;
+  /** The shape of the elements of a value with a client's shape. */
+  itemShape(shape: Shape): Shape | undefined;
+  /** A shape that the host has inferred for an unknown value from its use. */
+  inferredShape(value: Term): Shape | undefined;
+  /** Calls a function of a client; undefined for any other function. */
+  call(callee: Term, call: Invocation): Outcome[] | undefined;
+  /** The states in which a condition on an error is true and false. */
+  split(state: State, condition: Term, site: Site): readonly [State | undefined, State | undefined];
+  /** A test of an error has been computed. */
+  tested(state: State, test: Term, site: Site): void;
+  /** A call has been resolved. */
+  resolved(site: Site, callee: Value, kind: 'function' | 'library' | 'logger' | 'unknown'): void;
+  /** Something has happened to the errors in `taint`. */
+  step(state: State, taint: number, kind: 'throws' | 'returns' | 'hands-on' | 'stores', site: Site): void;
+  /** A value was removed from, or overwritten in, a shared location. */
+  released(state: State, value: Value, site: Site): void;
+  /** A value was added to a collection or assigned to a field. */
+  retained(state: State, value: Value, target: Value, site: Site): void;
+  /** A name was read that only the preceding `try` block declares. */
+  outOfScope(state: State, site: Site): void;
+  exit(exit: Exit): void;
+}
+
+/** The knowledge about libraries. */
+export interface Models {
+  /** The implementation of a library function, or of a built-in method: `list.push`, `map.get`, `unknown.then`. */
+  find(name: string): Model | undefined;
+  /** Whether an undeclared name is a built-in. */
+  isGlobal(name: string): boolean;
+  isLogger(path: readonly string[], library: string | undefined): boolean;
+  /** Whether the settings say that the call surfaces the errors being handled. */
+  isSurfacing(path: readonly string[]): boolean;
+}
+
+/** The engine's global data, and the entry points of its mutually recursive parts. */
+export interface Machine {
+  readonly values: Values;
+  readonly project: Project;
+  readonly host: Host;
+  readonly models: Models;
+  readonly shared: Map<Value, HeapObject>;
+  /** What paths without an error have done. The same on a path with an error is not a reaction to it. */
+  readonly routine: Set<string>;
+  /** The unknown promise that each awaited value came from. */
+  readonly awaited: Map<Value, Value>;
+  /** The last state of each top level at a back edge, for a top level that loops for ever. */
+  readonly moduleStates: Map<Site, State>;
+  /** What the linted module exports. */
+  readonly exported: Value[];
+  /** What its entry points return. */
+  readonly returned: Set<Value>;
+  readonly entered: Set<IrFunction>;
+  readonly limits: Limit[];
+  /** The entry point that is running. */
+  entry: Entry | undefined;
+  /** The instructions that it may still execute. */
+  fuel: number;
+  /** True while code runs only for the values that it leaves. */
+  isMuted: boolean;
+  call(callee: Value, call: Invocation): Outcome[];
+  callMethod(key: Value, call: Invocation): Outcome[];
+  /** The value of an import. One of the project stays unresolved unless its module reaches a client. */
+  import(state: State, specifier: string, name: string | undefined, file: string): Value;
+  /** Resolves a value that an import has left unresolved, if it can. */
+  force(state: State, value: Value): Value;
+  /** Whether an unresolved import is worth resolving at once. */
+  isEager(value: Value): boolean;
+  /** The value of a module's top-level variable. */
+  variable(state: State, module: IrModule, name: string): Value | undefined;
+  /** Runs a function on unknown arguments without findings, and gives the states at its end. */
+  probe(callee: Value, receiver: Value | undefined, isNew?: boolean): Outcome[];
+  /** Queues the functions in a value as entry points. */
+  expose(state: State, value: Value, kind: EntryKind, shapes?: Entry['shapes']): void;
+}

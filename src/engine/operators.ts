@@ -1,0 +1,205 @@
+/* Operators. Comparisons of constants are folded; arithmetic is not, so that loops and recursion converge without widening. */
+import type { Site } from '../domain/sites.js';
+import type { State } from '../domain/state.js';
+import {
+  fieldNameOf,
+  Flag,
+  isErrorPath,
+  isNullish,
+  libraryNameOf,
+  shapeOf,
+  type Value,
+} from '../domain/values.js';
+import { age } from './error-flow.js';
+import type { Machine } from './machine.js';
+
+const numberOf = (value: Value | undefined): number | undefined =>
+  value?.kind === 'constant' && typeof value.value === 'number' ? value.value : undefined;
+
+/** Whether a value is certainly an object or a function. */
+export function isObject(value: Value): boolean {
+  if (value.kind !== 'term') return value.kind !== 'constant';
+  return (
+    value.op === 'error' ||
+    value.op === 'resource' ||
+    value.op === 'library' ||
+    shapeOf(value)?.is === 'member'
+  );
+}
+
+export function negate(m: Machine, value: Value): Value {
+  if (value.kind === 'constant')
+    return m.values.constant(
+      !value.value,
+      value.flags | (typeof value.value === 'number' ? Flag.Numeric : 0),
+    );
+  return isObject(value) ? m.values.constant(false) : m.values.term('!', [value]);
+}
+
+export function isNullishTest(m: Machine, value: Value, op = 'nullish'): Value {
+  if (value.kind === 'constant')
+    return m.values.constant(op === 'absent' ? value.value === undefined : isNullish(value));
+  return isObject(value) ? m.values.constant(false) : m.values.term('nullish', [value]);
+}
+
+/** The value that a counter is known to have at least: it has only been increased from there. */
+const minimumOf = (value: Value): number | undefined =>
+  value.kind === 'term' && value.op === 'counter' ? numberOf(value.args[0]) : undefined;
+
+/** A size is compared with zero by its truthiness, so that the path condition relates all spellings of that test. */
+const isSize = (value: Value): boolean =>
+  value.kind === 'term' && (value.op === 'size' || fieldNameOf(value) === 'length');
+
+export function equals(m: Machine, left: Value, right: Value): Value {
+  const { values } = m;
+  const [a, b] =
+    left.kind === 'constant' || (right.taint !== 0 && left.taint === 0) ? [right, left] : [left, right];
+  const number = numberOf(b);
+  const flags = number !== undefined && a.taint === 0 ? Flag.Numeric : 0;
+  if (a.kind === 'constant') return values.constant(b.kind === 'constant' && a.value === b.value, flags);
+  if (a === b) return values.constant(true);
+  if (isObject(a) && (b.kind === 'constant' || (a.kind !== 'term' && b.kind !== 'term')))
+    return values.constant(false);
+  if (isNullish(b)) return isNullishTest(m, a);
+  if (number !== undefined && number < (minimumOf(a) ?? -Infinity)) return values.constant(false, flags);
+  if (number === 0 && isSize(a)) return negate(m, a);
+  return values.term('===', [a, b], { flags });
+}
+
+function isLess(m: Machine, a: Value, b: Value): Value {
+  const [left, right] = [numberOf(a), numberOf(b)];
+  if (left !== undefined && right !== undefined) return m.values.constant(left < right, Flag.Numeric);
+  if (left !== undefined && left < (minimumOf(b) ?? -Infinity)) return m.values.constant(true, Flag.Numeric);
+  if (right !== undefined && right <= (minimumOf(a) ?? -Infinity))
+    return m.values.constant(false, Flag.Numeric);
+  if (left === 0 && isSize(b)) return negate(m, negate(m, b));
+  if (right === 1 && isSize(a)) return negate(m, a);
+  return m.values.term('<', [a, b], { flags: Flag.Numeric });
+}
+
+function isInstance(m: Machine, state: State, value: Value, constructor: Value): Value {
+  const prototype =
+    constructor.kind === 'closure' ? state.get(constructor)?.fields.get('prototype') : undefined;
+  if (value.kind === 'term') return m.values.term('instanceof', [value, constructor]);
+  let at = value.kind === 'object' ? state.get(value)?.prototype : undefined;
+  for (; at?.kind === 'object'; at = state.get(at)?.prototype)
+    if (at === prototype) return m.values.constant(true);
+  const base = libraryNameOf(at);
+  const name = libraryNameOf(constructor);
+  if (
+    base !== undefined &&
+    name !== undefined &&
+    (base === `${name}.prototype` || (name === 'Error' && base.endsWith('Error.prototype')))
+  )
+    return m.values.constant(true);
+  // An unknown base class may extend an unknown class.
+  const isUndecided =
+    at !== undefined &&
+    prototype === undefined &&
+    shapeOf(constructor)?.is !== 'member' &&
+    base?.includes(':') !== false;
+  return isUndecided ? m.values.term('instanceof', [value, constructor]) : m.values.constant(false);
+}
+
+function typeOf(m: Machine, value: Value): Value {
+  if (value.kind === 'constant') return m.values.constant(typeof value.value);
+  if (value.kind === 'closure' || value.kind === 'bound' || shapeOf(value)?.is === 'member')
+    return m.values.constant('function');
+  return isObject(value) && libraryNameOf(value) === undefined
+    ? m.values.constant('object')
+    : m.values.term('typeof', [value]);
+}
+
+function concatenate(m: Machine, operator: string, args: readonly Value[]): Value {
+  const texts = args.flatMap((arg) => (arg.kind === 'constant' ? [arg.value] : []));
+  const isText = operator === 'template' || texts.every((text) => typeof text === 'string');
+  const text = texts.length === args.length && isText ? texts.map(String).join('') : undefined;
+  return text !== undefined && text.length < 80 ? m.values.constant(text) : m.values.term(operator, args);
+}
+
+/** An imported constant is resolved only if it is compared with an error. */
+const forced = (m: Machine, state: State, value: Value, other: Value): Value =>
+  other.taint === 0 ? value : m.force(state, value);
+
+function compare(m: Machine, state: State, operator: string, left: Value, right: Value, site: Site): Value {
+  const [a, b] = [forced(m, state, left, right), forced(m, state, right, left)];
+  const isLoose = (operator === '==' || operator === '!=') && (isNullish(a) || isNullish(b));
+  const test =
+    operator === 'instanceof'
+      ? isInstance(m, state, a, b)
+      : isLoose
+        ? isNullishTest(m, isNullish(a) ? b : a)
+        : equals(m, a, b);
+  if (test.kind === 'term' && isErrorPath(test.args[0])) m.host.tested(state, test, site);
+  return operator.startsWith('!') ? negate(m, test) : test;
+}
+
+export function evaluate(
+  m: Machine,
+  state: State,
+  operator: string,
+  args: readonly Value[],
+  site: Site,
+): Value {
+  const { values } = m;
+  const [a = values.undefined, b = values.undefined] = args;
+  switch (operator) {
+    case '!':
+      return negate(m, a);
+    case 'nullish':
+    case 'absent':
+      return isNullishTest(m, a, operator);
+    case 'missing':
+      // An optional chain on an unknown value is taken to go on: the other path does less, and shows nothing new.
+      return a.kind === 'term' && a.taint === 0 ? values.constant(false) : isNullishTest(m, a);
+    case 'unmatched':
+      return values.constant(a.kind !== 'term' || a.taint !== 0);
+    case '===':
+    case '!==':
+    case '==':
+    case '!=':
+    case 'case':
+    case 'instanceof':
+      return compare(m, state, operator, a, b, site);
+    case '<':
+      return isLess(m, a, b);
+    case '>':
+      return isLess(m, b, a);
+    case '>=':
+      return negate(m, isLess(m, a, b));
+    case '<=':
+      return negate(m, isLess(m, b, a));
+    case 'typeof':
+      return typeOf(m, a);
+    case '+':
+    case 'template':
+      return concatenate(m, operator, args);
+    case 'injected':
+      return shapeOf(a)?.is === 'client' ? a : values.term('unknown', [], { site });
+    case 'unknown':
+    case 'yield':
+      return values.term('unknown', [], { site });
+    default:
+      return values.term(operator, args);
+  }
+}
+
+/** The next value of a counter. A step that undoes the first one gives the initial value back. */
+export function step(m: Machine, state: State, from: Value, operator: string, by: Value, site: Site): Value {
+  const { values } = m;
+  const amount = numberOf(by);
+  const initial = from.kind === 'term' && from.op === 'counter' ? from.args[1] : undefined;
+  if (operator === '-' && amount === 1 && initial) return initial;
+  const start = numberOf(from);
+  const increase = operator === '+' && amount !== undefined && amount > 0 ? amount : undefined;
+  const minimum =
+    increase === undefined ? undefined : start === undefined ? minimumOf(from) : start + increase;
+  const args = [values.constant(minimum), ...(start !== undefined && increase === 1 ? [from] : [])];
+  const counter = values.term('counter', args, {
+    site,
+    isRoot: true,
+    flags: Flag.Counter | ((from.flags | by.flags) & Flag.Volatile),
+  });
+  age(state, counter);
+  return counter;
+}

@@ -1,0 +1,93 @@
+/* Promises. An asynchronous call runs at once and gives a settled promise; `await` unwraps it. Interleavings are not modelled. */
+import type { OperationCall } from '../domain/errors.js';
+import type { Site } from '../domain/sites.js';
+import { returning, throwing, type Outcome, type State } from '../domain/state.js';
+import { shapeOf, type Term, type Value } from '../domain/values.js';
+import { age, caughtErrors, guess, throwOwnError } from './error-flow.js';
+import type { Machine, Position } from './machine.js';
+import { awaitedShape } from './shapes.js';
+
+/** Marks a promise as awaited, and gives the operation that it depends on. */
+export function observe(state: State, promise: Value): OperationCall | undefined {
+  const pending = state.pending.find((one) => one.promise === promise);
+  if (pending) state.pending = state.pending.filter((one) => one !== pending);
+  return pending?.call;
+}
+
+/** The promise of an outcome. It is pending if it depends on an operation. A returned promise is adopted. */
+export function toPromise(
+  m: Machine,
+  { state, value, isThrow }: Outcome,
+  site: Site,
+  call: OperationCall | undefined,
+): Value {
+  const adopted =
+    value.kind === 'object' && state.get(value)?.kind === 'deferred'
+      ? (state.get(value)?.items[0] ?? value)
+      : value;
+  const isAdopted = !isThrow && adopted.kind === 'promise';
+  const promise = m.values.settled(
+    site,
+    isAdopted ? adopted.isRejected : isThrow,
+    isAdopted ? adopted.value : value,
+  );
+  const operation = observe(state, value) ?? call;
+  if (operation && !state.pending.some((one) => one.promise === promise))
+    state.pending = [...state.pending, { promise, site, call: operation }];
+  return promise;
+}
+
+/** Runs `run` as the body of an asynchronous function. */
+export function runAsync(m: Machine, state: State, site: Site, run: () => Outcome[]): Outcome[] {
+  const before = state.last;
+  state.last = undefined;
+  return run().map((outcome) => {
+    const promise = toPromise(m, outcome, site, outcome.state.last);
+    outcome.state.last = before;
+    return returning(outcome.state, promise);
+  });
+}
+
+/** Whether an exception of unknown code is worth following. Only one failure is followed on a path. */
+export function mayThrow(state: State, { isInTry }: Position): boolean {
+  return state.errors.length === 0 && (isInTry || state.isBusy);
+}
+
+const isCallResult = (value: Value | undefined): value is Term =>
+  value?.kind === 'term' && (value.op === 'call' || (value.op === 'typed' && isCallResult(value.args[0])));
+
+/** What an unknown promise gives: a fresh value, or an error of the application's own. */
+function awaitUnknown(m: Machine, state: State, promise: Value, position: Position): Outcome[] {
+  const { site } = position;
+  const failure = mayThrow(state, position) ? [throwOwnError(m, state.fork(), site)] : [];
+  const value = m.values.term('await', [], {
+    site,
+    shape: awaitedShape(shapeOf(promise)),
+    taint: promise.taint,
+    isRoot: true,
+  });
+  age(state, value);
+  m.awaited.set(value, promise);
+  return [returning(state, value), ...failure];
+}
+
+export function awaitValue(m: Machine, state: State, value: Value, position: Position): Outcome[] {
+  state.last = observe(state, value) ?? state.last;
+  if (value.kind === 'promise')
+    return value.isRejected ? [throwing(state, value.value)] : awaitValue(m, state, value.value, position);
+  const object = value.kind === 'object' ? state.get(value) : undefined;
+  if (object?.kind === 'deferred') {
+    if (object.items[0]) return awaitValue(m, state, object.items[0], position);
+    // It may never settle, if the error was what should have settled it.
+    if (object.isOpen) guess(state, caughtErrors(state), position.site, true);
+    return awaitUnknown(m, state, value, position);
+  }
+  if (isCallResult(value)) return awaitUnknown(m, state, value, position);
+  const shape = shapeOf(value);
+  return [
+    returning(
+      state,
+      shape?.is === 'promise' ? m.values.term('resolved', [value], { shape: shape.item() }) : value,
+    ),
+  ];
+}

@@ -1,0 +1,65 @@
+/* Wires the parts of the engine together. */
+import { Site } from '../domain/sites.js';
+import type { Values } from '../domain/values.js';
+import type { IrModule } from '../ir/instructions.js';
+import type { Project } from '../modules/project.js';
+import { callMethod, callValue } from './calls.js';
+import { EntryPoints, invoke } from './entry-points.js';
+import { force, importValue, isEager, moduleVariable } from './imports.js';
+import type { Host, Machine, Models } from './machine.js';
+
+export interface Setup {
+  readonly module: IrModule;
+  readonly values: Values;
+  readonly project: Project;
+  readonly models: Models;
+  readonly createHost: (machine: Machine) => Host;
+}
+
+/** Executes a module and all its entry points. The host learns what happens; the result says how far the analysis came. */
+export function runEngine({ module, values, project, models, createHost }: Setup): Machine {
+  const m: Machine = {
+    values,
+    project,
+    models,
+    get host() {
+      return host;
+    },
+    shared: new Map(),
+    routine: new Set(),
+    awaited: new Map(),
+    moduleStates: new Map(),
+    exported: [],
+    returned: new Set(),
+    entered: new Set(),
+    limits: [],
+    entry: undefined,
+    fuel: 0,
+    isMuted: false,
+    call: (callee, call) => callValue(m, callee, call),
+    callMethod: (key, call) => callMethod(m, key, call),
+    import: (state, specifier, name, file) => importValue(m, state, specifier, name, file),
+    force: (state, value) => force(m, state, value),
+    isEager: (value) => isEager(m, value),
+    variable: (state, owner, name) => moduleVariable(m, state, owner, name),
+    probe(callee, receiver, isNew) {
+      const { isMuted } = m;
+      m.isMuted = true;
+      const outcomes = invoke(
+        m,
+        { callee, receiver },
+        new Site(callee.kind === 'closure' ? callee.fn.at : module.main.at),
+        isNew,
+      );
+      m.isMuted = isMuted;
+      return outcomes;
+    },
+    expose: (state, value, kind, shapes) => {
+      entryPoints.expose(state, value, kind, shapes);
+    },
+  };
+  const host: Host = createHost(m);
+  const entryPoints = new EntryPoints(m, module);
+  entryPoints.run();
+  return m;
+}

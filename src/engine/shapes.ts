@@ -1,0 +1,205 @@
+/* Resolves declared types to shapes. Only the types of clients, of libraries and of the project's classes tell the analysis anything. */
+import type { LazyShape, Shape } from '../domain/values.js';
+import type { Import, IrModule } from '../ir/instructions.js';
+import type { TypeExpression } from '../ir/type-expression.js';
+import { oncePer } from '../memo.js';
+import { State } from '../domain/state.js';
+import type { Machine } from './machine.js';
+
+const LISTS: ReadonlySet<string> = new Set([
+  'Array',
+  'ReadonlyArray',
+  'Set',
+  'ReadonlySet',
+  'Iterable',
+  'AsyncIterable',
+  'Map',
+  'ReadonlyMap',
+  'WeakMap',
+  'Record',
+  'AsyncGenerator',
+]);
+const TRANSPARENT: ReadonlySet<string> = new Set([
+  'Readonly',
+  'Required',
+  'Partial',
+  'Pick',
+  'Omit',
+  'NonNullable',
+]);
+
+const resolvedTypes = oncePer<Machine, [], Map<TypeExpression, Shape | undefined>>(() => new Map());
+
+export function resolveType(m: Machine, module: IrModule, type: TypeExpression): Shape | undefined {
+  const known = resolvedTypes(m);
+  if (known.has(type)) return known.get(type);
+  // A type that refers to itself finds nothing meanwhile.
+  known.set(type, undefined);
+  const shape = resolve(m, module, type);
+  known.set(type, shape);
+  return shape;
+}
+
+export const lazyType =
+  (m: Machine, module: IrModule, type: TypeExpression | undefined): LazyShape =>
+  () =>
+    type && resolveType(m, module, type);
+
+/** The shape of a member of a value with that shape. */
+export function memberShape(m: Machine, shape: Shape | undefined, name: string): Shape | undefined {
+  switch (shape?.is) {
+    case 'object':
+      return shape.fields.has(name) ? shape.fields.get(name)?.() : memberShape(m, shape.rest, name);
+    case 'list':
+      return name === 'length' || name === 'size' ? undefined : shape.item();
+    case 'library':
+      return { is: 'library', name: memberName(shape.name, name) };
+    case 'client': {
+      const member = m.host.member(new State(m.shared), m.values.term('unknown', [], { shape }), name);
+      return member?.kind === 'term' ? member.shape : undefined;
+    }
+    default:
+      return undefined;
+  }
+}
+
+/** The name of a library's member. A package's default export has the package's own name, and long chains are cut off. */
+export function memberName(owner: string, name: string): string {
+  if (owner.endsWith(':')) return name === 'default' ? owner : owner + name;
+  if (owner === 'globalThis' || owner === 'global') return name;
+  return owner.length > 80 ? owner : `${owner}.${name}`;
+}
+
+/** The shape of what a function with that shape returns. */
+export function resultShape(m: Machine, shape: Shape | undefined): Shape | undefined {
+  if (shape?.is === 'function') return shape.returns();
+  if (shape?.is === 'library')
+    return shape.name.length > 80 ? shape : { is: 'library', name: `${shape.name}()` };
+  return shape?.is === 'member' ? m.host.itemShape(shape) : undefined;
+}
+
+export const awaitedShape = (shape: Shape | undefined): Shape | undefined =>
+  shape?.is === 'promise' ? shape.item() : shape;
+
+export const itemShape = (m: Machine, shape: Shape | undefined): Shape | undefined =>
+  shape?.is === 'list' ? shape.item() : shape?.is === 'client' ? m.host.itemShape(shape) : undefined;
+
+/** Of the parts of a union or an intersection, a client's type counts; two different ones tell nothing. */
+function combine(parts: readonly Shape[]): Shape | undefined {
+  const clients = parts.filter((part) => part.is === 'client');
+  const [client] = clients;
+  if (client)
+    return clients.every((other) => other.client === client.client && other.type === client.type)
+      ? client
+      : undefined;
+  const objects = parts.filter((part) => part.is === 'object');
+  return objects.length > 1
+    ? { is: 'object', fields: new Map(objects.flatMap(({ fields }) => [...fields])) }
+    : parts[0];
+}
+
+function importedType(
+  m: Machine,
+  module: IrModule,
+  { specifier, name }: Import,
+  rest: readonly string[],
+): Shape | undefined {
+  const path = name === undefined ? rest : [name, ...rest];
+  const known = m.host.importType(specifier, path, module.file);
+  if (known) return known;
+  const target = m.project.resolve(specifier, module.file);
+  if (target.kind === 'package')
+    return m.host.importModule(specifier, module.file)
+      ? undefined
+      : { is: 'library', name: `${path.reduce(memberName, `${target.name}:`)}()` };
+  const [first, ...others] = path;
+  const found =
+    target.kind === 'file' && first !== undefined && m.project.reachesClient(target.file)
+      ? m.project.findExport(target.file, first)
+      : undefined;
+  if (!found) return undefined;
+  return typeof found.binding === 'string'
+    ? namedType(m, found.module, [found.binding, ...others])
+    : importedType(m, found.module, found.binding, others);
+}
+
+function namedType(m: Machine, module: IrModule, [name = '', ...rest]: readonly string[]): Shape | undefined {
+  const declared = module.types.get(name);
+  if (declared) return resolveType(m, module, declared);
+  const imported = module.imports.get(name);
+  if (imported) return importedType(m, module, imported, rest);
+  return module.variables.has(name) ? { is: 'instance', file: module.file, name } : undefined;
+}
+
+function genericType(
+  m: Machine,
+  module: IrModule,
+  name: string,
+  args: readonly TypeExpression[],
+): Shape | undefined {
+  const first = lazyType(m, module, args[0]);
+  if (LISTS.has(name))
+    return { is: 'list', item: name === 'AsyncGenerator' ? first : lazyType(m, module, args.at(-1)) };
+  if (TRANSPARENT.has(name)) return first();
+  if (name === 'Promise' || name === 'PromiseLike') return { is: 'promise', item: first };
+  if (name === 'Awaited') return awaitedShape(first());
+  return name === 'ReturnType' || name === 'InstanceType' ? resultShape(m, first()) : undefined;
+}
+
+function typeOfValue(
+  m: Machine,
+  module: IrModule,
+  [name = '', ...rest]: readonly string[],
+): Shape | undefined {
+  const imported = module.imports.get(name);
+  const value = imported
+    ? m.host.importModule(imported.specifier, module.file)
+    : m.variable(new State(m.shared), module, name);
+  const path = imported?.name === undefined ? rest : [imported.name, ...rest];
+  return path.reduce(
+    (shape, member) => memberShape(m, shape, member),
+    value?.kind === 'term' ? value.shape : undefined,
+  );
+}
+
+function resolve(m: Machine, module: IrModule, type: TypeExpression): Shape | undefined {
+  switch (type.is) {
+    case 'client':
+      return type;
+    case 'name':
+      return namedType(m, module, type.path) ?? genericType(m, module, type.path.join('.'), type.args);
+    case 'import':
+      return importedType(m, module, { specifier: type.module, name: undefined }, type.path);
+    case 'module': {
+      const value = m.host.importModule(type.module, module.file);
+      return type.path.reduce(
+        (shape, member) => memberShape(m, shape, member),
+        value?.kind === 'term' ? value.shape : undefined,
+      );
+    }
+    case 'typeof':
+      return typeOfValue(m, module, type.path);
+    case 'union':
+      return combine(type.parts.flatMap((part) => resolveType(m, module, part) ?? []));
+    case 'list':
+      return { is: 'list', item: lazyType(m, module, type.item) };
+    case 'tuple':
+      return {
+        is: 'object',
+        fields: new Map(type.items.map((item, index) => [String(index), lazyType(m, module, item)])),
+      };
+    case 'object':
+      return {
+        is: 'object',
+        fields: new Map([...type.fields].map(([name, field]) => [name, lazyType(m, module, field)])),
+      };
+    case 'index':
+      return memberShape(m, resolveType(m, module, type.object), type.key);
+    case 'function':
+      return { is: 'function', returns: lazyType(m, module, type.returns) };
+    case 'constructor':
+      return { is: 'function', returns: lazyType(m, module, type.makes) };
+    default:
+      return undefined;
+  }
+}

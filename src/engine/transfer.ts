@@ -1,0 +1,224 @@
+/* The transfer function of each instruction. */
+import { heapObject } from '../domain/heap.js';
+import type { Outcome, State } from '../domain/state.js';
+import { isNullish, libraryNameOf, shapeOf, type Value } from '../domain/values.js';
+import { EXCEPTION, type Call, type Instruction, type Operand } from '../ir/instructions.js';
+import { isModelCode } from '../modules/project.js';
+import { allocate, elementsOf, listOf } from './collections.js';
+import { errorsIn, onCatch } from './error-flow.js';
+import type { Frame, Invocation, Machine, Position } from './machine.js';
+import { load, objectOf, store } from './objects.js';
+import { evaluate, step } from './operators.js';
+import { awaitValue } from './promises.js';
+import { lazyType, resolveType } from './shapes.js';
+import { readVariable, writeVariable } from './variables.js';
+
+export const valueOf = (m: Machine, state: State, operand: Operand): Value =>
+  typeof operand === 'number'
+    ? (state.registers[operand] ?? m.values.undefined)
+    : m.values.constant(operand.constant);
+
+function invocationOf(m: Machine, state: State, code: Call, position: Position): Invocation {
+  const args: Value[] = [];
+  let rest: Value | undefined;
+  for (const { value: operand, isSpread } of code.args) {
+    const value = valueOf(m, state, operand);
+    const elements = isSpread ? elementsOf(m, state, value) : undefined;
+    if (elements && !elements.isExact) rest ??= value;
+    else args.push(...(elements?.items ?? [value]));
+  }
+  const { site, frame, isInTry, isInLoop } = position;
+  return {
+    site,
+    frame,
+    isInTry,
+    isInLoop,
+    state,
+    receiver: valueOf(m, state, code.receiver),
+    args,
+    rest,
+    code,
+    isNew: code.form === 'new',
+  };
+}
+
+/** `super()` of a class that is not the project's: an error keeps its arguments, and a client becomes the object's prototype. */
+function callBase(m: Machine, base: Value, call: Invocation): Outcome[] {
+  const constructor = m.force(call.state, base);
+  if (constructor.kind === 'closure') return m.call(constructor, call);
+  return m.call(constructor, { ...call, isNew: true, isInTry: false }).map((outcome) => {
+    const { state, value } = outcome;
+    const self = state.get(call.receiver);
+    const inherited = state.get(value)?.fields ?? (value.taint === 0 ? [] : [['cause', value] as const]);
+    const client = shapeOf(value)?.is === 'client' ? [['[...base]', value] as const] : [];
+    if (self)
+      state.set(call.receiver, { ...self, fields: new Map([...self.fields, ...inherited, ...client]) });
+    return outcome;
+  });
+}
+
+function primitive(
+  m: Machine,
+  state: State,
+  operator: string,
+  args: readonly Value[],
+  { site }: Position,
+): Value {
+  const [first = m.values.undefined, second] = args;
+  const object = state.get(first);
+  if (operator === 'rest') return object ? allocate(m, state, site, object) : first;
+  if (operator === 'tail' && object?.kind === 'list' && object.isExact && second?.kind === 'constant')
+    return allocate(m, state, site, heapObject('list', { items: object.items.slice(Number(second.value)) }));
+  if (operator === 'in' && second && first.kind === 'constant') {
+    const record = state.get(second);
+    if (record?.kind === 'record' && !record.prototype && !record.isOpen)
+      return m.values.constant(record.fields.has(String(first.value)));
+  }
+  const value = evaluate(m, state, operator, args, site);
+  const hidden =
+    value.kind === 'term' && args.some(({ kind }) => kind === 'object') ? errorsIn(m, state, args) : 0;
+  return hidden === 0 ? value : m.values.term('holding', [value], { taint: hidden });
+}
+
+function withType(
+  m: Machine,
+  state: State,
+  value: Value,
+  code: Extract<Instruction, { op: 'hasType' }>,
+): Value {
+  const object = value.kind === 'object' ? state.heap.get(value) : undefined;
+  const isCollection = (object?.kind === 'list' || object?.kind === 'map') && !object.shape;
+  const isUnknown =
+    value.kind === 'term' && value.taint === 0 && (!value.shape || libraryNameOf(value) !== undefined);
+  const module = isCollection || isUnknown ? m.project.moduleOf(code.at.file) : undefined;
+  const shape = module && resolveType(m, module, code.type);
+  if (object && shape?.is === 'list') state.set(value, { ...object, shape });
+  return m.values.typed(value, shape);
+}
+
+function newObject(
+  m: Machine,
+  state: State,
+  code: Extract<Instruction, { op: 'object' }>,
+  { site }: Position,
+): Value {
+  const properties = code.properties.map(({ key, value, at, valueAt }) => ({
+    key: key === undefined ? undefined : valueOf(m, state, key),
+    value: valueOf(m, state, value),
+    at,
+    valueAt,
+  }));
+  const object = objectOf(state, properties);
+  const module = code.types && m.project.moduleOf(code.at.file);
+  if (!module) return allocate(m, state, site, object);
+  const types = new Map([...(code.types ?? [])].map(([name, type]) => [name, lazyType(m, module, type)]));
+  const prototype =
+    code.prototype === undefined ? undefined : m.force(state, valueOf(m, state, code.prototype));
+  return allocate(m, state, site, { ...object, types, prototype });
+}
+
+/** Executes an instruction. Gives its result, or its outcomes if the path may fork; undefined if it has no result. */
+export function transfer(
+  m: Machine,
+  state: State,
+  code: Instruction,
+  frame: Frame,
+  at: () => Position,
+): Value | Outcome[] | undefined {
+  const { values } = m;
+  switch (code.op) {
+    case 'move':
+      return valueOf(m, state, code.from);
+    case 'token':
+      return values.token(code.index);
+    case 'read':
+      return code.variable.isCaptured
+        ? readVariable(m, state, frame.scopes, code.variable, frame)
+        : valueOf(m, state, code.variable.register);
+    case 'write':
+      if (code.variable.isCaptured)
+        writeVariable(m, state, frame, code.variable, valueOf(m, state, code.from), at().site);
+      else state.registers[code.variable.register] = valueOf(m, state, code.from);
+      return undefined;
+    case 'global':
+      if (code.isOutOfScope && state.isBusy) {
+        m.host.outOfScope(state, at().site);
+        return [];
+      }
+      return isModelCode(code.at) || m.models.isGlobal(code.name)
+        ? values.library(code.name)
+        : values.term(`global ${code.name}`);
+    case 'import':
+      return m.import(state, code.specifier, code.name, code.at.file);
+    case 'load':
+      return load(m, state, valueOf(m, state, code.object), valueOf(m, state, code.key), at());
+    case 'store':
+      store(
+        m,
+        state,
+        valueOf(m, state, code.object),
+        valueOf(m, state, code.key),
+        valueOf(m, state, code.from),
+        at(),
+      );
+      return undefined;
+    case 'object':
+      return newObject(m, state, code, at());
+    case 'list':
+      return allocate(
+        m,
+        state,
+        at().site,
+        listOf(
+          m,
+          state,
+          code.items.map((item) => ({ ...item, value: valueOf(m, state, item.value) })),
+        ),
+      );
+    case 'closure': {
+      const closure = values.closure(code.fn, frame.scopes, frame.site.child(code.fn, code.at));
+      if (code.prototype !== undefined)
+        state.set(closure, heapObject('record', { prototype: valueOf(m, state, code.prototype) }));
+      return closure;
+    }
+    case 'prim':
+      return primitive(
+        m,
+        state,
+        code.operator,
+        code.args.map((arg) => valueOf(m, state, arg)),
+        at(),
+      );
+    case 'step':
+      return step(
+        m,
+        state,
+        valueOf(m, state, code.from),
+        code.operator,
+        valueOf(m, state, code.by),
+        at().site,
+      );
+    case 'call': {
+      const call = invocationOf(m, state, code, at());
+      const callee = valueOf(m, state, code.callee);
+      return code.form === 'super'
+        ? callBase(m, callee, call)
+        : code.isMethod
+          ? m.callMethod(callee, call)
+          : m.call(callee, call);
+    }
+    case 'await':
+      return awaitValue(m, state, valueOf(m, state, code.from), at());
+    case 'hasType':
+      return withType(m, state, valueOf(m, state, code.from), code);
+    case 'iterate': {
+      const source = valueOf(m, state, code.from);
+      return isNullish(source) ? [] : values.token(0, source);
+    }
+    case 'catch': {
+      const exception = valueOf(m, state, EXCEPTION);
+      onCatch(m, state, exception, at().site, code.isFinally);
+      return exception;
+    }
+  }
+}

@@ -1,0 +1,126 @@
+/*
+ * The one policy for code that the analysis cannot see: a finding must hold whatever that code does with what it can reach. Errors that it
+ * receives are surfaced, promises are observed, and transactions may have ended. A function that it receives runs at most once.
+ */
+import { has, Status } from '../domain/errors.js';
+import { opened } from '../domain/heap.js';
+import { digest, reachable, taintOf } from '../domain/reachability.js';
+import type { Site } from '../domain/sites.js';
+import { returning, type Outcome, type State } from '../domain/state.js';
+import { isFunction, shapeOf, type Shape, type Value } from '../domain/values.js';
+import { age, guess, signal, surface, throwOwnError } from './error-flow.js';
+import type { Invocation, Machine } from './machine.js';
+import { awaitValue, mayThrow, observe } from './promises.js';
+import { resultShape } from './shapes.js';
+import { forgetAssignedFlags } from './shared-state.js';
+
+/** Marks everything that the values hold as escaped, and gives the errors among it. */
+export function escape(m: Machine, state: State, values: readonly Value[], site: Site): number {
+  const found = reachable(m.values, state, values, 'data');
+  for (const value of found) {
+    if (value.kind === 'promise') state.last = observe(state, value) ?? state.last;
+    const object = value.kind === 'object' ? state.heap.get(value) : undefined;
+    if (object?.kind === 'list' && object.items.length === 0) state.set(value, opened(object));
+  }
+  for (const session of state.sessions) {
+    const isGiven = found.has(session.handle);
+    if (isGiven && !session.isEscaped) state.putSession({ ...session, isEscaped: true });
+    if (isGiven || found.has(session.producer)) guess(state, errorsOf(state, session.producer), site, true);
+  }
+  const taint = taintOf(state, found);
+  surface(state, taint, site);
+  m.host.step(state, taint, 'hands-on', site);
+  return taint;
+}
+
+const errorsOf = (state: State, producer: Value): number =>
+  state.errors.reduce((bits, error) => (error.producer === producer ? bits | error.bit : bits), 0);
+
+/** The result of a function that only computes: equal arguments give equal results. */
+export function uninterpreted(
+  m: Machine,
+  callee: Value,
+  { state, args, rest }: Invocation,
+  op: string,
+  shape?: Shape,
+): Value {
+  const parts = [callee, ...args, ...(rest ? [rest] : [])].map((part) => digest(m.values, state, part));
+  return m.values.term(op, parts, { shape });
+}
+
+/** Whether a function may perform an operation, or call one that does. */
+export function isRelevant(m: Machine, value: Value): boolean {
+  if (value.kind === 'bound')
+    return isRelevant(m, value.target) || value.args.some((arg) => isRelevant(m, arg));
+  return value.kind === 'closure' ? m.project.isRelevant(value.fn) : shapeOf(value)?.is === 'member';
+}
+
+/** Runs the functions that unknown code receives, if they can affect what is under way. The others become entry points. */
+function runCallbacks(m: Machine, call: Invocation): Outcome[] {
+  const { state, site } = call;
+  let outcomes = [returning(state, m.values.undefined)];
+  const isFailing = state.errors.length > 0;
+  const { isBusy } = state;
+  for (const arg of call.args) {
+    if (!isFunction(arg) || !(isFailing || (isBusy && isRelevant(m, arg)))) {
+      forgetAssignedFlags(m, state, arg);
+      m.expose(state, arg, 'callback');
+      continue;
+    }
+    const inner = {
+      ...call,
+      site: site.child(arg, site.at),
+      code: undefined,
+      isNew: false,
+      receiver: m.values.undefined,
+      args: [],
+      rest: m.values.term('unknown', [], { site }),
+    };
+    outcomes = outcomes.flatMap((before) =>
+      before.isThrow
+        ? [before]
+        : m
+            .call(arg, { ...inner, state: before.state })
+            .flatMap((after) => (after.isThrow ? [after] : awaitValue(m, after.state, after.value, inner))),
+    );
+  }
+  return outcomes;
+}
+
+/**
+ * Calls unknown code. `isOpaque` code of the project may do anything, and so may be the recovery from an error. A function of an installed
+ * package affects only what it is given.
+ */
+export function callUnknown(m: Machine, callee: Value, call: Invocation, isOpaque: boolean): Outcome[] {
+  const { site, args, receiver, code } = call;
+  const shape = resultShape(m, shapeOf(callee));
+  const isFresh = !call.isNew && args.every(({ kind }) => kind === 'constant');
+  const computed = uninterpreted(m, callee, call, call.isNew ? 'new' : 'call', shape);
+  return runCallbacks(m, call).flatMap(({ state, value, isThrow }) => {
+    const given = [...args, ...(call.rest ? [call.rest] : []), ...(isOpaque ? [receiver] : []), value];
+    const taint = escape(m, state, given, site);
+    if (isOpaque) signal(m, state, site, args, 'hands-on');
+    // It may pass on a failure of what it was given, or keep it.
+    const failure = isThrow
+      ? value
+      : [...reachable(m.values, state, given, 'local')].find(
+          (part) => part.kind === 'promise' && part.isRejected,
+        );
+    if (failure) {
+      guess(
+        state,
+        state.errors.reduce((bits, error) => (has(error, Status.Caught) ? bits : bits | error.bit), 0),
+        site,
+        true,
+      );
+      return [returning(state, failure.kind === 'promise' ? failure : m.values.settled(site, true, failure))];
+    }
+    const result =
+      isFresh || taint !== 0 || call.isNew
+        ? m.values.term(call.isNew ? 'new' : 'call', [computed], { site, shape, taint, isRoot: isFresh })
+        : computed;
+    if (isFresh && result.kind === 'term') age(state, result);
+    const throwsNow = code && !code.isAwaited && call.isInTry && mayThrow(state, call);
+    return [returning(state, result), ...(throwsNow ? [throwOwnError(m, state.fork(), site)] : [])];
+  });
+}

@@ -1,0 +1,118 @@
+/* Reads and writes captured variables, which live in heap cells. */
+import { cell } from '../domain/heap.js';
+import type { Site } from '../domain/sites.js';
+import { returning, type Outcome, type State } from '../domain/state.js';
+import { Flag, type Value } from '../domain/values.js';
+import type { IrFunction, Variable } from '../ir/instructions.js';
+import { errorsIn, signal, surface } from './error-flow.js';
+import type { Frame, Machine } from './machine.js';
+import { resolveType } from './shapes.js';
+import { initialValues } from './shared-state.js';
+
+export const cellOf = (m: Machine, scope: Site, variable: Variable): Value =>
+  m.values.ref(scope.child(variable, scope.at));
+
+/** The closure of the function around `fn` that is declared directly in the innermost of `scopes`. */
+export function closureIn(m: Machine, scopes: readonly Site[], inner: IrFunction): Value | undefined {
+  let fn: IrFunction | undefined = inner;
+  while (fn && fn.depth > scopes.length) fn = fn.parent;
+  const scope = scopes.at(-1);
+  return fn && scope && m.values.closure(fn, scopes, scope.child(fn, fn.at));
+}
+
+/** One outcome for each value, with `remember` applied to its state. */
+export function forkOver(
+  state: State,
+  values: readonly Value[],
+  remember: (state: State, value: Value) => void,
+): Outcome[] {
+  return values.map((value, index) => {
+    const own = index === values.length - 1 ? state : state.fork();
+    remember(own, value);
+    return returning(own, value);
+  });
+}
+
+export function readVariable(
+  m: Machine,
+  state: State,
+  scopes: readonly Site[],
+  variable: Variable,
+  reader?: Frame,
+): Value | Outcome[] {
+  const scope = scopes[variable.depth];
+  if (!scope) return m.values.undefined;
+  const address = cellOf(m, scope, variable);
+  const own = state.heap.get(address)?.items[0];
+  if (own && !isStaleFlag(own, variable, reader)) return own;
+  const initial = own ?? state.shared.get(address)?.items[0];
+  if (initial && initial.kind !== 'constant' && variable.writers.length === 0) return initial;
+  const module = m.project.moduleOf(scope.at.file);
+  const shape = variable.type && module && resolveType(m, module, variable.type);
+  const closureOf = (fn: IrFunction): Value | undefined =>
+    closureIn(m, scopes.slice(0, variable.depth + 1), fn);
+  const values = initialValues(m, {
+    address,
+    field: undefined,
+    initial,
+    writers: variable.writers,
+    shape,
+    closureOf,
+  });
+  if (values.length === 1 && values[0]) return values[0];
+  return forkOver(state, values, (path, value) => {
+    path.set(address, cell(value));
+  });
+}
+
+/** Whether the top level has set a flag that only functions off the current stack change, such as a signal handler. */
+function isStaleFlag(value: Value, { depth, writers }: Variable, reader: Frame | undefined): boolean {
+  if (depth > 0 || writers.length === 0 || value.kind !== 'constant' || typeof value.value !== 'boolean')
+    return false;
+  let root = reader;
+  for (let frame = reader; frame; frame = frame.parent) {
+    root = frame;
+    const { at } = frame.closure.fn;
+    if (
+      frame.closure.fn.kind !== 'module' &&
+      writers.some(({ fn }) => fn.at.start >= at.start && fn.at.end <= at.end)
+    )
+      return false;
+  }
+  return root?.closure.fn.kind === 'module' && !(value.flags & Flag.Shared);
+}
+
+/** An assignment to a location that other entry points read. */
+export function onSharedStore(
+  m: Machine,
+  state: State,
+  before: Value | undefined,
+  value: Value,
+  site: Site,
+): void {
+  if (before && before !== value) m.host.released(state, before, site);
+  if (value.flags & Flag.Counter) return;
+  const taint = errorsIn(m, state, [value]);
+  surface(state, taint, site);
+  m.host.step(state, taint, 'stores', site);
+  if (!(value.flags & Flag.Volatile)) signal(m, state, site, [value], 'stores');
+}
+
+export function writeVariable(
+  m: Machine,
+  state: State,
+  frame: Frame,
+  variable: Variable,
+  value: Value,
+  site: Site,
+): void {
+  const scope = frame.scopes[variable.depth];
+  if (!scope) return;
+  const address = cellOf(m, scope, variable);
+  const isForeign = scope !== frame.site;
+  if (isForeign && (variable.depth === 0 || state.shared.has(address)))
+    onSharedStore(m, state, state.get(address)?.items[0], value, site);
+  // The flag marks a boolean that a function has assigned on this path, as opposed to its initial value.
+  const isFlag = isForeign && value.kind === 'constant' && typeof value.value === 'boolean';
+  state.set(address, cell(isFlag ? m.values.constant(value.value, Flag.Shared) : value));
+}

@@ -1,0 +1,110 @@
+/* Lowers assignments and destructuring patterns. */
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import type { Builder } from './builder.js';
+import { lowerShortCircuit } from './conditions.js';
+import type { Operand } from './instructions.js';
+import { keyName, pathOf, withoutWrappers } from './names.js';
+
+export function lowerKey(b: Builder, key: TSESTree.Node, computed: boolean): Operand {
+  const name = keyName(key, computed);
+  return name === undefined ? b.expression(key) : { constant: name };
+}
+
+/** A variable or a property whose object and key are evaluated once. */
+interface Place {
+  get(): Operand;
+  set(value: Operand, isPrimitive: boolean): void;
+}
+
+function placeOf(b: Builder, target: TSESTree.Node): Place {
+  const node = withoutWrappers(target);
+  if (node.type !== T.MemberExpression) {
+    const name = node.type === T.Identifier ? node.name : '';
+    return {
+      get: () => b.read(name, node),
+      set: (value, isPrimitive) => {
+        b.write(name, value, node, isPrimitive);
+      },
+    };
+  }
+  const object = b.expression(node.object);
+  const key = lowerKey(b, node.property, node.computed);
+  return {
+    get: () => b.load(object, key, node),
+    set(value, isPrimitive) {
+      const name = keyName(node.property, node.computed);
+      if (name !== undefined && b.fn.kind !== 'constructor' && b.fn.kind !== 'module') {
+        const writers = b.module.propertyWriters.get(name) ?? [];
+        writers.push({ fn: b.fn, isPrimitive });
+        b.module.propertyWriters.set(name, writers);
+      }
+      b.store(object, key, value, node);
+    },
+  };
+}
+
+/** Assigns a value to a variable, a property or a pattern. */
+export function lowerBinding(b: Builder, target: TSESTree.Node, value: Operand): void {
+  switch (target.type) {
+    case T.AssignmentPattern:
+      lowerBinding(
+        b,
+        target.left,
+        lowerShortCircuit(b, 'default', value, target, () => b.expression(target.right)),
+      );
+      break;
+    case T.ObjectPattern: {
+      const object = b.typed(value, b.module.checkedTypeOf(target), target);
+      for (const part of target.properties) {
+        if (part.type === T.RestElement) lowerBinding(b, part.argument, b.prim('rest', [object], part));
+        else lowerBinding(b, part.value, b.load(object, lowerKey(b, part.key, part.computed), part));
+      }
+      break;
+    }
+    case T.ArrayPattern:
+      for (const [index, part] of target.elements.entries()) {
+        const key = { constant: index };
+        if (part?.type === T.RestElement) lowerBinding(b, part.argument, b.prim('tail', [value, key], part));
+        else if (part) lowerBinding(b, part, b.load(value, key, part));
+      }
+      break;
+    default:
+      placeOf(b, target).set(value, typeof value === 'object');
+  }
+}
+
+export function lowerAssignment(b: Builder, node: TSESTree.AssignmentExpression): Operand {
+  const right = (): Operand => b.expression(node.right, { name: pathOf(node.left).at(-1) });
+  if (node.operator === '=') {
+    const value = right();
+    lowerBinding(b, node.left, value);
+    return value;
+  }
+  const place = placeOf(b, node.left);
+  const operator = node.operator.slice(0, -1);
+  if (operator === '&&' || operator === '||' || operator === '??') {
+    return lowerShortCircuit(b, operator, place.get(), node.left, () => {
+      const value = right();
+      place.set(value, typeof value === 'object');
+      return value;
+    });
+  }
+  const from = place.get();
+  const value = b.value({ op: 'step', from, operator, by: right(), at: b.at(node) });
+  place.set(value, true);
+  return value;
+}
+
+export function lowerUpdate(b: Builder, node: TSESTree.UpdateExpression): Operand {
+  const place = placeOf(b, node.argument);
+  const from = place.get();
+  const value = b.value({
+    op: 'step',
+    from,
+    operator: node.operator.charAt(0),
+    by: { constant: 1 },
+    at: b.at(node),
+  });
+  place.set(value, true);
+  return node.prefix ? value : from;
+}

@@ -1,0 +1,123 @@
+/* Lowers calls, member accesses and optional chains. */
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { lowerKey } from './assignments.js';
+import { UNDEFINED, type Builder } from './builder.js';
+import { BASE_CLASS } from './classes.js';
+import type { Block, Item, Operand } from './instructions.js';
+import { pathOf, withoutWrappers } from './names.js';
+import { typeExpressionOf } from './type-expression.js';
+
+/** What surrounds a link of a chain. `skip` is where an optional link goes if its object is nullish. */
+interface Chain {
+  readonly skip?: Block | undefined;
+  readonly isAwaited?: boolean;
+}
+
+export function lowerItems(
+  b: Builder,
+  nodes: readonly (TSESTree.Node | null)[],
+  parent: TSESTree.Node,
+): Item[] {
+  return nodes.map((node) => ({
+    value: node ? b.expression(node.type === T.SpreadElement ? node.argument : node) : UNDEFINED,
+    isSpread: node?.type === T.SpreadElement,
+    at: b.at(node ?? parent),
+  }));
+}
+
+/** The specifier of `require('…')`. */
+export function requiredSpecifier(node: TSESTree.Node): string | undefined {
+  if (node.type !== T.CallExpression || node.callee.type !== T.Identifier || node.callee.name !== 'require')
+    return undefined;
+  const [argument] = node.arguments;
+  return argument?.type === T.Literal && typeof argument.value === 'string' ? argument.value : undefined;
+}
+
+function skipIfNullish(b: Builder, value: Operand, node: TSESTree.Node, { skip }: Chain): void {
+  if (!skip) return;
+  const no = b.newBlock();
+  const test = b.prim('missing', [value], node);
+  b.end({ op: 'branch', test, yes: skip, no, at: b.at(node) }, no);
+}
+
+function lowerObject(b: Builder, node: TSESTree.MemberExpression, chain: Chain): Operand {
+  if (node.object.type === T.Super)
+    return b.load(b.read(BASE_CLASS, node), { constant: 'prototype' }, node.object);
+  const object = b.typed(
+    lowerLink(b, node.object, { skip: chain.skip }),
+    b.module.checkedTypeOf(node),
+    node.object,
+  );
+  if (node.optional) skipIfNullish(b, object, node.object, chain);
+  return object;
+}
+
+function lowerCall(
+  b: Builder,
+  node: TSESTree.CallExpression | TSESTree.NewExpression,
+  chain: Chain,
+): Operand {
+  const specifier = requiredSpecifier(node);
+  if (specifier !== undefined) return b.import({ specifier, name: undefined }, node);
+  const target = withoutWrappers(node.callee);
+  const isOptional = node.type === T.CallExpression && node.optional;
+  const form = node.type === T.NewExpression ? 'new' : target.type === T.Super ? 'super' : 'call';
+  let callee: Operand;
+  let receiver = UNDEFINED;
+  let isMethod = false;
+  if (target.type === T.Super) {
+    callee = b.read(BASE_CLASS, node);
+    receiver = b.read('this', node);
+  } else if (target.type === T.MemberExpression && form === 'call') {
+    receiver = lowerObject(b, target, chain);
+    callee = lowerKey(b, target.property, target.computed);
+    b.mention(callee);
+    isMethod = target.object.type !== T.Super;
+    if (!isMethod) [callee, receiver] = [b.load(receiver, callee, target), b.read('this', node)];
+  } else callee = lowerLink(b, node.callee, { skip: chain.skip });
+  const args = lowerItems(b, node.arguments, node);
+  const isAwaited = chain.isAwaited ?? false;
+  const result = b.value({
+    op: 'call',
+    form,
+    callee,
+    isMethod,
+    receiver,
+    args,
+    path: pathOf(target),
+    isAwaited,
+    isOptional,
+    isDiscarded: b.discarded === node,
+    at: b.at(node),
+  });
+  if (form === 'super') b.initialise?.(b);
+  const typeArguments = form === 'new' ? node.typeArguments?.params : undefined;
+  return typeArguments
+    ? b.typed(result, { is: 'name', path: pathOf(target), args: typeArguments.map(typeExpressionOf) }, node)
+    : result;
+}
+
+/** Lowers a call, a member access or a whole optional chain; any other expression as usual. */
+export function lowerLink(b: Builder, node: TSESTree.Node, chain: Chain = {}): Operand {
+  switch (node.type) {
+    case T.CallExpression:
+    case T.NewExpression:
+      return lowerCall(b, node, chain);
+    case T.MemberExpression: {
+      const object = lowerObject(b, node, chain);
+      return b.load(object, lowerKey(b, node.property, node.computed), node, pathOf(node));
+    }
+    case T.TSNonNullExpression:
+      return lowerLink(b, node.expression, chain);
+    case T.ChainExpression: {
+      const at = b.at(node);
+      const skip = b.newBlock();
+      const to = b.value({ op: 'move', from: UNDEFINED, at });
+      b.emit({ op: 'move', to, from: lowerLink(b, node.expression, { ...chain, skip }), at });
+      b.enter(skip);
+      return to;
+    }
+    default:
+      return b.expression(node);
+  }
+}

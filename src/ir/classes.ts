@@ -1,0 +1,149 @@
+/* Lowers a class into a constructor function and a prototype object. */
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { lowerKey } from './assignments.js';
+import { UNDEFINED, type Builder, type FunctionOptions } from './builder.js';
+import { annotationOf, beginFunction, declareTypeParameters, lowerFunction } from './functions.js';
+import { REST, type Operand, type Property } from './instructions.js';
+import { boundNames, keyName } from './names.js';
+import type { TypeExpression } from './type-expression.js';
+
+type ClassNode = TSESTree.ClassDeclaration | TSESTree.ClassExpression;
+type Member = TSESTree.MethodDefinition | TSESTree.PropertyDefinition;
+
+/** The hidden variable that holds the base class. */
+export const BASE_CLASS = 'super';
+
+const isField = (member: TSESTree.Node): member is TSESTree.PropertyDefinition =>
+  member.type === T.PropertyDefinition;
+
+function optionsOf(b: Builder, member: Member): FunctionOptions {
+  const kind = member.type === T.MethodDefinition ? member.kind : 'method';
+  return {
+    name: keyName(member.key, member.computed),
+    isPrivate: member.key.type === T.PrivateIdentifier || member.accessibility === 'private',
+    tags: b.module.tagsOf(member),
+    ...(kind === 'get' ? { kind: 'getter' } : kind === 'set' ? { kind: 'setter' } : {}),
+  };
+}
+
+const typeOfField = (b: Builder, field: TSESTree.Node): TypeExpression | undefined =>
+  annotationOf(field) ?? b.module.tagsOf(field).find(({ tag }) => tag === 'type')?.type;
+
+/** Stores a field's initial value. A field without one may be filled by a decorator, as `@Client()` of NestJS does. */
+function initialiseField(b: Builder, target: Operand, field: TSESTree.PropertyDefinition): void {
+  const decorator = (field.decorators as TSESTree.Decorator[] | undefined)?.[0]?.expression;
+  const value = field.value
+    ? b.typed(b.expression(field.value, optionsOf(b, field)), typeOfField(b, field), field)
+    : decorator && b.prim('injected', [b.expression(decorator)], field);
+  if (value !== undefined) b.store(target, lowerKey(b, field.key, field.computed), value, field);
+}
+
+function lowerConstructor(
+  b: Builder,
+  node: ClassNode,
+  name: string | undefined,
+  base: Operand | undefined,
+): Operand {
+  const written = node.body.body.find(
+    (member): member is TSESTree.MethodDefinition =>
+      member.type === T.MethodDefinition &&
+      member.kind === 'constructor' &&
+      member.value.type === T.FunctionExpression,
+  );
+  const initialise = (inner: Builder): void => {
+    const self = inner.read('this', node);
+    for (const parameter of written?.value.params ?? []) {
+      const [field] = parameter.type === T.TSParameterProperty ? boundNames(parameter) : [];
+      if (field !== undefined)
+        inner.store(self, { constant: field }, inner.read(field, parameter), parameter);
+    }
+    for (const field of node.body.body)
+      if (isField(field) && !field.static)
+        inner.statement(() => {
+          initialiseField(inner, self, field);
+        });
+  };
+  if (written?.value.type === T.FunctionExpression)
+    return lowerFunction(
+      b,
+      written.value,
+      { name, kind: 'constructor', initialise, tags: b.module.tagsOf(written) },
+      base,
+    );
+  const at = b.at(node);
+  const inner = beginFunction(b.module, b, { name, kind: 'constructor', at });
+  if (base !== undefined) {
+    inner.fn.restIndex = 0;
+    const callee = inner.read(BASE_CLASS, node);
+    const args = [{ value: REST, isSpread: true, at }];
+    inner.value({
+      op: 'call',
+      form: 'super',
+      callee,
+      isMethod: false,
+      receiver: inner.read('this', node),
+      args,
+      path: [],
+      isAwaited: false,
+      isOptional: false,
+      at,
+    });
+  }
+  initialise(inner);
+  inner.end({ op: 'return', value: UNDEFINED, at });
+  return b.value({ op: 'closure', fn: inner.fn, ...(base !== undefined && { prototype: base }), at });
+}
+
+function fieldTypes(b: Builder, node: ClassNode): Map<string, TypeExpression> {
+  const types = new Map<string, TypeExpression>();
+  for (const member of node.body.body) {
+    if (member.type !== T.PropertyDefinition && member.type !== T.TSAbstractPropertyDefinition) continue;
+    const name = keyName(member.key, member.computed);
+    const type = typeOfField(b, member);
+    if (name !== undefined && type) types.set(name, type);
+  }
+  return types;
+}
+
+export function lowerClass(b: Builder, node: ClassNode, options: FunctionOptions = {}): Operand {
+  let constructor = UNDEFINED;
+  declareTypeParameters(b, node.typeParameters);
+  b.inScope(() => {
+    const base = node.superClass ? b.expression(node.superClass) : undefined;
+    b.declare(BASE_CLASS);
+    b.write(BASE_CLASS, base ?? UNDEFINED, node);
+    if (node.id) b.declare(node.id.name);
+    constructor = lowerConstructor(b, node, node.id?.name ?? options.name, base);
+    if (node.id) b.write(node.id.name, constructor, node.id);
+    const at = b.at(node);
+    const properties: Property[] = [
+      { key: { constant: 'constructor' }, value: constructor, at, valueAt: at },
+    ];
+    for (const member of node.body.body) {
+      if (
+        member.type !== T.MethodDefinition ||
+        member.value.type !== T.FunctionExpression ||
+        member.kind === 'constructor' ||
+        member.kind === 'set'
+      )
+        continue;
+      const key = lowerKey(b, member.key, member.computed);
+      const value = lowerFunction(b, member.value, optionsOf(b, member));
+      if (member.static) b.store(constructor, key, value, member);
+      else properties.push({ key, value, at: b.at(member), valueAt: b.at(member.value) });
+    }
+    const inherited = base === undefined ? {} : { prototype: b.load(base, { constant: 'prototype' }, node) };
+    const prototype = b.value({ op: 'object', properties, types: fieldTypes(b, node), ...inherited, at });
+    b.store(constructor, { constant: 'prototype' }, prototype, node);
+    b.declare('this');
+    b.write('this', constructor, node);
+    for (const member of node.body.body) {
+      if (isField(member) && member.static) initialiseField(b, constructor, member);
+      else if (member.type === T.StaticBlock)
+        b.inScope(() => {
+          b.module.lowerStatements(b, member.body);
+        });
+    }
+  });
+  return constructor;
+}

@@ -1,0 +1,113 @@
+/* Lowers the transfers of control that run `finally` blocks on their way: return, break, continue, and `try` itself. */
+import type { TSESTree } from '@typescript-eslint/utils';
+import { UNDEFINED, type Builder, type Enclosure } from './builder.js';
+import type { Location, Operand } from './instructions.js';
+
+type Finally = Extract<Enclosure, { kind: 'finally' }>;
+
+function runFinally(
+  b: Builder,
+  enclosure: Finally,
+  value: Operand,
+  at: Location,
+  then: (value: Operand) => void,
+): void {
+  b.emit({ op: 'move', to: enclosure.value, from: value, at });
+  b.emit({ op: 'token', to: enclosure.token, index: enclosure.exits.push(then) - 1, at });
+  b.end({ op: 'jump', target: enclosure.body });
+}
+
+/** Leaves all enclosures above `depth`, then calls `finish` to emit the transfer itself. */
+function leave(
+  b: Builder,
+  depth: number,
+  value: Operand,
+  at: Location,
+  finish: (value: Operand) => void,
+): void {
+  const enclosure = b.enclosures.slice(depth).findLast((one): one is Finally => one.kind === 'finally');
+  if (enclosure)
+    runFinally(b, enclosure, value, at, (saved) => {
+      leave(b, depth, saved, at, finish);
+    });
+  else finish(value);
+}
+
+export function lowerReturn(b: Builder, result: Operand, at: Location): void {
+  leave(b, 0, result, at, (value) => {
+    b.end({ op: 'return', value, at });
+  });
+}
+
+export function lowerJump(
+  b: Builder,
+  node: TSESTree.BreakStatement | TSESTree.ContinueStatement,
+  isContinue: boolean,
+): void {
+  const index = b.enclosures.findLastIndex(
+    (one) =>
+      one.kind === 'target' &&
+      (node.label ? one.labels.includes(node.label.name) : isContinue ? one.continueTo : one.isImplicit),
+  );
+  const enclosure = b.enclosures[index];
+  if (enclosure?.kind !== 'target') return;
+  const target = (isContinue ? enclosure.continueTo : undefined) ?? enclosure.breakTo;
+  leave(b, index + 1, UNDEFINED, b.at(node), () => {
+    b.end({ op: 'jump', target });
+  });
+}
+
+/** Lowers `body` with its exceptions going to `handle`, which gets the exception. */
+export function lowerTryCatch(
+  b: Builder,
+  at: Location,
+  body: () => void,
+  handle: (exception: Operand) => void,
+): void {
+  const outer = b.handler;
+  const handler = b.newBlock();
+  const done = b.newBlock();
+  b.handler = handler;
+  b.enter();
+  body();
+  b.handler = outer;
+  b.end({ op: 'jump', target: done }, handler);
+  handle(b.value({ op: 'catch', isFinally: false, at }));
+  b.enter(done);
+}
+
+/** Lowers `body` and one shared copy of `finalize`; a completion register says where control goes afterwards. */
+export function lowerTryFinally(b: Builder, at: Location, body: () => void, finalize: () => void): void {
+  const outer = b.handler;
+  const handler = b.newBlock();
+  const done = b.newBlock();
+  const enclosure: Finally = {
+    kind: 'finally',
+    body: b.newBlock(),
+    token: b.temporary(),
+    value: b.temporary(),
+    exits: [],
+  };
+  b.enclosures.push(enclosure);
+  b.handler = handler;
+  b.enter();
+  body();
+  b.handler = outer;
+  b.enclosures.pop();
+  runFinally(b, enclosure, UNDEFINED, at, () => {
+    b.end({ op: 'jump', target: done });
+  });
+  b.enter(handler);
+  runFinally(b, enclosure, b.value({ op: 'catch', isFinally: true, at }), at, (value) => {
+    b.end({ op: 'throw', value, isRethrow: true, at });
+  });
+  b.enter(enclosure.body);
+  finalize();
+  const exits = enclosure.exits.map((emit) => ({ emit, block: b.newBlock() }));
+  b.end({ op: 'resume', token: enclosure.token, targets: exits.map(({ block }) => block) });
+  for (const { emit, block } of exits) {
+    b.start(block);
+    emit(enclosure.value);
+  }
+  b.start(done);
+}

@@ -1,0 +1,143 @@
+/* Lowers declarations, and records imports, exports and types. */
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { lowerBinding } from './assignments.js';
+import { addAlias, UNDEFINED, type Builder } from './builder.js';
+import { requiredSpecifier } from './calls.js';
+import { annotationOf, lowerFunction } from './functions.js';
+import type { Property } from './instructions.js';
+import { declarationOf, hoistedNames, keyName, lexicalNames, pathOf } from './names.js';
+import { fieldsOf, typeExpressionOf, type TypeExpression } from './type-expression.js';
+
+/** The hidden variable that holds `export default …`. */
+export const DEFAULT_EXPORT = 'default';
+
+const nameOf = (node: TSESTree.Node): string => keyName(node, false) ?? '';
+
+function recordImport({ module }: Builder, node: TSESTree.ImportDeclaration): void {
+  for (const part of node.specifiers) {
+    const name =
+      part.type === T.ImportSpecifier
+        ? nameOf(part.imported)
+        : part.type === T.ImportDefaultSpecifier
+          ? 'default'
+          : undefined;
+    module.imports.set(part.local.name, { specifier: node.source.value, name });
+    if (name !== undefined && name !== 'default') addAlias(module, name, part.local.name);
+  }
+}
+
+function recordExport({ module }: Builder, node: TSESTree.ExportNamedDeclaration): void {
+  for (const { local, exported } of node.specifiers) {
+    module.exports.set(
+      nameOf(exported),
+      node.source ? { specifier: node.source.value, name: nameOf(local) } : nameOf(local),
+    );
+    addAlias(module, nameOf(local), nameOf(exported));
+  }
+  const { declaration } = node;
+  if (!declaration) return;
+  const names =
+    'id' in declaration && declaration.id
+      ? [nameOf(declaration.id)]
+      : [...lexicalNames(declaration), ...hoistedNames(declaration)];
+  for (const name of names) module.exports.set(name, name);
+}
+
+function interfaceType(node: TSESTree.TSInterfaceDeclaration): TypeExpression {
+  const bases = node.extends.map(({ expression, typeArguments }): TypeExpression => ({
+    is: 'name',
+    path: pathOf(expression),
+    args: typeArguments?.params.map(typeExpressionOf) ?? [],
+  }));
+  return { is: 'union', parts: [...bases, { is: 'object', fields: fieldsOf(node.body.body) }] };
+}
+
+/** Records what a statement contributes before any statement of its block runs. */
+function hoist(b: Builder, statement: TSESTree.Node): void {
+  const { module } = b;
+  const node = declarationOf(statement);
+  for (const name of lexicalNames(node)) b.declare(name);
+  if (statement.type === T.ExportNamedDeclaration) recordExport(b, statement);
+  else if (statement.type === T.ExportDefaultDeclaration) {
+    const [name = node.type === T.Identifier && !module.imports.has(node.name) ? node.name : DEFAULT_EXPORT] =
+      lexicalNames(node);
+    b.declare(DEFAULT_EXPORT);
+    module.exports.set('default', name);
+  } else if (node.type === T.ImportDeclaration) recordImport(b, node);
+  else if (node.type === T.ExportAllDeclaration) {
+    if (node.exported)
+      module.exports.set(nameOf(node.exported), { specifier: node.source.value, name: undefined });
+    else module.reexports.push(node.source.value);
+  } else if (
+    node.type === T.TSImportEqualsDeclaration &&
+    node.moduleReference.type === T.TSExternalModuleReference
+  )
+    module.imports.set(node.id.name, { specifier: nameOf(node.moduleReference.expression), name: undefined });
+  if (node.type === T.TSTypeAliasDeclaration)
+    module.types.set(node.id.name, typeExpressionOf(node.typeAnnotation));
+  else if (node.type === T.TSInterfaceDeclaration) module.types.set(node.id.name, interfaceType(node));
+}
+
+/** Declares the names of a block and defines its functions. */
+export function hoistDeclarations(b: Builder, statements: readonly TSESTree.Node[]): void {
+  for (const statement of statements) hoist(b, statement);
+  for (const statement of statements) {
+    const node = declarationOf(statement);
+    if (node.type !== T.FunctionDeclaration) continue;
+    b.statement(() => {
+      b.write(
+        node.id?.name ?? DEFAULT_EXPORT,
+        lowerFunction(b, node, { tags: b.module.tagsOf(statement) }),
+        node,
+      );
+    });
+  }
+}
+
+/** Lets `const { Kafka } = require('…')` name types in JSDoc, as an import does. */
+function recordRequire({ module }: Builder, { id, init }: TSESTree.VariableDeclarator): void {
+  const specifier = init ? requiredSpecifier(init) : undefined;
+  if (specifier === undefined) return;
+  if (id.type === T.Identifier) module.imports.set(id.name, { specifier, name: undefined });
+  for (const part of id.type === T.ObjectPattern ? id.properties : [])
+    if (part.type === T.Property && part.value.type === T.Identifier)
+      module.imports.set(part.value.name, { specifier, name: nameOf(part.key) });
+}
+
+export function lowerVariables(
+  b: Builder,
+  node: TSESTree.VariableDeclaration,
+  statement: TSESTree.Node,
+): void {
+  const tags = b.module.tagsOf(statement);
+  for (const declarator of node.declarations) {
+    const { id, init } = declarator;
+    const type = annotationOf(id) ?? tags.find(({ tag }) => tag === 'type')?.type;
+    const variable = id.type === T.Identifier ? b.resolve(id.name) : undefined;
+    if (variable && type) variable.type = type;
+    recordRequire(b, declarator);
+    if (!init && node.kind === 'var' && !node.declare) continue;
+    const value = init
+      ? b.expression(init, { name: variable?.name, tags })
+      : node.declare
+        ? b.prim('unknown', [], id)
+        : UNDEFINED;
+    lowerBinding(b, id, variable ? value : b.typed(value, type, id));
+  }
+}
+
+export function lowerEnum(b: Builder, node: TSESTree.TSEnumDeclaration): void {
+  // Older parsers have the members on the declaration.
+  const { members } =
+    (node as { body?: TSESTree.TSEnumBody }).body ?? (node as Pick<TSESTree.TSEnumBody, 'members'>);
+  const properties = members.map((member, index): Property => {
+    const at = b.at(member);
+    return {
+      key: { constant: nameOf(member.id) },
+      value: member.initializer ? b.expression(member.initializer) : { constant: index },
+      at,
+      valueAt: at,
+    };
+  });
+  b.write(node.id.name, b.value({ op: 'object', properties, at: b.at(node) }), node);
+}

@@ -1,0 +1,122 @@
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { lowerAssignment, lowerBinding, lowerKey, lowerUpdate } from './assignments.js';
+import { UNDEFINED, type Builder, type FunctionOptions } from './builder.js';
+import { lowerItems, lowerLink } from './calls.js';
+import { lowerClass } from './classes.js';
+import { lowerConditional, lowerShortCircuit } from './conditions.js';
+import { lowerFunctionExpression } from './functions.js';
+import type { Operand, Property } from './instructions.js';
+import { keyName, withoutWrappers } from './names.js';
+import { typeExpressionOf } from './type-expression.js';
+
+function lowerProperty(b: Builder, node: TSESTree.ObjectLiteralElement): Property[] {
+  const at = b.at(node);
+  if (node.type === T.SpreadElement)
+    return [{ key: undefined, value: b.expression(node.argument), at, valueAt: at }];
+  if (node.kind === 'set') return [];
+  const key = lowerKey(b, node.key, node.computed);
+  const options: FunctionOptions = {
+    name: keyName(node.key, node.computed),
+    tags: b.module.tagsOf(node),
+    ...(node.kind === 'get' && { kind: 'getter' }),
+  };
+  return [{ key, value: b.expression(node.value, options), at, valueAt: b.at(node.value) }];
+}
+
+function lowerTemplate(b: Builder, node: TSESTree.TemplateLiteral): Operand {
+  const parts = node.quasis.flatMap(({ value }, index): Operand[] => {
+    const expression = node.expressions[index];
+    return [
+      ...(value.raw === '' ? [] : [{ constant: value.cooked }]),
+      ...(expression ? [b.expression(expression)] : []),
+    ];
+  });
+  return node.expressions.length === 0 ? (parts[0] ?? { constant: '' }) : b.prim('template', parts, node);
+}
+
+function lowerUnary(b: Builder, node: TSESTree.UnaryExpression): Operand {
+  if (node.operator === 'delete') {
+    if (withoutWrappers(node.argument).type === T.MemberExpression) lowerBinding(b, node.argument, UNDEFINED);
+    return { constant: true };
+  }
+  const value = b.expression(node.argument);
+  if (node.operator === 'void') return UNDEFINED;
+  if (node.operator === '-' && typeof value === 'object' && typeof value.constant === 'number')
+    return { constant: -value.constant };
+  return b.prim(
+    node.operator === '!' || node.operator === 'typeof' ? node.operator : `unary${node.operator}`,
+    [value],
+    node,
+  );
+}
+
+/** Lowers an expression and gives the operand that holds its value. `options` name a function or class that it may be. */
+export function lowerExpression(b: Builder, node: TSESTree.Node, options?: FunctionOptions): Operand {
+  switch (node.type) {
+    case T.Literal:
+      if ('regex' in node)
+        return b.prim('regexp', [{ constant: node.regex.pattern }, { constant: node.regex.flags }], node);
+      return { constant: node.value };
+    case T.Identifier:
+      return b.read(node.name, node);
+    case T.ThisExpression:
+      return b.read('this', node);
+    case T.TemplateLiteral:
+      return lowerTemplate(b, node);
+    case T.TaggedTemplateExpression:
+      return b.prim('tagged', [b.expression(node.tag), lowerTemplate(b, node.quasi)], node);
+    case T.ArrayExpression:
+      return b.value({ op: 'list', items: lowerItems(b, node.elements, node), at: b.at(node) });
+    case T.ObjectExpression:
+      return b.value({
+        op: 'object',
+        properties: node.properties.flatMap((property) => lowerProperty(b, property)),
+        at: b.at(node),
+      });
+    case T.FunctionDeclaration:
+    case T.FunctionExpression:
+    case T.ArrowFunctionExpression:
+      return lowerFunctionExpression(b, node, options);
+    case T.ClassDeclaration:
+    case T.ClassExpression:
+      return lowerClass(b, node, options);
+    case T.CallExpression:
+    case T.NewExpression:
+    case T.MemberExpression:
+    case T.ChainExpression:
+      return lowerLink(b, node);
+    case T.AwaitExpression:
+      return b.value({ op: 'await', from: lowerLink(b, node.argument, { isAwaited: true }), at: b.at(node) });
+    case T.YieldExpression:
+      return b.prim('yield', node.argument ? [b.expression(node.argument)] : [], node);
+    case T.ImportExpression:
+      return node.source.type === T.Literal
+        ? b.import({ specifier: String(node.source.value), name: undefined }, node)
+        : b.prim('unknown', [], node);
+    case T.UnaryExpression:
+      return lowerUnary(b, node);
+    case T.UpdateExpression:
+      return lowerUpdate(b, node);
+    case T.BinaryExpression:
+      return b.prim(node.operator, [b.expression(node.left), b.expression(node.right)], node);
+    case T.LogicalExpression:
+      return lowerShortCircuit(b, node.operator, b.expression(node.left), node.left, () =>
+        b.expression(node.right, options),
+      );
+    case T.ConditionalExpression:
+      return lowerConditional(b, node);
+    case T.AssignmentExpression:
+      return lowerAssignment(b, node);
+    case T.SequenceExpression:
+      return node.expressions.map((part) => b.expression(part)).at(-1) ?? UNDEFINED;
+    case T.TSAsExpression:
+    case T.TSTypeAssertion:
+    case T.TSSatisfiesExpression:
+      return b.typed(b.expression(node.expression, options), typeExpressionOf(node.typeAnnotation), node);
+    case T.TSNonNullExpression:
+    case T.TSInstantiationExpression:
+      return b.expression(node.expression, options);
+    default:
+      return b.prim('unknown', [], node);
+  }
+}

@@ -1,0 +1,151 @@
+/* Lowers functions: parameters, `this`, hoisting and the implicit return. */
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { lowerBinding } from './assignments.js';
+import { Builder, UNDEFINED, type FunctionOptions, type ModuleContext, type Scope } from './builder.js';
+import { EXCEPTION, RECEIVER, REST, type IrFunction, type Operand } from './instructions.js';
+import type { TypeTag } from './jsdoc.js';
+import { boundNames, hoistedNames } from './names.js';
+import { typeExpressionOf, type TypeExpression } from './type-expression.js';
+
+type FunctionNode =
+  TSESTree.FunctionDeclaration | TSESTree.FunctionExpression | TSESTree.ArrowFunctionExpression;
+
+type Header = Pick<IrFunction, 'name' | 'kind' | 'at'> &
+  Partial<Pick<IrFunction, 'isAsync' | 'isGenerator' | 'isPrivate'>>;
+
+/** Starts a function inside of `outer`, or a module's top level. */
+export function beginFunction(module: ModuleContext, outer: Builder | undefined, header: Header): Builder {
+  const fn: IrFunction = {
+    name: header.name,
+    kind: header.kind,
+    at: header.at,
+    isAsync: header.isAsync ?? false,
+    isGenerator: header.isGenerator ?? false,
+    isPrivate: header.isPrivate ?? false,
+    parent: outer?.fn,
+    depth: outer ? outer.fn.depth + 1 : 0,
+    blocks: [],
+    parameters: [],
+    parameterNames: [],
+    restIndex: undefined,
+    registerCount: EXCEPTION + 1,
+    instructionCount: 0,
+    captures: new Set(),
+    names: new Set(),
+  };
+  module.functions.push(fn);
+  const scope: Scope = { parent: outer?.scope, variables: new Map() };
+  const b = new Builder(module, fn, scope);
+  if (fn.kind !== 'arrow') b.emit({ op: 'write', variable: b.declare('this'), from: RECEIVER, at: fn.at });
+  return b;
+}
+
+/** The annotation of a binding pattern. */
+export function annotationOf(pattern: TSESTree.Node): TypeExpression | undefined {
+  const node = pattern.type === T.AssignmentPattern ? pattern.left : pattern;
+  const annotation = 'typeAnnotation' in node ? node.typeAnnotation : undefined;
+  return annotation?.type === T.TSTypeAnnotation ? typeExpressionOf(annotation.typeAnnotation) : undefined;
+}
+
+/** Registers type parameters as aliases of their bounds. */
+export function declareTypeParameters(
+  b: Builder,
+  declaration: TSESTree.TSTypeParameterDeclaration | undefined,
+): void {
+  for (const { name, constraint } of declaration?.params ?? [])
+    if (constraint) b.module.types.set(name.name, typeExpressionOf(constraint));
+}
+
+/** The JSDoc type of the parameter at a position, with the fields that `@param {T} options.name` gives it. */
+function documentedType(
+  tags: readonly TypeTag[],
+  pattern: TSESTree.Node,
+  position: number,
+): TypeExpression | undefined {
+  const all = tags.filter(({ tag }) => tag === 'param');
+  const whole = all.filter(({ name }) => name?.includes('.') !== true);
+  const target = pattern.type === T.AssignmentPattern ? pattern.left : pattern;
+  const own = target.type === T.Identifier ? whole.find(({ name }) => name === target.name) : whole[position];
+  if (!own) return undefined;
+  const prefix = `${own.name ?? ''}.`;
+  const fields = all.flatMap(({ name, type }) =>
+    name?.startsWith(prefix) ? [[name.slice(prefix.length), type] as const] : [],
+  );
+  return fields.length > 0 ? { is: 'object', fields: new Map(fields) } : own.type;
+}
+
+function lowerParameters(b: Builder, node: FunctionNode, tags: readonly TypeTag[]): void {
+  const parameters = node.params.filter(
+    (parameter) => parameter.type !== T.Identifier || parameter.name !== 'this',
+  );
+  for (const name of parameters.flatMap(boundNames)) b.declare(name);
+  for (const parameter of parameters)
+    if (parameter.type !== T.RestElement) b.fn.parameters.push(b.register());
+  for (const [position, declared] of parameters.entries()) {
+    const pattern = declared.type === T.TSParameterProperty ? declared.parameter : declared;
+    const type = annotationOf(pattern) ?? documentedType(tags, pattern, position);
+    b.fn.parameterNames.push(pattern.type === T.Identifier ? pattern.name : undefined);
+    if (pattern.type === T.RestElement) b.fn.restIndex = position;
+    if (pattern.type === T.Identifier) b.declare(pattern.name).type = type;
+    b.statement(() => {
+      const value = b.fn.parameters[position] ?? REST;
+      lowerBinding(
+        b,
+        pattern.type === T.RestElement ? pattern.argument : pattern,
+        pattern.type === T.Identifier ? value : b.typed(value, type, pattern),
+      );
+    });
+  }
+}
+
+/** Lowers a function and gives its closure. `prototype` is the base class of a constructor. */
+export function lowerFunction(
+  outer: Builder,
+  node: FunctionNode,
+  options: FunctionOptions = {},
+  prototype?: Operand,
+): Operand {
+  const at = outer.at(node);
+  const b = beginFunction(outer.module, outer, {
+    name: options.name ?? node.id?.name,
+    kind: options.kind ?? (node.type === T.ArrowFunctionExpression ? 'arrow' : 'function'),
+    isAsync: node.async,
+    isGenerator: node.generator,
+    isPrivate: options.isPrivate ?? false,
+    at,
+  });
+  const tags = options.tags?.length ? options.tags : b.module.tagsOf(node);
+  declareTypeParameters(b, node.typeParameters);
+  b.returnType = node.returnType
+    ? typeExpressionOf(node.returnType.typeAnnotation)
+    : tags.find(({ tag }) => tag === 'returns')?.type;
+  lowerParameters(b, node, tags);
+  if (prototype === undefined) options.initialise?.(b);
+  else b.initialise = options.initialise;
+  if (node.body.type === T.BlockStatement) {
+    for (const name of hoistedNames(node.body)) b.declare(name);
+    b.module.lowerStatements(b, node.body.body);
+    b.end({ op: 'return', value: UNDEFINED, at });
+  } else {
+    const value = b.typed(b.expression(node.body), b.returnType, node.body);
+    b.end({ op: 'return', value, at: b.at(node.body) });
+  }
+  return outer.value({ op: 'closure', fn: b.fn, ...(prototype !== undefined && { prototype }), at });
+}
+
+/** Lowers a function expression; a named one can call itself by its name. */
+export function lowerFunctionExpression(
+  b: Builder,
+  node: FunctionNode,
+  options: FunctionOptions | undefined,
+): Operand {
+  const { id } = node;
+  if (!id) return lowerFunction(b, node, options);
+  let closure = UNDEFINED;
+  b.inScope(() => {
+    b.declare(id.name);
+    closure = lowerFunction(b, node, options);
+    b.write(id.name, closure, id);
+  });
+  return closure;
+}

@@ -1,0 +1,125 @@
+import { asValue, OTHER_TYPE, type TypeExpression } from './type-expression.js';
+
+/** Reads the text of a JSDoc type such as `import('kafkajs').Transaction | null`. What it cannot read is `other`. */
+function parseTypeText(text: string): TypeExpression {
+  const tokens = text.match(/[A-Za-z_$][\w$]*|'[^']*'|"[^"]*"|=>|[^\s]/g) ?? [];
+  let at = 0;
+  const peek = (): string | undefined => tokens[at];
+  const take = (token: string): boolean => {
+    if (tokens[at] !== token) return false;
+    at++;
+    return true;
+  };
+  const isName = (token: string | undefined): token is string =>
+    token !== undefined && /^[A-Za-z_$]/.test(token);
+  const path = (): string[] => {
+    const names: string[] = [];
+    while (isName(peek())) {
+      names.push(tokens[at++] as string);
+      if (!take('.')) break;
+    }
+    return names;
+  };
+  const args = (): TypeExpression[] => {
+    const list: TypeExpression[] = [];
+    take('.');
+    if (!take('<')) return list;
+    do list.push(union());
+    while (take(','));
+    take('>');
+    return list;
+  };
+  const primary = (): TypeExpression => {
+    if (take('(')) {
+      const inner = union();
+      take(')');
+      return inner;
+    }
+    if (take('{')) {
+      const fields = new Map<string, TypeExpression>();
+      while (isName(peek())) {
+        const name = tokens[at++] as string;
+        take('?');
+        if (!take(':')) break;
+        fields.set(name, union());
+        if (!take(',') && !take(';')) break;
+      }
+      take('}');
+      return { is: 'object', fields };
+    }
+    const token = peek();
+    if (token === 'import') {
+      at++;
+      take('(');
+      const module = tokens[at++]?.slice(1, -1) ?? '';
+      take(')');
+      return { is: 'import', module, path: take('.') ? path() : [] };
+    }
+    if (token === 'typeof') {
+      at++;
+      return peek() === 'import' ? asValue(primary()) : { is: 'typeof', path: path() };
+    }
+    if (token === 'null' || token === 'undefined' || token === 'void') {
+      at++;
+      return { is: 'nothing' };
+    }
+    if (isName(token)) return { is: 'name', path: path(), args: args() };
+    at++;
+    return OTHER_TYPE;
+  };
+  const postfix = (): TypeExpression => {
+    const optional = take('?');
+    take('!');
+    let type = primary();
+    while (peek() === '[') {
+      at++;
+      if (take(']')) {
+        type = { is: 'list', item: type };
+        continue;
+      }
+      const key = tokens[at++]?.slice(1, -1) ?? '';
+      take(']');
+      type = { is: 'index', object: type, key };
+    }
+    take('=');
+    return optional ? { is: 'union', parts: [type, { is: 'nothing' }] } : type;
+  };
+  const union = (): TypeExpression => {
+    take('|');
+    const parts = [postfix()];
+    while (take('|') || take('&')) parts.push(postfix());
+    return parts.length === 1 ? (parts[0] as TypeExpression) : { is: 'union', parts };
+  };
+  return union();
+}
+
+/** The tags of a JSDoc comment that give types: `@param {T} name`, `@type {T}`, `@returns {T}`, `@typedef {T} Name`. */
+export interface TypeTag {
+  readonly tag: 'param' | 'type' | 'returns' | 'typedef';
+  readonly name: string | undefined;
+  readonly type: TypeExpression;
+}
+
+/** Reads the type tags of a comment's text. */
+export function typeTagsOf(comment: string): TypeTag[] {
+  const tags: TypeTag[] = [];
+  const opening = /@(param|arg|argument|type|returns?|typedef)\s*\{/g;
+  for (let match = opening.exec(comment); match; match = opening.exec(comment)) {
+    let depth = 1;
+    let end = opening.lastIndex;
+    while (end < comment.length && depth > 0) {
+      if (comment[end] === '{') depth++;
+      if (comment[end] === '}') depth--;
+      end++;
+    }
+    const text = comment.slice(opening.lastIndex, end - 1).replace(/\n\s*\*/g, ' ');
+    const name = /^\s*\[?\s*([A-Za-z_$][\w$.]*)/.exec(comment.slice(end))?.[1];
+    const word = match[1] as string;
+    tags.push({
+      tag: word === 'type' || word === 'typedef' ? word : word.startsWith('return') ? 'returns' : 'param',
+      name,
+      type: parseTypeText(text),
+    });
+  }
+  return tags;
+}

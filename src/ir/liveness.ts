@@ -1,0 +1,115 @@
+/* Backward liveness analysis of registers. States that differ only in dead registers can be joined. */
+import { oncePer } from '../memo.js';
+import {
+  EXCEPTION,
+  type Block,
+  type Instruction,
+  type IrFunction,
+  type Operand,
+  type Register,
+  type Terminator,
+} from './instructions.js';
+
+function operandsOf(code: Instruction | Terminator): readonly (Operand | undefined)[] {
+  switch (code.op) {
+    case 'move':
+    case 'write':
+    case 'await':
+    case 'hasType':
+    case 'iterate':
+      return [code.from];
+    case 'read':
+      return code.variable.isCaptured ? [] : [code.variable.register];
+    case 'catch':
+      return [EXCEPTION];
+    case 'load':
+      return [code.object, code.key];
+    case 'store':
+      return [code.object, code.key, code.from];
+    case 'object':
+      return [code.prototype, ...code.properties.flatMap(({ key, value }) => [key, value])];
+    case 'list':
+      return code.items.map(({ value }) => value);
+    case 'closure':
+      return [code.prototype];
+    case 'prim':
+      return code.args;
+    case 'step':
+      return [code.from, code.by];
+    case 'call':
+      return [code.callee, code.receiver, ...code.args.map(({ value }) => value)];
+    case 'branch':
+      return [code.test];
+    case 'next':
+      return [code.iterator];
+    case 'resume':
+      return [code.token];
+    case 'return':
+    case 'throw':
+      return [code.value];
+    default:
+      return [];
+  }
+}
+
+function targetOf(code: Instruction | Terminator): Register | undefined {
+  if (code.op === 'write') return code.variable.isCaptured ? undefined : code.variable.register;
+  return 'to' in code ? code.to : undefined;
+}
+
+function successorsOf({ terminator }: Block): readonly Block[] {
+  switch (terminator.op) {
+    case 'jump':
+    case 'repeat':
+      return [terminator.target];
+    case 'branch':
+      return [terminator.yes, terminator.no];
+    case 'next':
+      return [terminator.body, terminator.done];
+    case 'resume':
+      return terminator.targets;
+    default:
+      return [];
+  }
+}
+
+/** The registers that are live at the start of each block, as bit sets. */
+const liveSets = oncePer(({ blocks }: IrFunction): readonly bigint[] => {
+  const effects = blocks.map((block) => {
+    let used = 0n;
+    let defined = 0n;
+    for (const code of [...block.instructions, block.terminator]) {
+      for (const operand of operandsOf(code))
+        if (typeof operand === 'number') used |= (1n << BigInt(operand)) & ~defined;
+      const target = targetOf(code);
+      if (target !== undefined) defined |= 1n << BigInt(target);
+    }
+    return { block, used, kept: ~defined, successors: successorsOf(block) };
+  });
+  const live = blocks.map(() => 0n);
+  const hasLoop = blocks.some(({ isLoopHeader }) => isLoopHeader);
+  effects.reverse();
+  for (let isChanged = true; isChanged; isChanged &&= hasLoop) {
+    isChanged = false;
+    for (const { block, used, kept, successors } of effects) {
+      let after = 0n;
+      for (const { index } of successors) after |= live[index] ?? 0n;
+      const before =
+        used |
+        (after & kept) |
+        (block.handler ? (live[block.handler.index] ?? 0n) & ~(1n << BigInt(EXCEPTION)) : 0n);
+      isChanged ||= before !== live[block.index];
+      live[block.index] = before;
+    }
+  }
+  return live;
+});
+
+/** The registers that may be read at or after the start of a block. */
+export const liveRegisters = oncePer((block: Block, fn: IrFunction): readonly Register[] => {
+  const bits = (liveSets(fn)[block.index] ?? 0n).toString(2);
+  const registers: Register[] = [];
+  for (let at = bits.indexOf('1'); at >= 0; at = bits.indexOf('1', at + 1))
+    registers.push(bits.length - 1 - at);
+  return registers;
+});

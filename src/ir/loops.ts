@@ -1,0 +1,61 @@
+/* Lowers the five loops. Each has one header and one back edge. */
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { lowerBinding } from './assignments.js';
+import type { Builder } from './builder.js';
+import { lowerCondition } from './conditions.js';
+import type { Block } from './instructions.js';
+import { lexicalNames } from './names.js';
+
+export type LoopNode =
+  | TSESTree.ForStatement
+  | TSESTree.ForInStatement
+  | TSESTree.ForOfStatement
+  | TSESTree.WhileStatement
+  | TSESTree.DoWhileStatement;
+
+function lowerTest(b: Builder, test: TSESTree.Node | null, done: Block): void {
+  const yes = b.newBlock();
+  if (test) lowerCondition(b, test, { yes, no: done, next: yes, loopExit: done });
+}
+
+function lowerNext(
+  b: Builder,
+  node: TSESTree.ForInStatement | TSESTree.ForOfStatement,
+  iterator: number,
+  done: Block,
+): void {
+  const at = b.at(node);
+  const body = b.newBlock();
+  const to = b.temporary();
+  b.end({ op: 'next', iterator, to, body, done, at }, body);
+  const item = node.type === T.ForOfStatement && node.await ? b.value({ op: 'await', from: to, at }) : to;
+  for (const name of lexicalNames(node.left)) b.declare(name);
+  lowerBinding(b, node.left.type === T.VariableDeclaration ? node.left.declarations[0].id : node.left, item);
+}
+
+export function lowerLoop(b: Builder, node: LoopNode, labels: readonly string[]): void {
+  const [header, latch, done] = [b.newBlock(), b.newBlock(), b.newBlock()];
+  const at = b.at(node);
+  header.isLoopHeader = true;
+  if (node.type === T.ForInStatement || node.type === T.ForOfStatement) {
+    const source = b.expression(node.right);
+    const iterator = b.value({
+      op: 'iterate',
+      from: node.type === T.ForInStatement ? b.prim('keys', [source], node) : source,
+      at,
+    });
+    b.enter(header);
+    lowerNext(b, node, iterator, done);
+  } else {
+    if (node.type === T.ForStatement && node.init) b.module.lowerStatements(b, [node.init]);
+    b.enter(header);
+    if (node.type !== T.DoWhileStatement) lowerTest(b, node.test, done);
+  }
+  b.enclosures.push({ kind: 'target', labels, isImplicit: true, breakTo: done, continueTo: latch });
+  b.module.lowerStatements(b, [node.body]);
+  b.enclosures.pop();
+  b.enter(latch);
+  if (node.type === T.ForStatement && node.update) b.expression(node.update);
+  if (node.type === T.DoWhileStatement) lowerTest(b, node.test, done);
+  b.end({ op: 'repeat', target: header, at }, done);
+}

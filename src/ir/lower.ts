@@ -1,0 +1,88 @@
+/* Lowers a syntax tree into the IR. This folder is the only part of the analysis that reads syntax. */
+import type { TSESTree } from '@typescript-eslint/utils';
+import type { ModuleContext } from './builder.js';
+import { lowerExpression } from './expressions.js';
+import { beginFunction } from './functions.js';
+import type { IrModule, Location } from './instructions.js';
+import { typeTagsOf, type TypeTag } from './jsdoc.js';
+import { hoistedNames } from './names.js';
+import { lowerStatements } from './statements.js';
+import type { TypeExpression } from './type-expression.js';
+
+export interface Source {
+  readonly file: string;
+  readonly text: string;
+  readonly ast: TSESTree.Program;
+  /** Asks the type checker for the type of a member expression's object, or of an object pattern. */
+  readonly checkedTypeOf?: ((node: TSESTree.Node) => TypeExpression | undefined) | undefined;
+  /** Receives the node of each location. */
+  readonly nodes?: Map<Location, TSESTree.Node>;
+}
+
+const NO_TAGS: readonly TypeTag[] = [];
+
+/** The type tags of the JSDoc comments, by the offset of the code that follows each. */
+function tagsByOffset(text: string): Map<number, readonly TypeTag[]> {
+  const tags = new Map<number, readonly TypeTag[]>();
+  for (const { 0: comment, index } of text.matchAll(/\/\*\*[^]*?\*\/\s*/g))
+    tags.set(index + comment.length, typeTagsOf(comment));
+  return tags;
+}
+
+export function lowerModule({ file, text, ast, checkedTypeOf, nodes }: Source): IrModule {
+  const tags = tagsByOffset(text);
+  const locations = new Map<TSESTree.Node, Location>();
+  const context: ModuleContext = {
+    functions: [],
+    imports: new Map(),
+    exports: new Map(),
+    reexports: [],
+    types: new Map(),
+    propertyWriters: new Map(),
+    aliases: new Map(),
+    targets: [],
+    locate(node) {
+      let location = locations.get(node);
+      if (!location) {
+        location = { file, start: node.range[0], end: node.range[1], line: node.loc.start.line };
+        locations.set(node, location);
+        nodes?.set(location, node);
+      }
+      return location;
+    },
+    tagsOf: (node) => tags.get(node.range[0]) ?? NO_TAGS,
+    checkedTypeOf: checkedTypeOf ?? (() => undefined),
+    lowerExpression,
+    lowerStatements,
+  };
+  for (const { tag, name, type } of [...tags.values()].flat())
+    if (tag === 'typedef' && name !== undefined) context.types.set(name, type);
+  const at = context.locate(ast);
+  const b = beginFunction(context, undefined, { name: undefined, kind: 'module', at });
+  const exports = b.value({ op: 'object', properties: [], at });
+  const module = b.value({
+    op: 'object',
+    properties: [{ key: { constant: 'exports' }, value: exports, at, valueAt: at }],
+    at,
+  });
+  for (const [name, value] of Object.entries({ exports, module }))
+    b.emit({ op: 'write', variable: b.declare(name), from: value, at });
+  for (const name of hoistedNames(ast)) b.declare(name);
+  lowerStatements(b, ast.body);
+  b.end({ op: 'return', value: module, at });
+  // Exports and `typeof` types read top-level variables after the top level has run.
+  for (const variable of b.scope.variables.values()) variable.isCaptured = true;
+  const { functions, imports, reexports, types, aliases, propertyWriters } = context;
+  return {
+    file,
+    main: b.fn,
+    functions,
+    variables: b.scope.variables,
+    imports,
+    exports: context.exports,
+    reexports,
+    types,
+    aliases,
+    propertyWriters,
+  };
+}

@@ -1,0 +1,133 @@
+/* The values of the clients' APIs, from their profiles. */
+import {
+  moduleShapeOf,
+  resolveTypeName,
+  typeOf,
+  type ApiKind,
+  type ClientId,
+  type Member,
+  type ModuleShape,
+} from '../clients/index.js';
+import type { State } from '../domain/state.js';
+import { shapeOf, type Shape, type Term, type Value, type Values } from '../domain/values.js';
+
+export const RECORD: Shape = { is: 'record' };
+export const RECORDS: Shape = { is: 'list', item: () => RECORD };
+
+export function clientShape(owner: ClientId, typeName: string): Shape {
+  const { client, name: type } = resolveTypeName(owner, typeName);
+  return type === 'other' ? { is: 'library', name: `${client}:other` } : { is: 'client', client, type };
+}
+
+export function kindOf(value: Value | undefined): ApiKind | undefined {
+  const shape = shapeOf(value);
+  return shape?.is === 'client' ? typeOf(shape.client, shape.type).kind : undefined;
+}
+
+const own = <T>(table: Readonly<Record<string, T>> | undefined, name: string): T | undefined =>
+  table && Object.hasOwn(table, name) ? table[name] : undefined;
+
+/** The profile's entry for a value with the shape `member`. A static member has the name `Class.member`. */
+export function memberOf(shape: Shape | undefined): Member | undefined {
+  if (shape?.is !== 'member') return undefined;
+  const [name = '', inner] = shape.name.split('.');
+  const member = own(typeOf(shape.client, shape.type).members, name);
+  return inner === undefined
+    ? member
+    : member && 'statics' in member
+      ? own<Member>(member.statics, inner)
+      : undefined;
+}
+
+export function namespaceOf(values: Values, client: ClientId, { namespace }: ModuleShape): Term {
+  return values.term('resource', [], { shape: clientShape(client, namespace) });
+}
+
+export function exportedType(
+  client: ClientId,
+  module: ModuleShape,
+  path: readonly string[],
+): Shape | undefined {
+  const name = path.filter((part) => part !== 'default').join('.');
+  if (module.records?.includes(name)) return RECORD;
+  const type = own(module.types, name);
+  const shape = type === undefined ? undefined : clientShape(client, type);
+  return shape?.is === 'client' && path.at(-1) === 'Transaction'
+    ? { ...shape, isInTransaction: true }
+    : shape;
+}
+
+export function importedType(specifier: string, path: readonly string[]): Shape | undefined {
+  const module = moduleShapeOf(specifier);
+  return module && exportedType(module.client, module.shape, path);
+}
+
+/** What an object owns of a type: the producer of a NestJS client is the same however it is obtained. */
+export function partOf(values: Values, owner: Term, shape: Shape): Term {
+  const isNamespace = shape.is === 'client' && typeOf(shape.client, shape.type).kind === 'namespace';
+  return values.term(isNamespace ? 'resource' : 'owned', isNamespace ? [] : [owner], { shape });
+}
+
+/** The producer that a producer, a transaction or a NestJS client stands for. */
+export function producerOf(values: Values, receiver: Term): Value {
+  const {
+    shape,
+    args: [owner],
+  } = receiver;
+  if (shape?.is !== 'client') return receiver;
+  if (kindOf(receiver) === 'context') return partOf(values, receiver, clientShape(shape.client, 'producer'));
+  return kindOf(receiver) === 'transaction' && owner && kindOf(owner) === 'producer' ? owner : receiver;
+}
+
+function memberOfMember(
+  values: Values,
+  object: Term,
+  shape: Extract<Shape, { is: 'member' }>,
+  name: string,
+): Value | undefined {
+  const member = memberOf(shape);
+  if (member?.is === 'codes') {
+    const code = own(member.values, name);
+    return code === undefined ? values.term('missing', [values.constant(name)]) : values.constant(code);
+  }
+  if (member?.is === 'error-class' && name === 'name') return values.constant(member.name);
+  const constant = member?.is === 'error-class' ? own(member.constants, name) : undefined;
+  if (constant !== undefined) return values.constant(constant);
+  const inner: Shape = { ...shape, name: `${shape.name}.${name}` };
+  return memberOf(inner) && values.term(`.${name}`, [object], { shape: inner });
+}
+
+/** A member of a client's value; undefined if the profile does not have it. */
+export function memberValue(values: Values, state: State, object: Term, name: string): Value | undefined {
+  const { shape } = object;
+  if (object.op === 'absent')
+    return values.term('throws', [
+      values.constant(`${String(object.args[0]?.kind === 'constant' ? object.args[0].value : '')}.${name}`),
+    ]);
+  if (shape?.is === 'member') return memberOfMember(values, object, shape, name);
+  if (shape?.is !== 'client') return undefined;
+  const type = typeOf(shape.client, shape.type);
+  const member = own(type.members, name);
+  if (!member) {
+    if (type.absent?.includes(name)) return values.term('absent', [values.constant(name)]);
+    if (name === 'default' && type.kind === 'namespace') return object;
+    // What `promisifyAll` adds.
+    const base = name.endsWith('Async')
+      ? memberValue(values, state, object, name.slice(0, -'Async'.length))
+      : undefined;
+    return base && values.bound(values.library('promisified'), object, [base]);
+  }
+  if (member.is !== 'value')
+    return values.term(`.${name}`, [object], {
+      shape: { is: 'member', client: shape.client, type: shape.type, name },
+    });
+  const session = state.sessionOf(producerOf(values, object));
+  const isKnown = session && session.phase !== 'unknown' && !session.isEscaped;
+  if (member.role === 'is-ended' && isKnown)
+    return values.constant(session.phase === 'committed' || session.phase === 'aborted');
+  const part = clientShape(shape.client, member.type);
+  if (part.is !== 'client') return values.term(`.${name}`, [object], { shape: part });
+  if (typeOf(part.client, part.type).kind === 'transaction' && isKnown)
+    return session.phase === 'committed' || session.phase === 'aborted' ? values.undefined : session.handle;
+  return partOf(values, object, part);
+}

@@ -1,0 +1,328 @@
+/* Calls of a client's methods and classes: their styles of completion, and the methods that are no operations. */
+import { profileOf, typeOf, type CallStyle, type ClassMember } from '../clients/index.js';
+import { Status, type OperationCall } from '../domain/errors.js';
+import type { Session } from '../domain/sessions.js';
+import { returning, type Outcome } from '../domain/state.js';
+import { isFunction, type Shape, type Value } from '../domain/values.js';
+import { variantTable, type VariantTable } from '../domain/variants.js';
+import { age, caughtErrors, mark, onCatch } from '../engine/error-flow.js';
+import type { Invocation, Machine } from '../engine/machine.js';
+import { observe, toPromise } from '../engine/promises.js';
+import { callDetached, register } from '../models/promises.js';
+import type { Operation } from '../taxonomy/index.js';
+import { clientShape, kindOf, partOf, RECORD, RECORDS } from './api.js';
+import type { ClientCall, Creation, Observer, OperationEvent } from './events.js';
+import { payloadOf } from './records.js';
+import { firstSetting } from './settings-reader.js';
+import { advanceErrors, transition } from './transitions.js';
+
+/** The function to which a call reports its result, if it has one. */
+export function callbackOf({ method, invocation: { args } }: ClientCall): Value | undefined {
+  const last = args.at(-1);
+  if (method.style === 'sync' || method.style === 'promise' || !last) return undefined;
+  if (isFunction(last)) return last;
+  const isData =
+    method.style === 'either' &&
+    args.length === 1 &&
+    method.operation !== 'commit' &&
+    method.operation !== 'abort' &&
+    method.operation !== 'close';
+  return last.kind === 'term' &&
+    !last.shape?.is.match(/client|record/) &&
+    !isData &&
+    method.operation !== undefined
+    ? last
+    : undefined;
+}
+
+export class ClientCalls {
+  readonly #bits = new Map<VariantTable, number>();
+  /** The settings of each object that makes producers. */
+  readonly #inherited = new Map<Value, Value>();
+  /** Whether each producer that was made here has a transactional id; absent if that cannot be seen. */
+  readonly #hasId = new Map<Value, boolean>();
+  /** The table of the last operation; it stands for the client when an error of the application's own is tested. */
+  lastTable: VariantTable | undefined;
+
+  constructor(
+    private readonly m: Machine,
+    private readonly observer: Required<Observer>,
+  ) {}
+
+  #bitOf(table: VariantTable): number {
+    let bit = this.#bits.get(table);
+    if (bit === undefined) this.#bits.set(table, (bit = 2 << (this.#bits.size % 30)));
+    return bit;
+  }
+
+  /** A new producer replaces that of the errors being handled. */
+  #create(creation: Creation, producer: Value): void {
+    const { state, client, settings, path } = creation;
+    const ids = profileOf(client).transactional.idKeys.map((key) =>
+      firstSetting(this.m, state, settings, [...path, ...key]),
+    );
+    if (ids.some((id) => typeof id === 'object')) this.#hasId.set(producer, true);
+    else if (ids.every((id) => id === 'absent') && !this.#hasId.has(producer))
+      this.#hasId.set(producer, false);
+    state.sessions = state.sessions.filter((session) => session.producer !== producer);
+    mark(state, caughtErrors(state), Status.Recovered);
+    this.observer.created({ ...creation, created: producer });
+  }
+
+  construct(
+    client: ClientCall['client'],
+    member: ClassMember,
+    { state, site, args, code }: Invocation,
+  ): Outcome[] {
+    const { values } = this.m;
+    const shape = clientShape(client, member.constructs);
+    const created = values.term('resource', [], { site, shape });
+    const settings = args[0] ?? values.undefined;
+    this.#inherited.set(created, settings);
+    if (shape.is === 'client' && (member.operation ?? member.producerSettings)) {
+      const producer = member.producerSettings
+        ? partOf(values, created, clientShape(client, 'producer'))
+        : created;
+      this.#create(
+        {
+          client: shape.client,
+          state,
+          site,
+          created,
+          settings: [settings],
+          path: member.producerSettings ?? [],
+          at: code?.args[0]?.at ?? site.at,
+        },
+        producer,
+      );
+    }
+    return [returning(state, created)];
+  }
+
+  #resultOf({ client, method, receiver, producer, invocation: { site } }: ClientCall): Value {
+    const { values } = this.m;
+    if (method.returns === 'this') return receiver;
+    if (method.record === 'given' || method.record === 'counted')
+      return values.term('consumed', [], {
+        site,
+        shape: method.record === 'given' ? RECORD : RECORDS,
+        isRoot: true,
+      });
+    const shape = clientShape(client, method.returns ?? 'other');
+    if (method.operation === 'begin' && shape.is === 'client')
+      return values.term('resource', [producer], { site, shape });
+    if (kindOf(receiver) === 'context') return partOf(values, receiver, shape);
+    return values.term(shape.is === 'client' ? 'resource' : 'result', [], { site, shape });
+  }
+
+  /** Whether a send belongs to a transaction. With a client whose operations sit on the producer, a plain send looks the same. */
+  #isTransactional({ method, producer, receiver, client, invocation: { state } }: ClientCall): boolean {
+    if (method.operation !== 'send' && method.operation !== 'init') return true;
+    if (method.membership === 'outside' || method.membership === 'rejects') return false;
+    const { behaviour, types } = profileOf(client);
+    if (behaviour.operationsOn === 'handle') return method.operation === 'send';
+    if (method.operation === 'init' && behaviour.initialisedBy === 'init') return true;
+    if (
+      (state.sessionOf(producer)?.phase ?? 'unknown') !== 'unknown' ||
+      (receiver.shape?.is === 'client' && receiver.shape.isInTransaction)
+    )
+      return true;
+    const { names } = this.m.project.linted.main;
+    const members = Object.entries(types['producer']?.members ?? {});
+    return (
+      this.#hasId.get(producer) ??
+      members.some(
+        ([name, member]) => member.is === 'method' && member.operation === 'begin' && names.has(name),
+      )
+    );
+  }
+
+  #sessionOf({ client, producer, receiver, method, invocation: { state } }: ClientCall): Session {
+    const known = state.sessionOf(producer);
+    const isOtherHandle =
+      known &&
+      kindOf(receiver) === 'transaction' &&
+      known.handle !== receiver &&
+      receiver.op === 'resource' &&
+      method.operation !== 'close';
+    if (known && !isOtherHandle) return known;
+    const isOpen =
+      receiver.shape?.is === 'client' &&
+      (receiver.shape.isInTransaction === true || kindOf(receiver) === 'transaction');
+    return {
+      client,
+      producer,
+      handle: receiver,
+      phase: isOpen ? 'open' : 'unknown',
+      begin: undefined,
+      end: undefined,
+      payloads: [],
+      isEscaped: false,
+      isClosed: false,
+    };
+  }
+
+  #operate(
+    event: ClientCall,
+    operation: Operation,
+    style: CallStyle,
+  ): { call: OperationCall; outcomes: Outcome[] } {
+    const { m } = this;
+    const { client, producer, invocation } = event;
+    const { state, site, args } = invocation;
+    const session = this.#sessionOf(event);
+    const table = (this.lastTable = variantTable(client, operation, style));
+    const call: OperationCall = {
+      site,
+      table,
+      producer,
+      begin: operation === 'begin' ? site : session.begin,
+    };
+    const payload =
+      operation === 'send'
+        ? payloadOf(
+            m.values,
+            state,
+            invocation.rest ? [invocation.rest] : args,
+            client === 'rdkafka' && !invocation.rest,
+          )
+        : undefined;
+    const full: OperationEvent = { ...event, operation, state, site, call, session, payload };
+    this.observer.operation(full);
+    const key = `operation ${site.id}`;
+    if (state.errors.length === 0) m.routine.add(key);
+    for (const error of advanceErrors(full, m.routine.has(key))) this.observer.abandoned(state, error);
+    if (operation !== 'close' && style !== 'sync') state.last = call;
+    const outcomes = transition(m.values, full, this.#resultOf(event), this.#bitOf(table));
+    for (const { state: after, isThrow } of outcomes) {
+      const error = isThrow ? after.errors.at(-1) : undefined;
+      if (error) this.observer.raised(after, error);
+    }
+    return { call, outcomes };
+  }
+
+  /** Calls an error-first callback at once with each result. */
+  #callBack(
+    callback: Value,
+    outcomes: readonly Outcome[],
+    { invocation, method, receiver }: ClientCall,
+  ): Outcome[] {
+    const { m } = this;
+    const result = method.returns === 'this' ? receiver : m.values.undefined;
+    return outcomes.flatMap(({ state, value, isThrow }) => {
+      if (isThrow)
+        onCatch(
+          m,
+          state,
+          value,
+          invocation.site.child(callback, callback.kind === 'closure' ? callback.fn.at : invocation.site.at),
+        );
+      const args = isThrow ? [value] : [m.values.constant(null), value];
+      return callDetached(m, callback, { ...invocation, state }, args).flatMap((after) => {
+        const isRejected = after.value.kind === 'promise' && after.value.isRejected;
+        observe(after.state, after.value);
+        if (isRejected && m.entry)
+          m.host.exit({ ...after, kind: 'throw', entry: m.entry, site: invocation.site });
+        return isRejected ? [] : [returning(after.state, result)];
+      });
+    });
+  }
+
+  #isActive({ client, producer, invocation: { state, site } }: ClientCall): Value {
+    const session = state.sessionOf(producer);
+    if (!session || session.phase === 'unknown' || session.isEscaped)
+      return this.m.values.term('result', [], { site });
+    const isFailedEnd = session.phase === 'committing' || session.phase === 'aborting';
+    return this.m.values.constant(
+      session.phase === 'open' || (isFailedEnd && !profileOf(client).behaviour.stuckAfterFailedEnd),
+    );
+  }
+
+  /** The functions that a method gets become entry points, with the records or payloads that the client calls them with. */
+  #registerHandlers({ client, type, method, name, invocation }: ClientCall): void {
+    const { m } = this;
+    const { state, args } = invocation;
+    const [first, second] = args;
+    if (method.handlers && first) {
+      for (const [key, handler] of state.get(first)?.fields ?? []) {
+        const payload = method.handlers[key];
+        m.expose(state, handler, 'callback', payload === undefined ? [] : [clientShape(client, payload)]);
+      }
+    } else if (first?.kind === 'constant' && second && first.value === typeOf(client, type).recordEvent)
+      m.expose(state, second, 'detached', [RECORD]);
+    else if (method.record === 'counted' && args.length === 1 && isFunction(first))
+      m.expose(state, first, 'detached', [undefined, RECORD]);
+    else if (name === 'on' || name === 'once' || name === 'addListener')
+      register(m, second ?? m.values.undefined, invocation);
+  }
+
+  #callOther(event: ClientCall, callback: Value | undefined): Outcome[] {
+    const { m } = this;
+    const { method, invocation, producer } = event;
+    const { state, site, args } = invocation;
+    if (method.role === 'is-active') return [returning(state, this.#isActive(event))];
+    const session = state.sessionOf(producer);
+    if (method.role === 'local-end' && session) state.putSession({ ...session, phase: 'aborted' });
+    const result = this.#resultOf(event);
+    if (method.operation === 'create') {
+      const inherited = profileOf(event.client).transactional.inheritsFromKafka
+        ? [this.#inherited.get(event.receiver) ?? event.receiver]
+        : [];
+      const settings = [args[0] ?? m.values.undefined, ...inherited];
+      this.#create(
+        {
+          client: event.client,
+          state,
+          site,
+          created: result,
+          settings,
+          path: [],
+          at: invocation.code?.args[0]?.at ?? site.at,
+        },
+        result,
+      );
+    }
+    this.#registerHandlers(event);
+    const isFlowing = method.record === 'counted' && args.length === 1;
+    if (result.kind === 'term' && result.roots.includes(result)) age(state, result);
+    if (callback && !isFlowing) return this.#callBack(callback, [returning(state, result)], event);
+    if (method.style === 'sync' || method.style === 'callback') return [returning(state, result)];
+    // It can fail like any other call of a library.
+    const shape: Shape = { is: 'promise', item: () => (result.kind === 'term' ? result.shape : undefined) };
+    return [
+      returning(
+        state,
+        method.returns === undefined
+          ? m.values.term('call', [], { site, shape })
+          : m.values.settled(site, false, result),
+      ),
+    ];
+  }
+
+  call(event: ClientCall): Outcome[] {
+    const { m } = this;
+    const { method, invocation } = event;
+    const { state, site, args } = invocation;
+    this.observer.called(event);
+    const callback = callbackOf(event);
+    const { operation } = method;
+    if (operation === undefined || operation === 'create' || !this.#isTransactional(event))
+      return this.#callOther(event, callback);
+    // A call that the client understands otherwise than it is meant is reported as such; what follows from it is not.
+    if (
+      (method.style === 'promise' && args.some(isFunction)) ||
+      (method.takes?.[0]?.is === 'options' && isFunction(args[0]))
+    )
+      return [];
+    const style = method.style === 'either' ? (callback ? 'callback' : 'promise') : method.style;
+    const before = state.last;
+    const { call, outcomes } = this.#operate(event, operation, style);
+    if (callback) return this.#callBack(callback, outcomes, event);
+    if (style === 'sync') return outcomes;
+    if (style === 'callback') return outcomes.filter(({ isThrow }) => !isThrow);
+    return outcomes.map((outcome) => {
+      outcome.state.last = before;
+      return returning(outcome.state, toPromise(m, outcome, site, operation === 'close' ? undefined : call));
+    });
+  }
+}

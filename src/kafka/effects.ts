@@ -1,0 +1,28 @@
+/* What each error means for the producer and its transaction, from the taxonomy and the client's profile. */
+import { profileOf } from '../clients/index.js';
+import { maskOf, type VariantTable } from '../domain/variants.js';
+
+/** The errors after which the producer is unusable. */
+export function defunctVariants(table: VariantTable): bigint {
+  const isEnd = table.operation === 'commit' || table.operation === 'abort';
+  return (
+    table.raised &
+    (isEnd && profileOf(table.client).behaviour.stuckAfterFailedEnd
+      ? table.all
+      : maskOf(table, 'recoverable'))
+  );
+}
+
+/** The errors of a commit after which the transaction may be committed. */
+export function inDoubtVariants(table: VariantTable): bigint {
+  const { abortsAfterFailedCommit } = profileOf(table.client).behaviour;
+  return (
+    table.raised &
+    (abortsAfterFailedCommit ? maskOf(table, 'retriable') | maskOf(table, 'recoverable') : table.all)
+  );
+}
+
+/** The errors of an abort after which another abort is of no use. */
+export function finalAbortVariants(table: VariantTable): bigint {
+  return table.raised & ~(profileOf(table.client).behaviour.resumesAbort ? maskOf(table, 'retriable') : 0n);
+}

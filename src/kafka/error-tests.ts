@@ -1,0 +1,258 @@
+/* Evaluates a condition on an error for each variant that the error can be, and so splits its set of variants. */
+import { profileOf, type ErrorLayer, type ErrorVariant } from '../clients/index.js';
+import { withGuess, type ErrorRecord } from '../domain/errors.js';
+import type { Site } from '../domain/sites.js';
+import type { State } from '../domain/state.js';
+import { fieldNameOf, libraryNameOf, shapeOf, type Term, type Value } from '../domain/values.js';
+import { categoryOfVariant, type VariantTable } from '../domain/variants.js';
+import type { Split } from '../engine/conditions.js';
+import type { Primitive } from '../ir/instructions.js';
+import { categoryOfClass, categoryOfCode, type Settings } from '../settings.js';
+import { isCanonicalName, supersOf } from '../taxonomy/index.js';
+import { memberOf } from './api.js';
+
+/** The value of a term for one variant: a primitive, an error of the `cause` chain, or undecided. */
+type Concrete =
+  | { readonly value: Primitive }
+  | { readonly layer: ErrorLayer; readonly depth: number }
+  | { readonly constructorOf: ErrorLayer }
+  | undefined;
+
+const known = (value: Primitive): Concrete => ({ value });
+const isTruthy = (value: Concrete): boolean | undefined =>
+  value && ('value' in value ? Boolean(value.value) : true);
+const primitiveOf = (value: Concrete): Primitive => (value && 'value' in value ? value.value : undefined);
+
+/** The fields that name an error. KIP-1050's Java names are understood in them with every client. */
+const NAMING_FIELDS: ReadonlySet<string | undefined> = new Set(['name', 'type', 'code', 'errno']);
+
+const javaNamesOf = ({ row }: ErrorVariant): readonly string[] =>
+  row === 'unknown' || row === 'local' ? [] : [row, ...supersOf(row)];
+
+/** The name of a class: a client's, a built-in, or one that the project declares or imports. */
+export function classNameOf(value: Value | undefined): string | undefined {
+  if (value?.kind === 'closure') return value.fn.name;
+  if (value?.kind !== 'term') return undefined;
+  const member = memberOf(value.shape);
+  if (member?.is === 'error-class') return member.name;
+  return fieldNameOf(value) ?? libraryNameOf(value) ?? /^(?:global|import) (.*)/.exec(value.op)?.[1];
+}
+
+class Evaluation {
+  constructor(
+    private readonly variant: ErrorVariant,
+    private readonly table: VariantTable,
+    private readonly bit: number,
+    private readonly settings: Settings,
+  ) {}
+
+  #isDeclaredAs(category: string | undefined): boolean {
+    const { variant, table } = this;
+    if (category === undefined || javaNamesOf(variant).length === 0 || variant.beforeSend) return false;
+    return category === categoryOfVariant(profileOf(table.client), variant, table.operation);
+  }
+
+  #field(object: Concrete, name: string): Concrete {
+    if (!object || 'value' in object) return undefined;
+    if ('constructorOf' in object)
+      return name === 'name' ? known(object.constructorOf.classes[0]) : undefined;
+    const { layer, depth } = object;
+    if (name === 'constructor') return { constructorOf: layer };
+    if (name === 'cause' || (name === 'originalError' && this.table.client === 'kafkajs')) {
+      const cause = this.variant.layers[depth + 1];
+      return cause ? { layer: cause, depth: depth + 1 } : known(undefined);
+    }
+    if (Object.hasOwn(layer.fields, name)) return known(layer.fields[name]);
+    return name === 'message' || name === 'stack' || this.variant.open?.includes(name)
+      ? undefined
+      : known(undefined);
+  }
+
+  #equals(subject: Value | undefined, other: Value | undefined): Concrete {
+    const [left, right] = [this.of(subject), this.of(other)];
+    if (!left || !right) return undefined;
+    if ('constructorOf' in left) return known(left.constructorOf.classes[0] === classNameOf(other));
+    if (!('value' in left && 'value' in right))
+      return 'value' in left || 'value' in right ? known(false) : undefined;
+    const { value } = right;
+    if (left.value === value) return known(true);
+    const field = subject && fieldNameOf(subject);
+    if (!NAMING_FIELDS.has(field)) return known(false);
+    const declared =
+      categoryOfCode(this.settings, value) ??
+      (field === 'name' ? categoryOfClass(this.settings, String(value)) : undefined);
+    return known(javaNamesOf(this.variant)[0] === value || this.#isDeclaredAs(declared));
+  }
+
+  #isInstance(subject: Concrete, constructor: Value | undefined): Concrete {
+    const name = classNameOf(constructor);
+    if (!subject || name === undefined) return undefined;
+    if (!('layer' in subject)) return known(false);
+    const declared = categoryOfClass(this.settings, name);
+    if (declared) return known(this.#isDeclaredAs(declared));
+    if (isCanonicalName(name)) return known(javaNamesOf(this.variant).includes(name));
+    const isForeign =
+      constructor?.kind === 'closure' ||
+      (libraryNameOf(constructor)?.includes(':') === true && shapeOf(constructor)?.is !== 'member');
+    return known(!isForeign && (name === 'Object' || subject.layer.classes.includes(name)));
+  }
+
+  /** `error.findBy(name, value)` of Platformatic searches the error and those inside of it. */
+  #findBy([subject, name, value]: readonly Concrete[]): Concrete {
+    if (!subject || !('layer' in subject) || !name || !value) return undefined;
+    const { layers, inner = [] } = this.variant;
+    const layer = [...layers.slice(subject.depth), ...inner].find(
+      ({ fields }) => fields[String(primitiveOf(name))] === primitiveOf(value),
+    );
+    return layer ? { layer, depth: layers.length } : known(null);
+  }
+
+  #textTest(op: string, [subject, argument]: readonly Value[]): Concrete {
+    const [text, part] = [this.of(subject), this.of(argument)].map(primitiveOf);
+    if (op === 'test()') {
+      const [pattern, flags] =
+        subject?.kind === 'term' && subject.op === 'regexp'
+          ? subject.args.map((arg) => String(primitiveOf(this.of(arg))))
+          : [];
+      const input = this.of(argument);
+      // Only alternatives of plain words are run: any other pattern of the user's might not terminate.
+      return pattern !== undefined && /^[\w^$|()?: ]*$/.test(pattern) && input && 'value' in input
+        ? known(new RegExp(pattern, flags).test(String(part)))
+        : undefined;
+    }
+    if (typeof text !== 'string' || typeof part !== 'string') return undefined;
+    return known(
+      op === 'includes()'
+        ? text.includes(part)
+        : op === 'startsWith()'
+          ? text.startsWith(part)
+          : text.endsWith(part),
+    );
+  }
+
+  of(term: Value | undefined): Concrete {
+    if (term?.kind === 'constant') return known(term.value);
+    if (term?.kind !== 'term') return undefined;
+    const { op, args } = term;
+    const [first, second] = args;
+    if (op.startsWith('.')) return this.#field(this.of(first), op.slice(1));
+    switch (op) {
+      case 'error':
+        return term.taint === this.bit ? { layer: this.variant.layers[0], depth: 0 } : undefined;
+      case 'missing':
+        return known(undefined);
+      case 'throws':
+        return known(op);
+      case '!': {
+        const operand = isTruthy(this.of(first));
+        return operand === undefined ? undefined : known(!operand);
+      }
+      case 'nullish': {
+        const operand = this.of(first);
+        const isText = first && (fieldNameOf(first) === 'message' || fieldNameOf(first) === 'stack');
+        return isText
+          ? known(false)
+          : operand && known('value' in operand && (operand.value ?? null) === null);
+      }
+      case 'typeof': {
+        const operand = this.of(first);
+        return operand && known('value' in operand ? typeof operand.value : 'object');
+      }
+      case '===':
+        return this.#equals(first, second);
+      case '<': {
+        const [left, right] = [this.of(first), this.of(second)];
+        return left && right && known(Number(primitiveOf(left)) < Number(primitiveOf(right)));
+      }
+      case 'in': {
+        const field = this.#field(this.of(second), String(primitiveOf(this.of(first))));
+        return known(!field || !('value' in field) || field.value !== undefined);
+      }
+      case 'instanceof':
+        return this.#isInstance(this.of(first), second);
+      case 'any': {
+        const answers = args.map((arg) => isTruthy(this.of(arg)));
+        return answers.includes(true) ? known(true) : answers.includes(undefined) ? undefined : known(false);
+      }
+      case 'predicate': {
+        const [subject, member] = [this.of(first), memberOf(shapeOf(second))];
+        return subject && member?.is === 'error-predicate'
+          ? known('layer' in subject && member.classes.some((name) => subject.layer.classes.includes(name)))
+          : undefined;
+      }
+      case 'findBy()':
+        return this.#findBy(args.map((arg) => this.of(arg)));
+      case 'String': {
+        const operand = this.of(second);
+        return operand && 'value' in operand ? known(String(operand.value)) : undefined;
+      }
+      case 'includes()':
+      case 'startsWith()':
+      case 'endsWith()':
+      case 'test()':
+        return this.#textTest(op, args);
+      default:
+        return undefined;
+    }
+  }
+}
+
+/** The variants for which a condition is certainly true, and certainly false. */
+export interface Answers {
+  readonly yes: bigint;
+  readonly no: bigint;
+}
+
+export class ErrorTests {
+  readonly #answers = new Map<string, Answers>();
+
+  constructor(private readonly settings: Settings) {}
+
+  answers(condition: Term, { table, bit }: ErrorRecord): Answers {
+    const key = `${condition.id} ${bit}`;
+    let answers = this.#answers.get(key);
+    if (answers) return answers;
+    let [yes, no, mask] = [0n, 0n, 1n];
+    for (const variant of table?.variants ?? []) {
+      const answer = table && isTruthy(new Evaluation(variant, table, bit, this.settings).of(condition));
+      if (answer === true) yes |= mask;
+      else if (answer === false) no |= mask;
+      mask <<= 1n;
+    }
+    this.#answers.set(key, (answers = { yes, no }));
+    return answers;
+  }
+
+  /** An error of the application's own is none of a client's: it passes no test that a client's error of no known kind fails. */
+  #answersOf(condition: Term, error: ErrorRecord, reference: VariantTable | undefined): Answers {
+    if (error.table || !reference) return this.answers(condition, error);
+    const plain: ErrorVariant = { row: 'unknown', layers: [{ classes: ['Error'], fields: {} }] };
+    const answer = isTruthy(new Evaluation(plain, reference, error.bit, this.settings).of(condition));
+    const isOwnClass =
+      condition.op === 'instanceof' &&
+      shapeOf(condition.args[1])?.is !== 'member' &&
+      !isCanonicalName(classNameOf(condition.args[1]) ?? '');
+    return { yes: answer === true ? 1n : 0n, no: answer === false && !isOwnClass ? 1n : 0n };
+  }
+
+  /** The states in which a condition is true and false. Variants for which it is undecided take both sides, as a guess. */
+  split(state: State, condition: Term, site: Site, reference: VariantTable | undefined): Split {
+    const side = (path: State, holds: boolean): State | undefined => {
+      path.updateErrors((error) => {
+        if (!(error.bit & condition.taint)) return error;
+        const { yes, no } = this.#answersOf(condition, error, reference);
+        const faults = error.faults.flatMap((fault) => {
+          const [certain, undecided] = [fault.mask & (holds ? yes : no), fault.mask & ~(yes | no)];
+          return [
+            ...(certain ? [certain === fault.mask ? fault : { ...fault, mask: certain }] : []),
+            ...(undecided ? [withGuess({ ...fault, mask: undecided }, site, holds)] : []),
+          ];
+        });
+        return { ...error, faults };
+      });
+      return path.errors.every(({ faults }) => faults.length > 0) ? path : undefined;
+    };
+    const other = state.fork();
+    return [side(state, true), side(other, false)];
+  }
+}

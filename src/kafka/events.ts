@@ -1,0 +1,68 @@
+/* What the checks subscribe to. They read the state and cannot change it. */
+import type { ClientId, MethodMember } from '../clients/index.js';
+import type { ErrorRecord, OperationCall } from '../domain/errors.js';
+import type { Session } from '../domain/sessions.js';
+import type { Site } from '../domain/sites.js';
+import type { State } from '../domain/state.js';
+import type { Term, Value } from '../domain/values.js';
+import type { Exit, Host, Invocation } from '../engine/machine.js';
+import type { Location } from '../ir/instructions.js';
+import type { Operation } from '../taxonomy/index.js';
+
+/** A call of a client's method or class, whether or not it is an operation. */
+export interface ClientCall {
+  readonly client: ClientId;
+  /** The receiver's type in the profile. */
+  readonly type: string;
+  readonly name: string;
+  readonly receiver: Term;
+  readonly method: MethodMember;
+  readonly invocation: Invocation;
+  /** The producer that the receiver is or belongs to. */
+  readonly producer: Value;
+}
+
+/** An operation that is about to run in, or for, a transaction. */
+export interface OperationEvent extends ClientCall {
+  readonly operation: Operation;
+  readonly state: State;
+  readonly site: Site;
+  readonly call: OperationCall;
+  readonly session: Session;
+  /** The identity of the records of a send, or of the offsets. */
+  readonly payload: Term | undefined;
+}
+
+export interface Creation {
+  readonly client: ClientId;
+  readonly state: State;
+  readonly site: Site;
+  readonly created: Value;
+  /** The settings that count, the created object's own first. */
+  readonly settings: readonly Value[];
+  /** Where the settings stand in the first argument. */
+  readonly path: readonly string[];
+  readonly at: Location;
+}
+
+export interface Observer {
+  /** A producer is made. Also raised while code runs without findings. */
+  created?(event: Creation): void;
+  called?(event: ClientCall): void;
+  /** A method of another client is called. */
+  calledForeign?(event: Omit<ClientCall, 'method' | 'producer'>, operation: Operation): void;
+  operation?(event: OperationEvent): void;
+  /** The path has gone on to other work, and the error is no longer tracked. */
+  abandoned?(state: State, error: ErrorRecord): void;
+  /** A test of an error is computed, or decides a branch. */
+  tested?(state: State, test: Term, site: Site, isBranch: boolean): void;
+  retained?(state: State, value: Value, target: Value, site: Site): void;
+  outOfScope?(state: State, site: Site): void;
+  /** An operation has failed, and the state has its error. */
+  raised?(state: State, error: ErrorRecord): void;
+  /** Something has happened to the errors in `taint`. */
+  step?: Host['step'];
+  exit?(exit: Exit): void;
+  /** All entry points have run. */
+  finish?(): void;
+}

@@ -1,0 +1,237 @@
+/* Connects the engine with the clients' profiles and with the checks. */
+import { foreignOperationOf, moduleShapeOf, profileOf, typeOf } from '../clients/index.js';
+import { Status, withStatus } from '../domain/errors.js';
+import { reachable } from '../domain/reachability.js';
+import type { Site } from '../domain/sites.js';
+import { returning, type Outcome, type State } from '../domain/state.js';
+import { fieldNameOf, isFunction, shapeOf, type Shape, type Term, type Value } from '../domain/values.js';
+import type { Split } from '../engine/conditions.js';
+import type { Exit, Host, Invocation, Machine } from '../engine/machine.js';
+import { awaitedShape } from '../engine/shapes.js';
+import { callUnknown } from '../engine/unknown-calls.js';
+import type { Settings } from '../settings.js';
+import {
+  clientShape,
+  importedType,
+  kindOf,
+  memberOf,
+  memberValue,
+  namespaceOf,
+  producerOf,
+  RECORD,
+} from './api.js';
+import { ClientCalls } from './client-calls.js';
+import type { ErrorTests } from './error-tests.js';
+import type { Observer } from './events.js';
+import { findWrapper, wrapperShape, wrapperType } from './wrappers.js';
+
+export interface HostOptions {
+  readonly settings: Settings;
+  readonly cwd: string;
+  readonly tests: ErrorTests;
+  readonly observer: Required<Observer>;
+  readonly resolved: Host['resolved'];
+}
+
+export class KafkaHost implements Host {
+  readonly #calls: ClientCalls;
+  readonly resolved: Host['resolved'];
+
+  constructor(
+    private readonly m: Machine,
+    private readonly options: HostOptions,
+  ) {
+    this.#calls = new ClientCalls(m, options.observer);
+    this.resolved = options.resolved;
+  }
+
+  importModule(specifier: string, file: string): Value | undefined {
+    const wrapper = findWrapper(this.options.settings, specifier, file, this.options.cwd);
+    if (wrapper) return this.m.values.term('resource', [], { shape: wrapperShape(wrapper) });
+    const module = moduleShapeOf(specifier);
+    return module && namespaceOf(this.m.values, module.client, module.shape);
+  }
+
+  importType(specifier: string, path: readonly string[], file: string): Shape | undefined {
+    const wrapper = findWrapper(this.options.settings, specifier, file, this.options.cwd);
+    return wrapper ? wrapperType(wrapper, path) : importedType(specifier, path);
+  }
+
+  member(state: State, object: Term, name: string): Value | undefined {
+    const { values } = this.m;
+    const { shape } = object;
+    if (shape?.is === 'object' && shape.rest && !shape.fields.has(name))
+      return name === 'default'
+        ? object
+        : this.member(state, values.term('resource', [], { shape: shape.rest }), name);
+    const member = memberValue(values, state, object, name);
+    if (member || shape?.is !== 'client') return member;
+    // Whatever else a client has is a library's, except for the data that it delivers.
+    return values.term(`.${name}`, [object], {
+      shape:
+        kindOf(object) === 'other'
+          ? undefined
+          : { is: 'library', name: `${moduleNameOf(shape.client)}:${name}` },
+    });
+  }
+
+  itemShape(shape: Shape): Shape | undefined {
+    if (shape.is === 'client') {
+      const { items, recordEvent, kind } = typeOf(shape.client, shape.type);
+      return items !== undefined
+        ? clientShape(shape.client, items)
+        : recordEvent !== undefined && kind === 'other'
+          ? RECORD
+          : undefined;
+    }
+    const member = memberOf(shape);
+    if (shape.is !== 'member' || (member?.is !== 'class' && member?.is !== 'method')) return undefined;
+    const type = member.is === 'class' ? member.constructs : member.returns;
+    return type === undefined ? undefined : clientShape(shape.client, type === 'this' ? shape.type : type);
+  }
+
+  inferredShape(): Shape | undefined {
+    return undefined;
+  }
+
+  /** A function of a wrapper that begins a transaction, or that calls its argument with a client's value. */
+  #callWrapper(
+    callee: Term,
+    shape: Extract<Shape, { is: 'function' }>,
+    call: Invocation,
+  ): Outcome[] | undefined {
+    const { m } = this;
+    const result = shape.returns();
+    const thing = awaitedShape(result);
+    if (thing?.is !== 'client') return undefined;
+    if (shape.role === 'passes') {
+      const callback = call.args.find(isFunction);
+      if (callback) m.expose(call.state, callback, 'callback', [thing]);
+      return callUnknown(
+        m,
+        m.values.term('wrapper'),
+        { ...call, args: call.args.filter((arg) => arg !== callback) },
+        true,
+      );
+    }
+    const [owner = callee] = callee.args;
+    const ownerShape = shapeOf(owner);
+    const producers =
+      ownerShape?.is === 'object'
+        ? [...ownerShape.fields].filter(([, field]) => {
+            const one = field();
+            return one?.is === 'client' && one.type === 'producer' && !one.isInTransaction;
+          })
+        : [];
+    const receiver = m.values.term(`.${producers.length === 1 ? (producers[0]?.[0] ?? '') : ''}`, [owner], {
+      shape: clientShape(thing.client, 'producer'),
+    });
+    const returns = profileOf(thing.client).behaviour.operationsOn === 'handle' ? thing.type : 'this';
+    const method = {
+      is: 'method',
+      operation: 'begin',
+      style: result?.is === 'promise' ? 'promise' : 'sync',
+      returns,
+    } as const;
+    return this.#calls.call({
+      client: thing.client,
+      type: 'producer',
+      name: fieldNameOf(callee) ?? '',
+      receiver,
+      producer: receiver,
+      method,
+      invocation: { ...call, args: [] },
+    });
+  }
+
+  /** A method that the receiver does not have, but another client's producer or transaction does. */
+  #callForeign(callee: Term, call: Invocation): Outcome[] | undefined {
+    const { m } = this;
+    const name = fieldNameOf(callee) ?? call.code?.path.at(-1) ?? '';
+    const receiver = callee.op.startsWith('.') ? callee.args[0] : call.receiver;
+    const shape = shapeOf(receiver);
+    if (receiver?.kind !== 'term' || shape?.is !== 'client') return undefined;
+    const type = kindOf(receiver) === 'consumer' && name.includes('Transaction') ? 'transaction' : shape.type;
+    const operation =
+      foreignOperationOf(shape.client, shape.type, name) ??
+      (type === shape.type ? undefined : foreignOperationOf('kafkajs', type, name));
+    if (operation === undefined) return undefined;
+    this.options.observer.calledForeign(
+      { client: shape.client, type: shape.type, name, receiver, invocation: call },
+      operation,
+    );
+    const session = call.state.sessionOf(producerOf(m.values, receiver));
+    if (session) call.state.putSession({ ...session, isEscaped: true });
+    return operation === 'begin' ? [] : callUnknown(m, callee, call, true);
+  }
+
+  call(callee: Term, invocation: Invocation): Outcome[] | undefined {
+    const { values } = this.m;
+    const {
+      shape,
+      args: [receiver],
+    } = callee;
+    if (shape?.is === 'function' && shape.role) return this.#callWrapper(callee, shape, invocation);
+    const byDefault =
+      shape?.is === 'object' && callee.op === 'resource' ? shape.fields.get('default')?.() : undefined;
+    if (byDefault) return this.m.call(values.term('.default', [callee], { shape: byDefault }), invocation);
+    const member = memberOf(shape);
+    if (!member || shape?.is !== 'member' || receiver?.kind !== 'term')
+      return this.#callForeign(callee, invocation);
+    const { client, type, name } = shape;
+    this.resolved(invocation.site, callee, 'library');
+    if (member.is === 'class') return this.#calls.construct(client, member, invocation);
+    if (member.is === 'method')
+      return this.#calls.call({
+        client,
+        type,
+        name,
+        receiver,
+        method: member,
+        invocation,
+        producer: producerOf(values, receiver),
+      });
+    if (member.is !== 'error-predicate') return callUnknown(this.m, callee, invocation, false);
+    const [subject = values.undefined] = invocation.args;
+    return [
+      returning(
+        invocation.state,
+        subject.kind === 'term' ? values.term('predicate', [subject, callee]) : values.constant(false),
+      ),
+    ];
+  }
+
+  split(state: State, condition: Term, site: Site): Split {
+    this.options.observer.tested(state, condition, site, true);
+    return this.options.tests.split(state, condition, site, this.#calls.lastTable);
+  }
+
+  tested(state: State, test: Term, site: Site): void {
+    this.options.observer.tested(state, test, site, false);
+  }
+
+  step(...event: Parameters<Host['step']>): void {
+    this.options.observer.step(...event);
+  }
+
+  /** A producer that is taken out of its variable or its cache is given up. */
+  released(state: State, value: Value): void {
+    if (state.errors.length === 0) return;
+    const held = reachable(this.m.values, state, [value], 'data');
+    state.updateErrors((error) => (held.has(error.producer) ? withStatus(error, Status.Recovered) : error));
+  }
+
+  retained(state: State, value: Value, target: Value, site: Site): void {
+    this.options.observer.retained(state, value, target, site);
+  }
+
+  outOfScope(state: State, site: Site): void {
+    this.options.observer.outOfScope(state, site);
+  }
+
+  exit(exit: Exit): void {
+    this.options.observer.exit(exit);
+  }
+}
+
+const moduleNameOf = (client: string): string => `client ${client}`;

@@ -1,0 +1,51 @@
+/* The identity of what is sent. Two sends carry the same records if their identities are equal and no root of it has changed in between. */
+import type { ErrorRecord, Fault } from '../domain/errors.js';
+import { digest } from '../domain/reachability.js';
+import type { State } from '../domain/state.js';
+import type { Term, Value, Values } from '../domain/values.js';
+
+/** How a record is delivered is not part of what it is. */
+const IGNORED_FIELDS: ReadonlySet<string> = new Set([
+  'headers',
+  'timestamp',
+  'acks',
+  'timeout',
+  'compression',
+]);
+/** The arguments of rdkafka's `produce`: topic, value and key. */
+const POSITIONAL = [0, 2, 3];
+
+function contentOf(values: Values, state: State, value: Value, depth: number): Value {
+  const object = value.kind === 'object' && depth > 0 ? state.get(value) : undefined;
+  if (!object || (object.isOpen && object.kind !== 'record')) return digest(values, state, value);
+  const fields = [...object.fields].filter(([name]) => !IGNORED_FIELDS.has(name));
+  const parts = [...fields.map(([, field]) => field), ...object.items].map((part) =>
+    contentOf(values, state, part, depth - 1),
+  );
+  // A copy of one record with other headers is that record.
+  return parts.length === 1 && parts[0] && fields[0]?.[0].startsWith('[...')
+    ? parts[0]
+    : values.term('content', parts);
+}
+
+export function payloadOf(values: Values, state: State, args: readonly Value[], isPositional: boolean): Term {
+  const parts = isPositional ? POSITIONAL.flatMap((index) => args[index] ?? []) : args.slice(0, 1);
+  return values.term(
+    'payload',
+    parts.map((part) => contentOf(values, state, part, 5)),
+  );
+}
+
+const isAged = ({ roots }: Term, { aged }: ErrorRecord): boolean => roots.some((root) => aged.includes(root));
+
+/** Whether a send carries records that an error has left in doubt: those of a failed send, which come first, or any of a failed commit. */
+export const isSamePayload = (payload: Term | undefined, error: ErrorRecord, fault: Fault): boolean =>
+  payload !== undefined &&
+  (error.table?.operation === 'send' ? fault.payloads[0] === payload : fault.payloads.includes(payload)) &&
+  !isAged(payload, error);
+
+/** Whether a new transaction does what the failed one was to do, judging by its first send. */
+export function isSameWork(payload: Term | undefined, error: ErrorRecord, fault: Fault): boolean {
+  if (fault.payloads.some((sent) => isAged(sent, error)) || (payload && isAged(payload, error))) return false;
+  return fault.payloads.length === 0 || payload === undefined || fault.payloads.includes(payload);
+}

@@ -1,0 +1,63 @@
+/* Reads the settings that a producer or a consumer is made with. */
+import type { Written } from '../domain/heap.js';
+import type { State } from '../domain/state.js';
+import { isNullish, type Value } from '../domain/values.js';
+import type { Machine } from '../engine/machine.js';
+import { spreadsOf } from '../engine/objects.js';
+
+export interface Given {
+  readonly value: Value;
+  readonly written: Written | undefined;
+}
+
+/** `unknown` if the analysis cannot see whether the setting is given. */
+export type Setting = Given | 'absent' | 'unknown';
+
+export function settingIn(
+  m: Machine,
+  state: State,
+  settings: Value,
+  [name, ...rest]: readonly string[],
+): Setting {
+  const address = m.force(state, settings);
+  if (isNullish(address)) return 'absent';
+  const object = state.get(address);
+  if (object?.kind !== 'record' || name === undefined) return 'unknown';
+  const patched = state.heap.get(address)?.fields.get(name);
+  const field = patched ?? object.fields.get(name);
+  const names = [...object.fields.keys()];
+  const isOverridden =
+    field && names.slice(names.indexOf(name) + 1).some((other) => other.startsWith('[...'));
+  if (!field || isOverridden) {
+    // A later spread wins. One that cannot be seen into is not taken to override what is written.
+    const spread = spreadsOf(object)
+      .map((source) => settingIn(m, state, source, [name, ...rest]))
+      .findLast((found) => found !== 'absent' && !(field && found === 'unknown'));
+    if (spread) return spread;
+    if (!field)
+      return object.prototype ||
+        (state.shared.has(address) && m.project.propertyWriters(name).length > 0) ||
+        names.some((other) => /^\[\d/.test(other))
+        ? 'unknown'
+        : 'absent';
+  }
+  const value = m.force(state, field);
+  if (rest.length > 0) return settingIn(m, state, value, rest);
+  return isNullish(value) || (value.kind === 'constant' && value.value === '')
+    ? 'absent'
+    : { value, written: object.written?.get(name) };
+}
+
+/** The setting that counts: that of the first object that has it. */
+export function firstSetting(
+  m: Machine,
+  state: State,
+  objects: readonly Value[],
+  path: readonly string[],
+): Setting {
+  for (const settings of objects) {
+    const found = settingIn(m, state, settings, path);
+    if (found !== 'absent') return found;
+  }
+  return 'absent';
+}

@@ -1,0 +1,138 @@
+/*
+ * The transition table: what an operation does to the typestate, and how it can fail. A failing operation gives one state whose error can
+ * be any of the operation's variants. A path follows one failure at a time, and in addition the failure of the abort that cleans up after it.
+ */
+import { profileOf } from '../clients/index.js';
+import { has, joinPayloads, newError, Status, withStatus, type ErrorRecord } from '../domain/errors.js';
+import type { Phase, Session } from '../domain/sessions.js';
+import { returning, throwing, type Outcome, type State } from '../domain/state.js';
+import type { Value, Values } from '../domain/values.js';
+import type { Operation } from '../taxonomy/index.js';
+import type { OperationEvent } from './events.js';
+import { isSamePayload, isSameWork } from './records.js';
+
+/** The phase after an operation has succeeded, and after it has failed. An operation that is not listed keeps the phase. */
+const PHASES: Partial<Record<Operation, { readonly success: Phase; readonly failure?: Phase }>> = {
+  begin: { success: 'open' },
+  commit: { success: 'committed', failure: 'committing' },
+  abort: { success: 'aborted', failure: 'aborting' },
+};
+
+/** How an operation relates to an error that a handler has caught before it. */
+export type Relation =
+  /** The failed call is made again. */
+  | 'retry'
+  /** A new transaction does the same work, or other work. */
+  | 'same-work'
+  | 'other-work'
+  /** The transaction of the error goes on. */
+  | 'continuation'
+  | 'unrelated';
+
+export const isOnProducer = (error: ErrorRecord, producer: Value): boolean =>
+  error.producer === producer &&
+  !(producer.kind === 'term' && producer.roots.some((root) => error.aged.includes(root)));
+
+export function relationOf(error: ErrorRecord, { operation, producer, payload }: OperationEvent): Relation {
+  if (!has(error, Status.Caught)) return 'unrelated';
+  const isOwn = isOnProducer(error, producer);
+  const failed = error.table?.operation;
+  if (isOwn && failed === operation && (operation === 'init' || operation === 'begin'))
+    return error.aged.length > 0 && operation === 'begin' ? 'unrelated' : 'retry';
+  if (has(error, Status.Restarted)) {
+    if (operation !== 'send' && operation !== 'commit') return 'unrelated';
+    return error.faults.some((fault) => isSameWork(payload, error, fault)) ? 'same-work' : 'other-work';
+  }
+  if (!isOwn || operation === 'begin' || operation === 'init' || operation === 'close') return 'unrelated';
+  if (failed !== operation) return 'continuation';
+  return operation !== 'send' || error.faults.some((fault) => isSamePayload(payload, error, fault))
+    ? 'retry'
+    : 'continuation';
+}
+
+/** Gives up the errors that an operation supersedes, and notes it in the others. Gives those that the path has left behind for other work. */
+export function advanceErrors(event: OperationEvent, isRoutine: boolean): ErrorRecord[] {
+  const { state, operation, site, producer } = event;
+  const abandoned: ErrorRecord[] = [];
+  state.updateErrors((error) => {
+    const relation = relationOf(error, event);
+    if (relation === 'retry' || relation === 'same-work') return undefined;
+    if (relation === 'other-work') {
+      if (!error.loop && !isRoutine) return withStatus(error, Status.Reused);
+      abandoned.push(error);
+      return undefined;
+    }
+    if (operation === 'close')
+      return error.producer === producer ? withStatus(error, Status.Recovered) : error;
+    if (!has(error, Status.Caught)) return error;
+    if (operation === 'begin') return withStatus(error, Status.Restarted);
+    if (relation !== 'continuation') return error;
+    if (operation === 'abort') return error.abort ? error : { ...error, abort: site };
+    // The application has dealt with its own error, and the transaction goes on.
+    return error.table ? error : undefined;
+  });
+  return abandoned;
+}
+
+function canFail({ state, operation, session }: OperationEvent): boolean {
+  if (operation === 'close' || session.isClosed) return false;
+  const others = state.errors.filter(
+    ({ table }) => table && !(table.operation === operation && operation === 'begin'),
+  );
+  return operation === 'abort'
+    ? others.every(({ table }) => table?.operation !== 'abort')
+    : others.length === 0;
+}
+
+function nextSession(
+  { operation, session, site, payload }: OperationEvent,
+  result: 'success' | 'failure',
+  handle: Value,
+): Session {
+  if (operation === 'close') return { ...session, isClosed: true };
+  const phase = PHASES[operation]?.[result];
+  if (operation === 'begin')
+    return phase
+      ? {
+          ...session,
+          phase,
+          handle,
+          begin: site,
+          end: undefined,
+          payloads: [],
+          isEscaped: false,
+          isClosed: false,
+        }
+      : session;
+  if (phase) return { ...session, phase, end: site, isEscaped: false };
+  return operation === 'send' && payload
+    ? { ...session, payloads: joinPayloads(session.payloads, [payload]) }
+    : session;
+}
+
+function fail(values: Values, event: OperationEvent, state: State, bit: number): Outcome {
+  const { operation, call, site, session, payload, producer } = event;
+  const sent = operation === 'begin' || operation === 'init' ? [] : session.payloads;
+  const payloads =
+    operation === 'send' && payload ? [payload, ...sent.filter((other) => other !== payload)] : sent;
+  const begin = operation === 'begin' ? site : session.begin;
+  state.putError(newError(bit, producer, { site, call, begin, mask: call.table.all, payloads }));
+  state.putSession(nextSession(event, 'failure', session.handle));
+  return throwing(state, values.term('error', [], { taint: bit }));
+}
+
+/** Runs an operation. `result` is what it gives if it succeeds, and `bit` identifies its error. */
+export function transition(values: Values, event: OperationEvent, result: Value, bit: number): Outcome[] {
+  const { state, operation, session, client, producer } = event;
+  // The client refuses to go on with a transaction that has ended.
+  if (
+    operation === 'commit' &&
+    (session.phase === 'aborted' || session.phase === 'aborting') &&
+    !session.isEscaped
+  )
+    return [];
+  const failure = canFail(event) ? [fail(values, event, state.fork(), bit)] : [];
+  const handle = profileOf(client).behaviour.operationsOn === 'handle' ? result : producer;
+  state.putSession(nextSession(event, 'success', handle));
+  return [returning(state, result), ...failure];
+}

@@ -1,0 +1,93 @@
+/* The modules that the settings declare to wrap or re-export a client. */
+import { posix, resolve, win32 } from 'node:path';
+import type { LazyShape, Shape } from '../domain/values.js';
+import { oncePer } from '../memo.js';
+import {
+  typeOfThing,
+  type ExportSetting,
+  type Settings,
+  type Thing,
+  type WrapperModule,
+} from '../settings.js';
+import { clientShape, exportedType } from './api.js';
+
+const isRelative = (specifier: string): boolean => /^\.{0,2}(\/|$)/.test(specifier);
+const withoutExtension = (path: string): string =>
+  path.replace(/(\.d)?\.[cm]?[jt]sx?$/, '').replace(/(?<=.)\/index$/, '');
+const normalised = (path: string): string => withoutExtension(path.split(win32.sep).join(posix.sep));
+
+const GLOB_PARTS: Readonly<Record<string, string>> = { '**/': '(?:.*/)?', '**': '.*', '*': '[^/]*' };
+
+/** `**` is any number of folders, `*` any part of one name. */
+const globSource = (glob: string): string =>
+  glob.replace(/\*\*\/|\*\*|[*\\^$.|?+()[\]{}]/g, (part) => GLOB_PARTS[part] ?? `\\${part}`);
+
+export function findWrapper(
+  { modules }: Settings,
+  specifier: string,
+  file: string,
+  cwd: string,
+): WrapperModule | undefined {
+  const name = isRelative(specifier)
+    ? normalised(resolve(file, '..', specifier))
+    : withoutExtension(specifier);
+  return modules.find(({ key }) => {
+    if (key.includes('*')) return new RegExp(`^${globSource(withoutExtension(key))}$`).test(name);
+    return isRelative(key)
+      ? isRelative(specifier) && normalised(resolve(cwd, key)) === name
+      : specifier === key;
+  });
+}
+
+function thingShape({ client, shape }: WrapperModule, thing: Thing): Shape {
+  const found = clientShape(client, typeOfThing(client, shape, thing) ?? 'other');
+  return found.is === 'client' && /(^|\.)transaction$/i.test(thing)
+    ? { ...found, isInTransaction: true }
+    : found;
+}
+
+function membersShape(
+  wrapper: WrapperModule,
+  members: Iterable<readonly [string, ExportSetting]>,
+): Extract<Shape, { is: 'object' }> {
+  const fields = new Map<string, LazyShape>();
+  for (const [name, setting] of members) {
+    const shape = exportShape(wrapper, setting);
+    fields.set(name, () => shape);
+  }
+  return { is: 'object', fields };
+}
+
+function exportShape(wrapper: WrapperModule, setting: ExportSetting): Shape | undefined {
+  if ('type' in setting) return undefined;
+  if ('is' in setting) return thingShape(wrapper, setting.is);
+  if ('passes' in setting)
+    return { is: 'function', role: 'passes', returns: () => thingShape(wrapper, setting.passes) };
+  if ('class' in setting) {
+    const instance = membersShape(wrapper, Object.entries(setting.class.members));
+    return { is: 'function', returns: () => instance };
+  }
+  const thing = thingShape(wrapper, 'returns' in setting ? setting.returns : setting.resolves);
+  const result: Shape = 'returns' in setting ? thing : { is: 'promise', item: () => thing };
+  return {
+    is: 'function',
+    returns: () => result,
+    ...(thing.is === 'client' && thing.isInTransaction && { role: 'begins' }),
+  };
+}
+
+/** The shape of a wrapper's module. A name that it does not declare is the client's. */
+export const wrapperShape = oncePer((wrapper: WrapperModule): Shape => {
+  const rest = clientShape(wrapper.client, wrapper.shape.namespace);
+  return wrapper.exports.size === 0 ? rest : { ...membersShape(wrapper, wrapper.exports), rest };
+});
+
+export function wrapperType(wrapper: WrapperModule, path: readonly string[]): Shape | undefined {
+  const [name = ''] = path;
+  const setting = wrapper.exports.get(name);
+  if (!setting) return exportedType(wrapper.client, wrapper.shape, path);
+  if ('type' in setting) return thingShape(wrapper, setting.type);
+  const shape = wrapperShape(wrapper);
+  const constructor = shape.is === 'object' ? shape.fields.get(name)?.() : undefined;
+  return 'class' in setting && constructor?.is === 'function' ? constructor.returns() : undefined;
+}

@@ -1,0 +1,57 @@
+/* The methods of arrays that take a callback. They apply to unknown receivers too. */
+
+export const ARRAY_SOURCE = `
+function forEach(callback) {
+  for (const item of this) callback(item, indexOf(item));
+}
+function map(callback) {
+  const results = [];
+  for (const item of this) append(results, callback(item, indexOf(item)));
+  return sizedLike(results, this);
+}
+function flatMap(callback) {
+  return map.call(this, callback).flat();
+}
+function filter(callback) {
+  if (isPlain(this, callback)) return this.slice(callback);
+  const results = [];
+  for (const item of this) if (callback(item, indexOf(item))) append(results, item);
+  return results;
+}
+function find(callback) {
+  if (isPlain(this, callback)) return this.at(callback);
+  for (const item of this) if (callback(item, indexOf(item))) return item;
+}
+function some(callback) {
+  if (isPlain(this, callback)) return this.includes(callback);
+  for (const item of this) if (callback(item, indexOf(item))) return true;
+  return false;
+}
+function every(callback) {
+  if (isPlain(this, callback)) return this.indexOf(callback);
+  for (const item of this) if (!callback(item, indexOf(item))) return false;
+  return true;
+}
+function reduce(callback, initial) {
+  let result = initial ?? this[0];
+  for (const item of this) result = callback(result, item, indexOf(item));
+  return result;
+}
+function entries() {
+  return map.call(this, (item, index) => [index, item]);
+}
+function from(items, callback) {
+  return callback ? map.call(items, callback) : [...items];
+}
+`;
+
+export const ARRAY_MODELS: Readonly<Record<string, string>> = {
+  ...Object.fromEntries(
+    ['forEach', 'map', 'flatMap', 'filter', 'find', 'some', 'every', 'reduce', 'entries'].map((name) => [
+      `unknown.${name}`,
+      name,
+    ]),
+  ),
+  'unknown.findLast': 'find',
+  'Array.from': 'from',
+};

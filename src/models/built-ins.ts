@@ -1,0 +1,162 @@
+/* The language's built-in functions, and those of Node.js that matter. */
+import { heapObject, opened, type HeapObject } from '../domain/heap.js';
+import { returning } from '../domain/state.js';
+import { Flag, isErrorPath, libraryNameOf, type Value } from '../domain/values.js';
+import { allocate, elementsOf, listOf } from '../engine/collections.js';
+import { throwOwnError } from '../engine/error-flow.js';
+import type { Invocation, Machine, Native } from '../engine/machine.js';
+import { nameOf, store } from '../engine/objects.js';
+import { negate } from '../engine/operators.js';
+import { mayThrow } from '../engine/promises.js';
+import { uninterpreted } from '../engine/unknown-calls.js';
+import { valuesOf } from './collections.js';
+import { computing } from './intrinsics.js';
+
+const ERROR_CLASSES = ['Error', 'TypeError', 'RangeError', 'SyntaxError', 'ReferenceError', 'AggregateError'];
+/** The globals whose functions only compute. */
+const PURE =
+  /^(?:JSON|Math|Number|String|BigInt|Symbol|Object|Array|Buffer|Date|RegExp|Reflect|Intl|URL|Uint8Array|TextEncoder|TextDecoder|parseInt|parseFloat|isNaN|encodeURIComponent|clear(?:Timeout|Interval|Immediate)|(?:os|path|crypto|zlib):|util:(?:inspect|format|types)|timers:Timeout)(?![a-z]*Error)/;
+const OTHER_GLOBALS =
+  /^(?:Promise|Map|Set|WeakMap|WeakSet|Boolean|console|process|globalThis|global|performance|crypto|fetch|structuredClone|queueMicrotask|set(?:Timeout|Interval|Immediate)|Abort(?:Controller|Signal)|Infinity|NaN)$/;
+const VOLATILE =
+  /^(?:Date\.now|Math\.random|performance\.now|process\.(?:hrtime|uptime).*|crypto[.:](?:webcrypto\.)?(?:random\w+|getRandomValues)|uuid:v[1467]|uuid\/v[14]:|uuidv7:uuidv7|short-uuid:generate|nanoid(?:\/[\w-]+)?:(?:nanoid|customAlphabet\(\))|ulid:ulid|cuid:|@paralleldrive\/cuid2:createId)$/;
+
+export const isGlobal = (name: string): boolean =>
+  ERROR_CLASSES.includes(name) || OTHER_GLOBALS.test(name) || PURE.exec(name)?.[0] === name;
+
+const volatile = computing((m) => m.values.term('volatile', [], { flags: Flag.Volatile }));
+const identity = computing((m, { state }, value) => m.force(state, value));
+const pureFunction = (name: string): Native =>
+  computing((m, call) =>
+    uninterpreted(
+      m,
+      call.receiver.kind === 'term' && libraryNameOf(call.receiver)?.endsWith(')')
+        ? call.receiver
+        : m.values.undefined,
+      call,
+      name,
+    ),
+  );
+
+const errorConstructor = (name: string): Native =>
+  computing((m, { state, site, args }) => {
+    const isAggregate = name === 'AggregateError';
+    const [errors, message, options] = isAggregate ? args : [undefined, ...args];
+    const parts = {
+      name: m.values.constant(name),
+      message,
+      errors,
+      cause: options && (state.get(options)?.fields.get('cause') ?? options),
+    };
+    const fields = new Map(
+      Object.entries(parts).flatMap(([key, value]) => (value ? [[key, value] as const] : [])),
+    );
+    return allocate(
+      m,
+      state,
+      site,
+      heapObject('record', { fields, prototype: m.values.library(`${name}.prototype`) }),
+    );
+  });
+
+function mapOf(m: Machine, { state }: Invocation, source: Value): HeapObject {
+  const { items, isExact } = elementsOf(m, state, source);
+  const pairs = items.flatMap((item) => {
+    const [key, value] = state.get(item)?.items ?? [];
+    return key && value ? [[nameOf(m.force(state, key)), value] as const] : [];
+  });
+  const map = heapObject('map', { fields: new Map(pairs) });
+  return isExact && pairs.length === items.length ? map : opened(map);
+}
+
+const newMap = computing((m, call, source) =>
+  allocate(m, call.state, call.site, source.kind === 'constant' ? heapObject('map') : mapOf(m, call, source)),
+);
+const newSet = computing((m, { state, site }, value) =>
+  allocate(m, state, site, listOf(m, state, value.kind === 'constant' ? [] : [{ value, isSpread: true }])),
+);
+
+const assign = computing((m, call, target) => {
+  const { state, args } = call;
+  for (const source of args.slice(1)) {
+    const fields = state.get(source)?.fields ?? new Map([[`[...${source.id}]`, source]]);
+    for (const [name, value] of fields) store(m, state, target, m.values.constant(name), value, call);
+    const object = state.heap.get(target);
+    if (source.kind === 'term' && object?.kind === 'record') state.set(target, { ...object, isOpen: true });
+  }
+  return target;
+});
+
+const objectValues = computing((m, call, source) => {
+  const object = call.state.get(source);
+  return object?.kind === 'record'
+    ? allocate(m, call.state, call.site, valuesOf(object))
+    : uninterpreted(
+        m,
+        source,
+        call,
+        'part',
+        source.kind === 'term' && source.shape?.is === 'list' ? source.shape : undefined,
+      );
+});
+
+const parse: Native = (m, call) => [
+  returning(call.state, uninterpreted(m, m.values.undefined, call, 'JSON.parse')),
+  ...(mayThrow(call.state, call) ? [throwOwnError(m, call.state.fork(), call.site)] : []),
+];
+
+const exit: Native = (m, { state, site }) => {
+  if (m.entry) m.host.exit({ state, kind: 'exit', value: m.values.undefined, entry: m.entry, site });
+  return [];
+};
+
+const callWith: Native = (m, call) => {
+  const [receiver = m.values.undefined, ...args] = call.args;
+  const code = call.code && { ...call.code, path: call.code.path.slice(0, -1) };
+  if (call.method === 'call') return m.call(call.receiver, { ...call, code, receiver, args });
+  const list = args[0] && elementsOf(m, call.state, args[0]);
+  return m.call(call.receiver, {
+    ...call,
+    code,
+    receiver,
+    args: list?.isExact ? list.items : [],
+    rest: list?.isExact === false ? args[0] : undefined,
+  });
+};
+
+const NATIVES: ReadonlyMap<string, Native> = new Map([
+  ...ERROR_CLASSES.map((name) => [name, errorConstructor(name)] as const),
+  ['Map', newMap],
+  ['WeakMap', newMap],
+  ['Set', newSet],
+  ['WeakSet', newSet],
+  ['Boolean', computing((m, _, value) => negate(m, negate(m, value)))],
+  ['Date', (m, call) => (call.args.length === 0 ? volatile : pureFunction('Date'))(m, call)],
+  [
+    'Array.isArray',
+    computing((m, call, value) =>
+      value.kind === 'term' && (!isErrorPath(value) || value.op !== 'error')
+        ? uninterpreted(m, value, call, 'isArray')
+        : m.values.constant(call.state.get(value)?.kind === 'list'),
+    ),
+  ],
+  ['Symbol', computing((m, { site }) => m.values.constant(`Symbol ${site.id}`))],
+  ['Object.assign', assign],
+  ['Object.values', objectValues],
+  ['Object.freeze', identity],
+  ['structuredClone', identity],
+  ['bluebird:promisifyAll', identity],
+  ['JSON.parse', parse],
+  ...['process.exit', 'process.abort', 'process.kill', 'process:exit', 'process:abort', 'process:kill'].map(
+    (name) => [name, exit] as const,
+  ),
+  ['unknown.call', callWith],
+  ['unknown.apply', callWith],
+  ['unknown.bind', computing((m, { receiver, args }, self) => m.values.bound(receiver, self, args.slice(1)))],
+]);
+
+export function findBuiltIn(name: string): Native | undefined {
+  return (
+    NATIVES.get(name) ?? (VOLATILE.test(name) ? volatile : PURE.test(name) ? pureFunction(name) : undefined)
+  );
+}

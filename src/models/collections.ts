@@ -1,0 +1,290 @@
+/* The methods of arrays, sets and maps that take no callback. */
+import { Status } from '../domain/errors.js';
+import { heapObject, opened, withField, type HeapObject } from '../domain/heap.js';
+import { digest } from '../domain/reachability.js';
+import { returning, type Outcome } from '../domain/state.js';
+import { isErrorPath, shapeOf, type Value } from '../domain/values.js';
+import { allocate, append, elementOf, elementsOf, listOf } from '../engine/collections.js';
+import { age, errorsIn, mark } from '../engine/error-flow.js';
+import type { Invocation, Machine, Native } from '../engine/machine.js';
+import { hasConstantKeys, lookUpByError, nameOf } from '../engine/objects.js';
+import { equals } from '../engine/operators.js';
+import { itemShape } from '../engine/shapes.js';
+import { callUnknown, uninterpreted } from '../engine/unknown-calls.js';
+import { forkOver, onSharedStore } from '../engine/variables.js';
+
+type Method = (m: Machine, call: Invocation, object: HeapObject) => Value | Outcome[];
+
+const method =
+  (run: Method): Native =>
+  (m, call) => {
+    const result = run(m, call, call.state.get(call.receiver) ?? heapObject('list'));
+    return Array.isArray(result) ? result : [returning(call.state, result)];
+  };
+
+/** A method whose result depends on its receiver and arguments alone. */
+export const pure: Native = (m, call) => {
+  const { state, receiver, args, method: name = '' } = call;
+  const resolved = { ...call, args: args.map((arg) => (receiver.taint === 0 ? arg : m.force(state, arg))) };
+  const result = uninterpreted(m, receiver, resolved, `${name}()`);
+  if (result.kind === 'term' && isErrorPath(receiver)) m.host.tested(state, result, call.site);
+  return [returning(state, result)];
+};
+
+function noteAdded(m: Machine, { state, receiver, site }: Invocation, value: Value): void {
+  if (state.shared.has(receiver)) onSharedStore(m, state, undefined, value, site);
+  mark(state, errorsIn(m, state, [value]), Status.Stored);
+  m.host.retained(state, value, receiver, site);
+}
+
+const add = method((m, call, list) => {
+  const { state, receiver, args, rest } = call;
+  const added = rest ? [...args, ...elementsOf(m, state, rest).items] : args;
+  const grown = added.reduce(append, list);
+  state.set(
+    receiver,
+    rest ? { ...grown, isExact: false, isNonEmpty: list.isNonEmpty || args.length > 0 } : grown,
+  );
+  for (const value of added) noteAdded(m, call, value);
+  return call.method === 'add' ? receiver : m.values.term('unknown', [], { site: call.site });
+});
+
+/** Removes an element. One of a summary is another one each time. */
+const take = method((m, { state, receiver, site, method: name }, list) => {
+  if (list.isExact) {
+    const isLast = name === 'pop';
+    const items = isLast ? list.items.slice(0, -1) : list.items.slice(1);
+    state.set(receiver, { ...list, items, isNonEmpty: items.length > 0 });
+    return list.items.at(isLast ? -1 : 0) ?? m.values.undefined;
+  }
+  const fresh = m.values.term('taken', [], { site, isRoot: true, shape: itemShape(m, list.shape) });
+  for (const root of [fresh, ...elementsOf(m, state, receiver).roots]) age(state, root);
+  state.set(receiver, { ...list, isNonEmpty: false });
+  return forkOver(
+    state,
+    [...list.items.slice(0, 3), ...(list.isOpen || list.items.length === 0 ? [fresh] : [])],
+    () => undefined,
+  );
+});
+
+const splice = method((m, call, list) => {
+  const { state, receiver, site, args } = call;
+  const fresh = m.values.term('taken', [], { site, isRoot: true, shape: list.shape });
+  age(state, fresh);
+  for (const value of list.items) m.host.released(state, value, site);
+  state.set(
+    receiver,
+    args.length === 1 && args[0] === m.values.constant(0)
+      ? heapObject('list', { shape: list.shape })
+      : opened(list),
+  );
+  return list.isOpen
+    ? fresh
+    : allocate(m, state, site, args.length === 1 ? list : { ...list, isExact: false });
+});
+
+const remove = method((m, { state, receiver, site, args: [key] }, object) => {
+  const name = key && nameOf(key);
+  const removed =
+    object.kind === 'map' && name !== undefined
+      ? [object.fields.get(name)]
+      : key
+        ? [key]
+        : [...object.fields.values(), ...object.items];
+  for (const value of removed)
+    if (value && state.shared.has(receiver)) onSharedStore(m, state, value, m.values.undefined, site);
+    else if (value) m.host.released(state, value, site);
+  const fields = new Map(name === undefined ? [] : [...object.fields].filter(([other]) => other !== name));
+  const items = key ? object.items.filter((item) => item !== key) : [];
+  state.set(receiver, { ...object, fields, items, isNonEmpty: object.isExact && items.length > 0 });
+  return m.values.term('unknown', [], { site });
+});
+
+const copy = method((m, { state, site, args }, list) =>
+  allocate(m, state, site, args.length === 0 ? list : { ...list, isExact: false, isNonEmpty: false }),
+);
+
+const concat = method((m, { state, site, receiver, args }) =>
+  allocate(
+    m,
+    state,
+    site,
+    listOf(
+      m,
+      state,
+      [receiver, ...args].map((value) => ({
+        value,
+        isSpread: state.get(value)?.kind === 'list' || (value.kind === 'term' && value.taint === 0),
+      })),
+    ),
+  ),
+);
+
+const flat = method((m, { state, site }, list) => {
+  const flattened = listOf(
+    m,
+    state,
+    list.items.map((value) => ({ value, isSpread: state.get(value)?.kind === 'list' })),
+  );
+  return allocate(m, state, site, {
+    ...flattened,
+    isExact: flattened.isExact && list.isExact,
+    isOpen: list.isOpen,
+    isNonEmpty: flattened.isNonEmpty && list.isNonEmpty,
+  });
+});
+
+const includes = method((m, call, list) => {
+  const {
+    state,
+    args: [value = m.values.undefined],
+  } = call;
+  if (list.items.includes(value) && list.isExact) return m.values.constant(true);
+  if (!list.isExact || list.isOpen) return uninterpreted(m, call.receiver, call, 'includes()');
+  if (
+    list.items.every(({ kind }) => kind === 'constant') &&
+    (value.kind === 'constant' || list.items.length === 0)
+  )
+    return m.values.constant(false);
+  const tests = list.items.map((item) => equals(m, value, value.taint === 0 ? item : m.force(state, item)));
+  for (const [index, test] of tests.entries())
+    if (test.kind === 'term' && isErrorPath(value))
+      m.host.tested(state, test, call.site.beside(list.written?.get(String(index))?.at));
+  return m.values.term('any', tests);
+});
+
+const at = method((m, call, list) => {
+  const [index] = call.args;
+  if (list.isExact && index?.kind === 'constant')
+    return list.items.at(Number(index.value)) ?? m.values.undefined;
+  return list.items.at(-1) ?? elementOf(m, call.receiver, list.shape);
+});
+
+const get = method((m, call, map) => {
+  const {
+    state,
+    receiver,
+    args: [key = m.values.undefined],
+  } = call;
+  const known = map.fields.get(nameOf(key));
+  if (known) return known;
+  if (isErrorPath(key) && hasConstantKeys(map)) return lookUpByError(m, state, map, key, call);
+  if (!map.isOpen && (map.fields.size === 0 || (key.kind === 'constant' && hasConstantKeys(map))))
+    return m.values.undefined;
+  const value = m.values.term('entry', [receiver, key], { shape: itemShape(m, map.shape) });
+  if (shapeOf(value)?.is === 'client') state.set(receiver, withField(map, nameOf(key), value));
+  return value;
+});
+
+const hasKey = method((m, call, map) => {
+  const [key = m.values.undefined] = call.args;
+  if (map.fields.has(nameOf(key))) return m.values.constant(true);
+  if (!map.isOpen && map.fields.size === 0) return m.values.constant(false);
+  if (isErrorPath(key) && hasConstantKeys(map))
+    return m.values.term(
+      'any',
+      [...map.fields.keys()].map((name) =>
+        equals(m, key, m.values.constant(/^-?\d+$/.test(name) ? Number(name) : name)),
+      ),
+    );
+  return m.values.term('has()', [call.receiver, key]);
+});
+
+const set = method((m, call, map) => {
+  const {
+    state,
+    receiver,
+    site,
+    args: [key = m.values.undefined, value = m.values.undefined],
+  } = call;
+  const before = map.fields.get(nameOf(key));
+  if (before && before !== value) m.host.released(state, before, site);
+  state.set(receiver, {
+    ...withField(map, nameOf(key), value),
+    isExact: map.isExact && key.kind === 'constant',
+    isNonEmpty: true,
+  });
+  noteAdded(m, call, value);
+  return receiver;
+});
+
+export const valuesOf = (object: HeapObject): HeapObject =>
+  heapObject('list', {
+    items: [...object.fields.values()],
+    isExact: hasConstantKeys(object),
+    isOpen: object.isOpen,
+    shape: object.shape,
+  });
+
+const self = method((_, { receiver }) => receiver);
+
+/** A method of an unknown collection that gives some of its elements, or one of them. */
+const part =
+  (isElement: boolean): Native =>
+  (m, call) => {
+    const shape = shapeOf(call.receiver);
+    const result = uninterpreted(
+      m,
+      call.receiver,
+      call,
+      isElement ? 'index' : 'part',
+      isElement ? itemShape(m, shape) : shape,
+    );
+    return [returning(call.state, result)];
+  };
+
+const takeUnknown: Native = (m, { state, site, receiver, method: name }) => {
+  const shape = shapeOf(receiver);
+  const fresh = m.values.term(name === 'splice' ? 'part' : 'index', [receiver], {
+    site,
+    isRoot: true,
+    shape: name === 'splice' ? shape : itemShape(m, shape),
+  });
+  age(state, fresh);
+  return [returning(state, fresh)];
+};
+
+/** Adding to an unknown collection passes the value on. */
+const addToUnknown: Native = (m, call) => {
+  for (const value of call.args) m.host.retained(call.state, value, call.receiver, call.site);
+  return callUnknown(m, digest(m.values, call.state, call.receiver), call, true);
+};
+
+const each = (prefix: string, names: string, native: Native): [string, Native][] =>
+  names.split(' ').map((name) => [`${prefix}.${name}`, native]);
+
+const onUnknownOnly =
+  (native: Native, known: Native): Native =>
+  (m, call) =>
+    (call.state.get(call.receiver) ? known : native)(m, call);
+
+export const COLLECTION_METHODS: ReadonlyMap<string, Native> = new Map([
+  ...each('list', 'push unshift add', onUnknownOnly(addToUnknown, add)),
+  ...each('list', 'pop shift', onUnknownOnly(takeUnknown, take)),
+  ...each('list', 'splice', onUnknownOnly(takeUnknown, splice)),
+  ...each('list', 'delete clear', onUnknownOnly(addToUnknown, remove)),
+  ...each('list', 'slice toSorted toReversed', onUnknownOnly(part(false), copy)),
+  ...each('list', 'sort reverse values keys', onUnknownOnly(part(false), self)),
+  ...each('list', 'concat', onUnknownOnly(pure, concat)),
+  ...each('list', 'flat', onUnknownOnly(pure, flat)),
+  ...each('list', 'includes has', onUnknownOnly(pure, includes)),
+  ...each('list', 'at get', onUnknownOnly(part(true), at)),
+  ...each('list', 'set', addToUnknown),
+  ['map.get', get],
+  ['map.has', hasKey],
+  ['map.set', set],
+  ...each('map', 'delete clear', remove),
+  ['map.values', method((m, { state, site }, map) => allocate(m, state, site, valuesOf(map)))],
+  ...each('map', 'keys entries', pure),
+  ...each('unknown', 'pop shift splice', takeUnknown),
+  ...each('unknown', 'push unshift', addToUnknown),
+  ...each('unknown', 'slice sort reverse toSorted toReversed values', part(false)),
+  ['unknown.at', part(true)],
+  ...each(
+    'unknown',
+    'toString toISOString toFixed toJSON valueOf getTime join includes has indexOf lastIndexOf startsWith endsWith test match exec search split replace replaceAll trim ' +
+      'toLowerCase toUpperCase padStart padEnd substring substr charAt repeat concat flat keys localeCompare hasOwnProperty findBy subarray',
+    pure,
+  ),
+  ['pure', pure],
+]);

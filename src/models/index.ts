@@ -1,0 +1,48 @@
+/* The knowledge about built-ins and libraries, keyed by module and export. A model is a native, or JavaScript that is analysed like the user's. */
+import type { Model, Models } from '../engine/machine.js';
+import { lowerModule } from '../ir/lower.js';
+import { onceByKey } from '../memo.js';
+import { isNamed, type Settings } from '../settings.js';
+import { parseJavaScript } from '../modules/parse.js';
+import { MODEL_PREFIX } from '../modules/project.js';
+import { ARRAY_MODELS, ARRAY_SOURCE } from './arrays.js';
+import { findBuiltIn, isGlobal } from './built-ins.js';
+import { COLLECTION_METHODS } from './collections.js';
+import { INTRINSICS } from './intrinsics.js';
+import { isLogger } from './loggers.js';
+import { LIBRARIES } from './libraries/index.js';
+import type { Library } from './libraries/library.js';
+import { PROMISE_MODELS, PROMISE_NATIVES, PROMISE_SOURCE } from './promises.js';
+
+const SOURCES: readonly Library[] = [
+  { source: PROMISE_SOURCE, exports: PROMISE_MODELS },
+  { source: ARRAY_SOURCE, exports: ARRAY_MODELS },
+  ...LIBRARIES,
+];
+
+const moduleOf = onceByKey((library: Library) =>
+  lowerModule({
+    file: `${MODEL_PREFIX}${SOURCES.indexOf(library)}`,
+    text: '',
+    ast: parseJavaScript(library.source),
+  }),
+);
+
+const WRITTEN = new Map(
+  SOURCES.flatMap((library) =>
+    Object.entries(library.exports).map(([key, name]) => [key, { library, name }] as const),
+  ),
+);
+
+function find(key: string): Model | undefined {
+  const written = WRITTEN.get(key);
+  if (written) return { module: moduleOf(written.library), name: written.name };
+  return COLLECTION_METHODS.get(key) ?? PROMISE_NATIVES.get(key) ?? INTRINSICS.get(key) ?? findBuiltIn(key);
+}
+
+export const modelsFor = (settings: Settings): Models => ({
+  find,
+  isGlobal,
+  isLogger: (path, library) => isLogger(path, library, settings),
+  isSurfacing: (path) => isNamed(path, settings.surface),
+});

@@ -1,0 +1,6 @@
+/** The model of a package: JavaScript that does to errors and callbacks what the package does. */
+export interface Library {
+  readonly source: string;
+  /** The top-level name in `source` for each export: `p-retry:` is that package's default export, `async:retry` a named one. */
+  readonly exports: Readonly<Record<string, string>>;
+}

@@ -1,0 +1,102 @@
+/* Parses and lowers dependencies, and caches their IR for the process. */
+import { createRequire } from 'node:module';
+import type { TSESTree } from '@typescript-eslint/utils';
+import { parse } from 'acorn';
+import type { IrModule } from '../ir/instructions.js';
+import { lowerModule } from '../ir/lower.js';
+import { readSource, versionOf } from './source-files.js';
+
+/** The part of an ESLint parser that gives a syntax tree. */
+export interface Parser {
+  parse?(text: string, options: object): unknown;
+  parseForESLint?(text: string, options: object): { ast: unknown };
+}
+
+export function parseJavaScript(text: string): TSESTree.Program {
+  const options = {
+    ranges: true,
+    locations: true,
+    allowReturnOutsideFunction: true,
+    allowAwaitOutsideFunction: true,
+    allowImportExportEverywhere: true,
+  };
+  return parse(text, {
+    ecmaVersion: 'latest',
+    sourceType: 'script',
+    ...options,
+  }) as unknown as TSESTree.Program;
+}
+
+function parseWith(parser: Parser | undefined, text: string, file: string): TSESTree.Program | undefined {
+  const options = {
+    filePath: file,
+    range: true,
+    loc: true,
+    ecmaVersion: 'latest',
+    sourceType: 'module',
+    ecmaFeatures: { jsx: !/\.[cm]?ts$/.test(file) },
+    lib: [],
+    jsDocParsingMode: 'none',
+  };
+  return (parser?.parse?.(text, options) ?? parser?.parseForESLint?.(text, options).ast) as
+    TSESTree.Program | undefined;
+}
+
+/** Tries the fastest parser that may fit first, then the linter's own, then the project's TypeScript parser. */
+function parseSource(text: string, file: string, parser: Parser | undefined): TSESTree.Program | undefined {
+  const attempts = [
+    () => (/\.[cm]?js$/.test(file) ? parseJavaScript(text) : undefined),
+    () => parseWith(parser, text, file),
+    ...[file, import.meta.url].map(
+      (base) => () => parseWith(createRequire(base)('@typescript-eslint/parser') as Parser, text, file),
+    ),
+  ];
+  for (const attempt of attempts) {
+    try {
+      const ast = attempt();
+      if (ast) return ast;
+    } catch {
+      // The next parser may know the syntax.
+    }
+  }
+  return undefined;
+}
+
+/** The cache holds the IR of this many bytes of source at most; the least recently used goes first. */
+const MAX_CACHED_BYTES = 4_000_000;
+
+const cache = new Map<
+  string,
+  { readonly stamp: string; readonly size: number; readonly module: IrModule | undefined }
+>();
+let cachedBytes = 0;
+
+function lowerFile(file: string, parser: Parser | undefined): IrModule | undefined {
+  const text = readSource(file);
+  const ast = text === undefined ? undefined : parseSource(text, file, parser);
+  try {
+    return text !== undefined && ast ? lowerModule({ file, text, ast }) : undefined;
+  } catch (error) {
+    // Generated code can nest deeper than the stack.
+    if (error instanceof RangeError) return undefined;
+    throw error;
+  }
+}
+
+/** The IR of a file as it is on disk now; undefined if it cannot be read or parsed. */
+export function loadModule(file: string, parser: Parser | undefined): IrModule | undefined {
+  const version = versionOf(file);
+  const known = cache.get(file);
+  if (cache.delete(file)) cachedBytes -= known?.size ?? 0;
+  if (!version) return undefined;
+  const module = (known?.stamp === version.stamp ? known.module : undefined) ?? lowerFile(file, parser);
+  if (!module) return undefined;
+  cache.set(file, { ...version, module });
+  cachedBytes += version.size;
+  for (const [oldest, { size }] of cache) {
+    if (cachedBytes <= MAX_CACHED_BYTES) break;
+    cache.delete(oldest);
+    cachedBytes -= size;
+  }
+  return module;
+}

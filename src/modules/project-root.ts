@@ -1,0 +1,87 @@
+/* Finds the project that a file belongs to. Nothing outside of its root is read. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, isAbsolute, join, relative, sep } from 'node:path';
+import { perEpoch } from './epoch.js';
+
+export interface Manifest {
+  readonly name?: unknown;
+  readonly workspaces?: unknown;
+  readonly [field: string]: unknown;
+}
+
+export const manifestIn = perEpoch((folder: string): Manifest | undefined => {
+  const file = join(folder, 'package.json');
+  try {
+    const parsed: unknown = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined;
+    return typeof parsed === 'object' && parsed !== null ? (parsed as Manifest) : undefined;
+  } catch {
+    return undefined;
+  }
+});
+
+const isWorkspaceRoot = (folder: string): boolean =>
+  manifestIn(folder)?.workspaces !== undefined || existsSync(join(folder, 'pnpm-workspace.yaml'));
+
+/** A folder and its ancestors up to the nearest root of a workspace or a repository, which is then the last. */
+const ancestry = perEpoch((folder: string): { folders: readonly string[]; hasRoot: boolean } => {
+  const hasRoot = isWorkspaceRoot(folder) || existsSync(join(folder, '.git'));
+  if (hasRoot || dirname(folder) === folder) return { folders: [folder], hasRoot };
+  const above = ancestry(dirname(folder));
+  return { folders: [folder, ...above.folders], hasRoot: above.hasRoot };
+});
+
+export function isInside(root: string, file: string): boolean {
+  const path = relative(root, file);
+  return !isAbsolute(path) && path.split(sep)[0] !== '..';
+}
+
+/** The root of the workspace or the repository; without one, the working directory or the nearest package, whichever is higher. */
+export function projectRootOf(file: string, cwd: string): string {
+  const { folders, hasRoot } = ancestry(dirname(file));
+  const nearest = hasRoot ? folders.at(-1) : folders.find(manifestIn);
+  if (nearest !== undefined && (hasRoot || isInside(nearest, cwd))) return nearest;
+  return isInside(cwd, file) ? cwd : (nearest ?? dirname(file));
+}
+
+const WORKSPACE_DEPTH = 4;
+
+/** The folder of each package of a workspace, by the package's name. */
+export const workspacePackages = perEpoch((root: string): ReadonlyMap<string, string> => {
+  const packages = new Map<string, string>();
+  const visit = (folder: string, depth: number): void => {
+    const name = depth === 0 ? undefined : manifestIn(folder)?.name;
+    if (typeof name === 'string') packages.set(name, folder);
+    else if (depth < WORKSPACE_DEPTH)
+      for (const child of subfolders(folder)) visit(join(folder, child), depth + 1);
+  };
+  if (isWorkspaceRoot(root)) visit(root, 0);
+  return packages;
+});
+
+function subfolders(folder: string): string[] {
+  try {
+    const entries = readdirSync(folder, { withFileTypes: true });
+    return entries
+      .filter((entry) => entry.isDirectory() && entry.name !== 'node_modules' && !entry.name.startsWith('.'))
+      .map(({ name }) => name);
+  } catch {
+    return [];
+  }
+}
+
+const DEPENDENCY_FIELDS = ['dependencies', 'devDependencies', 'peerDependencies', 'optionalDependencies'];
+
+const dependenciesIn = perEpoch((folder: string): readonly string[] => {
+  const manifest = manifestIn(folder);
+  return DEPENDENCY_FIELDS.flatMap((field) => Object.keys(manifest?.[field] ?? {}));
+});
+
+/** The names of the packages that a file's package, or its workspace, depends on. Undefined if there is no manifest. */
+export function declaredDependencies(file: string, root: string): readonly string[] | undefined {
+  const folders = ancestry(dirname(file)).folders.filter(
+    (folder) => manifestIn(folder) && isInside(root, folder),
+  );
+  return folders.length === 0
+    ? undefined
+    : [...folders, ...workspacePackages(root).values()].flatMap(dependenciesIn);
+}
