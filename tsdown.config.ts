@@ -17,14 +17,29 @@ const inlineNodeTypes: Rolldown.Plugin = {
   },
 };
 
+/**
+ * Makes the engine a file of its own that is loaded when the first file needs it. Rules are synchronous, so it is loaded by `require`,
+ * which also takes ES modules in all supported versions of Node.js.
+ */
+const lazyCore = (file: string): Rolldown.Plugin => ({
+  name: 'lazy-core',
+  load: {
+    filter: { id: /analysis[\\/]load-core\.ts$/ },
+    handler: () =>
+      `import { createRequire } from 'node:module';
+      let core;
+      export const loadCore = () => (core ??= createRequire(import.meta.url)('./${file}'));`,
+  },
+});
+
 const shared = {
   platform: 'node',
   target: 'es2022',
   fixedExtension: false,
   deps: { neverBundle: ['@typescript-eslint/utils'] },
-  plugins: [inlineNodeTypes],
 } satisfies UserConfig;
-const modules = { index: 'src/index.ts', taxonomy: 'src/taxonomy-table.ts' };
+const modules = { index: 'src/index.ts', taxonomy: 'src/taxonomy-table.ts', core: 'src/analysis/core.ts' };
+const dts = { entry: [modules.index, modules.taxonomy] };
 
 export default defineConfig([
   // The command line shares its code with the plugin.
@@ -32,8 +47,9 @@ export default defineConfig([
     ...shared,
     entry: { ...modules, 'kafka-transactions': 'src/cli/kafka-transactions.ts' },
     format: 'esm',
-    dts: true,
+    plugins: [inlineNodeTypes, lazyCore('core.js')],
+    dts,
     clean: true,
   },
-  { ...shared, entry: modules, format: 'cjs', dts: true, clean: false },
+  { ...shared, entry: modules, format: 'cjs', plugins: [inlineNodeTypes, lazyCore('core.cjs')], dts, clean: false },
 ]);

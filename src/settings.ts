@@ -65,6 +65,10 @@ export interface KafkaTransactionsSettings {
   readonly log?: readonly string[];
   /** Whether to ask the type checker what the text leaves open. */
   readonly types?: boolean;
+  /** Whether to follow imports into the project's other files. The default is true. */
+  readonly crossFile?: boolean;
+  /** The result of `fingerprint()`. It is not read: it makes ESLint's cache depend on the imported files. */
+  readonly fingerprint?: string;
 }
 
 /** A module of the settings, checked. */
@@ -84,6 +88,7 @@ export interface Settings {
   readonly surface: readonly (readonly string[])[];
   readonly log: readonly (readonly string[])[];
   readonly types: boolean;
+  readonly crossFile: boolean;
 }
 
 export const NO_SETTINGS: Settings = {
@@ -93,6 +98,7 @@ export const NO_SETTINGS: Settings = {
   surface: [],
   log: [],
   types: false,
+  crossFile: true,
 };
 
 const checked = new WeakMap<object, Settings>();
@@ -107,9 +113,19 @@ const checked = new WeakMap<object, Settings>();
 export function settingsOf(given: unknown): Settings {
   if (given === undefined) return NO_SETTINGS;
   const root = `settings['${SETTINGS_KEY}']`;
-  const fields = objectAt(root, given, ['modules', 'errors', 'surface', 'log', 'types']);
   const known = checked.get(given as object);
   if (known) return known;
+  const fields = objectAt(root, given, [
+    'modules',
+    'errors',
+    'surface',
+    'log',
+    'types',
+    'crossFile',
+    'fingerprint',
+  ]);
+  if (fields['fingerprint'] !== undefined && typeof fields['fingerprint'] !== 'string')
+    fault(`${root}.fingerprint`, fields['fingerprint'], 'the string that fingerprint() returns');
   const errors =
     fields['errors'] === undefined ? {} : objectAt(`${root}.errors`, fields['errors'], ['classes', 'codes']);
   const settings: Settings = {
@@ -120,7 +136,8 @@ export function settingsOf(given: unknown): Settings {
     errorCodes: categoriesAt(`${root}.errors.codes`, errors['codes']),
     surface: pathsAt(`${root}.surface`, fields['surface']),
     log: pathsAt(`${root}.log`, fields['log']),
-    types: booleanAt(`${root}.types`, fields['types']),
+    types: booleanAt(`${root}.types`, fields['types']) ?? false,
+    crossFile: booleanAt(`${root}.crossFile`, fields['crossFile']) ?? true,
   };
   checked.set(given as object, settings);
   return settings;
@@ -264,7 +281,7 @@ function pathsAt(at: string, value: unknown): readonly (readonly string[])[] {
   });
 }
 
-function booleanAt(at: string, value: unknown): boolean {
+function booleanAt(at: string, value: unknown): boolean | undefined {
   if (value !== undefined && typeof value !== 'boolean') fault(at, value, 'true or false');
-  return value ?? false;
+  return value;
 }

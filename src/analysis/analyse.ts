@@ -1,15 +1,20 @@
 /* Analyses one file. */
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 import { reportedAmong } from '../checks/precedence.js';
+import { moduleShapeOf } from '../clients/index.js';
 import type { OperationCall } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import { fieldNameOf, libraryNameOf, shapeOf } from '../domain/values.js';
 import type { Location } from '../ir/instructions.js';
 import { lowerModule, type Source } from '../ir/lower.js';
+import { findWrapper } from '../kafka/wrappers.js';
+import { resolveSpecifier } from '../modules/resolver.js';
 import type { Operation } from '../taxonomy/index.js';
 import { errorIdOf, findingsOf, nodeOf, type Nodes } from './findings.js';
+import { limitsOf } from './limits.js';
 import type { Analysis, Callee, ErrorSource, ErrorTest } from './result.js';
 import { runChecks, type Environment, type Resolution, type Run } from './run-checks.js';
+import { testCodeAmong } from './test-code.js';
 
 function sourceOf(nodes: Nodes, { site, table: { client, operation, style } }: OperationCall): ErrorSource[] {
   const node = nodeOf(nodes, site);
@@ -62,27 +67,57 @@ function errorTestsOf({ tests }: Run, nodes: Nodes): Map<TSESTree.Node, ErrorTes
   return byNode;
 }
 
-export function analyseSource(
+function analyseTree(
   sourceCode: Readonly<TSESLint.SourceCode>,
   file: string,
-  environment: Environment,
+  given: Environment,
   checkedTypeOf?: Source['checkedTypeOf'],
 ): Analysis {
   const nodes = new Map<Location, TSESTree.Node>();
-  const run = runChecks(
-    lowerModule({ file, text: sourceCode.text, ast: sourceCode.ast, nodes, checkedTypeOf }),
-    environment,
+  const { text, ast } = sourceCode;
+  const module = lowerModule({ file, text, ast, nodes, checkedTypeOf });
+  const { mocked, isExpectedToFail } = testCodeAmong(nodes.values());
+  const { settings, cwd, root } = given;
+  const mockedClients = mocked.map(
+    (specifier) => (findWrapper(settings, specifier, file, cwd) ?? moduleShapeOf(specifier))?.client,
   );
-  const allFindings = findingsOf(run, nodes, environment);
+  // The sources of a mocked module do not say what the test runs.
+  const mocksProject =
+    root !== undefined && mocked.some((specifier) => resolveSpecifier(specifier, file, root).kind === 'file');
+  const environment = mocksProject ? { ...given, root: undefined } : given;
+  const run = runChecks(module, environment);
+  const allFindings = findingsOf(run, nodes, environment).filter(
+    ({ client, node }) => !mockedClients.includes(client) && !isExpectedToFail(node),
+  );
   const operations = operationsByCall(run, nodes);
   const callees = new Map([...run.resolutions].map(([at, resolutions]) => [nodes.get(at), resolutions]));
   return {
     findings: reportedAmong(allFindings),
     allFindings,
     complete: run.limits.length + run.project.limits.length === 0,
+    limits: limitsOf(run, nodes, ast),
     sources: distinct([...run.operations.values()].flatMap((call) => sourceOf(nodes, call))),
     errorTests: errorTestsOf(run, nodes),
     operationsAt: (call) => operations.get(call) ?? new Set(),
     calleesAt: (call) => (callees.get(call) ?? []).map((resolution) => calleeOf(nodes, resolution)),
   };
 }
+
+/** Analyses a file. Code that nests deeper than the stack allows gives an incomplete result. */
+export const analyseSource: typeof analyseTree = (sourceCode, ...rest) => {
+  try {
+    return analyseTree(sourceCode, ...rest);
+  } catch (error) {
+    if (!(error instanceof RangeError && /call stack/i.test(error.message))) throw error;
+    return {
+      findings: [],
+      allFindings: [],
+      complete: false,
+      limits: [{ kind: 'nesting', node: sourceCode.ast, remote: undefined }],
+      sources: [],
+      errorTests: new Map(),
+      operationsAt: () => new Set(),
+      calleesAt: () => [],
+    };
+  }
+};

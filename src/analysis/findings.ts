@@ -30,7 +30,10 @@ export function errorIdOf(nodes: Nodes, site: Site, operation: string): string {
   return `${operation}@${nodeOf(nodes, site)?.range.join('-') ?? ''}`;
 }
 
-export function remoteLocationOf(linted: string, { file, line }: Location): RemoteLocation | undefined {
+export function remoteLocationOf(
+  linted: string,
+  { file, line }: Pick<Location, 'file' | 'line'>,
+): RemoteLocation | undefined {
   return file === linted ? undefined : { file: relative(dirname(linted), file).split(sep).join('/'), line };
 }
 

@@ -102,6 +102,15 @@ export type Callee =
   | { readonly kind: 'logger' }
   | { readonly kind: 'unknown' };
 
+/** A limit that stopped the analysis of a transaction. */
+export interface ReachedLimit {
+  readonly kind: 'states' | 'depth' | 'steps' | 'nesting' | 'files' | 'size';
+  /** Where it was reached, or the call or import that leads there. The `Program` if there is no better place. */
+  readonly node: TSESTree.Node;
+  /** Set when it was reached in another file. For `files` and `size`, the file that was not read. */
+  readonly remote: RemoteLocation | undefined;
+}
+
 /** The result of analysing one file. */
 export interface Analysis {
   /** What is reported: one finding for each mistake. */
@@ -110,6 +119,8 @@ export interface Analysis {
   readonly allFindings: readonly Finding[];
   /** False if a limit was reached, so that findings may be missing. */
   readonly complete: boolean;
+  /** The limits that were reached where a transaction is involved. */
+  readonly limits: readonly ReachedLimit[];
   /** Every call of an operation that was reached. */
   readonly sources: readonly ErrorSource[];
   readonly errorTests: ReadonlyMap<TSESTree.Node, ErrorTest>;

@@ -1,6 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { profileOf, type ErrorVariant } from '../clients/index.js';
-import { variantsIn, variantTable, type VariantTable } from '../flow/errors.js';
+import { variantsIn, variantTable, type VariantTable } from '../domain/variants.js';
 import { oncePer } from '../memo.js';
 import { enclosingCatch, enclosingFunction } from '../syntax/enclosing.js';
 import { alwaysLeaves, exitsOf } from '../syntax/exits.js';

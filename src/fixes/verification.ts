@@ -2,8 +2,8 @@
  * Checks changes by applying them, analysing the new text and comparing the findings. Several changes can be checked with one analysis.
  */
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
+import { analyse, usesTypes } from '../analysis/index.js';
 import type { Analysis, Finding, FindingKind } from '../analysis/result.js';
-import { analyse, usesTypes } from '../flow/adapter.js';
 import { oncePer } from '../memo.js';
 import { isConsistent, type Change, type ChangedText } from './change.js';
 import { relevantText } from './relevant-text.js';

@@ -101,6 +101,7 @@ const resultOf = oncePer(({ findings, all, interpreter: it, origins }: engine.An
     findings,
     allFindings: all,
     complete: !it.exhausted,
+    limits: [],
     sources,
     errorTests,
     operationsAt,

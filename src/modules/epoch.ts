@@ -1,23 +1,26 @@
 /*
  * What is known of the file system is kept for one epoch, which is meant to be one run of the linter. A plugin is not told when a run
- * starts, so an epoch ends when a file is linted a second time, as in an editor, or when it is a few seconds old.
+ * starts, so an epoch ends after a pause, or when a file is linted a second time, as in an editor. The passes of `--fix` do not end it.
  */
 
-const MAX_AGE_MS = 5000;
+const MAX_PAUSE_MS = 2000;
 
 const caches: Map<string, unknown>[] = [];
 const linted = new Set<string>();
-let start = 0;
+let last = { file: '', text: '', time: 0 };
+
+export function startEpoch(): void {
+  for (const cache of caches) cache.clear();
+  linted.clear();
+}
 
 /** Notes that a file is about to be linted. */
-export function noteLint(file: string): void {
-  const now = Date.now();
-  if (linted.has(file) || now - start > MAX_AGE_MS) {
-    for (const cache of caches) cache.clear();
-    linted.clear();
-    start = now;
-  }
+export function noteLint(file: string, text: string): void {
+  const time = Date.now();
+  const isFixPass = file === last.file && text !== last.text;
+  if ((linted.has(file) && !isFixPass) || time - last.time > MAX_PAUSE_MS) startEpoch();
   linted.add(file);
+  last = { file, text, time };
 }
 
 /** Computes a value for a key once in each epoch. Further arguments must not change the value. */

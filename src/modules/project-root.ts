@@ -1,6 +1,7 @@
 /* Finds the project that a file belongs to. Nothing outside of its root is read. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, isAbsolute, join, relative, sep } from 'node:path';
+import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path';
+import { moduleShapeOf } from '../clients/index.js';
 import { perEpoch } from './epoch.js';
 
 export interface Manifest {
@@ -71,17 +72,31 @@ function subfolders(folder: string): string[] {
 
 const DEPENDENCY_FIELDS = ['dependencies', 'devDependencies', 'peerDependencies', 'optionalDependencies'];
 
-const dependenciesIn = perEpoch((folder: string): readonly string[] => {
+function dependsOnClient(folder: string): boolean {
   const manifest = manifestIn(folder);
-  return DEPENDENCY_FIELDS.flatMap((field) => Object.keys(manifest?.[field] ?? {}));
+  return DEPENDENCY_FIELDS.some((field) =>
+    Object.keys(manifest?.[field] ?? {}).some((name) => moduleShapeOf(name)),
+  );
+}
+
+const hasClientInWorkspace = perEpoch((root: string): boolean =>
+  [...workspacePackages(root).values()].some(dependsOnClient),
+);
+
+const hasClientAbove = perEpoch((_key: string, folder: string, root: string): boolean => {
+  const packages = ancestry(folder).folders.filter((one) => manifestIn(one) && isInside(root, one));
+  return packages.length === 0 || packages.some(dependsOnClient) || hasClientInWorkspace(root);
 });
 
-/** The names of the packages that a file's package, or its workspace, depends on. Undefined if there is no manifest. */
-export function declaredDependencies(file: string, root: string): readonly string[] | undefined {
-  const folders = ancestry(dirname(file)).folders.filter(
-    (folder) => manifestIn(folder) && isInside(root, folder),
-  );
-  return folders.length === 0
-    ? undefined
-    : [...folders, ...workspacePackages(root).values()].flatMap(dependenciesIn);
-}
+/** Whether a file's package, or its workspace, depends on a client. Without a manifest it may. */
+export const hasClientDependency = (file: string, root: string): boolean =>
+  hasClientAbove(`${root}\0${dirname(file)}`, dirname(file), root);
+
+/** A path without symbolic links. The part of it that does not exist stays as it is. */
+export const realPathOf = perEpoch((path: string): string => {
+  try {
+    return realpathSync.native(path);
+  } catch {
+    return dirname(path) === path ? path : join(realPathOf(dirname(path)), basename(path));
+  }
+});

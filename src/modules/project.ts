@@ -1,10 +1,10 @@
 /* The modules that one analysis consults: the linted one, its dependencies, and the library models. */
 import type { Import, IrFunction, IrModule, Location, Writer } from '../ir/instructions.js';
-import { perEpoch } from './epoch.js';
+import { offeredNames } from './offered-names.js';
 import { loadModule, type Parser } from './parse.js';
 import { CLIENT_METHODS, relevanceOf, TRANSACTION_METHODS, type Relevance } from './relevance.js';
 import { resolveByName, resolveSpecifier, type Target } from './resolver.js';
-import { dependenciesOf, MAX_FILE_BYTES, reaches, readSource, scanFile, versionOf } from './source-files.js';
+import { dependenciesOf, MAX_FILE_BYTES, reaches, versionOf, wordsIn } from './source-files.js';
 
 /** The most dependencies that the analysis of one file loads. */
 export const MAX_FILES = 500;
@@ -25,52 +25,11 @@ export interface FileLimit {
   readonly file: string;
 }
 
-/** Whether a text has one of the names as a word. */
-export function mentionsAny(text: string, names: ReadonlySet<string>): boolean {
-  return names.size > 0 && (text.match(/[\w$]+/g) ?? []).some((word) => names.has(word));
-}
-
-/** The names by which a file's dependencies, direct or not, offer functions that begin or end transactions. */
-export function offeredNames(
-  files: readonly string[],
-  root: string,
-  parser: Parser | undefined,
-): Set<string> {
-  const leading = new Set(files.filter((file) => reaches(file, root, 'spellsOperation')));
-  for (const file of leading)
-    for (const next of dependenciesOf(file, root))
-      if (reaches(next, root, 'spellsOperation')) leading.add(next);
-  const names = new Set<string>();
-  // Callers come before their callees in `leading`, unless imports are cyclic; a fixpoint covers that.
-  const sources = [...leading].reverse().map((file) => ({ file, words: wordsIn(file), seen: -1 }));
-  for (let size = -1; size !== names.size;) {
-    size = names.size;
-    for (const source of sources) {
-      const seeds = [...(scanFile(source.file).spellsOperation ? TRANSACTION_METHODS : []), ...names].filter(
-        (name) => source.words.has(name),
-      );
-      if (seeds.length === 0 || seeds.length === source.seen) continue;
-      source.seen = seeds.length;
-      for (const name of namesFrom(`${source.file}\0${seeds.sort().join()}`, source.file, seeds, parser))
-        names.add(name);
-    }
-  }
-  return names;
-}
-
-const wordsIn = perEpoch((file: string): ReadonlySet<string> => new Set(readSource(file)?.match(/[\w$]+/g)));
-
-const namesFrom = perEpoch(
-  (_key: string, file: string, seeds: readonly string[], parser: Parser | undefined): ReadonlySet<string> => {
-    const module = loadModule(file, parser);
-    return module ? relevanceOf(module, seeds).names : new Set();
-  },
-);
-
 export class Project {
   readonly limits: FileLimit[] = [];
   readonly #modules = new Map<string, IrModule | undefined>();
   readonly #relevance = new Map<string, Relevance>();
+  #transacting: Relevance | undefined;
 
   constructor(
     readonly linted: IrModule,
@@ -109,12 +68,16 @@ export class Project {
     return module;
   }
 
-  /** Whether a file may export a client's value, or a function that performs an operation. */
+  /** Whether a file may export a function that begins or ends a transaction. */
+  reachesOperation(file: string): boolean {
+    const { root } = this.options;
+    return root !== undefined && reaches(file, root, 'spellsOperation');
+  }
+
+  /** Whether a file may export a client's value, or such a function. */
   reachesClient(file: string): boolean {
     const { root } = this.options;
-    return (
-      root !== undefined && (reaches(file, root, 'importsClient') || reaches(file, root, 'spellsOperation'))
-    );
+    return root !== undefined && (reaches(file, root, 'importsClient') || this.reachesOperation(file));
   }
 
   /** The module that declares an export, through `export *` too. */
@@ -151,13 +114,12 @@ export class Project {
       const target = this.resolve(specifier, module.file);
       return target.kind === 'file' ? [{ local, name, file: target.file }] : [];
     });
-    if (root === undefined) return [...CLIENT_METHODS, ...seeds];
+    if (root === undefined) return [...seeds];
     // A default export has another name in each importer.
     const renamed = imported.filter(
       ({ name, file }) => (name ?? 'default') === 'default' && reaches(file, root, 'spellsOperation'),
     );
     return [
-      ...CLIENT_METHODS,
       ...seeds,
       ...renamed.map(({ local }) => local),
       ...offeredNames(
@@ -168,13 +130,23 @@ export class Project {
     ];
   }
 
+  /** Whether a function of the linted module may begin or end a transaction. */
+  mayTransact(fn: IrFunction): boolean {
+    this.#transacting ??= relevanceOf(this.linted, [...TRANSACTION_METHODS, ...this.#seedsOf(this.linted)]);
+    return this.#transacting.functions.has(fn);
+  }
+
   /** Whether a function may lead to an operation. */
   isRelevant(fn: IrFunction): boolean {
     const { file } = fn.at;
     const module = this.#modules.get(file);
     if (!module) return isModelCode(fn.at);
     let relevance = this.#relevance.get(file);
-    if (!relevance) this.#relevance.set(file, (relevance = relevanceOf(module, this.#seedsOf(module))));
+    if (!relevance)
+      this.#relevance.set(
+        file,
+        (relevance = relevanceOf(module, [...CLIENT_METHODS, ...this.#seedsOf(module)])),
+      );
     return relevance.functions.has(fn);
   }
 }

@@ -112,12 +112,8 @@ const resolveFrom = perEpoch((_key: string, specifier: string, folder: string, r
   if (file === undefined) return member === undefined ? resolveByName(specifier) : UNRESOLVED;
   if (file.split(sep).includes('node_modules') && !root.split(sep).includes('node_modules'))
     return resolveByName(specifier);
-  return SOURCE_FILE.test(file) && isInside(realPathOf(root), file) ? { kind: 'file', file } : UNRESOLVED;
+  return SOURCE_FILE.test(file) && isInside(root, file) ? { kind: 'file', file } : UNRESOLVED;
 });
-
-export const realPathOf = perEpoch((path: string): string =>
-  fs.existsSync(path) ? fs.realpathSync(path) : path,
-);
 
 export function resolveSpecifier(specifier: string, from: string, root: string): Target {
   if (isBuiltin(specifier)) return resolveByName(specifier);

@@ -100,3 +100,12 @@ export function reaches(file: string, root: string, property: 'importsClient' | 
   for (const [at] of importers) known.set(at, false);
   return false;
 }
+
+/** Whether a text has one of the names as a word. */
+export function mentionsAny(text: string, names: ReadonlySet<string>): boolean {
+  return names.size > 0 && (text.match(/[\w$]+/g) ?? []).some((word) => names.has(word));
+}
+
+export const wordsIn = perEpoch(
+  (file: string): ReadonlySet<string> => new Set(readSource(file)?.match(/[\w$]+/g)),
+);

@@ -1,9 +1,9 @@
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
+import { analysisOf, isWithoutClient } from '../analysis/index.js';
 import type { Finding, FindingKind } from '../analysis/result.js';
 import type { Candidate, FixContext } from '../fixes/candidate.js';
 import { offersFor } from '../fixes/offers.js';
 import { targetOf } from '../fixes/target.js';
-import { analysisOf, isWithoutClient } from '../flow/adapter.js';
 
 /** What a rule says of itself in its documentation. */
 export interface RuleDocs {
@@ -14,6 +14,12 @@ export interface RuleDocs {
 
 const DOCS =
   'https://github.com/eslint-plugin-kafka-transactions/eslint-plugin-kafka-transactions/blob/main/docs/rules';
+
+/** The message of a finding whose cause is in another file. */
+const REMOTE = '{{message}} The cause is in {{file}}:{{line}}.';
+
+const filledIn = (template: string, data: Readonly<Record<string, string>>): string =>
+  template.replaceAll(/\{\{(\w+)\}\}/g, (_, word: string) => data[word] ?? '');
 
 /** A finding in a rule's words. */
 export interface Message<MessageIds extends string> {
@@ -52,10 +58,24 @@ export function createRule<MessageIds extends string>({
   message,
   candidates,
 }: RuleParts<MessageIds>): Rule {
+  const ownText = (finding: Finding): string => {
+    const { messageId, data } = message(finding);
+    return filledIn(meta.messages[messageId], data);
+  };
+  const remoteData = (finding: Finding): Record<string, string> | undefined =>
+    finding.remote && {
+      message: ownText(finding),
+      file: finding.remote.file,
+      line: String(finding.remote.line),
+    };
   // Not by ESLintUtils.RuleCreator, which clones a rule's options for every file: there are none.
   return {
     name,
-    meta: { ...meta, docs: { ...meta.docs, url: `${DOCS}/${name}.md` } },
+    meta: {
+      ...meta,
+      messages: { ...meta.messages, remote: REMOTE },
+      docs: { ...meta.docs, url: `${DOCS}/${name}.md` },
+    },
     create: (context) =>
       isWithoutClient(context.sourceCode, context)
         ? {}
@@ -76,18 +96,20 @@ export function createRule<MessageIds extends string>({
                 analysis,
                 context,
               );
-              for (const finding of findings)
+              for (const finding of findings) {
+                const data = remoteData(finding);
                 context.report({
                   loc: headOf(finding.node, sourceCode),
-                  ...message(finding),
+                  ...(data ? { messageId: 'remote', data } : message(finding)),
                   ...offers.get(finding),
                 });
+              }
             },
           },
     kinds,
     text: (finding: Finding) => {
-      const { messageId, data } = message(finding);
-      return meta.messages[messageId].replaceAll(/\{\{(\w+)\}\}/g, (_, word: string) => data[word] ?? '');
+      const data = remoteData(finding);
+      return data ? filledIn(REMOTE, data) : ownText(finding);
     },
   };
 }

@@ -1,0 +1,4 @@
+/* The parts of the analysis that parse and execute code. The build makes this a file of its own; see load-core.ts. */
+export { usesOfferedName } from '../modules/offered-names.js';
+export { checkedTypesOf } from '../modules/type-checker.js';
+export { analyseSource } from './analyse.js';

@@ -1,0 +1,125 @@
+/* The entry to the analysis for rules, fixes and the handling map. */
+import { resolve } from 'node:path';
+import type { TSESLint } from '@typescript-eslint/utils';
+import { noteLint } from '../modules/epoch.js';
+import type { Parser } from '../modules/parse.js';
+import { projectRootOf, realPathOf } from '../modules/project-root.js';
+import { SETTINGS_KEY, settingsOf, type Settings } from '../settings.js';
+import { evidenceOfImports, hasOwnEvidence, hasTransactionalWord } from './gate.js';
+import { loadCore } from './load-core.js';
+import type { Analysis } from './result.js';
+import type { Environment } from './run-checks.js';
+
+type Source = Readonly<TSESLint.SourceCode>;
+
+/** The part of a rule's context that the analysis reads. */
+export interface FileContext {
+  readonly settings: Readonly<Record<string, unknown>>;
+  readonly filename: string;
+  /** Differs from `filename` for a block that a processor has extracted. */
+  readonly physicalFilename?: string;
+  readonly cwd: string;
+  readonly languageOptions?: { readonly parser?: unknown };
+}
+
+/** For a text that belongs to no project. */
+const STANDALONE: FileContext = {
+  settings: { [SETTINGS_KEY]: { crossFile: false } },
+  filename: 'text.js',
+  cwd: '.',
+};
+
+const settingsIn = ({ settings }: FileContext): Settings => settingsOf(settings[SETTINGS_KEY]);
+
+const pathOf = ({ cwd, filename, physicalFilename = filename }: FileContext): string =>
+  resolve(cwd, physicalFilename);
+
+function environmentOf(context: FileContext): Environment & { readonly file: string } {
+  const settings = settingsIn(context);
+  const file = realPathOf(pathOf(context));
+  const cwd = realPathOf(resolve(context.cwd));
+  return {
+    file,
+    settings,
+    cwd,
+    root: settings.crossFile ? projectRootOf(file, cwd) : undefined,
+    parser: context.languageOptions?.parser as Parser | undefined,
+  };
+}
+
+function passesGate(sourceCode: Source, context: FileContext): boolean {
+  const { text } = sourceCode;
+  const settings = settingsIn(context);
+  if (settings.types && loadCore().checkedTypesOf(sourceCode) && hasTransactionalWord(text)) return true;
+  if (hasOwnEvidence(text, settings)) return true;
+  const { file, root, parser } = environmentOf(context);
+  if (root === undefined) return false;
+  const evidence = evidenceOfImports(text, file, root);
+  return (
+    evidence === true || (evidence.length > 0 && loadCore().usesOfferedName(text, evidence, root, parser))
+  );
+}
+
+/** What is known of one lint of a file. All rules share it. */
+interface Lint {
+  readonly settings: Settings;
+  readonly path: string;
+  readonly isRelevant: boolean;
+  analysis?: Analysis;
+}
+
+const lints = new WeakMap<Source, Lint>();
+
+function lintOf(sourceCode: Source, context: FileContext): Lint {
+  const settings = settingsIn(context);
+  let lint = lints.get(sourceCode);
+  if (lint?.settings !== settings || lint.path !== context.filename) {
+    noteLint(resolve(context.cwd, context.filename), sourceCode.text);
+    lint = { settings, path: context.filename, isRelevant: passesGate(sourceCode, context) };
+    lints.set(sourceCode, lint);
+  }
+  return lint;
+}
+
+/**
+ * Whether there is nothing to analyse in a file, so that no rule needs to visit it.
+ *
+ * @throws Error when the settings are wrong, or ask for types that the parser does not give.
+ */
+export const isWithoutClient = (sourceCode: Source, context: FileContext): boolean =>
+  !lintOf(sourceCode, context).isRelevant;
+
+/**
+ * The analysis of a linted file, computed once; undefined for a file that has nothing to do with transactions.
+ *
+ * @throws Error when the settings are wrong, or ask for types that the parser does not give.
+ */
+export function analysisOf(sourceCode: Source, context: FileContext = STANDALONE): Analysis | undefined {
+  const lint = lintOf(sourceCode, context);
+  if (lint.isRelevant) lint.analysis ??= analyse(sourceCode, context, { types: lint.settings.types });
+  return lint.analysis;
+}
+
+export interface AnalyseOptions {
+  /** Ask the type checker. Only a text that is on disk has types. */
+  readonly types?: boolean;
+}
+
+/** Analyses a text in the place of the context's file, with no gate and no cache. */
+export function analyse(
+  sourceCode: Source,
+  context: FileContext = STANDALONE,
+  { types = false, ...options }: AnalyseOptions = {},
+): Analysis {
+  const { analyseSource, checkedTypesOf } = loadCore();
+  const { file, ...environment } = environmentOf(context);
+  return analyseSource(
+    sourceCode,
+    file,
+    { ...environment, ...options },
+    types ? checkedTypesOf(sourceCode) : undefined,
+  );
+}
+
+/** Whether the settings ask for type information. */
+export const usesTypes = (context: FileContext): boolean => settingsIn(context).types;
