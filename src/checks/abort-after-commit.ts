@@ -4,6 +4,7 @@ import type { Site } from '../domain/sites.js';
 import { inDoubtVariants } from '../kafka/effects.js';
 import { relationOf } from '../kafka/transitions.js';
 import { certainFaults, reportFault, type Check } from './check.js';
+import { callFrom } from './places.js';
 import { surfacedAtExit } from './exits.js';
 
 export const abortAfterCommit: Check = (context) => {
@@ -13,7 +14,13 @@ export const abortAfterCommit: Check = (context) => {
     operation(event) {
       const { state, site, operation, session, client } = event;
       if (operation !== 'abort' || session.isEscaped || session.isClosed) return;
-      const parts = { kind: 'abort-after-commit', site, offender: site, related: session.end } as const;
+      const handler = state.errors[0]?.faults[0]?.handler;
+      const parts = {
+        kind: 'abort-after-commit',
+        site: callFrom(handler, site),
+        offender: site,
+        related: session.end,
+      } as const;
       if (
         session.phase === 'committed' &&
         state.errors.every((error) => certainFaults(error).length > 0 && error.table?.operation !== 'begin')

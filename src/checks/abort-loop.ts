@@ -1,7 +1,8 @@
 /* An abort is repeated after an error that does not let it resume. */
 import { finalAbortVariants } from '../kafka/effects.js';
 import { relationOf } from '../kafka/transitions.js';
-import { certainFaults, repetitionOf, reportFault, type Check } from './check.js';
+import { certainFaults, reportFault, type Check } from './check.js';
+import { repetitionOf } from './places.js';
 
 export const abortLoop: Check = (context) => ({
   operation(event) {
@@ -12,7 +13,7 @@ export const abortLoop: Check = (context) => ({
       for (const fault of certainFaults(error, finalAbortVariants(error.table)))
         reportFault(context, fault, {
           kind: 'abort-loop',
-          site: repetitionOf(error, fault, site),
+          site: repetitionOf(context.m, error, fault, site),
           offender: site,
           related: site,
         });

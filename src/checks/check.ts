@@ -2,7 +2,7 @@
 import type { FindingKind } from '../analysis/result.js';
 import type { ClientId } from '../clients/index.js';
 import type { ErrorRecord, Fault } from '../domain/errors.js';
-import { isWithin, type Site } from '../domain/sites.js';
+import type { Site } from '../domain/sites.js';
 import type { Machine } from '../engine/machine.js';
 import type { ErrorTests } from '../kafka/error-tests.js';
 import type { Observer } from '../kafka/events.js';
@@ -53,27 +53,4 @@ export function reportFault(
       fault,
       ...parts,
     });
-}
-
-/** The call at which the path to `site` leaves the path to `origin`. */
-export function divergence(origin: Site, site: Site): Site {
-  const [before, now] = [origin.chain, site.chain];
-  return now.find((step, depth) => step !== before[depth]) ?? site;
-}
-
-/** The call that leads from a handler to `site`, or `site` itself if it is in the handler or not under it. */
-export function callFrom(handler: Site | undefined, site: Site): Site {
-  return (
-    (handler && isWithin(site, handler)
-      ? site.chain.find((step) => step.caller === handler.caller)
-      : undefined) ?? site
-  );
-}
-
-/** What makes an operation run again after a fault: a loop, a call that leads back, or the second call itself. */
-export function repetitionOf(error: ErrorRecord, fault: Fault, site: Site): Site {
-  if (error.loop && isWithin(site, error.loop)) return error.loop;
-  return fault.handler && isWithin(site, fault.handler)
-    ? callFrom(fault.handler, site)
-    : divergence(fault.site, site);
 }

@@ -1,4 +1,5 @@
 /* A transaction is committed although one of its sends, or its offsets, failed. */
+import { has, Status } from '../domain/errors.js';
 import { maskOf } from '../domain/variants.js';
 import { relationOf } from '../kafka/transitions.js';
 import { certainFaults, reportFault, type Check } from './check.js';
@@ -19,6 +20,7 @@ export const commitAfterFailedSend: Check = (context) => ({
         table.raised & (error.abort ? maskOf(table, 'recoverable') : ~maskOf(table, 'before-send'));
       const detail = table.operation === 'send' ? 'send' : 'offsets';
       for (const fault of certainFaults(error, mask)) {
+        if (error.abort && has(error, Status.Surfaced)) continue;
         if (error.abort) reportFault(context, fault, { kind: 'swallowed', site: fault.handler ?? site });
         else
           reportFault(context, fault, {

@@ -1,10 +1,15 @@
 /* A producer that an error has made unusable does other work, or goes back into a pool. */
-import { has, Status, type ErrorRecord } from '../domain/errors.js';
+import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { reachable } from '../domain/reachability.js';
-import type { Site } from '../domain/sites.js';
+import { isWithin, type Site } from '../domain/sites.js';
 import { defunctVariants } from '../kafka/effects.js';
 import { isOnProducer, relationOf } from '../kafka/transitions.js';
-import { callFrom, certainFaults, reportFault, type Check } from './check.js';
+import { certainFaults, reportFault, type Check } from './check.js';
+import { callFrom } from './places.js';
+
+/** The call in the handler, or in the loop that has gone on, that leads to the operation. */
+const placeOf = ({ loop }: ErrorRecord, { handler }: Fault, site: Site): Site =>
+  callFrom(handler && isWithin(site, handler) ? handler : loop, site);
 
 export const defunctReuse: Check = (context) => {
   const report = (error: ErrorRecord, site: Site, detail: string): void => {
@@ -13,7 +18,7 @@ export const defunctReuse: Check = (context) => {
       reportFault(context, fault, {
         kind: 'defunct-reuse',
         detail,
-        site: detail === 'pooled' ? site : callFrom(fault.handler, site),
+        site: detail === 'pooled' ? site : placeOf(error, fault, site),
         offender: site,
         related: fault.site,
       });
@@ -24,7 +29,12 @@ export const defunctReuse: Check = (context) => {
       for (const error of state.errors) {
         const relation = isOnProducer(error, producer) ? relationOf(error, event) : 'unrelated';
         if (relation === 'other-work') report(error, session.begin ?? site, 'reused');
-        else if (relation === 'continuation' && operation !== 'abort') report(error, site, 'reused');
+        else if (
+          relation === 'continuation' &&
+          operation === 'send' &&
+          error.faults.some(({ handler }) => handler && isWithin(site, handler))
+        )
+          report(error, site, 'reused');
       }
     },
     retained(state, value, target, site) {

@@ -13,7 +13,8 @@ import {
   rowByProtocolCode,
   rowByProtocolName,
 } from '../taxonomy/index.js';
-import { callFrom, type CheckContext } from './check.js';
+import { type CheckContext } from './check.js';
+import { callFrom } from './places.js';
 
 /** What a test asks of an error. */
 interface Question {

@@ -4,7 +4,6 @@ import { has, Status } from '../domain/errors.js';
 import { isWithin, type Site } from '../domain/sites.js';
 import type { Pending } from '../domain/state.js';
 import { errorsIn } from '../engine/error-flow.js';
-import { isModelCode } from '../modules/project.js';
 import { certainFaults, type Check } from './check.js';
 import { outliving } from './exits.js';
 
@@ -55,28 +54,23 @@ export const floating: Check = ({ m, report }) => {
       const kept = outliving(m, exit);
       for (const pending of state.pending) {
         const { promise, call, site } = pending;
-        const held = errorsIn(m, state, [promise]);
-        // A path that has failed otherwise leaves early, and need not wait.
-        if (
-          kept.has(promise) ||
-          state.errors.some(
-            (error) => !(error.bit & held) && (call.table.operation !== 'abort' || !error.abort),
-          )
-        )
-          continue;
-        const isRejected =
-          promise.kind === 'promise' &&
-          promise.isRejected &&
-          state.errors.some((error) => error.bit & held && error.table && certainFaults(error).length > 0);
-        const isTopLevel = entry.kind === 'module' && site.chain.length === 1;
-        if (
-          isWhole(pending)
-            ? isRejected && !isTopLevel
-            : kind !== 'throw' || call.table.operation === 'abort'
-              ? isRejected || call.table.operation !== 'abort'
-              : false
-        )
-          note(pending, isDirect(pending) && !isModelCode(site.at) ? 'never-awaited' : 'dropped', call.site);
+        const held = promise.kind === 'promise' && promise.isRejected ? errorsIn(m, state, [promise]) : 0;
+        const isUnheard = state.errors.some(
+          (error) =>
+            error.bit & held &&
+            error.table &&
+            !has(error, Status.Surfaced) &&
+            certainFaults(error).length > 0,
+        );
+        // An unhandled rejection of a program's main function ends the process.
+        const isMain = entry.kind === 'module' && site.chain.length === 1 && isWhole(pending);
+        // A path that throws for another reason leaves early, and need not wait for its sends.
+        const isLeftEarly =
+          kind === 'throw' &&
+          call.table.operation !== 'abort' &&
+          state.errors.some(({ bit }) => !(bit & held));
+        if (isUnheard && !isMain && !isLeftEarly && !kept.has(promise))
+          note(pending, isDirect(pending) ? 'never-awaited' : 'dropped', call.site);
       }
     },
   };

@@ -3,7 +3,8 @@ import { has, Status } from '../domain/errors.js';
 import { maskOf } from '../domain/variants.js';
 import { defunctVariants } from '../kafka/effects.js';
 import { isOnProducer, relationOf } from '../kafka/transitions.js';
-import { certainFaults, repetitionOf, reportFault, type Check } from './check.js';
+import { certainFaults, reportFault, type Check } from './check.js';
+import { repetitionOf } from './places.js';
 
 export const futileRetry: Check = (context) => ({
   operation(event) {
@@ -24,7 +25,7 @@ export const futileRetry: Check = (context) => ({
         reportFault(context, fault, {
           kind: 'futile-retry',
           detail: isEndless ? 'endless' : 'same-work',
-          site: repetitionOf(error, fault, site),
+          site: repetitionOf(context.m, error, fault, site),
           offender: site,
           related: site,
         });

@@ -42,13 +42,13 @@ export const leftOpen: Check = ({ m, report }) => {
     exit(exit) {
       const { state, kind } = exit;
       const open =
-        kind === 'return' || kind === 'throw'
+        kind === 'return' || (kind === 'throw' && exit.entry.kind !== 'test')
           ? state.sessions.filter((session) => session.begin && isOpen(state, session))
           : [];
       const kept = open.length > 0 ? outliving(m, exit) : undefined;
       for (const session of open) {
         const { producer, handle } = session;
-        if (kept?.has(handle) && (handle !== producer || kind === 'return')) continue;
+        if (kept?.has(handle)) continue;
         for (const found of describe(session, kind === 'throw' ? 'throws' : 'returns')) {
           if (handle === producer)
             onProducers.push({ report: found, producer, hasFailed: state.errors.length > 0 });

@@ -1,5 +1,6 @@
 /* While a transaction is open, a record is sent past it or offsets are committed through the consumer. */
-import { divergence, type Check } from './check.js';
+import { type Check } from './check.js';
+import { divergence } from './places.js';
 
 export const outside: Check = ({ report }) => ({
   called({ method, client, producer, invocation: { state, site } }) {

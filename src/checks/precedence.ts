@@ -42,6 +42,8 @@ export function supersedes(other: Finding, finding: Finding): boolean {
         (other.kind === 'invalid-call' && other.detail !== 'arguments' && other.call === finding.call) ||
         (other.kind === 'floating' && other.call === finding.call)
       );
+    case 'outside':
+      return other.detail === 'discarded-handle' && other.call === finding.related;
     case 'floating':
       return other.kind === 'invalid-call' && other.call === finding.call;
     case 'dead-test':
@@ -68,8 +70,10 @@ const isPreferred = ({ detail }: Finding): boolean =>
 export function reportedAmong(findings: readonly Finding[]): Finding[] {
   // Findings that supersede each other share an error, a call or a node, except for a floating promise and a handler inside of it.
   const related = new Map<unknown, Finding[]>();
-  const keysOf = ({ error, node, call, offender, kind }: Finding): unknown[] =>
-    [error, node, call, offender, kind === 'floating' ? kind : undefined].filter((key) => key !== undefined);
+  const keysOf = ({ error, node, call, offender, related: place, kind }: Finding): unknown[] =>
+    [error, node, call, offender, kind === 'floating' ? kind : kind === 'outside' ? place : undefined].filter(
+      (key) => key !== undefined,
+    );
   for (const finding of findings)
     for (const key of keysOf(finding)) if (!related.get(key)?.push(finding)) related.set(key, [finding]);
   const othersOf = (finding: Finding): Finding[] =>

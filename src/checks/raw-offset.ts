@@ -1,7 +1,7 @@
 /* The offset of a consumed record is sent as the group's position, which is the offset of the next one. */
 import { profileOf, typeOf } from '../clients/index.js';
 import type { State } from '../domain/state.js';
-import { fieldNameOf, shapeOf, type Value } from '../domain/values.js';
+import { fieldNameOf, shapeOf, type Value, type Values } from '../domain/values.js';
 import type { Location } from '../ir/instructions.js';
 import type { Check } from './check.js';
 
@@ -18,68 +18,77 @@ const CONVERSIONS: ReadonlySet<string> = new Set([
 ]);
 const TO_NUMBER: ReadonlySet<string> = new Set(['Number', 'BigInt', 'parseInt', 'unary+', 'Math.max']);
 
-const operandOf = (value: Value): Value | undefined =>
-  value.kind === 'term' ? value.args.find(({ kind }) => kind !== 'constant') : undefined;
 const isField = (value: Value | undefined, name: string): boolean =>
   value?.kind === 'term' &&
   (value.op === 'typed' ? isField(value.args[0], name) : fieldNameOf(value) === name);
 
-/** The records of a batch, by their type or as `batch.messages` of `eachBatch`. */
-function isRecordList(value: Value | undefined): boolean {
-  if (value?.kind !== 'term') return false;
-  if (value.shape?.is === 'list' && value.shape.item()?.is === 'record') return true;
-  return value.op === 'part' || value.op === 'typed'
-    ? isRecordList(value.args[0])
-    : isField(value, 'messages');
-}
+/** Tells consumed records and their offsets by their types, by the fields of the clients' payloads, or by the use of a key or a value. */
+class Consumed {
+  constructor(private readonly values: Values) {}
 
-/** A consumed record, by its type or as `message` of `eachMessage`. */
-function isRecord(value: Value | undefined): boolean {
-  const shape = shapeOf(value);
-  if (shape?.is === 'record' || (shape?.is === 'client' && typeOf(shape.client, shape.type).isRecord))
-    return true;
-  if (value?.kind !== 'term') return false;
-  if (value.op === 'typed') return isRecord(value.args[0]);
-  return value.op === 'element' || value.op === 'index' || /^\.\d/.test(value.op)
-    ? isRecordList(value.args[0])
-    : isField(value, 'message');
-}
+  isList(value: Value | undefined): boolean {
+    if (value?.kind !== 'term') return false;
+    if (value.shape?.is === 'list' && value.shape.item()?.is === 'record') return true;
+    if (
+      isField(value, 'messages') ||
+      ((value.op === 'part' || value.op === 'typed') && this.isList(value.args[0]))
+    )
+      return true;
+    return this.#hasContent(this.values.term('element', [value], { isRoot: true }));
+  }
 
-/** Whether a value is the offset of a consumed record; `asText` only if it is not converted to a number. */
-function isConsumedOffset(value: Value | undefined, asText = false): boolean {
-  if (value?.kind !== 'term') return false;
-  const { op, args } = value;
-  if (op === 'template' ? args.length === 1 : CONVERSIONS.has(op))
-    return !(asText && TO_NUMBER.has(op)) && isConsumedOffset(operandOf(value), asText);
-  if (op === 'call')
+  #hasContent(value: Value): boolean {
+    return this.values.isFieldRead(value, 'value') || this.values.isFieldRead(value, 'key');
+  }
+
+  isRecord(value: Value | undefined): boolean {
+    const shape = shapeOf(value);
+    if (shape?.is === 'record' || (shape?.is === 'client' && typeOf(shape.client, shape.type).isRecord))
+      return true;
+    if (value?.kind !== 'term') return false;
+    if (this.#hasContent(value) || (value.op === 'typed' && this.isRecord(value.args[0]))) return true;
+    return value.op === 'element' || value.op === 'index' || /^\.\d/.test(value.op)
+      ? this.isList(value.args[0])
+      : isField(value, 'message');
+  }
+
+  /** `asText` only if the offset is not converted to a number. */
+  isOffset(value: Value | undefined, asText = false): boolean {
+    if (value?.kind !== 'term') return false;
+    const { op, args } = value;
+    if (op === 'template' ? args.length === 1 : CONVERSIONS.has(op))
+      return !(asText && TO_NUMBER.has(op)) && args.some((arg) => this.isOffset(arg, asText));
+    if (op === 'call')
+      return (
+        isField(args[0], 'lastOffset') ||
+        (args[0]?.kind === 'term' && args[0].op === 'call' && this.isOffset(args[0], asText))
+      );
+    return op === '.offset' && this.isRecord(args[0]);
+  }
+
+  isAppended(value: Value | undefined): boolean {
+    if (value?.kind !== 'term') return false;
+    if (value.op === '+') return this.isOffset(value.args[0], true) && value.args[1]?.kind === 'constant';
     return (
-      isField(args[0], 'lastOffset') ||
-      (args[0]?.kind === 'term' && args[0].op === 'call' && isConsumedOffset(args[0], asText))
+      (CONVERSIONS.has(value.op) || value.op === 'template') && value.args.some((arg) => this.isAppended(arg))
     );
-  return op === '.offset' && isRecord(args[0]);
+  }
 }
 
-function isAppended(value: Value | undefined): boolean {
-  if (value?.kind !== 'term') return false;
-  if (value.op === '+') return isConsumedOffset(value.args[0], true) && value.args[1]?.kind === 'constant';
-  return (CONVERSIONS.has(value.op) || value.op === 'template') && isAppended(operandOf(value));
-}
-
-/** The positions in an argument: records that stand for their own position, and the `offset` fields of objects. */
+/** The `offset` fields of the objects in an argument, and the unknown values in it. */
 function positionsIn(
   state: State,
   value: Value,
   depth = 5,
-): { value: Value; at: Location | undefined; isRecord: boolean }[] {
+): { value: Value; at?: Location | undefined; isField: boolean }[] {
   const object = value.kind === 'object' && depth > 0 ? state.get(value) : undefined;
-  if (!object)
-    return isRecord(value) || isRecordList(value) ? [{ value, at: undefined, isRecord: true }] : [];
+  if (!object) return [{ value, isField: false }];
   const offset = object.fields.get('offset');
-  if (offset) return [{ value: offset, at: object.written?.get('offset')?.at, isRecord: false }];
+  if (offset) return [{ value: offset, at: object.written?.get('offset')?.at, isField: true }];
   return [...object.fields.values(), ...object.items].flatMap((part) => positionsIn(state, part, depth - 1));
 }
 
-export const rawOffset: Check = ({ report }) => ({
+export const rawOffset: Check = ({ m, report }) => ({
   called({ method, client, invocation: { state, site, args } }) {
     if (
       method.operation !== 'sendOffsets' ||
@@ -88,15 +97,18 @@ export const rawOffset: Check = ({ report }) => ({
       !args[0]
     )
       return;
-    for (const { value, at, isRecord: isWhole } of positionsIn(state, args[0])) {
-      const isText = profileOf(client).behaviour.offsets === 'string';
-      const detail = isWhole
-        ? 'record'
-        : isConsumedOffset(value)
-          ? 'offset'
-          : isText && isAppended(value)
-            ? 'appended'
-            : undefined;
+    const consumed = new Consumed(m.values);
+    const isText = profileOf(client).behaviour.offsets === 'string';
+    const detailOf = (value: Value, isField: boolean): string | undefined => {
+      if (!isField) return consumed.isRecord(value) || consumed.isList(value) ? 'record' : undefined;
+      return consumed.isOffset(value)
+        ? 'offset'
+        : isText && consumed.isAppended(value)
+          ? 'appended'
+          : undefined;
+    };
+    for (const { value, at, isField } of positionsIn(state, args[0])) {
+      const detail = detailOf(value, isField);
       if (detail !== undefined)
         report({
           kind: 'raw-offset',

@@ -4,7 +4,8 @@ import { has, Status } from '../domain/errors.js';
 import { inDoubtVariants } from '../kafka/effects.js';
 import { isSamePayload } from '../kafka/records.js';
 import { isOnProducer, relationOf } from '../kafka/transitions.js';
-import { certainFaults, repetitionOf, reportFault, type Check } from './check.js';
+import { certainFaults, reportFault, type Check } from './check.js';
+import { repetitionOf } from './places.js';
 
 export const replay: Check = (context) => ({
   operation(event) {
@@ -19,7 +20,11 @@ export const replay: Check = (context) => ({
         !has(error, Status.Recovered);
       for (const fault of isStuck ? [] : certainFaults(error, table ? inDoubtVariants(table) : -1n)) {
         if (!isSamePayload(payload, error, fault)) continue;
-        const parts = { kind: 'replay', site: repetitionOf(error, fault, site), offender: site } as const;
+        const parts = {
+          kind: 'replay',
+          site: repetitionOf(context.m, error, fault, site),
+          offender: site,
+        } as const;
         if (table) reportFault(context, fault, { ...parts, detail: 'doubt', related: fault.site });
         else
           context.report({

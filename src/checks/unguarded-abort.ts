@@ -5,7 +5,8 @@
 import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import { errorsIn } from '../engine/error-flow.js';
-import { callFrom, certainFaults, type Check } from './check.js';
+import { certainFaults, type Check } from './check.js';
+import { callFrom } from './places.js';
 
 /** A handler or an unknown call; `caller` for whoever has called the entry point. */
 type Sink = Site | 'caller';

@@ -38,7 +38,10 @@ class Join {
     const roots = union(rootsOf(digest(this.values, this.a, a)), rootsOf(digest(this.values, this.b, b)));
     const joined = this.values.summary(`join ${slot}`, roots, {
       site: this.site,
-      flags: ((a.flags | b.flags) & ~Flag.Volatile) | (a.flags & b.flags),
+      flags:
+        ((a.flags | b.flags) & ~Flag.Volatile) |
+        (a.flags & b.flags) |
+        (a.kind === 'term' && b.kind === 'term' ? 0 : Flag.Local),
     });
     this.isChanged ||= joined !== a;
     return joined;

@@ -1,7 +1,7 @@
 /* Walks over the values that other values hold. */
 import type { HeapObject } from './heap.js';
 import type { Heap, State } from './state.js';
-import { shapeOf, type Closure, type Term, type Value, type Values } from './values.js';
+import { Flag, shapeOf, type Closure, type Value, type Values } from './values.js';
 
 /** The address of each cell that a closure captures. */
 export function capturedCells(values: Values, { fn, scopes }: Closure): Value[] {
@@ -92,5 +92,5 @@ export function digest(values: Values, state: State, value: Value, depth = DIGES
   const parts: Value[] = object.isOpen && object.kind !== 'record' ? [value] : [];
   for (const part of [...object.fields.values(), ...object.items])
     parts.push(digest(values, state, part, depth - 1));
-  return values.term(`{${[...object.fields.keys()].join()}}`, parts) satisfies Term;
+  return values.term(`{${[...object.fields.keys()].join()}}`, parts, { flags: Flag.Local });
 }

@@ -39,3 +39,16 @@ export function isWithin(site: Site, outer: Site): boolean {
     if (at.caller === outer.caller) return contains(outer.at, at.at);
   return false;
 }
+
+/** Whether `site` is reached by a function that `origin` was reached by, and that has called itself since. */
+export function isRecursion(origin: Site, site: Site): boolean {
+  const [before, now] = [origin.chain, site.chain];
+  const depth = before.findIndex((step, index) => step !== now[index]);
+  const again = now.length - before.length;
+  return (
+    (depth >= 0 &&
+      again > 0 &&
+      before.slice(depth).every((step, index) => step.at === now[depth + index + again]?.at)) ||
+    (depth < 0 && again > 0 && origin.at === site.at)
+  );
+}

@@ -11,6 +11,9 @@ export interface Fact {
   readonly site: Site;
 }
 
+/** Older facts are forgotten. */
+export const MAX_FACTS = 24;
+
 /** A promise that depends on an operation and that nobody has awaited yet. */
 export interface Pending {
   readonly promise: Value;

@@ -13,6 +13,8 @@ export const Flag = {
   Volatile: 4,
   /** A location that other entry points assign. */
   Shared: 8,
+  /** The contents of an object, or a value, that the analysis has given up keeping exactly. */
+  Local: 16,
 } as const;
 
 interface Base {
@@ -236,6 +238,11 @@ export class Values {
       shallow.sort((a, b) => a.id - b.id),
       options,
     );
+  }
+
+  /** Whether some path has read a field of an unknown value. */
+  isFieldRead(object: Value, name: string): boolean {
+    return this.#interned.has(`.${name}|0|0||,${object.id}`);
   }
 
   library(name: string): Term {

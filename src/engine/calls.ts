@@ -66,7 +66,11 @@ function callClosure(m: Machine, closure: Closure, call: Invocation): Outcome[] 
   if (!isModel && isModelCode(site.at))
     setHandler(
       state,
-      errorsIn(m, state, call.args.slice(0, 1)) & caughtErrors(state),
+      errorsIn(
+        m,
+        state,
+        call.args.slice(0, 1).filter((arg) => arg.kind === 'term' || state.get(arg)?.prototype),
+      ) & caughtErrors(state),
       site.child(fn.blocks, fn.at),
     );
   const run = (): Outcome[] => execute(m, closure, call, plainDepth);

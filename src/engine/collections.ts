@@ -1,12 +1,12 @@
 /* Lists and iteration. A list is exact, or a summary of the values that its elements may have. */
-import { Status } from '../domain/errors.js';
+
 import { heapObject, type HeapObject, type Written } from '../domain/heap.js';
 import { digest, isTracked } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
-import type { State } from '../domain/state.js';
-import { rootsOf, shapeOf, union, type Term, type Value } from '../domain/values.js';
+import { MAX_FACTS, type State } from '../domain/state.js';
+import { Flag, rootsOf, shapeOf, union, type Ref, type Term, type Value } from '../domain/values.js';
 import type { Location } from '../ir/instructions.js';
-import { age, caughtErrors, mark, rejuvenate } from './error-flow.js';
+import { age, markBounded, rejuvenate } from './error-flow.js';
 import type { Machine } from './machine.js';
 import { itemShape } from './shapes.js';
 
@@ -26,10 +26,35 @@ export interface Elements {
   readonly digest: Value;
 }
 
+/** The list of a map's or a record's `[key, value]` pairs. */
+export function entriesOf(m: Machine, state: State, { site }: Ref, object: HeapObject): HeapObject {
+  const items = [...object.fields].map(([name, value]) => {
+    const key = name.startsWith('[')
+      ? m.values.term('key', rootsOf(digest(m.values, state, value)))
+      : m.values.constant(name);
+    return allocate(
+      m,
+      state,
+      site.child(m.values.constant(name), site.at),
+      heapObject('list', { items: [key, value] }),
+    );
+  });
+  return heapObject('list', {
+    items,
+    isExact: !object.isOpen && ![...object.fields.keys()].some((name) => name.startsWith('[')),
+  });
+}
+
 /** The values that iterating over `source` gives. */
 export function elementsOf(m: Machine, state: State, source: Value): Elements {
   const object = state.get(source);
   const whole = digest(m.values, state, source);
+  if (object?.kind === 'map' && object.fields.size > 0 && source.kind === 'object')
+    return elementsOf(
+      m,
+      state,
+      allocate(m, state, source.site.child(entriesOf, source.site.at), entriesOf(m, state, source, object)),
+    );
   if (object?.kind !== 'list') {
     const element = elementOf(m, whole, object?.shape ?? shapeOf(source));
     return { items: [element], isExact: false, roots: [element], digest: whole };
@@ -95,6 +120,7 @@ export function sizeOf(m: Machine, state: State, address: Value, list: HeapObjec
   if (list.isNonEmpty)
     return m.values.term('counter', [m.values.constant(1)], {
       site: address.kind === 'object' ? address.site : undefined,
+      flags: Flag.Local,
     });
   return m.values.term('size', [digest(m.values, state, address)]);
 }
@@ -106,7 +132,7 @@ export interface Step {
 }
 
 /** Advances an iterator. A collection of unknown size is taken to have an element. */
-export function advance(m: Machine, state: State, iterator: Value): Step[] {
+export function advance(m: Machine, state: State, iterator: Value, site: Site): Step[] {
   if (iterator.kind !== 'token' || !iterator.source) return [{ state }];
   const { index, source } = iterator;
   const { items, isExact, roots } = elementsOf(m, state, source);
@@ -114,7 +140,12 @@ export function advance(m: Machine, state: State, iterator: Value): Step[] {
     const item = items[position];
     return item ? [{ state: path, next: { item, iterator: m.values.token(position + 1, source) } }] : [];
   };
-  mark(state, caughtErrors(state), Status.Bounded);
+  markBounded(state);
+  if (index === 0 && source.kind === 'term')
+    state.facts = [
+      ...state.facts.slice(-MAX_FACTS),
+      { term: m.values.term('.length', [source]), holds: true, site },
+    ];
   if (index < items.length) return at(state, index);
   if (isExact || items.length === 0) return [{ state }];
   const again = state.fork();

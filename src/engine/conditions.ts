@@ -1,23 +1,22 @@
 /* Splits a state by a condition. The path condition holds the truthiness of terms; there is no solver. */
 import { has, Status } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
-import type { State } from '../domain/state.js';
+import { MAX_FACTS, type State } from '../domain/state.js';
 import { Flag, type Term, type Value } from '../domain/values.js';
 import type { Branch } from '../ir/instructions.js';
-import { caughtErrors, guess, mark } from './error-flow.js';
+import { caughtErrors, guess, markBounded } from './error-flow.js';
 import type { Machine, Position } from './machine.js';
 import { isObject } from './operators.js';
 
 /** The states in which a condition is true and false. */
 export type Split = readonly [State | undefined, State | undefined];
 
-const MAX_FACTS = 24;
-
 /** What the path condition says of a term. */
 function recall({ facts }: State, term: Term): boolean | undefined {
   const [subject, expected] = term.args;
   for (const { term: known, holds } of facts) {
     if (known === term) return holds;
+    if (!holds && known.op === 'nullish' && known.args[0] === term && term.taint === 0) return true;
     if (!holds) continue;
     const isAbsent = known.op === 'nullish';
     if (term.op === 'nullish' ? known === subject : isAbsent && known.args[0] === term) return false;
@@ -79,13 +78,18 @@ export function branch(
     (test.flags & (Flag.Counter | Flag.Numeric)) !== 0 ||
     (test.kind === 'constant' && typeof test.value === 'number');
   if (isNumeric && test.taint === 0)
-    mark(state, caught, code.loopExit ? Status.Bounded : Status.Bounded | Status.Counted);
+    markBounded(state, code.loopExit ? Status.Bounded : Status.Bounded | Status.Counted);
   const [yes, no] = assume(m, state, test, site);
   if (!yes || !no || test.taint !== 0) return [yes, no];
   for (const side of [yes, no]) {
-    mark(side, caught, Status.Bounded);
-    // After a loop, its counter tells how far the work came, and so whether something has failed.
-    if (test.flags & Flag.Counter && !isInLoop && !code.loopExit) guess(side, caught, site, side === yes);
+    markBounded(side);
+    if (code.loopExit) continue;
+    // Outside of a loop, a counter or a collection of the program's own tells how far the work came, and so whether something has failed.
+    if (test.flags & (Flag.Counter | Flag.Local) && !isInLoop) guess(side, caught, site, side === yes);
+    // A counter may also tell which callback is the last one, and ends the transaction.
+    if (test.flags & Flag.Counter && caught === 0)
+      for (const session of side.sessions)
+        if (session.phase === 'open') side.putSession({ ...session, isEscaped: true });
   }
   return code.loopExit ? atLoopTest(code, test, [yes, no]) : [yes, no];
 }

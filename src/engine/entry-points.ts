@@ -2,7 +2,7 @@
  * Runs a module: its top level, then every function that code outside of the analysis can call. These are its exports, the methods of its
  * classes, the functions that it gives to unknown code, and any other function that may perform an operation and was never reached.
  */
-import { reachable } from '../domain/reachability.js';
+import { isTracked, reachable } from '../domain/reachability.js';
 import { Site } from '../domain/sites.js';
 import { State, type Outcome } from '../domain/state.js';
 import type { Closure, Value } from '../domain/values.js';
@@ -146,7 +146,12 @@ export class EntryPoints {
   #finish(entry: Entry, site: Site, outcomes: readonly (Outcome & { isRejection?: boolean })[]): void {
     const { m } = this;
     if (m.fuel <= 0) m.limits.push({ kind: 'steps', site });
-    for (const { state, value, isThrow, isRejection = false } of outcomes) {
+    // Of the paths that return one closure, the first decides what it has captured: that with the most clients, if they differ.
+    const weigh = ({ state, value }: Outcome): number =>
+      state.errors.length > 0 ? 0 : [...reachable(m.values, state, [value], 'all')].filter(isTracked).length;
+    for (const { state, value, isThrow, isRejection = false } of outcomes.length > 1
+      ? outcomes.toSorted((a, b) => weigh(b) - weigh(a))
+      : outcomes) {
       m.host.exit({
         state,
         kind: isThrow ? 'throw' : 'return',

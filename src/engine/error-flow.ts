@@ -30,6 +30,13 @@ export function mark(state: State, taint: number, status: number): void {
   if (taint !== 0) state.updateErrors((error) => (error.bit & taint ? withStatus(error, status) : error));
 }
 
+/** The path has passed something that may end a retry. Once the retry has begun, nothing counts any more. */
+export function markBounded(state: State, status: number = Status.Bounded): void {
+  state.updateErrors((error) =>
+    has(error, Status.Caught) && !has(error, Status.Restarted) ? withStatus(error, status) : error,
+  );
+}
+
 /** Nothing is reported any more for these errors, unless the other side of the condition joins this path. */
 export function guess(state: State, taint: number, condition: Site, side: boolean): void {
   state.updateErrors((error) =>
@@ -119,7 +126,7 @@ export function signal(
   else if (!m.routine.has(key)) {
     const taint = caughtErrors(state);
     mark(state, taint, Status.Surfaced);
-    m.host.step(state, taint, kind, site);
+    m.host.step(state, taint, kind === 'hands-on' ? 'unseen' : kind, site);
   }
 }
 

@@ -198,7 +198,12 @@ class Execution {
         break;
       }
       case 'next':
-        for (const { state: path, next } of advance(m, state, valueOf(m, state, code.iterator))) {
+        for (const { state: path, next } of advance(
+          m,
+          state,
+          valueOf(m, state, code.iterator),
+          this.frame.site,
+        )) {
           path.registers[code.iterator] = next?.iterator;
           path.registers[code.to] = next?.item;
           this.#goTo(next ? code.body : code.done, path);

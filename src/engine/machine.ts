@@ -52,7 +52,7 @@ export type Native = (machine: Machine, call: Invocation) => Outcome[];
 export type Model = Native | { readonly module: IrModule; readonly name: string };
 
 /** How code outside of the analysis calls an entry point. `detached`: nobody takes its result (timers, listeners). */
-export type EntryKind = 'module' | 'exported' | 'callback' | 'detached';
+export type EntryKind = 'module' | 'exported' | 'callback' | 'detached' | 'test';
 
 export interface Entry {
   readonly callee: Value;
@@ -99,7 +99,12 @@ export interface Host {
   /** A call has been resolved. */
   resolved(site: Site, callee: Value, kind: 'function' | 'library' | 'logger' | 'unknown'): void;
   /** Something has happened to the errors in `taint`. */
-  step(state: State, taint: number, kind: 'throws' | 'returns' | 'hands-on' | 'stores', site: Site): void;
+  step(
+    state: State,
+    taint: number,
+    kind: 'throws' | 'returns' | 'hands-on' | 'unseen' | 'stores',
+    site: Site,
+  ): void;
   /** A value was removed from, or overwritten in, a shared location. */
   released(state: State, value: Value, site: Site): void;
   /** A value was added to a collection or assigned to a field. */

@@ -80,7 +80,10 @@ function isLess(m: Machine, a: Value, b: Value): Value {
 function isInstance(m: Machine, state: State, value: Value, constructor: Value): Value {
   const prototype =
     constructor.kind === 'closure' ? state.get(constructor)?.fields.get('prototype') : undefined;
-  if (value.kind === 'term') return m.values.term('instanceof', [value, constructor]);
+  if (value.kind === 'term')
+    return value.op === 'resource' && value.shape?.is === 'library'
+      ? m.values.constant(false)
+      : m.values.term('instanceof', [value, constructor]);
   let at = value.kind === 'object' ? state.get(value)?.prototype : undefined;
   for (; at?.kind === 'object'; at = state.get(at)?.prototype)
     if (at === prototype) return m.values.constant(true);
@@ -180,7 +183,7 @@ export function evaluate(
     case 'yield':
       return values.term('unknown', [], { site });
     default:
-      return values.term(operator, args);
+      return values.term(operator, args, { flags: operator === '&' || operator === '|' ? Flag.Local : 0 });
   }
 }
 

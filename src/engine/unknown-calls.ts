@@ -76,13 +76,16 @@ function runCallbacks(m: Machine, call: Invocation): Outcome[] {
       args: [],
       rest: m.values.term('unknown', [], { site }),
     };
-    outcomes = outcomes.flatMap((before) =>
-      before.isThrow
-        ? [before]
-        : m
-            .call(arg, { ...inner, state: before.state })
-            .flatMap((after) => (after.isThrow ? [after] : awaitValue(m, after.state, after.value, inner))),
-    );
+    outcomes = outcomes.flatMap((before) => {
+      if (before.isThrow) return [before];
+      const known = before.state.errors.reduce((bits, { bit }) => bits | bit, 0);
+      const results = m
+        .call(arg, { ...inner, state: before.state })
+        .flatMap((after) => (after.isThrow ? [after] : awaitValue(m, after.state, after.value, inner)));
+      // What the unknown code makes of a failure inside of the function is not known.
+      for (const after of results) guess(after.state, ~known, site, true);
+      return results;
+    });
   }
   return outcomes;
 }
@@ -95,6 +98,7 @@ export function callUnknown(m: Machine, callee: Value, call: Invocation, isOpaqu
   const { site, args, receiver, code } = call;
   const shape = resultShape(m, shapeOf(callee));
   const isFresh = !call.isNew && args.every(({ kind }) => kind === 'constant');
+  const runsOperations = call.state.isBusy && args.some((arg) => isRelevant(m, arg));
   const computed = uninterpreted(m, callee, call, call.isNew ? 'new' : 'call', shape);
   return runCallbacks(m, call).flatMap(({ state, value, isThrow }) => {
     const given = [...args, ...(call.rest ? [call.rest] : []), ...(isOpaque ? [receiver] : []), value];
@@ -115,6 +119,8 @@ export function callUnknown(m: Machine, callee: Value, call: Invocation, isOpaqu
       );
       return [returning(state, failure.kind === 'promise' ? failure : m.values.settled(site, true, failure))];
     }
+    // The failures of the function that it has run stand for its own.
+    if (runsOperations) return [returning(state, m.values.term('result', [], { site, taint }))];
     const result =
       isFresh || taint !== 0 || call.isNew
         ? m.values.term(call.isNew ? 'new' : 'call', [computed], { site, shape, taint, isRoot: isFresh })

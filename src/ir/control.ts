@@ -77,7 +77,12 @@ export function lowerTryCatch(
 }
 
 /** Lowers `body` and one shared copy of `finalize`; a completion register says where control goes afterwards. */
-export function lowerTryFinally(b: Builder, at: Location, body: () => void, finalize: () => void): void {
+export function lowerTryFinally(
+  b: Builder,
+  at: Location,
+  body: () => void,
+  finalize: (pending: Operand) => void,
+): void {
   const outer = b.handler;
   const handler = b.newBlock();
   const done = b.newBlock();
@@ -102,7 +107,7 @@ export function lowerTryFinally(b: Builder, at: Location, body: () => void, fina
     b.end({ op: 'throw', value, isRethrow: true, at });
   });
   b.enter(enclosure.body);
-  finalize();
+  finalize(enclosure.value);
   const exits = enclosure.exits.map((emit) => ({ emit, block: b.newBlock() }));
   b.end({ op: 'resume', token: enclosure.token, targets: exits.map(({ block }) => block) });
   for (const { emit, block } of exits) {

@@ -4,6 +4,7 @@ import { UNDEFINED, type Builder } from './builder.js';
 import { lowerCondition } from './conditions.js';
 import { lowerJump, lowerReturn, lowerTryCatch, lowerTryFinally } from './control.js';
 import { DEFAULT_EXPORT, hoistDeclarations, lowerEnum, lowerVariables } from './declarations.js';
+import type { Location, Operand } from './instructions.js';
 import { lowerLoop } from './loops.js';
 import { boundNames, declarationOf, lexicalNames } from './names.js';
 
@@ -194,20 +195,40 @@ function lowerDisposal(b: Builder, node: TSESTree.VariableDeclaration): void {
   }
 }
 
+/** A failed disposal throws a SuppressedError, which holds both errors. */
+function throwSuppressed(b: Builder, errors: readonly Operand[], at: Location): void {
+  const value = b.value({
+    op: 'list',
+    items: errors.map((error) => ({ value: error, isSpread: false, at })),
+    at,
+  });
+  b.end({ op: 'throw', value, isRethrow: true, at });
+}
+
 function lowerSequence(b: Builder, statements: readonly TSESTree.Node[]): void {
   for (const [index, node] of statements.entries()) {
     b.statement(() => {
       lowerStatement(b, node);
     });
     if (node.type === T.VariableDeclaration && node.kind.endsWith('using')) {
+      const at = b.at(node);
       lowerTryFinally(
         b,
-        b.at(node),
+        at,
         () => {
           lowerSequence(b, statements.slice(index + 1));
         },
-        () => {
-          lowerDisposal(b, node);
+        (pending) => {
+          lowerTryCatch(
+            b,
+            at,
+            () => {
+              lowerDisposal(b, node);
+            },
+            (error) => {
+              throwSuppressed(b, [error, pending], at);
+            },
+          );
         },
       );
       return;

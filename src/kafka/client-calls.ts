@@ -112,7 +112,12 @@ export class ClientCalls {
     if (method.operation === 'begin' && shape.is === 'client')
       return values.term('resource', [producer], { site, shape });
     if (kindOf(receiver) === 'context') return partOf(values, receiver, shape);
-    return values.term(shape.is === 'client' ? 'resource' : 'result', [], { site, shape });
+    if (method.operation !== undefined && method.operation !== 'send' && shape.is !== 'client')
+      return values.undefined;
+    return values.term(shape.is === 'client' || method.operation ? 'resource' : 'result', [], {
+      site,
+      shape,
+    });
   }
 
   /** Whether a send belongs to a transaction. With a client whose operations sit on the producer, a plain send looks the same. */

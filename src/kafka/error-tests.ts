@@ -140,7 +140,6 @@ class Evaluation {
       case 'error':
         return term.taint === this.bit ? { layer: this.variant.layers[0], depth: 0 } : undefined;
       case 'missing':
-        return known(undefined);
       case 'throws':
         return known(op);
       case '!': {

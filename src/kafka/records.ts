@@ -1,6 +1,7 @@
 /* The identity of what is sent. Two sends carry the same records if their identities are equal and no root of it has changed in between. */
 import type { ErrorRecord, Fault } from '../domain/errors.js';
 import { digest } from '../domain/reachability.js';
+import { isRecursion, isWithin, type Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import type { Term, Value, Values } from '../domain/values.js';
 
@@ -47,5 +48,38 @@ export const isSamePayload = (payload: Term | undefined, error: ErrorRecord, fau
 /** Whether a new transaction does what the failed one was to do, judging by its first send. */
 export function isSameWork(payload: Term | undefined, error: ErrorRecord, fault: Fault): boolean {
   if (fault.payloads.some((sent) => isAged(sent, error)) || (payload && isAged(payload, error))) return false;
-  return fault.payloads.length === 0 || payload === undefined || fault.payloads.includes(payload);
+  return fault.payloads.length === 0 || payload === undefined
+    ? error.loop !== undefined
+    : fault.payloads.includes(payload);
+}
+
+const leavesOf = (value: Value): readonly Value[] =>
+  value.kind === 'term' && (value.op === 'content' || value.op === 'payload')
+    ? value.args.flatMap(leavesOf)
+    : [value];
+
+/** Whether a value is one of `leaves`, or an element or a field of one. */
+function isPartOf(value: Value | undefined, leaves: readonly Value[]): boolean {
+  if (value && leaves.includes(value)) return true;
+  return (
+    value?.kind === 'term' &&
+    /^(?:element|index|part|typed|\.)/.test(value.op) &&
+    isPartOf(value.args[0], leaves)
+  );
+}
+
+/** Whether a send repeats a failed one: with the same records, or in its handler with some of them. */
+export function isResent(payload: Term | undefined, site: Site, error: ErrorRecord, fault: Fault): boolean {
+  if (isSamePayload(payload, error, fault)) return true;
+  const [failed] = fault.payloads;
+  if (
+    !payload ||
+    !failed ||
+    !fault.handler ||
+    !isWithin(site, fault.handler) ||
+    isRecursion(fault.site, site)
+  )
+    return false;
+  const leaves = leavesOf(failed);
+  return leavesOf(payload).every((leaf) => isPartOf(leaf, leaves));
 }

@@ -5,11 +5,12 @@
 import { profileOf } from '../clients/index.js';
 import { has, joinPayloads, newError, Status, withStatus, type ErrorRecord } from '../domain/errors.js';
 import type { Phase, Session } from '../domain/sessions.js';
+import { isRecursion, type Site } from '../domain/sites.js';
 import { returning, throwing, type Outcome, type State } from '../domain/state.js';
 import type { Value, Values } from '../domain/values.js';
 import type { Operation } from '../taxonomy/index.js';
 import type { OperationEvent } from './events.js';
-import { isSamePayload, isSameWork } from './records.js';
+import { isResent, isSameWork } from './records.js';
 
 /** The phase after an operation has succeeded, and after it has failed. An operation that is not listed keeps the phase. */
 const PHASES: Partial<Record<Operation, { readonly success: Phase; readonly failure?: Phase }>> = {
@@ -33,19 +34,37 @@ export const isOnProducer = (error: ErrorRecord, producer: Value): boolean =>
   error.producer === producer &&
   !(producer.kind === 'term' && producer.roots.some((root) => error.aged.includes(root)));
 
-export function relationOf(error: ErrorRecord, { operation, producer, payload }: OperationEvent): Relation {
+/** Whether a failed begin is made again by a loop or by recursion, with nothing to suggest that it is for other work. */
+const isBeginRepeated = (error: ErrorRecord, site: Site): boolean =>
+  error.aged.length === 0 &&
+  !has(error, Status.Stored) &&
+  error.faults.some((fault) => fault.site === site || isRecursion(fault.site, site));
+
+export function relationOf(
+  error: ErrorRecord,
+  { operation, producer, payload, site, session }: OperationEvent,
+): Relation {
   if (!has(error, Status.Caught)) return 'unrelated';
   const isOwn = isOnProducer(error, producer);
   const failed = error.table?.operation;
-  if (isOwn && failed === operation && (operation === 'init' || operation === 'begin'))
-    return error.aged.length > 0 && operation === 'begin' ? 'unrelated' : 'retry';
+  if (
+    isOwn &&
+    failed === operation &&
+    (operation === 'init' || (operation === 'begin' && isBeginRepeated(error, site)))
+  )
+    return 'retry';
   if (has(error, Status.Restarted)) {
-    if (operation !== 'send' && operation !== 'commit') return 'unrelated';
+    // The first send tells what a transaction is for.
+    if (
+      has(error, Status.Reused) ||
+      (operation !== 'send' && (operation !== 'commit' || session.payloads.length > 0))
+    )
+      return 'unrelated';
     return error.faults.some((fault) => isSameWork(payload, error, fault)) ? 'same-work' : 'other-work';
   }
   if (!isOwn || operation === 'begin' || operation === 'init' || operation === 'close') return 'unrelated';
   if (failed !== operation) return 'continuation';
-  return operation !== 'send' || error.faults.some((fault) => isSamePayload(payload, error, fault))
+  return operation !== 'send' || error.faults.some((fault) => isResent(payload, site, error, fault))
     ? 'retry'
     : 'continuation';
 }
@@ -125,10 +144,12 @@ function fail(values: Values, event: OperationEvent, state: State, bit: number):
 export function transition(values: Values, event: OperationEvent, result: Value, bit: number): Outcome[] {
   const { state, operation, session, client, producer } = event;
   // The client refuses to go on with a transaction that has ended.
+  const hasEnded =
+    session.phase === 'committed' || session.phase === 'aborted' || session.phase === 'aborting';
   if (
-    operation === 'commit' &&
-    (session.phase === 'aborted' || session.phase === 'aborting') &&
-    !session.isEscaped
+    hasEnded &&
+    !session.isEscaped &&
+    (operation === 'send' || operation === 'sendOffsets' || operation === 'commit')
   )
     return [];
   const failure = canFail(event) ? [fail(values, event, state.fork(), bit)] : [];

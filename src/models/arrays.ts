@@ -41,7 +41,7 @@ function entries() {
   return map.call(this, (item, index) => [index, item]);
 }
 function from(items, callback) {
-  return callback ? map.call(items, callback) : [...items];
+  return isGiven(callback) ? map.call(items, callback) : [...items];
 }
 `;
 

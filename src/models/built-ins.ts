@@ -2,7 +2,7 @@
 import { heapObject, opened, type HeapObject } from '../domain/heap.js';
 import { returning } from '../domain/state.js';
 import { Flag, isErrorPath, libraryNameOf, type Value } from '../domain/values.js';
-import { allocate, elementsOf, listOf } from '../engine/collections.js';
+import { allocate, elementsOf, entriesOf, listOf } from '../engine/collections.js';
 import { throwOwnError } from '../engine/error-flow.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
 import { nameOf, store } from '../engine/objects.js';
@@ -17,7 +17,7 @@ const ERROR_CLASSES = ['Error', 'TypeError', 'RangeError', 'SyntaxError', 'Refer
 const PURE =
   /^(?:JSON|Math|Number|String|BigInt|Symbol|Object|Array|Buffer|Date|RegExp|Reflect|Intl|URL|Uint8Array|TextEncoder|TextDecoder|parseInt|parseFloat|isNaN|encodeURIComponent|clear(?:Timeout|Interval|Immediate)|(?:os|path|crypto|zlib):|util:(?:inspect|format|types)|timers:Timeout)(?![a-z]*Error)/;
 const OTHER_GLOBALS =
-  /^(?:Promise|Map|Set|WeakMap|WeakSet|Boolean|console|process|globalThis|global|performance|crypto|fetch|structuredClone|queueMicrotask|set(?:Timeout|Interval|Immediate)|Abort(?:Controller|Signal)|Infinity|NaN)$/;
+  /^(?:Promise|Map|Set|WeakMap|WeakSet|Boolean|console|process|globalThis|global|performance|crypto|fetch|structuredClone|queueMicrotask|set(?:Timeout|Interval|Immediate)|Abort(?:Controller|Signal)|Infinity|NaN|it|test)$/;
 const VOLATILE =
   /^(?:Date\.now|Math\.random|performance\.now|process\.(?:hrtime|uptime).*|crypto[.:](?:webcrypto\.)?(?:random\w+|getRandomValues)|uuid:v[1467]|uuid\/v[14]:|uuidv7:uuidv7|short-uuid:generate|nanoid(?:\/[\w-]+)?:(?:nanoid|customAlphabet\(\))|ulid:ulid|cuid:|@paralleldrive\/cuid2:createId)$/;
 
@@ -100,6 +100,23 @@ const objectValues = computing((m, call, source) => {
       );
 });
 
+const objectEntries = computing((m, call, source) => {
+  const object = call.state.get(source);
+  return object?.kind === 'record' && source.kind === 'object'
+    ? allocate(m, call.state, call.site, entriesOf(m, call.state, source, object))
+    : uninterpreted(m, source, call, 'entries');
+});
+
+const TEST_FUNCTIONS = ['', 'vitest:', 'test:', '@jest/globals:', 'mocha:']
+  .flatMap((module) => [`${module}it`, `${module}test`])
+  .concat('test:');
+
+/** A test that throws has failed, and leaves the clean-up to its runner. */
+const declareTest = computing((m, { state, args }) => {
+  for (const arg of args) m.expose(state, arg, 'test');
+  return m.values.undefined;
+});
+
 const parse: Native = (m, call) => [
   returning(call.state, uninterpreted(m, m.values.undefined, call, 'JSON.parse')),
   ...(mayThrow(call.state, call) ? [throwOwnError(m, call.state.fork(), call.site)] : []),
@@ -143,7 +160,9 @@ const NATIVES: ReadonlyMap<string, Native> = new Map([
   ['Symbol', computing((m, { site }) => m.values.constant(`Symbol ${site.id}`))],
   ['Object.assign', assign],
   ['Object.values', objectValues],
+  ['Object.entries', objectEntries],
   ['Object.freeze', identity],
+  ...TEST_FUNCTIONS.map((name) => [name, declareTest] as const),
   ['structuredClone', identity],
   ['bluebird:promisifyAll', identity],
   ['JSON.parse', parse],

@@ -275,7 +275,21 @@ export const COLLECTION_METHODS: ReadonlyMap<string, Native> = new Map([
   ['map.set', set],
   ...each('map', 'delete clear', remove),
   ['map.values', method((m, { state, site }, map) => allocate(m, state, site, valuesOf(map)))],
-  ...each('map', 'keys entries', pure),
+  ['map.keys', pure],
+  ['map.entries', self],
+  [
+    'map.forEach',
+    (m, call) =>
+      m.callMethod(m.values.constant('forEach'), {
+        ...call,
+        receiver: allocate(
+          m,
+          call.state,
+          call.site.child(valuesOf, call.site.at),
+          valuesOf(call.state.get(call.receiver) ?? heapObject('map')),
+        ),
+      }),
+  ],
   ...each('unknown', 'pop shift splice', takeUnknown),
   ...each('unknown', 'push unshift', addToUnknown),
   ...each('unknown', 'slice sort reverse toSorted toReversed values', part(false)),

@@ -1,7 +1,7 @@
 /* The functions that models written in JavaScript call for what JavaScript cannot say. */
 import { digest, isTracked, reachable } from '../domain/reachability.js';
 import { returning } from '../domain/state.js';
-import { rootsOf, type Value } from '../domain/values.js';
+import { isNullish, rootsOf, type Value } from '../domain/values.js';
 import { append } from '../engine/collections.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
 import { callUnknown, isRelevant } from '../engine/unknown-calls.js';
@@ -23,6 +23,8 @@ export const INTRINSICS: ReadonlyMap<string, Native> = new Map<string, Native>([
       returning(state, m.values.constant(false)),
     ],
   ],
+  // Whether an optional argument is there. An unknown value is.
+  ['isGiven', computing((m, _, value) => m.values.constant(!isNullish(value)))],
   // A call of unknown code with these arguments.
   ['unknown', (m, call) => callUnknown(m, m.values.term('unknown'), call, true)],
   // The position of an element: it changes whenever the element does.

@@ -6,7 +6,7 @@ import { isFunction, type Value } from '../domain/values.js';
 import { allocate } from '../engine/collections.js';
 import { caughtErrors, onThrow } from '../engine/error-flow.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
-import { awaitValue, toPromise } from '../engine/promises.js';
+import { awaitValue, observe, toPromise } from '../engine/promises.js';
 import { forgetAssignedFlags } from '../engine/shared-state.js';
 import { escape, isRelevant } from '../engine/unknown-calls.js';
 
@@ -16,10 +16,10 @@ async function then(onFulfilled, onRejected) {
   try {
     value = await this;
   } catch (error) {
-    if (!onRejected) throw error;
+    if (!isGiven(onRejected)) throw error;
     return await onRejected(error);
   }
-  return onFulfilled ? await onFulfilled(value) : value;
+  return isGiven(onFulfilled) ? await onFulfilled(value) : value;
 }
 function onRejection(onRejected) {
   return then.call(this, undefined, onRejected);
@@ -117,7 +117,7 @@ const construct: Native = (m, call) => {
     const { state: after, isThrow } = outcome;
     const object = after.get(deferred) ?? heapObject('deferred');
     const settlement = object.items[0];
-    const operation = after.last;
+    const operation = observe(after, deferred) ?? after.last;
     after.last = before;
     if (settlement || isThrow)
       return returning(
@@ -141,7 +141,10 @@ const settle =
         ...object,
         items: [isRejected || value.kind !== 'promise' ? m.values.settled(site, isRejected, value) : value],
       });
-      if (value.kind === 'promise') state.pending = state.pending.filter(({ promise }) => promise !== value);
+      // Whoever awaits the deferred promise waits for the chain that settles it.
+      const call = observe(state, value) ?? state.last;
+      if (call) state.pending = [...state.pending, { promise: receiver, site, call }];
+      state.last = undefined;
     }
     return [returning(state, m.values.undefined)];
   };

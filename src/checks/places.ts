@@ -1,0 +1,49 @@
+/* Where a finding is reported: at the code that has to change. */
+import type { ErrorRecord, Fault } from '../domain/errors.js';
+import { contains, isWithin, type Site } from '../domain/sites.js';
+import type { Machine } from '../engine/machine.js';
+import type { Location } from '../ir/instructions.js';
+import { isModelCode } from '../modules/project.js';
+
+/** The call at which the path to `site` leaves the path to `origin`. */
+export function divergence(origin: Site, site: Site): Site {
+  const before = origin.chain;
+  return site.chain.find((step, depth) => step !== before[depth]) ?? site;
+}
+
+/** The call that leads from a handler to `site`, or `site` itself if it is in the handler or not under it. */
+export function callFrom(handler: Site | undefined, site: Site): Site {
+  if (!handler || !isWithin(site, handler)) return site;
+  const { chain } = site;
+  // The site of a callback is that of its activation.
+  const activation = chain.includes(handler) ? handler : handler.caller;
+  return chain.find((step) => step.caller === activation) ?? site;
+}
+
+/** The range of the innermost function around a place; undefined at the top level. */
+function functionAround(m: Machine, at: Location): Location | undefined {
+  return m.project
+    .moduleOf(at.file)
+    ?.functions.findLast((fn) => fn.depth > 0 && fn.at !== at && contains(fn.at, at))?.at;
+}
+
+/** `step` on the path to `site`, or the call of its function if that is a helper which runs a function that its caller has written. */
+export function outsideHelper(m: Machine, step: Site, site: Site): Site {
+  const outer = step.chain.slice(0, -1);
+  const below = site.chain.slice(outer.length).filter(({ at }) => !isModelCode(at));
+  const caller = outer.findLast(({ at }) => {
+    const around = functionAround(m, at);
+    return around && !contains(around, step.at) && below.some((inner) => contains(around, inner.at));
+  });
+  return caller ?? step;
+}
+
+/** What makes an operation run again after a fault: a loop, a call that leads back, or the second call itself. */
+export function repetitionOf(m: Machine, error: ErrorRecord, fault: Fault, site: Site): Site {
+  const isInHandler = fault.handler && isWithin(site, fault.handler);
+  return outsideHelper(
+    m,
+    error.loop ?? (isInHandler ? callFrom(fault.handler, site) : divergence(fault.site, site)),
+    site,
+  );
+}
