@@ -20,7 +20,7 @@ export const commitAfterFailedSend: Check = (context) => ({
         table.raised & (error.abort ? maskOf(table, 'recoverable') : ~maskOf(table, 'before-send'));
       const detail = table.operation === 'send' ? 'send' : 'offsets';
       for (const fault of certainFaults(error, mask)) {
-        if (error.abort && has(error, Status.Surfaced)) continue;
+        if (error.abort && (has(error, Status.Surfaced) || fault.signals.length > 0)) continue;
         if (error.abort) reportFault(context, fault, { kind: 'swallowed', site: fault.handler ?? site });
         else
           reportFault(context, fault, {

@@ -13,7 +13,14 @@ const placeOf = ({ loop }: ErrorRecord, { handler }: Fault, site: Site): Site =>
 
 export const defunctReuse: Check = (context) => {
   const report = (error: ErrorRecord, site: Site, detail: string): void => {
-    if (!error.table || has(error, Status.Recovered | Status.Reused) || !has(error, Status.Caught)) return;
+    // An abort that fails while it cleans up is the lesser error.
+    if (
+      !error.table ||
+      error.table.operation === 'abort' ||
+      has(error, Status.Recovered | Status.Reused) ||
+      !has(error, Status.Caught)
+    )
+      return;
     for (const fault of certainFaults(error, defunctVariants(error.table)))
       reportFault(context, fault, {
         kind: 'defunct-reuse',

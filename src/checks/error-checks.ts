@@ -3,6 +3,7 @@ import { isFlag, neverOccurs } from '../clients/index.js';
 import { variantsOf, type Fault } from '../domain/errors.js';
 import { contains, type Site } from '../domain/sites.js';
 import { fieldNameOf, isErrorPath, shapeOf, type Term, type Value } from '../domain/values.js';
+import type { Entry } from '../engine/machine.js';
 import type { Location } from '../ir/instructions.js';
 import { classNameOf } from '../kafka/error-tests.js';
 import type { Observer } from '../kafka/events.js';
@@ -28,6 +29,7 @@ interface Question {
 export interface TestRecord extends Question {
   readonly site: Site;
   readonly faults: Map<Site, Fault>;
+  readonly entries: Set<Entry | undefined>;
   canBeTrue: boolean;
   seesOtherErrors: boolean;
 }
@@ -105,14 +107,14 @@ function asksForAbortable({ property, expected }: Question): boolean {
   return row !== undefined && categoryOf(row, 'abort') === 'producer-abortable';
 }
 
-function isDead(record: TestRecord, linted: string): boolean {
-  const { property, expected, canBeTrue, seesOtherErrors, site, faults } = record;
+function isDead(record: TestRecord, seesAll: boolean): boolean {
+  const { property, expected, canBeTrue, seesOtherErrors, faults } = record;
   if (canBeTrue || (typeof expected === 'string' && isCanonicalName(expected))) return false;
   const isPlainComparison = property !== 'instanceof' && expected !== undefined && NAMING.has(property);
   if (!isAboutKafka(record) && (seesOtherErrors || !isPlainComparison)) return false;
-  // A classifier in another file may serve other operations too.
+
   return (
-    site.at.file === linted ||
+    seesAll ||
     [...faults.values()].every(
       ({ call }) =>
         call && (record.names === 'missing' || neverOccurs(call.table.client, property, expected ?? true)),
@@ -129,7 +131,11 @@ export function errorChecks(
 ): Observer {
   /** The tests for abortable errors, in their calling contexts, and the operations whose errors reach each. */
   const abortable = new Map<Site, { readonly question: Question; readonly faults: Map<string, Fault> }>();
+  const withEscapes = new Set<Entry | undefined>();
   return {
+    operation({ session }) {
+      if (session.isEscaped) withEscapes.add(m.entry);
+    },
     tested(state, test, at, isBranch) {
       const question = questionOf(test);
       const isFlagTest = fieldNameOf(test) !== undefined;
@@ -140,6 +146,7 @@ export function errorChecks(
         ...question,
         site,
         faults: new Map<Site, Fault>(),
+        entries: new Set(),
         canBeTrue: false,
         seesOtherErrors: false,
       };
@@ -148,8 +155,10 @@ export function errorChecks(
       const [first] = error?.faults ?? [];
       record.seesOtherErrors ||= !error?.table || !first?.handler || !contains(first.handler.at, site.at);
       if (!error?.table || !first) return;
-      record.canBeTrue ||=
-        question.names !== 'missing' && (variantsOf(error) & ~tests.answers(test, error).no) !== 0n;
+      // A flag that the operation's errors have is often tested once more than needed.
+      const variants = isFlagTest ? error.table.all : variantsOf(error);
+      record.canBeTrue ||= question.names !== 'missing' && (variants & ~tests.answers(test, error).no) !== 0n;
+      record.entries.add(m.entry);
       for (const fault of error.faults) record.faults.set(fault.site, fault);
       if (!asksForAbortable(question)) return;
       const entry = abortable.get(site) ?? { question, faults: new Map<string, Fault>() };
@@ -172,7 +181,7 @@ export function errorChecks(
         report({
           kind: 'abortable-test',
           detail: isShared ? 'shared' : '',
-          site: isShared ? callFrom(fault.handler, site) : site,
+          site: callFrom(fault.handler, site),
           offender: site,
           client,
           operation: 'abort',
@@ -183,7 +192,11 @@ export function errorChecks(
       }
       for (const record of m.limits.length === 0 ? records.values() : []) {
         const [fault] = record.faults.values();
-        if (!fault?.call || !isDead(record, m.project.linted.file)) continue;
+        // A classifier in another file, and unknown code that gets the transaction, may bring the errors of other operations.
+        const seesAll =
+          record.site.at.file === m.project.linted.file &&
+          ![...record.entries].some((entry) => withEscapes.has(entry));
+        if (!fault?.call || !isDead(record, seesAll)) continue;
         const { client, operation } = fault.call.table;
         report({
           kind: 'dead-test',

@@ -14,7 +14,7 @@ export function surfacedAtExit(m: Machine, { state, value }: Exit): number {
 }
 
 /** The values that outlive an entry point: its result, and what it has stored where other code can read it. */
-export function outliving(m: Machine, { state, value, entry }: Exit): ReadonlySet<Value> {
+export function outliving(m: Machine, { state, value, entry, kind }: Exit): ReadonlySet<Value> {
   const roots =
     entry.kind === 'module'
       ? []
@@ -22,5 +22,5 @@ export function outliving(m: Machine, { state, value, entry }: Exit): ReadonlySe
           const object = state.heap.get(address);
           return object ? [...object.fields.values(), ...object.items] : [];
         });
-  return reachable(m.values, state, [value, ...roots], 'all');
+  return reachable(m.values, state, kind === 'side' ? roots : [value, ...roots], 'all');
 }

@@ -36,7 +36,8 @@ export const floating: Check = ({ m, report }) => {
       if (operation !== 'commit' || state.errors.length > 0 || profileOf(client).behaviour.commitFlushes)
         return;
       for (const pending of state.pending)
-        if (pending.call.producer === producer && !isWhole(pending)) note(pending, 'before-end', site);
+        if (pending.call.producer === producer && pending.promise.kind === 'promise' && !isWhole(pending))
+          note(pending, 'before-end', site);
     },
     exit(exit) {
       const { state, kind, entry, value } = exit;

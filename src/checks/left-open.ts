@@ -8,6 +8,7 @@ import type { Value } from '../domain/values.js';
 import { maskOf } from '../domain/variants.js';
 import { certainFaults, type Check, type Report } from './check.js';
 import { outliving } from './exits.js';
+import { Transactions } from './places.js';
 
 /** Whether an error leaves a transaction that needs an abort. After the others there is nothing to abort, or nothing is certain. */
 function needsAbort(error: ErrorRecord): boolean {
@@ -17,7 +18,12 @@ function needsAbort(error: ErrorRecord): boolean {
   return certainFaults(error, table ? table.raised & ~maskOf(table, 'recoverable') : -1n).length > 0;
 }
 
-export const leftOpen: Check = ({ m, report }) => {
+export const leftOpen: Check = ({ m, report: publish }) => {
+  const transactions = new Transactions();
+  const reports: Report[] = [];
+  const report = (found: Report): void => {
+    reports.push(found);
+  };
   /** The reports that stand only if nobody else can end the transaction through its producer. */
   const onProducers: { readonly report: Report; readonly producer: Value; readonly hasFailed: boolean }[] =
     [];
@@ -29,11 +35,15 @@ export const leftOpen: Check = ({ m, report }) => {
       ? [{ kind: 'left-open', detail, site: begin, client, operation: 'begin', call: begin, related }]
       : [];
   return {
-    operation({ state, site, operation, session, producer }) {
+    operation({ state, site, operation, session, producer, call }) {
+      transactions.note(call);
       if (operation === 'begin' && isOpen(state, session) && state.pending.length === 0)
         describe(session, 'again', site).forEach(report);
-      if (!session.begin)
-        endedElsewhere.set(producer, (endedElsewhere.get(producer) ?? new Set<string>()).add(operation));
+      if (!session.begin || operation === 'abort')
+        endedElsewhere.set(
+          producer,
+          (endedElsewhere.get(producer) ?? new Set<string>()).add(session.begin ? 'own abort' : operation),
+        );
     },
     outOfScope(state) {
       for (const session of state.sessions)
@@ -69,9 +79,10 @@ export const leftOpen: Check = ({ m, report }) => {
           exported.has(producer) ||
           others?.has('abort') ||
           others?.has('close') ||
-          (others?.has('commit') && !hasFailed);
+          others?.has(hasFailed ? 'own abort' : 'commit');
         if (!hasHolder) report(found);
       }
+      for (const found of reports) publish({ ...found, site: transactions.callTo(found.site, found.site) });
     },
   };
 };

@@ -1,33 +1,37 @@
 /* While a transaction is open, a record is sent past it or offsets are committed through the consumer. */
-import { type Check } from './check.js';
-import { divergence } from './places.js';
+import type { Site } from '../domain/sites.js';
+import type { Check, Report } from './check.js';
+import { Transactions } from './places.js';
 
-export const outside: Check = ({ report }) => ({
-  called({ method, client, producer, invocation: { state, site } }) {
-    const isSend =
-      method.membership === 'outside' || method.membership === 'rejects' || method.role === 'outside-send';
-    if (!isSend && method.role !== 'consumer-commit') return;
-    for (const session of state.sessions) {
-      if (
-        session.phase !== 'open' ||
-        session.isClosed ||
-        !session.begin ||
-        (isSend && session.producer !== producer) ||
-        state.errors.length > 0
-      )
-        continue;
-      const detail = isSend ? (method.membership === 'rejects' ? 'rejects' : 'outside') : 'consumer';
-      const isCallee = divergence(session.begin, site).caller === session.begin.caller;
-      report({
-        kind: 'outside',
-        detail,
-        site: isCallee ? divergence(session.begin, site) : site,
-        client,
-        operation: isSend ? 'send' : 'sendOffsets',
-        call: site,
-        offender: site,
-        related: session.begin,
-      });
-    }
-  },
-});
+export const outside: Check = ({ report }) => {
+  const transactions = new Transactions();
+  const found = new Map<Site, Report & { readonly related: Site }>();
+  return {
+    operation({ call }) {
+      transactions.note(call);
+    },
+    called({ method, client, producer, invocation: { state, site } }) {
+      const isSend =
+        method.membership === 'outside' || method.membership === 'rejects' || method.role === 'outside-send';
+      if ((!isSend && method.role !== 'consumer-commit') || state.errors.length > 0) return;
+      for (const { phase, isClosed, begin, producer: owner } of state.sessions) {
+        if (phase !== 'open' || isClosed || !begin || (isSend && owner !== producer)) continue;
+        const detail = isSend ? (method.membership === 'rejects' ? 'rejects' : 'outside') : 'consumer';
+        found.set(site, {
+          kind: 'outside',
+          detail,
+          site,
+          client,
+          operation: isSend ? 'send' : 'sendOffsets',
+          call: site,
+          offender: site,
+          related: begin,
+        });
+      }
+    },
+    finish() {
+      for (const [site, one] of found)
+        report(one.detail === 'consumer' ? one : { ...one, site: transactions.callTo(site, one.related) });
+    },
+  };
+};

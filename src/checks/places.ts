@@ -1,9 +1,13 @@
 /* Where a finding is reported: at the code that has to change. */
-import type { ErrorRecord, Fault } from '../domain/errors.js';
+import type { ErrorRecord, Fault, OperationCall } from '../domain/errors.js';
 import { contains, isWithin, type Site } from '../domain/sites.js';
 import type { Machine } from '../engine/machine.js';
 import type { Location } from '../ir/instructions.js';
 import { isModelCode } from '../modules/project.js';
+
+/** The nearest site in the project's own code. */
+export const userSite = (site: Site): Site =>
+  isModelCode(site.at) && site.caller ? userSite(site.caller) : site;
 
 /** The call at which the path to `site` leaves the path to `origin`. */
 export function divergence(origin: Site, site: Site): Site {
@@ -46,4 +50,21 @@ export function repetitionOf(m: Machine, error: ErrorRecord, fault: Fault, site:
     error.loop ?? (isInHandler ? callFrom(fault.handler, site) : divergence(fault.site, site)),
     site,
   );
+}
+
+/** Remembers the operations of each transaction, to tell which function works on it. */
+export class Transactions {
+  readonly #operations = new Map<Site | undefined, Set<Site>>();
+
+  note({ begin, site }: OperationCall): void {
+    this.#operations.set(begin, (this.#operations.get(begin) ?? new Set<Site>()).add(site));
+  }
+
+  /** The call that leads to `site` in the innermost function that also leads to another operation of the transaction. */
+  callTo(site: Site, begin: Site): Site {
+    const calls = [...(this.#operations.get(begin) ?? [])]
+      .filter((other) => other !== site)
+      .map((other) => divergence(other, site));
+    return site.chain.findLast((step) => calls.includes(step)) ?? site;
+  }
 }

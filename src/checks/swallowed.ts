@@ -5,9 +5,11 @@
 import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import type { State } from '../domain/state.js';
 import { maskOf } from '../domain/variants.js';
+import { hasSignalled } from '../engine/error-flow.js';
 import type { Location } from '../ir/instructions.js';
 import { certainFaults, reportFault, type Check } from './check.js';
 import { surfacedAtExit } from './exits.js';
+import { userSite } from './places.js';
 
 export const swallowed: Check = (context) => {
   const cleanUps = new Set<Location>();
@@ -29,7 +31,7 @@ export const swallowed: Check = (context) => {
         operation === 'abort' &&
         (state.errors.some(({ table }) => table?.operation !== 'abort') || session.phase !== 'open')
       )
-        cleanUps.add(site.at);
+        cleanUps.add(userSite(site).at);
     },
     abandoned(state, error) {
       if (!has(error, Status.Stored)) judge(state, error);
@@ -37,11 +39,12 @@ export const swallowed: Check = (context) => {
     exit(exit) {
       if (exit.kind !== 'return' || exit.state.errors.length === 0) return;
       const surfaced = surfacedAtExit(context.m, exit);
-      for (const error of exit.state.errors) if (!(surfaced & error.bit)) judge(exit.state, error);
+      for (const error of exit.state.errors)
+        if (!(surfaced & error.bit) && !(error.loop && has(error, Status.Stored))) judge(exit.state, error);
     },
     finish() {
       for (const fault of faults)
-        if (fault.handler && !cleanUps.has(fault.site.at))
+        if (fault.handler && !cleanUps.has(userSite(fault.site).at) && !hasSignalled(context.m, fault))
           reportFault(context, fault, { kind: 'swallowed', site: fault.handler });
     },
   };

@@ -49,7 +49,7 @@ export const unguardedAbort: Check = ({ m, report }) => {
         const site = callFrom(handlers.get(abort), abort);
         report({
           kind: 'unguarded-abort',
-          site: site.at.file === abort.at.file ? abort : site,
+          site,
           client: fault.call.table.client,
           operation: 'abort',
           call: abort,

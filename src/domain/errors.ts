@@ -24,6 +24,8 @@ export const Status = {
   Returned: 256,
   /** Another transaction has begun. */
   Restarted: 512,
+  /** Its handler has added to a list from which the work is taken. */
+  Requeued: 1024,
 } as const;
 
 /** A call of a client's operation. */
@@ -62,6 +64,8 @@ export interface Fault {
    * for a fault with guesses. When both sides of a condition meet again, its guess is dropped.
    */
   readonly guesses: string;
+  /** The effects of its path that may be a reaction to it. */
+  readonly signals: readonly string[];
   readonly trace: TraceStep | undefined;
 }
 
@@ -97,7 +101,7 @@ export function newError(
   producer: Value,
   fault: Pick<Fault, 'site' | 'call' | 'begin' | 'mask' | 'payloads' | 'commit'>,
 ): ErrorRecord {
-  const faults = [{ ...fault, handler: undefined, guesses: '', trace: undefined }];
+  const faults = [{ ...fault, handler: undefined, guesses: '', signals: [], trace: undefined }];
   return {
     bit,
     table: fault.call?.table,
@@ -111,6 +115,9 @@ export function newError(
     sink: undefined,
   };
 }
+
+export const hasAged = ({ aged }: ErrorRecord, root: Term): boolean =>
+  aged.some((mark) => mark === root || (mark.op === 'advanced' && mark.args[0] === root));
 
 /** The variants that an error can be, whatever its origin. */
 export const variantsOf = ({ faults }: ErrorRecord): bigint =>
@@ -133,6 +140,7 @@ function addFault(faults: readonly Fault[], fault: Fault): readonly Fault[] {
     other.site === fault.site &&
     other.handler === fault.handler &&
     other.trace === fault.trace &&
+    other.signals.join() === fault.signals.join() &&
     other.guesses === guesses;
   const known = faults.find((other) => isSame(other, fault.guesses));
   const mask = fault.mask | (known?.mask ?? 0n);

@@ -15,6 +15,8 @@ export interface HeapObject {
   /** It may have fields or elements that are not listed. */
   readonly isOpen: boolean;
   readonly isNonEmpty: boolean;
+  /** Elements have been taken out of it one by one. */
+  readonly isQueue: boolean;
   readonly prototype: Value | undefined;
   /** The declared type of a collection. */
   readonly shape: Shape | undefined;
@@ -41,6 +43,7 @@ export function heapObject(kind: HeapObject['kind'], parts: Partial<HeapObject> 
     isExact: parts.isExact ?? true,
     isOpen: parts.isOpen ?? false,
     isNonEmpty: parts.isNonEmpty ?? items.length > 0,
+    isQueue: false,
     prototype: parts.prototype,
     shape: parts.shape,
     types: parts.types,

@@ -15,6 +15,8 @@ export const Flag = {
   Shared: 8,
   /** The contents of an object, or a value, that the analysis has given up keeping exactly. */
   Local: 16,
+  /** A counter that started at the size of a collection: it counts callbacks, not attempts. */
+  Countdown: 32,
 } as const;
 
 interface Base {

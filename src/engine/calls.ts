@@ -6,6 +6,7 @@ import {
   fieldNameOf,
   isNullish,
   libraryNameOf,
+  shapeOf,
   type Closure,
   type Term,
   type Value,
@@ -171,7 +172,8 @@ function builtInMethod(m: Machine, { state, receiver }: Invocation, name: string
       (library !== undefined && m.models.find(`${library}${library.endsWith(':') ? '' : '.'}${name}`))
     )
       return undefined;
-    if (shape === 'client' && name !== 'then' && name !== 'catch' && name !== 'finally') return undefined;
+    if (shape === 'client' && shapeOf(m.host.member(state, receiver, name))?.is === 'member')
+      return undefined;
     return m.models.find(`unknown.${name}`) ?? (shape === 'list' ? m.models.find(`list.${name}`) : undefined);
   }
   if (kind === 'list' || kind === 'map')

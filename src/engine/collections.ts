@@ -141,6 +141,7 @@ export function advance(m: Machine, state: State, iterator: Value, site: Site): 
     return item ? [{ state: path, next: { item, iterator: m.values.token(position + 1, source) } }] : [];
   };
   markBounded(state);
+
   if (index === 0 && source.kind === 'term')
     state.facts = [
       ...state.facts.slice(-MAX_FACTS),
@@ -149,7 +150,8 @@ export function advance(m: Machine, state: State, iterator: Value, site: Site): 
   if (index < items.length) return at(state, index);
   if (isExact || items.length === 0) return [{ state }];
   const again = state.fork();
-  for (const root of roots) age(again, root);
-  rejuvenate(state, roots);
+  const aging = roots.map((root) => m.values.term('advanced', [root], { site }));
+  for (const [index, root] of roots.entries()) age(again, root, aging[index]);
+  rejuvenate(state, aging);
   return [{ state }, ...at(again, 0)];
 }

@@ -6,7 +6,7 @@ import { Flag, type Term, type Value } from '../domain/values.js';
 import type { Branch } from '../ir/instructions.js';
 import { caughtErrors, guess, markBounded } from './error-flow.js';
 import type { Machine, Position } from './machine.js';
-import { isObject } from './operators.js';
+import { isMissing, isObject } from './operators.js';
 
 /** The states in which a condition is true and false. */
 export type Split = readonly [State | undefined, State | undefined];
@@ -31,11 +31,13 @@ function recall({ facts }: State, term: Term): boolean | undefined {
   return undefined;
 }
 
-const isDecided = (condition: Value): boolean => condition.kind === 'constant' || isObject(condition);
+const isDecided = (condition: Value): boolean => isMissing(condition) || isObject(condition);
 
 export function assume(m: Machine, state: State, condition: Value, site: Site): Split {
   if (condition.kind !== 'term' || isDecided(condition))
-    return condition.kind === 'constant' && !condition.value ? [undefined, state] : [state, undefined];
+    return (condition.kind === 'constant' && !condition.value) || isMissing(condition)
+      ? [undefined, state]
+      : [state, undefined];
   const [operand] = condition.args;
   if (condition.op === '!' && operand) {
     const [yes, no] = assume(m, state, operand, site);
@@ -84,10 +86,12 @@ export function branch(
   for (const side of [yes, no]) {
     markBounded(side);
     if (code.loopExit) continue;
-    // Outside of a loop, a counter or a collection of the program's own tells how far the work came, and so whether something has failed.
-    if (test.flags & (Flag.Counter | Flag.Local) && !isInLoop) guess(side, caught, site, side === yes);
+    // Outside of a loop, the program's own counters, collections and flags tell how far the work came, and so whether something has failed.
+    const isCountdown = (test.flags & Flag.Countdown) !== 0;
+    if (isCountdown || (test.flags & (Flag.Counter | Flag.Local | Flag.Shared) && !isInLoop))
+      guess(side, caught, site, side === yes);
     // A counter may also tell which callback is the last one, and ends the transaction.
-    if (test.flags & Flag.Counter && caught === 0)
+    if (isCountdown || (test.flags & Flag.Counter && caught === 0))
       for (const session of side.sessions)
         if (session.phase === 'open') side.putSession({ ...session, isEscaped: true });
   }

@@ -80,6 +80,17 @@ export class EntryPoints {
     );
   }
 
+  /** What the other methods of its class do with a method's errors counts. */
+  #isCalledMethod({ receiver }: Entry, fn: IrFunction): boolean {
+    return (
+      receiver !== undefined &&
+      this.m.shared.get(receiver)?.prototype !== undefined &&
+      this.module.functions.some(
+        (other) => other !== fn && other.depth === fn.depth && other.names.has(fn.name ?? ''),
+      )
+    );
+  }
+
   #add(entry: Entry): void {
     const fn = closureOf(entry.callee)?.fn;
     const key = entry.receiver ? this.m.values.bound(entry.callee, entry.receiver) : entry.callee;
@@ -88,7 +99,10 @@ export class EntryPoints {
     const count = this.#activations.get(fn) ?? 0;
     this.#activations.set(fn, count + 1);
     if (count < MAX_ACTIVATIONS)
-      (fn.isPrivate && entry.kind === 'exported' ? this.#reserve : this.#queue).push(entry);
+      (entry.kind === 'exported' && (fn.isPrivate || this.#isCalledMethod(entry, fn))
+        ? this.#reserve
+        : this.#queue
+      ).push(entry);
   }
 
   /** Queues the functions that a value holds, each with the object that holds it as its receiver. */

@@ -7,6 +7,7 @@ import {
   withGuess,
   withStatus,
   type ErrorRecord,
+  type Fault,
 } from '../domain/errors.js';
 import { digest, reachable, taintOf, type Extent } from '../domain/reachability.js';
 import { isActive } from '../domain/sessions.js';
@@ -119,16 +120,27 @@ export function signal(
   site: Site,
   parts: readonly Value[],
   kind: 'hands-on' | 'stores' | 'returns',
+  subject: Site | Value = site,
 ): void {
-  const literals = parts.map((part) => literalsOf(digest(m.values, state, part, 2), 2));
-  const key = `${site.id} ${literals.join()}`;
+  const key = `${'kind' in subject ? 'value' : 'site'} ${subject.id}:${parts.map((part) => literalsOf(digest(m.values, state, part, 2), 2)).join()}`;
   if (state.errors.length === 0) m.routine.add(key);
-  else if (!m.routine.has(key)) {
-    const taint = caughtErrors(state);
-    mark(state, taint, Status.Surfaced);
-    m.host.step(state, taint, kind === 'hands-on' ? 'unseen' : kind, site);
-  }
+  if (m.routine.has(key)) return;
+  // Paths without an error may still come to the same effect, so that the verdict has to wait.
+  const add = (fault: Fault): Fault =>
+    fault.signals.includes(key) || fault.signals.length >= MAX_SIGNALS
+      ? fault
+      : { ...fault, signals: [...fault.signals, key] };
+  state.updateErrors((error) =>
+    has(error, Status.Caught) ? { ...error, faults: error.faults.map(add) } : error,
+  );
+  m.host.step(state, caughtErrors(state), kind === 'hands-on' ? 'unseen' : kind, site);
 }
+
+const MAX_SIGNALS = 4;
+
+/** Whether the path of a fault has had an effect that no path without an error has. Final once all entry points have run. */
+export const hasSignalled = ({ routine }: Machine, { signals }: Fault): boolean =>
+  signals.length >= MAX_SIGNALS || signals.some((key) => !routine.has(key));
 
 /** The constants in a value, as text. */
 function literalsOf(value: Value, depth: number): string {
@@ -138,15 +150,15 @@ function literalsOf(value: Value, depth: number): string {
     : '';
 }
 
-/** A root takes a new value: what the state knows of the old one no longer applies. */
-export function age(state: State, root: Term): void {
+/** A root takes a new value: what the state knows of the old one no longer applies. A loop passes a `mark` of its own, to take it back. */
+export function age(state: State, root: Term, mark: Term = root): void {
   const isDerived = (value: Value): boolean => value.kind === 'term' && value.roots.includes(root);
   if (state.facts.some(({ term }) => isDerived(term)))
     state.facts = state.facts.filter(({ term }) => !isDerived(term));
   if (state.sessions.some(({ producer }) => isDerived(producer)))
     state.sessions = state.sessions.filter(({ producer }) => !isDerived(producer));
   state.updateErrors((error) =>
-    error.aged.includes(root) ? error : { ...error, aged: [...error.aged, root] },
+    error.aged.includes(mark) ? error : { ...error, aged: [...error.aged, mark] },
   );
 }
 

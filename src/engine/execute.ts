@@ -21,7 +21,7 @@ import { liveRegisters } from '../ir/liveness.js';
 import { isModelCode } from '../modules/project.js';
 import { advance, allocate, listOf } from './collections.js';
 import { branch } from './conditions.js';
-import { mark, onBackEdge, onThrow, signal } from './error-flow.js';
+import { caughtErrors, errorsIn, mark, onBackEdge, onThrow, setHandler, signal } from './error-flow.js';
 import type { Frame, Invocation, Machine, Position } from './machine.js';
 import { transfer, valueOf } from './transfer.js';
 
@@ -163,17 +163,26 @@ class Execution {
     this.#returns.push(state);
   }
 
-  /** A handler that returns a value tells its caller of the failure. */
-  #noteResult(state: State, value: Value, site: Site): void {
+  /** A handler that returns a status tells its caller of the failure. One that returns the error leaves it to the caller. */
+  #noteResult(state: State, result: Value, site: Site): void {
     const { m, frame } = this;
-    if (value === m.values.undefined || isModelCode(site.at)) return;
-    const isOwnHandler = (handler: Site | undefined): boolean =>
-      handler?.caller === frame.site && isWithin(site, handler);
-    const taint = state.errors.reduce(
-      (bits, { bit, faults }) => (faults.some(({ handler }) => isOwnHandler(handler)) ? bits | bit : bits),
-      0,
+    const value = result.kind === 'promise' ? result.value : result;
+    if (value === m.values.undefined || (result.kind === 'promise' && result.isRejected)) return;
+    const held = errorsIn(m, state, [value]) & caughtErrors(state);
+    const handledHere = (isHere: (handler: Site) => boolean): number =>
+      state.errors.reduce(
+        (bits, { bit, faults }) =>
+          faults.some(({ handler }) => handler && isHere(handler)) ? bits | bit : bits,
+        0,
+      );
+    if (frame.parent)
+      setHandler(state, held & handledHere((handler) => handler.chain.includes(frame.site)), frame.site);
+    if (isModelCode(site.at) || (value.kind !== 'constant' && value.kind !== 'object')) return;
+    mark(
+      state,
+      ~held & handledHere((handler) => handler.caller === frame.site && isWithin(site, handler)),
+      Status.Returned,
     );
-    mark(state, taint, Status.Returned);
     if (!frame.parent) signal(m, state, frame.site, [value], 'returns');
   }
 
@@ -202,7 +211,7 @@ class Execution {
           m,
           state,
           valueOf(m, state, code.iterator),
-          this.frame.site,
+          this.#position(block, code).site,
         )) {
           path.registers[code.iterator] = next?.iterator;
           path.registers[code.to] = next?.item;

@@ -1,4 +1,5 @@
 /* The interfaces between the parts of the engine, and between the engine and its host. The engine knows no Kafka and no rule. */
+import type { OperationCall } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import type { Heap, Outcome, State } from '../domain/state.js';
 import type { HeapObject } from '../domain/heap.js';
@@ -134,6 +135,8 @@ export interface Machine {
   readonly shared: Map<Value, HeapObject>;
   /** What paths without an error have done. The same on a path with an error is not a reaction to it. */
   readonly routine: Set<string>;
+  /** The operation that each promise depends on. */
+  readonly operationOf: Map<Value, OperationCall>;
   /** The unknown promise that each awaited value came from. */
   readonly awaited: Map<Value, Value>;
   /** The last state of each top level at a back edge, for a top level that loops for ever. */

@@ -6,6 +6,7 @@ import {
   Flag,
   isErrorPath,
   isNullish,
+  libraryNameOf,
   shapeOf,
   type LazyShape,
   type Term,
@@ -255,6 +256,13 @@ function loadFromObject(
   if (value) return m.values.typed(value, shape);
   const [spread] = spreadsOf(object);
   if (spread?.kind === 'term') return loadFromTerm(m, state, spread, key, position);
+  if (
+    libraryNameOf(unknownBase)?.endsWith('Error.prototype') &&
+    name !== 'stack' &&
+    name !== 'toString' &&
+    !object.isOpen
+  )
+    return m.values.undefined;
   // Dependency injection and subclasses add fields to an instance that its class does not assign.
   const mayExist =
     object.isOpen ||
@@ -262,7 +270,7 @@ function loadFromObject(
   return mayExist
     ? m.values.term(`.${name}`, [address], {
         shape,
-        taint: object.isOpen ? errorsIn(m, state, [address]) : 0,
+        taint: isShared ? 0 : errorsIn(m, state, [address]),
       })
     : m.values.undefined;
 }

@@ -27,6 +27,9 @@ export function isObject(value: Value): boolean {
   );
 }
 
+/** Whether a value is a constant that a library lacks: it is undefined, and remembers its name. */
+export const isMissing = (value: Value): boolean => value.kind === 'term' && value.op === 'missing';
+
 export function negate(m: Machine, value: Value): Value {
   if (value.kind === 'constant')
     return m.values.constant(
@@ -39,7 +42,9 @@ export function negate(m: Machine, value: Value): Value {
 export function isNullishTest(m: Machine, value: Value, op = 'nullish'): Value {
   if (value.kind === 'constant')
     return m.values.constant(op === 'absent' ? value.value === undefined : isNullish(value));
-  return isObject(value) ? m.values.constant(false) : m.values.term('nullish', [value]);
+  return isObject(value) || isMissing(value)
+    ? m.values.constant(isMissing(value))
+    : m.values.term('nullish', [value]);
 }
 
 /** The value that a counter is known to have at least: it has only been increased from there. */
@@ -61,6 +66,7 @@ export function equals(m: Machine, left: Value, right: Value): Value {
   if (isObject(a) && (b.kind === 'constant' || (a.kind !== 'term' && b.kind !== 'term')))
     return values.constant(false);
   if (isNullish(b)) return isNullishTest(m, a);
+  if (isMissing(a) && b.kind === 'constant') return values.constant(false);
   if (number !== undefined && number < (minimumOf(a) ?? -Infinity)) return values.constant(false, flags);
   if (number === 0 && isSize(a)) return negate(m, a);
   return values.term('===', [a, b], { flags });
@@ -179,6 +185,8 @@ export function evaluate(
       return concatenate(m, operator, args);
     case 'injected':
       return shapeOf(a)?.is === 'client' ? a : values.term('unknown', [], { site });
+    case 'stopped':
+      return state.errors.length === 0 ? values.term('unknown', [], { site }) : values.constant(false);
     case 'unknown':
     case 'yield':
       return values.term('unknown', [], { site });
@@ -201,7 +209,10 @@ export function step(m: Machine, state: State, from: Value, operator: string, by
   const counter = values.term('counter', args, {
     site,
     isRoot: true,
-    flags: Flag.Counter | ((from.flags | by.flags) & Flag.Volatile),
+    flags:
+      Flag.Counter |
+      (isSize(from) ? Flag.Countdown : 0) |
+      ((from.flags | by.flags) & (Flag.Volatile | Flag.Countdown)),
   });
   age(state, counter);
   return counter;

@@ -3,6 +3,7 @@ import type { OperationCall } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import { returning, throwing, type Outcome, type State } from '../domain/state.js';
 import { shapeOf, type Term, type Value } from '../domain/values.js';
+import { isModelCode } from '../modules/project.js';
 import { age, caughtErrors, guess, throwOwnError } from './error-flow.js';
 import type { Machine, Position } from './machine.js';
 import { awaitedShape } from './shapes.js';
@@ -32,6 +33,7 @@ export function toPromise(
     isAdopted ? adopted.value : value,
   );
   const operation = observe(state, value) ?? call;
+  if (operation) m.operationOf.set(promise, operation);
   if (operation && !state.pending.some((one) => one.promise === promise))
     state.pending = [...state.pending, { promise, site, call: operation }];
   return promise;
@@ -73,6 +75,12 @@ function awaitUnknown(m: Machine, state: State, promise: Value, position: Positi
 
 export function awaitValue(m: Machine, state: State, value: Value, position: Position): Outcome[] {
   state.last = observe(state, value) ?? state.last;
+  // A chain on the side of a promise that is awaited itself only watches it.
+  const call = position.frame && !isModelCode(position.site.at) ? m.operationOf.get(value) : undefined;
+  if (call)
+    state.pending = state.pending.filter(
+      (one) => one.call.site !== call.site || (one.promise.kind === 'promise' && one.promise.isRejected),
+    );
   if (value.kind === 'promise')
     return value.isRejected ? [throwing(state, value.value)] : awaitValue(m, state, value.value, position);
   const object = value.kind === 'object' ? state.get(value) : undefined;

@@ -16,7 +16,7 @@ export function publish(m: Machine, state: State, roots: Iterable<Value>): void 
     const object = state.heap.get(address);
     if (!object || object.kind === 'patch' || m.shared.has(address)) continue;
     const isEmptyCollection =
-      (object.kind === 'list' || object.kind === 'map') && object.items.length + object.fields.size === 0;
+      object.kind !== 'deferred' && !object.prototype && object.items.length + object.fields.size === 0;
     m.shared.set(address, isEmptyCollection ? opened(object) : object);
   }
 }
@@ -84,13 +84,16 @@ export function initialValues(m: Machine, location: SharedLocation): readonly Va
   return values;
 }
 
-/** Forgets the flags that a closure may assign, once unknown code can call it. */
+/** Forgets the flags that a closure may assign and the empty lists that it may fill, once unknown code can call it. */
 export function forgetAssignedFlags(m: Machine, state: State, closure: Value): void {
   if (closure.kind !== 'closure') return;
   const cells = capturedCells(m.values, closure);
   for (const [index, { writers }] of [...closure.fn.captures].entries()) {
     const address = cells[index];
     const object = address && state.heap.get(address);
+    const list = object?.items[0] && state.heap.get(object.items[0]);
+    if (object?.items[0] && list?.kind === 'list' && list.items.length === 0)
+      state.set(object.items[0], opened(list));
     if (
       !address ||
       !object ||

@@ -1,16 +1,18 @@
 /* The transfer function of each instruction. */
+import { Status } from '../domain/errors.js';
 import { heapObject } from '../domain/heap.js';
 import type { Outcome, State } from '../domain/state.js';
 import { isNullish, libraryNameOf, shapeOf, type Value } from '../domain/values.js';
 import { EXCEPTION, type Call, type Instruction, type Operand } from '../ir/instructions.js';
 import { isModelCode } from '../modules/project.js';
 import { allocate, elementsOf, listOf } from './collections.js';
-import { errorsIn, onCatch } from './error-flow.js';
+import { errorsIn, mark, onCatch } from './error-flow.js';
 import type { Frame, Invocation, Machine, Position } from './machine.js';
 import { load, objectOf, store } from './objects.js';
 import { evaluate, step } from './operators.js';
 import { awaitValue } from './promises.js';
 import { lazyType, resolveType } from './shapes.js';
+import { escape } from './unknown-calls.js';
 import { readVariable, writeVariable } from './variables.js';
 
 export const valueOf = (m: Machine, state: State, operand: Operand): Value =>
@@ -66,6 +68,8 @@ function primitive(
 ): Value {
   const [first = m.values.undefined, second] = args;
   const object = state.get(first);
+  if (operator === 'yield') escape(m, state, args, site);
+  if (operator === 'tail' && object?.isExact === false) return first;
   if (operator === 'rest') return object ? allocate(m, state, site, object) : first;
   if (operator === 'tail' && object?.kind === 'list' && object.isExact && second?.kind === 'constant')
     return allocate(m, state, site, heapObject('list', { items: object.items.slice(Number(second.value)) }));
@@ -136,6 +140,8 @@ export function transfer(
         ? readVariable(m, state, frame.scopes, code.variable, frame)
         : valueOf(m, state, code.variable.register);
     case 'write':
+      if (code.isAssignment && !isModelCode(code.at))
+        mark(state, errorsIn(m, state, [valueOf(m, state, code.from)]), Status.Stored);
       if (code.variable.isCaptured)
         writeVariable(m, state, frame, code.variable, valueOf(m, state, code.from), at().site);
       else state.registers[code.variable.register] = valueOf(m, state, code.from);

@@ -7,7 +7,7 @@ import { opened } from '../domain/heap.js';
 import { digest, reachable, taintOf } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
-import { isFunction, shapeOf, type Shape, type Value } from '../domain/values.js';
+import { isFunction, isNullish, shapeOf, type Shape, type Value } from '../domain/values.js';
 import { age, guess, signal, surface, throwOwnError } from './error-flow.js';
 import type { Invocation, Machine } from './machine.js';
 import { awaitValue, mayThrow, observe } from './promises.js';
@@ -103,7 +103,9 @@ export function callUnknown(m: Machine, callee: Value, call: Invocation, isOpaqu
   return runCallbacks(m, call).flatMap(({ state, value, isThrow }) => {
     const given = [...args, ...(call.rest ? [call.rest] : []), ...(isOpaque ? [receiver] : []), value];
     const taint = escape(m, state, given, site);
-    if (isOpaque) signal(m, state, site, args, 'hands-on');
+    // A callback is told of a failure by its first argument.
+    if (isOpaque && !code?.isOperand)
+      signal(m, state, site, args[0] && isNullish(args[0]) ? [] : args, 'hands-on', callee);
     // It may pass on a failure of what it was given, or keep it.
     const failure = isThrow
       ? value

@@ -73,11 +73,19 @@ export function lowerBinding(b: Builder, target: TSESTree.Node, value: Operand):
   }
 }
 
+function lowerAssigned(b: Builder, assign: () => void): void {
+  b.isAssigning = true;
+  assign();
+  b.isAssigning = false;
+}
+
 export function lowerAssignment(b: Builder, node: TSESTree.AssignmentExpression): Operand {
   const right = (): Operand => b.expression(node.right, { name: pathOf(node.left).at(-1) });
   if (node.operator === '=') {
     const value = right();
-    lowerBinding(b, node.left, value);
+    lowerAssigned(b, () => {
+      lowerBinding(b, node.left, value);
+    });
     return value;
   }
   const place = placeOf(b, node.left);
@@ -85,7 +93,9 @@ export function lowerAssignment(b: Builder, node: TSESTree.AssignmentExpression)
   if (operator === '&&' || operator === '||' || operator === '??') {
     return lowerShortCircuit(b, operator, place.get(), node.left, () => {
       const value = right();
-      place.set(value, typeof value === 'object');
+      lowerAssigned(b, () => {
+        place.set(value, typeof value === 'object');
+      });
       return value;
     });
   }

@@ -86,6 +86,10 @@ export class Builder {
   /** Emits the field initialisers after `super()`. */
   initialise: ((builder: Builder) => void) | undefined;
   returnType: TypeExpression | undefined;
+  /** How many calls have the current expression in their receiver or arguments. */
+  operandDepth = 0;
+  /** Whether a binding assigns a variable that was declared before. */
+  isAssigning = false;
   /** The expression of the current statement whose value is not used. */
   discarded: TSESTree.Node | undefined;
   readonly #free: Register[] = [];
@@ -263,6 +267,12 @@ export class Builder {
     const variable = this.resolve(name);
     if (!variable) return;
     if (variable.depth < this.fn.depth) variable.writers.push({ fn: this.fn, isPrimitive });
-    this.emit({ op: 'write', variable, from: this.typed(from, variable.type, node), at: this.at(node) });
+    this.emit({
+      op: 'write',
+      variable,
+      isAssignment: this.isAssigning,
+      from: this.typed(from, variable.type, node),
+      at: this.at(node),
+    });
   }
 }

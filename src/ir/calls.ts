@@ -65,6 +65,10 @@ function lowerCall(
   let callee: Operand;
   let receiver = UNDEFINED;
   let isMethod = false;
+  // The receiver of `restart().catch(…)` is called for its effect.
+  const depth =
+    /^(?:then|catch|finally)$/.test(pathOf(target).at(-1) ?? '') || pathOf(target)[0] === 'Promise' ? 0 : 1;
+  b.operandDepth += depth;
   if (target.type === T.Super) {
     callee = b.read(BASE_CLASS, node);
     receiver = b.read('this', node);
@@ -76,6 +80,7 @@ function lowerCall(
     if (!isMethod) [callee, receiver] = [b.load(receiver, callee, target), b.read('this', node)];
   } else callee = lowerLink(b, node.callee, { skip: chain.skip });
   const args = lowerItems(b, node.arguments, node);
+  b.operandDepth -= depth;
   const isAwaited = chain.isAwaited ?? false;
   const result = b.value({
     op: 'call',
@@ -88,6 +93,7 @@ function lowerCall(
     isAwaited,
     isOptional,
     isDiscarded: b.discarded === node,
+    isOperand: b.operandDepth > 0 && !isAwaited,
     at: b.at(node),
   });
   if (form === 'super') b.initialise?.(b);

@@ -4,6 +4,7 @@ import { UNDEFINED, type Builder, type FunctionOptions } from './builder.js';
 import { lowerItems, lowerLink } from './calls.js';
 import { lowerClass } from './classes.js';
 import { lowerConditional, lowerShortCircuit } from './conditions.js';
+import { lowerReturn } from './control.js';
 import { lowerFunctionExpression } from './functions.js';
 import type { Operand, Property } from './instructions.js';
 import { keyName, withoutWrappers } from './names.js';
@@ -50,6 +51,16 @@ function lowerUnary(b: Builder, node: TSESTree.UnaryExpression): Operand {
   );
 }
 
+/** The consumer of a generator may stop at a `yield`, which then returns. */
+function lowerYield(b: Builder, node: TSESTree.YieldExpression): Operand {
+  const value = b.prim('yield', node.argument ? [b.expression(node.argument)] : [], node);
+  const [yes, no] = [b.newBlock(), b.newBlock()];
+  b.end({ op: 'branch', test: b.prim('stopped', [], node), yes, no, at: b.at(node) }, yes);
+  lowerReturn(b, UNDEFINED, b.at(node));
+  b.enter(no);
+  return value;
+}
+
 /** Lowers an expression and gives the operand that holds its value. `options` name a function or class that it may be. */
 export function lowerExpression(b: Builder, node: TSESTree.Node, options?: FunctionOptions): Operand {
   switch (node.type) {
@@ -88,7 +99,7 @@ export function lowerExpression(b: Builder, node: TSESTree.Node, options?: Funct
     case T.AwaitExpression:
       return b.value({ op: 'await', from: lowerLink(b, node.argument, { isAwaited: true }), at: b.at(node) });
     case T.YieldExpression:
-      return b.prim('yield', node.argument ? [b.expression(node.argument)] : [], node);
+      return lowerYield(b, node);
     case T.ImportExpression:
       return node.source.type === T.Literal
         ? b.import({ specifier: String(node.source.value), name: undefined }, node)

@@ -64,6 +64,8 @@ export interface Call {
   readonly path: readonly string[];
   readonly isAwaited: boolean;
   readonly isOptional: boolean;
+  /** Its value goes straight into another call, as in `log.error(batch.firstOffset())`. */
+  readonly isOperand?: boolean;
   /** The call, awaited or not, is a statement of its own. */
   readonly isDiscarded?: boolean;
   readonly at: Location;
@@ -74,7 +76,12 @@ export type Instruction = { readonly at: Location } & (
   /** Sets a completion register: it tells a shared `finally` block where control goes next. */
   | { readonly op: 'token'; readonly to: Register; readonly index: number }
   | { readonly op: 'read'; readonly to: Register; readonly variable: Variable }
-  | { readonly op: 'write'; readonly variable: Variable; readonly from: Operand }
+  | {
+      readonly op: 'write';
+      readonly variable: Variable;
+      readonly from: Operand;
+      readonly isAssignment?: boolean;
+    }
   /** Reads an undeclared name. `isOutOfScope` if a `try` block before it declares that name. */
   | { readonly op: 'global'; readonly to: Register; readonly name: string; readonly isOutOfScope: boolean }
   | { readonly op: 'import'; readonly to: Register; readonly specifier: string; readonly name?: string }

@@ -117,6 +117,7 @@ export class ClientCalls {
     return values.term(shape.is === 'client' || method.operation ? 'resource' : 'result', [], {
       site,
       shape,
+      isRoot: shape.is === 'client' && typeOf(shape.client, shape.type).items !== undefined,
     });
   }
 

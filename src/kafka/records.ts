@@ -1,9 +1,10 @@
 /* The identity of what is sent. Two sends carry the same records if their identities are equal and no root of it has changed in between. */
-import type { ErrorRecord, Fault } from '../domain/errors.js';
+import { has, hasAged, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { digest } from '../domain/reachability.js';
 import { isRecursion, isWithin, type Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
-import type { Term, Value, Values } from '../domain/values.js';
+import { Flag, type Term, type Value, type Values } from '../domain/values.js';
+import { isModelCode } from '../modules/project.js';
 
 /** How a record is delivered is not part of what it is. */
 const IGNORED_FIELDS: ReadonlySet<string> = new Set([
@@ -37,7 +38,27 @@ export function payloadOf(values: Values, state: State, args: readonly Value[], 
   );
 }
 
-const isAged = ({ roots }: Term, { aged }: ErrorRecord): boolean => roots.some((root) => aged.includes(root));
+/** Whether a value derives from anything but constants, the time and random numbers. */
+const hasData = (value: Value): boolean =>
+  value.kind !== 'constant' &&
+  (value.kind !== 'term' || (value.args.length === 0 ? value.op !== 'volatile' : value.args.some(hasData)));
+
+/** What a retry library awaits again is taken to be the same, and so is what a handler has put back into its queue. */
+function isAged(payload: Term, error: ErrorRecord): boolean {
+  if (payload.flags & Flag.Volatile && !hasData(payload)) return true;
+  const isLibraryRetry = error.loop && isModelCode(error.loop.at) && has(error, Status.Counted);
+  return (
+    !has(error, Status.Requeued) &&
+    payload.roots.some((root) => hasAged(error, root) && !(isLibraryRetry && root.op === 'await'))
+  );
+}
+
+/** Whether a loop that counts attempts has fetched its records again: they may be the same or not. */
+export const isRefetched = (payload: Term | undefined, error: ErrorRecord): boolean =>
+  payload !== undefined &&
+  has(error, Status.Counted) &&
+  isAged(payload, error) &&
+  payload.roots.every((root) => root.op === 'await' || !hasAged(error, root));
 
 /** Whether a send carries records that an error has left in doubt: those of a failed send, which come first, or any of a failed commit. */
 export const isSamePayload = (payload: Term | undefined, error: ErrorRecord, fault: Fault): boolean =>

@@ -3,14 +3,22 @@
  * be any of the operation's variants. A path follows one failure at a time, and in addition the failure of the abort that cleans up after it.
  */
 import { profileOf } from '../clients/index.js';
-import { has, joinPayloads, newError, Status, withStatus, type ErrorRecord } from '../domain/errors.js';
+import {
+  has,
+  hasAged,
+  joinPayloads,
+  newError,
+  Status,
+  withStatus,
+  type ErrorRecord,
+} from '../domain/errors.js';
 import type { Phase, Session } from '../domain/sessions.js';
 import { isRecursion, type Site } from '../domain/sites.js';
 import { returning, throwing, type Outcome, type State } from '../domain/state.js';
 import type { Value, Values } from '../domain/values.js';
 import type { Operation } from '../taxonomy/index.js';
 import type { OperationEvent } from './events.js';
-import { isResent, isSameWork } from './records.js';
+import { isRefetched, isResent, isSameWork } from './records.js';
 
 /** The phase after an operation has succeeded, and after it has failed. An operation that is not listed keeps the phase. */
 const PHASES: Partial<Record<Operation, { readonly success: Phase; readonly failure?: Phase }>> = {
@@ -26,19 +34,24 @@ export type Relation =
   /** A new transaction does the same work, or other work. */
   | 'same-work'
   | 'other-work'
+  /** It may be a retry, or other work. */
+  | 'undecided'
   /** The transaction of the error goes on. */
   | 'continuation'
   | 'unrelated';
 
 export const isOnProducer = (error: ErrorRecord, producer: Value): boolean =>
   error.producer === producer &&
-  !(producer.kind === 'term' && producer.roots.some((root) => error.aged.includes(root)));
+  !(producer.kind === 'term' && producer.roots.some((root) => hasAged(error, root)));
 
 /** Whether a failed begin is made again by a loop or by recursion, with nothing to suggest that it is for other work. */
 const isBeginRepeated = (error: ErrorRecord, site: Site): boolean =>
-  error.aged.length === 0 &&
   !has(error, Status.Stored) &&
-  error.faults.some((fault) => fault.site === site || isRecursion(fault.site, site));
+  error.faults.some((fault) =>
+    fault.site === site
+      ? error.aged.length === 0
+      : isRecursion(fault.site, site) && error.aged.every(({ op }) => op === 'await'),
+  );
 
 export function relationOf(
   error: ErrorRecord,
@@ -53,6 +66,7 @@ export function relationOf(
     (operation === 'init' || (operation === 'begin' && isBeginRepeated(error, site)))
   )
     return 'retry';
+  if (isRefetched(payload, error)) return 'undecided';
   if (has(error, Status.Restarted)) {
     // The first send tells what a transaction is for.
     if (
@@ -75,7 +89,7 @@ export function advanceErrors(event: OperationEvent, isRoutine: boolean): ErrorR
   const abandoned: ErrorRecord[] = [];
   state.updateErrors((error) => {
     const relation = relationOf(error, event);
-    if (relation === 'retry' || relation === 'same-work') return undefined;
+    if (relation === 'retry' || relation === 'same-work' || relation === 'undecided') return undefined;
     if (relation === 'other-work') {
       if (!error.loop && !isRoutine) return withStatus(error, Status.Reused);
       abandoned.push(error);

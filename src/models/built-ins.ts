@@ -15,7 +15,7 @@ import { computing } from './intrinsics.js';
 const ERROR_CLASSES = ['Error', 'TypeError', 'RangeError', 'SyntaxError', 'ReferenceError', 'AggregateError'];
 /** The globals whose functions only compute. */
 const PURE =
-  /^(?:JSON|Math|Number|String|BigInt|Symbol|Object|Array|Buffer|Date|RegExp|Reflect|Intl|URL|Uint8Array|TextEncoder|TextDecoder|parseInt|parseFloat|isNaN|encodeURIComponent|clear(?:Timeout|Interval|Immediate)|(?:os|path|crypto|zlib):|util:(?:inspect|format|types)|timers:Timeout)(?![a-z]*Error)/;
+  /^(?:JSON|Math|Number|String|BigInt|Symbol|Object|Array|Buffer|Date|RegExp|Reflect|Intl|URL|Uint8Array|TextEncoder|TextDecoder|parseInt|parseFloat|isNaN|encodeURIComponent|clear(?:Timeout|Interval|Immediate)|(?:path|crypto|zlib):|util:(?:inspect|format|types)|timers:Timeout)(?![a-z]*Error)/;
 const OTHER_GLOBALS =
   /^(?:Promise|Map|Set|WeakMap|WeakSet|Boolean|console|process|globalThis|global|performance|crypto|fetch|structuredClone|queueMicrotask|set(?:Timeout|Interval|Immediate)|Abort(?:Controller|Signal)|Infinity|NaN|it|test)$/;
 const VOLATILE =

@@ -5,10 +5,11 @@ import { digest } from '../domain/reachability.js';
 import { returning, type Outcome } from '../domain/state.js';
 import { isErrorPath, shapeOf, type Value } from '../domain/values.js';
 import { allocate, append, elementOf, elementsOf, listOf } from '../engine/collections.js';
-import { age, errorsIn, mark } from '../engine/error-flow.js';
+import { age, caughtErrors, errorsIn, mark } from '../engine/error-flow.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
 import { hasConstantKeys, lookUpByError, nameOf } from '../engine/objects.js';
 import { equals } from '../engine/operators.js';
+import { observe } from '../engine/promises.js';
 import { itemShape } from '../engine/shapes.js';
 import { callUnknown, uninterpreted } from '../engine/unknown-calls.js';
 import { forkOver, onSharedStore } from '../engine/variables.js';
@@ -46,6 +47,7 @@ const add = method((m, call, list) => {
     rest ? { ...grown, isExact: false, isNonEmpty: list.isNonEmpty || args.length > 0 } : grown,
   );
   for (const value of added) noteAdded(m, call, value);
+  if (list.isQueue) mark(state, caughtErrors(state), Status.Requeued);
   return call.method === 'add' ? receiver : m.values.term('unknown', [], { site: call.site });
 });
 
@@ -59,7 +61,7 @@ const take = method((m, { state, receiver, site, method: name }, list) => {
   }
   const fresh = m.values.term('taken', [], { site, isRoot: true, shape: itemShape(m, list.shape) });
   for (const root of [fresh, ...elementsOf(m, state, receiver).roots]) age(state, root);
-  state.set(receiver, { ...list, isNonEmpty: false });
+  state.set(receiver, { ...list, isNonEmpty: false, isQueue: true });
   return forkOver(
     state,
     [...list.items.slice(0, 3), ...(list.isOpen || list.items.length === 0 ? [fresh] : [])],
@@ -94,6 +96,7 @@ const remove = method((m, { state, receiver, site, args: [key] }, object) => {
   for (const value of removed)
     if (value && state.shared.has(receiver)) onSharedStore(m, state, value, m.values.undefined, site);
     else if (value) m.host.released(state, value, site);
+  for (const value of removed) if (value) observe(state, value);
   const fields = new Map(name === undefined ? [] : [...object.fields].filter(([other]) => other !== name));
   const items = key ? object.items.filter((item) => item !== key) : [];
   state.set(receiver, { ...object, fields, items, isNonEmpty: object.isExact && items.length > 0 });
@@ -198,7 +201,11 @@ const set = method((m, call, map) => {
     args: [key = m.values.undefined, value = m.values.undefined],
   } = call;
   const before = map.fields.get(nameOf(key));
-  if (before && before !== value) m.host.released(state, before, site);
+  if (before && before !== value) {
+    m.host.released(state, before, site);
+    // Under an unknown key it is as likely to stay.
+    observe(state, before);
+  }
   state.set(receiver, {
     ...withField(map, nameOf(key), value),
     isExact: map.isExact && key.kind === 'constant',
