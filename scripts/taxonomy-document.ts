@@ -110,8 +110,8 @@ An error that the table does not name is application-recoverable.
 
 ## The exceptions of KIP-1050
 
-Sends, of records or of offsets, ask the Producer API's column; init, begin, commit and abort ask the Transaction API's. Where a
-column is empty, the other holds.
+The Producer API column applies to send. The Transaction API column applies to init, begin, sendOffsets, commit and abort. Where a
+column is empty, the other one applies.
 
 ${table(
   ROW_HEAD,
@@ -139,6 +139,8 @@ ${table(
 
 - kafkajs wraps what it has retried in \`KafkaJSNumberOfRetriesExceeded\`, with the error above in \`cause\`; an error that cannot be
   retried may come in \`KafkaJSNonRetriableError\`. \`KAFKAJS_UNKNOWN_ERROR_CODE\` (-99) stands for every code that its table lacks.
+- kafkajs sends old request versions. The broker therefore answers \`INVALID_PRODUCER_EPOCH\` in place of \`PRODUCER_FENCED\` and
+  \`INVALID_TXN_STATE\` in place of \`TRANSACTION_ABORTABLE\`, and never checks the group membership behind \`sendOffsets\`.
 - The KafkaJS API of Confluent's package has the codes of the node-rdkafka column. Its \`retriable\`, \`fatal\` and \`abortable\` are
   always false; its \`type\` is the name of the code, or -1 where the code has no name or several.
 - node-rdkafka's \`isFatal\`, \`isRetriable\` and \`isTxnRequiresAbort\` exist on errors of init, sendOffsets, commit and abort alone.
@@ -156,15 +158,16 @@ ${table(
   ]),
 )}
 
-## What is tested, what is read
+## Evidence
 
-- Names, codes, classes, flags and members are compared with the installed clients by this project's tests.
-- What kafkajs, Platformatic and the JavaScript parts of Confluent's and node-rdkafka's packages make of an error was run, with a
-  broker or a native part that fails on purpose. No real broker took part.
-- What librdkafka itself decides (which flag, which code) is read from its C source; the tests compare the table with that source, except
-  for the idempotence errors of Produce requests and for the codes of its own.
-- Which operations can raise a row is read from the protocol's requests and the clients' sources. Where the sources leave it open, the
-  operation is listed.
+| Fact | Checked against |
+| --- | --- |
+| Every row's superclasses, protocol name and code | The \`kafka-clients\` jar of Apache Kafka |
+| Error classes, codes, flags and members of each client | The installed client packages |
+| Errors from fencing, time-outs, lost responses, refused records and denied access | [A real broker](broker.md) |
+| How a client presents the other rows | Injection only: the client's JavaScript runs against a stub that returns the code |
+| Which flag and code librdkafka picks for the other rows | Its C source, except for its own codes and the idempotence errors of Produce, which were read |
+| Which operations can raise a row | Read from the protocol and the clients' sources; where they leave it open, the operation is listed |
 `;
   return format(text, { parser: 'markdown', singleQuote: true, printWidth: 110 });
 }

@@ -92,6 +92,9 @@ function categoriesOf(
   })).filter(({ operations }) => operations.length > 0);
 }
 
+/** Indents an item of a list, and its continuation lines further. */
+const hanging = (line: string, index: number): string => `${index === 0 ? '    ' : '      '}${line}`;
+
 function tableText(width: number, paint: Paint): string {
   const out: string[] = [];
   for (const category of CATEGORIES) {
@@ -104,14 +107,15 @@ function tableText(width: number, paint: Paint): string {
       if (!found) continue;
       const isAll = categoriesOf(row).length === 1;
       const after = isAll ? '' : `, after ${found.operations.join(', ')}`;
-      out.push(
-        ...wrapped(`${row.id} (${protocolOf(row)})${after}`, width - 6).map(
-          (l, i) => `${i === 0 ? '    ' : '      '}${l}`,
-        ),
-      );
+      out.push(...wrapped(`${row.id} (${protocolOf(row)})${after}`, width - 6).map(hanging));
     }
     out.push('');
   }
+  out.push(paint('strong', 'Never sent to a producer'));
+  for (const row of rows.filter(({ raisedBy }) => raisedBy.length === 0)) {
+    out.push(...wrapped(`${row.id} (${protocolOf(row)})`, width - 6).map(hanging));
+  }
+  out.push('');
   out.push(...wrapped('Every other error is handled as application-recoverable (KIP-1050).', width));
   return `${out.join('\n')}\n`;
 }
@@ -165,13 +169,10 @@ function rowText(row: Row, width: number, paint: Paint): string {
   for (const { id, label } of profiles) {
     out.push(paint('strong', label));
     const appearances = appearancesOf(row.id, id);
-    if (appearances.length === 0) out.push('  never occurs');
+    if (appearances.length === 0) out.push('  never raised by a producer');
     for (const { operations, forms } of appearances) {
       out.push(...wrapped(`after ${operations.join(', ')}`, width - 2).map((l) => paint('faint', `  ${l}`)));
-      for (const form of forms)
-        out.push(
-          ...wrapped(formText(form, id), width - 6).map((l, n) => `${n === 0 ? '    ' : '      '}${l}`),
-        );
+      for (const form of forms) out.push(...wrapped(formText(form, id), width - 6).map(hanging));
     }
   }
   const before = [...new Set(Object.values(row.before).filter((b) => b !== null))];

@@ -129,7 +129,10 @@ const STYLES: readonly CallStyle[] = ['promise', 'callback', 'sync'];
 
 function everyVariant(client: ClientId): readonly ErrorVariant[] {
   const profile = profileOf(client);
-  return OPERATIONS.flatMap((operation) => STYLES.flatMap((style) => profile.variantsOf(operation, style)));
+  return [
+    ...OPERATIONS.flatMap((operation) => STYLES.flatMap((style) => profile.variantsOf(operation, style))),
+    ...(profile.consumerVariants ?? []),
+  ];
 }
 
 const variantsByRow = onceByKey((client: ClientId): ReadonlyMap<ErrorVariant['row'], ErrorVariant[]> => {

@@ -1,5 +1,5 @@
 import { onceByKey } from '../memo.js';
-import { rowsRaisedBy, type Operation, type Row, type RowId } from '../taxonomy/index.js';
+import { rowOf, rowsRaisedBy, type Operation, type Row, type RowId } from '../taxonomy/index.js';
 import { TOPIC_OFFSETS, objectOf } from './argument-shapes.js';
 import { KAFKAJS_ERRORS, UNKNOWN_CODE } from './codes/kafkajs.js';
 import { chainsOf, TYPE_ERROR, UNKNOWN_VARIANT, withoutDoubles } from './error-shapes.js';
@@ -147,12 +147,29 @@ const OWN_ERRORS: Partial<Record<RowId, readonly ErrorLayer[]>> = {
   RuntimeException: [TYPE_ERROR],
 };
 
+/** kafkajs sends request versions that predate these errors, so the broker answers with an older code in their place. */
+const DOWNGRADED_TO: Partial<Record<RowId, RowId>> = {
+  ProducerFencedException: 'InvalidProducerEpochException',
+  TransactionAbortableException: 'InvalidTxnStateException',
+};
+
+/** Answers to a member id, a generation or a topic id, none of which kafkajs's versions of Produce and TxnOffsetCommit carry. */
+const NEVER_ANSWERED: readonly RowId[] = [
+  'FencedInstanceIdException',
+  'UnknownMemberIdException',
+  'IllegalGenerationException',
+  'FencedMemberEpochException',
+  'StaleMemberEpochException',
+  'UnknownTopicIdException',
+];
+
 /** The objects that stand for a row before a retrier has seen them. */
 function originalsOf(row: Row): readonly ErrorLayer[] {
   const own = OWN_ERRORS[row.id] ?? [];
-  if (row.protocolCode === null) return own;
-  const known = KAFKAJS_ERRORS[row.protocolCode];
-  return [known ? protocolError({ ...known, code: row.protocolCode }) : UNKNOWN_CODE_ERROR, ...own];
+  const code = rowOf(DOWNGRADED_TO[row.id] ?? row.id).protocolCode;
+  if (code === null) return own;
+  const known = KAFKAJS_ERRORS[code];
+  return [known ? protocolError({ ...known, code }) : UNKNOWN_CODE_ERROR, ...own];
 }
 
 function variant(row: ErrorVariant['row'], ...layers: readonly [ErrorLayer, ...ErrorLayer[]]): ErrorVariant {
@@ -198,9 +215,10 @@ const RETRIED_BY_INIT = [
   'CONCURRENT_TRANSACTIONS',
 ];
 
+/** The first begin also refreshes metadata, which retries LEADER_NOT_AVAILABLE alone: src/cluster/brokerPool.js. */
 function fromBegin(row: Row, error: ErrorLayer): readonly ErrorVariant[] {
   const { type } = error.fields;
-  return typeof type === 'string' && RETRIED_BY_INIT.includes(type)
+  return typeof type === 'string' && (RETRIED_BY_INIT.includes(type) || type === 'LEADER_NOT_AVAILABLE')
     ? [variant(row.id, SPENT, error)]
     : fromCoordinator(row, error);
 }
@@ -228,6 +246,7 @@ const ARRIVALS: Readonly<Record<Operation, (row: Row, error: ErrorLayer) => read
 
 /** Errors that the operation's requests cannot meet in this client. */
 function isPossible(operation: Operation, row: Row, error: ErrorLayer): boolean {
+  if (NEVER_ANSWERED.includes(row.id)) return false;
   // Locks guard brokers and topics of a send: src/producer/sendMessages.js, src/cluster/index.js.
   if (isNamed(error, 'KafkaJSLockTimeout')) return operation === 'send';
   if (isNamed(error, 'KafkaJSMetadataNotLoaded', 'KafkaJSTopicMetadataNotLoaded'))
@@ -237,6 +256,8 @@ function isPossible(operation: Operation, row: Row, error: ErrorLayer): boolean 
   if (isNamed(error, 'KafkaJSGroupCoordinatorNotFound'))
     return operation !== 'create' && operation !== 'close';
   if (row.id === 'RuntimeException') return operation !== 'close';
+  // It arrives as INVALID_TXN_STATE, which is abortable only from a send.
+  if (row.id === 'TransactionAbortableException') return operation === 'send';
   return true;
 }
 
@@ -427,13 +448,18 @@ export const kafkajs: ClientProfile = {
     resumesAbort: false,
     abortsAfterFailedCommit: false,
     stuckAfterFailedEnd: true,
+    ongoingAfterFailedBegin: false,
+    ongoingAfterFailedCommit: false,
+    secondAbortCuresRefusedAbort: false,
+    // src/producer/sendMessages.js takes the sequence numbers back after any failure, and an abort keeps the epoch.
+    reusableAfterFailedSend: 'if-refused',
     // src/producer/index.js, transaction(): the first one sends InitProducerId.
     initialisedBy: 'begin',
     // src/producer/eosManager/index.js, commit(): waits for no send.
     commitFlushes: false,
     // types/index.d.ts, MessageSetEntry
     offsets: 'string',
-    // src/producer/eosManager: what was tried to be ended cannot be ended again
+    // src/producer/eosManager: a commit or abort cannot be repeated.
     retriableFlag: undefined,
     alwaysFalse: [],
   },
@@ -448,6 +474,10 @@ export const kafkajs: ClientProfile = {
     inheritsFromKafka: false,
   },
   variantsOf: (operation) => variantsOfOperation(operation),
+  // Answers to Heartbeat and OffsetCommit: src/consumer/runner.js.
+  consumerVariants: (['UnknownMemberIdException', 'IllegalGenerationException'] as const).flatMap((id) =>
+    originalsOf(rowOf(id)).map((error) => variant(id, error)),
+  ),
   // src/retry/index.js: only errors that the client takes for retriable end in this class.
   flagged: ({ layers: [error] }) =>
     error.classes[0] === 'KafkaJSNumberOfRetriesExceeded' ? 'producer-retriable' : undefined,

@@ -14,7 +14,7 @@ import type {
   MethodMember,
 } from './profile.js';
 
-/* Sources: paths in @platformatic/kafka 1.35.0; 2.12.1 has the same protocol table and classes. */
+/* Sources: paths in @platformatic/kafka 1.35.0; 2.15.0 has the same protocol table and classes. */
 
 /** Classes by superclass. Source: dist/errors.js. */
 const SUPERS = {
@@ -123,8 +123,8 @@ const REFUSED_LOGIN: Original = {
 
 /** Errors of the client's own that stand for a row. */
 const OWN_ERRORS: Partial<Record<RowId, readonly Original[]>> = {
-  // dist/network/connection.js
-  TimeoutException: [alone(genericError('TimeoutError', { canRetry: false }))],
+  // dist/network/connection.js; version 2 retries a request that timed out.
+  TimeoutException: [false, true].map((canRetry) => alone(genericError('TimeoutError', { canRetry }))),
   // dist/network/connection.js; dist/network/connection-pool.js, #getFirstAvailable
   NetworkException: [alone(NETWORK), { layers: [MULTIPLE], inner: [NETWORK] }],
   AuthenticationException: [REFUSED_LOGIN],
@@ -159,7 +159,8 @@ const OPEN_ALWAYS = ['findBy'];
 const OPEN: Readonly<Record<string, readonly string[]>> = {
   MultipleErrors: ['errors', 'produced'],
   ResponseError: ['errors', 'response'],
-  ProtocolError: ['serverErrorMessage', 'path', 'memberId'],
+  // Only version 2 has `fencedInstanceId`.
+  ProtocolError: ['serverErrorMessage', 'path', 'memberId', 'fencedInstanceId'],
   NetworkError: ['closed', 'instance'],
 };
 
@@ -199,7 +200,9 @@ function localErrors(operation: Operation): readonly ErrorVariant[] {
 
 const variantsOfOperation = onceByKey((operation: Operation): readonly ErrorVariant[] => {
   const sends = operation !== 'create' && operation !== 'close';
-  const possible = rowsRaisedBy(operation).flatMap((row) =>
+  // Its begin asks for the metadata of no topic.
+  const raised = rowsRaisedBy(operation === 'begin' ? 'init' : operation);
+  const possible = raised.flatMap((row) =>
     originalsOf(row)
       .filter(() => sends || row.id === 'RuntimeException' || row.id === 'NetworkException')
       .flatMap((original) => arrivals(operation, row.id, original)),
@@ -354,7 +357,7 @@ const TYPES = {
 export const platformatic: ClientProfile = {
   id: 'platformatic',
   label: '@platformatic/kafka',
-  versions: ['1.35.0'],
+  versions: ['1.35.0', '2.15.0'],
   modules: {
     '@platformatic/kafka': {
       namespace: 'namespace',
@@ -379,6 +382,12 @@ export const platformatic: ClientProfile = {
     abortsAfterFailedCommit: true,
     // An abort that works, or cancel(), frees the producer.
     stuckAfterFailedEnd: false,
+    // dist/clients/producer/producer.js, beginTransaction: the transaction is set before it is prepared.
+    ongoingAfterFailedBegin: true,
+    ongoingAfterFailedCommit: true,
+    secondAbortCuresRefusedAbort: true,
+    // dist/clients/producer/producer.js, #performSend: 1.35.0 advances the sequence only on success, 2.15.0 before every send.
+    reusableAfterFailedSend: 'never',
     initialisedBy: 'begin',
     // dist/clients/producer/transaction.js, commit(): waits for no send.
     commitFlushes: false,

@@ -175,6 +175,21 @@ export interface Behaviour {
   readonly abortsAfterFailedCommit: boolean;
   /** Is a producer whose commit or abort failed unusable from then on, whatever the error? */
   readonly stuckAfterFailedEnd: boolean;
+  /** Does a failed begin leave a transaction set, so that every later begin is refused until it is cancelled? */
+  readonly ongoingAfterFailedBegin: boolean;
+  /** Does a failed commit leave the transaction ongoing, so that every later begin is refused until a commit or abort succeeds? */
+  readonly ongoingAfterFailedCommit: boolean;
+  /** Can a second abort succeed after the broker has refused the first with an error that is neither retriable nor fatal? */
+  readonly secondAbortCuresRefusedAbort: boolean;
+  /**
+   * May the producer be used again after a failed send and a successful abort? Where it may not, its sequence numbers no longer
+   * match the broker's: later records are refused, or acknowledged and dropped as duplicates.
+   *
+   * - `always`: an abort renews the producer epoch where needed. At worst the next transaction fails with an abortable error.
+   * - `if-refused`: only if the broker wrote nothing, so not after a retriable error.
+   * - `never`: not after a retriable error in one supported version, and not after a refusal in another.
+   */
+  readonly reusableAfterFailedSend: 'always' | 'if-refused' | 'never';
   /** Which call initialises the transactional producer. */
   readonly initialisedBy: 'init' | 'connect' | 'begin';
   /** Does commit wait for sends that nobody awaited? */
@@ -233,6 +248,8 @@ export interface ClientProfile {
   readonly transactional: TransactionalConfig;
   /** How each row that the operation can raise shows up. Includes the unknown error's and the local ones'. */
   variantsOf(operation: Operation, style: CallStyle): readonly ErrorVariant[];
+  /** Errors of rows that only the client's consumer raises. A predicate that serves both producer and consumer may test for them. */
+  readonly consumerVariants?: readonly ErrorVariant[];
   /**
    * The category that the client itself gives a variant, where it says so on the error (flags, the class of spent retries);
    * elsewhere the row's category holds.

@@ -244,6 +244,9 @@ function deliveryVariants(): readonly ErrorVariant[] {
     // Purged since the transaction failed or was aborted.
     variant('TransactionAbortableException', LIBRDKAFKA_CODES.ERR__PURGE_QUEUE),
     variant('TransactionAbortableException', LIBRDKAFKA_CODES.ERR__PURGE_INFLIGHT),
+    // The same code hides why AddPartitionsToTxn was refused.
+    variant('ProducerFencedException', LIBRDKAFKA_CODES.ERR__PURGE_QUEUE),
+    variant('TopicAuthorizationException', LIBRDKAFKA_CODES.ERR__PURGE_QUEUE),
     variant('unknown', LIBRDKAFKA_CODES.ERR_UNKNOWN),
     ...produceVariants(),
   ];
@@ -281,8 +284,8 @@ function commitVariants(): readonly ErrorVariant[] {
 }
 
 /**
- * By KIP-1050 an abort raises nothing abortable; librdkafka sets isTxnRequiresAbort on a refused EndTxn whatever it was to
- * do, but a test of that flag in an abort's handler has no right answer. So those errors come without a flag here.
+ * By KIP-1050 an abort raises nothing abortable, and the variants follow the KIP. librdkafka does set isTxnRequiresAbort when EndTxn is
+ * refused with a code that it has no case for, which a healthy broker never does: see `secondAbortCuresRefusedAbort`.
  */
 function abortVariants(): readonly ErrorVariant[] {
   return [
@@ -484,6 +487,13 @@ export const rdkafka: ClientProfile = {
     // rd_kafka_txn_state_transition_is_valid: ABORTABLE_ERROR leads to BEGIN_ABORT.
     abortsAfterFailedCommit: true,
     stuckAfterFailedEnd: false,
+    ongoingAfterFailedBegin: false,
+    // Confluent's KafkaJS API also keeps a flag of its own set: lib/kafkajs/_producer.js, commit.
+    ongoingAfterFailedCommit: true,
+    // rd_kafka_txn_handle_EndTxn treats a refused abort like a refused commit.
+    secondAbortCuresRefusedAbort: true,
+    // rd_kafka_idemp_drain_epoch_bump
+    reusableAfterFailedSend: 'always',
     initialisedBy: 'init',
     // rd_kafka_commit_transaction flushes.
     commitFlushes: true,

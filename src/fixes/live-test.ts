@@ -117,7 +117,7 @@ function respelled(context: FixContext): Candidate<MessageIds>[] {
   return [
     {
       change: [replaced(node.range, typeof value === 'string' ? `${quote}${value}${quote}` : String(value))],
-      isSafe: own?.isExclusive === true,
+      isSafe: own?.isExclusive === true && other?.value !== value,
       messageId: 'spell',
       data: { spelling: String(value) },
     },

@@ -17,8 +17,8 @@ export type Api = 'producerApi' | 'transactionApi';
 
 /**
  * The column of KIP-1050's table that an operation asks.
- * Sends, of records or of offsets, are the Producer API; everything else is the Transaction API.
+ * Only send is the Producer API; sendOffsets and everything else is the Transaction API.
  */
 export function apiOf(operation: Operation): Api {
-  return operation === 'send' || operation === 'sendOffsets' ? 'producerApi' : 'transactionApi';
+  return operation === 'send' ? 'producerApi' : 'transactionApi';
 }

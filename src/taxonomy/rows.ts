@@ -58,8 +58,11 @@ const SEND = ['send'] as const;
 /** AddOffsetsToTxn and TxnOffsetCommit. */
 const OFFSETS = ['sendOffsets'] as const;
 const SENDS = ['send', 'sendOffsets'] as const;
-/** EndTxn. */
-const END = ['commit', 'abort'] as const;
+/** Metadata, which kafkajs also refreshes in begin. */
+const METADATA = ['begin', 'send'] as const;
+const METADATA_OFFSETS = [...METADATA, 'sendOffsets'] as const;
+/** Answers only requests that a producer never sends. */
+const NEVER = [] as const;
 /** KIP-1050: an abort raises no abortable error, so that aborting cannot loop. */
 const ABORTING = ['send', 'sendOffsets', 'commit'] as const;
 /** Everything that needs an ongoing transaction. */
@@ -80,7 +83,7 @@ const KIP_ROWS = [
   { id: 'TimeoutException', protocolName: 'REQUEST_TIMED_OUT', protocolCode: 7, extends: 'RetriableException', before: AS_RETRIABLE, after: RETRY, raisedBy: WIRE, inKip: true, comment: 'A transactional send that times out surfaces as TransactionAbortableException; code that sends again on a time-out may double records.', source: KIP },
   { id: 'ConcurrentTransactionsException', protocolName: 'CONCURRENT_TRANSACTIONS', protocolCode: 51, extends: 'RetriableException', before: RETRIED, after: RETRY, raisedBy: ANY, inKip: true, comment: 'With KIP-890 a send may meet it, too.', source: KIP },
   { id: 'CoordinatorLoadInProgressException', protocolName: 'COORDINATOR_LOAD_IN_PROGRESS', protocolCode: 14, extends: 'RetriableException', before: RETRIED, after: RETRY, raisedBy: ANY, inKip: true, comment: null, source: KIP },
-  { id: 'UnknownTopicOrPartitionException', protocolName: 'UNKNOWN_TOPIC_OR_PARTITION', protocolCode: 3, extends: 'InvalidMetadataException', before: AS_RETRIABLE, after: REFRESH, raisedBy: SENDS, inKip: true, comment: null, source: KIP },
+  { id: 'UnknownTopicOrPartitionException', protocolName: 'UNKNOWN_TOPIC_OR_PARTITION', protocolCode: 3, extends: 'InvalidMetadataException', before: AS_RETRIABLE, after: REFRESH, raisedBy: METADATA_OFFSETS, inKip: true, comment: null, source: KIP },
   { id: 'NotLeaderOrFollowerException', protocolName: 'NOT_LEADER_OR_FOLLOWER', protocolCode: 6, extends: 'InvalidMetadataException', before: AS_RETRIABLE, after: REFRESH, raisedBy: SEND, inKip: true, comment: null, source: KIP },
   { id: 'NotCoordinatorException', protocolName: 'NOT_COORDINATOR', protocolCode: 16, extends: 'RefreshRetriableException', before: RETRIED, after: REFRESH, raisedBy: ANY, inKip: true, comment: null, source: KIP },
   { id: 'CoordinatorNotAvailableException', protocolName: 'COORDINATOR_NOT_AVAILABLE', protocolCode: 15, extends: 'RefreshRetriableException', before: RETRIED, after: REFRESH, raisedBy: ANY, inKip: true, comment: null, source: KIP },
@@ -105,8 +108,8 @@ const KIP_ROWS = [
   { id: 'InvalidRecordException', protocolName: 'INVALID_RECORD', protocolCode: 87, extends: 'InvalidConfigurationException', before: AS_RETRIABLE, after: CONFIG, raisedBy: SEND, inKip: true, comment: null, source: KIP },
   { id: 'InvalidRequiredAcksException', protocolName: 'INVALID_REQUIRED_ACKS', protocolCode: 21, extends: 'InvalidConfigurationException', before: AS_RETRIABLE, after: CONFIG, raisedBy: SEND, inKip: true, comment: null, source: KIP },
   { id: 'RecordBatchTooLargeException', protocolName: 'RECORD_LIST_TOO_LARGE', protocolCode: 18, extends: 'InvalidConfigurationException', before: AS_RETRIABLE, after: CONFIG, raisedBy: SEND, inKip: true, comment: null, source: KIP },
-  { id: 'InvalidTopicException', protocolName: 'INVALID_TOPIC_EXCEPTION', protocolCode: 17, extends: 'InvalidConfigurationException', before: AS_RETRIABLE, after: CONFIG, raisedBy: SEND, inKip: true, comment: null, source: KIP },
-  { id: 'TopicAuthorizationException', protocolName: 'TOPIC_AUTHORIZATION_FAILED', protocolCode: 29, extends: 'AuthorizationException', before: ABORTABLE, after: CONFIG, raisedBy: SENDS, inKip: true, comment: null, source: KIP },
+  { id: 'InvalidTopicException', protocolName: 'INVALID_TOPIC_EXCEPTION', protocolCode: 17, extends: 'InvalidConfigurationException', before: AS_RETRIABLE, after: CONFIG, raisedBy: METADATA, inKip: true, comment: null, source: KIP },
+  { id: 'TopicAuthorizationException', protocolName: 'TOPIC_AUTHORIZATION_FAILED', protocolCode: 29, extends: 'AuthorizationException', before: ABORTABLE, after: CONFIG, raisedBy: METADATA_OFFSETS, inKip: true, comment: null, source: KIP },
   { id: 'GroupAuthorizationException', protocolName: 'GROUP_AUTHORIZATION_FAILED', protocolCode: 30, extends: 'AuthorizationException', before: ABORTABLE, after: CONFIG, raisedBy: OFFSETS, inKip: true, comment: null, source: KIP },
 ] as const satisfies readonly RowShape[];
 
@@ -116,7 +119,7 @@ const OTHER_ROWS = [
   { id: 'UnknownLeaderEpochException', protocolName: 'UNKNOWN_LEADER_EPOCH', protocolCode: 75, extends: 'RetriableException', before: NOTHING, after: RETRY, raisedBy: SEND, inKip: false, comment: null, source: BY_CLASS },
   { id: 'UnstableOffsetCommitException', protocolName: 'UNSTABLE_OFFSET_COMMIT', protocolCode: 88, extends: 'RetriableException', before: NOTHING, after: RETRY, raisedBy: OFFSETS, inKip: false, comment: null, source: BY_CLASS },
   { id: 'ThrottlingQuotaExceededException', protocolName: 'THROTTLING_QUOTA_EXCEEDED', protocolCode: 89, extends: 'RetriableException', before: NOTHING, after: RETRY, raisedBy: SEND, inKip: false, comment: null, source: BY_CLASS },
-  { id: 'LeaderNotAvailableException', protocolName: 'LEADER_NOT_AVAILABLE', protocolCode: 5, extends: 'InvalidMetadataException', before: NOTHING, after: REFRESH, raisedBy: SEND, inKip: false, comment: null, source: BY_CLASS },
+  { id: 'LeaderNotAvailableException', protocolName: 'LEADER_NOT_AVAILABLE', protocolCode: 5, extends: 'InvalidMetadataException', before: NOTHING, after: REFRESH, raisedBy: METADATA, inKip: false, comment: null, source: BY_CLASS },
   { id: 'ReplicaNotAvailableException', protocolName: 'REPLICA_NOT_AVAILABLE', protocolCode: 9, extends: 'InvalidMetadataException', before: NOTHING, after: REFRESH, raisedBy: SEND, inKip: false, comment: null, source: BY_CLASS },
   { id: 'NetworkException', protocolName: 'NETWORK_EXCEPTION', protocolCode: 13, extends: 'InvalidMetadataException', before: NOTHING, after: REFRESH, raisedBy: WIRE, inKip: false, comment: 'A lost connection; clients have errors of their own for it.', source: BY_CLASS },
   { id: 'KafkaStorageException', protocolName: 'KAFKA_STORAGE_ERROR', protocolCode: 56, extends: 'InvalidMetadataException', before: NOTHING, after: REFRESH, raisedBy: SEND, inKip: false, comment: null, source: BY_CLASS },
@@ -135,12 +138,12 @@ const OTHER_ROWS = [
   { id: 'OutOfOrderSequenceException', protocolName: 'OUT_OF_ORDER_SEQUENCE_NUMBER', protocolCode: 45, extends: 'ApiException', before: NOTHING, after: RECOVER, raisedBy: SEND, inKip: false, comment: null, source: BY_DEFAULT },
   { id: 'DuplicateSequenceException', protocolName: 'DUPLICATE_SEQUENCE_NUMBER', protocolCode: 46, extends: 'ApiException', before: NOTHING, after: RECOVER, raisedBy: SEND, inKip: false, comment: null, source: BY_DEFAULT },
   { id: 'InvalidTxnTimeoutException', protocolName: 'INVALID_TRANSACTION_TIMEOUT', protocolCode: 50, extends: 'ApiException', before: NOTHING, after: RECOVER, raisedBy: INIT, inKip: false, comment: null, source: BY_DEFAULT },
-  { id: 'TransactionCoordinatorFencedException', protocolName: 'TRANSACTION_COORDINATOR_FENCED', protocolCode: 52, extends: 'ApiException', before: NOTHING, after: RECOVER, raisedBy: END, inKip: false, comment: null, source: BY_DEFAULT },
-  { id: 'SecurityDisabledException', protocolName: 'SECURITY_DISABLED', protocolCode: 54, extends: 'ApiException', before: NOTHING, after: RECOVER, raisedBy: ANY, inKip: false, comment: null, source: BY_DEFAULT },
+  { id: 'TransactionCoordinatorFencedException', protocolName: 'TRANSACTION_COORDINATOR_FENCED', protocolCode: 52, extends: 'ApiException', before: NOTHING, after: RECOVER, raisedBy: NEVER, inKip: false, comment: 'Sent only between brokers, in answer to WriteTxnMarkers.', source: BY_DEFAULT },
+  { id: 'SecurityDisabledException', protocolName: 'SECURITY_DISABLED', protocolCode: 54, extends: 'ApiException', before: NOTHING, after: RECOVER, raisedBy: NEVER, inKip: false, comment: 'Sent only in answer to ACL requests.', source: BY_DEFAULT },
   { id: 'OperationNotAttemptedException', protocolName: 'OPERATION_NOT_ATTEMPTED', protocolCode: 55, extends: 'ApiException', before: NOTHING, after: RECOVER, raisedBy: SEND, inKip: false, comment: null, source: BY_DEFAULT },
   { id: 'UnknownProducerIdException', protocolName: 'UNKNOWN_PRODUCER_ID', protocolCode: 59, extends: 'OutOfOrderSequenceException', before: NOTHING, after: RECOVER, raisedBy: ONGOING, inKip: false, comment: null, source: BY_DEFAULT },
   { id: 'UnsupportedCompressionTypeException', protocolName: 'UNSUPPORTED_COMPRESSION_TYPE', protocolCode: 76, extends: 'ApiException', before: NOTHING, after: RECOVER, raisedBy: SEND, inKip: false, comment: null, source: BY_DEFAULT },
-  { id: 'TransactionalIdNotFoundException', protocolName: 'TRANSACTIONAL_ID_NOT_FOUND', protocolCode: 105, extends: 'ApiException', before: NOTHING, after: RECOVER, raisedBy: ANY, inKip: false, comment: null, source: BY_DEFAULT },
+  { id: 'TransactionalIdNotFoundException', protocolName: 'TRANSACTIONAL_ID_NOT_FOUND', protocolCode: 105, extends: 'ApiException', before: NOTHING, after: RECOVER, raisedBy: NEVER, inKip: false, comment: 'Sent only in answer to DescribeTransactions.', source: BY_DEFAULT },
   { id: 'FencedMemberEpochException', protocolName: 'FENCED_MEMBER_EPOCH', protocolCode: 110, extends: 'ApiException', before: NOTHING, after: RECOVER, raisedBy: OFFSETS, inKip: false, comment: null, source: BY_DEFAULT },
   { id: 'StaleMemberEpochException', protocolName: 'STALE_MEMBER_EPOCH', protocolCode: 113, extends: 'ApiException', before: NOTHING, after: RECOVER, raisedBy: OFFSETS, inKip: false, comment: null, source: BY_DEFAULT },
   { id: 'UnsupportedSaslMechanismException', protocolName: 'UNSUPPORTED_SASL_MECHANISM', protocolCode: 33, extends: 'AuthenticationException', before: NOTHING, after: CONFIG, raisedBy: ANY, inKip: false, comment: null, source: BY_CLASS },

@@ -67,7 +67,7 @@ describe('kafka-transactions map', () => {
     expect(out).toContain('src/lost.js:4\ntransaction begun in publish (kafkajs)\n');
     expect(out).toMatch(/│ send :6 +│.*✗ aborts :8 →/);
     expect(out).toContain('[1] src/lost.js:7:5 require-application-recoverable-path');
-    expect(out).toContain('1 transaction in 1 file, ✓ 13 handled, ✗ 1 wrong (1 report), ○ 4 open');
+    expect(out).toContain('1 transaction in 1 file, ✓ 12 handled, ✗ 1 wrong (1 report), ○ 4 open');
   });
 
   it('ends with 0 where none is', async () => {

@@ -32,8 +32,8 @@ describe('kafka-transactions taxonomy', () => {
   it('shows both categories of the row that has two', async () => {
     const { out } = await asked('InvalidTxnStateException');
 
-    expect(out).toMatch(/Abortable\nafter +send, sendOffsets\n/);
-    expect(out).toMatch(/Application-recoverable\nafter +commit, abort\n/);
+    expect(out).toMatch(/Abortable\nafter +send\n/);
+    expect(out).toMatch(/Application-recoverable\nafter +sendOffsets, commit, abort\n/);
   });
 
   it.each([

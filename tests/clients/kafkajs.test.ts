@@ -230,18 +230,24 @@ const REQUESTS: [Operation, string][] = [
   ['abort', 'endTxn'],
 ];
 
+/** Codes that no broker sends in answer to kafkajs's request versions; tests/broker shows what comes in their place. */
+const TOO_NEW = [22, 25, 82, 90, 100, 110, 113, 120];
+
+const reachesKafkajs = (row: Row): row is Row & { protocolCode: number } =>
+  row.protocolCode !== null && row.raisedBy.length > 0 && !TOO_NEW.includes(row.protocolCode);
+
 describe.each(REQUESTS)('an error of %s, answered to %s', (operation, request) => {
   const answered = rowsRaisedBy(operation)
-    .filter(({ protocolCode }) => protocolCode !== null)
+    .filter(reachesKafkajs)
+    // InitProducerId names no topic.
+    .filter(({ raisedBy }) => request !== 'initProducerId' || raisedBy.includes('init'))
     // AddOffsetsToTxn names no topic.
     .filter(({ id }) => request !== 'addOffsetsToTxn' || id !== 'UnknownTopicOrPartitionException');
 
   it.each(answered.map((row) => [row.id, row] as const))(
     'arrives as the profile says: %s',
     async (id, row) => {
-      const error = await errorOf(operation, request, () =>
-        protocol.createErrorFromCode(row.protocolCode ?? 0),
-      );
+      const error = await errorOf(operation, request, () => protocol.createErrorFromCode(row.protocolCode));
       expect(rowsOf(error, profile.variantsOf(operation, 'promise'))).toContain(id);
     },
   );
@@ -307,15 +313,13 @@ describe('a state error of the client', () => {
 
 describe('the spellings of kafkajs', () => {
   it('has the table’s type and code for every row with a protocol code', () => {
-    const wrong = rows
-      .filter((row): row is Row & { protocolCode: number } => row.protocolCode !== null)
-      .filter((row) => {
-        const known = KAFKAJS_ERRORS[row.protocolCode];
-        const { types, codes } = spellingsOf(row.id, 'kafkajs');
-        return known
-          ? !types.includes(known.type) || !codes.includes(row.protocolCode)
-          : types.join() !== UNKNOWN_CODE.type;
-      });
+    const wrong = rows.filter(reachesKafkajs).filter((row) => {
+      const known = KAFKAJS_ERRORS[row.protocolCode];
+      const { types, codes } = spellingsOf(row.id, 'kafkajs');
+      return known
+        ? !types.includes(known.type) || !codes.includes(row.protocolCode)
+        : types.join() !== UNKNOWN_CODE.type;
+    });
     expect(wrong).toEqual([]);
   });
 });

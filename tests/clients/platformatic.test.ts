@@ -230,7 +230,10 @@ it('has members that a transaction has', async () => {
 });
 
 describe.each(REQUESTS)('an error of %s, answered to %s', (operation, request) => {
-  const possible = rowsRaisedBy(operation).filter(({ protocolCode }) => protocolCode !== null);
+  // Its begin asks for the metadata of no topic.
+  const possible = rowsRaisedBy(operation === 'begin' ? 'init' : operation).filter(
+    ({ protocolCode }) => protocolCode !== null,
+  );
 
   it.each(possible.map(({ id, protocolCode }) => [id, protocolCode ?? 0] as const))(
     'arrives as the profile says: %s',

@@ -133,7 +133,10 @@ describe.each(profiles.map((profile) => [profile.id, profile] as const))(
       const missing = rowsRaisedBy('commit').filter(
         ({ id, protocolCode }) => protocolCode !== null && !shown.has(id),
       );
-      expect(missing.map(({ id }) => id)).toEqual([]);
+      // kafkajs gets INVALID_TXN_STATE in its place.
+      expect(missing.map(({ id }) => id)).toEqual(
+        profile.id === 'kafkajs' ? ['TransactionAbortableException'] : [],
+      );
     });
   },
 );
@@ -153,8 +156,8 @@ describe('the look-ups of the clients', () => {
 
   it('tells how a row shows up', () => {
     expect(spellingsOf('ProducerFencedException', 'kafkajs')).toMatchObject({
-      types: ['KAFKAJS_UNKNOWN_ERROR_CODE'],
-      codes: [-99],
+      types: ['INVALID_PRODUCER_EPOCH'],
+      codes: [47],
     });
     expect(spellingsOf('ProducerFencedException', 'platformatic').apiIds).toEqual(['PRODUCER_FENCED']);
     expect(spellingsOf('NotCoordinatorException', 'kafkajs').types).toEqual(['NOT_COORDINATOR_FOR_GROUP']);

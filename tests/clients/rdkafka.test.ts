@@ -215,7 +215,8 @@ describe('the errors of librdkafka', () => {
 
   it('have a code for every row that the protocol names', () => {
     const codeless = rows.filter(
-      ({ id, protocolCode }) => protocolCode !== null && spellingsOf(id, 'rdkafka').codes.length === 0,
+      ({ id, protocolCode, raisedBy }) =>
+        protocolCode !== null && raisedBy.length > 0 && spellingsOf(id, 'rdkafka').codes.length === 0,
     );
     // A duplicate counts as delivered: rd_kafka_handle_Produce_error.
     expect(codeless.map(({ id }) => id)).toEqual(['DuplicateSequenceException']);

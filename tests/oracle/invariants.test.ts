@@ -137,13 +137,15 @@ describe.each(CLIENTS_IN_USE)('a program of $client ($module)', (use) => {
     expect(await brokenBy(use, main, timedOut(use, 'commit'))).toEqual(['aborted-after-commit']);
   });
 
-  it('that aborts what could not be committed does so where the client can', async () => {
-    const main = `${SENT}
+  // No commit of kafkajs raises an abortable error.
+  it.runIf(behaviour.abortsAfterFailedCommit)(
+    'that aborts what could not be committed is right',
+    async () => {
+      const main = `${SENT}
   try { await one.commit(); } catch (error) { await attempt(one.abort); throw error; }`;
-    expect(await brokenBy(use, main, toBeAborted(use, 'commit'))).toEqual(
-      behaviour.abortsAfterFailedCommit ? [] : ['aborted-after-commit'],
-    );
-  });
+      expect(await brokenBy(use, main, toBeAborted(use, 'commit'))).toEqual([]);
+    },
+  );
 
   it('that commits again after a time-out breaks nothing: the client resumes it, or refuses', async () => {
     const main = `${SENT}

@@ -165,7 +165,7 @@ export async function publish(messages) {
           data: {
             line: '6',
             errors:
-              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 24 more',
+              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 21 more',
             client: 'kafkajs',
           },
           line: 8,
@@ -193,7 +193,7 @@ export function publish(messages) {
           data: {
             line: '6',
             errors:
-              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 24 more',
+              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 21 more',
             client: 'kafkajs',
           },
           line: 7,
@@ -238,7 +238,7 @@ export async function publish(messages) {
           data: {
             line: '7',
             errors:
-              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 24 more',
+              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 21 more',
             client: 'kafkajs',
           },
           line: 10,
@@ -320,7 +320,7 @@ export async function publish(messages) {
           data: {
             line: '6',
             errors:
-              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 50 more',
+              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 48 more',
           },
           line: 8,
           column: 11,
@@ -415,7 +415,7 @@ export class Orders {
           data: {
             line: '9',
             errors:
-              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 24 more',
+              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 21 more',
             client: 'kafkajs',
           },
           line: 11,

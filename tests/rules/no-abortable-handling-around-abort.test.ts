@@ -131,7 +131,7 @@ export async function rollBack() {
           data: {
             call: '`abort` on line 5',
             errors:
-              'ProducerFencedException (application-recoverable), AuthenticationException (invalid-configuration) and 16 more',
+              'ProducerFencedException (application-recoverable), AuthenticationException (invalid-configuration) and 13 more',
           },
           line: 3,
           column: 3,
@@ -167,7 +167,7 @@ export async function publish(messages) {
           data: {
             call: '`abort` on line 9',
             errors:
-              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 23 more',
+              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 21 more',
             client: 'kafkajs',
           },
           line: 7,
@@ -230,7 +230,7 @@ export async function publish(messages) {
           data: {
             call: '`abort` on line 4',
             errors:
-              'ProducerFencedException (application-recoverable), AuthenticationException (invalid-configuration) and 19 more',
+              'ProducerFencedException (application-recoverable), AuthenticationException (invalid-configuration) and 16 more',
           },
           line: 6,
           column: 11,
@@ -251,7 +251,7 @@ export const rollBack = () => pRetry(() => abort(), { retries: 5 });
           data: {
             call: '`abort` on line 3',
             errors:
-              'ProducerFencedException (application-recoverable), AuthenticationException (invalid-configuration) and 17 more',
+              'ProducerFencedException (application-recoverable), AuthenticationException (invalid-configuration) and 14 more',
           },
           line: 3,
           column: 31,

@@ -208,7 +208,7 @@ export async function publish(batches) {
           data: {
             call: '`send` on line 6',
             errors:
-              'TimeoutException (producer-retriable), NotLeaderOrFollowerException (producer-refresh-retriable) and 49 more',
+              'TimeoutException (producer-retriable), NotLeaderOrFollowerException (producer-refresh-retriable) and 47 more',
             line: '11',
           },
           line: 7,
@@ -298,7 +298,7 @@ export async function publish(messages) {
           data: {
             call: '`send` on line 5',
             errors:
-              'TimeoutException (producer-retriable), NotLeaderOrFollowerException (producer-refresh-retriable) and 51 more',
+              'TimeoutException (producer-retriable), NotLeaderOrFollowerException (producer-refresh-retriable) and 49 more',
             line: '7',
           },
           line: 7,
@@ -324,7 +324,7 @@ export async function publish(messages, offsets) {
           data: {
             call: '`sendOffsets` on line 5',
             errors:
-              'TimeoutException (producer-retriable), UnknownTopicOrPartitionException (producer-refresh-retriable) and 35 more',
+              'TimeoutException (producer-retriable), UnknownTopicOrPartitionException (producer-refresh-retriable) and 30 more',
             line: '6',
           },
           line: 5,

@@ -133,7 +133,7 @@ export async function publish(batches, failed) {
           data: {
             call: '`send` on line 6',
             errors:
-              'ProducerFencedException, InvalidProducerEpochException and 15 more (application-recoverable)',
+              'ProducerFencedException, InvalidProducerEpochException and 14 more (application-recoverable)',
           },
           line: 4,
           column: 31,
@@ -165,7 +165,7 @@ export async function publish(messages, deadLetters) {
           data: {
             call: '`send` on line 5',
             errors:
-              'ProducerFencedException, InvalidProducerEpochException and 15 more (application-recoverable)',
+              'ProducerFencedException, InvalidProducerEpochException and 14 more (application-recoverable)',
           },
           line: 8,
           column: 26,
@@ -196,7 +196,7 @@ export const rollBack = () => producer.abort();
           data: {
             call: '`commit` on line 7',
             errors:
-              'ProducerFencedException, InvalidProducerEpochException and 25 more (application-recoverable)',
+              'ProducerFencedException, InvalidProducerEpochException and 22 more (application-recoverable)',
           },
           line: 4,
           column: 11,
@@ -228,7 +228,7 @@ export async function publish(messages) {
           data: {
             call: '`send` on line 7',
             errors:
-              'ProducerFencedException, InvalidProducerEpochException and 15 more (application-recoverable)',
+              'ProducerFencedException, InvalidProducerEpochException and 14 more (application-recoverable)',
           },
           line: 12,
           column: 5,
@@ -293,7 +293,7 @@ export class Orders {
           data: {
             call: '`commit` on line 10',
             errors:
-              'ProducerFencedException and InvalidProducerEpochException (application-recoverable) and 24 more',
+              'ProducerFencedException and InvalidProducerEpochException (application-recoverable) and 21 more',
           },
           line: 7,
           column: 46,
@@ -325,7 +325,7 @@ export async function publish(batches, failed) {
           data: {
             call: '`send` on line 6',
             errors:
-              'ProducerFencedException, InvalidProducerEpochException and 17 more (application-recoverable)',
+              'ProducerFencedException, InvalidProducerEpochException and 15 more (application-recoverable)',
           },
           line: 4,
           column: 31,

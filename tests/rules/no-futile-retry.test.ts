@@ -195,7 +195,7 @@ export async function open() {
           data: {
             call: '`begin` on line 5',
             errors:
-              'ProducerFencedException, InvalidProducerEpochException and 8 more (application-recoverable)',
+              'ProducerFencedException, InvalidProducerEpochException and 7 more (application-recoverable)',
           },
           line: 3,
           column: 3,
@@ -220,7 +220,7 @@ export function start(done) {
           data: {
             call: '`init` on line 3',
             errors:
-              'ProducerFencedException and InvalidProducerEpochException (application-recoverable) and 23 more',
+              'ProducerFencedException and InvalidProducerEpochException (application-recoverable) and 21 more',
           },
           line: 3,
           column: 3,
@@ -249,7 +249,7 @@ export async function start() {
           data: {
             call: '`init` on line 6',
             errors:
-              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 14 more',
+              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 12 more',
           },
           line: 4,
           column: 3,
@@ -280,7 +280,7 @@ export const publish = (messages) =>
           data: {
             call: '`commit` on line 12',
             errors:
-              'ProducerFencedException and InvalidProducerEpochException (application-recoverable) and 24 more',
+              'ProducerFencedException and InvalidProducerEpochException (application-recoverable) and 21 more',
           },
           line: 4,
           column: 3,
@@ -343,7 +343,7 @@ export const publish = async (messages) => {
           data: {
             call: '`begin` on line 4',
             errors:
-              'ProducerFencedException and InvalidProducerEpochException (application-recoverable) and 24 more',
+              'ProducerFencedException and InvalidProducerEpochException (application-recoverable) and 22 more',
           },
           line: 7,
           column: 12,
@@ -375,7 +375,7 @@ export class Orders {
           data: {
             call: '`begin` on line 8',
             errors:
-              'ProducerFencedException and InvalidProducerEpochException (application-recoverable) and 21 more',
+              'ProducerFencedException and InvalidProducerEpochException (application-recoverable) and 24 more',
           },
           line: 6,
           column: 5,

@@ -129,7 +129,7 @@ export async function publish(messages, left = 3) {
           data: {
             line: '8',
             errors:
-              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 24 more',
+              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 21 more',
           },
           line: 12,
           column: 11,
@@ -191,7 +191,7 @@ export const publish = (messages) =>
           data: {
             line: '10',
             errors:
-              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 24 more',
+              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 21 more',
           },
           line: 4,
           column: 3,
@@ -244,7 +244,7 @@ export async function publish(messages) {
           data: {
             line: '7',
             errors:
-              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 19 more',
+              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 16 more',
           },
           line: 10,
           column: 11,
@@ -280,7 +280,7 @@ export class Orders {
           data: {
             line: '10',
             errors:
-              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 24 more',
+              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 21 more',
           },
           line: 5,
           column: 5,

@@ -192,7 +192,7 @@ export async function publish(messages) {
           data: {
             call: '`send` on line 5',
             errors:
-              'TimeoutException (producer-retriable), NotLeaderOrFollowerException (producer-refresh-retriable) and 15 more',
+              'TimeoutException (producer-retriable), NotLeaderOrFollowerException (producer-refresh-retriable) and 16 more',
           },
           line: 7,
           column: 11,
@@ -223,7 +223,7 @@ export async function publish(messages) {
           data: {
             call: '`send` on line 4',
             errors:
-              'TimeoutException (producer-retriable), NotLeaderOrFollowerException (producer-refresh-retriable) and 15 more',
+              'TimeoutException (producer-retriable), NotLeaderOrFollowerException (producer-refresh-retriable) and 16 more',
           },
           line: 6,
           column: 11,
@@ -277,7 +277,7 @@ export async function publish(messages) {
           data: {
             call: '`send` on line 5',
             errors:
-              'TimeoutException (producer-retriable), NotLeaderOrFollowerException (producer-refresh-retriable) and 15 more',
+              'TimeoutException (producer-retriable), NotLeaderOrFollowerException (producer-refresh-retriable) and 16 more',
           },
           line: 5,
           column: 9,
@@ -424,7 +424,7 @@ export class Orders {
           data: {
             call: '`send` on line 9',
             errors:
-              'TimeoutException (producer-retriable), NotLeaderOrFollowerException (producer-refresh-retriable) and 15 more',
+              'TimeoutException (producer-retriable), NotLeaderOrFollowerException (producer-refresh-retriable) and 16 more',
           },
           line: 7,
           column: 5,

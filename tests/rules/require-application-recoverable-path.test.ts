@@ -149,7 +149,7 @@ export async function publish(messages) {
           data: {
             call: '`commit` on line 6',
             errors:
-              'ProducerFencedException, InvalidProducerEpochException and 10 more (application-recoverable)',
+              'ProducerFencedException, InvalidProducerEpochException and 8 more (application-recoverable)',
           },
           line: 7,
           column: 5,
@@ -196,7 +196,7 @@ export async function publish(messages) {
           data: {
             call: '`send` on line 5',
             errors:
-              'ProducerFencedException, InvalidProducerEpochException and 15 more (application-recoverable)',
+              'ProducerFencedException, InvalidProducerEpochException and 14 more (application-recoverable)',
           },
           line: 6,
           column: 5,
@@ -242,7 +242,7 @@ export async function publish(messages) {
           data: {
             call: '`commit` on line 6',
             errors:
-              'ProducerFencedException, InvalidProducerEpochException and 10 more (application-recoverable)',
+              'ProducerFencedException, InvalidProducerEpochException and 8 more (application-recoverable)',
           },
           line: 7,
           column: 5,
@@ -308,7 +308,7 @@ export async function start() {
           data: {
             call: '`init` on line 4',
             errors:
-              'ProducerFencedException, InvalidProducerEpochException and 10 more (application-recoverable)',
+              'ProducerFencedException, InvalidProducerEpochException and 8 more (application-recoverable)',
           },
           line: 5,
           column: 5,
@@ -351,7 +351,7 @@ export async function publish(messages) {
           data: {
             call: '`commit` on line 6',
             errors:
-              'ProducerFencedException, InvalidProducerEpochException and 12 more (application-recoverable)',
+              'ProducerFencedException, InvalidProducerEpochException and 9 more (application-recoverable)',
           },
           line: 6,
           column: 36,
@@ -398,7 +398,7 @@ export const rollBack = () => producer.abort();
           data: {
             call: '`commit` on line 6',
             errors:
-              'ProducerFencedException, InvalidProducerEpochException and 25 more (application-recoverable)',
+              'ProducerFencedException, InvalidProducerEpochException and 22 more (application-recoverable)',
           },
           line: 7,
           column: 13,
@@ -430,7 +430,7 @@ export class Orders {
           data: {
             call: '`commit` on line 9',
             errors:
-              'ProducerFencedException, InvalidProducerEpochException and 10 more (application-recoverable)',
+              'ProducerFencedException, InvalidProducerEpochException and 8 more (application-recoverable)',
           },
           line: 10,
           column: 7,

@@ -92,7 +92,8 @@ describe('the rows', () => {
     (_id, row) => {
       expect(row.source).not.toBe('');
       expect(row.source.startsWith('KIP-1050')).toBe(row.inKip);
-      expect(row.raisedBy).not.toEqual([]);
+      // A row that no operation raises says why.
+      expect(row.raisedBy.length > 0 || row.comment !== null).toBe(true);
       expect(new Set(row.raisedBy).size).toBe(row.raisedBy.length);
     },
   );
@@ -118,7 +119,7 @@ describe('the rows', () => {
 describe('a look-up of a category', () => {
   it.each([
     ['send', 'producer-abortable'],
-    ['sendOffsets', 'producer-abortable'],
+    ['sendOffsets', 'application-recoverable'],
     ['commit', 'application-recoverable'],
     ['abort', 'application-recoverable'],
   ] as const)('asks the column of the API: InvalidTxnStateException of %s', (operation, category) => {
@@ -126,9 +127,9 @@ describe('a look-up of a category', () => {
   });
 
   it('falls back on the other column where one is empty', () => {
-    expect(apiOf('sendOffsets')).toBe('producerApi');
+    expect(apiOf('send')).toBe('producerApi');
     expect(rowOf('UnknownMemberIdException').after.producerApi).toBeNull();
-    expect(categoryOf('UnknownMemberIdException', 'sendOffsets')).toBe('application-recoverable');
+    expect(categoryOf('UnknownMemberIdException', 'send')).toBe('application-recoverable');
   });
 
   it('takes an unknown error for application-recoverable', () => {
@@ -221,6 +222,9 @@ describe('the rows that an operation raises', () => {
     ['RecordTooLargeException', ['send']],
     ['NotEnoughReplicasException', ['send']],
     ['InvalidTxnTimeoutException', ['init', 'begin']],
+    ['TransactionCoordinatorFencedException', []],
+    ['SecurityDisabledException', []],
+    ['TransactionalIdNotFoundException', []],
   ] as const)('are only those of its requests: %s', (id, operations) => {
     expect(rowOf(id).raisedBy).toEqual(operations);
   });

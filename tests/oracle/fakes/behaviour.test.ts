@@ -60,6 +60,8 @@ const BEGUN = `
   await one.send('a');
   await one.sendOffsets();`;
 
+const isTimeout = ({ row }: ErrorVariant): boolean => row === 'TimeoutException';
+
 const hasFailed = 'instanceof Error';
 
 /** Does the call again work after it has timed out, in one way or another? */
@@ -115,10 +117,7 @@ async function alwaysFalseOf(use: ClientInUse): Promise<readonly string[]> {
         `${BEGUN}
   await attempt(one.commit);
   await attempt(one.abort);`,
-        [
-          failing(operation, variant),
-          ...(operation === 'abort' ? [failureOf(use, 'commit', 'TransactionAbortableException')] : []),
-        ],
+        [failing(operation, variant), ...(operation === 'abort' ? [refusedCommit(use)] : [])],
       );
       for (const { error } of deeds)
         for (const [name, value] of Object.entries(error ?? {}))
@@ -128,8 +127,21 @@ async function alwaysFalseOf(use: ClientInUse): Promise<readonly string[]> {
   return [...seen].filter(([, isEverTrue]) => !isEverTrue).map(([name]) => name);
 }
 
+/** The fakes have no sequence numbers and follow KIP-1050 on refused aborts; tests/broker checks these flags on the real clients. */
+const NOT_FAKED = ['reusableAfterFailedSend', 'secondAbortCuresRefusedAbort'] as const;
+
+type FakedFlag = Exclude<keyof Behaviour, (typeof NOT_FAKED)[number]>;
+
+/** A commit error after which the transaction is not committed. kafkajs gets no abortable one. */
+const refusedCommit = (use: ClientInUse): Fault =>
+  failureOf(
+    use,
+    'commit',
+    use.client === 'kafkajs' ? 'InvalidTxnStateException' : 'TransactionAbortableException',
+  );
+
 /** Each flag of a profile's behaviour, as the client's fake has it. */
-const OBSERVED: { readonly [Flag in keyof Behaviour]: (use: ClientInUse) => Promise<unknown> } = {
+const OBSERVED: Readonly<Record<FakedFlag, (use: ClientInUse) => Promise<unknown>>> = {
   operationsOn: (use) =>
     valueOf(
       use,
@@ -148,7 +160,7 @@ const OBSERVED: { readonly [Flag in keyof Behaviour]: (use: ClientInUse) => Prom
       `${BEGUN}
   await attempt(one.commit);
   return !((await attempt(one.abort)) ${hasFailed});`,
-      [failureOf(use, 'commit', 'TransactionAbortableException')],
+      [refusedCommit(use)],
     ),
   stuckAfterFailedEnd: (use) =>
     valueOf(
@@ -157,7 +169,28 @@ const OBSERVED: { readonly [Flag in keyof Behaviour]: (use: ClientInUse) => Prom
   await attempt(one.commit);
   await attempt(one.abort);
   return (await attempt(one.begin)) ${hasFailed};`,
-      [failureOf(use, 'commit', 'TransactionAbortableException')],
+      [refusedCommit(use)],
+    ),
+  ongoingAfterFailedBegin: (use) =>
+    valueOf(
+      use,
+      `
+  const one = make();
+  await one.connect();
+  await one.init();
+  await attempt(one.begin);
+  return (await attempt(one.begin)) ${hasFailed};`,
+      [failureOf(use, 'begin', variantsOf(use, 'begin').some(isTimeout) ? 'TimeoutException' : 'local')],
+    ),
+  ongoingAfterFailedCommit: (use) =>
+    valueOf(
+      use,
+      `${BEGUN}
+  await attempt(one.commit);
+  const isRefused = (await attempt(one.begin)) ${hasFailed};
+  await attempt(one.abort);
+  return isRefused && !((await attempt(one.begin)) ${hasFailed});`,
+      [refusedCommit(use)],
     ),
   initialisedBy: async (use) => {
     const row = 'TransactionalIdAuthorizationException';
@@ -196,13 +229,13 @@ const OBSERVED: { readonly [Flag in keyof Behaviour]: (use: ClientInUse) => Prom
   alwaysFalse: alwaysFalseOf,
 };
 
-const FLAGS = Object.keys(OBSERVED) as (keyof Behaviour)[];
+const FLAGS = Object.keys(OBSERVED) as FakedFlag[];
 
 describe.each(CLIENTS_IN_USE)('the fake of $client ($module)', (use) => {
   const { behaviour } = profileOf(use.client);
 
   it('has all flags', () => {
-    expect(FLAGS.toSorted()).toEqual(Object.keys(behaviour).toSorted());
+    expect([...FLAGS, ...NOT_FAKED].toSorted()).toEqual(Object.keys(behaviour).toSorted());
   });
 
   it.each(FLAGS)('behaves as the profile says: %s', async (flag) => {
