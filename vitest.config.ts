@@ -3,15 +3,10 @@ import { defineConfig } from 'vitest/config';
 /** Whether V8 has its quick optimising compiler beside the thorough one. */
 const hasMaglev = Number.parseInt(process.versions.node, 10) >= 24;
 
-/** Tests that need more than Node.js (a registry, git, pre-commit, Chromium, librdkafka), or that run other linters. */
-const HOST_TESTS = [
-  'tests/packed/*.test.ts',
-  'tests/linters.test.ts',
-  'tests/map/page.test.ts',
-  'tests/oracle/real/{kafka-20310,kafkajs,kafkajs-agreement}.test.ts',
-];
+/** Tests that need more than Node.js (a registry, git, pre-commit, Chromium), or that run other linters. */
+const HOST_TESTS = ['tests/packed/*.test.ts', 'tests/linters.test.ts', 'tests/map/page.test.ts'];
 
-const shared = {
+export const shared = {
   // What the files share is read once and not for each: they leave nothing behind for one another.
   isolate: false,
   testTimeout: 180_000,

@@ -1,5 +1,5 @@
 // Installs the packages with native code that the tests need, without running their install scripts. The tests use only the clients'
-// JavaScript and type declarations; koffi's binary comes prebuilt.
+// JavaScript and type declarations.
 //
 // They are not in devDependencies because npm installs those, scripts included, for everyone who installs this package from git, and
 // the clients compile for minutes. `ignore-scripts` in .npmrc would prevent that, but it also stops `npm pack` from building.
@@ -9,7 +9,6 @@ import { existsSync, readFileSync } from 'node:fs';
 
 const VERSIONS = {
   '@confluentinc/kafka-javascript': '1.10.1',
-  koffi: '3.3.4',
   'node-rdkafka': '3.6.1',
 };
 

@@ -198,7 +198,8 @@ describe('the code of the documents that are not of one rule', () => {
 });
 
 /** What hands an error on in the guide, or closes the producer that it has ended. */
-const SURFACES = /throw error(?=;)|await close\(\)(?=;)|(?:return )?\bdone\(\w*(?:rror|reason)\)/g;
+const SURFACES =
+  /throw error(?=;)|await discardProducer\(\)(?=;)|process\.exit\(1\)(?=;)|(?:return )?\bdone\(\w*(?:rror|reason)\)/g;
 
 const PRINT_PAGE = `
 import { editorPage } from './scripts/editor-picture.mjs';
@@ -228,11 +229,7 @@ describe('README.md', () => {
   });
 
   it('shows the same done right', () => {
-    const [head = ''] = (example?.code ?? '').split('export');
-
-    expect(
-      reportsOn({ ...(right as Block), code: head + (right?.code ?? '') }, plugin.configs.strict),
-    ).toEqual([]);
+    expect(reportsOn(right as Block, plugin.configs.strict)).toEqual([]);
   });
 
   it('is what the picture of the editor shows: else run scripts/render-editor.mjs', () => {

@@ -36,6 +36,19 @@ jobs:
       - run: npm ci
       - run: npm run prove -- --programs 20000 --seed 20310 --choices 24
 
+  # .ci/run tests kafkajs and Platformatic 1 on a broker. These clients need a compiler or a newer Node.js.
+  broker-extra-clients:
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci
+      - run: npm run test:broker:extra
+
   tests:
     strategy:
       fail-fast: false

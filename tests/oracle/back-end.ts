@@ -4,8 +4,8 @@ import type { Recorder } from './trace.js';
 /**
  * Where the clients of a program come from.
  *
- * There are two: the fakes in `fakes/` (`fakes/index.ts`), which answer at once on a virtual clock, and the real clients over a
- * mock cluster. A back end is plugged in by handing it to `run` (run.ts). For each run it opens a session, and the session gives
+ * There are two: the fakes in `fakes/` (`fakes/index.ts`), which answer at once on a virtual clock, and Platformatic's client over a
+ * stub broker (`real/`). A back end is plugged in by handing it to `run` (run.ts). For each run it opens a session, and the session gives
  * the client modules that the program requires. Whatever a program calls there, the session tells the run's `Recorder`:
  *
  * - `recorder.newProducer(client)` when a producer is made, `recorder.newTransaction()` when a begin has succeeded;

@@ -1,9 +1,25 @@
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { Writer } from '@platformatic/kafka';
-import { API_KEYS, CONNECTION_LOST, type RequestName } from './mock-cluster.js';
+
+/** Keys of the requests that a transactional producer sends. Source: Kafka's protocol guide, "Api Keys". */
+const API_KEYS = {
+  Produce: 0,
+  Metadata: 3,
+  FindCoordinator: 10,
+  InitProducerId: 22,
+  AddPartitionsToTxn: 24,
+  AddOffsetsToTxn: 25,
+  EndTxn: 26,
+  TxnOffsetCommit: 28,
+} as const;
+
+export type RequestName = keyof typeof API_KEYS;
+
+/** Given as the code, it makes the broker close the connection in place of an answer. */
+export const CONNECTION_LOST = -195;
 
 /**
- * The versions that @platformatic/kafka 1.35.0 speaks and that are answered here; librdkafka's mock cluster speaks older ones. One
+ * The versions that @platformatic/kafka 1.35.0 speaks and that are answered here. One
  * version each, so that the client has no choice.
  */
 const VERSIONS: Readonly<Record<RequestName, number>> = {

@@ -3,7 +3,7 @@ import { isVariant } from '../../clients/observed-error.js';
 import type { RunContext } from '../back-end.js';
 import { ProducerCalls } from '../fakes/producer-calls.js';
 import type { Deed, Fault } from '../trace.js';
-import type { MockCluster } from './mock-cluster.js';
+import type { AnsweringBroker } from './answering-broker.js';
 import type { Setback } from './setback.js';
 
 /** How the cluster brings a fault of a call about. */
@@ -18,8 +18,8 @@ function isLocal({ client, operation }: Deed, error: Error): boolean {
   );
 }
 
-/** A cluster, or a broker, that answers as it is told. */
-type Refusing = Pick<MockCluster, 'answerAlways' | 'answerAsUsual'>;
+/** A broker that answers as it is told. */
+type Refusing = Pick<AnsweringBroker, 'answerAlways' | 'answerAsUsual'>;
 
 /** What the cluster of a run is told. */
 export class Setbacks<Cluster extends Refusing = Refusing> {

@@ -1,6 +1,6 @@
 import type { ErrorVariant } from '../../../src/clients/index.js';
 import { isRowId, rowOf, rowsRaisedBy, type Operation, type RowId } from '../../../src/taxonomy/index.js';
-import { CONNECTION_LOST, type RequestName } from './mock-cluster.js';
+import { CONNECTION_LOST, type RequestName } from './answering-broker.js';
 
 /** How a mock cluster brings an error about: the request that it refuses, and the code that it answers. */
 export interface Setback {
@@ -45,7 +45,11 @@ export interface Ordeal extends Setback {
 
 /** Every setback of an operation: each row that it raises at each of its requests, an unknown error and a lost connection. */
 export function ordealsOf(operation: AskedOperation): readonly Ordeal[] {
-  const rows = [...rowsRaisedBy(operation).map(({ id }) => id), 'unknown' as const];
+  // The requests of a begin are those of an init.
+  const rows = [
+    ...rowsRaisedBy(operation === 'begin' ? 'init' : operation).map(({ id }) => id),
+    'unknown' as const,
+  ];
   return REQUESTS[operation].flatMap((request): readonly Ordeal[] => [
     ...rows
       // AddOffsetsToTxn names no topic.

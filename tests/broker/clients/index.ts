@@ -1,0 +1,37 @@
+import { createRequire } from 'node:module';
+import path from 'node:path';
+import type { KafkaJS } from '@confluentinc/kafka-javascript';
+import * as platformatic1 from '@platformatic/kafka';
+import type * as Rdkafka from 'node-rdkafka';
+import type { TestClient } from './client.js';
+import { confluentClient } from './confluent.js';
+import { kafkajsClient } from './kafkajs.js';
+import { platformaticClient } from './platformatic.js';
+import { rdkafkaClient } from './rdkafka.js';
+
+/** The clients that scripts/install-broker-clients.mjs provides. */
+function extraClients(): TestClient[] {
+  const require = createRequire(
+    path.join(import.meta.dirname, '../../../.cache/broker-clients/package.json'),
+  );
+  const confluent = require('@confluentinc/kafka-javascript') as {
+    KafkaJS: typeof KafkaJS;
+    RdKafka: typeof Rdkafka;
+  };
+  return [
+    confluentClient('Confluent, KafkaJS API', confluent.KafkaJS),
+    rdkafkaClient('Confluent, RdKafka API', confluent.RdKafka),
+    rdkafkaClient('node-rdkafka', require('node-rdkafka') as typeof Rdkafka),
+    platformaticClient('Platformatic 2', require('@platformatic/kafka') as typeof platformatic1),
+  ];
+}
+
+/** The clients of this run. */
+export const CLIENTS: readonly TestClient[] =
+  process.env['KAFKA_TEST_CLIENTS'] === 'extra'
+    ? extraClients()
+    : [kafkajsClient, platformaticClient('Platformatic 1', platformatic1)];
+
+/** The clients of this run that have one of these profiles. */
+export const clientsOf = (...profiles: readonly TestClient['profile'][]): TestClient[] =>
+  CLIENTS.filter(({ profile }) => profiles.includes(profile));

@@ -1,0 +1,73 @@
+// Runs a program of the docs in this process, against a real client. Only the broker's address and the names of topics, groups and
+// transactional ids are replaced.
+
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import path from 'node:path';
+import ts from 'typescript';
+import { blocksUnder } from '../../rule-documents.js';
+import type { TestClient } from '../clients/client.js';
+import type { Application } from './scenario.js';
+
+export interface Program {
+  readonly language: string;
+  readonly code: string;
+  /** It only reports errors, and relies on being restarted after one. */
+  readonly needsRestart?: true;
+}
+
+export const readDocument = (file: string): string =>
+  readFileSync(path.join(import.meta.dirname, '../../..', file), 'utf8');
+
+/** Is the program written for that client? NestJS wraps kafkajs. */
+export const usesClient = ({ code }: Program, { specifier }: TestClient): boolean =>
+  code.includes(`'${specifier}'`) || (specifier === 'kafkajs' && code.includes("'@nestjs/microservices'"));
+
+/** The examples for one client on a rule's page, in the page's order. */
+export function ruleExamples(rule: string, section: 'Incorrect' | 'Correct', client: TestClient): Program[] {
+  return blocksUnder(readDocument(`docs/rules/${rule}.md`), section).filter((block) =>
+    usesClient(block, client),
+  );
+}
+
+const require = createRequire(import.meta.url);
+const AsyncFunction = loadProgram.constructor as new (
+  ...source: string[]
+) => (...args: unknown[]) => Promise<void>;
+const compiled = new Map<string, string>();
+
+function compile({ code }: Program): string {
+  const compilerOptions = {
+    module: ts.ModuleKind.CommonJS,
+    target: ts.ScriptTarget.ES2022,
+    experimentalDecorators: true,
+  };
+  const text = compiled.get(code) ?? ts.transpileModule(code, { compilerOptions }).outputText;
+  compiled.set(code, text);
+  return text;
+}
+
+/** Evaluates a program as part of an application, and returns its exports. `process.exit` ends that application only. */
+export async function loadProgram(
+  application: Application,
+  client: TestClient,
+  program: Program,
+): Promise<Record<string, unknown>> {
+  const text = compile(program)
+    .replaceAll(/'(?:localhost|kafka):9092'/g, `'${application.address}'`)
+    .replaceAll(/(?<=['`])(?:orders|payments)\b/g, (name) => application.scenario.name(name));
+  const silent = (): void => undefined;
+  const exports = {};
+  await new AsyncFunction('exports', 'require', 'process', 'console', text)(
+    exports,
+    (specifier: string): unknown =>
+      specifier === client.specifier ? client.moduleFor(application) : (require(specifier) as unknown),
+    {
+      exit: () => {
+        application.exit();
+      },
+    },
+    { log: silent, info: silent, warn: silent, error: silent },
+  );
+  return exports;
+}

@@ -1,0 +1,51 @@
+// Starts a broker, runs the tests of this folder against it, and stops it. Arguments go to Vitest, except for these:
+//
+//   --extra-clients   test the clients of scripts/install-broker-clients.mjs in place of kafkajs and Platformatic 1
+//   --update-docs     write the observed rows into docs/broker.md in place of comparing them
+
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import path from 'node:path';
+import { startBroker } from './harness/broker.js';
+import { missingPrerequisite } from './harness/kafka-jars.js';
+
+const FLAGS: Readonly<Record<string, NodeJS.ProcessEnv>> = {
+  '--extra-clients': { KAFKA_TEST_CLIENTS: 'extra' },
+  '--update-docs': { KAFKA_TEST_UPDATE_DOCS: '1' },
+};
+
+const missing = missingPrerequisite();
+if (missing !== undefined) {
+  console.error(missing);
+  process.exit(1);
+}
+
+// Exit handlers stop the broker, and do not run when a signal ends the process.
+for (const name of ['SIGINT', 'SIGTERM']) process.once(name, () => process.exit(1));
+
+const args = process.argv.slice(2);
+const broker = await startBroker();
+const env: NodeJS.ProcessEnv = {
+  ...process.env,
+  KAFKA_TEST_PORT: String(broker.port),
+  KAFKAJS_NO_PARTITIONER_WARNING: '1',
+  // Every blocking call of librdkafka occupies a thread of the pool.
+  UV_THREADPOOL_SIZE: '256',
+};
+for (const arg of args) Object.assign(env, FLAGS[arg]);
+
+const root = path.join(import.meta.dirname, '../..');
+const vitest = spawn(
+  process.execPath,
+  [
+    'node_modules/vitest/vitest.mjs',
+    'run',
+    '--config=tests/broker/vitest.config.ts',
+    ...args.filter((arg) => !FLAGS[arg]),
+  ],
+  { cwd: root, env, stdio: 'inherit' },
+);
+process.once('exit', () => vitest.kill());
+const [status] = (await once(vitest, 'exit')) as [number | null];
+await broker.stop();
+process.exit(status ?? 1);

@@ -1,0 +1,114 @@
+// Runs the guide's programs on the fakes with every error of the profiles, including those that a broker cannot be made to return.
+// tests/broker runs the same programs on a real broker.
+
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import path from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { profileOf, type ClientId } from '../../src/clients/index.js';
+import { fakes } from '../oracle/fakes/index.js';
+import { isHeardOf, violationsOf, type Invariant } from '../oracle/invariants.js';
+import { compiledProgram } from '../oracle/program.js';
+import { run, type Driver } from '../oracle/run.js';
+import type { Fault, Trace } from '../oracle/trace.js';
+import { blocksUnder } from '../rule-documents.js';
+
+const PIPELINE = 'Consume, transform, produce';
+
+/** Invariants about one call of a function. A pipeline works on after `run` has returned, and may cancel its first transaction. */
+const OF_CALLS: readonly Invariant[] = ['not-awaited', 'left-open'];
+
+const CALL_RUN = 'export const main = run;';
+const CALL_PUBLISH = `export const main = () => publish([{ key: 'key', value: 'an order' }]);`;
+const CALL_NEST = `
+import { ClientKafka as NestClient } from '@nestjs/microservices';
+const settings = { transactionalId: 'orders-0', idempotent: true, maxInFlightRequests: 1 };
+export const main = () => new Orders(new NestClient({ producer: settings, producerOnlyMode: true })).publish('key', 'an order');`;
+const CALL_WITH_CALLBACK = `
+import rdkafka from 'node-rdkafka';
+import { promisify } from 'node:util';
+export async function main() {
+  const producer = new rdkafka.Producer({ 'transactional.id': 'orders-0' });
+  await promisify(producer.connect.bind(producer))({});
+  await promisify(producer.initTransactions.bind(producer))(1000);
+  await promisify(publish)(producer, Buffer.from('an order'));
+}`;
+
+/** For each page: its client, and the code that calls the program under each heading. */
+const PAGES: readonly [string, ClientId, Readonly<Record<string, string>>][] = [
+  ['kafkajs', 'kafkajs', { Publishing: CALL_PUBLISH, [PIPELINE]: CALL_RUN, NestJS: CALL_NEST }],
+  ['confluent', 'confluent', { Publishing: CALL_PUBLISH, [PIPELINE]: CALL_RUN }],
+  ['node-rdkafka', 'rdkafka', { [PIPELINE]: CALL_RUN, 'Publishing with callbacks': CALL_WITH_CALLBACK }],
+  ['platformatic', 'platformatic', { Publishing: CALL_PUBLISH, [PIPELINE]: CALL_RUN }],
+];
+
+const require = createRequire(import.meta.url);
+
+const driver: Driver = {
+  moduleOf: (specifier) => {
+    if (specifier === '@nestjs/common') return { Injectable: () => () => undefined };
+    return specifier.startsWith('node:') ? (require(specifier) as unknown) : undefined;
+  },
+  drive: (exports, running) => {
+    running.call('main', exports['main'] as () => unknown);
+  },
+};
+
+const consumed = [{ topic: 'orders', partition: 0, offset: 41, key: 'key', value: 'an order' }];
+
+const hasCommitted = ({ deeds }: Trace): boolean =>
+  deeds.some(({ operation, outcome }) => operation === 'commit' && outcome === 'ok');
+
+describe.each(PAGES)('docs/guide/%s.md', (page, client, callers) => {
+  const text = readFileSync(path.join(import.meta.dirname, '../../docs/guide', `${page}.md`), 'utf8');
+  const faultsOf = (operation: Fault['operation']): Fault[] =>
+    profileOf(client)
+      .variantsOf(operation, client === 'rdkafka' && operation === 'send' ? 'sync' : 'promise')
+      .map((variant) => ({ operation, occurrence: 1, repeats: 'once', variant }));
+
+  it('has no program that these tests leave out', () => {
+    expect(text.match(/^```[jt]s$/gm)).toHaveLength(Object.keys(callers).length);
+  });
+
+  describe.each(Object.entries(callers))('%s', (heading, caller) => {
+    const [block] = blocksUnder(text, heading);
+    const program = compiledProgram(`guide.${block?.language ?? ''}`, `${block?.code ?? ''}\n${caller}`);
+    const runWith = (...faults: Fault[]) => run(program, fakes, { driver, faults, consumed });
+
+    async function expectHandled(...faults: Fault[]): Promise<void> {
+      const trace = await runWith(...faults);
+      const failed = trace.deeds.find(({ outcome }) => outcome === 'failed');
+      const broken = violationsOf(trace).flatMap(({ invariant, isLesser }) => (isLesser ? [] : invariant));
+      const name = faults.map(({ variant }) => variant.row).join(', ');
+
+      expect(failed, name).toBeDefined();
+      expect(
+        broken.filter((invariant) => heading !== PIPELINE || !OF_CALLS.includes(invariant)),
+        name,
+      ).toEqual([]);
+      expect(hasCommitted(trace) || trace.exit?.code === 1 || isHeardOf(trace, failed?.error), name).toBe(
+        true,
+      );
+    }
+
+    it('commits', async () => {
+      expect(hasCommitted(await runWith())).toBe(true);
+    });
+
+    const operations = [
+      'begin',
+      'send',
+      'commit',
+      ...(heading === PIPELINE ? (['sendOffsets'] as const) : []),
+    ] as const;
+
+    it.each(operations)('commits or reports the error, whatever %s raises', async (operation) => {
+      for (const fault of faultsOf(operation)) await expectHandled(fault);
+    });
+
+    it('reports the error of the send, whatever the abort raises', async () => {
+      const send = faultsOf('send').filter(({ variant }) => variant.row === 'RecordTooLargeException');
+      for (const fault of faultsOf('abort')) await expectHandled(...send.slice(0, 1), fault);
+    });
+  });
+});
