@@ -15,6 +15,7 @@ import { limitsOf } from './limits.js';
 import type { Analysis, Callee, ErrorSource, ErrorTest } from './result.js';
 import { runChecks, type Environment, type Resolution, type Run } from './run-checks.js';
 import { testCodeAmong } from './test-code.js';
+import { tracesOf } from './transactions.js';
 
 function sourceOf(nodes: Nodes, { site, table: { client, operation, style } }: OperationCall): ErrorSource[] {
   const node = nodeOf(nodes, site);
@@ -91,9 +92,13 @@ function analyseTree(
   );
   const operations = operationsByCall(run, nodes);
   const callees = new Map([...run.resolutions].map(([at, resolutions]) => [nodes.get(at), resolutions]));
+  const findings = reportedAmong(allFindings);
   return {
-    findings: reportedAmong(allFindings),
+    findings,
     allFindings,
+    traces: given.traces
+      ? tracesOf(run, sourceCode, nodes, { findings, allFindings }, environment)
+      : undefined,
     complete: run.limits.length + run.project.limits.length === 0,
     limits: limitsOf(run, nodes, ast),
     sources: distinct([...run.operations.values()].flatMap((call) => sourceOf(nodes, call))),

@@ -103,6 +103,8 @@ export function analysisOf(sourceCode: Source, context: FileContext = STANDALONE
 export interface AnalyseOptions {
   /** Ask the type checker. Only a text that is on disk has types. */
   readonly types?: boolean;
+  /** Record what the program does after each error. This takes a second run. */
+  readonly traces?: boolean;
 }
 
 /** Analyses a text in the place of the context's file, with no gate and no cache. */

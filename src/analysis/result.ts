@@ -5,6 +5,7 @@
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { CallStyle, ClientId } from '../clients/index.js';
 import type { Operation, RowId } from '../taxonomy/index.js';
+import type { Traces } from './trace-result.js';
 
 /** The kind of a mistake. Each kind belongs to one rule. */
 export type FindingKind =
@@ -121,6 +122,8 @@ export interface Analysis {
   readonly complete: boolean;
   /** The limits that were reached where a transaction is involved. */
   readonly limits: readonly ReachedLimit[];
+  /** What the program does after each error. Present if it was asked for. */
+  readonly traces?: Traces<Finding, ReachedLimit> | undefined;
   /** Every call of an operation that was reached. */
   readonly sources: readonly ErrorSource[];
   readonly errorTests: ReadonlyMap<TSESTree.Node, ErrorTest>;

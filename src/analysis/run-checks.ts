@@ -22,6 +22,7 @@ export interface Environment {
   /** The project's root; undefined if imports are not followed. */
   readonly root: string | undefined;
   readonly parser: Parser | undefined;
+  readonly traces?: boolean;
 }
 
 /** What a call was resolved to. */

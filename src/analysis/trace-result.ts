@@ -1,0 +1,109 @@
+/* The traces of a file as read-only data: for each transaction, what the program does after each error. */
+import type { TSESTree } from '@typescript-eslint/utils';
+import type { ClientId } from '../clients/index.js';
+import type { VariantTable } from '../domain/variants.js';
+
+/** One thing that a path does after an error. */
+export type StepKind =
+  | 'aborts'
+  | 'commits'
+  | 'begins'
+  | 'initialises'
+  | 'closes'
+  /** Creates a producer. */
+  | 'replaces'
+  /** Repeats the failed call. */
+  | 'tries-again'
+  /** Sends the same records or offsets from another call, in the same transaction. */
+  | 'sends-again'
+  /** Does the same work in a new transaction. */
+  | 'replays'
+  /** Seeks the consumer. */
+  | 'rewinds'
+  /** Does other work. */
+  | 'goes-on'
+  /** Returns a value that only paths with an error return. */
+  | 'returns'
+  /** Passes the error to unknown code. */
+  | 'hands-on'
+  /** Calls unknown code that does not get the error, but may be the recovery. */
+  | 'unseen'
+  /** Writes to shared state. */
+  | 'stores'
+  /** Ends the process. */
+  | 'exits'
+  /** The error leaves the entry point. */
+  | 'surfaces'
+  /** Another error leaves in its place. */
+  | 'replaced'
+  /** The error of an abort is dropped, and the error that led to the abort leaves. */
+  | 'yields'
+  | 'swallowed'
+  /** The error is in a promise that nobody awaits. */
+  | 'unheard'
+  /** The transaction is still open when the path ends. */
+  | 'left-open';
+
+/** Lines and columns start at 1. */
+export interface Position {
+  /** The absolute path of a file other than the analysed one. */
+  readonly file?: string;
+  readonly line: number;
+  readonly column: number;
+}
+
+export interface Step {
+  readonly kind: StepKind;
+  readonly at: Position;
+}
+
+/** One path after an error. It has no steps if the analysis lost the path. */
+export interface Trace {
+  readonly steps: readonly Step[];
+  /** The variants of the error that take this path. */
+  readonly mask: bigint;
+  /** Those of them for which it depends on a condition that the analysis could not decide. */
+  readonly uncertain: bigint;
+}
+
+/** A mistake, and the variants of an error that lead to it. */
+export interface Coverage<Finding> {
+  /** The finding that is reported for it; undefined if that is reported in another file. */
+  readonly finding: Finding | undefined;
+  readonly kind: string;
+  readonly mask: bigint;
+}
+
+/** What follows the errors of one origin. */
+export interface Handling<Finding> {
+  readonly traces: readonly Trace[];
+  readonly coverage: readonly Coverage<Finding>[];
+}
+
+export interface TracedCall<Finding> extends Handling<Finding> {
+  readonly table: VariantTable;
+  readonly at: Position;
+  /** The source text of the call. */
+  readonly text: string;
+}
+
+/** A transaction, or the initialisation of a producer. */
+export interface TracedTransaction<Finding> {
+  readonly kind: 'transaction' | 'producer';
+  readonly client: ClientId;
+  /** Undefined for a transaction that an entry point receives. */
+  readonly begin: Position | undefined;
+  /** The begin, the call in the analysed file that leads to it, or the function that receives the transaction. */
+  readonly node: TSESTree.Node | undefined;
+  readonly calls: readonly TracedCall<Finding>[];
+  /** The application's own errors while the transaction is open. */
+  readonly own: Handling<Finding>;
+  /** The mistakes that need no error. */
+  readonly withoutError: readonly Coverage<Finding>[];
+}
+
+export interface Traces<Finding, Limit> {
+  readonly transactions: readonly TracedTransaction<Finding>[];
+  /** The limits that were reached while tracing. */
+  readonly limits: readonly Limit[];
+}

@@ -1,0 +1,259 @@
+/*
+ * Records what each path does after an error. This is the one observer that changes the state, and it changes only `Fault.trace`.
+ *
+ * A trace ends when its error leaves the entry point, when the work is retried, or when the path goes on to other work. Once an abort has
+ * failed, only the abort's own error is traced: the error that led to it is traced on the path where the abort succeeds.
+ */
+import type { Check } from '../checks/check.js';
+import { has, Status, type ErrorRecord, type Fault, type TraceStep } from '../domain/errors.js';
+import type { Session } from '../domain/sessions.js';
+import type { Site } from '../domain/sites.js';
+import type { State } from '../domain/state.js';
+import { errorsIn } from '../engine/error-flow.js';
+import type { Exit } from '../engine/machine.js';
+import { callbackOf } from '../kafka/client-calls.js';
+import type { Observer, OperationEvent } from '../kafka/events.js';
+import { isOnProducer, relationOf } from '../kafka/transitions.js';
+import { isModelCode } from '../modules/project.js';
+import type { Operation } from '../taxonomy/index.js';
+import { userSite } from './findings.js';
+import type { StepKind } from './trace-result.js';
+
+/** `throws` only gives a later `surfaces` its place. */
+type Kind = StepKind | 'throws';
+type Steps = readonly (readonly [Kind, Site])[];
+
+/** A trace's steps form a tree: equal traces are the same object. */
+export class TraceNode implements TraceStep {
+  readonly #next = new Map<string, TraceNode>();
+  readonly steps: Steps;
+
+  constructor(
+    readonly kind: Kind | 'raised',
+    readonly site: Site,
+    readonly previous: TraceNode | undefined,
+  ) {
+    this.steps = previous && kind !== 'raised' ? [...previous.steps, [kind, site]] : [];
+  }
+
+  get children(): Iterable<TraceNode> {
+    return this.#next.values();
+  }
+
+  /** The trace with one more step. */
+  after(kind: Kind, site: Site): TraceNode {
+    // Only the last throw counts.
+    if (this.kind === 'throws' && this.previous) return this.previous.after(kind, site);
+    const key = `${kind} ${site.at.file} ${site.at.start}`;
+    const next = this.#next.get(key) ?? new TraceNode(kind, site, this);
+    this.#next.set(key, next);
+    return next;
+  }
+
+  /** The variants that have come this far. */
+  reached = 0n;
+  /** The variants whose path ends here, without and with a guess. */
+  certain = 0n;
+  guessed = 0n;
+}
+
+/** The traces of one origin of errors in one transaction. */
+export interface Origin {
+  readonly fault: Fault;
+  /** Tells apart the transactions that one entry point receives. */
+  readonly session: Pick<Session, 'client'> | undefined;
+  readonly root: TraceNode;
+}
+
+const OPERATION_STEPS: Readonly<Record<Operation, StepKind>> = {
+  create: 'replaces',
+  init: 'initialises',
+  begin: 'begins',
+  send: 'goes-on',
+  sendOffsets: 'goes-on',
+  commit: 'commits',
+  abort: 'aborts',
+  close: 'closes',
+};
+
+/** Steps after which the error is not lost. */
+const NOTIFYING: ReadonlySet<Kind> = new Set(['returns', 'hands-on', 'stores']);
+
+const isAbortError = ({ table }: ErrorRecord): boolean => table?.operation === 'abort';
+
+const tracedErrors = ({ errors }: State): readonly ErrorRecord[] =>
+  errors.some(isAbortError) ? errors.filter(isAbortError) : errors;
+
+const isOpen = (session: Session | undefined): session is Session & { readonly begin: Site } =>
+  session?.begin !== undefined && session.phase === 'open' && !session.isClosed && !session.isEscaped;
+
+const handlerOf = (fault: Fault): Site => fault.handler ?? fault.site;
+
+/** How a trace ends if its error goes no further. */
+function dropped(error: ErrorRecord, fault: Fault, { steps }: TraceNode): Steps {
+  if (steps.some(([kind]) => NOTIFYING.has(kind) || kind === 'unseen')) return [];
+  if (has(error, Status.Surfaced)) return [['unseen', handlerOf(fault)]];
+  return has(error, Status.Caught) ? [['swallowed', handlerOf(fault)]] : [['unheard', fault.site]];
+}
+
+export class TraceRecorder {
+  readonly #origins = new Map<string, Origin>();
+  readonly operations: OperationEvent['call'][] = [];
+  /** The begins of the transactions that a path without any error leaves open. */
+  readonly leftOpen = new Set<Site>();
+  readonly #seen = new Set<string>();
+  /** Whether the last operation reports its result to a callback that it was not given. */
+  #isUnobserved = false;
+
+  get origins(): Iterable<Origin> {
+    return this.#origins.values();
+  }
+
+  readonly observe: Check = ({ m }): Observer => ({
+    raised: (state, error) => {
+      for (const fault of error.faults) this.#traceOf(state, error, fault);
+      if (this.#isUnobserved) this.#end(state, error, (fault) => [['unheard', fault.site]]);
+    },
+    step: (state, taint, kind, site) => {
+      if (kind !== 'throws' || !isModelCode(site.at))
+        this.#step(state, site, ({ bit }) => (bit & taint ? kind : undefined));
+    },
+    created: ({ state, site }) => {
+      if (!m.isMuted)
+        this.#step(state, site, (error) => (has(error, Status.Caught) ? 'replaces' : undefined));
+    },
+    called: ({ name, invocation: { state, site } }) => {
+      if (name === 'seek')
+        this.#step(state, site, (error) => (has(error, Status.Caught) ? 'rewinds' : undefined));
+    },
+    operation: (event) => {
+      this.#operation(event);
+    },
+    abandoned: (state, error) => {
+      this.#end(state, error, (fault, trace) =>
+        has(error, Status.Stored) ? [['stores', handlerOf(fault)]] : dropped(error, fault, trace),
+      );
+    },
+    exit: (exit) => {
+      this.#exit(exit, errorsIn(m, exit.state, [exit.value], 'all'));
+    },
+  });
+
+  #traceOf(state: State, error: ErrorRecord, fault: Fault): TraceNode {
+    let trace = fault.trace as TraceNode | undefined;
+    if (!trace) {
+      const key = `${fault.site.id} ${fault.begin?.id ?? ''} ${fault.commit?.id ?? ''} ${error.bit}`;
+      const origin = this.#origins.get(key) ?? {
+        fault,
+        session: state.sessionOf(error.producer),
+        root: new TraceNode('raised', fault.site, undefined),
+      };
+      this.#origins.set(key, origin);
+      trace = origin.root;
+    }
+    trace.reached |= fault.mask;
+    return trace;
+  }
+
+  /** Adds a step to the errors for which `kindOf` gives one. A trace has each kind of step once, which keeps their number small. */
+  #step(state: State, site: Site, kindOf: (error: ErrorRecord) => Kind | undefined): void {
+    const traced = tracedErrors(state);
+    state.updateErrors((error) => {
+      const kind = traced.includes(error) ? kindOf(error) : undefined;
+      if (!kind) return error;
+      const isRedundant = ([known]: Steps[number]): boolean =>
+        kind !== 'throws' &&
+        (known === kind || ((NOTIFYING.has(kind) || kind === 'unseen') && NOTIFYING.has(known)));
+      const faults = error.faults.map((fault) => {
+        const before = this.#traceOf(state, error, fault);
+        const trace = before.steps.some(isRedundant) ? before : before.after(kind, userSite(site));
+        trace.reached |= fault.mask;
+        return { ...fault, trace };
+      });
+      return { ...error, faults };
+    });
+  }
+
+  /** Notes that an error's traces end with the given steps. */
+  #end(state: State, error: ErrorRecord, stepsOf: (fault: Fault, trace: TraceNode) => Steps): void {
+    if (!isAbortError(error) && state.errors.some(isAbortError)) return;
+    for (const fault of error.faults) {
+      let trace = this.#traceOf(state, error, fault);
+      for (const [kind, site] of stepsOf(fault, trace)) {
+        trace = trace.after(kind, userSite(site));
+        trace.reached |= fault.mask;
+      }
+      if (fault.guesses === '') trace.certain |= fault.mask;
+      else trace.guessed |= fault.mask;
+    }
+  }
+
+  #operation(event: OperationEvent): void {
+    const { state, site, operation, session, producer, call } = event;
+    const key = `${site.id} ${call.begin?.id ?? ''}`;
+    if (!this.#seen.has(key)) this.operations.push(call);
+    this.#seen.add(key);
+    this.#isUnobserved = call.table.style === 'callback' && !callbackOf(event);
+    const step = OPERATION_STEPS[operation];
+    if (operation === 'begin' && isOpen(session)) {
+      if (state.errors.length === 0) this.leftOpen.add(session.begin);
+      this.#step(state, site, (error) => (error.producer === producer ? 'left-open' : undefined));
+    }
+    // These errors are dropped as soon as the operation runs.
+    for (const error of state.errors) {
+      const relation = relationOf(error, event);
+      const repeated = (fault: Fault): Kind =>
+        userSite(fault.site).at === userSite(site).at
+          ? 'tries-again'
+          : step === 'goes-on'
+            ? 'sends-again'
+            : step;
+      if (relation === 'retry') this.#end(state, error, (fault) => [[repeated(fault), site]]);
+      else if (relation === 'same-work') this.#end(state, error, () => [['replays', site]]);
+      else if (relation === 'continuation' && !error.table && operation !== 'abort')
+        this.#end(state, error, () => [[step, site]]);
+    }
+    this.#step(state, site, (error) => {
+      const relation = relationOf(error, event);
+      if (relation !== 'unrelated') return relation === 'continuation' ? step : undefined;
+      if (operation === 'close') return error.producer === producer ? step : undefined;
+      if (operation === 'begin' || operation === 'init') return has(error, Status.Caught) ? step : undefined;
+      // An error that nobody has looked at yet still loses its transaction.
+      const isEnd = operation === 'commit' || operation === 'abort';
+      return isEnd && isOnProducer(error, producer) && !has(error, Status.Restarted) ? step : undefined;
+    });
+  }
+
+  /** `leaving` are the errors in the entry point's result or exception. */
+  #exit({ state, kind, site }: Exit, leaving: number): void {
+    const open = kind === 'return' || kind === 'throw' ? state.sessions.filter(isOpen) : [];
+    if (state.errors.length === 0) for (const { begin } of open) this.leftOpen.add(begin);
+    const isHeard = (error: ErrorRecord): boolean =>
+      (leaving & error.bit) !== 0 || has(error, Status.Surfaced);
+    const endOf = (error: ErrorRecord, fault: Fault, trace: TraceNode): Steps => {
+      const thrown = trace.kind === 'throws' ? trace.site : handlerOf(fault);
+      const isNotified = trace.steps.some(([step]) => NOTIFYING.has(step));
+      if (kind === 'exit') return [['exits', site]];
+      if (kind === 'throw' && leaving & error.bit)
+        return [[error.table && error.carrier ? 'replaced' : 'surfaces', thrown]];
+      if (isNotified) return [];
+      if (leaving & error.bit) return [['returns', thrown]];
+      if (isAbortError(error) && state.errors.some((other) => other !== error && isHeard(other)))
+        return [['yields', handlerOf(fault)]];
+      return kind === 'throw' && has(error, Status.Caught)
+        ? [['replaced', thrown]]
+        : dropped(error, fault, trace);
+    };
+    for (const error of state.errors) {
+      // The path that has registered a listener goes on with its own errors.
+      if (kind === 'side' && !error.faults.some((fault) => fault.site.chain.includes(site))) continue;
+      this.#end(state, error, (fault, trace) => {
+        const end = endOf(error, fault, trace);
+        const isLeftOpen =
+          open.some(({ begin }) => begin === fault.begin) &&
+          !trace.steps.some(([step]) => step === 'left-open');
+        return isLeftOpen ? [...end, ['left-open', end[0]?.[1] ?? handlerOf(fault)]] : end;
+      });
+    }
+  }
+}

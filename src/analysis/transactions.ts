@@ -1,0 +1,210 @@
+/*
+ * Groups traces by transaction and call, and says which finding is about which of them.
+ *
+ * Traces come from a second run. They keep faults apart that the first run joins, which costs precision, so the findings are those of the
+ * first run, the one that the rules see. Sites of the two runs are matched by their locations.
+ */
+import type { TSESLint } from '@typescript-eslint/utils';
+import type { Report } from '../checks/check.js';
+import { isSameMistake, supersedes } from '../checks/precedence.js';
+import type { OperationCall } from '../domain/errors.js';
+import type { Site } from '../domain/sites.js';
+import { maskOf, type VariantTable } from '../domain/variants.js';
+import type { Location } from '../ir/instructions.js';
+import { onceByKey } from '../memo.js';
+import { readSource } from '../modules/source-files.js';
+import { errorIdOf, nodeOf, userSite, type Nodes } from './findings.js';
+import { limitsOf } from './limits.js';
+import type { Analysis, Finding, ReachedLimit } from './result.js';
+import { runChecks, type Environment, type Run } from './run-checks.js';
+import type { Coverage, Position, Step, Trace, TracedTransaction, Traces } from './trace-result.js';
+import { TraceRecorder, type TraceNode } from './traces.js';
+
+interface Handling {
+  readonly traces: Trace[];
+  readonly coverage: Coverage<Finding>[];
+}
+
+interface Group extends Omit<TracedTransaction<Finding>, 'calls'> {
+  readonly calls: Map<string, Handling & { table: VariantTable; at: Position; text: string }>;
+  readonly own: Handling;
+  readonly withoutError: Coverage<Finding>[];
+}
+
+const LINE_BREAK = /[\n\r\u2028\u2029]/;
+
+const locationKey = ({ file, start, end }: Location): string => `${file}:${start}-${end}`;
+const siteKey = (site: Site): string => `${site.caller ? siteKey(site.caller) : ''} ${locationKey(site.at)}`;
+const entryOf = (site: Site): Site => (site.caller ? entryOf(site.caller) : site);
+
+/** The finished traces under a node, and the unfinished ones of the variants that the analysis followed no further. */
+function tracesUnder(node: TraceNode, positionOf: (site: Site) => Position): Trace[] {
+  const children = [...node.children].filter(({ kind }) => kind !== 'throws');
+  const ended = node.certain | node.guessed;
+  const lost = children.reduce((mask, child) => mask & ~child.reached, node.reached & ~ended);
+  const thrown = [...node.children].filter(({ kind }) => kind === 'throws');
+  // A path that throws and then ends without a further step ends here.
+  const certain = thrown.reduce((mask, child) => mask | child.certain, node.certain);
+  const guessed = thrown.reduce((mask, child) => mask | child.guessed, node.guessed);
+  const mask = certain | guessed | lost;
+  const steps = node.steps.flatMap(([kind, site]): Step[] =>
+    kind === 'throws' ? [] : [{ kind, at: positionOf(site) }],
+  );
+  return [
+    ...(mask === 0n ? [] : [{ steps, mask, uncertain: guessed & ~certain }]),
+    ...children.flatMap((child) => tracesUnder(child, positionOf)),
+  ];
+}
+
+const leftOpenVariants = ({ traces }: Handling): bigint =>
+  traces.reduce(
+    (all, { steps, mask }) => (steps.some(({ kind }) => kind === 'left-open') ? all | mask : all),
+    0n,
+  );
+
+class Transactions {
+  readonly #groups = new Map<string, Group>();
+  readonly #calls = new Map<string, OperationCall[]>();
+  readonly #textOf: (file: string) => string;
+
+  constructor(
+    private readonly linted: { readonly file: string; readonly text: string },
+    private readonly nodes: Nodes,
+    private readonly recorder: TraceRecorder,
+  ) {
+    this.#textOf = onceByKey((file: string) =>
+      file === linted.file ? linted.text : (readSource(file) ?? ''),
+    );
+    for (const call of recorder.operations) {
+      const key = siteKey(call.site);
+      this.#calls.set(key, [...(this.#calls.get(key) ?? []), call]);
+    }
+    for (const { fault, session, root } of recorder.origins) {
+      const traces = tracesUnder(root, this.#positionOf);
+      if (fault.call) this.#handlingOf(fault.call).traces.push(...traces);
+      else if (session && !fault.commit)
+        this.#group('transaction', session.client, fault.begin, fault.site).own.traces.push(...traces);
+    }
+  }
+
+  readonly #positionOf = (site: Site): Position => {
+    const { file, start, line } = userSite(site).at;
+    const text = this.#textOf(file);
+    let column = 1;
+    while (column <= start && !LINE_BREAK.test(text[start - column] ?? '\n')) column++;
+    return file === this.linted.file ? { line, column } : { file, line, column };
+  };
+
+  /** A helper in another file begins a transaction of its own for each call in the analysed file. */
+  #group(kind: Group['kind'], client: Group['client'], begin: Site | undefined, inside: Site): Group {
+    const anchor = begin ? userSite(begin) : entryOf(inside);
+    const node = nodeOf(this.nodes, anchor);
+    const key = `${kind} ${client} ${locationKey(anchor.at)} ${node?.range.join() ?? siteKey(entryOf(anchor))}`;
+    const group = this.#groups.get(key) ?? {
+      kind,
+      client,
+      begin: begin && this.#positionOf(begin),
+      node,
+      calls: new Map(),
+      own: { traces: [], coverage: [] },
+      withoutError: [],
+    };
+    this.#groups.set(key, group);
+    return group;
+  }
+
+  #groupOf({ site, begin, table: { client, operation } }: OperationCall): Group {
+    if (operation === 'init') return this.#group('producer', client, site, site);
+    // The abort after a failed begin belongs to the transaction that it ends on other paths.
+    const known = begin ?? this.#calls.get(siteKey(site))?.find((call) => call.begin)?.begin;
+    return this.#group('transaction', client, known, site);
+  }
+
+  #handlingOf(call: OperationCall): Handling {
+    const { calls } = this.#groupOf(call);
+    const { site, table } = call;
+    const { at } = userSite(site);
+    const key = `${locationKey(at)} ${table.operation} ${table.style}`;
+    const text = this.#textOf(at.file).slice(at.start, at.end);
+    const handling = calls.get(key) ?? { table, at: this.#positionOf(site), text, traces: [], coverage: [] };
+    calls.set(key, handling);
+    return handling;
+  }
+
+  #coverLeftOpen(begin: OperationCall, finding: Finding | undefined): void {
+    const { calls, own, withoutError } = this.#groupOf(begin);
+    const cover = ({ coverage }: Handling, mask: bigint): boolean =>
+      mask !== 0n && coverage.push({ finding, kind: 'left-open', mask }) > 0;
+    const covered = [
+      cover(own, leftOpenVariants(own)),
+      ...[...calls.values()].map((call) =>
+        cover(call, leftOpenVariants(call) & ~maskOf(call.table, 'recoverable')),
+      ),
+    ];
+    const needsNoError = [...this.recorder.leftOpen].some((site) => siteKey(site) === siteKey(begin.site));
+    if (needsNoError || !covered.includes(true)) withoutError.push({ finding, kind: 'left-open', mask: 0n });
+  }
+
+  cover({ kind, fault, call: site, client }: Report, finding: Finding | undefined): void {
+    if (fault) {
+      const { coverage } = fault.call
+        ? this.#handlingOf(fault.call)
+        : this.#group('transaction', client, fault.begin, fault.site).own;
+      coverage.push({ finding, kind, mask: fault.mask });
+      return;
+    }
+    for (const call of this.#calls.get(siteKey(site)) ?? []) {
+      if (kind === 'left-open') this.#coverLeftOpen(call, finding);
+      else if (kind === 'floating')
+        this.#handlingOf(call).coverage.push({ finding, kind, mask: call.table.all });
+      else this.#groupOf(call).withoutError.push({ finding, kind, mask: 0n });
+    }
+  }
+
+  get all(): TracedTransaction<Finding>[] {
+    return [...this.#groups.values()]
+      .map((group) => ({
+        ...group,
+        calls: [...group.calls.values()].filter(({ traces }) => traces.length > 0),
+      }))
+      .filter(
+        ({ calls, node }) => calls.length > 0 && (node !== undefined || calls.some(({ at }) => !at.file)),
+      );
+  }
+}
+
+/** The finding that is reported for a check's report: its own, or one that supersedes it. */
+function reportedFor(
+  { kind, site, fault }: Report,
+  nodes: Nodes,
+  { findings, allFindings }: Pick<Analysis, 'findings' | 'allFindings'>,
+): Finding | undefined {
+  const node = nodeOf(nodes, site);
+  const error = fault?.call && errorIdOf(nodes, fault.site, fault.call.table.operation);
+  const candidates = new Set(
+    allFindings.filter((one) => one.kind === kind && one.node === node && one.error === error),
+  );
+  // A set's iterator also visits what is added meanwhile.
+  for (const finding of candidates) {
+    if (findings.includes(finding)) return finding;
+    for (const other of allFindings)
+      if (isSameMistake(other, finding) || supersedes(other, finding)) candidates.add(other);
+  }
+  return undefined;
+}
+
+/** Runs a module again with the trace recorder. `run` is the run that has given the findings. */
+export function tracesOf(
+  run: Run,
+  { text, ast }: Readonly<TSESLint.SourceCode>,
+  nodes: Nodes,
+  analysis: Pick<Analysis, 'findings' | 'allFindings'>,
+  environment: Environment,
+): Traces<Finding, ReachedLimit> {
+  const { linted } = run.project;
+  const recorder = new TraceRecorder();
+  const traced = runChecks(linted, environment, recorder.observe);
+  const transactions = new Transactions({ file: linted.file, text }, nodes, recorder);
+  for (const report of run.reports) transactions.cover(report, reportedFor(report, nodes, analysis));
+  return { transactions: transactions.all, limits: limitsOf(traced, nodes, ast) };
+}
