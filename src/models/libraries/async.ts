@@ -14,13 +14,15 @@ export const ASYNC: Library = {
   source: `
 // The analysis calls callbacks at once, so that a task has called its own by the time it returns.
 async function run(task, args) {
-  let outcome;
+  const outcome = {};
   const value = await task(...args, (error, ...values) => {
-    outcome = { error, values };
+    outcome.error = error;
+    outcome.values = values;
   });
-  if (!outcome) return [value];
+  if (!outcome.values) return [value];
   if (outcome.error) throw outcome.error;
-  return outcome.values;
+  // Unknown code is taken to pass one value, so that the next task still finds its callback.
+  return isUnknown(outcome.values.length) ? [outcome.values[0]] : outcome.values;
 }
 async function report(promise, callback) {
   let value;

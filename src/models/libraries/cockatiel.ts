@@ -60,13 +60,11 @@ function fallback(errors, substitute) {
     }
   });
 }
-function wrap(...policies) {
-  let execute = (fn) => fn({});
-  for (const inner of policies) {
-    const outer = execute;
-    execute = (fn) => outer((context) => inner.execute((own) => fn({ ...context, ...own })));
-  }
-  return policy(execute);
+function wrap(outer, next, ...others) {
+  if (isUnknown(next)) return unknown(outer, next);
+  if (!next) return outer;
+  const inner = wrap(next, ...others);
+  return policy((fn) => outer.execute((context) => inner.execute((own) => fn({ ...context, ...own }))));
 }
 `,
   exports: {

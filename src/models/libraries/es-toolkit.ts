@@ -14,5 +14,8 @@ async function retry(fn, options = {}) {
   }
 }
 `,
-  exports: { 'es-toolkit:retry': 'retry', 'es-toolkit/function:retry': 'retry' },
+  exports: {
+    'es-toolkit:retry': 'retry',
+    'es-toolkit/function:retry': 'retry',
+  },
 };

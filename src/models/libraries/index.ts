@@ -1,18 +1,36 @@
 import { ASYNC } from './async.js';
+import { AWAIT_TO_JS } from './await-to-js.js';
+import { BLUEBIRD } from './bluebird.js';
 import { COCKATIEL } from './cockatiel.js';
+import { CONCURRENCY } from './concurrency.js';
 import { ES_TOOLKIT } from './es-toolkit.js';
 import { EXPONENTIAL_BACKOFF } from './exponential-backoff.js';
+import { GENERIC_POOL } from './generic-pool.js';
 import type { Library } from './library.js';
+import { NEVERTHROW } from './neverthrow.js';
 import { NODE_RETRY } from './node-retry.js';
+import { NODE } from './node.js';
+import { OPENTELEMETRY } from './opentelemetry.js';
 import { P_RETRY } from './p-retry.js';
+import { P_TIMEOUT } from './p-timeout.js';
+import { RXJS } from './rxjs.js';
 import { TS_RETRY_PROMISE } from './ts-retry-promise.js';
 
 export const LIBRARIES: readonly Library[] = [
   ASYNC,
+  AWAIT_TO_JS,
+  BLUEBIRD,
   COCKATIEL,
+  CONCURRENCY,
   ES_TOOLKIT,
   EXPONENTIAL_BACKOFF,
+  GENERIC_POOL,
+  NEVERTHROW,
   NODE_RETRY,
+  NODE,
+  OPENTELEMETRY,
   P_RETRY,
+  P_TIMEOUT,
+  RXJS,
   TS_RETRY_PROMISE,
 ];

@@ -41,6 +41,7 @@ function operation(options) {
 // bail() only rejects the result: an attempt that throws afterwards is still retried.
 async function asyncRetry(fn, options) {
   let bailed;
+  let isDetached = false;
   const bail = (error) => {
     bailed ??= { reason: error ?? new Error('Aborted') };
   };
@@ -49,10 +50,14 @@ async function asyncRetry(fn, options) {
     try {
       value = await fn(bail, attempt);
     } catch (error) {
-      if (error.bail || isExhausted(attempt, options)) throw bailed ? bailed.reason : error;
+      const isFinal = !isUnknown(error.bail) && error.bail;
+      if (isFinal || isExhausted(attempt, options)) throw bailed ? bailed.reason : error;
       options?.onRetry?.(error, attempt);
+      isDetached = bailed !== undefined;
       continue;
     }
+    // An error that made the caller give up is taken to recur, so that no later attempt succeeds.
+    if (isDetached) endPath();
     if (bailed) throw bailed.reason;
     return value;
   }
@@ -63,8 +68,11 @@ class RetryRequest {
     this.retried = retried;
   }
 }
+function isRetryRequest(error) {
+  return !isUnknown(error) && error instanceof RetryRequest;
+}
 function requestRetry(error) {
-  throw error instanceof RetryRequest ? error : new RetryRequest(error);
+  throw isRetryRequest(error) ? error : new RetryRequest(error);
 }
 async function promiseRetry(first, second) {
   const isSwapped = typeof second === 'function' && typeof first !== 'function';
@@ -73,11 +81,15 @@ async function promiseRetry(first, second) {
     try {
       return await fn(requestRetry, attempt);
     } catch (error) {
-      if (!(error instanceof RetryRequest)) throw error;
+      if (!isRetryRequest(error)) throw error;
       if (isExhausted(attempt, isSwapped ? first : second)) throw error.retried;
     }
   }
 }
 `,
-  exports: { 'retry:operation': 'operation', 'async-retry:': 'asyncRetry', 'promise-retry:': 'promiseRetry' },
+  exports: {
+    'retry:operation': 'operation',
+    'async-retry:': 'asyncRetry',
+    'promise-retry:': 'promiseRetry',
+  },
 };

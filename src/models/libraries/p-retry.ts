@@ -1,12 +1,14 @@
 import type { Library } from './library.js';
 
-/** Follows version 7, whose hooks receive a context. `forever` and `pRetry.AbortError` are those of earlier versions. */
+/** Since version 7 the hooks receive a context instead of the error. Without a declared version, 7 is assumed. */
 export const P_RETRY: Library = {
   source: `
 class AbortError extends Error {
   constructor(reason) {
     super();
     this.name = 'AbortError';
+    // Unlike instanceof, a field also finds the user's subclasses.
+    this.$isAbort = true;
     this.originalError = typeof reason === 'string' ? new Error(reason) : reason;
   }
 }
@@ -16,8 +18,9 @@ async function pRetry(input, options = {}) {
     try {
       return await input(attemptNumber);
     } catch (error) {
-      if (error instanceof AbortError) throw error.originalError;
-      const context = { error, attemptNumber, retriesLeft: retries - attemptNumber + 1 };
+      if (!isUnknown(error.$isAbort) && error.$isAbort) throw error.originalError;
+      const retriesLeft = retries - attemptNumber + 1;
+      const context = isOlderThan('p-retry', 7) ? error : { error, attemptNumber, retriesLeft };
       await options.onFailedAttempt?.(context);
       const isUnlimited = (options.forever || retries === Infinity) && !options.maxRetryTime;
       if (!isUnlimited && attemptNumber > retries) throw error;

@@ -24,7 +24,8 @@ async function retry(fn, { retries = 10, timeout, retryIf, until } = {}) {
       if (!until || until(result)) return result;
     } catch (error) {
       if (retryIf && !retryIf(error)) throw error;
-      if (error instanceof NotRetryableError || isExhausted(attempt)) throw new RetryError('Failed', error);
+      const isFinal = !isUnknown(error) && error instanceof NotRetryableError;
+      if (isFinal || isExhausted(attempt)) throw new RetryError('Failed', error);
       continue;
     }
     if (isExhausted(attempt)) throw new RetryError('Failed');
