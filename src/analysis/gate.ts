@@ -1,12 +1,11 @@
 /* Decides from text alone whether a file needs the engine. Nothing is parsed here. */
 import { profiles } from '../clients/index.js';
+import { spellsTransactionApi, spellsTransactionUse } from '../modules/api-spelling.js';
 import { hasClientDependency } from '../modules/project-root.js';
-import { CLIENT_METHODS } from '../modules/relevance.js';
-import { importedFiles, mentionsAny, reaches, scanText } from '../modules/source-files.js';
+import { importedFiles, reaches, specifiersIn } from '../modules/source-files.js';
 import type { Settings } from '../settings.js';
 
 const CLIENT_MODULES = [...new Set(profiles.flatMap(({ modules }) => Object.keys(modules)))];
-const METHODS: ReadonlySet<string> = new Set([...CLIENT_METHODS, 'transactionalId']);
 
 /** A file that works on a transaction has at least one of these words. */
 export const hasTransactionalWord = (text: string): boolean =>
@@ -21,14 +20,6 @@ function mentionsWrapper(text: string, { modules }: Settings): boolean {
       .filter((part) => /[^.]/.test(part));
     return text.includes(names.at(-1) ?? key);
   });
-}
-
-/** Whether a text may have the evidence by which a producer of unknown origin is recognised. */
-function spellsTransactionApi(text: string): boolean {
-  if (/\b(?:initTransactions|sendOffsetsToTransaction)\b/.test(text)) return true;
-  if (/\b(?:begin|commit|abort)Transaction\b/.test(text) && /\.(?:send|produce)\b|Exception\b/.test(text))
-    return true;
-  return /\.transaction\b/.test(text) && /\.send(?:Batch|Offsets)?\b/.test(text) && /\btopic/.test(text);
 }
 
 /** Whether a file's own text is reason to analyse it. */
@@ -46,8 +37,7 @@ export function hasOwnEvidence(text: string, settings: Settings): boolean {
  */
 export function evidenceOfImports(text: string, file: string, root: string): true | readonly string[] {
   if (!hasClientDependency(file, root)) return [];
-  const imported = importedFiles(scanText(text), file, root);
-  const usesApi = hasTransactionalWord(text) && mentionsAny(text, METHODS);
-  if (usesApi && imported.some((one) => reaches(one, root, 'importsClient'))) return true;
+  const imported = importedFiles(specifiersIn(text), file, root);
+  if (spellsTransactionUse(text) && imported.some((one) => reaches(one, root, 'importsClient'))) return true;
   return imported.filter((one) => reaches(one, root, 'spellsOperation'));
 }

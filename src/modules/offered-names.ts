@@ -1,49 +1,135 @@
-/* Finds the names under which a file's dependencies offer functions that begin or end transactions. */
+/*
+ * Finds the names under which a file offers functions that begin or end transactions: those that use a client's transaction method, or a
+ * name that an import offers. The result is a least fixpoint over the import graph, so it does not depend on which file asks first.
+ * Only the files that mention such a name are parsed.
+ */
+import type { IrModule } from '../ir/instructions.js';
 import { perEpoch } from './epoch.js';
 import { loadModule, type Parser } from './parse.js';
 import { relevanceOf, TRANSACTION_METHODS } from './relevance.js';
-import { dependenciesOf, mentionsAny, reaches, scanFile, wordsIn } from './source-files.js';
+import { resolveSpecifier } from './resolver.js';
+import { dependenciesOf, mentionedIn, reaches, readSource, scanFile } from './source-files.js';
 
-/** The names by which a file's dependencies, direct or not, offer functions that begin or end transactions. */
-export function offeredNames(
-  files: readonly string[],
-  root: string,
-  parser: Parser | undefined,
-): Set<string> {
-  const leading = new Set(files.filter((file) => reaches(file, root, 'spellsOperation')));
-  for (const file of leading)
-    for (const next of dependenciesOf(file, root))
-      if (reaches(next, root, 'spellsOperation')) leading.add(next);
-  const names = new Set<string>();
-  // Callers come before their callees in `leading`, unless imports are cyclic; a fixpoint covers that.
-  const sources = [...leading].reverse().map((file) => ({ file, words: wordsIn(file), seen: -1 }));
-  for (let size = -1; size !== names.size;) {
-    size = names.size;
-    for (const source of sources) {
-      const seeds = [...(scanFile(source.file).spellsOperation ? TRANSACTION_METHODS : []), ...names].filter(
-        (name) => source.words.has(name),
-      );
-      if (seeds.length === 0 || seeds.length === source.seen) continue;
-      source.seen = seeds.length;
-      for (const name of namesFrom(`${source.file}\0${seeds.sort().join()}`, source.file, seeds, parser))
-        names.add(name);
-    }
-  }
-  return names;
+interface Offer {
+  readonly exports: ReadonlySet<string>;
+  /** The names of methods. They pass through every importer, which may hand out the objects that have them. */
+  readonly methods: ReadonlySet<string>;
 }
 
-const namesFrom = perEpoch(
-  (_key: string, file: string, seeds: readonly string[], parser: Parser | undefined): ReadonlySet<string> => {
-    const module = loadModule(file, parser);
-    return module ? relevanceOf(module, seeds).names : new Set();
-  },
-);
+/** The default export, or the value of `module.exports`. It has another name in each importer. */
+const DEFAULT = 'default';
+/** Every export of a file that is too large to parse. */
+const ALL = '*';
+const NOTHING: Offer = { exports: new Set(), methods: new Set() };
 
+/** Text that passes on the exports of another module without naming them. */
+const REEXPORTS = /\b(?:export|import)\s*\*|\bexports\s*=\s*(?:require\b|Object\.assign\b|\{[^}]*\.\.\.)/;
+
+/** The union of sets. If one of them has all the names it is the result, so that a chain of importers shares a set. */
+function union(sets: readonly ReadonlySet<string>[]): ReadonlySet<string> {
+  const [largest = NOTHING.exports, ...others] = [...new Set(sets)].sort((a, b) => b.size - a.size);
+  const added = others.flatMap((set) => [...set].filter((name) => !largest.has(name)));
+  return added.length === 0 ? largest : new Set([...largest, ...added]);
+}
+
+const hasUnnamed = ({ exports }: Offer): boolean => exports.has(DEFAULT) || exports.has(ALL);
+
+const namesIn = (offers: readonly Offer[]): string[] =>
+  [...union(offers.flatMap(({ exports, methods }) => [exports, methods]))].filter(
+    (name) => name !== DEFAULT && name !== ALL,
+  );
+
+/** The names that a module gives to offered exports that have none of their own. */
+function localNames(module: IrModule, root: string, offerOf: (file: string) => Offer): string[] {
+  return [...module.imports, ...module.exports].flatMap(([local, binding]) => {
+    if (typeof binding === 'string') return [];
+    const target = resolveSpecifier(binding.specifier, module.file, root);
+    const { exports } = target.kind === 'file' ? offerOf(target.file) : NOTHING;
+    return exports.has(ALL) || exports.has(binding.name ?? DEFAULT) ? local : [];
+  });
+}
+
+function offerOfModule(module: IrModule, seeds: readonly string[]): Offer {
+  const { names, functions } = relevanceOf(module, seeds);
+  const isOffered = (name: string): boolean => names.has(name) || seeds.includes(name);
+  const methods = [...functions].flatMap(({ name, kind, depth }) =>
+    name === undefined || kind === 'module' || (depth === 1 && module.variables.has(name)) ? [] : name,
+  );
+  const isCommonJs = module.exports.size + module.reexports.length === 0;
+  const exports = isCommonJs
+    ? [...module.variables.keys(), ...module.imports.keys()]
+        .filter(isOffered)
+        .map((name) => (name === 'exports' ? DEFAULT : name))
+    : [...module.exports].flatMap(([name, binding]) =>
+        isOffered(typeof binding === 'string' ? binding : name) ? name : [],
+      );
+  return { exports: new Set(exports), methods: new Set(methods.filter((name) => name !== 'exports')) };
+}
+
+/** What a file offers, given what its dependencies are known to offer so far. */
+function offerOfFile(
+  file: string,
+  root: string,
+  parser: Parser | undefined,
+  offerOf: (file: string) => Offer,
+): Offer {
+  const { spellsOperation } = scanFile(file);
+  const imported = dependenciesOf(file, root).map(offerOf);
+  const names = [...(spellsOperation ? TRANSACTION_METHODS : []), ...namesIn(imported)];
+  if (names.length === 0 && !imported.some(hasUnnamed)) return NOTHING;
+  const text = readSource(file);
+  if (text === undefined) return { ...NOTHING, exports: new Set([ALL]) };
+  const seeds = mentionedIn(text, names);
+  const module = seeds.length > 0 || imported.some(hasUnnamed) ? loadModule(file, parser) : undefined;
+  const own = module ? offerOfModule(module, [...seeds, ...localNames(module, root, offerOf)]) : NOTHING;
+  return {
+    exports: union([own, ...(REEXPORTS.test(text) ? imported : [])].map(({ exports }) => exports)),
+    methods: union([own, ...imported].map(({ methods }) => methods)),
+  };
+}
+
+const solvedIn = perEpoch<[], Map<string, Offer>>(() => new Map());
+
+/** Solves the offers of some files and of all their dependencies, and returns a look-up. */
+function solve(files: readonly string[], root: string, parser: Parser | undefined): (file: string) => Offer {
+  const solved = solvedIn(root);
+  const isOpen = (file: string): boolean => !solved.has(file) && reaches(file, root, 'spellsOperation');
+  const importers = new Map(files.filter(isOpen).map((file): [string, string[]] => [file, []]));
+  for (const [file] of importers)
+    for (const next of dependenciesOf(file, root).filter(isOpen))
+      if (!importers.get(next)?.push(file)) importers.set(next, [file]);
+  const offerOf = (file: string): Offer => solved.get(file) ?? NOTHING;
+  const sizeOf = ({ exports, methods }: Offer): number => exports.size + methods.size;
+  // A set's iterator also visits what is added meanwhile.
+  const work = new Set([...importers.keys()].reverse());
+  for (const file of work) {
+    work.delete(file);
+    const before = offerOf(file);
+    solved.set(file, offerOfFile(file, root, parser, offerOf));
+    if (sizeOf(offerOf(file)) > sizeOf(before))
+      for (const importer of importers.get(file) ?? []) work.add(importer);
+  }
+  return offerOf;
+}
+
+/** Whether a text may use a function that one of its imported files offers. */
 export function usesOfferedName(
   text: string,
   files: readonly string[],
   root: string,
   parser: Parser | undefined,
 ): boolean {
-  return mentionsAny(text, offeredNames(files, root, parser));
+  const offers = files.map(solve(files, root, parser));
+  return offers.some(hasUnnamed) || mentionedIn(text, namesIn(offers)).length > 0;
+}
+
+/** The names by which a module can use the functions that its imported files offer. */
+export function offeredNames(
+  module: IrModule,
+  files: readonly string[],
+  root: string,
+  parser: Parser | undefined,
+): string[] {
+  const offerOf = solve(files, root, parser);
+  return [...namesIn(files.map(offerOf)), ...localNames(module, root, offerOf)];
 }

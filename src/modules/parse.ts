@@ -4,7 +4,8 @@ import type { TSESTree } from '@typescript-eslint/utils';
 import { parse } from 'acorn';
 import type { IrModule } from '../ir/instructions.js';
 import { lowerModule } from '../ir/lower.js';
-import { readSource, versionOf } from './source-files.js';
+import { versionOf } from './file-version.js';
+import { readSource } from './source-files.js';
 
 /** The part of an ESLint parser that gives a syntax tree. */
 export interface Parser {

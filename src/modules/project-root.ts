@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path';
 import { moduleShapeOf } from '../clients/index.js';
 import { perEpoch } from './epoch.js';
+import { versionOf } from './file-version.js';
 
 export interface Manifest {
   readonly name?: unknown;
@@ -13,7 +14,7 @@ export interface Manifest {
 export const manifestIn = perEpoch((folder: string): Manifest | undefined => {
   const file = join(folder, 'package.json');
   try {
-    const parsed: unknown = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined;
+    const parsed: unknown = versionOf(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined;
     return typeof parsed === 'object' && parsed !== null ? (parsed as Manifest) : undefined;
   } catch {
     return undefined;
@@ -100,3 +101,12 @@ export const realPathOf = perEpoch((path: string): string => {
     return dirname(path) === path ? path : join(realPathOf(dirname(path)), basename(path));
   }
 });
+
+/** The major version of a dependency, by the nearest manifest that declares a simple range for it. */
+export function declaredMajorVersion(file: string, name: string): number | undefined {
+  const ranges = ancestry(dirname(file)).folders.flatMap((folder) =>
+    DEPENDENCY_FIELDS.map((field) => (manifestIn(folder)?.[field] as Record<string, unknown> | null)?.[name]),
+  );
+  const major = /^[~^]?(\d+)[^|]*$/.exec(ranges.find((range) => typeof range === 'string') ?? '')?.[1];
+  return major === undefined ? undefined : Number(major);
+}

@@ -1,10 +1,13 @@
 /* The modules that one analysis consults: the linted one, its dependencies, and the library models. */
+import { moduleShapeOf } from '../clients/index.js';
 import type { Import, IrFunction, IrModule, Location, Writer } from '../ir/instructions.js';
+import { oncePer } from '../memo.js';
+import { versionOf } from './file-version.js';
 import { offeredNames } from './offered-names.js';
 import { loadModule, type Parser } from './parse.js';
 import { CLIENT_METHODS, relevanceOf, TRANSACTION_METHODS, type Relevance } from './relevance.js';
 import { resolveByName, resolveSpecifier, type Target } from './resolver.js';
-import { dependenciesOf, MAX_FILE_BYTES, reaches, versionOf, wordsIn } from './source-files.js';
+import { filesExporting, importedFiles, MAX_FILE_BYTES, reaches, scanFile } from './source-files.js';
 
 /** The most dependencies that the analysis of one file loads. */
 export const MAX_FILES = 500;
@@ -25,10 +28,28 @@ export interface FileLimit {
   readonly file: string;
 }
 
+interface Export {
+  readonly module: IrModule;
+  readonly binding: string | Import;
+}
+
+/** Also those of `import()`, and of `require` inside an expression. */
+const specifiersOf = oncePer(({ imports, functions }: IrModule): string[] => [
+  ...new Set([
+    ...Array.from(imports.values(), ({ specifier }) => specifier),
+    ...functions.flatMap(({ blocks }) =>
+      blocks.flatMap(({ instructions }) =>
+        instructions.flatMap((one) => (one.op === 'import' ? one.specifier : [])),
+      ),
+    ),
+  ]),
+]);
+
 export class Project {
   readonly limits: FileLimit[] = [];
   readonly #modules = new Map<string, IrModule | undefined>();
   readonly #relevance = new Map<string, Relevance>();
+  readonly #exporters = new Map<string, readonly string[]>();
   #transacting: Relevance | undefined;
 
   constructor(
@@ -74,34 +95,58 @@ export class Project {
     return root !== undefined && reaches(file, root, 'spellsOperation');
   }
 
-  /** Whether a file may export a client's value, or such a function. */
-  reachesClient(file: string): boolean {
+  #filesExporting(file: string, name: string): readonly string[] {
     const { root } = this.options;
-    return root !== undefined && (reaches(file, root, 'importsClient') || this.reachesOperation(file));
+    const key = `${name} ${file}`;
+    let files = this.#exporters.get(key);
+    if (!files)
+      this.#exporters.set(
+        key,
+        (files = root === undefined || name === 'default' ? [] : filesExporting(file, name, root)),
+      );
+    return files;
   }
 
-  /** The module that declares an export, through `export *` too. */
-  findExport(
-    file: string,
-    name: string,
-    visited = new Set<string>(),
-  ): { module: IrModule; binding: string | Import } | undefined {
-    const module = visited.has(file) ? undefined : this.load(file);
-    if (!module) return undefined;
-    visited.add(file);
-    const binding = module.exports.get(name);
-    if (binding !== undefined) return { module, binding };
-    for (const specifier of name === 'default' ? [] : module.reexports) {
-      const target = this.resolve(specifier, file);
-      if (target.kind === 'package' && module.reexports.length === 1)
-        return { module, binding: { specifier, name } };
-      const mayHave =
-        target.kind === 'file' &&
-        (wordsIn(target.file).has(name) || dependenciesOf(target.file, this.options.root ?? '').length > 0);
-      const found = mayHave ? this.findExport(target.file, name, visited) : undefined;
-      if (found) return found;
+  /** Whether an export of a file, or any of them, may be a client's value or such a function. */
+  reachesClient(file: string, name?: string): boolean {
+    const { root } = this.options;
+    const reachesAny = (one: string): boolean =>
+      root !== undefined && (reaches(one, root, 'importsClient') || this.reachesOperation(one));
+    if (!reachesAny(file)) return false;
+    const exporters = name === undefined ? [] : this.#filesExporting(file, name);
+    return exporters.length === 0 || exporters.some(reachesAny);
+  }
+
+  /** The module that declares an export, through `export *` too. The barrels in between are not parsed. */
+  findExport(file: string, name: string): Export | undefined {
+    for (const candidate of [
+      ...(file === this.linted.file ? [file] : []),
+      ...this.#filesExporting(file, name),
+      file,
+    ]) {
+      const module = this.load(candidate);
+      const binding = module?.exports.get(name);
+      if (module && binding !== undefined) return { module, binding };
     }
-    return undefined;
+    return name === 'default' ? undefined : this.#findInPackage(file, name);
+  }
+
+  /** An export that no file declares may come from `export * from 'package'`; a client is preferred. */
+  #findInPackage(file: string, name: string): Export | undefined {
+    const { root } = this.options;
+    const visited = new Set([file]);
+    const found: [string, string][] = [];
+    for (const at of root === undefined ? [] : visited) {
+      for (const specifier of scanFile(at).reexports) {
+        const target = this.resolve(specifier, at);
+        if (target.kind === 'file') visited.add(target.file);
+        else if (target.kind === 'package') found.push([at, specifier]);
+      }
+    }
+    const [at, specifier] =
+      found.find(([, one]) => moduleShapeOf(one)) ?? (found.length === 1 ? found[0] : undefined) ?? [];
+    const module = at === undefined ? undefined : this.load(at);
+    return module && specifier !== undefined ? { module, binding: { specifier, name } } : undefined;
   }
 
   propertyWriters(name: string): readonly Writer[] {
@@ -110,24 +155,9 @@ export class Project {
 
   #seedsOf(module: IrModule): string[] {
     const { root, parser, seeds } = this.options;
-    const imported = [...module.imports].flatMap(([local, { specifier, name }]) => {
-      const target = this.resolve(specifier, module.file);
-      return target.kind === 'file' ? [{ local, name, file: target.file }] : [];
-    });
     if (root === undefined) return [...seeds];
-    // A default export has another name in each importer.
-    const renamed = imported.filter(
-      ({ name, file }) => (name ?? 'default') === 'default' && reaches(file, root, 'spellsOperation'),
-    );
-    return [
-      ...seeds,
-      ...renamed.map(({ local }) => local),
-      ...offeredNames(
-        imported.map(({ file }) => file),
-        root,
-        parser,
-      ),
-    ];
+    const files = importedFiles(specifiersOf(module), module.file, root);
+    return [...seeds, ...offeredNames(module, files, root, parser)];
   }
 
   /** Whether a function of the linted module may begin or end a transaction. */

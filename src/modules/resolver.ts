@@ -1,11 +1,13 @@
 /* Resolves import specifiers to the project's source files. Installed packages are never entered. */
 import * as fs from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
-import { dirname, join, sep } from 'node:path';
+import { dirname, extname, join, resolve, sep } from 'node:path';
 import type enhancedResolve from 'enhanced-resolve';
 import type * as GetTsconfig from 'get-tsconfig';
+import { moduleShapeOf } from '../clients/index.js';
 import { perEpoch } from './epoch.js';
-import { isInside, manifestIn, workspacePackages } from './project-root.js';
+import { versionOf } from './file-version.js';
+import { isInside, manifestIn, realPathOf, workspacePackages } from './project-root.js';
 
 export type Target =
   | { readonly kind: 'file'; readonly file: string }
@@ -15,43 +17,68 @@ export type Target =
 
 const UNRESOLVED: Target = { kind: 'unresolved' };
 const EXTENSIONS = ['.ts', '.tsx', '.mts', '.cts', '.js', '.jsx', '.mjs', '.cjs', '.d.ts'];
+const PACKAGES = `${sep}node_modules${sep}`;
 const SOURCE_FILE = /\.[cm]?[jt]sx?$/;
 const BUILD_FOLDER = /^(?:\.\/)?(?:dist|build|lib|out)(?:\/(?:esm|cjs|types|src))?\//;
 
-// Both libraries are loaded on first use: most runs resolve nothing.
+// Both libraries are loaded on first use: most runs need neither.
 const load = createRequire(import.meta.url);
 
-const resolverFor = perEpoch((conditions: string) => {
+/** In TypeScript, an import names the compiled file. */
+const SOURCES_OF: Record<string, string[]> = {
+  '.js': ['.ts', '.tsx', '.js', '.d.ts'],
+  '.jsx': ['.tsx', '.jsx'],
+  '.mjs': ['.mts', '.mjs'],
+  '.cjs': ['.cts', '.cjs'],
+};
+
+const manifestResolver = perEpoch((root: string) => {
   const { create, CachedInputFileSystem } = load('enhanced-resolve') as typeof enhancedResolve;
+  // The resolver looks for manifests in all folders above a file.
+  const readFileSync = (path: string): Buffer => {
+    if (isInside(root, realPathOf(path))) return fs.readFileSync(path);
+    throw Object.assign(new Error(`${path} is outside of the project.`), { code: 'ENOENT' });
+  };
   return create.sync({
-    fileSystem: new CachedInputFileSystem(fs, Infinity),
+    fileSystem: new CachedInputFileSystem({ ...fs, readFileSync } as unknown as typeof fs, Infinity),
     extensions: EXTENSIONS,
-    extensionAlias: {
-      '.js': ['.ts', '.tsx', '.js'],
-      '.jsx': ['.tsx', '.jsx'],
-      '.mjs': ['.mts', '.mjs'],
-      '.cjs': ['.cts', '.cjs'],
-    },
-    conditionNames: conditions.split(' '),
+    extensionAlias: SOURCES_OF,
+    conditionNames: ['source', 'development', 'import', 'require', 'node'],
     mainFields: ['source', 'module', 'main'],
     modules: [],
   });
 });
 
-function findFile(folder: string, request: string): string | undefined {
+/** Resolves a request that a manifest decides: by `imports`, `exports` or `main`. */
+function findByManifest(folder: string, request: string, root: string): string | undefined {
   try {
-    const file = resolverFor('source development import require node')(folder, request);
+    const file = manifestResolver(root)(folder, request);
     return file === false ? undefined : file;
   } catch {
     return undefined;
   }
 }
 
+const isFile = (path: string): boolean => versionOf(path) !== undefined;
+
+/** The file that a path names. Nearly every import is of this kind, and the general resolver takes ten times as long for it. */
+const findByPath = perEpoch((path: string, root: string): string | undefined => {
+  const extension = extname(path);
+  const stem = path.slice(0, path.length - extension.length);
+  const named = SOURCES_OF[extension]?.map((source) => stem + source) ?? [path];
+  const file =
+    [...named, ...EXTENSIONS.map((one) => path + one)].find(isFile) ??
+    (isFile(join(path, 'package.json')) ? findByManifest(path, '.', root) : undefined) ??
+    EXTENSIONS.map((one) => join(path, `index${one}`)).find(isFile);
+  return file && realPathOf(file);
+});
+
+const configIn = (folder: string): string | undefined =>
+  ['tsconfig.json', 'jsconfig.json'].map((name) => join(folder, name)).find(isFile);
+
 const pathsMatcherIn = perEpoch(
   (folder: string, root: string): ((specifier: string) => string[]) | undefined => {
-    const file = ['tsconfig.json', 'jsconfig.json']
-      .map((name) => join(folder, name))
-      .find((path) => fs.existsSync(path));
+    const file = configIn(folder);
     if (file === undefined)
       return folder === root || dirname(folder) === folder
         ? undefined
@@ -73,23 +100,52 @@ const pathsIn = (entry: unknown): string[] =>
       ? Object.values(entry).flatMap(pathsIn)
       : [];
 
+/** The paths that a manifest's `exports` or `imports` give for a key, which may match a pattern with `*`. */
+function targetsIn(table: unknown, key: string): string[] {
+  return Object.entries(table ?? {}).flatMap(([pattern, entry]) => {
+    const [before = '', after] = pattern.split('*');
+    if (after === undefined) return pattern === key ? pathsIn(entry) : [];
+    const part = key.slice(before.length, key.length - after.length);
+    return before + part + after === key ? pathsIn(entry).map((path) => path.replaceAll('*', part)) : [];
+  });
+}
+
+/** The source of the first of a package's paths that lies in the output of a build. */
+function findSource(folder: string, paths: readonly string[], root: string): string | undefined {
+  return paths
+    .filter((path) => BUILD_FOLDER.test(path))
+    .map((path) => path.replace(BUILD_FOLDER, 'src/').replace(/(?:\.d)?\.[cm]?[jt]s$/, ''))
+    .map((path) => findByPath(join(folder, path), root))
+    .find((file) => file !== undefined);
+}
+
 /** A module of a workspace package by its sources, also where the manifest names the output of a build. */
-function findInPackage(folder: string, name: string, subpath: string): string | undefined {
+function findInPackage(folder: string, name: string, subpath: string, root: string): string | undefined {
   const manifest = manifestIn(folder) ?? {};
   const { exports } = manifest as { exports?: Record<string, unknown> };
   const named =
     subpath === ''
       ? [exports?.['.'] ?? exports, manifest['source'], manifest['main']]
-      : [exports?.[`.${subpath}`], subpath.slice(1)];
-  const sources = named
-    .flatMap(pathsIn)
-    .filter((path) => BUILD_FOLDER.test(path))
-    .map((path) => `./${path.replace(BUILD_FOLDER, 'src/').replace(/(?:\.d)?\.[cm]?[jt]s$/, '')}`);
-  for (const request of [...sources, name + subpath, `.${subpath}`, `./src${subpath}`]) {
-    const file = findFile(folder, request);
-    if (file !== undefined) return file;
-  }
-  return undefined;
+      : [targetsIn(exports, `.${subpath}`), subpath.slice(1)];
+  return (
+    findSource(folder, pathsIn(named), root) ??
+    (exports ? findByManifest(folder, name + subpath, root) : undefined) ??
+    findByPath(folder + subpath, root) ??
+    findByPath(join(folder, 'src', subpath), root)
+  );
+}
+
+/** A module that the nearest manifest names under `imports`. */
+function findImported(folder: string, specifier: string, root: string): string | undefined {
+  const manifest = manifestIn(folder);
+  if (!manifest)
+    return folder === root || dirname(folder) === folder
+      ? undefined
+      : findImported(dirname(folder), specifier, root);
+  return (
+    findSource(folder, targetsIn(manifest['imports'], specifier), root) ??
+    findByManifest(folder, specifier, root)
+  );
 }
 
 function packageNameOf(specifier: string): string | undefined {
@@ -102,21 +158,44 @@ export function resolveByName(specifier: string): Target {
   return packageNameOf(name) === undefined ? UNRESOLVED : { kind: 'package', name };
 }
 
-const resolveFrom = perEpoch((_key: string, specifier: string, folder: string, root: string): Target => {
-  const name = packageNameOf(specifier);
-  const aliases = specifier.startsWith('.') ? [] : (pathsMatcherIn(folder, root)?.(specifier) ?? []);
-  const member = name === undefined ? undefined : workspacePackages(root).get(name);
-  let file = aliases.map((path) => findFile(folder, path)).find((found) => found !== undefined);
-  if (name === undefined) file ??= findFile(folder, specifier);
-  else if (member !== undefined) file ??= findInPackage(member, name, specifier.slice(name.length));
-  if (file === undefined) return member === undefined ? resolveByName(specifier) : UNRESOLVED;
-  if (file.split(sep).includes('node_modules') && !root.split(sep).includes('node_modules'))
-    return resolveByName(specifier);
-  return SOURCE_FILE.test(file) && isInside(root, file) ? { kind: 'file', file } : UNRESOLVED;
+function targetOf(file: string, specifier: string, root: string): Target {
+  if (!isInside(root, file)) return file.includes(PACKAGES) ? resolveByName(specifier) : UNRESOLVED;
+  if (file.includes(PACKAGES, root.length)) return resolveByName(specifier);
+  return SOURCE_FILE.test(file) ? { kind: 'file', file } : UNRESOLVED;
+}
+
+const resolvePath = perEpoch((_key: string, path: string, root: string): Target => {
+  const file = findByPath(path, root);
+  return file === undefined ? UNRESOLVED : targetOf(file, '.', root);
 });
 
+const resolveName = perEpoch((_key: string, specifier: string, folder: string, root: string): Target => {
+  const name = packageNameOf(specifier);
+  const member = name === undefined ? undefined : workspacePackages(root).get(name);
+  let file: string | undefined;
+  for (const path of pathsMatcherIn(folder, root)?.(specifier) ?? [])
+    file ??= findByPath(resolve(path), root);
+  if (specifier.startsWith('#')) file ??= findImported(folder, specifier, root);
+  if (name !== undefined && member !== undefined)
+    file ??= findInPackage(member, name, specifier.slice(name.length), root);
+  if (file !== undefined) return targetOf(file, specifier, root);
+  return member === undefined ? resolveByName(specifier) : UNRESOLVED;
+});
+
+/** The nearest folder with a manifest or a tsconfig. A name resolves alike in all folders below it. */
+const scopeOf = perEpoch((folder: string, root: string): string =>
+  folder === root || dirname(folder) === folder || manifestIn(folder) || configIn(folder)
+    ? folder
+    : scopeOf(dirname(folder), root),
+);
+
+/** What a specifier in a file stands for. `from` and `root` are real paths. */
 export function resolveSpecifier(specifier: string, from: string, root: string): Target {
-  if (isBuiltin(specifier)) return resolveByName(specifier);
-  const folder = dirname(from);
-  return resolveFrom(`${root}\0${folder}\0${specifier}`, specifier, folder, root);
+  if (/^\.\.?(?:\/|$)/.test(specifier)) {
+    const path = resolve(from, '..', specifier);
+    return resolvePath(`${root}\0${path}`, path, root);
+  }
+  if (isBuiltin(specifier) || moduleShapeOf(specifier)) return resolveByName(specifier);
+  const scope = scopeOf(dirname(from), root);
+  return resolveName(`${root}\0${scope}\0${specifier}`, specifier, scope, root);
 }

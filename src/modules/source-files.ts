@@ -1,29 +1,21 @@
 /* Reads dependencies from disk, and scans their text. Nothing is parsed here. */
-import { readFileSync, statSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { moduleShapeOf } from '../clients/index.js';
+import { spellsOperation } from './api-spelling.js';
 import { perEpoch } from './epoch.js';
+import { versionOf } from './file-version.js';
 import { resolveSpecifier } from './resolver.js';
 
-/** A dependency that is larger than this is not read. */
+/** A dependency that is larger than this is not parsed. */
 export const MAX_FILE_BYTES = 1_000_000;
+/** One that is larger than this is not even scanned. */
+const MAX_SCANNED_BYTES = 20_000_000;
 const MAX_CACHED_SCANS = 20_000;
 
-/** What identifies the content of a file. Undefined if it is not a regular file. */
-export function versionOf(file: string): { readonly stamp: string; readonly size: number } | undefined {
-  try {
-    const stats = statSync(file, { throwIfNoEntry: false });
-    return stats?.isFile()
-      ? { stamp: `${stats.mtimeMs} ${stats.ctimeMs} ${stats.size}`, size: stats.size }
-      : undefined;
-  } catch {
-    return undefined;
-  }
-}
-
 /** The text of a source file; undefined if it is missing, too large or binary. */
-export function readSource(file: string): string | undefined {
+export function readSource(file: string, maxBytes = MAX_FILE_BYTES): string | undefined {
   try {
-    if ((versionOf(file)?.size ?? Infinity) > MAX_FILE_BYTES) return undefined;
+    if ((versionOf(file)?.size ?? Infinity) > maxBytes) return undefined;
     const text = readFileSync(file, 'utf8').replace(/^\uFEFF/, '');
     return text.includes('\0') ? undefined : text;
   } catch {
@@ -33,28 +25,37 @@ export function readSource(file: string): string | undefined {
 
 export interface Scan {
   readonly specifiers: readonly string[];
+  /** The beginnings of its `export` statements, which have the exported names. */
+  readonly exports: string;
+  /** The specifiers of `export * from`. */
+  readonly reexports: readonly string[];
   readonly importsClient: boolean;
   /** It may begin or end a Kafka transaction. */
   readonly spellsOperation: boolean;
 }
 
 const SPECIFIER = /\b(?:from|import|require)\s*(?:\(\s*)?['"]([^'"\n]+)['"]/g;
-const OPERATION =
-  /\.(?:transaction|commit|abort)\b|\b(?:(?:begin|commit|abort)Transaction|initTransactions|sendOffsets)/;
-const KAFKA_WORD = /kafka|producer|\btopic/i;
+const EXPORT = /\bexport\s*(?:(?:type|const|let|var)\s*)?\{[^{}]*\}|\bexport\s[^\n(;'"]{1,200}/g;
+const REEXPORT = /\bexport\s*(?:type\s*)?\*\s*from\s*['"]([^'"\n]+)['"]/g;
 
-export function scanText(text: string): Scan {
-  // The copy keeps a specifier from holding on to the whole text.
-  const specifiers = [
-    ...new Set(
-      Array.from(text.matchAll(SPECIFIER), ([, specifier = '']) => Buffer.from(specifier).toString()),
-    ),
-  ];
+/** A substring would keep the whole text in memory. */
+const copyOf = (part: string): string => Buffer.from(part).toString();
+
+const capturesOf = (text: string, pattern: RegExp): string[] => [
+  ...new Set(Array.from(text.matchAll(pattern), ([, captured = '']) => copyOf(captured))),
+];
+
+export const specifiersIn = (text: string): string[] => capturesOf(text, SPECIFIER);
+
+function scanText(text: string): Scan {
+  const specifiers = specifiersIn(text);
   const importsClient = specifiers.some((specifier) => moduleShapeOf(specifier) !== undefined);
   return {
     specifiers,
+    exports: copyOf(text.match(EXPORT)?.join(' ') ?? ''),
+    reexports: capturesOf(text, REEXPORT),
     importsClient,
-    spellsOperation: (importsClient || KAFKA_WORD.test(text)) && OPERATION.test(text),
+    spellsOperation: spellsOperation(text, importsClient),
   };
 }
 
@@ -65,13 +66,13 @@ export const scanFile = perEpoch((file: string): Scan => {
   const known = scans.get(file);
   if (known && known.stamp === stamp) return known.scan;
   if (scans.size >= MAX_CACHED_SCANS) scans.clear();
-  const scan = scanText(readSource(file) ?? '');
+  const scan = scanText(readSource(file, MAX_SCANNED_BYTES) ?? '');
   scans.set(file, { stamp, scan });
   return scan;
 });
 
-/** The project's files that a scanned text imports. */
-export function importedFiles({ specifiers }: Scan, file: string, root: string): string[] {
+/** The project's files that some specifiers name. */
+export function importedFiles(specifiers: readonly string[], file: string, root: string): string[] {
   return specifiers.flatMap((specifier) => {
     const target = resolveSpecifier(specifier, file, root);
     return target.kind === 'file' ? [target.file] : [];
@@ -79,8 +80,23 @@ export function importedFiles({ specifiers }: Scan, file: string, root: string):
 }
 
 export const dependenciesOf = perEpoch((file: string, root: string): readonly string[] =>
-  importedFiles(scanFile(file), file, root),
+  importedFiles(scanFile(file).specifiers, file, root),
 );
+
+const reexportedBy = perEpoch((file: string, root: string): readonly string[] =>
+  importedFiles(scanFile(file).reexports, file, root),
+);
+
+/** The files whose own `export` statements may declare an export of a file, through `export *` too. */
+export function filesExporting(file: string, name: string, root: string): string[] {
+  const visited = new Set([file]);
+  const found: string[] = [];
+  for (const at of visited) {
+    if (mentionedIn(scanFile(at).exports, [name]).length > 0) found.push(at);
+    for (const next of reexportedBy(at, root)) visited.add(next);
+  }
+  return found;
+}
 
 const verdicts = perEpoch<[], Map<string, boolean>>(() => new Map());
 
@@ -101,11 +117,11 @@ export function reaches(file: string, root: string, property: 'importsClient' | 
   return false;
 }
 
-/** Whether a text has one of the names as a word. */
-export function mentionsAny(text: string, names: ReadonlySet<string>): boolean {
-  return names.size > 0 && (text.match(/[\w$]+/g) ?? []).some((word) => names.has(word));
+/** Those of the names that a text has as words. */
+export function mentionedIn(text: string, names: Iterable<string>): string[] {
+  return [...names].filter((name) => {
+    for (let at = text.indexOf(name); at >= 0 && name !== ''; at = text.indexOf(name, at + name.length))
+      if (!/[\w$]/.test(text.charAt(at - 1) + text.charAt(at + name.length))) return true;
+    return false;
+  });
 }
-
-export const wordsIn = perEpoch(
-  (file: string): ReadonlySet<string> => new Set(readSource(file)?.match(/[\w$]+/g)),
-);

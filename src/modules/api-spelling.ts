@@ -1,0 +1,34 @@
+/*
+ * Recognises the clients' transaction APIs in source text. These tests only decide what is worth parsing: a false positive costs time,
+ * and the engine decides what a call is. They leave out `db.transaction(callback)`, which no client has.
+ */
+
+const BEGIN =
+  /\.transaction\s*(?:\?\.)?\(\s*\)|\.transaction\.(?:bind|call)\b|\b(?:beginTransaction|initTransactions)/;
+const END = /\.(?:commit|abort)\b|\b(?:commit|abort)Transaction/;
+const SEND = /\.(?:send|sendBatch|produce)\b/;
+const SEND_OFFSETS = /\bsendOffsets/;
+
+/** Whether a text may have the evidence by which a producer of unknown origin is recognised. */
+export function spellsTransactionApi(text: string): boolean {
+  if (/\b(?:initTransactions|sendOffsetsToTransaction)\b/.test(text)) return true;
+  if (/\b(?:begin|commit|abort)Transaction\b/.test(text) && (SEND.test(text) || /Exception\b/.test(text)))
+    return true;
+  return BEGIN.test(text) && (SEND.test(text) || SEND_OFFSETS.test(text)) && /\btopic/.test(text);
+}
+
+/** Whether a text may begin or end a Kafka transaction, if it is given a producer. */
+export function spellsOperation(text: string, importsClient: boolean): boolean {
+  if (SEND_OFFSETS.test(text)) return true;
+  if (BEGIN.test(text))
+    return importsClient || SEND.test(text) || /kafka|producer|\btopic|\babort/i.test(text);
+  return END.test(text) && (importsClient || /kafka/i.test(text));
+}
+
+/** Whether a text may configure, begin, fill or end a transaction with what it imports from another file. */
+export const spellsTransactionUse = (text: string): boolean =>
+  BEGIN.test(text) ||
+  END.test(text) ||
+  SEND_OFFSETS.test(text) ||
+  /transactional\W?id/i.test(text) ||
+  (SEND.test(text) && /transaction/i.test(text));
