@@ -25,7 +25,11 @@ export type FindingKind =
   | 'dead-test'
   | 'invalid-call'
   | 'invalid-producer'
-  | 'raw-offset';
+  | 'raw-offset'
+  | 'missing-rewind'
+  | 'concurrent'
+  | 'invalid-order'
+  | 'auto-commit';
 
 /** A position in another file of the project. */
 export interface RemoteLocation {
@@ -106,6 +110,8 @@ export type Callee =
 /** A limit that stopped the analysis of a transaction. */
 export interface ReachedLimit {
   readonly kind: 'states' | 'depth' | 'steps' | 'nesting' | 'files' | 'size';
+  /** The limit, if it is a fixed number. */
+  readonly maximum?: number | undefined;
   /** Where it was reached, or the call or import that leads there. The `Program` if there is no better place. */
   readonly node: TSESTree.Node;
   /** Set when it was reached in another file. For `files` and `size`, the file that was not read. */

@@ -11,6 +11,7 @@ import type { IrModule, Location } from '../ir/instructions.js';
 import { ErrorTests } from '../kafka/error-tests.js';
 import type { Observer } from '../kafka/events.js';
 import { KafkaHost } from '../kafka/host.js';
+import type { Assumptions } from '../kafka/inference.js';
 import type { Settings } from '../settings.js';
 import { modelsFor } from '../models/index.js';
 import type { Parser } from '../modules/parse.js';
@@ -47,11 +48,13 @@ function broadcast(m: Machine, observers: readonly Observer[]): Required<Observe
       (observer) => (observer[name] as ((...args: unknown[]) => void) | undefined) ?? [],
     );
     return (...args: unknown[]): void => {
-      if (!m.isMuted || name === 'created') for (const listener of listeners) listener(...args);
+      if (!m.isMuted || name === 'created' || name === 'createdConsumer')
+        for (const listener of listeners) listener(...args);
     };
   };
   return {
     created: to('created'),
+    createdConsumer: to('createdConsumer'),
     called: to('called'),
     calledForeign: to('calledForeign'),
     operation: to('operation'),
@@ -66,11 +69,12 @@ function broadcast(m: Machine, observers: readonly Observer[]): Required<Observe
   };
 }
 
-export function runChecks(
+function runOnce(
   module: IrModule,
   { settings, cwd, root, parser }: Environment,
-  further?: Check,
-): Run {
+  further: Check | undefined,
+  assumptions: Assumptions,
+): Run & { readonly inferred: Assumptions } {
   const seeds = settings.modules.flatMap(({ exports }) =>
     [...exports].flatMap(([name, setting]) => [
       name,
@@ -88,6 +92,7 @@ export function runChecks(
     if (known.length < 8 && !known.some((one) => one.callee === callee))
       resolutions.set(at, [...known, { callee, kind }]);
   };
+  let host: KafkaHost | undefined;
   let observer: Required<Observer> | undefined;
   const { limits } = runEngine({
     module,
@@ -99,9 +104,41 @@ export function runChecks(
       const context: CheckContext = { m, tests: errorTests, report: (report) => reports.push(report) };
       const checks = [...startChecks(context, tests), ...(further ? [further(context)] : [])];
       observer = broadcast(m, [...checks, { operation: ({ site, call }) => operations.set(site, call) }]);
-      return new KafkaHost(m, { settings, cwd, tests: errorTests, observer, resolved });
+      return (host = new KafkaHost(m, { settings, cwd, tests: errorTests, observer, resolved, assumptions }));
     },
   });
   observer?.finish();
-  return { project, reports, limits, operations, tests, resolutions };
+  return {
+    project,
+    reports,
+    limits,
+    operations,
+    tests,
+    resolutions,
+    inferred: host?.inference.assumptions ?? new Map(),
+  };
+}
+
+/** The findings that need the exact client, which the calls on a producer of unknown origin do not tell. */
+const NEED_EXACT_CLIENT: ReadonlySet<Report['kind']> = new Set([
+  'dead-test',
+  'invalid-call',
+  'invalid-order',
+  'concurrent',
+]);
+
+export function runChecks(module: IrModule, environment: Environment, further?: Check): Run {
+  const first = runOnce(module, environment, further, new Map());
+  if (first.inferred.size === 0) return first;
+  const second = runOnce(module, environment, further, first.inferred);
+  const clients = new Set(
+    [...first.inferred.values()].flatMap((shape) => (shape.is === 'client' ? [shape.client] : [])),
+  );
+  const known = new Set([...first.operations.values()].map(({ table }) => table.client));
+  return {
+    ...second,
+    reports: second.reports.filter(
+      ({ kind, client }) => !NEED_EXACT_CLIENT.has(kind) || !clients.has(client) || known.has(client),
+    ),
+  };
 }

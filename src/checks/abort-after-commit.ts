@@ -1,7 +1,8 @@
 /* An abort follows a commit that has succeeded or is in doubt. It is excused if every path then surfaces the error and gives up the producer. */
-import { has, Status } from '../domain/errors.js';
+import { profileOf } from '../clients/index.js';
+import { has, Status, variantsOf } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
-import { inDoubtVariants } from '../kafka/effects.js';
+import { inDoubtVariants, timeOuts } from '../kafka/effects.js';
 import { relationOf } from '../kafka/transitions.js';
 import { certainFaults, reportFault, type Check } from './check.js';
 import { callFrom } from './places.js';
@@ -41,7 +42,13 @@ export const abortAfterCommit: Check = (context) => {
       const surfaced = surfacedAtExit(context.m, exit);
       for (const error of exit.state.errors) {
         if (error.table?.operation !== 'commit' || !error.abort) continue;
-        const isHandled = (surfaced & error.bit) !== 0 && has(error, Status.Recovered);
+        // A client whose errors do not say that they are abortable needs the abort after any error but a time-out.
+        const { alwaysFalse, ongoingAfterFailedCommit } = profileOf(error.table.client).behaviour;
+        const isNeeded =
+          ongoingAfterFailedCommit &&
+          alwaysFalse.includes('abortable') &&
+          !(variantsOf(error) & timeOuts(error.table));
+        const isHandled = (surfaced & error.bit) !== 0 && (isNeeded || has(error, Status.Recovered));
         isExcused.set(error.abort, isHandled && isExcused.get(error.abort) !== false);
       }
     },

@@ -3,7 +3,7 @@ import { isFlag, neverOccurs } from '../clients/index.js';
 import { variantsOf, type Fault } from '../domain/errors.js';
 import { contains, type Site } from '../domain/sites.js';
 import { fieldNameOf, isErrorPath, shapeOf, type Term, type Value } from '../domain/values.js';
-import type { Entry } from '../engine/machine.js';
+import type { Entry, Machine } from '../engine/machine.js';
 import type { Location } from '../ir/instructions.js';
 import { classNameOf } from '../kafka/error-tests.js';
 import type { Observer } from '../kafka/events.js';
@@ -122,6 +122,16 @@ function isDead(record: TestRecord, seesAll: boolean): boolean {
   );
 }
 
+/** Whether the function around a test may also be called by code that has nothing to do with transactions. */
+function isCalledUnseen({ project }: Machine, { at }: Site): boolean {
+  const module = project.moduleOf(at.file);
+  const name = module?.functions.findLast((fn) => fn.name !== undefined && contains(fn.at, at))?.name;
+  if (module !== project.linted || name === undefined || module.exports.has(name)) return true;
+  return module.functions.some(
+    (fn) => fn.depth === 1 && fn.names.has(name) && fn.kind !== 'constructor' && !project.isRelevant(fn),
+  );
+}
+
 const NAMING: ReadonlySet<string> = new Set(['name', 'type', 'code']);
 
 /** Fills `records` with every test of an operation's error, by its place. */
@@ -153,7 +163,8 @@ export function errorChecks(
       records.set(site.at, record);
       const error = state.errors.find(({ bit }) => bit === test.taint);
       const [first] = error?.faults ?? [];
-      record.seesOtherErrors ||= !error?.table || !first?.handler || !contains(first.handler.at, site.at);
+      record.seesOtherErrors ||=
+        !error?.table || !first?.handler || (!contains(first.handler.at, site.at) && isCalledUnseen(m, site));
       if (!error?.table || !first) return;
       // A flag that the operation's errors have is often tested once more than needed.
       const variants = isFlagTest ? error.table.all : variantsOf(error);

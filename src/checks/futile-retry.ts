@@ -1,4 +1,5 @@
 /* An error that no retry cures is retried on the same producer, or one that may last is retried without a bound. */
+import { profileOf } from '../clients/index.js';
 import { has, Status } from '../domain/errors.js';
 import { maskOf } from '../domain/variants.js';
 import { defunctVariants } from '../kafka/effects.js';
@@ -15,7 +16,11 @@ export const futileRetry: Check = (context) => ({
       if (!table || operation === 'abort' || (relation !== 'retry' && relation !== 'same-work')) continue;
       const isReplaced = has(error, Status.Recovered) || !isOnProducer(error, producer);
       const isStart = table.operation === 'init' || table.operation === 'begin';
-      const incurable = isReplaced ? 0n : defunctVariants(table);
+      const isBlocked =
+        table.operation === 'begin' &&
+        profileOf(table.client).behaviour.ongoingAfterFailedBegin &&
+        !has(error, Status.Cancelled);
+      const incurable = isReplaced ? 0n : isBlocked ? table.raised : defunctVariants(table);
       const lasting =
         has(error, Status.Bounded) || isReplaced
           ? 0n

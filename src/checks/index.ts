@@ -2,15 +2,19 @@ import type { Location } from '../ir/instructions.js';
 import type { Observer } from '../kafka/events.js';
 import { abortAfterCommit } from './abort-after-commit.js';
 import { abortLoop } from './abort-loop.js';
+import { autoCommit } from './auto-commit.js';
 import type { Check, CheckContext } from './check.js';
 import { commitAfterFailedSend } from './commit-after-failed-send.js';
+import { concurrent } from './concurrent.js';
 import { defunctReuse } from './defunct-reuse.js';
 import { errorChecks, type TestRecord } from './error-checks.js';
 import { floating } from './floating.js';
 import { futileRetry } from './futile-retry.js';
 import { invalidCall } from './invalid-call.js';
+import { invalidOrder } from './invalid-order.js';
 import { invalidProducer } from './invalid-producer.js';
 import { leftOpen } from './left-open.js';
+import { missingRewind } from './missing-rewind.js';
 import { outside } from './outside.js';
 import { rawOffset } from './raw-offset.js';
 import { replay } from './replay.js';
@@ -34,6 +38,10 @@ const CHECKS: readonly Check[] = [
   invalidCall,
   invalidProducer,
   rawOffset,
+  missingRewind,
+  concurrent,
+  invalidOrder,
+  autoCommit,
 ];
 
 /** Starts all checks for one analysis. */

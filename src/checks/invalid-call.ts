@@ -103,7 +103,7 @@ function detailOf(event: ClientCall, usesGetter: boolean): string | undefined {
     return 'no-promise';
   const givesHandle =
     operation === 'begin' && profileOf(client).behaviour.operationsOn === 'handle' && !callbackOf(event);
-  return givesHandle && code?.isDiscarded && !usesGetter ? 'discarded-handle' : undefined;
+  return givesHandle && code?.isDiscarded && code.isAwaited && !usesGetter ? 'discarded-handle' : undefined;
 }
 
 export const invalidCall: Check = ({ m, report }) => ({

@@ -21,6 +21,8 @@ interface Verdict {
   readonly problems: readonly Problem[];
 }
 
+const TEST_FILE = /[.-](?:test|spec|e2e-spec)\.[cm]?[jt]sx?$|[\\/]__tests__[\\/]/;
+
 const changesAtStart = (value: Value): boolean =>
   (value.flags & Flag.Volatile) !== 0 ||
   /^process[.:]p?pid$/.test(libraryNameOf(value) ?? '') ||
@@ -83,6 +85,9 @@ export const invalidProducer: Check = ({ m, report }) => {
       if (isStart && !begins.has(producer)) begins.set(producer, site);
     },
     finish() {
+      // A class may serve a transactional producer in one instance and a plain one in another.
+      const isSharedBegin = (producer: Value, { at }: Site): boolean =>
+        [...begins].some(([other, site]) => other !== producer && site.at === at && site.chain.length === 1);
       const exported = reachable(m.values, new State(m.shared), m.exported, 'data');
       for (const [
         producer,
@@ -96,8 +101,11 @@ export const invalidProducer: Check = ({ m, report }) => {
         const isOffered =
           site.at.file === m.project.linted.file && (exported.has(producer) || m.returned.has(producer));
         const withId = verdicts.filter(({ hasId }) => hasId);
-        const relevant = withId.length > 0 ? withId : begin ? verdicts : [];
+        const relevant =
+          withId.length > 0 ? withId : begin && !isSharedBegin(producer, begin) ? verdicts : [];
         for (const { detail, at, quoted = {} } of begin || isOffered ? (relevant[0]?.problems ?? []) : []) {
+          // A test wants a new id for each run.
+          if (detail === 'random-id' && TEST_FILE.test(site.at.file)) continue;
           if (!relevant.every(({ problems }) => problems.some((other) => other.detail === detail))) continue;
           const isRemote = at && at.file !== m.project.linted.file && site.at.file !== m.project.linted.file;
           report({

@@ -59,7 +59,11 @@ export const leftOpen: Check = ({ m, report: publish }) => {
       for (const session of open) {
         const { producer, handle } = session;
         if (kept?.has(handle)) continue;
-        for (const found of describe(session, kind === 'throw' ? 'throws' : 'returns')) {
+        for (const found of describe(
+          session,
+          kind === 'throw' ? 'throws' : 'returns',
+          kind === 'return' ? state.lastReturn : undefined,
+        )) {
           if (handle === producer)
             onProducers.push({ report: found, producer, hasFailed: state.errors.length > 0 });
           else report(found);

@@ -13,6 +13,7 @@ const SUPERSEDED_BY: Partial<Record<FindingKind, readonly FindingKind[]>> = {
     'abort-loop',
     'commit-after-failed-send',
     'replay',
+    'missing-rewind',
   ],
   swallowed: ['resend', 'futile-retry', 'commit-after-failed-send', 'abort-loop', 'abortable-test', 'replay'],
   'commit-after-failed-send': ['resend'],
@@ -36,7 +37,7 @@ export function supersedes(other: Finding, finding: Finding): boolean {
         (other.kind === 'floating' && other.call === finding.call)
       );
     case 'swallowed':
-      return other.kind === 'floating' && isInside(finding.node, other.node);
+      return other.kind === 'floating' && other.detail !== 'unheard' && isInside(finding.node, other.node);
     case 'left-open':
       return (
         (other.kind === 'invalid-call' && other.detail !== 'arguments' && other.call === finding.call) ||
@@ -46,6 +47,16 @@ export function supersedes(other: Finding, finding: Finding): boolean {
       return other.detail === 'discarded-handle' && other.call === finding.related;
     case 'floating':
       return other.kind === 'invalid-call' && other.call === finding.call;
+    case 'missing-rewind':
+      return other.kind === 'swallowed' && other.node === finding.node;
+    case 'abort-loop':
+      return (
+        other.kind === 'abort-after-commit' &&
+        other.offender === finding.offender &&
+        finding.offender !== finding.call
+      );
+    case 'invalid-order':
+      return (other.kind === 'invalid-call' || other.kind === 'floating') && other.call === finding.call;
     case 'dead-test':
       return other.kind === 'abortable-test' && other.offender === finding.node;
     default:

@@ -24,7 +24,8 @@ const isField = (value: Value | undefined, name: string): boolean =>
 
 /** Tells consumed records and their offsets by their types, by the fields of the clients' payloads, or by the use of a key or a value. */
 class Consumed {
-  constructor(private readonly values: Values) {}
+  /** Without `values`, the use of a key or a value does not count. */
+  constructor(private readonly values?: Values) {}
 
   isList(value: Value | undefined): boolean {
     if (value?.kind !== 'term') return false;
@@ -34,11 +35,14 @@ class Consumed {
       ((value.op === 'part' || value.op === 'typed') && this.isList(value.args[0]))
     )
       return true;
-    return this.#hasContent(this.values.term('element', [value], { isRoot: true }));
+    return (
+      this.values !== undefined && this.#hasContent(this.values.term('element', [value], { isRoot: true }))
+    );
   }
 
   #hasContent(value: Value): boolean {
-    return this.values.isFieldRead(value, 'value') || this.values.isFieldRead(value, 'key');
+    // A value with a type of the project's own is what that type says.
+    return !shapeOf(value) && ['value', 'key'].some((name) => this.values?.isFieldRead(value, name));
   }
 
   isRecord(value: Value | undefined): boolean {
@@ -56,7 +60,7 @@ class Consumed {
   isOffset(value: Value | undefined, asText = false): boolean {
     if (value?.kind !== 'term') return false;
     const { op, args } = value;
-    if (op === 'template' ? args.length === 1 : CONVERSIONS.has(op))
+    if (op === 'template' ? args.length === 1 : CONVERSIONS.has(op) || op === '{}')
       return !(asText && TO_NUMBER.has(op)) && args.some((arg) => this.isOffset(arg, asText));
     if (op === 'call')
       return (
@@ -68,7 +72,8 @@ class Consumed {
 
   isAppended(value: Value | undefined): boolean {
     if (value?.kind !== 'term') return false;
-    if (value.op === '+') return this.isOffset(value.args[0], true) && value.args[1]?.kind === 'constant';
+    if (value.op === '+')
+      return new Consumed().isOffset(value.args[0], true) && value.args[1]?.kind === 'constant';
     return (
       (CONVERSIONS.has(value.op) || value.op === 'template') && value.args.some((arg) => this.isAppended(arg))
     );

@@ -18,7 +18,7 @@ export const swallowed: Check = (context) => {
     if (
       !error.table ||
       !has(error, Status.Caught) ||
-      has(error, Status.Surfaced | Status.Recovered | Status.Returned)
+      has(error, Status.Surfaced | Status.Recovered | Status.Returned | Status.Reused)
     )
       return;
     // What is said of an abort's failure speaks for the error that led to it.

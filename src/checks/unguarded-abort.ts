@@ -3,7 +3,7 @@
  * succeeded, and that error does not.
  */
 import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
-import type { Site } from '../domain/sites.js';
+import { isWithin, type Site } from '../domain/sites.js';
 import { errorsIn } from '../engine/error-flow.js';
 import { certainFaults, type Check } from './check.js';
 import { callFrom } from './places.js';
@@ -46,7 +46,9 @@ export const unguardedAbort: Check = ({ m, report }) => {
     finish() {
       for (const { abort, sink, fault, original } of suspects) {
         if (!fault.call || !destinations.get(abort)?.has(sink)) continue;
-        const site = callFrom(handlers.get(abort), abort);
+        // A callback of the abort that passes on the wrong error is itself the place to change.
+        const site =
+          sink !== 'caller' && isWithin(sink, abort) ? abort : callFrom(handlers.get(abort), abort);
         report({
           kind: 'unguarded-abort',
           site,

@@ -1,6 +1,7 @@
 import { onceByKey } from '../memo.js';
 import { isRowId, OPERATIONS, type Operation, type RowId } from '../taxonomy/index.js';
 import { confluent } from './confluent.js';
+import { INFERRED_PROFILES } from './inferred.js';
 import { kafkajs } from './kafkajs.js';
 import { platformatic } from './platformatic.js';
 import type {
@@ -19,7 +20,9 @@ export type * from './profile.js';
 /** Every client, the most used first. */
 export const profiles: readonly ClientProfile[] = [kafkajs, confluent, rdkafka, platformatic];
 
-const BY_ID: ReadonlyMap<string, ClientProfile> = new Map(profiles.map((profile) => [profile.id, profile]));
+const BY_ID: ReadonlyMap<string, ClientProfile> = new Map(
+  [...profiles, ...INFERRED_PROFILES].map((profile) => [profile.id, profile]),
+);
 
 /** The profile of a client. */
 export function profileOf(id: ClientId): ClientProfile {

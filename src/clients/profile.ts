@@ -1,7 +1,10 @@
 import type { Category, Operation, RowId } from '../taxonomy/index.js';
 
 /** A profile of one JavaScript client. `rdkafka` is the callback API of node-rdkafka and of the Confluent and Platformatic packages. */
-export type ClientId = 'kafkajs' | 'confluent' | 'rdkafka' | 'platformatic';
+export type ClientId = 'kafkajs' | 'confluent' | 'rdkafka' | 'platformatic' | InferredClientId;
+
+/** A profile for producers whose origin is unknown, chosen by the methods that are called on them. */
+export type InferredClientId = 'kip-1050' | 'kafkajs-like';
 
 /**
  * What kind of thing a value of a client's API is.

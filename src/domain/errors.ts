@@ -26,6 +26,8 @@ export const Status = {
   Restarted: 512,
   /** Its handler has added to a list from which the work is taken. */
   Requeued: 1024,
+  /** The client has been told to forget the transaction. */
+  Cancelled: 2048,
 } as const;
 
 /** A call of a client's operation. */

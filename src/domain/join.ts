@@ -153,6 +153,8 @@ class Join {
       this.#keep(a.pending.length, state.pending.length);
     }
     state.last = a.last ?? b.last;
+    state.isGuarded ||= b.isGuarded;
+    if (a.unfinished !== b.unfinished) state.unfinished = undefined;
     state.isEnteringLoop = this.#keep(a.isEnteringLoop, a.isEnteringLoop && b.isEnteringLoop);
     return state;
   }

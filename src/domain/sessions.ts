@@ -20,12 +20,27 @@ export interface Session {
   /** Unknown code has received the handle and may have ended the transaction. */
   readonly isEscaped: boolean;
   readonly isClosed: boolean;
+  /** How far a producer that was made on this path has come before its first transaction; undefined if that is not known. */
+  readonly setup: 'new' | 'connected' | 'initialised' | undefined;
 }
+
+export const newSession = (client: ClientId, producer: Value, handle: Value): Session => ({
+  client,
+  producer,
+  handle,
+  phase: 'unknown',
+  begin: undefined,
+  end: undefined,
+  payloads: [],
+  isEscaped: false,
+  isClosed: false,
+  setup: undefined,
+});
 
 export const isActive = ({ phase, isClosed }: Session): boolean =>
   !isClosed && (phase === 'open' || phase === 'committing' || phase === 'aborting');
 
 export function sessionKey(session: Session): string {
   const sites = isActive(session) ? `${session.begin?.id ?? ''} ${session.end?.id ?? ''}` : '';
-  return `${session.producer.id} ${session.phase} ${sites} ${Number(session.isEscaped)}${Number(session.isClosed)};`;
+  return `${session.producer.id} ${session.phase} ${session.setup ?? ''} ${sites} ${Number(session.isEscaped)}${Number(session.isClosed)};`;
 }

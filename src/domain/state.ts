@@ -33,6 +33,12 @@ export class State {
   pending: readonly Pending[] = [];
   /** The last operation that the running function has performed or awaited. */
   last: OperationCall | undefined;
+  /** The last `return` statement of the user's that the path has executed. */
+  lastReturn: Site | undefined;
+  /** The path has waited for something, or tested shared state, that may keep invocations from overlapping. */
+  isGuarded = false;
+  /** A callback of this operation has been run ahead of time, and the path has awaited nothing since. */
+  unfinished: OperationCall | undefined;
   /** The path has entered a loop and has not taken its back edge yet. */
   isEnteringLoop = false;
   /** The size of the heap after the last garbage collection. */
@@ -51,6 +57,9 @@ export class State {
     state.sessions = this.sessions;
     state.pending = this.pending;
     state.last = this.last;
+    state.lastReturn = this.lastReturn;
+    state.isGuarded = this.isGuarded;
+    state.unfinished = this.unfinished;
     state.isEnteringLoop = this.isEnteringLoop;
     state.liveSize = this.liveSize;
     state.#heap = this.#heap;

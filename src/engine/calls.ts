@@ -27,7 +27,7 @@ const PLAIN = { size: 120, depth: 2, depthInHandler: 4 };
 /** Recursion is followed once. That shows what it repeats, and no arithmetic is folded, so that the inner call takes every branch. */
 function isRecursive(closure: Closure, { site, frame }: Invocation): boolean {
   let count = 0;
-  for (let at: Frame | undefined = frame; at; at = at.parent)
+  for (let at: Frame | undefined = frame; at?.parent; at = at.parent)
     if (at.closure.fn === closure.fn && at.site.at === site.at) count += at.closure === closure ? 2 : 1;
   return count >= 2;
 }
@@ -98,7 +98,9 @@ function construct(m: Machine, closure: Closure, call: Invocation): Outcome[] {
 function callModel(m: Machine, model: Model, call: Invocation): Outcome[] {
   if (typeof model === 'function') return model(m, call);
   const closure = m.variable(call.state, model.module, model.name);
-  return closure ? m.call(closure, call) : [];
+  // Options and policies are often imported.
+  const args = call.args.map((arg) => m.force(call.state, arg));
+  return closure ? m.call(closure, { ...call, args }) : [];
 }
 
 function callTerm(m: Machine, callee: Term, call: Invocation): Outcome[] {

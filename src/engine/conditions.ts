@@ -1,8 +1,8 @@
 /* Splits a state by a condition. The path condition holds the truthiness of terms; there is no solver. */
-import { has, Status } from '../domain/errors.js';
+import { has, hasAged, Status } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import { MAX_FACTS, type State } from '../domain/state.js';
-import { Flag, type Term, type Value } from '../domain/values.js';
+import { Flag, rootsOf, type Term, type Value } from '../domain/values.js';
 import type { Branch } from '../ir/instructions.js';
 import { caughtErrors, guess, markBounded } from './error-flow.js';
 import type { Machine, Position } from './machine.js';
@@ -67,6 +67,14 @@ function atLoopTest(code: Branch, test: Value, [yes, no]: readonly [State, State
   return staying === yes ? [yes, undefined] : [undefined, no];
 }
 
+/** The errors since which the counter in a test has changed: it counts their attempts. */
+const countedSince = ({ errors }: State, test: Value): number =>
+  errors.reduce(
+    (bits, error) =>
+      rootsOf(test).some((root) => root.op === 'counter' && hasAged(error, root)) ? bits | error.bit : bits,
+    0,
+  );
+
 /** Executes a branch, and notes what it means for the errors being handled. */
 export function branch(
   m: Machine,
@@ -76,6 +84,7 @@ export function branch(
   { site, isInLoop }: Position,
 ): Split {
   const caught = caughtErrors(state);
+  state.isGuarded ||= (test.flags & (Flag.Shared | Flag.Local)) !== 0 && !code.loopExit;
   const isNumeric =
     (test.flags & (Flag.Counter | Flag.Numeric)) !== 0 ||
     (test.kind === 'constant' && typeof test.value === 'number');
@@ -89,7 +98,7 @@ export function branch(
     // Outside of a loop, the program's own counters, collections and flags tell how far the work came, and so whether something has failed.
     const isCountdown = (test.flags & Flag.Countdown) !== 0;
     if (isCountdown || (test.flags & (Flag.Counter | Flag.Local | Flag.Shared) && !isInLoop))
-      guess(side, caught, site, side === yes);
+      guess(side, isCountdown ? caught : caught & ~countedSince(side, test), site, side === yes);
     // A counter may also tell which callback is the last one, and ends the transaction.
     if (isCountdown || (test.flags & Flag.Counter && caught === 0))
       for (const session of side.sessions)

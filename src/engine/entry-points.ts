@@ -2,7 +2,7 @@
  * Runs a module: its top level, then every function that code outside of the analysis can call. These are its exports, the methods of its
  * classes, the functions that it gives to unknown code, and any other function that may perform an operation and was never reached.
  */
-import { isTracked, reachable } from '../domain/reachability.js';
+import { capturedCells, isTracked, reachable } from '../domain/reachability.js';
 import { Site } from '../domain/sites.js';
 import { State, type Outcome } from '../domain/state.js';
 import type { Closure, Value } from '../domain/values.js';
@@ -53,7 +53,8 @@ export function invoke(
 
 export class EntryPoints {
   readonly #queue: Entry[] = [];
-  readonly #exposed = new Set<Value>();
+  /** How each function was last queued. */
+  readonly #kinds = new Map<Value, EntryKind>();
   readonly #activations = new Map<IrFunction, number>();
   /** The methods that are entered only if nothing calls them. */
   readonly #reserve: Entry[] = [];
@@ -67,16 +68,17 @@ export class EntryPoints {
       FUEL.base + FUEL.perInstruction * module.functions.reduce((sum, fn) => sum + fn.instructionCount, 0);
   }
 
-  #isOwn(value: Value): boolean {
-    const fn = closureOf(value)?.fn;
-    if (value.kind === 'bound' && value.args.some((arg) => this.#isOwn(arg))) return true;
-    if (!fn || fn.at.file === this.module.file) return fn !== undefined && isRelevant(this.m, value);
-    // A wrapper from another module that has captured a function of this one.
-    return (
-      value.kind === 'closure' &&
-      fn.depth > 1 &&
-      value.scopes.some(({ at }) => at.file === this.module.file) &&
-      this.m.project.isRelevant(fn)
+  /** Whether a function is this module's and may perform an operation, or wraps one that is. */
+  #isOwn(state: State, value: Value, depth = 3): boolean {
+    const { m, module } = this;
+    if (value.kind === 'bound')
+      return [value.target, ...value.args].some((part) => this.#isOwn(state, part, depth));
+    if (value.kind !== 'closure') return false;
+    if (value.fn.at.file === module.file && isRelevant(m, value)) return true;
+    const cells = value.fn.depth > 1 && depth > 0 ? capturedCells(m.values, value) : [];
+    const local = cells.filter((_, index) => ([...value.fn.captures][index]?.depth ?? 0) > 0);
+    return local.some((address) =>
+      state.get(address)?.items.some((item) => this.#isOwn(state, item, depth - 1)),
     );
   }
 
@@ -91,11 +93,27 @@ export class EntryPoints {
     );
   }
 
+  /** Whether a method's decorators make it an HTTP route, and none of them is the project's own, which may serialise it. */
+  #isRoute({ decorators }: IrFunction): boolean {
+    return (
+      decorators.some(({ specifier, name = '' }) => this.m.models.isRoute(`${specifier}:${name}`)) &&
+      decorators.every(
+        ({ specifier, name }) => specifier.startsWith('@nestjs/') && name !== 'UseInterceptors',
+      )
+    );
+  }
+
   #add(entry: Entry): void {
     const fn = closureOf(entry.callee)?.fn;
     const key = entry.receiver ? this.m.values.bound(entry.callee, entry.receiver) : entry.callee;
-    if (!fn || this.#exposed.has(key)) return;
-    this.#exposed.add(key);
+    if (!fn || (this.#kinds.has(key) && entry.kind === 'exported')) return;
+    if (entry.kind === 'exported' && this.#isRoute(fn)) {
+      this.#add({ ...entry, kind: 'request' });
+      return;
+    }
+    if (this.#kinds.get(key) === entry.kind) return;
+    this.#kinds.set(key, entry.kind);
+
     const count = this.#activations.get(fn) ?? 0;
     this.#activations.set(fn, count + 1);
     if (count < MAX_ACTIVATIONS)
@@ -110,12 +128,12 @@ export class EntryPoints {
     const { m } = this;
     if (m.isMuted || value.kind === 'constant' || value.kind === 'term') return;
     const found = reachable(m.values, state, [value], 'data');
-    if (![...found].some((part) => this.#isOwn(part) || this.#isClass(state, part))) return;
+    if (![...found].some((part) => this.#isOwn(state, part) || this.#isClass(state, part))) return;
     publish(m, state, [value]);
     const visited = new Set<Value>();
     const visit = (part: Value, receiver: Value | undefined): void => {
       if (this.#isClass(state, part)) this.#add({ callee: part, receiver: undefined, kind: 'exported' });
-      else if (this.#isOwn(part) && closureOf(part)?.fn.kind !== 'constructor')
+      else if (this.#isOwn(state, part) && closureOf(part)?.fn.kind !== 'constructor')
         this.#add({
           callee: part,
           receiver: part.kind === 'closure' && part.fn.kind !== 'arrow' ? receiver : undefined,
@@ -141,7 +159,9 @@ export class EntryPoints {
     const prototype = state.get(value)?.fields.get('prototype');
     return (
       prototype !== undefined &&
-      [...reachable(this.m.values, state, [prototype], 'data'), value].some((method) => this.#isOwn(method))
+      [...reachable(this.m.values, state, [prototype], 'data'), value].some((method) =>
+        this.#isOwn(state, method),
+      )
     );
   }
 
@@ -154,7 +174,7 @@ export class EntryPoints {
     m.entry = entry;
     m.fuel = this.#fuel;
     const outcomes = invoke(m, entry, site, isNew);
-    this.#finish(entry, site, isNew ? outcomes.filter(({ isThrow }) => !isThrow).slice(0, 1) : outcomes);
+    this.#finish(entry, site, isNew ? outcomes.filter(({ isThrow }) => !isThrow) : outcomes);
   }
 
   #finish(entry: Entry, site: Site, outcomes: readonly (Outcome & { isRejection?: boolean })[]): void {
@@ -174,7 +194,8 @@ export class EntryPoints {
         site,
         isRejection: isThrow && isRejection,
       });
-      if (!isThrow) m.returned.add(value);
+      for (const part of isThrow ? [] : reachable(m.values, state, [value], 'data'))
+        if (!state.get(value)?.prototype) m.returned.add(part);
       if (!isThrow && state.errors.length === 0 && entry.kind !== 'module')
         this.expose(state, value, 'exported');
     }
@@ -209,7 +230,7 @@ export class EntryPoints {
           (part) =>
             part.kind === 'closure' &&
             part.fn.kind !== 'constructor' &&
-            this.#isOwn(part) &&
+            this.#isOwn(state, part) &&
             !m.entered.has(part.fn) &&
             !part.fn.isPrivate,
         );

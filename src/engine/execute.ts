@@ -226,7 +226,9 @@ class Execution {
       }
       case 'return': {
         const value = valueOf(m, state, code.value);
-        this.#noteResult(state, value, this.#position(block, code).site);
+        const { site } = this.#position(block, code);
+        if (!isModelCode(code.at)) state.lastReturn = code.at === this.frame.closure.fn.at ? undefined : site;
+        this.#noteResult(state, value, site);
         this.#return(state, value);
         break;
       }

@@ -115,10 +115,17 @@ function lazyFileOf(m: Machine, value: Value | undefined): string | undefined {
   );
 }
 
+/** The export of a lazy module that a value is read from. */
+function exportNameOf(m: Machine, value: Value | undefined): string | undefined {
+  if (value?.kind !== 'term') return undefined;
+  const [owner] = value.args;
+  return owner && lazyFiles(m).has(owner) ? fieldNameOf(value) : exportNameOf(m, owner);
+}
+
 /** Whether a value is an unresolved reference into a module that reaches a client. */
 export function isEager(m: Machine, value: Value): boolean {
   const file = lazyFileOf(m, value);
-  return file !== undefined && m.project.reachesClient(file);
+  return file !== undefined && m.project.reachesClient(file, exportNameOf(m, value));
 }
 
 const resolving = oncePer<Machine, [], Set<Value>>(() => new Set());

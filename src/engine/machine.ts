@@ -52,8 +52,12 @@ export type Native = (machine: Machine, call: Invocation) => Outcome[];
 /** A native, or a top-level variable of a module that is written in JavaScript and analysed like the user's code. */
 export type Model = Native | { readonly module: IrModule; readonly name: string };
 
-/** How code outside of the analysis calls an entry point. `detached`: nobody takes its result (timers, listeners). */
-export type EntryKind = 'module' | 'exported' | 'callback' | 'detached' | 'test';
+/**
+ * How code outside of the analysis calls an entry point. `detached`: nobody takes its result (timers, listeners). `request`: an HTTP route
+ * handler. `consumer`: a client goes on to the next record when it resolves. Calls of a `request` or a `parallel-consumer` can overlap.
+ */
+export type EntryKind =
+  'module' | 'exported' | 'callback' | 'detached' | 'test' | 'request' | 'consumer' | 'parallel-consumer';
 
 export interface Entry {
   readonly callee: Value;
@@ -89,8 +93,7 @@ export interface Host {
   member(state: State, object: Term, name: string): Value | undefined;
   /** The shape of the elements of a value with a client's shape. */
   itemShape(shape: Shape): Shape | undefined;
-  /** A shape that the host has inferred for an unknown value from its use. */
-  inferredShape(value: Term): Shape | undefined;
+
   /** Calls a function of a client; undefined for any other function. */
   call(callee: Term, call: Invocation): Outcome[] | undefined;
   /** The states in which a condition on an error is true and false. */
@@ -119,6 +122,8 @@ export interface Host {
 export interface Models {
   /** The implementation of a library function, or of a built-in method: `list.push`, `map.get`, `unknown.then`. */
   find(name: string): Model | undefined;
+  /** Whether a library's function or decorator registers an HTTP route. */
+  isRoute(name: string): boolean;
   /** Whether an undeclared name is a built-in. */
   isGlobal(name: string): boolean;
   isLogger(path: readonly string[], library: string | undefined): boolean;

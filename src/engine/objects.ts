@@ -89,10 +89,10 @@ export const resolveObject = (m: Machine, state: State, value: Value): Value =>
 
 function loadFromTerm(m: Machine, state: State, object: Term, key: Value, { site }: Position): Value {
   const name = nameOf(key);
-  const shape = object.shape ?? m.host.inferredShape(object);
-  const owner = shape === object.shape ? object : m.values.typed(object, shape);
-  const member = owner.kind === 'term' && !isComputed(name) ? m.host.member(state, owner, name) : undefined;
+  const { shape } = object;
+  const member = isComputed(name) ? undefined : m.host.member(state, object, name);
   if (member) return member;
+  if (name === 'POSITIVE_INFINITY' && libraryNameOf(object) === 'Number') return m.values.library('Infinity');
   if (isComputed(name))
     return m.values.term('index', [object, key], { shape: shape?.is === 'list' ? shape.item() : undefined });
   const field = m.values.term(`.${name}`, [object], {
@@ -269,7 +269,9 @@ function loadFromObject(
     (object.prototype !== undefined && (isShared || unknownBase !== undefined || shape?.is === 'client'));
   return mayExist
     ? m.values.term(`.${name}`, [address], {
-        shape,
+        shape:
+          shape ??
+          (libraryNameOf(unknownBase) === undefined ? undefined : memberShape(m, shapeOf(unknownBase), name)),
         taint: isShared ? 0 : errorsIn(m, state, [address]),
       })
     : m.values.undefined;

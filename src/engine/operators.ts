@@ -83,6 +83,12 @@ function isLess(m: Machine, a: Value, b: Value): Value {
   return m.values.term('<', [a, b], { flags: Flag.Numeric });
 }
 
+/** A library's class is the class in its model, if it has one. */
+function modelledClass(m: Machine, state: State, constructor: Value): Value {
+  const model = m.models.find(libraryNameOf(constructor) ?? '');
+  return (typeof model === 'object' ? m.variable(state, model.module, model.name) : undefined) ?? constructor;
+}
+
 function isInstance(m: Machine, state: State, value: Value, constructor: Value): Value {
   const prototype =
     constructor.kind === 'closure' ? state.get(constructor)?.fields.get('prototype') : undefined;
@@ -135,7 +141,7 @@ function compare(m: Machine, state: State, operator: string, left: Value, right:
   const isLoose = (operator === '==' || operator === '!=') && (isNullish(a) || isNullish(b));
   const test =
     operator === 'instanceof'
-      ? isInstance(m, state, a, b)
+      ? isInstance(m, state, a, modelledClass(m, state, b))
       : isLoose
         ? isNullishTest(m, isNullish(a) ? b : a)
         : equals(m, a, b);

@@ -2,7 +2,7 @@
 import type { OperationCall } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import { returning, throwing, type Outcome, type State } from '../domain/state.js';
-import { shapeOf, type Term, type Value } from '../domain/values.js';
+import { libraryNameOf, shapeOf, type Term, type Value } from '../domain/values.js';
 import { isModelCode } from '../modules/project.js';
 import { age, caughtErrors, guess, throwOwnError } from './error-flow.js';
 import type { Machine, Position } from './machine.js';
@@ -51,8 +51,11 @@ export function runAsync(m: Machine, state: State, site: Site, run: () => Outcom
 }
 
 /** Whether an exception of unknown code is worth following. Only one failure is followed on a path. */
-export function mayThrow(state: State, { isInTry }: Position): boolean {
-  return state.errors.length === 0 && (isInTry || state.isBusy);
+export function mayThrow(state: State, { isInTry, isInLoop }: Position): boolean {
+  return (
+    state.errors.length === 0 &&
+    (isInTry || state.isBusy || (isInLoop && state.sessions.some(({ phase }) => phase === 'committed')))
+  );
 }
 
 const isCallResult = (value: Value | undefined): value is Term =>
@@ -73,8 +76,21 @@ function awaitUnknown(m: Machine, state: State, promise: Value, position: Positi
   return [returning(state, value), ...failure];
 }
 
+const LOCK_PACKAGES = /lock|mutex|sema|queue|limit|bottleneck|redis/;
+
+/** Whether waiting for a value may be waiting for a lock: it is unsettled, shared, or comes from unknown code or a package for locking. */
+function mayBeLock(state: State, value: Value): boolean {
+  if (value.kind !== 'term') return state.get(value)?.kind === 'deferred';
+  const library = libraryNameOf(value);
+  return library === undefined
+    ? shapeOf(value)?.is !== 'promise' && value.op !== 'resource'
+    : LOCK_PACKAGES.test(library);
+}
+
 export function awaitValue(m: Machine, state: State, value: Value, position: Position): Outcome[] {
   state.last = observe(state, value) ?? state.last;
+  state.unfinished = undefined;
+  state.isGuarded ||= mayBeLock(state, value);
   // A chain on the side of a promise that is awaited itself only watches it.
   const call = position.frame && !isModelCode(position.site.at) ? m.operationOf.get(value) : undefined;
   if (call)
@@ -90,6 +106,9 @@ export function awaitValue(m: Machine, state: State, value: Value, position: Pos
     if (object.isOpen) guess(state, caughtErrors(state), position.site, true);
     return awaitUnknown(m, state, value, position);
   }
+  // A model's thenable has the promise that it stands for in this field.
+  const wrapped = object?.fields.get('$promise');
+  if (wrapped) return awaitValue(m, state, wrapped, position);
   if (isCallResult(value)) return awaitUnknown(m, state, value, position);
   const shape = shapeOf(value);
   return [

@@ -114,7 +114,7 @@ function importedType(
       : { is: 'library', name: `${path.reduce(memberName, `${target.name}:`)}()` };
   const [first, ...others] = path;
   const found =
-    target.kind === 'file' && first !== undefined && m.project.reachesClient(target.file)
+    target.kind === 'file' && first !== undefined && m.project.reachesClient(target.file, first)
       ? m.project.findExport(target.file, first)
       : undefined;
   if (!found) return undefined;

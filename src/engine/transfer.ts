@@ -171,6 +171,16 @@ export function transfer(
     case 'object':
       return newObject(m, state, code, at());
     case 'list':
+      if (code.items.some(({ isSpread }) => isSpread) && !isModelCode(code.at))
+        mark(
+          state,
+          errorsIn(
+            m,
+            state,
+            code.items.map((item) => valueOf(m, state, item.value)),
+          ),
+          Status.Stored,
+        );
       return allocate(
         m,
         state,

@@ -7,8 +7,8 @@ import { opened } from '../domain/heap.js';
 import { digest, reachable, taintOf } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
-import { isFunction, isNullish, shapeOf, type Shape, type Value } from '../domain/values.js';
-import { age, guess, signal, surface, throwOwnError } from './error-flow.js';
+import { isFunction, isNullish, libraryNameOf, shapeOf, type Shape, type Value } from '../domain/values.js';
+import { age, caughtErrors, guess, mark, signal, surface, throwOwnError } from './error-flow.js';
 import type { Invocation, Machine } from './machine.js';
 import { awaitValue, mayThrow, observe } from './promises.js';
 import { resultShape } from './shapes.js';
@@ -27,6 +27,8 @@ export function escape(m: Machine, state: State, values: readonly Value[], site:
     if (isGiven && !session.isEscaped) state.putSession({ ...session, isEscaped: true });
     if (isGiven || found.has(session.producer)) guess(state, errorsOf(state, session.producer), site, true);
   }
+  if ([...found].some((value) => shapeOf(value)?.is === 'client'))
+    mark(state, caughtErrors(state), Status.Rewound);
   const taint = taintOf(state, found);
   surface(state, taint, site);
   m.host.step(state, taint, 'hands-on', site);
@@ -55,8 +57,12 @@ export function isRelevant(m: Machine, value: Value): boolean {
   return value.kind === 'closure' ? m.project.isRelevant(value.fn) : shapeOf(value)?.is === 'member';
 }
 
+/** Whether a call registers an HTTP route with one handler. A middleware before it may serialise the requests. */
+const isRoute = (m: Machine, callee: Value, { args }: Invocation): boolean =>
+  args.length === 2 && args[0]?.kind === 'constant' && m.models.isRoute(libraryNameOf(callee) ?? '');
+
 /** Runs the functions that unknown code receives, if they can affect what is under way. The others become entry points. */
-function runCallbacks(m: Machine, call: Invocation): Outcome[] {
+function runCallbacks(m: Machine, call: Invocation, isRoute: boolean): Outcome[] {
   const { state, site } = call;
   let outcomes = [returning(state, m.values.undefined)];
   const isFailing = state.errors.length > 0;
@@ -64,7 +70,7 @@ function runCallbacks(m: Machine, call: Invocation): Outcome[] {
   for (const arg of call.args) {
     if (!isFunction(arg) || !(isFailing || (isBusy && isRelevant(m, arg)))) {
       forgetAssignedFlags(m, state, arg);
-      m.expose(state, arg, 'callback');
+      m.expose(state, arg, isRoute ? 'request' : 'callback');
       continue;
     }
     const inner = {
@@ -100,7 +106,7 @@ export function callUnknown(m: Machine, callee: Value, call: Invocation, isOpaqu
   const isFresh = !call.isNew && args.every(({ kind }) => kind === 'constant');
   const runsOperations = call.state.isBusy && args.some((arg) => isRelevant(m, arg));
   const computed = uninterpreted(m, callee, call, call.isNew ? 'new' : 'call', shape);
-  return runCallbacks(m, call).flatMap(({ state, value, isThrow }) => {
+  return runCallbacks(m, call, isRoute(m, callee, call)).flatMap(({ state, value, isThrow }) => {
     const given = [...args, ...(call.rest ? [call.rest] : []), ...(isOpaque ? [receiver] : []), value];
     const taint = escape(m, state, given, site);
     // A callback is told of a failure by its first argument.

@@ -90,6 +90,12 @@ export function onSharedStore(
   value: Value,
   site: Site,
 ): void {
+  // A flag, a counter or a promise that is shared may be a lock.
+  state.isGuarded ||=
+    value.kind === 'promise' ||
+    (value.kind === 'constant' && value.value === true) ||
+    (value.flags & Flag.Counter) !== 0 ||
+    state.get(value)?.kind === 'deferred';
   if (before && before !== value) m.host.released(state, before, site);
   if (value.flags & Flag.Counter) return;
   const taint = errorsIn(m, state, [value]);

@@ -4,7 +4,7 @@ import { lowerKey } from './assignments.js';
 import { UNDEFINED, type Builder, type FunctionOptions } from './builder.js';
 import { annotationOf, beginFunction, declareTypeParameters, lowerFunction } from './functions.js';
 import { REST, type Operand, type Property } from './instructions.js';
-import { boundNames, keyName } from './names.js';
+import { boundNames, keyName, pathOf } from './names.js';
 import type { TypeExpression } from './type-expression.js';
 
 type ClassNode = TSESTree.ClassDeclaration | TSESTree.ClassExpression;
@@ -22,6 +22,10 @@ function optionsOf(b: Builder, member: Member): FunctionOptions {
     name: keyName(member.key, member.computed),
     isPrivate: member.key.type === T.PrivateIdentifier || member.accessibility === 'private',
     tags: b.module.tagsOf(member),
+    decorators: ((member.decorators as TSESTree.Decorator[] | undefined) ?? []).map(
+      ({ expression }) =>
+        b.module.imports.get(pathOf(expression)[0] ?? '') ?? { specifier: '.', name: undefined },
+    ),
     ...(kind === 'get' ? { kind: 'getter' } : kind === 'set' ? { kind: 'setter' } : {}),
   };
 }

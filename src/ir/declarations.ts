@@ -141,3 +141,26 @@ export function lowerEnum(b: Builder, node: TSESTree.TSEnumDeclaration): void {
   });
   b.write(node.id.name, b.value({ op: 'object', properties, at: b.at(node) }), node);
 }
+
+/** A TypeScript namespace is an object of the values that it exports. */
+export function lowerNamespace(b: Builder, node: TSESTree.TSModuleDeclaration): void {
+  if (node.declare || node.id.type !== T.Identifier || !node.body) return;
+  const { body } = node.body;
+  const at = b.at(node);
+  let object = UNDEFINED;
+  b.inScope(() => {
+    b.module.lowerStatements(b, body.map(declarationOf));
+    const names = body.filter(({ type }) => type === T.ExportNamedDeclaration).flatMap(lexicalNames);
+    object = b.value({
+      op: 'object',
+      properties: names.map((name) => ({
+        key: { constant: name },
+        value: b.read(name, node),
+        at,
+        valueAt: at,
+      })),
+      at,
+    });
+  });
+  b.write(node.id.name, object, node);
+}

@@ -11,7 +11,7 @@ type FunctionNode =
   TSESTree.FunctionDeclaration | TSESTree.FunctionExpression | TSESTree.ArrowFunctionExpression;
 
 type Header = Pick<IrFunction, 'name' | 'kind' | 'at'> &
-  Partial<Pick<IrFunction, 'isAsync' | 'isGenerator' | 'isPrivate'>>;
+  Partial<Pick<IrFunction, 'isAsync' | 'isGenerator' | 'isPrivate' | 'decorators'>>;
 
 /** Starts a function inside of `outer`, or a module's top level. */
 export function beginFunction(module: ModuleContext, outer: Builder | undefined, header: Header): Builder {
@@ -22,6 +22,7 @@ export function beginFunction(module: ModuleContext, outer: Builder | undefined,
     isAsync: header.isAsync ?? false,
     isGenerator: header.isGenerator ?? false,
     isPrivate: header.isPrivate ?? false,
+    decorators: header.decorators ?? [],
     parent: outer?.fn,
     depth: outer ? outer.fn.depth + 1 : 0,
     blocks: [],
@@ -112,6 +113,7 @@ export function lowerFunction(
     isAsync: node.async,
     isGenerator: node.generator,
     isPrivate: options.isPrivate ?? false,
+    decorators: options.decorators ?? [],
     at,
   });
   const tags = options.tags?.length ? options.tags : b.module.tagsOf(node);

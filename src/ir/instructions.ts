@@ -172,6 +172,8 @@ export interface IrFunction {
   readonly isAsync: boolean;
   readonly isGenerator: boolean;
   readonly isPrivate: boolean;
+  /** The imports that its decorators call. */
+  readonly decorators: readonly Import[];
   readonly parent: IrFunction | undefined;
   readonly depth: number;
   readonly at: Location;

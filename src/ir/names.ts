@@ -76,6 +76,7 @@ export function lexicalNames(statement: TSESTree.Node): string[] {
     case T.FunctionDeclaration:
     case T.ClassDeclaration:
     case T.TSEnumDeclaration:
+    case T.TSModuleDeclaration:
       return boundNames(node.id);
     default:
       return [];

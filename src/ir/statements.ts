@@ -3,7 +3,13 @@ import { lowerBinding } from './assignments.js';
 import { UNDEFINED, type Builder } from './builder.js';
 import { lowerCondition } from './conditions.js';
 import { lowerJump, lowerReturn, lowerTryCatch, lowerTryFinally } from './control.js';
-import { DEFAULT_EXPORT, hoistDeclarations, lowerEnum, lowerVariables } from './declarations.js';
+import {
+  DEFAULT_EXPORT,
+  hoistDeclarations,
+  lowerEnum,
+  lowerNamespace,
+  lowerVariables,
+} from './declarations.js';
 import type { Location, Operand } from './instructions.js';
 import { lowerLoop } from './loops.js';
 import { boundNames, declarationOf, lexicalNames } from './names.js';
@@ -101,7 +107,7 @@ function lowerStatement(b: Builder, statement: TSESTree.Node, labels: readonly s
   const node = declarationOf(statement);
   switch (node.type) {
     case T.ExpressionStatement:
-      b.discarded = node.expression.type === T.AwaitExpression ? node.expression.argument : undefined;
+      b.discarded = node.expression.type === T.AwaitExpression ? node.expression.argument : node.expression;
       b.expression(node.expression, { tags: b.module.tagsOf(node) });
       break;
     case T.VariableDeclaration:
@@ -112,6 +118,9 @@ function lowerStatement(b: Builder, statement: TSESTree.Node, labels: readonly s
       break;
     case T.TSEnumDeclaration:
       lowerEnum(b, node);
+      break;
+    case T.TSModuleDeclaration:
+      lowerNamespace(b, node);
       break;
     case T.TSExportAssignment:
       b.store(b.read('module', node), { constant: 'exports' }, b.expression(node.expression), node);

@@ -1,7 +1,8 @@
 /* Calls of a client's methods and classes: their styles of completion, and the methods that are no operations. */
 import { profileOf, typeOf, type CallStyle, type ClassMember } from '../clients/index.js';
 import { Status, type OperationCall } from '../domain/errors.js';
-import type { Session } from '../domain/sessions.js';
+import { newSession, type Session } from '../domain/sessions.js';
+import type { Site } from '../domain/sites.js';
 import { returning, type Outcome } from '../domain/state.js';
 import { isFunction, type Shape, type Value } from '../domain/values.js';
 import { variantTable, type VariantTable } from '../domain/variants.js';
@@ -12,6 +13,7 @@ import { callDetached, register } from '../models/promises.js';
 import type { Operation } from '../taxonomy/index.js';
 import { clientShape, kindOf, partOf, RECORD, RECORDS } from './api.js';
 import type { ClientCall, Creation, Observer, OperationEvent } from './events.js';
+import { consumerKind } from './consumers.js';
 import { payloadOf } from './records.js';
 import { firstSetting } from './settings-reader.js';
 import { advanceErrors, transition } from './transitions.js';
@@ -35,12 +37,22 @@ export function callbackOf({ method, invocation: { args } }: ClientCall): Value 
     : undefined;
 }
 
+const READ_ONLY: ReadonlySet<string> = new Set([
+  'position',
+  'assignments',
+  'assignment',
+  'committed',
+  'isConnected',
+  'logger',
+]);
+
 export class ClientCalls {
   readonly #bits = new Map<VariantTable, number>();
   /** The settings of each object that makes producers. */
   readonly #inherited = new Map<Value, Value>();
   /** Whether each producer that was made here has a transactional id; absent if that cannot be seen. */
   readonly #hasId = new Map<Value, boolean>();
+  readonly #sends = new Set<Site>();
   /** The table of the last operation; it stands for the client when an error of the application's own is tested. */
   lastTable: VariantTable | undefined;
 
@@ -64,9 +76,18 @@ export class ClientCalls {
     if (ids.some((id) => typeof id === 'object')) this.#hasId.set(producer, true);
     else if (ids.every((id) => id === 'absent') && !this.#hasId.has(producer))
       this.#hasId.set(producer, false);
-    state.sessions = state.sessions.filter((session) => session.producer !== producer);
+    state.putSession({
+      ...newSession(client, producer, producer),
+      setup: path.length === 0 ? 'new' : undefined,
+    });
     mark(state, caughtErrors(state), Status.Recovered);
     this.observer.created({ ...creation, created: producer });
+  }
+
+  /** A new consumer starts from the committed offsets. */
+  #createConsumer(creation: Creation): void {
+    mark(creation.state, caughtErrors(creation.state), Status.Rewound);
+    this.observer.createdConsumer(creation);
   }
 
   construct(
@@ -79,6 +100,16 @@ export class ClientCalls {
     const created = values.term('resource', [], { site, shape });
     const settings = args[0] ?? values.undefined;
     this.#inherited.set(created, settings);
+    if (shape.is === 'client' && kindOf(created) === 'consumer')
+      this.#createConsumer({
+        client: shape.client,
+        state,
+        site,
+        created,
+        settings: [settings],
+        path: [],
+        at: code?.args[0]?.at ?? site.at,
+      });
     if (shape.is === 'client' && (member.operation ?? member.producerSettings)) {
       const producer = member.producerSettings
         ? partOf(values, created, clientShape(client, 'producer'))
@@ -133,6 +164,7 @@ export class ClientCalls {
       (receiver.shape?.is === 'client' && receiver.shape.isInTransaction)
     )
       return true;
+    if (client === 'kip-1050') return true;
     const { names } = this.m.project.linted.main;
     const members = Object.entries(types['producer']?.members ?? {});
     return (
@@ -155,17 +187,7 @@ export class ClientCalls {
     const isOpen =
       receiver.shape?.is === 'client' &&
       (receiver.shape.isInTransaction === true || kindOf(receiver) === 'transaction');
-    return {
-      client,
-      producer,
-      handle: receiver,
-      phase: isOpen ? 'open' : 'unknown',
-      begin: undefined,
-      end: undefined,
-      payloads: [],
-      isEscaped: false,
-      isClosed: false,
-    };
+    return { ...newSession(client, producer, receiver), phase: isOpen ? 'open' : 'unknown' };
   }
 
   #operate(
@@ -193,7 +215,17 @@ export class ClientCalls {
             client === 'rdkafka' && !invocation.rest,
           )
         : undefined;
-    const full: OperationEvent = { ...event, operation, state, site, call, session, payload };
+    if (payload) this.#sends.add(site);
+    const full: OperationEvent = {
+      ...event,
+      operation,
+      state,
+      site,
+      call,
+      session,
+      payload,
+      sends: this.#sends,
+    };
     this.observer.operation(full);
     const key = `operation ${site.id}`;
     if (state.errors.length === 0) m.routine.add(key);
@@ -252,7 +284,12 @@ export class ClientCalls {
     if (method.handlers && first) {
       for (const [key, handler] of state.get(first)?.fields ?? []) {
         const payload = method.handlers[key];
-        m.expose(state, handler, 'callback', payload === undefined ? [] : [clientShape(client, payload)]);
+        m.expose(
+          state,
+          handler,
+          consumerKind(m, state, first, key),
+          payload === undefined ? [] : [clientShape(client, payload)],
+        );
       }
     } else if (first?.kind === 'constant' && second && first.value === typeOf(client, type).recordEvent)
       m.expose(state, second, 'detached', [RECORD]);
@@ -268,26 +305,37 @@ export class ClientCalls {
     const { state, site, args } = invocation;
     if (method.role === 'is-active') return [returning(state, this.#isActive(event))];
     const session = state.sessionOf(producer);
+    if (method.role === 'local-end') mark(state, caughtErrors(state), Status.Cancelled);
     if (method.role === 'local-end' && session) state.putSession({ ...session, phase: 'aborted' });
     const result = this.#resultOf(event);
-    if (method.operation === 'create') {
+    if (
+      method.operation === 'create' ||
+      (kindOf(result) === 'consumer' && kindOf(event.receiver) === 'kafka')
+    ) {
       const inherited = profileOf(event.client).transactional.inheritsFromKafka
         ? [this.#inherited.get(event.receiver) ?? event.receiver]
         : [];
       const settings = [args[0] ?? m.values.undefined, ...inherited];
-      this.#create(
-        {
-          client: event.client,
-          state,
-          site,
-          created: result,
-          settings,
-          path: [],
-          at: invocation.code?.args[0]?.at ?? site.at,
-        },
-        result,
-      );
+      const creation = {
+        client: event.client,
+        state,
+        site,
+        created: result,
+        settings,
+        path: [],
+        at: invocation.code?.args[0]?.at ?? site.at,
+      };
+      if (method.operation === 'create') this.#create(creation, result);
+      else this.#createConsumer(creation);
     }
+    if (event.name === 'connect' && session?.setup === 'new')
+      state.putSession({
+        ...session,
+        setup: profileOf(event.client).behaviour.initialisedBy === 'init' ? 'connected' : undefined,
+      });
+    // Whatever a handler does to the consumer but read on may be the rewind: a seek, a pause, a new assignment or stream.
+    if (kindOf(event.receiver) === 'consumer' && method.record === undefined && !READ_ONLY.has(event.name))
+      mark(state, caughtErrors(state), Status.Rewound);
     this.#registerHandlers(event);
     const isFlowing = method.record === 'counted' && args.length === 1;
     if (result.kind === 'term' && result.roots.includes(result)) age(state, result);
@@ -320,10 +368,23 @@ export class ClientCalls {
       (method.takes?.[0]?.is === 'options' && isFunction(args[0]))
     )
       return [];
-    const style = method.style === 'either' ? (callback ? 'callback' : 'promise') : method.style;
+    // A port of the Java client may well be synchronous.
+    const isSynchronous =
+      event.client === 'kip-1050' && invocation.code?.isDiscarded === true && !invocation.code.isAwaited;
+    const style = isSynchronous
+      ? 'sync'
+      : method.style === 'either'
+        ? callback
+          ? 'callback'
+          : 'promise'
+        : method.style;
     const before = state.last;
     const { call, outcomes } = this.#operate(event, operation, style);
-    if (callback) return this.#callBack(callback, outcomes, event);
+    if (callback) {
+      const after = this.#callBack(callback, outcomes, event);
+      for (const outcome of operation === 'init' ? after : []) outcome.state.unfinished = call;
+      return after;
+    }
     if (style === 'sync') return outcomes;
     if (style === 'callback') return outcomes.filter(({ isThrow }) => !isThrow);
     return outcomes.map((outcome) => {

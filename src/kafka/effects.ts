@@ -1,4 +1,5 @@
 /* What each error means for the producer and its transaction, from the taxonomy and the client's profile. */
+import { LIBRDKAFKA_CODES } from '../clients/codes/librdkafka.js';
 import { profileOf } from '../clients/index.js';
 import { maskOf, type VariantTable } from '../domain/variants.js';
 
@@ -26,3 +27,18 @@ export function inDoubtVariants(table: VariantTable): bigint {
 export function finalAbortVariants(table: VariantTable): bigint {
   return table.raised & ~(profileOf(table.client).behaviour.resumesAbort ? maskOf(table, 'retriable') : 0n);
 }
+
+/** The errors of a send after which the producer's next batch can be lost or refused, even after an abort. */
+export function sequenceBreakingVariants(table: VariantTable): bigint {
+  const reusable = profileOf(table.client).behaviour.reusableAfterFailedSend;
+  if (table.operation !== 'send' || reusable === 'always') return 0n;
+  return table.raised & (reusable === 'never' ? table.all : maskOf(table, 'retriable'));
+}
+
+/** The errors with which librdkafka says that the call itself has timed out, and must be resumed. */
+export const timeOuts = ({ variants }: VariantTable): bigint =>
+  variants.reduce(
+    (mask, { layers: [{ fields }] }, index) =>
+      fields['code'] === LIBRDKAFKA_CODES.ERR__TIMED_OUT ? mask | (1n << BigInt(index)) : mask,
+    0n,
+  );

@@ -38,6 +38,13 @@ export function classNameOf(value: Value | undefined): string | undefined {
   return fieldNameOf(value) ?? libraryNameOf(value) ?? /^(?:global|import) (.*)/.exec(value.op)?.[1];
 }
 
+/** An error of unknown code may or may not be of any class that is not Kafka's. */
+const isOwnClassTest = ({ op, args: [, constructor] }: Term): boolean =>
+  op === 'instanceof' &&
+  shapeOf(constructor)?.is !== 'member' &&
+  !isCanonicalName(classNameOf(constructor) ?? '') &&
+  classNameOf(constructor) !== 'Error';
+
 class Evaluation {
   constructor(
     private readonly variant: ErrorVariant,
@@ -58,12 +65,15 @@ class Evaluation {
       return name === 'name' ? known(object.constructorOf.classes[0]) : undefined;
     const { layer, depth } = object;
     if (name === 'constructor') return { constructorOf: layer };
-    if (name === 'cause' || (name === 'originalError' && this.table.client === 'kafkajs')) {
+    if (name === 'cause') {
       const cause = this.variant.layers[depth + 1];
       return cause ? { layer: cause, depth: depth + 1 } : known(undefined);
     }
     if (Object.hasOwn(layer.fields, name)) return known(layer.fields[name]);
-    return name === 'message' || name === 'stack' || this.variant.open?.includes(name)
+    return name === 'message' ||
+      name === 'stack' ||
+      this.table.client === 'kip-1050' ||
+      this.variant.open?.includes(name)
       ? undefined
       : known(undefined);
   }
@@ -227,18 +237,14 @@ export class ErrorTests {
     if (error.table || !reference) return this.answers(condition, error);
     const plain: ErrorVariant = { row: 'unknown', layers: [{ classes: ['Error'], fields: {} }] };
     const answer = isTruthy(new Evaluation(plain, reference, error.bit, this.settings).of(condition));
-    const isOwnClass =
-      condition.op === 'instanceof' &&
-      shapeOf(condition.args[1])?.is !== 'member' &&
-      !isCanonicalName(classNameOf(condition.args[1]) ?? '');
-    return { yes: answer === true ? 1n : 0n, no: answer === false && !isOwnClass ? 1n : 0n };
+    return { yes: answer === true ? 1n : 0n, no: answer === false ? 1n : 0n };
   }
 
   /** The states in which a condition is true and false. Variants for which it is undecided take both sides, as a guess. */
   split(state: State, condition: Term, site: Site, reference: VariantTable | undefined): Split {
     const side = (path: State, holds: boolean): State | undefined => {
       path.updateErrors((error) => {
-        if (!(error.bit & condition.taint)) return error;
+        if (!(error.bit & condition.taint) || (!error.table && isOwnClassTest(condition))) return error;
         const { yes, no } = this.#answersOf(condition, error, reference);
         const faults = error.faults.flatMap((fault) => {
           const [certain, undecided] = [fault.mask & (holds ? yes : no), fault.mask & ~(yes | no)];

@@ -31,6 +31,8 @@ export interface OperationEvent extends ClientCall {
   readonly session: Session;
   /** The identity of the records of a send, or of the offsets. */
   readonly payload: Term | undefined;
+  /** The sends that have been reached so far, on any path. */
+  readonly sends: ReadonlySet<Site>;
 }
 
 export interface Creation {
@@ -48,6 +50,8 @@ export interface Creation {
 export interface Observer {
   /** A producer is made. Also raised while code runs without findings. */
   created?(event: Creation): void;
+  /** A consumer is made. Also raised while code runs without findings. */
+  createdConsumer?(event: Creation): void;
   called?(event: ClientCall): void;
   /** A method of another client is called. */
   calledForeign?(event: Omit<ClientCall, 'method' | 'producer'>, operation: Operation): void;

@@ -23,18 +23,21 @@ import {
 import { ClientCalls } from './client-calls.js';
 import type { ErrorTests } from './error-tests.js';
 import type { Observer } from './events.js';
+import { Inference, type Assumptions } from './inference.js';
 import { findWrapper, wrapperShape, wrapperType } from './wrappers.js';
 
 export interface HostOptions {
   readonly settings: Settings;
   readonly cwd: string;
   readonly tests: ErrorTests;
+  readonly assumptions: Assumptions;
   readonly observer: Required<Observer>;
   readonly resolved: Host['resolved'];
 }
 
 export class KafkaHost implements Host {
   readonly #calls: ClientCalls;
+  readonly inference: Inference;
   readonly resolved: Host['resolved'];
 
   constructor(
@@ -42,6 +45,7 @@ export class KafkaHost implements Host {
     private readonly options: HostOptions,
   ) {
     this.#calls = new ClientCalls(m, options.observer);
+    this.inference = new Inference(m);
     this.resolved = options.resolved;
   }
 
@@ -64,6 +68,8 @@ export class KafkaHost implements Host {
       return name === 'default'
         ? object
         : this.member(state, values.term('resource', [], { shape: shape.rest }), name);
+    if (shape?.is === 'client' && shape.client === 'platformatic' && name === 'findErrorBy')
+      return values.library('findErrorBy');
     const member = memberValue(values, state, object, name);
     if (member || shape?.is !== 'client') return member;
     // Whatever else a client has is a library's, except for the data that it delivers.
@@ -90,8 +96,18 @@ export class KafkaHost implements Host {
     return type === undefined ? undefined : clientShape(shape.client, type === 'this' ? shape.type : type);
   }
 
-  inferredShape(): Shape | undefined {
-    return undefined;
+  /** The call again, on a receiver that has the shape which an earlier run has inferred for it. */
+  #callInferred(callee: Term, call: Invocation): Outcome[] | undefined {
+    const { m } = this;
+    const shape = this.options.assumptions.get(call.site.at);
+    const [receiver] = callee.args;
+    const name = fieldNameOf(callee);
+    if (!shape || !receiver || name === undefined || shapeOf(receiver)?.is === 'client') {
+      this.inference.note(callee, call);
+      return undefined;
+    }
+    const member = memberValue(m.values, call.state, m.values.term('typed', [receiver], { shape }), name);
+    return member && m.call(member, call);
   }
 
   /** A function of a wrapper that begins a transaction, or that calls its argument with a client's value. */
@@ -156,6 +172,7 @@ export class KafkaHost implements Host {
       foreignOperationOf(shape.client, shape.type, name) ??
       (type === shape.type ? undefined : foreignOperationOf('kafkajs', type, name));
     if (operation === undefined) return undefined;
+    this.resolved(call.site, callee, 'library');
     this.options.observer.calledForeign(
       { client: shape.client, type: shape.type, name, receiver, invocation: call },
       operation,
@@ -177,7 +194,7 @@ export class KafkaHost implements Host {
     if (byDefault) return this.m.call(values.term('.default', [callee], { shape: byDefault }), invocation);
     const member = memberOf(shape);
     if (!member || shape?.is !== 'member' || receiver?.kind !== 'term')
-      return this.#callForeign(callee, invocation);
+      return this.#callForeign(callee, invocation) ?? this.#callInferred(callee, invocation);
     const { client, type, name } = shape;
     this.resolved(invocation.site, callee, 'library');
     if (member.is === 'class') return this.#calls.construct(client, member, invocation);

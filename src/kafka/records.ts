@@ -98,6 +98,7 @@ export function isResent(payload: Term | undefined, site: Site, error: ErrorReco
     !failed ||
     !fault.handler ||
     !isWithin(site, fault.handler) ||
+    isWithin(fault.site, fault.handler) ||
     isRecursion(fault.site, site)
   )
     return false;

@@ -13,7 +13,7 @@ import {
   type ErrorRecord,
 } from '../domain/errors.js';
 import type { Phase, Session } from '../domain/sessions.js';
-import { isRecursion, type Site } from '../domain/sites.js';
+import { isRecursion, isWithin, type Site } from '../domain/sites.js';
 import { returning, throwing, type Outcome, type State } from '../domain/state.js';
 import type { Value, Values } from '../domain/values.js';
 import type { Operation } from '../taxonomy/index.js';
@@ -45,17 +45,20 @@ export const isOnProducer = (error: ErrorRecord, producer: Value): boolean =>
   !(producer.kind === 'term' && producer.roots.some((root) => hasAged(error, root)));
 
 /** Whether a failed begin is made again by a loop or by recursion, with nothing to suggest that it is for other work. */
-const isBeginRepeated = (error: ErrorRecord, site: Site): boolean =>
-  !has(error, Status.Stored) &&
-  error.faults.some((fault) =>
-    fault.site === site
-      ? error.aged.length === 0
-      : isRecursion(fault.site, site) && error.aged.every(({ op }) => op === 'await'),
-  );
+const isBeginRepeated = (error: ErrorRecord, site: Site, sends: ReadonlySet<Site>): boolean =>
+  (error.loop !== undefined &&
+    ![...sends].some((send) => error.loop && isWithin(send, error.loop)) &&
+    error.aged.every(({ op }) => op !== 'advanced')) ||
+  (!has(error, Status.Stored) &&
+    error.faults.some((fault) =>
+      fault.site === site
+        ? error.aged.length === 0
+        : isRecursion(fault.site, site) && error.aged.every(({ op }) => op === 'await'),
+    ));
 
 export function relationOf(
   error: ErrorRecord,
-  { operation, producer, payload, site, session }: OperationEvent,
+  { operation, producer, payload, site, session, sends }: OperationEvent,
 ): Relation {
   if (!has(error, Status.Caught)) return 'unrelated';
   const isOwn = isOnProducer(error, producer);
@@ -63,7 +66,7 @@ export function relationOf(
   if (
     isOwn &&
     failed === operation &&
-    (operation === 'init' || (operation === 'begin' && isBeginRepeated(error, site)))
+    (operation === 'init' || (operation === 'begin' && isBeginRepeated(error, site, sends)))
   )
     return 'retry';
   if (isRefetched(payload, error)) return 'undecided';
@@ -123,6 +126,8 @@ function nextSession(
   handle: Value,
 ): Session {
   if (operation === 'close') return { ...session, isClosed: true };
+  if (operation === 'init')
+    return { ...session, setup: session.setup && result === 'success' ? 'initialised' : undefined };
   const phase = PHASES[operation]?.[result];
   if (operation === 'begin')
     return phase
@@ -131,6 +136,7 @@ function nextSession(
           phase,
           handle,
           begin: site,
+          setup: session.isEscaped || session.setup !== 'new' ? undefined : 'new',
           end: undefined,
           payloads: [],
           isEscaped: false,

@@ -308,4 +308,15 @@ export const COLLECTION_METHODS: ReadonlyMap<string, Native> = new Map([
     pure,
   ),
   ['pure', pure],
+  // Platformatic's function form of `error.findBy(name, value)`.
+  [
+    'findErrorBy',
+    (m, call) =>
+      pure(m, {
+        ...call,
+        method: 'findBy',
+        receiver: call.args[0] ?? m.values.undefined,
+        args: call.args.slice(1),
+      }),
+  ],
 ]);

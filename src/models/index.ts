@@ -1,5 +1,6 @@
 /* The knowledge about built-ins and libraries, keyed by module and export. A model is a native, or JavaScript that is analysed like the user's. */
 import type { Model, Models } from '../engine/machine.js';
+import type { Location } from '../ir/instructions.js';
 import { lowerModule } from '../ir/lower.js';
 import { onceByKey } from '../memo.js';
 import { isNamed, type Settings } from '../settings.js';
@@ -20,9 +21,11 @@ const SOURCES: readonly Library[] = [
   ...LIBRARIES,
 ];
 
+const fileOf = (library: Library): string => `${MODEL_PREFIX}${SOURCES.indexOf(library)}`;
+
 const moduleOf = onceByKey((library: Library) =>
   lowerModule({
-    file: `${MODEL_PREFIX}${SOURCES.indexOf(library)}`,
+    file: fileOf(library),
     text: '',
     ast: parseJavaScript(library.source),
   }),
@@ -40,9 +43,17 @@ function find(key: string): Model | undefined {
   return COLLECTION_METHODS.get(key) ?? PROMISE_NATIVES.get(key) ?? INTRINSICS.get(key) ?? findBuiltIn(key);
 }
 
+const ROUTES =
+  /^(?:(?:express|fastify|@koa\/router|koa-router|hono):\w*\(\)\.|@nestjs\/common:)(?:get|post|put|patch|delete|all)$/i;
+
 export const modelsFor = (settings: Settings): Models => ({
   find,
   isGlobal,
+  isRoute: (name) => ROUTES.test(name),
   isLogger: (path, library) => isLogger(path, library, settings),
   isSurfacing: (path) => isNamed(path, settings.surface),
 });
+
+/** Whether a place is in the model of a package, as opposed to a built-in. */
+export const isLibraryModel = ({ file }: Location): boolean =>
+  LIBRARIES.some((library) => file === fileOf(library));

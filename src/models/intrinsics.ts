@@ -1,10 +1,12 @@
 /* The functions that models written in JavaScript call for what JavaScript cannot say. */
 import { digest, isTracked, reachable } from '../domain/reachability.js';
 import { returning } from '../domain/state.js';
-import { isNullish, rootsOf, type Value } from '../domain/values.js';
+import { Flag, isNullish, rootsOf, type Value } from '../domain/values.js';
 import { append } from '../engine/collections.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
 import { callUnknown, isRelevant } from '../engine/unknown-calls.js';
+import { declaredMajorVersion } from '../modules/project-root.js';
+import { isModelCode } from '../modules/project.js';
 
 /** A native that has one result. */
 export const computing =
@@ -27,10 +29,27 @@ export const INTRINSICS: ReadonlyMap<string, Native> = new Map<string, Native>([
   ['isGiven', computing((m, _, value) => m.values.constant(!isNullish(value)))],
   // A call of unknown code with these arguments.
   ['unknown', (m, call) => callUnknown(m, m.values.term('unknown'), call, true)],
+  // Whether a value comes from code that the analysis cannot see.
+  ['isUnknown', computing((m, _, value) => m.values.constant(value.kind === 'term'))],
+  // Stops following the path, so that nothing after it is reported.
+  ['endPath', () => []],
+  // Whether the calling file's package depends on an earlier major version of a package.
+  [
+    'isOlderThan',
+    computing((m, { frame }, name, major) => {
+      let caller = frame;
+      while (caller?.parent && isModelCode(caller.site.at)) caller = caller.parent;
+      if (!caller || name.kind !== 'constant' || major.kind !== 'constant') return m.values.constant(false);
+      const declared = declaredMajorVersion(caller.site.at.file, String(name.value));
+      return m.values.constant(declared !== undefined && declared < Number(major.value));
+    }),
+  ],
   // The position of an element: it changes whenever the element does.
   [
     'indexOf',
-    computing((m, { state }, item) => m.values.term('position', rootsOf(digest(m.values, state, item)))),
+    computing((m, { state }, item) =>
+      m.values.term('position', rootsOf(digest(m.values, state, item)), { flags: Flag.Countdown }),
+    ),
   ],
   // `list.push(value)` by a library, which does not count as the user storing an error.
   [

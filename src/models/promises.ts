@@ -8,7 +8,7 @@ import { caughtErrors, onThrow } from '../engine/error-flow.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
 import { awaitValue, observe, toPromise } from '../engine/promises.js';
 import { forgetAssignedFlags } from '../engine/shared-state.js';
-import { escape, isRelevant } from '../engine/unknown-calls.js';
+import { callUnknown, escape, isRelevant } from '../engine/unknown-calls.js';
 
 export const PROMISE_SOURCE = `
 async function then(onFulfilled, onRejected) {
@@ -181,6 +181,7 @@ export function callDetached(
     args,
     rest,
   };
+  call.state.unfinished = undefined;
   return m.call(callback, inner).filter(({ state, value, isThrow }) => {
     if (isThrow && m.entry) m.host.exit({ state, kind: 'throw', value, entry: m.entry, site });
     return !isThrow;
@@ -226,6 +227,10 @@ const timer: Native = (m, call) => {
   return [returning(call.state, handle)];
 };
 
+/** The listeners of an event are unknown code. */
+const emit: Native = (m, call) =>
+  callUnknown(m, m.values.term('listeners'), { ...call, receiver: m.values.undefined }, true);
+
 const listen: Native = (m, call) => {
   for (const arg of call.args) if (isFunction(arg)) register(m, arg, call);
   return [returning(call.state, call.receiver)];
@@ -233,6 +238,8 @@ const listen: Native = (m, call) => {
 
 export const PROMISE_NATIVES: ReadonlyMap<string, Native> = new Map([
   ['Promise', construct],
+  ['unknown.emit', emit],
+  ['inherited.emit', emit],
   ['bluebird:', construct],
   ['deferred.resolve', settle(false)],
   ['deferred.reject', settle(true)],

@@ -1,0 +1,81 @@
+/* A consumer whose offsets go into a transaction also commits them by itself. Silent unless all of its settings are known. */
+import type { ClientId } from '../clients/index.js';
+import { reachable } from '../domain/reachability.js';
+import type { Site } from '../domain/sites.js';
+import type { Value } from '../domain/values.js';
+import { AUTO_COMMIT, autoCommitIn } from '../kafka/consumers.js';
+import { firstSetting, settingIn } from '../kafka/settings-reader.js';
+import type { Check } from './check.js';
+
+interface Consumer {
+  readonly client: ClientId;
+  /** What its own settings say, and where they stand. */
+  readonly setting: ReturnType<typeof autoCommitIn>;
+  readonly site: Site;
+  readonly group: Value | undefined;
+}
+
+export const autoCommit: Check = ({ m, report }) => {
+  const consumers = new Map<Value, Consumer>();
+  /** The settings that leave auto-commit on for a consumer; undefined once some path switches it off. */
+  const enabled = new Map<Value, Site | undefined>();
+  /** The call that sends the offsets of each consumer or group. */
+  const sent = new Map<Value, Site>();
+  const note = (consumer: Value, setting: Consumer['setting'], site: Site): void => {
+    const isOn =
+      (setting === 'on' || setting === 'absent') && !(enabled.has(consumer) && !enabled.get(consumer));
+    enabled.set(consumer, isOn ? site : undefined);
+  };
+  return {
+    createdConsumer({ client, state, site, created, settings, at }) {
+      const { method, keys = [] } = AUTO_COMMIT[client] ?? {};
+      const setting = autoCommitIn(m, state, settings, keys);
+      const group = firstSetting(m, state, settings, ['groupId']);
+      consumers.set(created, {
+        client,
+        setting,
+        site: site.beside(at),
+        group: typeof group === 'object' ? group.value : undefined,
+      });
+      if (method === undefined) note(created, setting, site.beside(at));
+    },
+    called({ client, name, method, receiver, invocation: { state, site, args } }) {
+      const where = AUTO_COMMIT[client];
+      const consumer = consumers.get(receiver);
+      if (consumer && where?.method === name) {
+        const setting = autoCommitIn(m, state, args.slice(0, 1), where.optionKeys);
+        note(
+          receiver,
+          setting === 'absent' ? consumer.setting : setting,
+          setting === 'absent' && consumer.setting === 'on' ? consumer.site : site,
+        );
+      }
+      if (method.operation !== 'sendOffsets') return;
+      const group = args[0] && settingIn(m, state, args[0], ['consumerGroupId']);
+      if (typeof group === 'object') sent.set(group.value, site);
+      for (const value of reachable(
+        m.values,
+        state,
+        args.filter(({ kind }) => kind !== 'closure'),
+        'data',
+      ))
+        if (consumers.has(value)) sent.set(value, site);
+    },
+    finish() {
+      for (const [value, { client, group }] of consumers) {
+        const call = sent.get(value) ?? (group && sent.get(group));
+        const site = enabled.get(value);
+        // Settings in another file are reported where the offsets are sent.
+        if (call && site)
+          report({
+            kind: 'auto-commit',
+            site: site.at.file === m.project.linted.file ? site : call.beside(site.at),
+            client,
+            operation: 'sendOffsets',
+            call,
+            related: call,
+          });
+      }
+    },
+  };
+};

@@ -1,0 +1,62 @@
+/*
+ * A transaction begins on a producer that overlapping invocations share: requests, partitions consumed in parallel, or calls whose promises
+ * are not awaited in turn. Silent if the path has passed anything that may serialise them.
+ */
+import { isWithin, type Site } from '../domain/sites.js';
+import type { Value } from '../domain/values.js';
+import { isLibraryModel } from '../models/index.js';
+import type { Check, Report } from './check.js';
+
+const rootOf = (site: Site): Site => (site.caller ? rootOf(site.caller) : site);
+
+/** Whether a producer is made by, or chosen for, the invocation that starts at `root`. */
+function isPerInvocation(value: Value, root: Site): boolean {
+  if (value.kind !== 'term') return value.kind === 'object' && rootOf(value.site) === root;
+  return (
+    value.op === 'entry' ||
+    value.op === 'index' ||
+    (value.site !== undefined && rootOf(value.site) === root) ||
+    value.args.some((arg) => isPerInvocation(arg, root))
+  );
+}
+
+export const concurrent: Check = ({ m, report }) => {
+  const found = new Map<Site, Report>();
+  const guarded = new Set<Site>();
+  return {
+    operation({ operation, state, site, producer, client }) {
+      if (operation !== 'begin' || state.errors.length > 0) return;
+      if (state.isGuarded || site.chain.some(({ at }) => isLibraryModel(at))) guarded.add(site);
+      const isOwn =
+        producer.kind === 'term' &&
+        (producer.roots.length > 0 ||
+          (producer.site &&
+            state.pending.some((other) => producer.site && isWithin(producer.site, other.site))));
+      const isUnderWay =
+        !isOwn &&
+        state.pending.some(
+          ({ call, site: caller, promise }) =>
+            promise.kind === 'promise' &&
+            call.producer === producer &&
+            call.begin &&
+            caller !== call.site &&
+            isWithin(call.begin, caller),
+        );
+      const kind = m.entry?.kind;
+      const isParallel =
+        (kind === 'request' || kind === 'parallel-consumer') && !isPerInvocation(producer, rootOf(site));
+      if (isUnderWay || isParallel)
+        found.set(site, {
+          kind: 'concurrent',
+          detail: isUnderWay ? 'calls' : kind === 'request' ? 'requests' : 'partitions',
+          site,
+          client,
+          operation,
+          call: site,
+        });
+    },
+    finish() {
+      for (const [site, one] of found) if (!guarded.has(site)) report(one);
+    },
+  };
+};

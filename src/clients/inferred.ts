@@ -1,0 +1,87 @@
+/* Profiles for producers whose origin cannot be resolved. No module exports them: the methods that are called on a value select one. */
+import { onceByKey } from '../memo.js';
+import { rowsRaisedBy, supersOf, type Operation } from '../taxonomy/index.js';
+import { confluent } from './confluent.js';
+import { UNKNOWN_VARIANT } from './error-shapes.js';
+import { kafkajs } from './kafkajs.js';
+import type { ClientProfile, ErrorVariant, MethodMember } from './profile.js';
+
+const method = (operation: Operation): MethodMember => ({ is: 'method', style: 'promise', operation });
+const send: MethodMember = { ...method('send'), membership: 'join' };
+
+/** Nothing is known of such a producer's package or settings. */
+const UNPACKAGED = {
+  versions: [],
+  modules: {},
+  transactional: { idKeys: [], required: [], randomByDefault: false, inheritsFromKafka: false },
+} as const;
+
+const javaVariantsOf = onceByKey((operation: Operation): readonly ErrorVariant[] => [
+  ...rowsRaisedBy(operation).map(({ id }): ErrorVariant => ({
+    row: id,
+    layers: [{ classes: [id, ...supersOf(id), 'Error'], fields: { name: id } }],
+  })),
+  UNKNOWN_VARIANT,
+]);
+
+/** The Java client's API and behaviour, as wrappers and ports spell them. Source: KafkaProducer's documentation and KIP-1050. */
+const kip1050: ClientProfile = {
+  ...UNPACKAGED,
+  id: 'kip-1050',
+  label: 'the producer',
+  types: {
+    producer: {
+      kind: 'producer',
+      members: {
+        initTransactions: method('init'),
+        beginTransaction: method('begin'),
+        send,
+        sendOffsetsToTransaction: method('sendOffsets'),
+        commitTransaction: method('commit'),
+        abortTransaction: method('abort'),
+        close: method('close'),
+        disconnect: method('close'),
+      },
+    },
+  },
+  errorClasses: {},
+  behaviour: {
+    ...confluent.behaviour,
+    initialisedBy: 'init',
+    offsets: 'number',
+    alwaysFalse: [],
+    secondAbortCuresRefusedAbort: false,
+  },
+  variantsOf: javaVariantsOf,
+};
+
+/** What holds for both kafkajs and Confluent's KafkaJS API: where they differ, the more lenient behaviour. */
+const kafkajsLike: ClientProfile = {
+  ...UNPACKAGED,
+  id: 'kafkajs-like',
+  label: 'the client',
+  types: {
+    producer: {
+      kind: 'producer',
+      members: { transaction: { ...method('begin'), returns: 'transaction' }, disconnect: method('close') },
+    },
+    transaction: {
+      kind: 'transaction',
+      members: {
+        send,
+        sendBatch: send,
+        sendOffsets: method('sendOffsets'),
+        commit: method('commit'),
+        abort: method('abort'),
+        isActive: { is: 'method', style: 'sync', role: 'is-active' },
+      },
+    },
+  },
+  errorClasses: kafkajs.errorClasses,
+  behaviour: { ...confluent.behaviour, operationsOn: 'handle', initialisedBy: 'begin' },
+  variantsOf: (operation, style) =>
+    [kafkajs, confluent].flatMap((profile) => profile.variantsOf(operation, style)),
+  flagged: (variant) => kafkajs.flagged?.(variant) ?? confluent.flagged?.(variant),
+};
+
+export const INFERRED_PROFILES: readonly ClientProfile[] = [kip1050, kafkajsLike];

@@ -1,0 +1,65 @@
+/* What the settings of a consumer say about how it calls its handlers and commits its offsets. */
+import type { ClientId } from '../clients/index.js';
+import type { State } from '../domain/state.js';
+import type { Value } from '../domain/values.js';
+import type { EntryKind, Machine } from '../engine/machine.js';
+import { firstSetting, settingIn, type Setting } from './settings-reader.js';
+
+const constantOf = (setting: Setting): unknown =>
+  typeof setting === 'object' && setting.value.kind === 'constant' ? setting.value.value : setting;
+
+/** How a consumer calls the handler of that name in the options of `run()`. */
+export function consumerKind(m: Machine, state: State, options: Value, name: string): EntryKind {
+  const read = (key: string): unknown => constantOf(settingIn(m, state, options, [key]));
+  // Without automatic resolution, a batch whose offsets were not resolved is fetched again.
+  const advances =
+    name === 'eachMessage' ||
+    (name === 'eachBatch' && ['absent', true].includes(read('eachBatchAutoResolve') as string));
+  const partitions = read('partitionsConsumedConcurrently');
+  return !advances
+    ? 'callback'
+    : typeof partitions === 'number' && partitions > 1
+      ? 'parallel-consumer'
+      : 'consumer';
+}
+
+interface AutoCommit {
+  /** The method whose options count first; only they count if `keys` is empty. */
+  readonly method?: string;
+  readonly optionKeys: readonly (readonly string[])[];
+  /** The keys in the consumer's own settings. */
+  readonly keys: readonly (readonly string[])[];
+}
+
+/** Where each client reads whether to commit offsets by itself. All of them do by default. */
+export const AUTO_COMMIT: Partial<Record<ClientId, AutoCommit>> = {
+  // src/consumer/index.js, run
+  kafkajs: { method: 'run', optionKeys: [['autoCommit']], keys: [] },
+  // lib/kafkajs/_consumer.js, #kafkaJSToConsumerConfig: a native key overrides the other.
+  confluent: {
+    optionKeys: [],
+    keys: [['enable.auto.commit'], ['kafkaJS', 'autoCommit'], ['enable.auto.offset.store']],
+  },
+  // librdkafka/CONFIGURATION.md: without stored offsets there is nothing to commit.
+  rdkafka: { optionKeys: [], keys: [['enable.auto.commit'], ['enable.auto.offset.store']] },
+  // dist/clients/consumer/consumer.js, consume
+  platformatic: { method: 'consume', optionKeys: [['autocommit']], keys: [['autocommit']] },
+};
+
+/** What some settings say of auto-commit; `absent` if none of the keys is given. */
+export function autoCommitIn(
+  m: Machine,
+  state: State,
+  settings: readonly Value[],
+  keys: AutoCommit['keys'],
+): 'on' | 'off' | 'absent' | 'unknown' {
+  const given = keys
+    .map((key) => constantOf(firstSetting(m, state, settings, key)))
+    .filter((value) => value !== 'absent');
+  if (given.some((value) => value === false || value === 'false')) return 'off';
+  return given.length === 0
+    ? 'absent'
+    : given.every((value) => value === true || value === 'true' || typeof value === 'number')
+      ? 'on'
+      : 'unknown';
+}

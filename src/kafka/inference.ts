@@ -1,0 +1,110 @@
+/*
+ * Recognises producers of unknown origin by the API that is called on them. One run collects the calls on each unknown receiver. If some are
+ * evidence of a client, the module is run again with that client's shape on the receivers of those calls.
+ */
+import type { ClientId } from '../clients/index.js';
+import { fieldNameOf, isFunction, type Shape, type Term, type Value } from '../domain/values.js';
+import type { Invocation, Machine } from '../engine/machine.js';
+import type { Location } from '../ir/instructions.js';
+import { isCanonicalName } from '../taxonomy/index.js';
+
+/** The shape that the receiver of each call is taken to have. */
+export type Assumptions = ReadonlyMap<Location, Shape>;
+
+const BOUNDARIES = ['beginTransaction', 'commitTransaction', 'abortTransaction'];
+const ONLY_KAFKA = ['initTransactions', 'sendOffsetsToTransaction'];
+const ONLY_DATABASES = ['startTransaction', 'rollbackTransaction', 'rollback', 'commit', 'query'];
+/** The fields that the argument of each method of a kafkajs transaction has. */
+const KAFKAJS_ARGUMENTS: Readonly<Record<string, readonly string[] | undefined>> = {
+  send: ['topic', 'messages'],
+  sendBatch: ['topicMessages'],
+  sendOffsets: ['topics'],
+};
+const OF_INTEREST: ReadonlySet<string> = new Set([
+  ...BOUNDARIES,
+  ...ONLY_KAFKA,
+  ...ONLY_DATABASES,
+  ...Object.keys(KAFKAJS_ARGUMENTS),
+  'produce',
+  'transaction',
+  'close',
+  'disconnect',
+]);
+
+interface Usage {
+  readonly methods: Set<string>;
+  readonly calls: Set<Location>;
+  hasCallback: boolean;
+  namesException: boolean;
+  hasKafkajsTransaction: boolean;
+}
+
+export class Inference {
+  readonly #usages = new Map<Value, Usage>();
+
+  constructor(private readonly m: Machine) {}
+
+  /** The receiver of the `transaction()` call that a value is the result of. */
+  #producerOf(value: Value | undefined): Value | undefined {
+    if (value?.kind !== 'term') return undefined;
+    if (fieldNameOf(value) === 'transaction') return value.args[0];
+    return value.op === 'await'
+      ? this.#producerOf(this.m.awaited.get(value))
+      : value.op === 'call' || value.op === 'typed'
+        ? this.#producerOf(value.args[0])
+        : undefined;
+  }
+
+  /** Notes a call of unknown code. */
+  note(callee: Term, { state, args, site, frame }: Invocation): void {
+    const name = fieldNameOf(callee) ?? '';
+    const [receiver] = callee.args;
+    if (!OF_INTEREST.has(name) || receiver?.kind !== 'term') return;
+    const usage = this.#usages.get(receiver) ?? {
+      methods: new Set<string>(),
+      calls: new Set<Location>(),
+      hasCallback: false,
+      namesException: false,
+      hasKafkajsTransaction: false,
+    };
+    this.#usages.set(receiver, usage);
+    usage.methods.add(name);
+    usage.calls.add(site.at);
+    if (BOUNDARIES.includes(name)) {
+      usage.hasCallback ||= isFunction(args.at(-1));
+      usage.namesException ||= [...(frame?.closure.fn.names ?? [])].some(isCanonicalName);
+    }
+    const fields = args[0] && state.get(args[0])?.fields;
+    const producer =
+      fields && KAFKAJS_ARGUMENTS[name]?.every((field) => fields.has(field))
+        ? this.#producerOf(receiver)
+        : undefined;
+    const owner = producer && this.#usages.get(producer);
+    if (owner) owner.hasKafkajsTransaction = true;
+  }
+
+  static #clientOf({
+    methods,
+    hasCallback,
+    namesException,
+    hasKafkajsTransaction,
+  }: Usage): ClientId | undefined {
+    if (hasKafkajsTransaction) return 'kafkajs-like';
+    const count = (names: readonly string[]): number => names.filter((name) => methods.has(name)).length;
+    const isProducer =
+      count(ONLY_KAFKA) > 0 ||
+      (count(['send', 'produce']) > 0 && count(BOUNDARIES) >= 2) ||
+      (namesException && count(ONLY_DATABASES) === 0);
+    return !isProducer ? undefined : hasCallback || methods.has('produce') ? 'rdkafka' : 'kip-1050';
+  }
+
+  get assumptions(): Assumptions {
+    const assumptions = new Map<Location, Shape>();
+    for (const usage of this.#usages.values()) {
+      const client = Inference.#clientOf(usage);
+      if (client)
+        for (const at of usage.calls) assumptions.set(at, { is: 'client', client, type: 'producer' });
+    }
+    return assumptions;
+  }
+}
