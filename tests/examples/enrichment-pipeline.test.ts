@@ -14,13 +14,13 @@ type Operation =
 
 /** A producer of node-rdkafka as far as the example uses it: what it was told in order, and the errors it answers with. */
 class FakeProducer {
-  readonly deeds: string[] = [];
+  readonly calls: string[] = [];
   readonly offsets: unknown[] = [];
 
   constructor(readonly failures: Partial<Record<Operation, Error>> = {}) {}
 
   #answer(operation: Operation, done: Done): void {
-    this.deeds.push(operation);
+    this.calls.push(operation);
     setImmediate(done, this.failures[operation] ?? null);
   }
 
@@ -35,7 +35,7 @@ class FakeProducer {
   };
 
   produce(): void {
-    this.deeds.push('produce');
+    this.calls.push('produce');
     if (this.failures.produce) throw this.failures.produce;
   }
 
@@ -94,7 +94,7 @@ describe.each(['before', 'after', 'correct'])('the enrichment of clicks, %s --fi
     const producer = new FakeProducer();
     await (await enrichment(version, producer)).enrichBatch(clicks);
 
-    expect(producer.deeds).toEqual([
+    expect(producer.calls).toEqual([
       'beginTransaction',
       'produce',
       'sendOffsetsToTransaction',
@@ -109,7 +109,7 @@ describe.each(['before', 'after', 'correct'])('the enrichment of clicks, %s --fi
     const batches = await enrichment(version, producer);
 
     await expect(batches.enrichBatch(clicks)).rejects.toBe(refused);
-    expect(producer.deeds.at(-1)).toBe('abortTransaction');
+    expect(producer.calls.at(-1)).toBe('abortTransaction');
   });
 });
 

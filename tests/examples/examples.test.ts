@@ -12,7 +12,7 @@ const filesOf = (folder: string): string[] =>
     .map((entry) => path.join(entry.parentPath, entry.name));
 
 const rulesIn = (file: string): string[] => [
-  ...new Set(lint(readFileSync(file, 'utf8'), path.basename(file)).map(({ rule }) => rule)),
+  ...new Set(lint(readFileSync(file, 'utf8'), file).map(({ rule }) => rule)),
 ];
 
 describe.each(services)('the mistakes of %s', (service) => {
@@ -29,15 +29,23 @@ describe.each(services)('the mistakes of %s', (service) => {
   });
 });
 
-it.each(services)('one mistake of %s is one report where it stands', (service) => {
+it.each(services)('one mistake of %s gets one report', (service) => {
   const doubles = filesOf(path.join(examples, service, 'src', 'mistakes')).flatMap((file) => {
-    const places = lint(readFileSync(file, 'utf8'), path.basename(file)).map(
+    const places = lint(readFileSync(file, 'utf8'), file).map(
       ({ line, column }) => `${path.basename(file)}:${line}:${column}`,
     );
     return places.filter((place, index) => places.indexOf(place) !== index);
   });
 
   expect(doubles).toEqual([]);
+});
+
+it('finds the mistake of a handler whose producer and transaction are in other files', () => {
+  const file = path.join(examples, 'order-service/src/mistakes/cancel-order.ts');
+
+  expect(lint(readFileSync(file, 'utf8'), file)).toMatchObject([
+    { rule: 'require-application-recoverable-path', line: 12 },
+  ]);
 });
 
 describe('the mistakes of enrichment-pipeline', () => {

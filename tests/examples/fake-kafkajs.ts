@@ -1,5 +1,5 @@
 /** What a program did with the fake client, in order: `begin`, `send orders.placed`, `commit`, `abort`. */
-export type Deeds = string[];
+export type Calls = string[];
 
 /** The error with which the nth call of an operation fails; undefined where it succeeds. */
 export type Failures = Readonly<Partial<Record<string, readonly (Error | undefined)[]>>>;
@@ -13,7 +13,7 @@ interface Record_ {
  * tried, whatever came of it.
  */
 export class FakeProducer {
-  readonly deeds: Deeds = [];
+  readonly calls: Calls = [];
   /** The offsets that were sent. */
   readonly offsets: unknown[] = [];
   readonly #left: Map<string, (Error | undefined)[]>;
@@ -26,7 +26,7 @@ export class FakeProducer {
 
   /** Does an operation: notes it, and fails if it is its turn to fail. */
   async #do(operation: string, detail = ''): Promise<void> {
-    this.deeds.push(detail === '' ? operation : `${operation} ${detail}`);
+    this.calls.push(detail === '' ? operation : `${operation} ${detail}`);
     // An answer takes its time.
     await new Promise((resolve) => setImmediate(resolve));
     const error = this.#left.get(operation)?.shift();
@@ -42,7 +42,7 @@ export class FakeProducer {
     let ended = false;
     const end = async (operation: string): Promise<void> => {
       if (ended) {
-        this.deeds.push(`${operation} too late`);
+        this.calls.push(`${operation} too late`);
         throw new Error('Cannot continue to use transaction once ended');
       }
       ended = true;

@@ -106,15 +106,15 @@ describe.each(['before', 'after', 'correct'] as const)('the order service, %s --
     const producer = new FakeProducer();
     await (await payments(producer)).confirm(payment);
 
-    expect(producer.deeds).toEqual(['begin', 'send payments.confirmed', 'send orders.paid', 'commit']);
+    expect(producer.calls).toEqual(['begin', 'send payments.confirmed', 'send orders.paid', 'commit']);
   });
 
   it('lets the error of a commit reach the caller, and aborts nothing after it', async () => {
     const producer = new FakeProducer({ commit: [timeOut] });
     const outcome = await outcomeOf((await payments(producer)).confirm(payment));
 
-    expect(producer.deeds.filter((deed) => deed === 'commit')).toHaveLength(1);
-    expect(producer.deeds.includes('abort too late')).toBe(!isFixed);
+    expect(producer.calls.filter((call) => call === 'commit')).toHaveLength(1);
+    expect(producer.calls.includes('abort too late')).toBe(!isFixed);
     if (isFixed) expect(outcome).toEqual({ error: timeOut });
     else expect(outcome).not.toEqual({ error: timeOut });
   });
@@ -123,7 +123,7 @@ describe.each(['before', 'after', 'correct'] as const)('the order service, %s --
     const producer = new FakeProducer({ send: [undefined, fenced] });
     const outcome = await outcomeOf((await payments(producer)).confirm(payment));
 
-    expect(producer.deeds).toEqual(['begin', 'send payments.confirmed', 'send orders.paid', 'abort']);
+    expect(producer.calls).toEqual(['begin', 'send payments.confirmed', 'send orders.paid', 'abort']);
     expect(outcome).toEqual({ error: fenced });
   });
 
@@ -147,7 +147,7 @@ describe.each(['before', 'after', 'correct'] as const)('the order service, %s --
     const producer = new FakeProducer();
 
     expect(await (await placeOrder(producer))(order)).toEqual({ status: 201 });
-    expect(producer.deeds).toEqual(['begin', 'send orders.placed', 'commit']);
+    expect(producer.calls).toEqual(['begin', 'send orders.placed', 'commit']);
   });
 
   it('sends an order once, and aborts when the send times out', async () => {
@@ -155,18 +155,18 @@ describe.each(['before', 'after', 'correct'] as const)('the order service, %s --
     const outcome = await outcomeOf((await placeOrder(producer))(order));
 
     if (isCorrect) {
-      expect(producer.deeds).toEqual(['begin', 'send orders.placed', 'abort']);
+      expect(producer.calls).toEqual(['begin', 'send orders.placed', 'abort']);
       expect(outcome).toEqual({ error: timeOut });
     } else {
-      expect(producer.deeds).toEqual(['begin', 'send orders.placed', 'send orders.placed', 'commit']);
+      expect(producer.calls).toEqual(['begin', 'send orders.placed', 'send orders.placed', 'commit']);
     }
   });
 
-  it('aborts an order that cannot be sent at all, as ever', async () => {
+  it('aborts an order that cannot be sent at all', async () => {
     const producer = new FakeProducer({ send: [fenced] });
     const outcome = await outcomeOf((await placeOrder(producer))(order));
 
-    expect(producer.deeds).toEqual(['begin', 'send orders.placed', 'abort']);
+    expect(producer.calls).toEqual(['begin', 'send orders.placed', 'abort']);
     expect(outcome).toEqual({ error: fenced });
   });
 
@@ -203,20 +203,20 @@ describe.each(['before', 'after', 'correct'] as const)('the order service, %s --
       consumer: { commitOffsets: () => Promise.resolve() },
     });
 
-  it('commits the position behind the record that was read', async () => {
+  it('commits the position after the record that was read', async () => {
     const producer = new FakeProducer();
     await (await stockKeeper(producer)).reserve(payload);
 
     expect(producer.offsets).toEqual([isFixed ? '42' : '41']);
-    expect(producer.deeds.at(-1)).toBe('commit');
+    expect(producer.calls.at(-1)).toBe('commit');
   });
 
   it('commits no position without its reservation', async () => {
     const producer = new FakeProducer({ send: [fenced] });
     const outcome = await outcomeOf((await stockKeeper(producer)).reserve(payload));
 
-    expect(producer.deeds.includes('commit')).toBe(!isCorrect);
-    expect(producer.deeds.includes('abort')).toBe(isCorrect);
+    expect(producer.calls.includes('commit')).toBe(!isCorrect);
+    expect(producer.calls.includes('abort')).toBe(isCorrect);
     expect(outcome).toEqual(isCorrect ? { error: fenced } : { value: undefined });
   });
 
@@ -234,7 +234,7 @@ describe.each(['before', 'after', 'correct'] as const)('the order service, %s --
     expect(await ship('requestShipments', producer)).toEqual(
       isFixed ? { error: timeOut } : { value: undefined },
     );
-    expect(producer.deeds.filter((deed) => deed.startsWith('send'))).toHaveLength(isFixed ? 1 : 2);
+    expect(producer.calls.filter((call) => call.startsWith('send'))).toHaveLength(isFixed ? 1 : 2);
   });
 
   it('tells the consumer that a dispatch was not announced', async () => {

@@ -3,8 +3,10 @@ import type { Log, Order, Payment } from '../domain.js';
 
 const { KafkaJSNumberOfRetriesExceeded } = kafkajs;
 
-export function createRefunds({ producer, log }: { producer: Producer; log: Log }) {
-  /** Starts anew only after a send that timed out and an abort that succeeded; never after a commit. */
+export function createRefunds({ newProducer, log }: { newProducer: () => Producer; log: Log }) {
+  let producer = newProducer();
+
+  /** Starts over only after a send that timed out and an abort that succeeded; never after a commit. */
   async function refund(payment: Payment): Promise<void> {
     for (let attempt = 1; ; attempt += 1) {
       const transaction = await producer.transaction();
@@ -26,6 +28,10 @@ export function createRefunds({ producer, log }: { producer: Producer; log: Log 
           throw error;
         }
         log.warn('the refund is written again', error);
+        // After a send has timed out, the broker can acknowledge this producer's next batch and drop it.
+        await producer.disconnect();
+        producer = newProducer();
+        await producer.connect();
         continue;
       }
       await transaction.commit();
@@ -49,5 +55,5 @@ export function createRefunds({ producer, log }: { producer: Producer; log: Log 
     await transaction.commit();
   }
 
-  return { refund, returnLines };
+  return { connect: () => producer.connect(), refund, returnLines };
 }
