@@ -1,4 +1,4 @@
-// The pages that the pictures in docs/handling-map.md are taken of: what `kafka-transactions map` gives for files of the examples.
+// Builds the pages that the pictures in docs/handling-map.md show: the output of `kafka-transactions map` for the order service.
 
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
@@ -7,14 +7,14 @@ import { join } from 'node:path';
 import { builtPlugin, root } from './built-plugin.mjs';
 
 const TERMINAL = ['src/mistakes/place-order.ts'];
-const PAGE = ['src/mistakes/place-order.ts', 'src/mistakes/reserve-stock.ts', 'src/correct/place-order.ts'];
+const PAGE = ['src/mistakes/place-order.ts', 'src/mistakes/cancel-order.ts', 'src/correct/place-order.ts'];
 const WIDTH = 132;
 
 /** @param {string} text */
 const escaped = (text) => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 
-/** What ends and begins a look in a terminal's text. */
-const LOOKS = new Map([
+/** The CSS class of each ANSI style code. */
+const STYLES = new Map([
   ['1', 'strong'],
   ['2', 'faint'],
   ['31', 'red'],
@@ -38,8 +38,8 @@ function painted(text) {
           ? escaped(part)
           : `<span class="${[...on].join(' ')}">${escaped(part)}</span>`;
       }
-      const look = LOOKS.get(part);
-      if (look !== undefined) on.add(look);
+      const style = STYLES.get(part);
+      if (style !== undefined) on.add(style);
       else if (part === '39') for (const color of ['red', 'green', 'yellow']) on.delete(color);
       else for (const weight of ['strong', 'faint']) on.delete(weight);
       return '';
@@ -48,7 +48,7 @@ function painted(text) {
 }
 
 /**
- * Runs the command in a copy of the example, where no configuration is in reach.
+ * Runs the command in a copy of the example, which has no ESLint configuration.
  *
  * @param {string} folder
  * @param {readonly string[]} args
@@ -89,7 +89,7 @@ ${painted(text)}</pre>
 `;
 
 /**
- * What each picture is taken of.
+ * The page for each picture.
  *
  * @returns {Promise<{ terminal: string, page: string }>} HTML pages.
  */

@@ -1,6 +1,5 @@
-// Takes the pictures in docs/handling-map.md. It needs a Chromium: CHROMIUM names it, else the one in PATH is used.
+// Takes the pictures in docs/handling-map.md. It uses the Chromium that CHROMIUM names, or /usr/bin/chromium.
 
-import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -28,7 +27,7 @@ const browser = await chromium.launch({
 /**
  * @param {string} name
  * @param {string} html
- * @param {{ width: number, height: number, colorScheme: 'light' | 'dark', fits: boolean }} how
+ * @param {{ width: number, height: number, colorScheme: 'light' | 'dark', fits: boolean }} options
  */
 async function take(name, html, { width, height, colorScheme, fits }) {
   const page = await browser.newPage({ viewport: { width, height }, colorScheme, deviceScaleFactor: 1.5 });
@@ -47,10 +46,3 @@ for (const colorScheme of /** @type {const} */ (['light', 'dark'])) {
   await take('map-page', pages.page, { width: 1280, height: 1000, colorScheme, fits: false });
 }
 await browser.close();
-
-const { stdout } = spawnSync(
-  process.execPath,
-  [join(root, 'dist', 'kafka-transactions.js'), 'taxonomy', 'NOT_COORDINATOR_FOR_GROUP'],
-  { encoding: 'utf8', env: { ...process.env, COLUMNS: '100' } },
-);
-writeFileSync(join(images, 'taxonomy.txt'), stdout);

@@ -64,6 +64,8 @@ export interface Trace {
   readonly mask: bigint;
   /** Those of them for which it depends on a condition that the analysis could not decide. */
   readonly uncertain: bigint;
+  /** The handler of those. */
+  readonly handler: Position | undefined;
 }
 
 /** A mistake, and the variants of an error that lead to it. */

@@ -5,6 +5,7 @@
  * failed, only the abort's own error is traced: the error that led to it is traced on the path where the abort succeeds.
  */
 import type { Check } from '../checks/check.js';
+import type { ClientId } from '../clients/index.js';
 import { has, Status, type ErrorRecord, type Fault, type TraceStep } from '../domain/errors.js';
 import type { Session } from '../domain/sessions.js';
 import type { Site } from '../domain/sites.js';
@@ -27,6 +28,13 @@ type Steps = readonly (readonly [Kind, Site])[];
 export class TraceNode implements TraceStep {
   readonly #next = new Map<string, TraceNode>();
   readonly steps: Steps;
+  /** The variants that have come this far. */
+  reached = 0n;
+  /** The variants whose path ends here, without and with a guess. */
+  certain = 0n;
+  guessed = 0n;
+  /** The last handler on a path with a guess. */
+  handler: Site | undefined;
 
   constructor(
     readonly kind: Kind | 'raised',
@@ -36,32 +44,25 @@ export class TraceNode implements TraceStep {
     this.steps = previous && kind !== 'raised' ? [...previous.steps, [kind, site]] : [];
   }
 
-  get children(): Iterable<TraceNode> {
-    return this.#next.values();
+  get children(): TraceNode[] {
+    return [...this.#next.values()].filter(({ kind }) => kind !== 'throws');
   }
 
   /** The trace with one more step. */
   after(kind: Kind, site: Site): TraceNode {
-    // Only the last throw counts.
+    // A throw is forgotten at the next step.
     if (this.kind === 'throws' && this.previous) return this.previous.after(kind, site);
     const key = `${kind} ${site.at.file} ${site.at.start}`;
     const next = this.#next.get(key) ?? new TraceNode(kind, site, this);
     this.#next.set(key, next);
     return next;
   }
-
-  /** The variants that have come this far. */
-  reached = 0n;
-  /** The variants whose path ends here, without and with a guess. */
-  certain = 0n;
-  guessed = 0n;
 }
 
 /** The traces of one origin of errors in one transaction. */
 export interface Origin {
   readonly fault: Fault;
-  /** Tells apart the transactions that one entry point receives. */
-  readonly session: Pick<Session, 'client'> | undefined;
+  readonly client: ClientId | undefined;
   readonly root: TraceNode;
 }
 
@@ -104,6 +105,8 @@ export class TraceRecorder {
   readonly #seen = new Set<string>();
   /** Whether the last operation reports its result to a callback that it was not given. */
   #isUnobserved = false;
+  /** The errors that were traced when the last operation started. */
+  #traced = 0;
 
   get origins(): Iterable<Origin> {
     return this.#origins.values();
@@ -130,6 +133,7 @@ export class TraceRecorder {
       this.#operation(event);
     },
     abandoned: (state, error) => {
+      if (!(error.bit & this.#traced)) return;
       this.#end(state, error, (fault, trace) =>
         has(error, Status.Stored) ? [['stores', handlerOf(fault)]] : dropped(error, fault, trace),
       );
@@ -145,7 +149,7 @@ export class TraceRecorder {
       const key = `${fault.site.id} ${fault.begin?.id ?? ''} ${fault.commit?.id ?? ''} ${error.bit}`;
       const origin = this.#origins.get(key) ?? {
         fault,
-        session: state.sessionOf(error.producer),
+        client: state.sessionOf(error.producer)?.client,
         root: new TraceNode('raised', fault.site, undefined),
       };
       this.#origins.set(key, origin);
@@ -178,13 +182,17 @@ export class TraceRecorder {
   #end(state: State, error: ErrorRecord, stepsOf: (fault: Fault, trace: TraceNode) => Steps): void {
     if (!isAbortError(error) && state.errors.some(isAbortError)) return;
     for (const fault of error.faults) {
-      let trace = this.#traceOf(state, error, fault);
-      for (const [kind, site] of stepsOf(fault, trace)) {
+      const last = this.#traceOf(state, error, fault);
+      let trace = last.kind === 'throws' ? (last.previous ?? last) : last;
+      for (const [kind, site] of stepsOf(fault, last)) {
         trace = trace.after(kind, userSite(site));
         trace.reached |= fault.mask;
       }
       if (fault.guesses === '') trace.certain |= fault.mask;
-      else trace.guessed |= fault.mask;
+      else {
+        trace.guessed |= fault.mask;
+        trace.handler = handlerOf(fault);
+      }
     }
   }
 
@@ -194,6 +202,7 @@ export class TraceRecorder {
     if (!this.#seen.has(key)) this.operations.push(call);
     this.#seen.add(key);
     this.#isUnobserved = call.table.style === 'callback' && !callbackOf(event);
+    this.#traced = tracedErrors(state).reduce((bits, { bit }) => bits | bit, 0);
     const step = OPERATION_STEPS[operation];
     if (operation === 'begin' && isOpen(session)) {
       if (state.errors.length === 0) this.leftOpen.add(session.begin);
@@ -237,6 +246,8 @@ export class TraceRecorder {
       if (kind === 'throw' && leaving & error.bit)
         return [[error.table && error.carrier ? 'replaced' : 'surfaces', thrown]];
       if (isNotified) return [];
+      // A helper that only begins has retried, and leaves the work to its caller.
+      if (error.table?.operation === 'begin' && trace.kind === 'begins') return [['tries-again', trace.site]];
       if (leaving & error.bit) return [['returns', thrown]];
       if (isAbortError(error) && state.errors.some((other) => other !== error && isHeard(other)))
         return [['yields', handlerOf(fault)]];
@@ -250,6 +261,7 @@ export class TraceRecorder {
       this.#end(state, error, (fault, trace) => {
         const end = endOf(error, fault, trace);
         const isLeftOpen =
+          !has(error, Status.Restarted) &&
           open.some(({ begin }) => begin === fault.begin) &&
           !trace.steps.some(([step]) => step === 'left-open');
         return isLeftOpen ? [...end, ['left-open', end[0]?.[1] ?? handlerOf(fault)]] : end;

@@ -37,23 +37,35 @@ const locationKey = ({ file, start, end }: Location): string => `${file}:${start
 const siteKey = (site: Site): string => `${site.caller ? siteKey(site.caller) : ''} ${locationKey(site.at)}`;
 const entryOf = (site: Site): Site => (site.caller ? entryOf(site.caller) : site);
 
-/** The finished traces under a node, and the unfinished ones of the variants that the analysis followed no further. */
-function tracesUnder(node: TraceNode, positionOf: (site: Site) => Position): Trace[] {
-  const children = [...node.children].filter(({ kind }) => kind !== 'throws');
-  const ended = node.certain | node.guessed;
-  const lost = children.reduce((mask, child) => mask & ~child.reached, node.reached & ~ended);
-  const thrown = [...node.children].filter(({ kind }) => kind === 'throws');
-  // A path that throws and then ends without a further step ends here.
-  const certain = thrown.reduce((mask, child) => mask | child.certain, node.certain);
-  const guessed = thrown.reduce((mask, child) => mask | child.guessed, node.guessed);
-  const mask = certain | guessed | lost;
-  const steps = node.steps.flatMap(([kind, site]): Step[] =>
-    kind === 'throws' ? [] : [{ kind, at: positionOf(site) }],
-  );
-  return [
-    ...(mask === 0n ? [] : [{ steps, mask, uncertain: guessed & ~certain }]),
-    ...children.flatMap((child) => tracesUnder(child, positionOf)),
-  ];
+const nodesUnder = (node: TraceNode): TraceNode[] => [node, ...node.children.flatMap(nodesUnder)];
+
+/**
+ * The traces under the roots of one call, in all its calling contexts. The engine cuts a path that repeats another, such as the next round
+ * of a recursion, so a trace without an end is kept only for the variants that went no further in any context.
+ */
+function tracesUnder(roots: readonly TraceNode[], positionOf: (site: Site) => Position): Trace[] {
+  const nodes = roots.flatMap(nodesUnder);
+  const keyOf = ({ steps }: TraceNode): string =>
+    steps.map(([kind, site]) => `${kind} ${locationKey(site.at)}`).join();
+  const followed = new Map<string, bigint>();
+  for (const node of nodes) {
+    const key = keyOf(node);
+    const ended = (followed.get(key) ?? 0n) | node.certain | node.guessed;
+    followed.set(
+      key,
+      node.children.reduce((mask, { reached }) => mask | reached, ended),
+    );
+  }
+  return nodes.flatMap((node): Trace[] => {
+    const { certain, guessed, reached, handler } = node;
+    const mask = certain | guessed | (reached & ~(followed.get(keyOf(node)) ?? 0n));
+    const steps = node.steps.flatMap(([kind, site]): Step[] =>
+      kind === 'throws' ? [] : [{ kind, at: positionOf(site) }],
+    );
+    return mask === 0n
+      ? []
+      : [{ steps, mask, uncertain: guessed & ~certain, handler: handler && positionOf(handler) }];
+  });
 }
 
 const leftOpenVariants = ({ traces }: Handling): bigint =>
@@ -79,12 +91,14 @@ class Transactions {
       const key = siteKey(call.site);
       this.#calls.set(key, [...(this.#calls.get(key) ?? []), call]);
     }
-    for (const { fault, session, root } of recorder.origins) {
-      const traces = tracesUnder(root, this.#positionOf);
-      if (fault.call) this.#handlingOf(fault.call).traces.push(...traces);
-      else if (session && !fault.commit)
-        this.#group('transaction', session.client, fault.begin, fault.site).own.traces.push(...traces);
+    const roots = new Map<Handling, TraceNode[]>();
+    for (const { fault, client, root } of recorder.origins) {
+      const handling = fault.call
+        ? this.#handlingOf(fault.call)
+        : client && !fault.commit && this.#group('transaction', client, fault.begin, fault.site).own;
+      if (handling && !roots.get(handling)?.push(root)) roots.set(handling, [root]);
     }
+    for (const [{ traces }, all] of roots) traces.push(...tracesUnder(all, this.#positionOf));
   }
 
   readonly #positionOf = (site: Site): Position => {

@@ -1,4 +1,4 @@
-/** How many letters have to be changed, left out, added or swapped to make one text of another; case does not count. */
+/** The edit distance, counting a swap of neighbours as one edit. */
 function distance(a: string, b: string): number {
   const rows: number[][] = [Array.from({ length: b.length + 1 }, (_, j) => j)];
   for (let i = 1; i <= a.length; i++) {
@@ -17,17 +17,17 @@ function distance(a: string, b: string): number {
 
 const at = (rows: readonly (readonly number[])[], i: number, j: number): number => rows[i]?.[j] ?? 0;
 
-/** The names that a text may have been meant to be, the likeliest first: at most three. */
+/** Up to three names that a text may be a misspelling of, the closest first. */
 export function closeNames(text: string, names: readonly string[]): readonly string[] {
   const asked = text.toLowerCase();
   return names
     .map((name) => {
       const lower = name.toLowerCase();
       const contains = asked.length > 3 && lower.includes(asked);
-      return { name, away: contains ? 1 : distance(asked, lower) };
+      return { name, edits: contains ? 1 : distance(asked, lower) };
     })
-    .filter(({ name, away }) => away <= Math.max(2, Math.min(name.length, text.length) / 4))
-    .sort((a, b) => a.away - b.away || a.name.length - b.name.length)
+    .filter(({ name, edits }) => edits <= Math.max(2, Math.min(name.length, text.length) / 4))
+    .sort((a, b) => a.edits - b.edits || a.name.length - b.name.length)
     .slice(0, 3)
     .map(({ name }) => name);
 }

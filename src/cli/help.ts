@@ -15,56 +15,55 @@ Options:
 
 Exit codes:
   0  nothing is wrong
-  1  some cell of a map is wrong: a rule reports it
-  2  the command was called wrongly, or a file could not be read
+  1  a cell of a map is wrong: a rule reports it
+  2  invalid usage, or a file could not be read
 `;
 
 export const MAP_HELP = `Usage: ${NAME} map [options] <files, folders or globs...>
 
-For each transaction of the files, a table of its operations by the error categories of
-KIP-1050, which says what the program does next: aborts, commits again, surfaces, ...
+Prints a table for each transaction: its operations by the error categories of KIP-1050.
+Each cell says what the program does next: aborts, commits again, propagates, ...
 
 A cell is wrong if a rule of the strict preset reports it, whichever rules the project
 enables. A report that an eslint-disable comment turns off is shown as suppressed and does
 not count for the exit code.
 
-ESLint finds and parses the files: ignored files, parsers and
-settings['kafka-transactions'] are those of the project's flat configuration, if it
-has one. TypeScript needs @typescript-eslint/parser or typescript-eslint in the project.
+ESLint finds and parses the files, with the ignore patterns, parsers and
+settings['kafka-transactions'] of the project's flat configuration, if it has one.
+TypeScript needs @typescript-eslint/parser or typescript-eslint in the project.
 
 Options:
-      --rows          each error of the taxonomy by itself instead of its category
-      --json          as JSON
-      --markdown      as Markdown, for a comment on a pull request
-      --html          as one HTML page that needs nothing else
+      --rows          list each error of the taxonomy instead of each category
+      --json          print JSON
+      --markdown      print Markdown, for a pull request comment
+      --html          print a self-contained HTML page
   -o, --output FILE   write to a file instead of the terminal
   -c, --config FILE   the ESLint configuration to use instead of the project's
-      --color         use colours, --no-color use none; otherwise only in a terminal,
-                      and not where NO_COLOR is set
+      --color         force colour, or turn it off with --no-color; by default it is on
+                      in a terminal unless NO_COLOR is set
   -h, --help          show this help
 
 Exit codes:
   0  no cell is wrong
-  1  some cell is wrong
-  2  the command was called wrongly, ESLint is missing or too old, or a file could not
-     be read or parsed
+  1  a cell is wrong
+  2  invalid usage, ESLint is missing or too old, or a file could not be read or parsed
 `;
 
 export const TAXONOMY_HELP = `Usage: ${NAME} taxonomy [options] [error]
 
-Without an error: the table. With one: its category, what to do about it after each
-operation, and how each client spells it.
+Lists the errors of KIP-1050. Given one error, shows its category, what to do about it
+after each operation, and how each client spells it.
 
-An error may be called by its Java class (TimeoutException), its name or code in Kafka's
+Name an error by its Java class (TimeoutException), its name or code in Kafka's
 protocol (REQUEST_TIMED_OUT, 7), or as a client spells it (ERR__TIMED_OUT, -185,
 NOT_COORDINATOR_FOR_GROUP).
 
 Options:
-      --json          as JSON
-      --color         use colours, --no-color use none
+      --json          print JSON
+      --color         force colour, or turn it off with --no-color
   -h, --help          show this help
 
 Exit codes:
   0  found
-  2  the command was called wrongly, or there is no such error
+  2  invalid usage, or there is no such error
 `;

@@ -5,12 +5,12 @@ import { withVisibleControls } from '../map/control-characters.js';
 import { htmlPage } from '../map/html.js';
 import { jsonText } from '../map/json.js';
 import { markdownText } from '../map/markdown.js';
-import { totalsOf } from '../map/phrases.js';
+import { totalsOf } from '../map/totals.js';
 import { terminalText } from '../map/terminal.js';
 import { MAP_HELP } from './help.js';
 import { mappedFiles } from './mapped-files.js';
 import { parsed } from './options.js';
-import { painter, wantsColor, widthOf, type Surroundings } from './terminal-io.js';
+import { painter, wantsColor, widthOf, type Io } from './terminal-io.js';
 import { UsageError } from './usage-error.js';
 
 const OPTIONS = {
@@ -24,19 +24,19 @@ const OPTIONS = {
   help: { type: 'boolean', short: 'h' },
 } as const;
 
-/** `kafka-transactions map`: gives the exit code. */
-export async function mapCommand(args: readonly string[], around: Surroundings): Promise<number> {
+/** `kafka-transactions map`: returns the exit code. */
+export async function mapCommand(args: readonly string[], io: Io): Promise<number> {
   const { values, positionals } = parsed(args, OPTIONS);
   if (values.help) {
-    around.stdout.write(MAP_HELP);
+    io.stdout.write(MAP_HELP);
     return 0;
   }
-  const forms = (['json', 'markdown', 'html'] as const).filter((form) => values[form]);
-  if (forms.length > 1) throw new UsageError(`Only one of --${forms.join(' and --')} can be had at a time.`);
+  const formats = (['json', 'markdown', 'html'] as const).filter((format) => values[format]);
+  if (formats.length > 1) throw new UsageError(`--${formats.join(' and --')} cannot be combined.`);
   if (positionals.length === 0) throw new UsageError('No files given: name files, folders or globs.');
-  const progress = progressOn(around);
-  const { maps, faults, warnings } = await mappedFiles(positionals, {
-    cwd: around.cwd,
+  const progress = progressOn(io);
+  const { maps, errors, warnings } = await mappedFiles(positionals, {
+    cwd: io.cwd,
     config: values.config,
     onFile: progress.file,
   }).finally(progress.end);
@@ -48,14 +48,14 @@ export async function mapCommand(args: readonly string[], around: Surroundings):
     terminal: () =>
       terminalText(maps, {
         rows,
-        width: widthOf(around),
-        paint: painter(values.output === undefined && wantsColor(values.color, around)),
+        width: widthOf(io),
+        paint: painter(values.output === undefined && wantsColor(values.color, io)),
       }),
-  }[forms[0] ?? 'terminal']();
-  if (values.output === undefined) around.stdout.write(text);
-  else write(resolve(around.cwd, values.output), text);
-  for (const message of [...warnings, ...faults]) around.stderr.write(`${withVisibleControls(message)}\n`);
-  if (faults.length > 0) return 2;
+  }[formats[0] ?? 'terminal']();
+  if (values.output === undefined) io.stdout.write(text);
+  else write(resolve(io.cwd, values.output), text);
+  for (const message of [...warnings, ...errors]) io.stderr.write(`${withVisibleControls(message)}\n`);
+  if (errors.length > 0) return 2;
   return totalsOf(maps).cells.wrong > 0 ? 1 : 0;
 }
 
@@ -67,11 +67,11 @@ function write(file: string, text: string): void {
   }
 }
 
-/** How many files it takes before a terminal is told which one it is. */
-const MANY = 5;
+/** Progress is shown from this many files on. */
+const PROGRESS_THRESHOLD = 5;
 
-/** Tells a terminal which file is being mapped, on one line that is taken away at the end. */
-function progressOn({ stderr }: Surroundings): { file: (file: string) => void; end: () => void } {
+/** Shows the current file on one line of a terminal, and clears that line at the end. */
+function progressOn({ stderr }: Io): { file: (file: string) => void; end: () => void } {
   if (stderr.isTTY !== true) return { file: () => undefined, end: () => undefined };
   let count = 0;
   const line = (text: string): void => {
@@ -79,10 +79,10 @@ function progressOn({ stderr }: Surroundings): { file: (file: string) => void; e
   };
   return {
     file: (file) => {
-      if (++count >= MANY) line(`${count} files, ${file}`);
+      if (++count >= PROGRESS_THRESHOLD) line(`${count} files, ${file}`);
     },
     end: () => {
-      if (count >= MANY) line('');
+      if (count >= PROGRESS_THRESHOLD) line('');
     },
   };
 }

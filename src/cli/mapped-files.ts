@@ -3,10 +3,10 @@ import { createRequire } from 'node:module';
 import { join, relative } from 'node:path';
 import type { TSESLint } from '@typescript-eslint/utils';
 import type { Linter, Rule } from 'eslint';
-import { analysisOf, recordedAnalysisOf } from '../flow/analysis.js';
 import type { HandlingMap } from '../map/handling-map.js';
 import { handlingMapOf } from '../map/handling-map-of.js';
-import { reportsOf, withSuppressions } from '../map/suppressions.js';
+import { reportsOf } from '../map/reports.js';
+import { withSuppressions } from '../map/suppressions.js';
 import { installedESLint } from './installed-eslint.js';
 import { suppressedReports, type FileConfig } from './suppressed-reports.js';
 import { UsageError } from './usage-error.js';
@@ -14,32 +14,28 @@ import { UsageError } from './usage-error.js';
 export interface MappedFiles {
   readonly maps: readonly HandlingMap[];
   /** One message for each file that could not be mapped. */
-  readonly faults: readonly string[];
+  readonly errors: readonly string[];
   readonly warnings: readonly string[];
 }
 
 const SCRIPTS = '**/*.{js,mjs,cjs,jsx}';
-const TYPED = '**/*.{ts,mts,cts,tsx}';
+const TYPESCRIPT = '**/*.{ts,mts,cts,tsx}';
 const NAMESPACE = 'kafka-transactions-map';
 
 /** The project whose files are mapped. */
 export interface Project {
-  /** What patterns are relative to. */
+  /** The folder that patterns are relative to. */
   readonly cwd: string;
-  /** The ESLint configuration that takes the place of the project's own. */
+  /** The ESLint configuration to use instead of the project's own. */
   readonly config: string | undefined;
-  /** Is told of each file that is mapped. */
+  /** Called before each file is mapped. */
   readonly onFile: (file: string) => void;
 }
 
 /**
- * Maps files as ESLint finds and parses them: folders, globs, ignored files, processors, parsers and settings are those of the
- * project's configuration where there is one.
+ * Maps the files that match the patterns. ESLint finds and parses them, with the project's configuration if there is one.
  *
- * @param patterns - Files, folders and globs.
- * @param project - Where they are, and who is told of each.
- * @returns The maps in the order of the files, and the files that could not be mapped.
- * @throws UsageError when a pattern matches nothing, a file cannot be read, or the configuration cannot be loaded.
+ * @throws UsageError if a pattern matches nothing, a file cannot be read, or the configuration cannot be loaded.
  */
 export async function mappedFiles(
   patterns: readonly string[],
@@ -48,19 +44,15 @@ export async function mappedFiles(
   const { ESLint, linter, canFilterRules } = await installedESLint();
   const maps = new Map<string, HandlingMap>();
   const reportedSources = new Map<string, Rule.RuleContext['sourceCode']>();
-  const faults: string[] = [];
+  const errors: string[] = [];
   const nameOf = (file: string): string => relative(cwd, file).replaceAll('\\', '/');
   const map: Rule.RuleModule = {
     meta: { type: 'problem', schema: [] },
     create: (context) => ({
       'Program:exit'() {
-        const file = nameOf(context.filename);
-        onFile(file);
-        // The two declare the same contract in different types.
-        const sourceCode = context.sourceCode as unknown as TSESLint.SourceCode;
-        const analysis = recordedAnalysisOf(sourceCode, context);
-        const reported = analysisOf(sourceCode, context)?.findings;
-        const fileMap = analysis ? handlingMapOf(analysis, file, reported) : empty(file);
+        onFile(nameOf(context.filename));
+        // ESLint and typescript-eslint declare the same object with different types.
+        const fileMap = handlingMapOf(context.sourceCode as unknown as TSESLint.SourceCode, context);
         maps.set(context.filename, fileMap);
         if (reportsOf(fileMap).length > 0) reportedSources.set(context.filename, context.sourceCode);
       },
@@ -73,30 +65,30 @@ export async function mappedFiles(
     overrideConfigFile: config ?? (hasConfig ? undefined : true),
     baseConfig: [
       { files: [SCRIPTS], languageOptions: { parserOptions: { ecmaFeatures: { jsx: true } } } },
-      { files: [TYPED], ...(parser ? { languageOptions: { parser } } : {}) },
+      { files: [TYPESCRIPT], ...(parser ? { languageOptions: { parser } } : {}) },
     ],
     overrideConfig: [
       {
-        files: [SCRIPTS, TYPED],
+        files: [SCRIPTS, TYPESCRIPT],
         plugins: { [NAMESPACE]: { rules: { map } } },
         rules: { [`${NAMESPACE}/map`]: 'error' },
       },
     ],
     ...(canFilterRules ? { ruleFilter: ({ ruleId }) => ruleId === `${NAMESPACE}/map` } : {}),
   });
-  const results = await eslint.lintFiles([...patterns]).catch(failed);
+  const results = await eslint.lintFiles([...patterns]).catch(throwUsageError);
   for (const { filePath, messages } of results) {
     for (const message of messages) {
       if (isIgnored(message)) {
-        faults.push(`${nameOf(filePath)}: ${message.message}`);
+        errors.push(`${nameOf(filePath)}: ${message.message}`);
       }
       if (message.fatal !== true) continue;
-      const isTyped = /\.[mc]?tsx?$/.test(filePath);
+      const isTypeScript = /\.[mc]?tsx?$/.test(filePath);
       const hint =
-        isTyped && !parser
+        isTypeScript && !parser
           ? ' TypeScript is parsed by @typescript-eslint/parser, which is not installed here: npm install --save-dev @typescript-eslint/parser'
           : '';
-      faults.push(`${nameOf(filePath)}:${message.line}:${message.column} ${message.message}${hint}`);
+      errors.push(`${nameOf(filePath)}:${message.line}:${message.column} ${message.message}${hint}`);
     }
   }
   const fileMaps: HandlingMap[] = [];
@@ -109,7 +101,7 @@ export async function mappedFiles(
       fileMaps.push(withSuppressions(fileMap, suppressed));
     } else if (fileMap) fileMaps.push(fileMap);
   }
-  return { maps: fileMaps, faults, warnings: hasConfig ? [] : eslintrcWarnings(cwd) };
+  return { maps: fileMaps, errors, warnings: hasConfig ? [] : eslintrcWarnings(cwd) };
 }
 
 const eslintrcWarnings = (cwd: string): string[] =>
@@ -120,19 +112,17 @@ const eslintrcWarnings = (cwd: string): string[] =>
         `map reads only flat configuration, so the settings and ignore patterns of ${name} are not applied. Pass a flat configuration with --config.`,
     );
 
-/** ESLint warns of a file that was named and is ignored, or has no configuration. */
+/** ESLint warns about a file that is named explicitly but is ignored or has no configuration. */
 const isIgnored = ({ ruleId, severity, fatal, message }: Linter.LintMessage): boolean =>
   ruleId === null && severity === 1 && fatal !== true && message.startsWith('File ignored');
 
 /** What ESLint throws at a pattern, a file or a configuration is for the user; anything else is a defect. */
-function failed(error: unknown): never {
+function throwUsageError(error: unknown): never {
   if (!(error instanceof Error)) throw error;
   throw new UsageError(error.message.trim(), { cause: error });
 }
 
-const empty = (file: string): HandlingMap => ({ file, tables: [], others: [], complete: true });
-
-/** The parser for TypeScript that the project has, or undefined. */
+/** The project's TypeScript parser, if it has one. */
 function parserFor(cwd: string): Linter.Parser | undefined {
   const require = createRequire(join(cwd, 'package.json'));
   for (const [name, pick] of [
@@ -142,7 +132,7 @@ function parserFor(cwd: string): Linter.Parser | undefined {
     try {
       return pick(require(name)) as Linter.Parser;
     } catch {
-      // The next one, or none.
+      // Not installed: try the next.
     }
   }
   return undefined;

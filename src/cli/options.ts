@@ -3,7 +3,7 @@ import { UsageError } from './usage-error.js';
 
 type Options = NonNullable<ParseArgsConfig['options']>;
 
-/** Parses a command's arguments. Throws a {@link UsageError} that names the argument where they are wrong. */
+/** Parses a command's arguments. Throws a {@link UsageError} that names an invalid one. */
 export function parsed<const O extends Options>(args: readonly string[], options: O) {
   try {
     return parseArgs({ args: [...args], options, allowPositionals: true, allowNegative: true });

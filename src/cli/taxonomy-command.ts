@@ -2,8 +2,9 @@ import { appearancesOf, type Appearance, type Appearances } from '../clients/app
 import { knownNames, rowsCalled, type Called } from '../clients/called.js';
 import { LIBRDKAFKA_CODES } from '../clients/codes/librdkafka.js';
 import { profiles, type ClientId, type ErrorLayer } from '../clients/index.js';
-import { wrapped, type Look } from '../map/terminal.js';
-import { HEADS } from '../map/words.js';
+import type { Paint } from '../map/terminal.js';
+import { HEADINGS } from '../map/words.js';
+import { wrapped } from '../map/wrap.js';
 import {
   CATEGORIES,
   categoryDoc,
@@ -21,14 +22,12 @@ import {
 import { closeNames } from './close-names.js';
 import { TAXONOMY_HELP } from './help.js';
 import { parsed } from './options.js';
-import { painter, wantsColor, widthOf, type Surroundings } from './terminal-io.js';
+import { painter, wantsColor, widthOf, type Io } from './terminal-io.js';
 import { UsageError } from './usage-error.js';
 
-type Paint = (look: Look, text: string) => string;
-
-/** `kafka-transactions taxonomy`: gives the exit code. */
-export function taxonomyCommand(args: readonly string[], around: Surroundings): number {
-  // A negative code is no option.
+/** `kafka-transactions taxonomy`: returns the exit code. */
+export function taxonomyCommand(args: readonly string[], io: Io): number {
+  // A negative error code is not an option.
   const code = args.findIndex((arg) => /^-\d+$/.test(arg));
   const given = code < 0 || args.includes('--') ? args : [...args.slice(0, code), '--', ...args.slice(code)];
   const { values, positionals } = parsed(given, {
@@ -37,15 +36,15 @@ export function taxonomyCommand(args: readonly string[], around: Surroundings): 
     help: { type: 'boolean', short: 'h' },
   } as const);
   if (values.help) {
-    around.stdout.write(TAXONOMY_HELP);
+    io.stdout.write(TAXONOMY_HELP);
     return 0;
   }
   const [asked, ...more] = positionals;
-  if (more.length > 0) throw new UsageError(`One error at a time: ${positionals.join(', ')}.`);
-  const paint = painter(wantsColor(values.color, around));
-  const width = Math.min(widthOf(around), 140);
+  if (more.length > 0) throw new UsageError(`Expected one error, but got ${positionals.join(', ')}.`);
+  const paint = painter(wantsColor(values.color, io));
+  const width = Math.min(widthOf(io), 140);
   if (asked === undefined) {
-    around.stdout.write(values.json ? jsonText(rows.map((row) => facts(row))) : tableText(width, paint));
+    io.stdout.write(values.json ? jsonText(rows.map((row) => rowData(row))) : tableText(width, paint));
     return 0;
   }
   const called = rowsCalled(asked);
@@ -53,17 +52,16 @@ export function taxonomyCommand(args: readonly string[], around: Surroundings): 
   if (ids.length === 0) {
     const close = closeNames(asked, knownNames());
     throw new UsageError(
-      `No error is called ${asked}.${close.length > 0 ? ` Did you mean ${close.join(' or ')}?` : ''} An error that is not in the table is handled as application-recoverable (KIP-1050).`,
+      `Unknown error '${asked}'.${close.length > 0 ? ` Did you mean ${close.join(' or ')}?` : ''} An error that is not in the table is handled as application-recoverable (KIP-1050).`,
     );
   }
-  if (values.json) around.stdout.write(jsonText(ids.map((id) => facts(rowOf(id)))));
-  else if (ids.length === 1) for (const id of ids) around.stdout.write(rowText(rowOf(id), width, paint));
-  else around.stdout.write(severalText(asked, ids, called, width, paint));
+  if (values.json) io.stdout.write(jsonText(ids.map((id) => rowData(rowOf(id)))));
+  else if (ids.length === 1) for (const id of ids) io.stdout.write(rowText(rowOf(id), width, paint));
+  else io.stdout.write(severalText(asked, ids, called, width, paint));
   return 0;
 }
 
-/** What the table says of a row, as data. */
-function facts(row: Row): Record<string, unknown> {
+function rowData(row: Row): Record<string, unknown> {
   const operations = row.raisedBy.map((operation) => [operation, categoryOf(row.id, operation)] as const);
   return {
     ...row,
@@ -80,7 +78,7 @@ const jsonText = (value: unknown): string => `${JSON.stringify(value, null, 2)}\
 const protocolOf = ({ protocolName, protocolCode }: Row): string =>
   protocolName === null ? 'no broker sends it' : `${protocolName}, ${String(protocolCode)}`;
 
-/** The categories of a row, each with the operations after which it is that. */
+/** The categories of a row, each with the operations for which it applies. */
 function categoriesOf(
   row: Row,
 ): readonly { readonly category: Category; readonly operations: readonly Operation[] }[] {
@@ -99,7 +97,7 @@ function tableText(width: number, paint: Paint): string {
   const out: string[] = [];
   for (const category of CATEGORIES) {
     out.push(
-      paint('strong', HEADS[category]),
+      paint('strong', HEADINGS[category]),
       ...wrapped(categoryDoc(category).duty, width - 2).map((l) => `  ${l}`),
     );
     for (const row of rows) {
@@ -120,7 +118,7 @@ function tableText(width: number, paint: Paint): string {
   return `${out.join('\n')}\n`;
 }
 
-/** The constant's name in place of the value, where librdkafka's clients have one. */
+/** A field's value, with the name of its constant for the librdkafka clients. */
 function codeText(code: string | number | boolean, client: ClientId): string {
   if (typeof code === 'string') return `'${code}'`;
   const isNamed = client === 'rdkafka' || client === 'confluent';
@@ -131,10 +129,10 @@ function codeText(code: string | number | boolean, client: ClientId): string {
 /** An error as a program sees it: `KafkaJSProtocolError { type: 'REQUEST_TIMED_OUT', code: 7 }`. */
 function layerText({ classes, fields }: ErrorLayer, client: ClientId): string {
   const [nearest = 'Error'] = classes;
-  const told = Object.entries(fields).filter(
+  const shown = Object.entries(fields).filter(
     ([name, value]) => value !== false && !(name === 'name' && value === nearest),
   );
-  const inside = told.map(([name, value]) => `${name}: ${codeText(value, client)}`).join(', ');
+  const inside = shown.map(([name, value]) => `${name}: ${codeText(value, client)}`).join(', ');
   return inside === '' ? nearest : `${nearest} { ${inside} }`;
 }
 
@@ -142,7 +140,7 @@ function formText({ layers, inner }: Appearance, client: ClientId): string {
   const chain = layers.map((layer) => layerText(layer, client)).join(', caused by ');
   return inner.length === 0
     ? chain
-    : `${chain}, holding ${inner.map((layer) => layerText(layer, client)).join(' and ')}`;
+    : `${chain}, containing ${inner.map((layer) => layerText(layer, client)).join(' and ')}`;
 }
 
 function rowText(row: Row, width: number, paint: Paint): string {
@@ -160,7 +158,7 @@ function rowText(row: Row, width: number, paint: Paint): string {
   item('extends', supersOf(row.id).join(' > ') || '–');
   for (const { category, operations } of categoriesOf(row)) {
     const { duty, producerAfter } = categoryDoc(category);
-    out.push('', paint('strong', HEADS[category]));
+    out.push('', paint('strong', HEADINGS[category]));
     item('after', operations.join(', '));
     item('what to do', duty);
     item('the producer', producerAfter);
@@ -200,7 +198,7 @@ function severalText(
     const profile = profiles.find((p) => p.id === as);
     return profile ? `the ${[...fields].join(' or ')} in ${profile.label}` : `the ${as}`;
   });
-  const out = wrapped(`${asked} (${where.join(', ')}) stands for ${ids.length} errors:`, width);
+  const out = wrapped(`${asked} (${where.join(', ')}) matches ${ids.length} errors:`, width);
   for (const id of ids) {
     const categories = categoriesOf(rowOf(id)).map(({ category }) => category);
     out.push(`  ${paint('strong', id)} ${categories.join(' or ')}`);

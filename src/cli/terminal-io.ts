@@ -1,15 +1,14 @@
 import { styleText } from 'node:util';
-import type { Look } from '../map/terminal.js';
+import type { Paint } from '../map/terminal.js';
 
-/** Where a command writes. */
 export interface Output {
   write(text: string): unknown;
   readonly isTTY?: boolean | undefined;
   readonly columns?: number | undefined;
 }
 
-/** What a command has of the world around it. */
-export interface Surroundings {
+/** The parts of the process that a command uses. */
+export interface Io {
   readonly stdout: Output;
   readonly stderr: Output;
   readonly cwd: string;
@@ -26,25 +25,24 @@ const STYLES = {
   faint: ['dim'],
 } as const;
 
-/** Whether colours are wanted: what the user says, then NO_COLOR and FORCE_COLOR, then whether it is a terminal. */
-export function wantsColor(asked: boolean | undefined, { stdout, env }: Surroundings): boolean {
+/** Whether to use colour. The flag decides first, then NO_COLOR and FORCE_COLOR, then whether the output is a terminal. */
+export function wantsColor(asked: boolean | undefined, { stdout, env }: Io): boolean {
   if (asked !== undefined) return asked;
   if (env['NO_COLOR'] !== undefined && env['NO_COLOR'] !== '') return false;
   if (env['FORCE_COLOR'] !== undefined) return env['FORCE_COLOR'] !== '0' && env['FORCE_COLOR'] !== 'false';
   return stdout.isTTY === true && env['TERM'] !== 'dumb';
 }
 
-/** Gives a text its look. */
 export const painter =
-  (isColored: boolean) =>
-  (look: Look, text: string): string =>
-    isColored ? styleText([...STYLES[look]], text, { validateStream: false }) : text;
+  (isColored: boolean): Paint =>
+  (style, text) =>
+    isColored ? styleText([...STYLES[style]], text, { validateStream: false }) : text;
 
-const USUAL_WIDTH = 120;
+const DEFAULT_WIDTH = 120;
 
-/** How many characters a line may have: the terminal's width, or COLUMNS where there is none. */
-export function widthOf({ stdout, env }: Surroundings): number {
+/** The terminal's width, or COLUMNS if the output is not a terminal. */
+export function widthOf({ stdout, env }: Io): number {
   const given = Number(env['COLUMNS']);
   if (stdout.columns !== undefined && stdout.columns > 0) return Math.max(20, stdout.columns);
-  return Number.isInteger(given) && given > 0 ? Math.max(20, given) : USUAL_WIDTH;
+  return Number.isInteger(given) && given > 0 ? Math.max(20, given) : DEFAULT_WIDTH;
 }

@@ -1,2 +1,2 @@
-/** What is wrong with how a command was called, or with a file that it was given. The message says all that a user needs. */
+/** A mistake in the arguments or the input files. The message is shown to the user without a stack trace. */
 export class UsageError extends Error {}

@@ -1,50 +1,43 @@
-import type { Category, Operation } from '../taxonomy/index.js';
-import type { MapStep } from './handling-map.js';
-
 /*
  * Decides whether a path handles an error. Only a rule's report makes a cell wrong; a cell that is neither handled nor wrong is open.
  *
  * Propagating the error always handles it. Otherwise the work must not be lost: aborting the transaction or closing the producer
- * drops the records, so it counts only if a retry follows. Errors of `init` and `abort` lose no records of their own.
- *
- * Known miss: a `consumer.seek()` after the abort is not seen as a retry, so such a cell is open.
+ * drops the records, so it counts only if the work is retried or the consumer is rewound. Errors of `init` and `abort` lose no records
+ * of their own.
  */
+import type { Category, Operation } from '../taxonomy/index.js';
+import type { MapStep } from './handling-map.js';
 
 type Kind = MapStep['kind'];
 
-/** Steps that let a caller, a supervisor or other code learn of the error. */
-const PROPAGATING: readonly Kind[] = [
-  'surfaces',
-  'replaced',
-  'hidden',
-  'returns',
-  'hands-on',
-  'stores',
-  'exits',
-];
+/** What has failed: an operation with an error of a category, or the application's own code. */
+export interface Failure {
+  readonly operation: Operation | 'own';
+  readonly category?: Category;
+}
 
-/** Whether the steps that follow an error of an operation, or an error of the application's `own`, handle it. */
+/** Steps that let a caller, a supervisor or other code learn of the error. */
+const PROPAGATING: readonly Kind[] = ['surfaces', 'replaced', 'returns', 'hands-on', 'stores', 'exits'];
+
 export function isHandled(
-  steps: readonly Kind[],
-  after: Operation | 'own',
-  category: Category | undefined,
+  steps: readonly { readonly kind: Kind }[],
+  { operation, category }: Failure,
 ): boolean {
-  const has = (...kinds: readonly Kind[]): boolean => steps.some((kind) => kinds.includes(kind));
+  const has = (...kinds: readonly Kind[]): boolean => steps.some(({ kind }) => kinds.includes(kind));
   // A path that repeats the failed call goes on as the repeated call does.
   if (has(...PROPAGATING, 'tries-again')) return true;
   const isRetriable = category === 'producer-retriable' || category === 'producer-refresh-retriable';
   const dropsProducer = has('closes', 'replaces');
   const canAbort =
-    after === 'own' || category === 'producer-abortable' || (isRetriable && after !== 'commit');
-  const startsOver =
-    (dropsProducer || (canAbort && has('aborts'))) && has('begins', 'replays') && !has('swallowed');
-  switch (after) {
+    operation === 'own' || category === 'producer-abortable' || (isRetriable && operation !== 'commit');
+  const startsOver = (dropsProducer || (canAbort && has('aborts'))) && has('replays', 'rewinds');
+  switch (operation) {
     case 'init':
-      return dropsProducer || (isRetriable && has('begins', 'initialises'));
+      return dropsProducer || (isRetriable && has('initialises'));
     case 'abort':
       return dropsProducer || has('yields') || (isRetriable && has('aborts'));
     case 'begin':
-      return startsOver || (isRetriable && has('begins', 'initialises'));
+      return startsOver || (isRetriable && has('replays', 'rewinds'));
     case 'sendOffsets':
       return startsOver || (isRetriable && has('sends-again'));
     case 'commit':

@@ -1,76 +1,77 @@
+/* The data of a handling map. `map --json` writes it almost as it is, so field names and enumerated values belong to the schema. */
+import type { ReachedLimit } from '../analysis/result.js';
+import type { StepKind } from '../analysis/trace-result.js';
 import type { ClientId } from '../clients/index.js';
-import type { StepKind } from '../flow/courses.js';
 import type { RuleName } from '../rules/index.js';
 import type { Category, Operation, RowId } from '../taxonomy/index.js';
 
-/** The version of this form. A field that is added does not change it; one that goes, or means something else, does. */
+/** Adding a field does not change the version; removing one, or changing its meaning, does. */
 export const SCHEMA_VERSION = 1;
 
-/** Where something stands: lines and columns begin with 1. */
+/** Lines and columns start at 1. */
 export interface Place {
+  /** Set for a place in another file than the map's. Relative to the working directory. */
+  readonly file?: string;
   readonly line: number;
   readonly column: number;
 }
 
 /**
- * The verdict on a cell.
- *
  * - `wrong`: a rule reports it.
  * - `suppressed`: a rule would report it, but a comment turns the report off.
  * - `right`: on every path the error is propagated, or the work is retried.
- * - `open`: no rule reports it, but the visible code neither propagates the error nor retries.
+ * - `open`: neither reported nor known to be handled.
  * - `impossible`: the operation does not raise such errors.
  */
 export type Verdict = 'right' | 'wrong' | 'suppressed' | 'open' | 'impossible';
 
-/** One step of what the program does next, in the words that a cell shows, and where. */
 export interface MapStep {
-  /** `tests`: the program asks for such errors, which the operation does not raise. */
-  readonly kind: StepKind | 'tests';
+  /** `left-to-holder`: the transaction stays open, but no rule reports it. `tests`: a test for errors that cannot occur. */
+  readonly kind: StepKind | 'left-to-holder' | 'tests';
   readonly words: string;
   readonly place: Place;
 }
 
-/** One way that the program can take after the error. */
-export type Way = readonly MapStep[];
+/** The steps of one path after an error. Empty if the analysis lost the path. */
+export type Path = readonly MapStep[];
 
-/** What the program does with one row's error of an operation. */
-export interface MapRow {
-  readonly row: RowId | 'unknown';
+export type ErrorName = RowId | 'unknown';
+
+/** A verdict and its reasons. */
+export interface Assessment {
   readonly verdict: Verdict;
-  readonly ways: readonly Way[];
-  /** The reports about it, by their number in the table. */
+  readonly ways: readonly Path[];
+  /** The numbers of the table's reports about it. */
   readonly reports: readonly number[];
 }
 
-/** What the program does with the errors of a category. */
+/** What the program does with one error of the taxonomy. */
+export interface MapRow extends Assessment {
+  readonly row: ErrorName;
+}
+
+/** What the program does with the errors of one category. */
 export interface Cell {
   readonly category: Category;
   readonly verdict: Verdict;
-  /** The ways of all rows, and which rows take them: those handled alike stand together. */
-  readonly handling: readonly {
-    readonly rows: readonly (RowId | 'unknown')[];
-    readonly ways: readonly Way[];
-  }[];
+  /** The rows, grouped by their paths. */
+  readonly handling: readonly { readonly rows: readonly ErrorName[]; readonly ways: readonly Path[] }[];
   readonly reports: readonly number[];
   readonly rows: readonly MapRow[];
 }
 
-/** An operation of the transaction at one place of the program, and what becomes of its errors. */
+/** One call of an operation. */
 export interface OperationLine {
   readonly operation: Operation;
   readonly call: Place;
-  /** The call as the program spells it, in one line. */
+  /** The source text of the call, shortened to one line. */
   readonly code: string;
   readonly cells: readonly Cell[];
 }
 
-/** What becomes of an error of the program's own while the transaction goes on, or of the transaction where nothing fails. */
-export interface OwnLine {
+/** `own`: an error of the application's own while the transaction is open. `none`: a mistake on a path without an error. */
+export interface OwnLine extends Assessment {
   readonly of: 'own' | 'none';
-  readonly verdict: Verdict;
-  readonly ways: readonly Way[];
-  readonly reports: readonly number[];
 }
 
 /** A rule's report. */
@@ -83,25 +84,44 @@ export interface MapReport {
   readonly suppressed?: true;
 }
 
-/** A transaction of the program, or a producer that is initialised. */
+/** A transaction, or the initialisation of a producer. */
 export interface TransactionTable {
   readonly of: 'transaction' | 'producer';
   readonly client: ClientId;
-  /** The function that begins it, or receives it; undefined at the top level. */
+  /** The function that begins or receives it; undefined at the top level. */
   readonly within: string | undefined;
-  /** Where it is begun; undefined for one that is received. */
+  /** Undefined for a transaction that is received. */
   readonly begun: Place | undefined;
+  /** If it begins in another file, the call in the map's file that leads there. */
+  readonly via?: Place;
   readonly operations: readonly OperationLine[];
   readonly own: readonly OwnLine[];
   readonly reports: readonly MapReport[];
 }
 
-/** What a file does with the errors of its transactions. */
+export interface MapLimit {
+  readonly kind: ReachedLimit['kind'];
+  readonly place: Place;
+  readonly message: string;
+}
+
+/** A call that looks like the begin of a transaction, on an object that could not be traced to a client. */
+export interface UnresolvedCall {
+  readonly place: Place;
+  readonly code: string;
+  /** The key of the plugin's settings that would help. */
+  readonly setting: 'modules' | 'types';
+  readonly message: string;
+}
+
+/** What one file does with the errors of its transactions. */
 export interface HandlingMap {
   readonly file: string;
   readonly tables: readonly TransactionTable[];
-  /** Reports that are not about what becomes of an error: a wrong call, a producer's settings, a test that is never true. */
+  /** Reports that are not about the handling of an error: an invalid call, a producer's settings, a test that is never true. */
   readonly others: readonly MapReport[];
-  /** Whether every way was followed to its end; where not, a cell may lack some. */
+  readonly limits: readonly MapLimit[];
+  readonly unresolved: readonly UnresolvedCall[];
+  /** True if no limit was reached, no call is unresolved, and every path was followed to its end. */
   readonly complete: boolean;
 }

@@ -1,4 +1,4 @@
-/** The looks of the page: light or dark as the reader's system is, one column on a narrow screen, ink for a printer. */
+/** The page follows the system's colour scheme, has one column on a narrow screen, and can be printed. */
 export const STYLE = `
 :root {
   color-scheme: light dark;
@@ -82,7 +82,7 @@ td.impossible { color: var(--soft); }
 .mark { font-weight: 700; }
 .right > .mark, .group.right > .mark { color: var(--right); } .group.wrong > .mark { color: var(--wrong); } .group.open > .mark { color: var(--open); }
 .of { display: block; font-size: 0.84rem; color: var(--soft); overflow-wrap: anywhere; }
-.way { display: block; } .way + .way::before { content: 'or '; color: var(--soft); font-size: 0.86em; }
+.path { display: block; } .path + .path::before { content: 'or '; color: var(--soft); font-size: 0.86em; }
 .step { display: inline-block; }
 .group.wrong .step.key { font-weight: 650; color: var(--wrong); }
 .arrow { color: var(--soft); padding-right: 0.3rem; font-weight: 400; }

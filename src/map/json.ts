@@ -1,11 +1,12 @@
 import { withVisibleControls } from './control-characters.js';
 import { SCHEMA_VERSION, type HandlingMap } from './handling-map.js';
-import { totalsOf } from './phrases.js';
+import { totalsOf } from './totals.js';
 
 /**
  * Maps as JSON, as docs/handling-map.schema.json describes it.
  *
- * Schema 1 has four verdicts and may only gain fields, so a suppressed cell is written as an open one with `suppressed: true`.
+ * Schema 1 may only gain fields, not enumerated values. A suppressed cell is therefore written as an open one with `suppressed: true`,
+ * and a rewind as a replay with `rewinds: true`.
  */
 export function jsonText(maps: readonly HandlingMap[], version: string): string {
   const { files, transactions, cells, reports, suppressedReports } = totalsOf(maps);
@@ -17,12 +18,19 @@ export function jsonText(maps: readonly HandlingMap[], version: string): string 
     reports,
     suppressed: { cells: suppressed, reports: suppressedReports },
   };
-  const json = JSON.stringify({ schema: SCHEMA_VERSION, version, totals, files: maps }, inSchema, 2);
+  const complete = maps.every((map) => map.complete);
+  const json = JSON.stringify(
+    { schema: SCHEMA_VERSION, version, complete, totals, files: maps },
+    inSchema,
+    2,
+  );
   // JSON.stringify escapes only the C0 controls; the \uXXXX form of the others parses to the same string.
   return `${json.split('\n').map(withVisibleControls).join('\n')}\n`;
 }
 
-const inSchema = (_key: string, value: unknown): unknown =>
-  typeof value === 'object' && value !== null && 'verdict' in value && value.verdict === 'suppressed'
-    ? { ...value, verdict: 'open', suppressed: true }
-    : value;
+function inSchema(_key: string, value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  if ('verdict' in value && value.verdict === 'suppressed')
+    return { ...value, verdict: 'open', suppressed: true };
+  return 'kind' in value && value.kind === 'rewinds' ? { ...value, kind: 'replays', rewinds: true } : value;
+}

@@ -1,19 +1,20 @@
 import { withVisibleControls } from './control-characters.js';
 import type { HandlingMap, MapReport, TransactionTable } from './handling-map.js';
 import {
-  cellPhrases,
   columnsOf,
-  ownName,
-  ownPhrase,
-  phraseText,
+  entriesOf,
+  entryText,
+  gapsOf,
+  hasContent,
+  otherFilesText,
   reportNote,
-  rowPhrases,
+  rowEntriesOf,
   titleOf,
-  totalsOf,
-  totalsText,
-  type Phrase,
-} from './phrases.js';
-import { LEGEND, legendVerdicts, MARKS } from './words.js';
+  type Entry,
+} from './layout.js';
+import { fullPlace, lineOf, shortPlace } from './places.js';
+import { totalsOf, totalsText } from './totals.js';
+import { LEGEND, legendVerdicts, MARKS, OWN_NAMES } from './words.js';
 
 /**
  * Escapes text outside of code spans. Beside CommonMark's syntax this covers that of GitHub and GitLab: tables, strikethrough, math,
@@ -41,15 +42,14 @@ const cellCode = (text: string): string =>
 
 const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
 
-const phrase = (p: Phrase): string => {
-  const text = escaped(phraseText(p));
-  return p.verdict === 'wrong' ? `**${text}**` : text;
-};
+function entryMarkdown(entry: Entry): string {
+  const text = escaped(entryText(entry));
+  return entry.verdict === 'wrong' ? `**${text}**` : text;
+}
 
 function reportLine(file: string, report: MapReport): string {
   const { number, rule, place, message } = report;
-  const where = `${escaped(file)}:${place.line}:${place.column}`;
-  return `${number}. ${code(rule)}${reportNote(report)} ${where}: ${escapedMessage(message)}`;
+  return `${number}. ${code(rule)}${reportNote(report)} ${escaped(fullPlace(file, place))}: ${escapedMessage(message)}`;
 }
 
 /** A message quotes code in backticks. The code may hold backticks itself: those that pair with none, or touch another, are text. */
@@ -61,53 +61,54 @@ const escapedMessage = (message: string): string =>
 
 function tableLines(table: TransactionTable, rows: boolean): string[] {
   const columns = columnsOf(table);
-  const out = [
-    line(['Operation', ...columns.map((c) => c.head)]),
+  return [
+    line(['Operation', ...columns.map(({ heading }) => heading)]),
     line(['---', ...columns.map(() => '---')]),
     ...table.operations.map((operation) =>
       line([
-        `**${operation.operation}** :${operation.call.line}<br>${cellCode(operation.code)}`,
-        ...columns.map((column) => {
-          const cell = column.cellOf(operation);
-          if (!cell) return '';
-          const phrases = rows && cell.rows.length > 0 ? rowPhrases(cell) : cellPhrases(cell);
-          return phrases.map(phrase).join('<br>');
+        `**${operation.operation}** ${escaped(shortPlace(operation.call))}<br>${cellCode(operation.code)}`,
+        ...columns.map(({ cellOf }) => {
+          const cell = cellOf(operation);
+          return cell ? (rows ? rowEntriesOf : entriesOf)(cell).map(entryMarkdown).join('<br>') : '';
         }),
       ]),
     ),
     ...table.own.map((own) =>
-      line([`**${ownName(own)}**`, phrase(ownPhrase(own)), ...columns.slice(1).map(() => '')]),
+      line([`**${OWN_NAMES[own.of]}**`, entryMarkdown(own), ...columns.slice(1).map(() => '')]),
     ),
   ];
-  return out;
 }
 
-/**
- * Maps as Markdown, as it is understood in comments on GitHub and GitLab.
- *
- * @param maps - The maps of the files.
- * @param options - `rows`: each error of the taxonomy by itself.
- * @returns The text, with a line feed at its end.
- */
+/** The blocks of one file's section. */
+function blocksOf(map: HandlingMap, rows: boolean): string[] {
+  const list = (reports: readonly MapReport[]): string =>
+    reports.map((report) => reportLine(map.file, report)).join('\n');
+  const gaps = gapsOf(map).map(
+    ({ place, message }) => `- At ${escaped(fullPlace(map.file, place))}: ${escapedMessage(message)}`,
+  );
+  return [
+    `## ${escaped(map.file)}`,
+    ...map.tables.flatMap((table) => [
+      `### Line ${lineOf(table)}: ${escaped(titleOf(table))}`,
+      tableLines(table, rows).join('\n'),
+      escaped(otherFilesText(table) ?? ''),
+      list(table.reports),
+    ]),
+    ...(map.others.length > 0 ? ['### Also reported', list(map.others)] : []),
+    ...(gaps.length > 0 ? ['### Not fully analysed', gaps.join('\n')] : []),
+  ];
+}
+
+/** Maps as Markdown for GitHub and GitLab. With `rows`, each error of the taxonomy has its own entry. */
 export function markdownText(maps: readonly HandlingMap[], { rows }: { readonly rows: boolean }): string {
   const totals = totalsOf(maps);
-  const out: string[] = ['# Handling of transaction errors', '', totalsText(totals), ''];
-  for (const map of maps) {
-    if (map.tables.length === 0 && map.others.length === 0) continue;
-    out.push(`## ${escaped(map.file)}`, '');
-    for (const table of map.tables) {
-      const at = table.begun ?? table.operations[0]?.call;
-      out.push(`### Line ${at?.line ?? 1}: ${escaped(titleOf(table))}`, '', ...tableLines(table, rows), '');
-      if (table.reports.length > 0) out.push(...table.reports.map((r) => reportLine(map.file, r)), '');
-    }
-    if (map.others.length > 0)
-      out.push('### Also reported', '', ...map.others.map((r) => reportLine(map.file, r)), '');
-    if (!map.complete) out.push('This file was too much to follow to its end: cells may lack ways.', '');
-  }
-  out.push(
+  const blocks = [
+    '# Handling of transaction errors',
+    totalsText(totals),
+    ...maps.filter(hasContent).flatMap((map) => blocksOf(map, rows)),
     legendVerdicts(totals.suppressedReports > 0)
       .map((verdict) => `${MARKS[verdict]} ${LEGEND[verdict]}`)
       .join(', '),
-  );
-  return `${out.join('\n')}\n`;
+  ];
+  return `${blocks.filter(Boolean).join('\n\n')}\n`;
 }

@@ -1,11 +1,5 @@
 import type { HandlingMap, MapReport, TransactionTable, Verdict } from './handling-map.js';
 
-/** Every report of a map, including those outside its tables. */
-export const reportsOf = (map: HandlingMap): readonly MapReport[] => [
-  ...map.tables.flatMap((table) => table.reports),
-  ...map.others,
-];
-
 /** Flags the given reports as suppressed. A wrong cell becomes `suppressed` when all of its reports are. */
 export function withSuppressions(map: HandlingMap, suppressed: ReadonlySet<MapReport>): HandlingMap {
   const flagged = (report: MapReport): MapReport =>
@@ -19,7 +13,7 @@ export function withSuppressions(map: HandlingMap, suppressed: ReadonlySet<MapRe
 
 function withVerdicts(table: TransactionTable): TransactionTable {
   const numbers = new Set(table.reports.filter((report) => report.suppressed).map(({ number }) => number));
-  const judged = <T extends { readonly verdict: Verdict; readonly reports: readonly number[] }>(
+  const updated = <T extends { readonly verdict: Verdict; readonly reports: readonly number[] }>(
     item: T,
   ): T =>
     item.verdict === 'wrong' && item.reports.every((number) => numbers.has(number))
@@ -29,8 +23,8 @@ function withVerdicts(table: TransactionTable): TransactionTable {
     ...table,
     operations: table.operations.map((line) => ({
       ...line,
-      cells: line.cells.map((cell) => judged({ ...cell, rows: cell.rows.map(judged) })),
+      cells: line.cells.map((cell) => updated({ ...cell, rows: cell.rows.map(updated) })),
     })),
-    own: table.own.map(judged),
+    own: table.own.map(updated),
   };
 }

@@ -1,68 +1,61 @@
-import type { StepKind } from '../flow/courses.js';
+/* The words and marks of a map. */
 import type { Category, Operation } from '../taxonomy/index.js';
-import type { OwnLine, Verdict } from './handling-map.js';
+import type { MapStep, OwnLine, Verdict } from './handling-map.js';
 
-type Subject = Operation | 'own' | 'none';
+type Kind = MapStep['kind'];
 
-const AGAIN: Readonly<Record<Operation, string>> = {
-  create: 'makes it again',
+const AGAIN: Readonly<Partial<Record<Operation | 'own', string>>> = {
   init: 'initialises again',
   begin: 'begins again',
   send: 'sends again',
   sendOffsets: 'sends again',
   commit: 'commits again',
   abort: 'aborts again',
-  close: 'closes again',
 };
 
-const WORDS: Readonly<Record<StepKind, string>> = {
+const WORDS: Readonly<Record<Kind, string>> = {
   aborts: 'aborts',
   commits: 'commits',
   'sends-again': 'sends again',
-  'tries-again': 'tries again',
-  begins: 'begins anew',
+  'tries-again': 'retries',
+  begins: 'begins a new transaction',
   replays: 'replays',
+  rewinds: 'rewinds the consumer',
   initialises: 'initialises',
   closes: 'closes the producer',
   replaces: 'replaces the producer',
-  'goes-on': 'goes on',
-  'abort-fails': 'the abort fails',
-  throws: 'throws',
+  'goes-on': 'continues',
   returns: 'returns a value',
-  'hands-on': 'hands on',
-  stores: 'stores it',
+  'hands-on': 'passes it on',
+  stores: 'updates shared state',
   exits: 'exits',
-  surfaces: 'surfaces',
-  replaced: 'surfaces as another error',
-  hidden: 'hidden by a later error',
-  yields: 'first error surfaces',
+  surfaces: 'propagates',
+  replaced: 'throws another error',
+  yields: 'first error propagates',
   swallowed: 'swallowed',
-  unheard: 'unheard',
-  unseen: 'unseen code decides',
+  unheard: 'not awaited',
+  unseen: 'depends on unknown code',
   'left-open': 'left open',
-  'left-to-holder': "open for the producer's holder",
-  ends: '',
+  'left-to-holder': 'stays open',
+  tests: 'is tested for',
 };
 
-/** The kinds of steps that a cell can show. */
-export const STEP_KINDS: readonly StepKind[] = (Object.keys(WORDS) as StepKind[]).filter(
-  (kind) => !['ends', 'throws', 'abort-fails', 'tests'].includes(kind),
-);
+export const STEP_KINDS = Object.keys(WORDS) as readonly Kind[];
 
-/** What a step is called where it follows an error of an operation. */
-export function stepWords(kind: StepKind, after: Subject): string {
-  if (after === 'own' || after === 'none') return WORDS[kind];
-  if (kind === 'tries-again') return AGAIN[after];
-  if (kind === 'aborts' && after === 'abort') return AGAIN.abort;
-  if (kind === 'commits') {
-    if (after === 'commit') return AGAIN.commit;
-    if (after === 'send' || after === 'sendOffsets') return 'commits without it';
-  }
-  if (kind === 'initialises' && after === 'init') return AGAIN.init;
-  return WORDS[kind];
+/** The step that repeats an operation from another call. */
+const REPEATS: Readonly<Partial<Record<Kind, Operation>>> = {
+  aborts: 'abort',
+  commits: 'commit',
+  initialises: 'init',
+};
+
+/** What a step is called after an error of the `failed` operation. */
+export function stepWords(kind: Kind, failed: Operation | 'own'): string {
+  if (kind === 'commits' && (failed === 'send' || failed === 'sendOffsets')) return 'commits without it';
+  return (kind === 'tries-again' || REPEATS[kind] === failed ? AGAIN[failed] : undefined) ?? WORDS[kind];
 }
 
-/** The mark of a verdict; each is told from the others by its shape alone. */
+/** The marks differ in shape, so that they need no colour. */
 export const MARKS: Readonly<Record<Verdict, string>> = {
   right: '✓',
   wrong: '✗',
@@ -71,12 +64,11 @@ export const MARKS: Readonly<Record<Verdict, string>> = {
   impossible: '–',
 };
 
-/** What the marks mean. */
 export const LEGEND: Readonly<Record<Verdict, string>> = {
   right: 'handled',
-  wrong: 'a rule reports it',
+  wrong: 'reported by a rule',
   suppressed: 'suppressed by a comment',
-  open: 'nothing in view settles it',
+  open: 'not known to be handled',
   impossible: 'cannot happen',
 };
 
@@ -84,8 +76,7 @@ export const LEGEND: Readonly<Record<Verdict, string>> = {
 export const legendVerdicts = (hasSuppressed: boolean): readonly Verdict[] =>
   (Object.keys(MARKS) as Verdict[]).filter((verdict) => verdict !== 'suppressed' || hasSuppressed);
 
-/** The heads of the columns. */
-export const HEADS: Readonly<Record<Category, string>> = {
+export const HEADINGS: Readonly<Record<Category, string>> = {
   'producer-retriable': 'Retriable',
   'producer-refresh-retriable': 'Retriable (refresh)',
   'producer-abortable': 'Abortable',
@@ -93,8 +84,12 @@ export const HEADS: Readonly<Record<Category, string>> = {
   'invalid-configuration': 'Invalid configuration',
 };
 
-/** The names of the lines that are about no operation. */
+/** The names of the lines that belong to no operation. */
 export const OWN_NAMES: Readonly<Record<OwnLine['of'], string>> = {
-  own: "an error of the program's own",
+  own: 'application error',
   none: 'no error',
 };
+
+export const LOST_PATH = 'not followed';
+
+export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;

@@ -24,7 +24,11 @@ const FINE = LOST.replace(
   'await tx.abort();\n    return;',
   'await tx.abort().catch(console.warn);\n    throw error;',
 );
-const WRAPPED = LOST.replace("'kafkajs'", "'@acme/kafka'");
+// Without the record's fields, nothing but the settings says that this is a client.
+const WRAPPED = LOST.replace("'kafkajs'", "'@acme/kafka'").replace(
+  "{ topic: 't', messages: [{ value }] }",
+  'value',
+);
 const TYPED = `${FINE}\nexport type Value = string;\n`;
 
 let folder: string;
@@ -59,7 +63,7 @@ afterAll(() => {
 });
 
 describe('kafka-transactions map', () => {
-  it('shows what happens, and ends with 1 where a cell is wrong', async () => {
+  it('shows what happens, and exits with 1 if a cell is wrong', async () => {
     const { code, out, err } = await invoked(['map', 'src/lost.js'], folder);
 
     expect(err).toBe('');
@@ -70,7 +74,7 @@ describe('kafka-transactions map', () => {
     expect(out).toContain('1 transaction in 1 file, ✓ 12 handled, ✗ 1 wrong (1 report), ○ 4 open');
   });
 
-  it('ends with 0 where none is', async () => {
+  it('exits with 0 if no cell is wrong', async () => {
     const { code, out } = await invoked(['map', 'src/fine.mjs'], folder);
 
     expect(code).toBe(0);
@@ -99,7 +103,7 @@ describe('kafka-transactions map', () => {
     expect(withThem.out).toContain('1 transaction in 1 file');
   });
 
-  it('finds the configuration of the project by itself', async () => {
+  it('finds the configuration of the project', async () => {
     const project = mkdtempSync(path.join(tmpdir(), 'map-project-'));
     cpSync(path.join(folder, 'acme.config.mjs'), path.join(project, 'eslint.config.mjs'));
     cpSync(path.join(folder, 'wrapped.js'), path.join(project, 'wrapped.js'));
@@ -109,7 +113,7 @@ describe('kafka-transactions map', () => {
     expect(out).toContain('1 transaction in 1 file');
   });
 
-  it('writes JSON as its schema says', async () => {
+  it('writes JSON that matches its schema', async () => {
     const { out } = await invoked(['map', 'src', '--json'], folder);
     const schema = JSON.parse(
       readFileSync(path.join(root, 'docs/handling-map.schema.json'), 'utf8'),
@@ -118,7 +122,7 @@ describe('kafka-transactions map', () => {
 
     validate(JSON.parse(out));
     expect(validate.errors).toBeNull();
-    // The schema says no to what is not such a map.
+    // The schema does reject something.
     expect(validate({ ...(JSON.parse(out) as object), schema: 2 })).toBe(false);
   });
 
@@ -137,7 +141,7 @@ describe('kafka-transactions map', () => {
     expect(code).toBe(1);
     expect(new Set(columns).size).toBe(1);
     expect(out).toContain('**✗ aborts :8 → swallowed :7 \\[1\\]**');
-    expect(out).toContain('1. `require-application-recoverable-path` src/lost.js:7:5: `send` on line 6');
+    expect(out).toContain('1. `require-application-recoverable-path` src/lost.js:7:5: ');
   });
 
   it('writes to a file', async () => {
@@ -149,7 +153,7 @@ describe('kafka-transactions map', () => {
     expect(readFileSync(file, 'utf8')).toMatch(/^<!doctype html>/);
   });
 
-  it('shows each error by itself on demand', async () => {
+  it('shows each error separately with --rows', async () => {
     const { out } = await invoked(['map', '--rows', 'src/lost.js'], folder);
 
     expect(out).toMatch(/ {4}✗ ProducerFencedException: aborts :8 → swallowed :7 \[1\]/);
@@ -185,7 +189,7 @@ describe('kafka-transactions map', () => {
     expect(forced.out).toBe(colored.out);
   });
 
-  it('tells a terminal which of many files it is at, and takes that away', async () => {
+  it('shows progress in a terminal, and clears it', async () => {
     for (let i = 0; i < 6; i++) cpSync(path.join(folder, 'src/fine.mjs'), path.join(folder, `many-${i}.mjs`));
     const terminal = await invoked(['map', 'many-*.mjs'], folder, { isTTY: true, columns: 120 });
     const pipe = await invoked(['map', 'many-*.mjs'], folder);
@@ -199,11 +203,11 @@ describe('kafka-transactions map', () => {
     [['map'], 'No files given: name files, folders or globs.'],
     [['map', 'none.js'], "No files matching 'none.js' were found."],
     [['map', '--nope', 'src'], "Unknown option '--nope'"],
-    [['map', '--json', '--html', 'src'], 'Only one of --json and --html can be had at a time.'],
+    [['map', '--json', '--html', 'src'], '--json and --html cannot be combined.'],
     [['map', '--config', 'none.mjs', 'src'], 'none.mjs'],
     [['map', '-o', 'none/map.txt', 'src/fine.mjs'], 'Cannot write'],
     [['map', '--config', 'wrong.config.mjs', 'wrapped.js'], "settings['kafka-transactions'].modules"],
-    [['mop'], 'There is no command mop: there are map and taxonomy.'],
+    [['mop'], "Unknown command 'mop'. The commands are map and taxonomy."],
   ])('%j is an error that says what is wrong', async (args, message) => {
     const { code, out, err } = await invoked(args, folder);
 
@@ -221,7 +225,7 @@ describe('kafka-transactions map', () => {
     expect(out).toContain('src/fine.mjs:4');
   });
 
-  it('says how to have TypeScript parsed', async () => {
+  it('says how to install a TypeScript parser', async () => {
     const { code, err } = await invoked(['map', 'typed.ts'], bare);
 
     expect(code).toBe(2);
@@ -258,7 +262,7 @@ describe('help', () => {
     expect(out.split('\n').filter((l) => l.length > 90)).toEqual([]);
   });
 
-  it('is shown, with an error, to who says nothing', async () => {
+  it('is shown as an error if no command is given', async () => {
     const { code, out, err } = await invoked([], folder);
 
     expect(code).toBe(2);

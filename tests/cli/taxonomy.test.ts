@@ -59,7 +59,7 @@ describe('kafka-transactions taxonomy', () => {
 
     expect(code).toBe(0);
     expect(out).toContain(
-      '-144 (the code in @confluentinc/kafka-javascript, the code in node-rdkafka) stands for 2 errors:',
+      '-144 (the code in @confluentinc/kafka-javascript, the code in node-rdkafka) matches 2 errors:',
     );
     expect(out).toContain('  ProducerFencedException application-recoverable\n');
   });
@@ -93,8 +93,8 @@ describe('kafka-transactions taxonomy', () => {
     ['ProducerFenced', 'Did you mean PRODUCER_FENCED or ProducerFencedException?'],
     ['PRODUCER_FENCD', 'Did you mean PRODUCER_FENCED?'],
     ['ERR__FENCD', 'Did you mean ERR__FENCED'],
-    ['nothing at all', 'No error is called nothing at all. An error that is not in the table is handled'],
-    ['4711', 'No error is called 4711. An error'],
+    ['nothing at all', "Unknown error 'nothing at all'. An error that is not in the table is handled"],
+    ['4711', "Unknown error '4711'. An error"],
   ])('%s is no error', async (text, message) => {
     const { code, out, err } = await asked(text);
 
@@ -104,7 +104,7 @@ describe('kafka-transactions taxonomy', () => {
   });
 
   it.each([
-    [['TimeoutException', 'ProducerFencedException'], 'One error at a time'],
+    [['TimeoutException', 'ProducerFencedException'], 'Expected one error, but got'],
     [['--nope'], "Unknown option '--nope'"],
   ])('%j is called wrongly', async (args, message) => {
     const { code, err } = await asked(...args);

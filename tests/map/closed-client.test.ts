@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { lintedAndMapped } from './map-of.js';
 
-it('shows that a client is closed after an error of the producer that was got from it', () => {
+it('shows that a client is closed after an error of its producer', () => {
   const { map } = lintedAndMapped(
     `import type { ClientKafka } from '@nestjs/microservices';
     export async function relay(client: ClientKafka) {
@@ -14,10 +14,10 @@ it('shows that a client is closed after an error of the producer that was got fr
     }`,
     'relay.ts',
   );
-  const steps = map?.tables
+  const steps = map.tables
     .flatMap(({ operations }) => operations)
     .flatMap(({ cells }) => cells.flatMap(({ rows }) => rows.flatMap(({ ways }) => ways.flat())));
 
-  expect(map?.complete).toBe(true);
-  expect(new Set(steps?.map(({ kind }) => kind))).toEqual(new Set(['closes']));
+  expect(map.complete).toBe(true);
+  expect(new Set(steps.map(({ kind }) => kind))).toEqual(new Set(['closes', 'swallowed']));
 });

@@ -1,18 +1,12 @@
 import { expect } from 'vitest';
 import type { HandlingMap, MapReport } from '../../src/map/handling-map.js';
-import { HANDLING_KINDS } from '../../src/map/handling-map-of.js';
+import { isAboutHandling } from '../../src/map/reports.js';
 import { rules } from '../../src/rules/index.js';
 import type { Report } from '../lint.js';
 
-/** Programs whose report is about the call of a promisified function, far from the operation's own line: it stands beside the table. */
-const BESIDE = new Set(['wr04-foreach-async.mjs']);
-
-/** Programs whose map says itself that it is not complete: a listener's errors are in a promise that each of its calls prolongs. */
-const INCOMPLETE = new Set(['reed-beds.js']);
-
 const handlingRules = new Set<string>(
   Object.values(rules)
-    .filter((rule) => rule.kinds.some((kind) => HANDLING_KINDS.has(kind)))
+    .filter((rule) => rule.kinds.some(isAboutHandling))
     .map((rule) => rule.name),
 );
 
@@ -37,21 +31,21 @@ function reportsInCells(map: HandlingMap): string[] {
   return [...found].sort();
 }
 
-/** Expects that every cell of a labelled program's map says what happens, and is wrong just where a rule reports. */
-export function expectConsistent(
-  file: string,
-  map: HandlingMap | undefined,
-  reported: readonly Report[],
-): void {
-  const reports = reported.map(({ line, column, rule, message }) => ({
-    rule,
-    text: `${line}:${column} ${rule} ${message}`,
-  }));
+/** Expects that a program's map has the rules' reports, each in a wrong cell or after the tables, and that no cell is empty. */
+export function expectConsistent(file: string, map: HandlingMap, reported: readonly Report[]): void {
+  const reports = reported.filter(({ rule }) => rule !== 'require-complete-analysis');
+  const textsOf = (isInCell: boolean): string[] =>
+    reports
+      .filter(({ rule }) => handlingRules.has(rule) === isInCell)
+      .map(({ line, column, rule, message }) => `${line}:${column} ${rule} ${message}`);
+  const rows = map.tables.flatMap(({ operations }) =>
+    operations.flatMap(({ cells }) => cells.flatMap((cell) => cell.rows)),
+  );
 
-  const isInCell = (rule: string): boolean => handlingRules.has(rule) && !BESIDE.has(file);
-  const handling = reports.filter((r) => isInCell(r.rule)).map((r) => r.text);
-  const others = reports.filter((r) => !isInCell(r.rule)).map((r) => r.text);
-  expect(map ? reportsInCells(map) : []).toEqual([...new Set(handling)].sort());
-  expect(map ? map.others.map(spelled).sort() : []).toEqual(others.sort());
-  expect(map?.complete ?? true).toBe(!INCOMPLETE.has(file));
+  expect(reportsInCells(map), file).toEqual([...new Set(textsOf(true))].sort());
+  expect(map.others.map(spelled).sort(), file).toEqual(textsOf(false).sort());
+  expect(
+    rows.filter(({ ways }) => ways.length === 0),
+    file,
+  ).toEqual([]);
 }

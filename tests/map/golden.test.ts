@@ -1,50 +1,33 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { terminalText } from '../../src/map/terminal.js';
-import { mapOf } from './map-of.js';
+import { expectConsistent } from './consistency.js';
+import { lintedAndMapped } from './map-of.js';
 
 const root = path.resolve(import.meta.dirname, '../..');
 
-// What the monorepo's packages do is seen with its settings alone.
-const examples = readdirSync(path.join(root, 'examples'), { recursive: true, withFileTypes: true })
-  .filter((entry) => entry.isFile() && /[\\/](correct|mistakes)$/.test(entry.parentPath))
-  .filter((entry) => !entry.parentPath.includes('monorepo'))
-  .map((entry) => path.relative(root, path.join(entry.parentPath, entry.name)).replaceAll('\\', '/'))
-  .sort();
+/** Each folder of programs, and the folder of their expected maps. Update those with `npx vitest run tests/map/golden.test.ts -u`. */
+const FOLDERS = {
+  'examples/order-service/src/correct': 'order-service/correct',
+  'examples/order-service/src/mistakes': 'order-service/mistakes',
+  'examples/enrichment-pipeline/src/correct': 'enrichment-pipeline/correct',
+  'examples/enrichment-pipeline/src/mistakes': 'enrichment-pipeline/mistakes',
+  'tests/map/programs': 'programs',
+};
 
-/** Programs of the corpus: each client, each way to hand an error on, each kind of mistake. */
-const programs = [
-  'correct/audit-trail-template-kafkajs.ts',
-  'correct/blood-donations-resumed-commit-confluent.ts',
-  'correct/chess-ratings-resumed-abort-rdkafka.js',
-  'correct/choir-rehearsals-collected-sends-kafkajs.mjs',
-  'correct/clinic-appointments-retry-new-producer-kafkajs.mjs',
-  'correct/cold-chain-init-retry-rdkafka.js',
-  'correct/election-results-process-exit-confluent.js',
-  'correct/flight-manifests-resumed-commit-rdkafka.js',
-  'correct/gift-cards-transaction-nestjs.service.ts',
-  'correct/payroll-run-handle-as-parameter-kafkajs.js',
-  'correct/pension-payouts-commit-error-switch-kafkajs.js',
-  'correct/pharmacy-stock-fenced-find-by-platformatic.ts',
-  'correct/pipeline-pressure-promise-chain-kafkajs.js',
-  'correct/parcel-scans-template-rdkafka-promisify.js',
-  'correct/rail-cargo-resumed-abort-confluent.mjs',
-  'correct/subscription-renewals-express-next-confluent.ts',
-  'correct/tennis-scores-trailing-callbacks-platformatic.mjs',
-  'correct/toll-passages-error-first-kafkajs.js',
-  'correct/vaccine-lots-ts-retry-promise-kafkajs.ts',
-  'correct/vote-tally-committed-flag-kafkajs.js',
-];
+// The programs of this folder end in .txt, which keeps them out of the project's own type check and lint.
+const cases = Object.entries(FOLDERS).flatMap(([folder, goldens]) =>
+  readdirSync(path.join(root, folder)).map((name) => ({ source: `${folder}/${name}`, goldens })),
+);
 
-describe.each([...examples, ...programs.map((file) => `tests/programs/${file}`)])('the map of %s', (file) => {
-  it('says what the program does', async () => {
-    const map = mapOf(readFileSync(path.join(root, file), 'utf8'), file);
-    expect(map?.tables.length).toBeGreaterThan(0);
-    const text = terminalText(map ? [map] : [], { width: 90, rows: false, paint: (_, t) => t });
+it.each(cases)('maps $source', async ({ source, goldens }) => {
+  const file = source.replace(/\.txt$/, '');
+  const { map, reports } = lintedAndMapped(readFileSync(path.join(root, source), 'utf8'), file);
+  const text = terminalText([map], { width: 90, rows: false, paint: (_, plain) => plain });
 
-    await expect(text).toMatchFileSnapshot(
-      path.join(import.meta.dirname, 'golden', `${file.replaceAll('/', '--')}.txt`),
-    );
-  });
+  expect(map.tables.length).toBeGreaterThan(0);
+  expect(map.complete).toBe(true);
+  expectConsistent(file, map, reports);
+  await expect(text).toMatchFileSnapshot(`golden/${goldens}/${path.basename(file)}.txt`);
 });

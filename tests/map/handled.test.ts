@@ -20,7 +20,7 @@ function verdictOf(handler: string, loop = 'for (const messages of batches)'): s
       ${loop.includes('attempt') ? "throw new Error('gave up');" : ''}
     }`;
   return mapOf(code, 'publish.js')
-    ?.tables[0]?.operations.find(({ operation }) => operation === 'send')
+    .tables[0]?.operations.find(({ operation }) => operation === 'send')
     ?.cells.find(({ category }) => category === 'producer-abortable')?.verdict;
 }
 
@@ -29,6 +29,8 @@ describe('a failed send that is aborted', () => {
     ['returns', 'return;'],
     ['only logs', 'console.error(error); return;'],
     ['goes on with the next batch', 'continue;'],
+    ['calls unknown code without the error', 'batches.onFailure(); return;'],
+    ['rethrows depending on unknown code', 'if (batches.isHarmless(error.code)) return; throw error;'],
     ['closes the producer and returns', 'await producer.disconnect(); return;'],
   ])('is open if the handler %s', (_, handler) => {
     expect(verdictOf(handler)).toBe('open');
@@ -36,6 +38,10 @@ describe('a failed send that is aborted', () => {
 
   it('is handled if the handler rethrows', () => {
     expect(verdictOf('throw error;')).toBe('right');
+  });
+
+  it('is handled if the handler passes the error to unknown code', () => {
+    expect(verdictOf('batches.onFailure(error); return;')).toBe('right');
   });
 
   it('is handled if the same records are retried', () => {

@@ -1,18 +1,19 @@
-import { recordedAnalysisOf } from '../../src/flow/analysis.js';
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
 import type { HandlingMap } from '../../src/map/handling-map.js';
 import { handlingMapOf } from '../../src/map/handling-map-of.js';
 import { lastSource, lint, type Report } from '../lint.js';
 
-/** The reports of a program and its map, from one parse; one without a trace of a client has no map. */
-export function lintedAndMapped(
-  code: string,
-  filename: string,
-): { reports: Report[]; map: HandlingMap | undefined } {
+const root = path.resolve(import.meta.dirname, '../..');
+
+/** The reports of a program and its map, from one parse. */
+export function lintedAndMapped(code: string, filename: string): { reports: Report[]; map: HandlingMap } {
   const reports = lint(code, filename);
-  const analysis = recordedAnalysisOf(lastSource(), { settings: {}, filename, cwd: '.' });
-  return { reports, map: analysis && handlingMapOf(analysis, filename) };
+  return { reports, map: handlingMapOf(lastSource(), { settings: {}, filename, cwd: root }) };
 }
 
-/** The map of a program; undefined for one without a trace of a client. */
-export const mapOf = (code: string, filename: string): HandlingMap | undefined =>
-  lintedAndMapped(code, filename).map;
+export const mapOf = (code: string, filename: string): HandlingMap => lintedAndMapped(code, filename).map;
+
+/** The map of a file of this repository. */
+export const mapOfFile = (file: string): HandlingMap =>
+  mapOf(readFileSync(path.join(root, file), 'utf8'), file);

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { htmlPage } from '../../src/map/html.js';
 import { IS_EXHAUSTIVE } from '../thoroughness.js';
 import { startChromium } from './chromium.js';
-import { mapOf } from './map-of.js';
+import { mapOfFile } from './map-of.js';
 
 const root = path.resolve(import.meta.dirname, '../..');
 const FILES = [
@@ -16,10 +16,7 @@ const FILES = [
   'examples/order-service/src/mistakes/place-order.ts',
   'examples/enrichment-pipeline/src/mistakes/close-sessions.js',
 ];
-const html = htmlPage(
-  FILES.flatMap((file) => mapOf(readFileSync(path.join(root, file), 'utf8'), file) ?? []),
-  { rows: false },
-);
+const html = htmlPage(FILES.map(mapOfFile), { rows: false });
 
 const WINDOWS = [
   ['a wide window', 1400],

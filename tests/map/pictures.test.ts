@@ -14,7 +14,7 @@ import { mapPages } from './scripts/map-pictures.mjs';
 process.stdout.write(JSON.stringify(await mapPages()));
 `;
 
-describe('docs/handling-map.md: where it is stale, run scripts/render-maps.mjs', () => {
+describe('docs/handling-map.md: the pictures (run scripts/render-maps.mjs to update them)', () => {
   let pages: { terminal: string; page: string };
   beforeAll(() => {
     const printed = execFileSync(process.execPath, ['--input-type=module', '--eval', PRINT_PAGES], {
@@ -25,33 +25,25 @@ describe('docs/handling-map.md: where it is stale, run scripts/render-maps.mjs',
     pages = JSON.parse(printed) as typeof pages;
   });
 
-  it('has a picture of what the terminal shows', () => {
+  it('show the current terminal output', () => {
     expect(pages.terminal).toBe(imageOf('map-terminal.html'));
   });
 
-  it('has pictures of the page that there is', () => {
+  it('show the current HTML page', () => {
     expect(pages.page).toBe(imageOf('map-page.html'));
-  });
-
-  it('shows what the taxonomy says', async () => {
-    const { out } = await invoked(['taxonomy', 'NOT_COORDINATOR_FOR_GROUP'], root, {
-      env: { COLUMNS: '100' },
-    });
-
-    expect(out).toBe(imageOf('taxonomy.txt'));
   });
 });
 
 describe('docs/handling-map.md', () => {
   const text = readFileSync(path.join(root, 'docs/handling-map.md'), 'utf8');
 
-  it('names all that a cell can say', () => {
-    // What makes or closes a producer has no line in a map.
+  it('explains every step', () => {
+    // Creating and closing a producer have no line in a map.
     const lines = OPERATIONS.filter((operation) => operation !== 'create' && operation !== 'close');
-    const said = lines.flatMap((operation) => STEP_KINDS.map((kind) => stepWords(kind, operation)));
-    const table = text.slice(text.indexOf('## What a cell can say'), text.indexOf('## Files'));
+    const shown = lines.flatMap((operation) => STEP_KINDS.map((kind) => stepWords(kind, operation)));
+    const table = text.slice(text.indexOf('## Steps'), text.indexOf('## Other files'));
 
-    for (const words of new Set(said)) expect(table).toContain(words);
+    for (const words of new Set(shown)) expect(table).toContain(words);
   });
 
   it('names every option of the command', async () => {

@@ -1,0 +1,59 @@
+/* Turns traces into the paths that a cell shows. */
+import type { Position, Step, Trace } from '../analysis/trace-result.js';
+import { isHandled, type Failure } from './handled.js';
+import type { MapStep, Path, Place } from './handling-map.js';
+import { placeKey } from './places.js';
+import { stepWords } from './words.js';
+
+export interface PathOptions {
+  readonly failure: Failure;
+  /** Whether a rule reports that the transaction is left open. */
+  readonly isLeftOpen: boolean;
+  readonly placeAt: (position: Position) => Place;
+}
+
+/** The steps that bear on the verdict. */
+function relevantSteps(steps: readonly Step[], failure: Failure): readonly Step[] {
+  const isKnownHandled = isHandled(steps, failure);
+  return steps.filter(({ kind }, index) => {
+    // After an error that leaves the producer unusable there is nothing to abort.
+    if (kind === 'left-open') return failure.category !== 'application-recoverable';
+    if (kind === 'unseen' || kind === 'swallowed') return !isKnownHandled;
+    // The step after these says what the further work is for.
+    return (kind !== 'goes-on' && kind !== 'begins') || index === steps.length - 1;
+  });
+}
+
+function pathOf(trace: Trace, variants: bigint, { failure, isLeftOpen, placeAt }: PathOptions): Path {
+  const steps = relevantSteps(trace.steps, failure);
+  const { uncertain, handler } = trace;
+  const isUncertain = (uncertain & variants) !== 0n && !steps.some(({ kind }) => kind === 'unseen');
+  const guess: Step[] = handler && isUncertain ? [{ kind: 'unseen', at: handler }] : [];
+  return [...guess, ...steps].map((step): MapStep => {
+    const kind = step.kind === 'left-open' && !isLeftOpen ? 'left-to-holder' : step.kind;
+    return { kind, words: stepWords(kind, failure.operation), place: placeAt(step.at) };
+  });
+}
+
+const pathKey = (path: Path): string => path.map(({ kind, place }) => `${kind} ${placeKey(place)}`).join();
+
+/** Equal for equal sets of paths. */
+export const pathsKey = (paths: readonly Path[]): string => paths.map(pathKey).sort().join(' | ');
+
+/** The distinct paths of some variants of an error, and whether all of them are known to handle it. */
+export function pathsOf(
+  traces: readonly Trace[],
+  variants: bigint,
+  options: PathOptions,
+): { readonly paths: readonly Path[]; readonly isHandled: boolean } {
+  const taken = traces.filter(({ mask }) => (mask & variants) !== 0n);
+  const paths = taken.map((trace) => pathOf(trace, variants, options));
+  return {
+    paths: [...new Map(paths.map((path) => [pathKey(path), path])).values()],
+    isHandled:
+      taken.length > 0 &&
+      taken.every(
+        ({ steps, uncertain }) => (uncertain & variants) === 0n && isHandled(steps, options.failure),
+      ),
+  };
+}

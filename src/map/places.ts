@@ -1,0 +1,36 @@
+import type { TSESTree } from '@typescript-eslint/utils';
+import type { Place, TransactionTable } from './handling-map.js';
+
+export const placeOf = ({ loc: { start } }: TSESTree.Node): Place => ({
+  line: start.line,
+  column: start.column + 1,
+});
+
+export const placeKey = ({ file = '', line }: Place): string => `${file}:${line}`;
+
+/** A place in a cell: `:23`, or `retry.ts:23` in another file. An index file keeps its folder. */
+export const shortPlace = ({ file = '', line }: Place): string =>
+  `${file
+    .split('/')
+    .slice(/(?:^|\/)index\.\w+$/.test(file) ? -2 : -1)
+    .join('/')}:${line}`;
+
+/** `src/orders.ts:23:5`, for a place in the map of `mapped`. */
+export const fullPlace = (mapped: string, { file = mapped, line, column }: Place): string =>
+  `${file}:${line}:${column}`;
+
+/** The line of the mapped file that stands for a table. */
+export const lineOf = ({ via, begun, operations }: TransactionTable): number =>
+  [via, begun, ...operations.map(({ call }) => call)].find((place) => place && place.file === undefined)
+    ?.line ?? 1;
+
+/** The source text of a call in one short line. */
+export function shortCode(code: string): string {
+  const line = code
+    .replaceAll(/\s+/g, ' ')
+    .replaceAll('( ', '(')
+    .replaceAll(/ (?=\??\.\w)/g, '');
+  const open = line.indexOf('(');
+  const call = line.length > 48 && open > 0 ? `${line.slice(0, open)}(…)` : line;
+  return call.length > 60 ? `${call.slice(0, 59)}…` : call;
+}

@@ -1,0 +1,43 @@
+import type { Finding } from '../analysis/result.js';
+import { rules, type RuleName } from '../rules/index.js';
+import type { HandlingMap, MapReport } from './handling-map.js';
+import { placeOf } from './places.js';
+
+const HANDLING_KINDS: ReadonlySet<string> = new Set([
+  'resend',
+  'abortable-test',
+  'abort-loop',
+  'swallowed',
+  'abort-after-commit',
+  'replay',
+  'commit-after-failed-send',
+  'left-open',
+  'futile-retry',
+  'defunct-reuse',
+  'floating',
+  'unguarded-abort',
+  'missing-rewind',
+]);
+
+/** Whether findings of a kind make a cell wrong. The others are listed after the tables. */
+export const isAboutHandling = (kind: string): boolean => HANDLING_KINDS.has(kind);
+
+const ruleOf = ({ kind }: Finding) => Object.values(rules).find(({ kinds }) => kinds.includes(kind));
+
+/** The report of the finding at an index of a list. */
+export function reportOf(finding: Finding, index: number): MapReport {
+  const rule = ruleOf(finding);
+  if (!rule) throw new Error(`No rule reports ${finding.kind}`);
+  return {
+    number: index + 1,
+    rule: rule.name as RuleName,
+    place: placeOf(finding.node),
+    message: rule.text(finding),
+  };
+}
+
+/** Every report of a map, including those outside its tables. */
+export const reportsOf = (map: HandlingMap): readonly MapReport[] => [
+  ...map.tables.flatMap((table) => table.reports),
+  ...map.others,
+];

@@ -1,0 +1,170 @@
+/* Builds the table of one transaction. A cell is wrong if a finding covers it, and right only if every path is known to handle the error. */
+import type { Finding } from '../analysis/result.js';
+import type {
+  Coverage,
+  Handling,
+  Position,
+  TracedCall,
+  TracedTransaction,
+} from '../analysis/trace-result.js';
+import { profileOf } from '../clients/index.js';
+import { categoryOfVariant, type VariantTable } from '../domain/variants.js';
+import { CATEGORIES, OPERATIONS, type Category } from '../taxonomy/index.js';
+import { functionNameAt } from './function-name.js';
+import type { Failure } from './handled.js';
+import type {
+  Assessment,
+  Cell,
+  ErrorName,
+  MapRow,
+  MapStep,
+  OperationLine,
+  OwnLine,
+  Path,
+  Place,
+  TransactionTable,
+} from './handling-map.js';
+import { pathsKey, pathsOf } from './paths.js';
+import { placeOf, shortCode } from './places.js';
+import { isAboutHandling, reportOf } from './reports.js';
+import { worstOf } from './verdicts.js';
+import { stepWords } from './words.js';
+
+export interface TableOptions {
+  /** False if a limit was reached, so that paths may be missing. */
+  readonly isComplete: boolean;
+  readonly placeAt: (position: Position) => Place;
+}
+
+interface Context extends TableOptions {
+  /** The reported findings, in the order of their numbers. */
+  readonly findings: readonly Finding[];
+}
+
+type Covered = readonly Coverage<Finding>[];
+
+/** What a path without an error does, by the kind of its finding. */
+const STEPS_WITHOUT_ERROR: Readonly<Record<string, MapStep['kind']>> = {
+  'left-open': 'left-open',
+  'abort-after-commit': 'aborts',
+  replay: 'replays',
+};
+
+const relevant = (coverage: Covered): Covered =>
+  coverage.filter(
+    ({ kind, finding }) => isAboutHandling(kind) && (!finding || isAboutHandling(finding.kind)),
+  );
+
+/** The findings that the table of a transaction lists, in source order. */
+export function findingsIn({ calls, own, withoutError }: TracedTransaction<Finding>): Finding[] {
+  const coverage = relevant([...calls.flatMap((call) => call.coverage), ...own.coverage, ...withoutError]);
+  return [...new Set(coverage.flatMap(({ finding }) => finding ?? []))].sort(
+    (a, b) => a.node.range[0] - b.node.range[0],
+  );
+}
+
+const numbersOf = (coverage: Covered, { findings }: Context): number[] =>
+  findings.flatMap((finding, index) => (coverage.some((one) => one.finding === finding) ? [index + 1] : []));
+
+/** One path for each finding, which names what the program does at the reported place. */
+function reportedPaths(coverage: Covered, kindOf: (kind: string) => MapStep['kind']): Path[] {
+  const kinds = new Map(coverage.map(({ finding, kind }) => [finding, kindOf(kind)]));
+  return [...kinds].flatMap(([finding, kind]) =>
+    finding ? [[{ kind, words: stepWords(kind, 'own'), place: placeOf(finding.node) }]] : [],
+  );
+}
+
+function assess(
+  { traces, coverage }: Handling<Finding>,
+  variants: bigint,
+  failure: Failure,
+  context: Context,
+): Assessment {
+  const mistakes = relevant(coverage).filter(
+    ({ kind, mask }) => kind !== 'abortable-test' && (mask & variants) !== 0n,
+  );
+  const reports = numbersOf(mistakes, context);
+  const isLeftOpen = mistakes.some(({ kind }) => kind === 'left-open');
+  const { paths, isHandled } = pathsOf(traces, variants, { failure, isLeftOpen, placeAt: context.placeAt });
+  // A mistake without a report here is reported in the other file's own map.
+  const isRight = isHandled && context.isComplete && mistakes.length === 0;
+  return { verdict: reports.length > 0 ? 'wrong' : isRight ? 'right' : 'open', ways: paths, reports };
+}
+
+/** The variants of each of a category's rows. */
+function rowsIn({ client, operation, variants }: VariantTable, category: Category): Map<ErrorName, bigint> {
+  const rows = new Map<ErrorName, bigint>();
+  for (const [index, variant] of variants.entries()) {
+    const { row, beforeSend } = variant;
+    if (
+      row !== 'local' &&
+      !beforeSend &&
+      categoryOfVariant(profileOf(client), variant, operation) === category
+    )
+      rows.set(row, (rows.get(row) ?? 0n) | (1n << BigInt(index)));
+  }
+  return rows;
+}
+
+function cellOf(call: TracedCall<Finding>, category: Category, context: Context): Cell {
+  const failure = { operation: call.table.operation, category };
+  const rows = [...rowsIn(call.table, category)].map(([row, variants]): MapRow => ({
+    row,
+    ...assess(call, variants, failure, context),
+  }));
+  const groups = new Map<string, { rows: ErrorName[]; ways: readonly Path[] }>();
+  for (const { row, verdict, ways, reports } of rows) {
+    const key = `${verdict} ${pathsKey(ways)} ${reports.join()}`;
+    if (!groups.get(key)?.rows.push(row)) groups.set(key, { rows: [row], ways });
+  }
+  // An abort raises no abortable error (KIP-1050), so a test for one is shown in the cell that would be empty.
+  const tests =
+    category === 'producer-abortable'
+      ? relevant(call.coverage).filter(({ kind }) => kind === 'abortable-test')
+      : [];
+  const tested = reportedPaths(tests, () => 'tests');
+  const reports = [...new Set([...rows.flatMap((row) => row.reports), ...numbersOf(tests, context)])].sort(
+    (a, b) => a - b,
+  );
+  return {
+    category,
+    verdict: reports.length > 0 ? 'wrong' : worstOf(rows),
+    handling: [...groups.values(), ...(tested.length > 0 ? [{ rows: [], ways: tested }] : [])],
+    reports,
+    rows,
+  };
+}
+
+const inReadingOrder = (a: OperationLine, b: OperationLine): number =>
+  OPERATIONS.indexOf(a.operation) - OPERATIONS.indexOf(b.operation) ||
+  (a.call.file ?? '').localeCompare(b.call.file ?? '', 'en') ||
+  a.call.line - b.call.line ||
+  a.call.column - b.call.column;
+
+export function tableOf(transaction: TracedTransaction<Finding>, options: TableOptions): TransactionTable {
+  const { kind, client, begin, node, calls, own, withoutError } = transaction;
+  const context = { ...options, findings: findingsIn(transaction) };
+  const operations = calls.map((call): OperationLine => ({
+    operation: call.table.operation,
+    call: options.placeAt(call.at),
+    code: shortCode(call.text),
+    cells: CATEGORIES.map((category) => cellOf(call, category, context)),
+  }));
+  const lines: OwnLine[] = [];
+  if (own.traces.length + relevant(own.coverage).length > 0)
+    lines.push({ of: 'own', ...assess(own, 1n, { operation: 'own' }, context) });
+  const mistakes = relevant(withoutError);
+  const ways = reportedPaths(mistakes, (mistake) => STEPS_WITHOUT_ERROR[mistake] ?? 'goes-on');
+  if (ways.length > 0)
+    lines.push({ of: 'none', verdict: 'wrong', ways, reports: numbersOf(mistakes, context) });
+  return {
+    of: kind,
+    client,
+    within: node && functionNameAt(node),
+    begun: begin && options.placeAt(begin),
+    ...(node && begin?.file !== undefined && { via: placeOf(node) }),
+    operations: operations.sort(inReadingOrder),
+    own: lines,
+    reports: context.findings.map(reportOf),
+  };
+}

@@ -1,0 +1,52 @@
+import { expect, it } from 'vitest';
+import { mapJson } from './map-json.js';
+import { project } from './project.js';
+
+const program = (afterAbort: string): string => `import { Kafka } from 'kafkajs';
+const kafka = new Kafka({ brokers: ['b'] });
+const producer = kafka.producer({ transactionalId: 't' });
+const consumer = kafka.consumer({ groupId: 'g' });
+await consumer.run({
+  autoCommit: false,
+  async eachMessage({ topic, partition, message }) {
+    const tx = await producer.transaction();
+    try {
+      await tx.send({ topic: 'out', messages: [message] });
+      const partitions = [{ partition, offset: String(Number(message.offset) + 1) }];
+      await tx.sendOffsets({ consumerGroupId: 'g', topics: [{ topic, partitions }] });
+    } catch (error) {
+      await tx.abort();
+      ${afterAbort}
+      return;
+    }
+    await tx.commit();
+  },
+});
+`;
+
+async function abortableSend(afterAbort: string) {
+  const { files } = await mapJson('a.js', project({ 'a.js': program(afterAbort) }));
+  return files[0]?.tables[0]?.operations
+    .find(({ operation }) => operation === 'send')
+    ?.cells.find(({ category }) => category === 'producer-abortable');
+}
+
+it('counts an abort and a rewind as handling, and keeps the step within schema 1', async () => {
+  expect(await abortableSend('consumer.seek({ topic, partition, offset: message.offset });')).toMatchObject({
+    verdict: 'right',
+    handling: [
+      {
+        ways: [
+          [
+            { kind: 'aborts' },
+            { kind: 'replays', rewinds: true, words: 'rewinds the consumer', place: { line: 15 } },
+          ],
+        ],
+      },
+    ],
+  });
+});
+
+it('does not count an abort without a rewind as handling', async () => {
+  expect((await abortableSend(''))?.verdict).toMatch(/^(?:open|wrong)$/);
+});
