@@ -1,7 +1,7 @@
 import { AST_NODE_TYPES as T } from '@typescript-eslint/utils';
 import type { Candidate, FixContext } from './candidate.js';
-import { inserted, replaced } from './change.js';
-import { indentAt, isFirstOnLine, layoutOf } from './layout.js';
+import { replaced } from './change.js';
+import { appendedProperty } from './properties.js';
 
 type MessageIds = 'setRequired';
 
@@ -15,14 +15,7 @@ export function requiredSetting({ finding, sourceCode }: FixContext): Candidate<
     { change, isSafe: false, messageId: 'setRequired', data: { setting, value } },
   ];
   if (node.type === T.Property && !node.shorthand) return candidate([replaced(node.value.range, value)]);
-  if (node.type === T.AssignmentExpression) return candidate([replaced(node.right.range, value)]);
   // A nested setting belongs in an object of its own.
   if (node.type !== T.ObjectExpression || setting.includes('.')) return [];
-  const last = node.properties.at(-1);
-  if (!last) return candidate([replaced(node.range, `{ ${setting}: ${value} }`)]);
-  const { newline } = layoutOf(sourceCode);
-  const separator = isFirstOnLine(sourceCode, last.range[0])
-    ? `,${newline}${indentAt(sourceCode, last.range[0])}`
-    : ', ';
-  return candidate([inserted(last.range[1], `${separator}${setting}: ${value}`)]);
+  return candidate([appendedProperty(sourceCode, node, `${setting}: ${value}`)]);
 }

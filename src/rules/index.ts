@@ -2,6 +2,8 @@ import type { Rule } from './create-rule.js';
 import { noAbortAfterCommit } from './no-abort-after-commit.js';
 import { noAbortableHandlingAroundAbort } from './no-abortable-handling-around-abort.js';
 import { noCommitAfterFailedSend } from './no-commit-after-failed-send.js';
+import { noConcurrentTransactions } from './no-concurrent-transactions.js';
+import { noConsumerAutoCommit } from './no-consumer-auto-commit.js';
 import { noDeadErrorCheck } from './no-dead-error-check.js';
 import { noDefunctProducerReuse } from './no-defunct-producer-reuse.js';
 import { noFloatingTransactionCall } from './no-floating-transaction-call.js';
@@ -11,8 +13,11 @@ import { noReplayAfterCommit } from './no-replay-after-commit.js';
 import { noTransactionalSendRetry } from './no-transactional-send-retry.js';
 import { noUnguardedAbort } from './no-unguarded-abort.js';
 import { requireApplicationRecoverablePath } from './require-application-recoverable-path.js';
+import { requireCompleteAnalysis } from './require-complete-analysis.js';
 import { requireNextOffset } from './require-next-offset.js';
+import { requireRewindAfterAbort } from './require-rewind-after-abort.js';
 import { requireTransactionEnd } from './require-transaction-end.js';
+import { validOperationOrder } from './valid-operation-order.js';
 import { validTransactionCall } from './valid-transaction-call.js';
 import { validTransactionalProducer } from './valid-transactional-producer.js';
 
@@ -21,6 +26,8 @@ export const rules = {
   'no-abort-after-commit': noAbortAfterCommit,
   'no-abortable-handling-around-abort': noAbortableHandlingAroundAbort,
   'no-commit-after-failed-send': noCommitAfterFailedSend,
+  'no-concurrent-transactions': noConcurrentTransactions,
+  'no-consumer-auto-commit': noConsumerAutoCommit,
   'no-dead-error-check': noDeadErrorCheck,
   'no-defunct-producer-reuse': noDefunctProducerReuse,
   'no-floating-transaction-call': noFloatingTransactionCall,
@@ -30,8 +37,11 @@ export const rules = {
   'no-transactional-send-retry': noTransactionalSendRetry,
   'no-unguarded-abort': noUnguardedAbort,
   'require-application-recoverable-path': requireApplicationRecoverablePath,
+  'require-complete-analysis': requireCompleteAnalysis,
   'require-next-offset': requireNextOffset,
+  'require-rewind-after-abort': requireRewindAfterAbort,
   'require-transaction-end': requireTransactionEnd,
+  'valid-operation-order': validOperationOrder,
   'valid-transaction-call': validTransactionCall,
   'valid-transactional-producer': validTransactionalProducer,
 } as const satisfies Readonly<Record<string, Rule>>;

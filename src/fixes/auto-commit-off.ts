@@ -1,0 +1,52 @@
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import type { ClientId } from '../clients/index.js';
+import { resolved } from '../syntax/variables.js';
+import type { Candidate, FixContext } from './candidate.js';
+import { replaced } from './change.js';
+import { appendedProperty, propertyNamed } from './properties.js';
+
+const NATIVE_KEY = 'enable.auto.commit';
+const KEYS: Readonly<Partial<Record<ClientId, string>>> = {
+  kafkajs: 'autoCommit',
+  confluent: 'autoCommit',
+  platformatic: 'autocommit',
+};
+const PLACES: Readonly<Partial<Record<ClientId, string>>> = {
+  kafkajs: 'the options of `run()`',
+  confluent: "the consumer's `kafkaJS` options",
+};
+
+const switchedOff = (key: string): string => `${key === NATIVE_KEY ? `'${key}'` : key}: false`;
+
+/** How a client switches auto-commit off, and where. */
+export const autoCommitSettingOf = (client: ClientId): { setting: string; place: string } => ({
+  setting: switchedOff(KEYS[client] ?? NATIVE_KEY),
+  place: PLACES[client] ?? "the consumer's options",
+});
+
+/** Switches auto-commit off in the options of the reported call. Offsets that no transaction carries then stay uncommitted: no autofix. */
+export function autoCommitOff({ finding, sourceCode }: FixContext): Candidate<'switchOff'>[] {
+  const { node, client } = finding;
+  const literalOf = (value: TSESTree.Node | undefined): TSESTree.ObjectExpression | undefined => {
+    const object = value && resolved(sourceCode, value);
+    return object?.type === T.ObjectExpression ? object : undefined;
+  };
+  const setIn = (object: TSESTree.ObjectExpression, key: string): Candidate<'switchOff'>[] => {
+    const setting = switchedOff(key);
+    const given = propertyNamed(object, key);
+    const edit = !given
+      ? appendedProperty(sourceCode, object, setting)
+      : given.shorthand
+        ? replaced(given.range, setting)
+        : replaced(given.value.range, 'false');
+    return [{ change: [edit], isSafe: false, messageId: 'switchOff', data: { setting } }];
+  };
+  const options = literalOf('arguments' in node ? node.arguments[0] : node);
+  if (!options) return [];
+  if (client !== 'confluent') return setIn(options, KEYS[client] ?? NATIVE_KEY);
+  // The native key overrides the `kafkaJS` block.
+  const block = propertyNamed(options, NATIVE_KEY)
+    ? undefined
+    : literalOf(propertyNamed(options, 'kafkaJS')?.value);
+  return block ? setIn(block, 'autoCommit') : setIn(options, NATIVE_KEY);
+}

@@ -1,0 +1,28 @@
+import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
+import { staticName } from '../syntax/static-name.js';
+import { inserted, replaced, type Edit } from './change.js';
+import { indentAt, isFirstOnLine, layoutOf } from './layout.js';
+
+/** The last property of that name in an object literal. */
+export const propertyNamed = (
+  object: TSESTree.ObjectExpression,
+  name: string,
+): TSESTree.Property | undefined =>
+  object.properties.findLast(
+    (property): property is TSESTree.Property =>
+      property.type === T.Property && staticName(property.key, property.computed) === name,
+  );
+
+/** Adds a property at the end of an object literal, in the layout of the last one. */
+export function appendedProperty(
+  source: Readonly<TSESLint.SourceCode>,
+  object: TSESTree.ObjectExpression,
+  property: string,
+): Edit {
+  const last = object.properties.at(-1);
+  if (!last) return replaced(object.range, `{ ${property} }`);
+  const separator = isFirstOnLine(source, last.range[0])
+    ? `,${layoutOf(source).newline}${indentAt(source, last.range[0])}`
+    : ', ';
+  return inserted(last.range[1], `${separator}${property}`);
+}

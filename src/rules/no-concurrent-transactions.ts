@@ -1,0 +1,26 @@
+import { createRule } from './create-rule.js';
+
+export const noConcurrentTransactions = createRule({
+  name: 'no-concurrent-transactions',
+  meta: {
+    type: 'problem',
+    docs: {
+      description: 'disallow transactions that can overlap on one producer',
+      preset: 'strict',
+    },
+    schema: [],
+    messages: {
+      requests:
+        'Concurrent requests share this producer, which allows one open transaction at a time. Queue the transactions, or take a producer from a pool.',
+      partitions:
+        'Partitions that are consumed concurrently share this producer, which allows one open transaction at a time. Use a producer per partition, or consume one partition at a time.',
+      calls:
+        'Concurrent calls share this producer, which allows one open transaction at a time. Await each transaction before the next, or send all records in one.',
+    },
+  },
+  kinds: ['concurrent'],
+  message: ({ detail }) => ({
+    messageId: detail === 'requests' || detail === 'partitions' ? detail : 'calls',
+    data: {},
+  }),
+});

@@ -1,0 +1,33 @@
+import { createRule } from './create-rule.js';
+import { wordsOf } from './wording.js';
+
+const MESSAGES: Readonly<Record<string, 'notConnected' | 'notInitialised' | 'secondInit' | 'ended'>> = {
+  'not-connected': 'notConnected',
+  'not-initialised': 'notInitialised',
+  'second-init': 'secondInit',
+  ended: 'ended',
+};
+
+export const validOperationOrder = createRule({
+  name: 'valid-operation-order',
+  meta: {
+    type: 'problem',
+    docs: {
+      description: 'require operations to be called in an order that the producer accepts',
+      preset: 'strict',
+    },
+    schema: [],
+    messages: {
+      notConnected: '{{method}} is called before the producer is connected. Wait for `connect()` first.',
+      notInitialised:
+        '{{method}} is called before transactions are initialised. Wait for `initTransactions()` first.',
+      secondInit: 'Transactions are already initialised on this producer. Call {{method}} only once.',
+      noTransaction:
+        '{{method}} is called on a transactional producer that has no open transaction. Begin one first.',
+      ended:
+        '{{method}} is called on a transaction that ended on line {{line}}. Call it before the end, or begin a new transaction.',
+    },
+  },
+  kinds: ['invalid-order'],
+  message: (finding) => ({ messageId: MESSAGES[finding.detail] ?? 'noTransaction', data: wordsOf(finding) }),
+});
