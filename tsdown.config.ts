@@ -38,7 +38,7 @@ const shared = {
   fixedExtension: false,
   deps: { neverBundle: ['@typescript-eslint/utils'] },
 } satisfies UserConfig;
-const modules = { index: 'src/index.ts', taxonomy: 'src/taxonomy-table.ts', core: 'src/analysis/core.ts' };
+const modules = { index: 'src/index.ts', taxonomy: 'src/exports/taxonomy.ts', core: 'src/analysis/core.ts' };
 const dts = { entry: [modules.index, modules.taxonomy] };
 
 export default defineConfig([

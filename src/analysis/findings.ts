@@ -8,7 +8,7 @@ import type { Report } from '../checks/check.js';
 import type { Site } from '../domain/sites.js';
 import { rowsIn } from '../domain/variants.js';
 import type { Location } from '../ir/instructions.js';
-import { onceByKey } from '../memo.js';
+import { onceByKey } from '../cache/memoize.js';
 import { isModelCode } from '../modules/project.js';
 import type { Finding, RemoteLocation } from './result.js';
 import { runChecks, type Environment, type Run } from './run-checks.js';

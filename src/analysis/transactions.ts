@@ -11,7 +11,7 @@ import type { OperationCall } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import { maskOf, type VariantTable } from '../domain/variants.js';
 import type { Location } from '../ir/instructions.js';
-import { onceByKey } from '../memo.js';
+import { onceByKey } from '../cache/memoize.js';
 import { readSource } from '../modules/source-files.js';
 import { errorIdOf, nodeOf, userSite, type Nodes } from './findings.js';
 import { limitsOf } from './limits.js';

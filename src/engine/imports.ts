@@ -6,7 +6,7 @@ import { Site } from '../domain/sites.js';
 import { State, type Outcome } from '../domain/state.js';
 import { fieldNameOf, isNullish, type Term, type Value } from '../domain/values.js';
 import type { Import, IrModule } from '../ir/instructions.js';
-import { oncePer } from '../memo.js';
+import { oncePer } from '../cache/memoize.js';
 import type { Machine } from './machine.js';
 import { load, outcomesOf } from './objects.js';
 import { publish } from './shared-state.js';

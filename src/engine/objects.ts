@@ -13,7 +13,7 @@ import {
   type Value,
 } from '../domain/values.js';
 import type { IrFunction } from '../ir/instructions.js';
-import { oncePer } from '../memo.js';
+import { oncePer } from '../cache/memoize.js';
 import { append, elementsOf, sizeOf } from './collections.js';
 import { assume } from './conditions.js';
 import { age, errorsIn, mark } from './error-flow.js';

@@ -2,7 +2,7 @@
 import type { LazyShape, Shape } from '../domain/values.js';
 import type { Import, IrModule } from '../ir/instructions.js';
 import type { TypeExpression } from '../ir/type-expression.js';
-import { oncePer } from '../memo.js';
+import { oncePer } from '../cache/memoize.js';
 import { State } from '../domain/state.js';
 import type { Machine } from './machine.js';
 

@@ -7,7 +7,7 @@ import { capturedCells, isTracked, reachable } from '../domain/reachability.js';
 import type { State } from '../domain/state.js';
 import { Flag, isNullish, type Shape, type Value } from '../domain/values.js';
 import type { IrFunction, Writer } from '../ir/instructions.js';
-import { oncePer } from '../memo.js';
+import { oncePer } from '../cache/memoize.js';
 import type { Machine } from './machine.js';
 
 /** Moves the objects that a path has allocated into the shared heap. Other code may add to an empty collection. */

@@ -4,7 +4,7 @@
  */
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import type { Analysis } from '../analysis/result.js';
-import { oncePer } from '../memo.js';
+import { oncePer } from '../cache/memoize.js';
 import { contains, enclosingCatch, enclosingFunction } from '../syntax/enclosing.js';
 import { exitsOf, isProcessExit } from '../syntax/exits.js';
 import { declaredFunction } from '../syntax/function-references.js';

@@ -5,7 +5,7 @@
  */
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 import type { Analysis, Finding } from '../analysis/result.js';
-import { oncePer } from '../memo.js';
+import { oncePer } from '../cache/memoize.js';
 import type { Candidate } from './candidate.js';
 import { inOrder, inserted, newText, type Change } from './change.js';
 import { namedFunction } from './statements.js';

@@ -4,7 +4,7 @@
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 import { analyse, usesTypes } from '../analysis/index.js';
 import type { Analysis, Finding, FindingKind } from '../analysis/result.js';
-import { oncePer } from '../memo.js';
+import { oncePer } from '../cache/memoize.js';
 import { isConsistent, type Change, type ChangedText } from './change.js';
 import { relevantText } from './relevant-text.js';
 import { hasPrivateParser, reparsed } from './reparsed.js';

@@ -1,7 +1,7 @@
 /* The modules that the settings declare to wrap or re-export a client. */
 import { posix, resolve, win32 } from 'node:path';
 import type { LazyShape, Shape } from '../domain/values.js';
-import { oncePer } from '../memo.js';
+import { oncePer } from '../cache/memoize.js';
 import {
   typeOfThing,
   type ExportSetting,

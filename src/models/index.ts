@@ -2,7 +2,7 @@
 import type { Model, Models } from '../engine/machine.js';
 import type { Location } from '../ir/instructions.js';
 import { lowerModule } from '../ir/lower.js';
-import { onceByKey } from '../memo.js';
+import { onceByKey } from '../cache/memoize.js';
 import { isNamed, type Settings } from '../settings.js';
 import { parseJavaScript } from '../modules/parse.js';
 import { MODEL_PREFIX } from '../modules/project.js';

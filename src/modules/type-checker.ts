@@ -3,7 +3,7 @@ import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-e
 import type * as ts from 'typescript';
 import { moduleShapeOf, profiles, resolveTypeName, typeOf, type ClientModule } from '../clients/index.js';
 import type { TypeExpression } from '../ir/type-expression.js';
-import { oncePer } from '../memo.js';
+import { oncePer } from '../cache/memoize.js';
 import { SETTINGS_KEY } from '../settings.js';
 import { memberName, staticName } from '../syntax/static-name.js';
 

@@ -1,4 +1,4 @@
-import { onceByKey } from '../../../src/memo.js';
+import { onceByKey } from '../../../src/cache/memoize.js';
 import type { BackEnd } from '../back-end.js';
 import { endStorages } from '../storage.js';
 import { fakeConfluent } from './confluent.js';
