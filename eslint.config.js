@@ -1,6 +1,39 @@
 import eslintPlugin from 'eslint-plugin-eslint-plugin';
+import { createNodeResolver, importX } from 'eslint-plugin-import-x';
 import { defineConfig, globalIgnores } from 'eslint/config';
 import tseslint from 'typescript-eslint';
+
+/** The layers of src. Each imports only from those before it. */
+const LAYERS = [
+  ['cache', 'syntax'],
+  ['taxonomy'],
+  ['clients'],
+  ['settings.ts'],
+  ['ir'],
+  ['modules'],
+  ['domain'],
+  ['engine'],
+  ['models'],
+  ['kafka'],
+  ['checks'],
+  ['analysis'],
+  ['fixes'],
+  ['rules'],
+  ['configs', 'exports', 'map'],
+  ['cli'],
+];
+
+const inSrc = (paths) => paths.map((path) => `src/${path}`);
+const zones = LAYERS.flatMap((layer, index) =>
+  LAYERS.slice(index + 1)
+    .flat()
+    .map((from) => ({
+      target: inSrc(layer),
+      from: `src/${from}`,
+      // The result type is the contract between the checks and their readers.
+      ...(from === 'analysis' && layer.includes('checks') && { except: ['result.ts'] }),
+    })),
+);
 
 export default defineConfig(
   globalIgnores(['dist', 'coverage', '.cache', 'examples', 'tests/programs', 'tests/fixtures']),
@@ -21,5 +54,17 @@ export default defineConfig(
     },
   },
   { files: ['**/*.{js,mjs}'], extends: [tseslint.configs.strict, tseslint.configs.stylistic] },
+  {
+    files: ['src/**/*.ts'],
+    plugins: { 'import-x': importX },
+    settings: {
+      'import-x/extensions': ['.ts'],
+      'import-x/resolver-next': [createNodeResolver({ extensionAlias: { '.js': ['.ts', '.js'] } })],
+    },
+    rules: {
+      'import-x/no-cycle': ['error', { ignoreExternal: true }],
+      'import-x/no-restricted-paths': ['error', { basePath: import.meta.dirname, zones }],
+    },
+  },
   { files: ['src/rules/**/*.ts'], extends: [eslintPlugin.configs.recommended] },
 );

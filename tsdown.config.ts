@@ -51,5 +51,12 @@ export default defineConfig([
     dts,
     clean: true,
   },
-  { ...shared, entry: modules, format: 'cjs', plugins: [inlineNodeTypes, lazyCore('core.cjs')], dts, clean: false },
+  {
+    ...shared,
+    entry: modules,
+    format: 'cjs',
+    plugins: [inlineNodeTypes, lazyCore('core.cjs')],
+    dts,
+    clean: false,
+  },
 ]);

@@ -1,6 +1,7 @@
 import type { ESLint, Linter, Rule } from 'eslint';
 import manifest from '../package.json' with { type: 'json' };
 import { NAMESPACE, presets, typeCheckedPresets, type PresetName } from './configs/index.js';
+import { fingerprint } from './modules/fingerprint.js';
 import { SETTINGS_KEY, type KafkaTransactionsSettings } from './settings.js';
 import { rules } from './rules/index.js';
 
@@ -29,12 +30,15 @@ interface KafkaTransactions extends ESLint.Plugin {
   readonly meta: { readonly name: string; readonly version: string; readonly namespace: string };
   readonly rules: typeof ruleModules;
   readonly configs: Record<PresetName, Preset> & Record<`${PresetName}-legacy`, LegacyPreset>;
+  /** A hash of the files that code with transactions imports, for the setting `fingerprint`. `folder` defaults to the working directory. */
+  readonly fingerprint: (folder?: string) => string;
 }
 
 const plugin: KafkaTransactions = {
   meta: { name: manifest.name, version: manifest.version, namespace: NAMESPACE },
   rules: ruleModules,
   configs: {} as KafkaTransactions['configs'],
+  fingerprint,
 };
 
 for (const name of Object.keys(presets) as PresetName[]) {

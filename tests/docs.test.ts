@@ -3,7 +3,10 @@ import { rules } from '../src/rules/index.js';
 import { lint, parses } from './lint.js';
 import { blocksUnder, documentOf } from './rule-documents.js';
 
-describe.each(Object.keys(rules))('the document of %s', (name) => {
+// Code that reaches a limit is too long for a page.
+const withExamples = Object.keys(rules).filter((name) => name !== 'require-complete-analysis');
+
+describe.each(withExamples)('the document of %s', (name) => {
   const text = documentOf(name);
   const incorrect = blocksUnder(text, 'Incorrect');
   const correct = blocksUnder(text, 'Correct');

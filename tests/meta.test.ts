@@ -9,6 +9,9 @@ import type { Rule } from '../src/rules/create-rule.js';
 import { rules } from '../src/rules/index.js';
 
 const root = path.join(import.meta.dirname, '..');
+// `remote` wraps a rule's other messages, and is tested in tests/modules.
+const ownMessages = ({ meta }: Rule) => Object.entries(meta.messages).filter(([id]) => id !== 'remote');
+
 const all = Object.entries<Rule>(rules);
 
 describe.each(all)('the rule %s', (name, rule) => {
@@ -28,8 +31,9 @@ describe.each(all)('the rule %s', (name, rule) => {
 
     expect(plugin.configs.strict.rules).toHaveProperty([id], 'error');
     if (rule.meta.docs?.preset === 'recommended') {
-      expect(plugin.configs.recommended.rules).toHaveProperty([id], 'error');
-      expect(plugin.configs['recommended-type-checked'].rules).toHaveProperty([id], 'error');
+      const severity = name === 'require-complete-analysis' ? 'warn' : 'error';
+      expect(plugin.configs.recommended.rules).toHaveProperty([id], severity);
+      expect(plugin.configs['recommended-type-checked'].rules).toHaveProperty([id], severity);
     } else {
       expect(plugin.configs.recommended.rules).not.toHaveProperty([id]);
       expect(plugin.configs['recommended-type-checked'].rules).not.toHaveProperty([id]);
@@ -43,11 +47,11 @@ describe.each(all)('the rule %s', (name, rule) => {
       .map((file) => readFileSync(file, 'utf8'))
       .join('');
 
-    expect(Object.keys(rule.meta.messages).filter((id) => !test.includes(`messageId: '${id}'`))).toEqual([]);
+    expect(ownMessages(rule).filter(([id]) => !test.includes(`messageId: '${id}'`))).toEqual([]);
   });
 
   it('speaks in whole sentences', () => {
-    for (const message of Object.values(rule.meta.messages)) {
+    for (const [, message] of ownMessages(rule)) {
       expect(message).toMatch(/^(?:[A-Z`]|\{\{(?:call|client)\}\})/);
       expect(message).toMatch(/(?:\.|\{\{advice\}\})$/);
     }

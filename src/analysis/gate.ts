@@ -35,8 +35,13 @@ export function hasOwnEvidence(text: string, settings: Settings): boolean {
  * What a file's imports say. `true`: analyse it. Otherwise the imported files that lead to an operation; the file is analysed if it uses
  * a name that they offer.
  */
-export function evidenceOfImports(text: string, file: string, root: string): true | readonly string[] {
-  if (!hasClientDependency(file, root)) return [];
+export function evidenceOfImports(
+  text: string,
+  file: string,
+  root: string,
+  { modules }: Settings,
+): true | readonly string[] {
+  if (modules.length === 0 && !hasClientDependency(file, root)) return [];
   const imported = importedFiles(specifiersIn(text), file, root);
   if (spellsTransactionUse(text) && imported.some((one) => reaches(one, root, 'importsClient'))) return true;
   return imported.filter((one) => reaches(one, root, 'spellsOperation'));

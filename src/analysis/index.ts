@@ -54,7 +54,7 @@ function passesGate(sourceCode: Source, context: FileContext): boolean {
   if (hasOwnEvidence(text, settings)) return true;
   const { file, root, parser } = environmentOf(context);
   if (root === undefined) return false;
-  const evidence = evidenceOfImports(text, file, root);
+  const evidence = evidenceOfImports(text, file, root, settings);
   return (
     evidence === true || (evidence.length > 0 && loadCore().usesOfferedName(text, evidence, root, parser))
   );

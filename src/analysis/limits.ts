@@ -1,10 +1,21 @@
 /* Places the limits that an analysis has reached in the linted file. */
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import type { Site } from '../domain/sites.js';
-import type { FileLimit } from '../modules/project.js';
+import { MAX_CALL_DEPTH } from '../engine/calls.js';
+import { MAX_STATES } from '../engine/execute.js';
+import { MAX_FILES, type FileLimit } from '../modules/project.js';
+import { MAX_FILE_BYTES } from '../modules/source-files.js';
 import { nodeOf, remoteLocationOf, userSite, type Nodes } from './findings.js';
 import type { ReachedLimit } from './result.js';
 import type { Run } from './run-checks.js';
+
+const MAXIMA = {
+  states: MAX_STATES,
+  depth: MAX_CALL_DEPTH,
+  steps: undefined,
+  files: MAX_FILES,
+  size: MAX_FILE_BYTES,
+};
 
 const entryOf = (site: Site): Site => (site.caller ? entryOf(site.caller) : site);
 
@@ -19,12 +30,20 @@ export function limitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): Reached
   const isInvolved = ({ at }: Site): boolean =>
     entries.has(at) || functions.some((fn) => fn.at === at && project.mayTransact(fn));
   const found = new Map<string, ReachedLimit>();
+  const seen = new Set<string>();
   for (const { kind, site } of run.limits) {
     const entry = entryOf(site);
     const key = `${kind} ${entry.at.file} ${entry.at.start}`;
-    if (found.has(key) || !isInvolved(entry)) continue;
+    if (seen.has(key)) continue;
+    seen.add(key);
+    if (!isInvolved(entry)) continue;
     const node = nodeOf(nodes, site) ?? ast;
-    found.set(key, { kind, node, remote: remoteLocationOf(linted, userSite(site).at) });
+    found.set(key, {
+      kind,
+      maximum: MAXIMA[kind],
+      node,
+      remote: remoteLocationOf(linted, userSite(site).at),
+    });
   }
   const importOf = ({ file }: FileLimit): TSESTree.Node | undefined =>
     [...ast.body, ...nodes.values()].find((node) => {
@@ -40,9 +59,14 @@ export function limitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): Reached
   for (const limit of project.limits) {
     const { kind, file } = limit;
     const key = kind === 'files' ? kind : file;
-    if (found.has(key) || (entries.size === 0 && !project.reachesOperation(file))) continue;
+    if (found.has(key) || (entries.size === 0 && !project.mayTransact(project.linted.main))) continue;
     const node = importOf(limit) ?? nodeOf(nodes, transactional[0]?.site) ?? ast;
-    found.set(key, { kind, node, remote: remoteLocationOf(linted, { file, line: 1 }) });
+    found.set(key, {
+      kind,
+      maximum: MAXIMA[kind],
+      node,
+      remote: remoteLocationOf(linted, { file, line: 1 }),
+    });
   }
   return [...found.values()];
 }

@@ -4,20 +4,25 @@ import { rules } from '../rules/index.js';
 /** The namespace of the rules in a configuration. */
 export const NAMESPACE = 'kafka-transactions';
 
-/** The rules that a preset switches on: each rule's own meta says so. */
-function severitiesOf(takes: (rule: Rule) => boolean): Record<string, 'error'> {
+type Severity = 'warn' | 'error';
+
+function severitiesOf(severityOf: (rule: Rule) => Severity | undefined): Record<string, Severity> {
   return Object.fromEntries(
-    Object.entries<Rule>(rules)
-      .filter(([, rule]) => takes(rule))
-      .map(([name]) => [`${NAMESPACE}/${name}`, 'error'] as const),
+    Object.entries<Rule>(rules).flatMap(([name, rule]) => {
+      const severity = severityOf(rule);
+      return severity ? [[`${NAMESPACE}/${name}`, severity] as const] : [];
+    }),
   );
 }
 
-/** The rules of each preset. */
+const inRecommended = ({ meta: { docs } }: Rule): Severity | undefined =>
+  docs?.preset !== 'recommended' ? undefined : docs.warnsInRecommended ? 'warn' : 'error';
+
+/** The rules of each preset, as each rule's own meta says. */
 export const presets = {
-  recommended: severitiesOf((rule) => rule.meta.docs?.preset === 'recommended'),
-  strict: severitiesOf(() => true),
-  'recommended-type-checked': severitiesOf((rule) => rule.meta.docs?.preset === 'recommended'),
+  recommended: severitiesOf(inRecommended),
+  strict: severitiesOf(() => 'error'),
+  'recommended-type-checked': severitiesOf(inRecommended),
 } as const;
 
 /** The presets that ask the type checker, and so need type information. */

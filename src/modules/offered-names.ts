@@ -55,6 +55,10 @@ function offerOfModule(module: IrModule, seeds: readonly string[]): Offer {
   const methods = [...functions].flatMap(({ name, kind, depth }) =>
     name === undefined || kind === 'module' || (depth === 1 && module.variables.has(name)) ? [] : name,
   );
+  // `export default { run: atomically }`
+  for (const instruction of module.main.blocks.flatMap(({ instructions }) => instructions))
+    for (const { key } of instruction.op === 'object' ? instruction.properties : [])
+      if (typeof key === 'object' && names.has(String(key.constant))) methods.push(String(key.constant));
   const isCommonJs = module.exports.size + module.reexports.length === 0;
   const exports = isCommonJs
     ? [...module.variables.keys(), ...module.imports.keys()]

@@ -1,6 +1,6 @@
 /* Finds the project that a file belongs to. Nothing outside of its root is read. */
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
-import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path';
+import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { moduleShapeOf } from '../clients/index.js';
 import { perEpoch } from './epoch.js';
 import { versionOf } from './file-version.js';
@@ -73,20 +73,37 @@ function subfolders(folder: string): string[] {
 
 const DEPENDENCY_FIELDS = ['dependencies', 'devDependencies', 'peerDependencies', 'optionalDependencies'];
 
-function dependsOnClient(folder: string): boolean {
-  const manifest = manifestIn(folder);
-  return DEPENDENCY_FIELDS.some((field) =>
-    Object.keys(manifest?.[field] ?? {}).some((name) => moduleShapeOf(name)),
-  );
+const dependenciesIn = (folder: string): [string, unknown][] =>
+  DEPENDENCY_FIELDS.flatMap((field) => Object.entries(manifestIn(folder)?.[field] ?? {}));
+
+/** The folders of a package itself and of its `file:` and `link:` dependencies inside the root, by name. */
+export function linkedPackages(folder: string, root: string): Map<unknown, string> {
+  const packages = new Map([[manifestIn(folder)?.name, folder]]);
+  for (const [name, range] of dependenciesIn(folder)) {
+    const path = typeof range === 'string' ? /^(?:file|link):(.*)/.exec(range)?.[1] : undefined;
+    const linked = path === undefined ? undefined : realPathOf(resolve(folder, path));
+    if (linked !== undefined && isInside(root, linked) && manifestIn(linked)) packages.set(name, linked);
+  }
+  return packages;
 }
 
+const dependsOnClient = perEpoch((folder: string): boolean =>
+  dependenciesIn(folder).some(([name]) => moduleShapeOf(name)),
+);
+
 const hasClientInWorkspace = perEpoch((root: string): boolean =>
-  [...workspacePackages(root).values()].some(dependsOnClient),
+  [...workspacePackages(root).values()].some((folder) => dependsOnClient(folder)),
 );
 
 const hasClientAbove = perEpoch((_key: string, folder: string, root: string): boolean => {
   const packages = ancestry(folder).folders.filter((one) => manifestIn(one) && isInside(root, one));
-  return packages.length === 0 || packages.some(dependsOnClient) || hasClientInWorkspace(root);
+  return (
+    packages.length === 0 ||
+    packages.some((one) =>
+      [...linkedPackages(one, root).values()].some((linked) => dependsOnClient(linked)),
+    ) ||
+    hasClientInWorkspace(root)
+  );
 });
 
 /** Whether a file's package, or its workspace, depends on a client. Without a manifest it may. */

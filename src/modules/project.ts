@@ -1,7 +1,7 @@
 /* The modules that one analysis consults: the linted one, its dependencies, and the library models. */
 import { moduleShapeOf } from '../clients/index.js';
 import type { Import, IrFunction, IrModule, Location, Writer } from '../ir/instructions.js';
-import { oncePer } from '../memo.js';
+import { oncePer } from '../cache/memoize.js';
 import { versionOf } from './file-version.js';
 import { offeredNames } from './offered-names.js';
 import { loadModule, type Parser } from './parse.js';
@@ -89,12 +89,6 @@ export class Project {
     return module;
   }
 
-  /** Whether a file may export a function that begins or ends a transaction. */
-  reachesOperation(file: string): boolean {
-    const { root } = this.options;
-    return root !== undefined && reaches(file, root, 'spellsOperation');
-  }
-
   #filesExporting(file: string, name: string): readonly string[] {
     const { root } = this.options;
     const key = `${name} ${file}`;
@@ -107,11 +101,11 @@ export class Project {
     return files;
   }
 
-  /** Whether an export of a file, or any of them, may be a client's value or such a function. */
+  /** Whether an export of a file, or any of them, may be a client's value or a function that performs an operation. */
   reachesClient(file: string, name?: string): boolean {
     const { root } = this.options;
     const reachesAny = (one: string): boolean =>
-      root !== undefined && (reaches(one, root, 'importsClient') || this.reachesOperation(one));
+      root !== undefined && (reaches(one, root, 'importsClient') || reaches(one, root, 'spellsOperation'));
     if (!reachesAny(file)) return false;
     const exporters = name === undefined ? [] : this.#filesExporting(file, name);
     return exporters.length === 0 || exporters.some(reachesAny);

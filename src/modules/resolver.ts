@@ -7,7 +7,7 @@ import type * as GetTsconfig from 'get-tsconfig';
 import { moduleShapeOf } from '../clients/index.js';
 import { perEpoch } from './epoch.js';
 import { versionOf } from './file-version.js';
-import { isInside, manifestIn, realPathOf, workspacePackages } from './project-root.js';
+import { isInside, linkedPackages, manifestIn, realPathOf, workspacePackages } from './project-root.js';
 
 export type Target =
   | { readonly kind: 'file'; readonly file: string }
@@ -76,21 +76,32 @@ const findByPath = perEpoch((path: string, root: string): string | undefined => 
 const configIn = (folder: string): string | undefined =>
   ['tsconfig.json', 'jsconfig.json'].map((name) => join(folder, name)).find(isFile);
 
-const pathsMatcherIn = perEpoch(
-  (folder: string, root: string): ((specifier: string) => string[]) | undefined => {
-    const file = configIn(folder);
-    if (file === undefined)
-      return folder === root || dirname(folder) === folder
-        ? undefined
-        : pathsMatcherIn(dirname(folder), root);
-    const { createPathsMatcher, parseTsconfig } = load('get-tsconfig') as typeof GetTsconfig;
-    try {
-      return createPathsMatcher({ path: file, config: parseTsconfig(file) }) ?? undefined;
-    } catch {
-      return undefined;
-    }
-  },
-);
+type PathsMatcher = (specifier: string) => string[];
+
+/** The `paths` of a tsconfig, or of those that it refers to if it has no files of its own. */
+function matchersOf(file: string, root: string): PathsMatcher[] {
+  const { createPathsMatcher, parseTsconfig } = load('get-tsconfig') as typeof GetTsconfig;
+  const matcherOf = (path: string): PathsMatcher | never[] =>
+    createPathsMatcher({ path, config: parseTsconfig(path) }) ?? [];
+  try {
+    const { files, references = [] } = parseTsconfig(file);
+    const parts = (files?.length === 0 ? references : []).map(({ path }) => resolve(file, '..', path));
+    return [file, ...parts.filter((part) => isFile(part) && isInside(root, part))].flatMap(matcherOf);
+  } catch {
+    return [];
+  }
+}
+
+const pathsMatchersIn = perEpoch((folder: string, root: string): readonly PathsMatcher[] => {
+  const file = configIn(folder);
+  if (file !== undefined) return matchersOf(file, root);
+  return folder === root || dirname(folder) === folder ? [] : pathsMatchersIn(dirname(folder), root);
+});
+
+const packageFolderOf = (folder: string, root: string): string =>
+  folder === root || dirname(folder) === folder || manifestIn(folder)
+    ? folder
+    : packageFolderOf(dirname(folder), root);
 
 /** The paths in a manifest's `exports` or `imports` entry, whatever their conditions. */
 const pathsIn = (entry: unknown): string[] =>
@@ -135,18 +146,10 @@ function findInPackage(folder: string, name: string, subpath: string, root: stri
   );
 }
 
-/** A module that the nearest manifest names under `imports`. */
-function findImported(folder: string, specifier: string, root: string): string | undefined {
-  const manifest = manifestIn(folder);
-  if (!manifest)
-    return folder === root || dirname(folder) === folder
-      ? undefined
-      : findImported(dirname(folder), specifier, root);
-  return (
-    findSource(folder, targetsIn(manifest['imports'], specifier), root) ??
-    findByManifest(folder, specifier, root)
-  );
-}
+/** A module that a package's manifest names under `imports`. */
+const findImported = (folder: string, specifier: string, root: string): string | undefined =>
+  findSource(folder, targetsIn(manifestIn(folder)?.['imports'], specifier), root) ??
+  findByManifest(folder, specifier, root);
 
 function packageNameOf(specifier: string): string | undefined {
   return /^(?:@[\w.-]+\/)?\w[\w.-]*(?=\/|$)/.exec(specifier)?.[0];
@@ -171,11 +174,15 @@ const resolvePath = perEpoch((_key: string, path: string, root: string): Target 
 
 const resolveName = perEpoch((_key: string, specifier: string, folder: string, root: string): Target => {
   const name = packageNameOf(specifier);
-  const member = name === undefined ? undefined : workspacePackages(root).get(name);
+  const own = packageFolderOf(folder, root);
+  const member =
+    name === undefined
+      ? undefined
+      : (workspacePackages(root).get(name) ?? linkedPackages(own, root).get(name));
   let file: string | undefined;
-  for (const path of pathsMatcherIn(folder, root)?.(specifier) ?? [])
+  for (const path of pathsMatchersIn(folder, root).flatMap((matcher) => matcher(specifier)))
     file ??= findByPath(resolve(path), root);
-  if (specifier.startsWith('#')) file ??= findImported(folder, specifier, root);
+  if (specifier.startsWith('#')) file ??= findImported(own, specifier, root);
   if (name !== undefined && member !== undefined)
     file ??= findInPackage(member, name, specifier.slice(name.length), root);
   if (file !== undefined) return targetOf(file, specifier, root);

@@ -10,10 +10,12 @@ export interface RuleDocs {
   readonly description: string;
   /** The first preset that switches the rule on: the rules of `recommended` are in `strict`, too. */
   readonly preset: 'recommended' | 'strict';
+  /** The rule is a warning in `recommended`. In `strict` every rule is an error. */
+  readonly warnsInRecommended?: true;
 }
 
-const DOCS =
-  'https://github.com/eslint-plugin-kafka-transactions/eslint-plugin-kafka-transactions/blob/main/docs/rules';
+export const documentationUrl = (rule: string): string =>
+  `https://github.com/eslint-plugin-kafka-transactions/eslint-plugin-kafka-transactions/blob/main/docs/rules/${rule}.md`;
 
 /** The message of a finding whose cause is in another file. */
 const REMOTE = '{{message}} The cause is in {{file}}:{{line}}.';
@@ -74,7 +76,7 @@ export function createRule<MessageIds extends string>({
     meta: {
       ...meta,
       messages: { ...meta.messages, remote: REMOTE },
-      docs: { ...meta.docs, url: `${DOCS}/${name}.md` },
+      docs: { ...meta.docs, url: documentationUrl(name) },
     },
     create: (context) =>
       isWithoutClient(context.sourceCode, context)
@@ -115,7 +117,7 @@ export function createRule<MessageIds extends string>({
 }
 
 /** Where a node's head is: a loop, a handler or a function without its body, so that an editor does not underline it all. */
-function headOf(
+export function headOf(
   node: TSESTree.Node,
   sourceCode: Readonly<TSESLint.SourceCode>,
 ): Readonly<TSESTree.SourceLocation> {

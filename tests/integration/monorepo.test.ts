@@ -48,9 +48,9 @@ describe('a monorepo whose packages share a wrapper', () => {
     expect(await reportsWith(await configOf('Without types'))).toEqual(MISTAKES);
   });
 
-  it('with neither, nothing is found', async () => {
+  it("with neither, they are found in the wrapper's sources", async () => {
     const config = (await configOf('Without types')).map((part) => ({ ...part, settings: {} }));
 
-    expect(await reportsWith(config)).toEqual([]);
+    expect(await reportsWith(config)).toEqual(MISTAKES);
   });
 });

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { TSESLint } from '@typescript-eslint/utils';
 import { afterAll, describe, expect, it } from 'vitest';
-import { analysisOf } from '../../src/flow/analysis.js';
+import { analysisOf } from '../../src/analysis/index.js';
 import { sourceOf } from '../source-of.js';
 import { IS_EXHAUSTIVE } from '../thoroughness.js';
 import { DIFFERENCES } from './differences.js';

@@ -1,0 +1,53 @@
+/* Hashes the files on which the findings of other files can depend. */
+import { createHash } from 'node:crypto';
+import { readdirSync } from 'node:fs';
+import { join, relative, resolve, sep } from 'node:path';
+import { spellsTransactionUse } from './api-spelling.js';
+import { startEpoch } from './epoch.js';
+import { versionOf } from './file-version.js';
+import { projectRootOf, realPathOf } from './project-root.js';
+import { dependenciesOf, reaches, readSource } from './source-files.js';
+
+const LINTED_FILE = /\.(?:[cm]?[jt]sx?|vue|svelte|astro)$/;
+
+function* sourcesIn(folder: string): Generator<string> {
+  for (const entry of readdirSync(folder, { withFileTypes: true })) {
+    const { name } = entry;
+    if (entry.isFile() && LINTED_FILE.test(name)) yield join(folder, name);
+    else if (entry.isDirectory() && name !== 'node_modules' && !name.startsWith('.'))
+      yield* sourcesIn(join(folder, name));
+  }
+}
+
+/**
+ * A hash of the project's files that code with transactions imports, directly or indirectly. As the setting `fingerprint` it empties
+ * ESLint's cache when one of them changes.
+ *
+ * @param folder - The folder with the linted files. The default is the working directory.
+ * @throws Error when the folder cannot be read.
+ */
+export function fingerprint(folder = '.'): string {
+  startEpoch();
+  const start = realPathOf(resolve(folder));
+  const imported = new Map<string, string>();
+  for (const file of sourcesIn(start)) {
+    const root = projectRootOf(file, start);
+    if (spellsTransactionUse(readSource(file) ?? '') || reaches(file, root, 'spellsOperation'))
+      for (const next of dependenciesOf(file, root)) imported.set(next, root);
+  }
+  // A map's iterator also visits what is added meanwhile.
+  for (const [file, root] of imported)
+    for (const next of dependenciesOf(file, root)) imported.set(next, root);
+
+  const nameOf = (file: string): string => relative(start, file).split(sep).join('/');
+  const hash = createHash('sha256');
+  for (const [file, root] of [...imported].sort(([a], [b]) => (a < b ? -1 : 1)))
+    hash.update(
+      JSON.stringify([
+        nameOf(file),
+        readSource(file) ?? versionOf(file)?.size,
+        dependenciesOf(file, root).map(nameOf),
+      ]),
+    );
+  return hash.digest('hex');
+}

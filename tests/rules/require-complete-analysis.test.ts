@@ -1,0 +1,150 @@
+import type { Linter } from 'eslint';
+import { describe, expect, it } from 'vitest';
+import { analyse } from '../../src/analysis/index.js';
+import { sourceOf } from '../source-of.js';
+import { KAFKA_MODULE, mistake, NEW_PRODUCER, TestProject, type Files } from '../modules/project.js';
+
+const RULE = 'kafka-transactions/require-complete-analysis';
+
+const times = (count: number, part: (index: number) => string): string =>
+  Array.from({ length: count }, (_, index) => part(index)).join('\n');
+
+const inTransaction = (work: string): string => `${KAFKA_MODULE}
+export async function place(record, options) {
+  const tx = await producer.transaction();
+  try { ${work} } catch (error) { await tx.abort().catch(() => {}); throw error; }
+  await tx.commit();
+}`;
+
+const limitsIn = (files: Files): Linter.LintMessage[] =>
+  new TestProject(files).messages('orders.js').filter(({ ruleId }) => ruleId === RULE);
+
+const helpers = (depth: number): string =>
+  `${times(depth, (i) => `const step${i} = (tx, record) => step${i + 1}(tx, record);`)}
+const step${depth} = (tx, record) => tx.send(record);`;
+
+/** Each of `count` producers may or may not have been closed. */
+const branches = (count: number): string =>
+  `${times(count, (i) => `const other${i} = ${NEW_PRODUCER}; if (options.is${i}) await other${i}.disconnect();`)}
+${times(count, (i) => `options.use(other${i});`)}`;
+
+const fanOut = (depth: number): string =>
+  `${times(depth, (i) => `const step${i} = async (tx) => { await step${i + 1}(tx); await step${i + 1}(tx); };`)}
+const step${depth} = async (tx) => tx.isActive();`;
+
+const manyFiles = (count: number): Files => ({
+  ...Object.fromEntries(
+    Array.from({ length: count }, (_, i) => [`step${i}.js`, 'export const step = (tx) => tx.isActive();']),
+  ),
+  'orders.js': `${times(count, (i) => `import { step as step${i} } from './step${i}.js';`)}
+${inTransaction(times(count, (i) => `step${i}(tx);`))}`,
+});
+
+describe('reports the limit of', () => {
+  it('call depth', () => {
+    expect(
+      limitsIn({ 'orders.js': `${helpers(70)}\n${inTransaction('await step0(tx, record);')}` }),
+    ).toMatchObject([
+      {
+        messageId: 'depth',
+        line: 63,
+        message:
+          'Calls nest more than 64 deep here, so mistakes in this transaction may go unreported. Shorten the chain of helpers.',
+      },
+    ]);
+  });
+
+  it('call depth in another file', () => {
+    const [limit] = limitsIn({
+      'steps.js': `export ${helpers(70)}`,
+      'orders.js': `import { step0 } from './steps.js';\n${inTransaction('await step0(tx, record);')}`,
+    });
+
+    expect(limit?.line).toBe(6);
+    expect(limit?.message).toContain('deep in steps.js:63,');
+  });
+
+  it('states', () => {
+    expect(limitsIn({ 'orders.js': inTransaction(branches(10)) })).toMatchObject([
+      {
+        messageId: 'states',
+        line: 3,
+        message:
+          'More than 256 distinct states meet here, so mistakes in this transaction may go unreported. Split the function.',
+      },
+    ]);
+  });
+
+  it('steps', () => {
+    expect(limitsIn({ 'orders.js': `${inTransaction('await step0(tx);')}\n${fanOut(30)}` })).toMatchObject([
+      {
+        messageId: 'steps',
+        line: 3,
+        message:
+          'The analysis reached its limit of steps here, so mistakes in this transaction may go unreported. Split the function.',
+      },
+    ]);
+  });
+
+  it('imported files', () => {
+    expect(limitsIn(manyFiles(510))).toMatchObject([
+      {
+        messageId: 'files',
+        line: 501,
+        message:
+          'The analysis reached its limit of 500 imported files at step500.js, so mistakes may go unreported. Describe the wrapper in the `modules` setting.',
+      },
+    ]);
+  });
+
+  it('the size of an imported file', () => {
+    const files = {
+      'kafka.js': KAFKA_MODULE + ' '.repeat(1_000_000),
+      'orders.js': mistake("import { producer } from './kafka.js';"),
+    };
+
+    expect(limitsIn(files)).toMatchObject([
+      {
+        messageId: 'size',
+        line: 1,
+        message:
+          'The imported file kafka.js exceeds the limit of 1,000,000 bytes, so mistakes may go unreported. Split it, or describe it in the `modules` setting.',
+      },
+    ]);
+  });
+
+  it('nesting', () => {
+    // Parsers and ESLint's traversal overflow at depths that vary with the stack, so the tree is deepened after them.
+    const source = sourceOf(`${KAFKA_MODULE}\n{}`, 'orders.js');
+    const block = source.ast.body.at(-1) as { body: unknown[] };
+    for (let depth = 0; depth < 100_000; depth++) block.body = [{ ...block }];
+
+    expect(analyse(source).limits.map(({ kind }) => ({ messageId: kind }))).toEqual([
+      { messageId: 'nesting' },
+    ]);
+  });
+});
+
+describe('is silent', () => {
+  it.each<[string, Files]>([
+    [
+      'below the limit of depth',
+      { 'orders.js': `${helpers(50)}\n${inTransaction('await step0(tx, record);')}` },
+    ],
+    ['below the limit of states', { 'orders.js': inTransaction(branches(3)) }],
+    ['below the limit of files', manyFiles(100)],
+    [
+      'on a function without a transaction',
+      { 'orders.js': `${inTransaction('')}\nexport async function reply(options) { ${branches(10)} }` },
+    ],
+    [
+      'on a huge file that the transaction does not need',
+      {
+        'data.js': `export const topic = 'a';${' '.repeat(1_000_000)}`,
+        'orders.js': `import { topic } from './data.js';\n${inTransaction('')}\nconsole.log(topic);`,
+      },
+    ],
+  ])('%s', (_, files) => {
+    expect(limitsIn(files)).toEqual([]);
+  });
+});
