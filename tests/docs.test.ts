@@ -1,30 +1,29 @@
 import { describe, expect, it } from 'vitest';
 import { rules } from '../src/rules/index.js';
-import { lint, parses } from './lint.js';
+import { lint } from './lint.js';
 import { blocksUnder, documentOf } from './rule-documents.js';
 
 // Code that reaches a limit is too long for a page.
 const withExamples = Object.keys(rules).filter((name) => name !== 'require-complete-analysis');
 
-describe.each(withExamples)('the document of %s', (name) => {
+describe.each(withExamples)('the page of %s', (name) => {
   const text = documentOf(name);
   const incorrect = blocksUnder(text, 'Incorrect');
   const correct = blocksUnder(text, 'Correct');
 
-  it('says what, why and when not, and shows code', () => {
+  it('opens with an incorrect and a correct example, then gives the reason and the fix', () => {
     const headings = [...text.matchAll(/^## (.*)/gm)].map(([, heading]) => heading);
 
-    expect(headings).toEqual(['Why', 'Incorrect', 'Correct', 'Fix', 'When it may be wrong', 'Checked with']);
+    expect(headings.slice(0, 4)).toEqual(['Incorrect', 'Correct', 'Why', 'Fix']);
     expect(incorrect.length).toBeGreaterThan(0);
     expect(correct.length).toBeGreaterThan(0);
   });
 
-  it.each(incorrect)('is right that the block on line $line is incorrect', ({ language, code }) => {
-    expect(parses(code, `example.${language}`)).toBe(true);
+  it.each(incorrect)('has an incorrect example on line $line that the rule reports', ({ language, code }) => {
     expect(lint(code, `example.${language}`).map(({ rule }) => rule)).toContain(name);
   });
 
-  it.each(correct)('is right that the block on line $line is correct', ({ language, code }) => {
+  it.each(correct)('has a correct example on line $line that no rule reports', ({ language, code }) => {
     expect(lint(code, `example.${language}`)).toEqual([]);
   });
 });

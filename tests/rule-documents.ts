@@ -8,25 +8,27 @@ export interface Block {
   readonly line: number;
 }
 
-/** The text of a rule's document; empty where there is none. */
+/** The text of a rule's page; empty if there is none. */
 export function documentOf(rule: string): string {
   const file = path.join(import.meta.dirname, '../docs/rules', `${rule}.md`);
   return existsSync(file) ? readFileSync(file, 'utf8') : '';
 }
 
-/** The code blocks under a heading of a document. */
+/** The code blocks under every second- or third-level heading with this text. */
 export function blocksUnder(text: string, heading: string): Block[] {
   const blocks: Block[] = [];
   let section = '';
+  let subsection = '';
   let open: { language: string; line: number; code: string[] } | undefined;
   for (const [index, line] of text.split('\n').entries()) {
     const fence = /^```(\w*)/.exec(line);
     if (fence && open) {
-      if (section === heading) blocks.push({ ...open, code: open.code.join('\n') });
+      if (section === heading || subsection === heading) blocks.push({ ...open, code: open.code.join('\n') });
       open = undefined;
     } else if (fence) open = { language: fence[1] ?? '', line: index + 1, code: [] };
     else if (open) open.code.push(line);
-    else section = /^## (.*)/.exec(line)?.[1] ?? section;
+    else if (line.startsWith('## ')) [section, subsection] = [line.slice(3), ''];
+    else if (line.startsWith('### ')) subsection = line.slice(4);
   }
   return blocks;
 }
