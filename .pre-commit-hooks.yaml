@@ -2,7 +2,7 @@
 
 - id: kafka-transactions
   name: Kafka transactions
-  description: What the code proves to be wrong in the error handling of Kafka transactions (the preset recommended)
+  description: Checks the error handling of Kafka transactions with the recommended preset
   entry: kafka-transactions-hook recommended
   language: node
   types_or: [javascript, jsx, ts, tsx]
@@ -10,7 +10,7 @@
 
 - id: kafka-transactions-strict
   name: Kafka transactions (strict)
-  description: All rules about the error handling of Kafka transactions, with what is merely possible (the preset strict)
+  description: Checks the error handling of Kafka transactions with the strict preset
   entry: kafka-transactions-hook strict
   language: node
   types_or: [javascript, jsx, ts, tsx]
