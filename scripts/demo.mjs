@@ -1,5 +1,5 @@
-// Lints the applications in examples/ with the strict preset and shows what a user would see: the reports in their
-// places, what `--fix` changes, and a summary.
+// Lints the applications in examples/ with the strict preset and prints the reports with their
+// code, what `--fix` changes, and a summary.
 
 import { readFileSync } from 'node:fs';
 import { relative, sep } from 'node:path';
@@ -15,7 +15,7 @@ import { builtPlugin, root } from './built-plugin.mjs';
 const coloured = wantsColour();
 const width = Math.min(process.stdout.columns || 100, 110);
 
-/** Node's own order: FORCE_COLOR before NO_COLOR before what the output is. */
+/** Follows Node's precedence: FORCE_COLOR, then NO_COLOR, then the terminal. */
 function wantsColour() {
   const { FORCE_COLOR: force, NO_COLOR: no } = process.env;
   if (force !== undefined) {
@@ -46,7 +46,7 @@ function counted(count, noun) {
 }
 
 /**
- * The words of a text in lines that fit.
+ * Wraps a text to the terminal's width.
  *
  * @param {string} text
  * @param {string} indent
@@ -95,10 +95,10 @@ function codeFrame(source, message) {
 /** @param {LintMessage} message */
 function remedyOf(message) {
   if (message.fix) {
-    return paint('green', '--fix repairs this');
+    return paint('green', 'Fixable with --fix');
   }
   const suggestions = message.suggestions?.map((suggestion) => suggestion.desc) ?? [];
-  return suggestions.length > 0 ? paint('cyan', `an editor offers: ${suggestions.join('; ')}`) : '';
+  return suggestions.length > 0 ? paint('cyan', `Suggestions: ${suggestions.join(' ')}`) : '';
 }
 
 /**
@@ -192,17 +192,14 @@ const repaired = fixed.filter((result) => result.output !== undefined);
 const correct = results.filter((result) => nameOf(result).includes('/correct/'));
 const wronglyReported = correct.filter((result) => result.messages.length > 0);
 
-printHeading(
-  'What is wrong',
-  'Two applications with transactional producers, as such code is often written.',
-);
+printHeading('What is wrong', 'Common mistakes in the example applications.');
 for (const result of faulty) {
   printReports(result, readFileSync(result.filePath, 'utf8'));
 }
 
 printHeading(
   'What --fix changes',
-  'Only what is safe without a person looking. The rest needs a decision: an editor offers suggestions where there are any.',
+  'Only changes that are safe without review. Editors offer the others as suggestions.',
 );
 for (const result of repaired) {
   printDiff(nameOf(result), readFileSync(result.filePath, 'utf8'), result.output ?? '');
@@ -217,24 +214,24 @@ for (const { ruleId } of results.flatMap((result) => result.messages)) {
   byRule.set(rule, (byRule.get(rule) ?? 0) + 1);
 }
 
-printHeading('Summary', 'By rule, then in all.');
+printHeading('Summary', 'Reports by rule, and totals.');
 for (const [rule, count] of [...byRule].toSorted(([, a], [, b]) => b - a)) {
   print(`  ${String(count).padStart(3)}  ${rule}`);
 }
 print();
 print(`  ${paint('red', `${counted(found, 'mistake')} in ${counted(faulty.length, 'file')}`)}`);
 print(
-  `  ${paint('green', `${found - left} of them gone after --fix`)}, which changes ${counted(repaired.length, 'file')}; ` +
-    `${left} need a person`,
+  `  ${paint('green', `${found - left} fixed by --fix`)}, which changes ${counted(repaired.length, 'file')}; ` +
+    `${left} remain`,
 );
 print(
   `  ${paint(
     wronglyReported.length === 0 ? 'green' : 'red',
-    `${correct.length - wronglyReported.length} of ${counted(correct.length, 'correct file')} left alone`,
+    `${correct.length - wronglyReported.length} of ${counted(correct.length, 'correct file')} not reported`,
   )}`,
 );
 for (const result of wronglyReported) {
-  print(paint('red', `    ${nameOf(result)} is right, yet reported`));
+  print(paint('red', `    ${nameOf(result)} is correct but was reported`));
 }
 
 const unreadable = results.some((result) => result.fatalErrorCount > 0);

@@ -1,12 +1,76 @@
-import { RuleTester } from '@typescript-eslint/rule-tester';
-import { afterAll, describe, it } from 'vitest';
+/*
+ * The RuleTester of typescript-eslint, run by Vitest. It cannot assert a message's id and its text together, so this one lets an error
+ * have `message` and a suggestion `desc` beside `messageId`.
+ */
+import {
+  RuleTester as BaseRuleTester,
+  type InvalidTestCase,
+  type RunTests,
+  type SuggestionOutput,
+  type TestCaseError,
+} from '@typescript-eslint/rule-tester';
+import { afterAll, describe, expect, it } from 'vitest';
+import type { Rule } from '../src/rules/create-rule.js';
 
-// The rule tester has no runner of its own: it declares its cases through these.
-RuleTester.afterAll = afterAll;
-RuleTester.describe = describe;
-RuleTester.describeSkip = describe.skip;
-RuleTester.it = it;
-RuleTester.itOnly = it.only;
-RuleTester.itSkip = it.skip;
+BaseRuleTester.afterAll = afterAll;
+BaseRuleTester.describe = describe;
+BaseRuleTester.describeSkip = describe.skip;
+BaseRuleTester.it = it;
+BaseRuleTester.itOnly = it.only;
+BaseRuleTester.itSkip = it.skip;
 
-export { RuleTester };
+type Suggestion = SuggestionOutput<string> & { readonly desc?: string };
+type Report = Omit<TestCaseError<string>, 'suggestions'> & {
+  readonly message?: string;
+  readonly suggestions?: readonly Suggestion[] | null;
+};
+type InvalidCase = Omit<InvalidTestCase<string, readonly []>, 'errors'> & {
+  readonly errors: readonly Report[];
+};
+type Tests = Omit<RunTests<string, readonly []>, 'invalid'> & { readonly invalid: readonly InvalidCase[] };
+
+/** Matches the texts that a message template can give, with a group for each placeholder. */
+function patternOf(template: string): RegExp {
+  const parts = template
+    .split(/\{\{(\w+)\}\}/)
+    .map((part, index) => (index % 2 === 1 ? `(?<${part}>.*?)` : part.replaceAll(/[^\w ]/g, '\\$&')));
+  return new RegExp(`^${parts.join('')}$`);
+}
+
+/** Turns each expected text into the `data` with which its template gives that text. The base tester compares the result with the report. */
+function withData(rule: Rule, test: InvalidCase): InvalidTestCase<string, readonly []> {
+  const expected: [string, RegExp][] = [];
+  const dataOf = (messageId: string, text: string | undefined): { data?: Record<string, string> } => {
+    if (text === undefined) return {};
+    const pattern = patternOf(rule.meta.messages[messageId] ?? '');
+    expected.push([text, pattern]);
+    const data = pattern.exec(text)?.groups;
+    return data ? { data } : {};
+  };
+  return {
+    ...test,
+    errors: test.errors.map(({ message, suggestions, ...error }) => ({
+      ...error,
+      ...dataOf(error.messageId, message),
+      ...(suggestions !== undefined && {
+        suggestions:
+          suggestions && suggestions.map(({ desc, ...one }) => ({ ...one, ...dataOf(one.messageId, desc) })),
+      }),
+    })),
+    before() {
+      for (const [text, pattern] of expected) expect(text).toMatch(pattern);
+    },
+  };
+}
+
+export class RuleTester {
+  readonly #tester: BaseRuleTester;
+
+  constructor(...config: ConstructorParameters<typeof BaseRuleTester>) {
+    this.#tester = new BaseRuleTester(...config);
+  }
+
+  run(name: string, rule: Rule, tests: Tests): void {
+    this.#tester.run(name, rule, { ...tests, invalid: tests.invalid.map((test) => withData(rule, test)) });
+  }
+}

@@ -26,7 +26,7 @@ export function abortGuard(
   error: string,
   indentation: string,
 ): string | undefined {
-  const { sourceCode, target } = context;
+  const { sourceCode, target, filename } = context;
   const taken = namesIn(sourceCode, scope);
   const name = ['abortError', 'abortFailure'].find((free) => !taken.has(free));
   if (name === undefined) return undefined;
@@ -40,8 +40,10 @@ export function abortGuard(
       : target.builtIns >= 2015 && isGlobal('Object') && isGlobal('Error')
         ? `Object.assign(new Error(${message}), { errors: ${errors} })`
         : undefined;
+  // If the transaction has the type `any`, a parameter without a type is an error under `noImplicitAny`.
+  const parameter = /\.[cm]?tsx?$/.test(filename) ? `${name}: unknown` : name;
   return (
     both &&
-    `.catch((${name}) => {${newline}${indentation}${indent}throw ${both}${semicolon}${newline}${indentation}})`
+    `.catch((${parameter}) => {${newline}${indentation}${indent}throw ${both}${semicolon}${newline}${indentation}})`
   );
 }

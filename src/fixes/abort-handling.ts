@@ -5,7 +5,7 @@ import { alwaysLeaves, exitsOf } from '../syntax/exits.js';
 import { isLoop } from '../syntax/node-kinds.js';
 import { wrapped } from '../syntax/unwrapped.js';
 import type { Candidate, FixContext } from './candidate.js';
-import { withoutTest } from './dead-branch.js';
+import { maySeeOtherErrors, withoutTest } from './dead-branch.js';
 import { isInert, NO_OPERATIONS } from './effects.js';
 import { errorNameOf } from './names.js';
 import { appended } from './statements.js';
@@ -46,7 +46,7 @@ function withoutAbortableTest(context: FixContext): Candidate<MessageIds>[] {
   return [
     {
       change: removal.change,
-      isSafe: !removal.losesComment && !test.seesOtherErrors,
+      isSafe: !removal.losesComment && !maySeeOtherErrors(context),
       messageId: 'removeBranch',
     },
   ];

@@ -1,10 +1,10 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { enclosingFunction } from '../syntax/enclosing.js';
+import { enclosingCatch, enclosingFunction } from '../syntax/enclosing.js';
 import { alwaysLeaves } from '../syntax/exits.js';
 import { someNode } from '../syntax/walk.js';
 import type { FixContext } from './candidate.js';
 import { removed, replaced, type Change, type Piece } from './change.js';
-import { isInert, NO_OPERATIONS } from './effects.js';
+import { hasOtherFailures, isInert, NO_OPERATIONS } from './effects.js';
 import { indentAt, reindented } from './layout.js';
 import {
   declaresNames,
@@ -20,6 +20,16 @@ import {
 
 type Source = Readonly<TSESLint.SourceCode>;
 
+/** Whether errors that the analysis knows nothing about can reach the test of a finding, and may make it true. */
+export function maySeeOtherErrors(context: FixContext): boolean {
+  const { finding, analysis } = context;
+  const attempt = enclosingCatch(finding.node)?.parent;
+  return (
+    analysis.errorTests.get(finding.node)?.seesOtherErrors !== false ||
+    (attempt !== undefined && hasOtherFailures(context, attempt.block))
+  );
+}
+
 /** A change that removes a test, and whether it removes a comment too. */
 interface Removal {
   readonly change: Change;
@@ -29,34 +39,17 @@ interface Removal {
 /**
  * Removes a test that is never true, together with the branch that it guards.
  *
- * @param node - The test, or the value that it compares with.
+ * @param node - The test, or the value that it compares with in a `case` or a list.
  * @returns Undefined if the test is in a position from which it cannot be removed.
  */
 export function withoutTest(context: FixContext, node: TSESTree.Node): Removal | undefined {
   const { parent } = node;
-  switch (parent?.type) {
-    case T.SwitchCase:
-      return parent.test === node ? withoutCase(context.sourceCode, parent) : undefined;
-    case T.ArrayExpression:
-      return withoutElement(context.sourceCode, parent, node);
-    case T.BinaryExpression:
-      if (isWholeTest(node)) break;
-      if (parent.operator === '===' || parent.operator === '==') return decided(context, parent, false);
-      if (parent.operator === '!==' || parent.operator === '!=') return decided(context, parent, true);
-      return undefined;
-    case T.CallExpression:
-      // error.findBy('apiId', 'TRANSACTION_ABORTABLE')
-      return parent.arguments.includes(node as TSESTree.Expression)
-        ? decided(context, parent, false)
-        : undefined;
-    default:
-  }
+  if (node.type === T.BinaryExpression) return decided(context, node, node.operator.startsWith('!'));
+  if (parent?.type === T.SwitchCase)
+    return parent.test === node ? withoutCase(context.sourceCode, parent) : undefined;
+  if (parent?.type === T.ArrayExpression) return withoutElement(context.sourceCode, parent, node);
   return decided(context, node, false);
 }
-
-/** Whether a node is a whole test rather than an operand. */
-const isWholeTest = (node: TSESTree.Node): boolean =>
-  node.type === T.BinaryExpression || node.type === T.CallExpression;
 
 /** Removes an expression whose truth value is constant. */
 function decided(context: FixContext, node: TSESTree.Node, truth: boolean): Removal | undefined {

@@ -1,8 +1,8 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { profileOf, type ErrorVariant } from '../clients/index.js';
 import { variantsIn, variantTable, type VariantTable } from '../domain/variants.js';
-import { oncePer } from '../memo.js';
-import { enclosingCatch, enclosingFunction } from '../syntax/enclosing.js';
+import { oncePer } from '../cache/memoize.js';
+import { contains, enclosingCatch, enclosingFunction } from '../syntax/enclosing.js';
 import { alwaysLeaves, exitsOf } from '../syntax/exits.js';
 import { referencesTo } from '../syntax/function-references.js';
 import { lastNameOf, memberName, staticName } from '../syntax/static-name.js';
@@ -17,7 +17,7 @@ import {
 } from '../taxonomy/index.js';
 import type { Candidate, FixContext } from './candidate.js';
 import { inserted, replaced } from './change.js';
-import { withoutTest } from './dead-branch.js';
+import { maySeeOtherErrors, withoutTest } from './dead-branch.js';
 import { isThrowHandled } from './rejection.js';
 import { hasCommentOutside } from './statements.js';
 
@@ -25,19 +25,21 @@ type MessageIds = 'spell' | 'askCause' | 'find' | 'table' | 'removeTest';
 
 /** Rewrites an error test that is never true to what it was meant to test, or removes it. */
 export function liveTest(context: FixContext): Candidate<MessageIds>[] {
-  const { finding, analysis } = context;
+  const { finding } = context;
   if (finding.quoted?.['property'] === 'throws') return table(context);
   const live = [...respelled(context), ...testsNestedError(context)];
   const needsReview =
     live.length > 0 &&
-    (analysis.errorTests.get(finding.node)?.seesOtherErrors !== false ||
-      rethrowsOthers(finding.node.parent) ||
-      mayAddRejection(context, finding.node));
+    (maySeeOtherErrors(context) || rethrowsOthers(finding.node) || mayAddRejection(context, finding.node));
   return [
     ...live.map((candidate) => (needsReview ? { ...candidate, isSafe: false } : candidate)),
     ...removal(context),
   ];
 }
+
+/** The value that a test compares with. A finding is at a whole comparison, or at the value itself in a `case` or a list. */
+const expectedIn = (test: TSESTree.Node): TSESTree.Node =>
+  test.type === T.BinaryExpression ? (test.left.type === T.Literal ? test.left : test.right) : test;
 
 /** Whether a branch that becomes reachable may throw an error that is swallowed today and that no known caller handles. */
 function mayAddRejection(context: FixContext, test: TSESTree.Node, isInPredicate = false): boolean {
@@ -54,8 +56,8 @@ function mayAddRejection(context: FixContext, test: TSESTree.Node, isInPredicate
 }
 
 /** `if (error.type !== TYPE) throw error`: once the test works, one error is no longer rethrown. */
-const rethrowsOthers = (test: TSESTree.Node | undefined): boolean =>
-  test?.type === T.BinaryExpression &&
+const rethrowsOthers = (test: TSESTree.Node): boolean =>
+  test.type === T.BinaryExpression &&
   test.operator.startsWith('!') &&
   test.parent.type === T.IfStatement &&
   alwaysLeaves(test.parent.consequent);
@@ -86,8 +88,8 @@ const arrivalsFrom = oncePer((from: VariantTable): readonly Arrival[] =>
   variantsIn(from, from.raised).map((variant) => ({ variant, operation: from.operation })),
 );
 
-/** The row that a literal is meant to name. */
-function rowMeant({ value }: TSESTree.Literal): RowId | undefined {
+/** The row that a protocol code, a protocol name, a librdkafka constant or a Java class name stands for. */
+export function rowNamed(value: unknown): RowId | undefined {
   if (typeof value === 'number') return rowByProtocolCode(value)?.id;
   if (typeof value !== 'string') return undefined;
   return isRowId(value) ? value : rowByProtocolName(value.replace(/^ERR_/, ''))?.id;
@@ -98,10 +100,11 @@ const fieldAt = ({ variant }: Arrival, layer: number, name: string): string | nu
 
 /** Replaces a literal with the client's spelling of the same row. */
 function respelled(context: FixContext): Candidate<MessageIds>[] {
-  const { node, quoted } = context.finding;
+  const { quoted } = context.finding;
+  const node = expectedIn(context.finding.node);
   const property = quoted?.['property'];
   if (node.type !== T.Literal || property === undefined) return [];
-  const meant = rowMeant(node);
+  const meant = rowNamed(node.value);
   const arrivals = arrivalsAt(context);
   const own = meant && spellingOf(arrivals, meant, property, typeof node.value);
   // Brokers report fencing to a client as old as kafkajs as an invalid epoch.
@@ -163,8 +166,8 @@ function testsNestedError(context: FixContext): Candidate<MessageIds>[] {
   const { finding, sourceCode, filename, target } = context;
   // Both rewrites use optional chaining.
   if (target.syntax < 2020) return [];
-  const { node, quoted } = finding;
-  const property = quoted?.['property'];
+  const node = expectedIn(finding.node);
+  const property = finding.quoted?.['property'];
   // In TypeScript the cause of an error rarely has a type with this property.
   const isUntyped = /\.[cm]?jsx?$/.test(filename);
   const comparison = node.parent;
@@ -176,7 +179,7 @@ function testsNestedError(context: FixContext): Candidate<MessageIds>[] {
   const dot = sourceCode.getTokenBefore(member.property);
   if (!dot) return [];
   const receiver: TSESTree.Range = [member.range[0], dot.range[1]];
-  const meant = rowMeant(node);
+  const meant = rowNamed(node.value);
   const isOfRow = ({ variant, operation }: Arrival): boolean =>
     meant !== undefined &&
     variant.row !== 'local' &&
@@ -212,18 +215,26 @@ function testsNestedError(context: FixContext): Candidate<MessageIds>[] {
 /** Corrects the name of the client's table of error codes. */
 function table(context: FixContext): Candidate<MessageIds>[] {
   const { finding, sourceCode } = context;
-  const { node, client } = finding;
-  const access = node.type === T.MemberExpression ? node.object : node;
+  const constant = finding.quoted?.['spelling']?.split('.').at(-1);
+  const operands =
+    finding.node.type === T.BinaryExpression ? [finding.node.left, finding.node.right] : [finding.node];
+  const node = operands.find((operand) => lastNameOf(operand) === constant);
+  if (node?.type !== T.MemberExpression) return [];
+  const access = node.object;
   const wrong = lastNameOf(access);
-  const right = wrong === undefined ? undefined : similarTable(client, wrong);
+  const right = wrong === undefined ? undefined : similarTable(finding.client, wrong);
   if (wrong === undefined || right === undefined) return [];
+  // The TypeError keeps the rest of the handler from running, and with it any mistake in there.
+  const handler = enclosingCatch(node);
+  const hidesMistake = context.analysis.findings.some(
+    (other) => other.kind !== finding.kind && handler !== undefined && contains(handler, other.node),
+  );
   const candidate = (change: Candidate<MessageIds>['change']): Candidate<MessageIds>[] => [
     {
       change,
-      isSafe: true,
+      isSafe: !hidesMistake,
       messageId: 'table',
       data: { name: right },
-      // The TypeError hid the code after it from the analysis.
       followUps: { any: 'table' },
     },
   ];
@@ -241,7 +252,7 @@ function table(context: FixContext): Candidate<MessageIds>[] {
 }
 
 /** The only table of the client whose name is a prefix or an extension of a name. */
-function similarTable(client: FixContext['finding']['client'], wrong: string): string | undefined {
+export function similarTable(client: FixContext['finding']['client'], wrong: string): string | undefined {
   const names = new Set(
     Object.values(profileOf(client).types).flatMap(({ members }) =>
       Object.entries(members).flatMap(([name, member]) => (member.is === 'codes' ? [name] : [])),

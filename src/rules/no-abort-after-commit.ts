@@ -3,9 +3,6 @@ import { commitAfterTry } from '../fixes/commit-after-try.js';
 import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
 
-/** What a suggestion leaves to do with a client whose transaction stays open when a commit fails with an abortable error. */
-const ABORTABLE = ' An abortable error of the commit still asks for an abort: add a handler for that.';
-
 export const noAbortAfterCommit = createRule({
   name: 'no-abort-after-commit',
   meta: {
@@ -19,15 +16,14 @@ export const noAbortAfterCommit = createRule({
     schema: [],
     messages: {
       inDoubt:
-        '`commit` on line {{line}} can fail with {{errors}} when the transaction may have been committed, and then this aborts it. Abort only for errors from before the commit; after it, a time-out asks for another commit, and the rest for a closed producer.',
+        'This can abort a transaction whose commit (line {{line}}) is in doubt after {{error}}. Retry a commit that timed out, and abort only one that was refused.',
       ended:
-        '`commit` on line {{line}} can fail with {{errors}}, and then this aborts, although the commit has ended the transaction for {{client}}: the abort can only be rejected, and unless it is guarded that hides the error. Abort only for errors from before the commit; after it, the producer has to be closed.',
-      done: '`commit` on line {{line}} may have succeeded when control comes to this abort: there is nothing left to abort. Keep what can fail after the commit out of reach of the abort.',
-      moveCommit: 'Move the commit after the try, so that no abort follows it.{{advice}}',
-      moveCommitAndThrow:
-        'Move the commit after the try, so that no abort follows it, and throw `{{name}}` at the end of the catch.{{advice}}',
-      removeAbort: 'Remove the abort: there is nothing left that it could end.{{advice}}',
-      markBefore: 'Set `{{name}}` before the commit, so that only what fails earlier is aborted.{{advice}}',
+        '{{client}} cannot abort after the commit on line {{line}} fails, even with {{error}}. Abort only before the commit, and recreate the producer if the commit fails.',
+      done: 'This abort can run after the commit on line {{line}} has succeeded, when there is nothing to abort. Abort only for errors before the commit.',
+      moveCommit: 'Move the commit after the `try`.',
+      moveCommitAndThrow: 'Move the commit after the `try`, and rethrow `{{name}}` in the `catch`.',
+      removeAbort: 'Remove the abort.',
+      markBefore: 'Set `{{name}}` before the commit.',
     },
   },
   kinds: ['abort-after-commit'],
@@ -40,12 +36,5 @@ export const noAbortAfterCommit = createRule({
           : 'inDoubt',
     data: wordsOf(finding),
   }),
-  candidates(context) {
-    const { client, detail } = context.finding;
-    const advice = detail !== 'done' && profileOf(client).behaviour.abortsAfterFailedCommit ? ABORTABLE : '';
-    return commitAfterTry(context).map((candidate) => ({
-      ...candidate,
-      data: { ...candidate.data, advice },
-    }));
-  },
+  candidates: commitAfterTry,
 });

@@ -14,7 +14,7 @@ export const noAbortableHandlingAroundAbort = createRule({
   meta: {
     type: 'problem',
     docs: {
-      description: 'disallow handling the error of an abort as if another abort could cure it',
+      description: 'disallow handling a failed abort as if another abort could fix it',
       preset: 'recommended',
     },
     fixable: 'code',
@@ -22,20 +22,26 @@ export const noAbortableHandlingAroundAbort = createRule({
     schema: [],
     messages: {
       abortableTest:
-        'This tests the error of {{call}} for {{spelling}}, but an abort never raises a producer-abortable error. Remove the branch: what an abort raises calls for closing the producer.',
+        'This checks the error from {{call}} for `{{spelling}}`, but KIP-1050 rules out producer-abortable errors from an abort. Remove the branch and recreate the producer.',
       sharedTest:
-        'The error of {{call}} comes to this test for {{spelling}} along with those of other operations, but an abort never raises a producer-abortable error. Give the abort a handler of its own: what it raises calls for closing the producer.',
+        'This passes the error from {{call}} to a check for `{{spelling}}`, but KIP-1050 rules out producer-abortable errors from an abort. Recreate the producer instead.',
       again:
-        '{{call}} can fail with {{errors}}, and this aborts again whatever the error is. Repeat the abort after a time-out only; after any other error close the producer.',
+        'This repeats {{call}} even after {{error}}. Retry an abort only after a timeout; otherwise recreate the producer.',
       ended:
-        '{{call}} can fail with {{errors}}, and this aborts again, although a failed abort has ended the transaction for {{client}}: the next one can only be rejected. Close the producer and make a new one.',
-      removeBranch: 'Remove what is never true here, with the branch that it guards.',
-      throwInLoop: 'Throw `{{name}}`, so that the abort is not repeated.',
+        '{{client}} rejects a second abort once {{call}} has failed, even with {{error}}. Recreate the producer instead.',
+      removeBranch: 'Remove the check and its branch.',
+      throwInLoop: 'Rethrow `{{name}}` instead of aborting again.',
       throwThenGuard:
-        'Throw `{{name}}`, so that the abort is not repeated. It must not take the place of the error that is aborted for: catch it there.',
+        'Rethrow `{{name}}` instead of aborting again. You still need to keep it from replacing the original error.',
     },
   },
   kinds: ['abortable-test', 'abort-loop'],
-  message: (finding) => ({ messageId: messageIdOf(finding), data: wordsOf(finding) }),
+  message(finding) {
+    const messageId = messageIdOf(finding);
+    return {
+      messageId,
+      data: wordsOf(finding, messageId === 'again' ? 'application-recoverable' : undefined),
+    };
+  },
   candidates: abortHandling,
 });

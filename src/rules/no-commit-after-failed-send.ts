@@ -7,7 +7,7 @@ export const noCommitAfterFailedSend = createRule({
   meta: {
     type: 'problem',
     docs: {
-      description: 'disallow committing a transaction without the records or offsets that could not be sent',
+      description: 'disallow committing a transaction after a failed send of records or offsets',
       preset: 'recommended',
     },
     fixable: 'code',
@@ -15,14 +15,15 @@ export const noCommitAfterFailedSend = createRule({
     schema: [],
     messages: {
       records:
-        '{{call}} can fail with {{errors}}, and `commit` on line {{line}} follows all the same, without its records. Abort the transaction when a send has failed.',
+        'The commit on line {{line}} runs even if {{call}} fails with {{error}}, so records can be lost. Abort the transaction instead.',
       offsets:
-        '{{call}} can fail with {{errors}}, and `commit` on line {{line}} follows all the same, without these offsets: the same input will be processed again. Abort the transaction when its offsets are missing.',
-      rethrow: 'Throw `{{name}}` at the end of the handler.',
-      abortAndThrow: 'Abort, and throw `{{name}}`.',
-      surfaceThenAbort: 'Let the error go on. Nobody aborts the transaction then: do that where it arrives.',
-      removeCatch: 'Let the error go to whoever aborts.',
-      all: 'Wait with `Promise.all`, which fails with the first error.',
+        'The commit on line {{line}} runs even if {{call}} fails with {{error}}, so the input can be processed twice. Abort the transaction instead.',
+      rethrow: 'Rethrow `{{name}}`.',
+      abortAndThrow: 'Abort the transaction and rethrow `{{name}}`.',
+      surfaceThenAbort:
+        'Let the error propagate. You still need to abort the transaction where it is caught.',
+      removeCatch: 'Remove the handler so that the error propagates.',
+      all: 'Use `Promise.all`, which rejects if a send fails.',
     },
   },
   kinds: ['commit-after-failed-send'],

@@ -1,17 +1,28 @@
 import type { Finding } from '../analysis/result.js';
 import { liveTest } from '../fixes/live-test.js';
-import { createRule } from './create-rule.js';
+import { createRule, type Message } from './create-rule.js';
+import { flagAdvice, tableAdvice, valueAdvice } from './dead-check-advice.js';
 import { wordsOf } from './wording.js';
 
-function messageIdOf({
-  quoted,
-}: Finding): 'deadClass' | 'deadFlag' | 'deadValue' | 'missingConstant' | 'throws' {
-  if (quoted?.['property'] === 'throws') return 'throws';
-  if (quoted?.['missing'] !== undefined) return 'missingConstant';
-  if (quoted?.['property'] === 'instanceof') return 'deadClass';
-  return quoted?.['spelling'] === 'true' || quoted?.['spelling'] === quoted?.['property']
-    ? 'deadFlag'
-    : 'deadValue';
+function messageOf(
+  finding: Finding,
+): Message<'deadClass' | 'deadFlag' | 'deadValue' | 'missingConstant' | 'throws'> {
+  const { property = '', spelling = '', missing } = finding.quoted ?? {};
+  const words = wordsOf(finding);
+  if (property === 'throws')
+    return { messageId: 'throws', data: { ...words, advice: tableAdvice(finding, spelling) } };
+  if (spelling === 'true' || spelling === property)
+    return { messageId: 'deadFlag', data: { ...words, advice: flagAdvice(finding, property) } };
+  const isNumber = /^-?\d+$/.test(spelling);
+  return {
+    messageId:
+      missing !== undefined ? 'missingConstant' : property === 'instanceof' ? 'deadClass' : 'deadValue',
+    data: {
+      ...words,
+      literal: isNumber || spelling === 'false' ? spelling : `'${spelling}'`,
+      advice: valueAdvice(finding, property, isNumber ? Number(spelling) : spelling),
+    },
+  };
 }
 
 export const noDeadErrorCheck = createRule({
@@ -19,32 +30,27 @@ export const noDeadErrorCheck = createRule({
   meta: {
     type: 'problem',
     docs: {
-      description: 'disallow error tests that are never true with the client in use',
+      description: 'disallow error checks that can never be true with the client in use',
       preset: 'recommended',
     },
     fixable: 'code',
     hasSuggestions: true,
     schema: [],
     messages: {
-      throws:
-        '{{client}} exports no such table: {{spelling}} throws a TypeError here instead of giving a code to compare with.',
+      throws: '{{client}} exports no such table of codes, so `{{spelling}}` throws a TypeError. {{advice}}',
       missingConstant:
-        '{{client}} has no constant {{spelling}}: the test compares with undefined, so that it is never true.',
-      deadClass:
-        'No error of {{client}} that comes to this test is an instance of {{spelling}}, so that it is never true.',
-      deadFlag:
-        'No error of {{client}} that comes to this test has `{{property}}` set, so that it is never true.',
-      deadValue:
-        'No error of {{client}} that comes to this test has the `{{property}}` {{spelling}}, so that it is never true.',
-      spell: 'Spell it as the client does: {{spelling}}.',
-      askCause: "Ask the error's cause.",
-      find: 'Ask the errors inside of it with `findBy`.',
-      table:
-        'Use the table that the client has: `{{name}}`. What its branch does then may be wrong in itself.',
-      removeTest: 'Remove the test, with what it alone guards.',
+        '{{client}} has no constant `{{spelling}}`, so this compares with `undefined`. {{advice}}',
+      deadClass: '{{client}} never throws `{{spelling}}` here. {{advice}}',
+      deadFlag: '{{client}} does not set `{{property}}` here. {{advice}}',
+      deadValue: '{{client}} never sets `{{property}}` to {{literal}} here. {{advice}}',
+      spell: 'Replace with {{spelling}}.',
+      askCause: 'Check `cause.{{property}}` instead.',
+      find: 'Search the nested errors with `findBy()`.',
+      table: 'Use `{{name}}`, then review the branch that becomes reachable.',
+      removeTest: 'Remove the check and the code that only it guards.',
     },
   },
   kinds: ['dead-test'],
-  message: (finding) => ({ messageId: messageIdOf(finding), data: wordsOf(finding) }),
+  message: messageOf,
   candidates: liveTest,
 });

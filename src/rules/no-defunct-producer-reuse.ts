@@ -6,15 +6,15 @@ export const noDefunctProducerReuse = createRule({
   meta: {
     type: 'problem',
     docs: {
-      description: 'disallow further operations on a producer that an error may have made unusable',
+      description: 'disallow reusing a producer that an error has made unusable',
       preset: 'strict',
     },
     schema: [],
     messages: {
       reused:
-        '{{call}} can fail with {{errors}}, which leaves the producer unusable, and then this uses it again. Close it and make a new one first.',
+        'This reuses a producer left unusable by {{error}} from {{call}}. Recreate the producer; an abort is not enough.',
       pooled:
-        '{{call}} can fail with {{errors}}, which leaves the producer unusable, and then this gives it to its next user. Close it, and keep a new one in its place.',
+        'This keeps a producer for reuse after {{error}} from {{call}} has made it unusable. Close it and keep a new one.',
     },
   },
   kinds: ['defunct-reuse'],

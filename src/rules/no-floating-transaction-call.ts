@@ -1,7 +1,7 @@
 import { profileOf } from '../clients/index.js';
 import { awaited } from '../fixes/awaited.js';
 import { createRule } from './create-rule.js';
-import { wordsOf, callPhrase } from './wording.js';
+import { wordsOf } from './wording.js';
 
 const MESSAGES: Readonly<Record<string, 'neverAwaited' | 'beforeEnd' | 'dropped' | 'unheard'>> = {
   'never-awaited': 'neverAwaited',
@@ -15,7 +15,7 @@ export const noFloatingTransactionCall = createRule({
   meta: {
     type: 'problem',
     docs: {
-      description: 'disallow leaving the promise of a transactional operation to itself',
+      description: 'disallow transactional operations whose promise is not awaited',
       preset: 'recommended',
     },
     fixable: 'code',
@@ -23,30 +23,30 @@ export const noFloatingTransactionCall = createRule({
     schema: [],
     messages: {
       neverAwaited:
-        'Nobody waits for the promise of this `{{operation}}`, and when it fails nobody hears of it. Await it, or return it to somebody who does.',
+        'The promise from {{method}} is never awaited, so the code continues even if it fails. Await or return it.',
       notYetBegun:
-        'Nobody waits for the promise of this `begin`: it is not the transaction yet, and when it fails nobody hears of it. Await it, and go on with what it gives.',
+        'The promise from {{method}} is never awaited, so there is no transaction to use yet. Await it and use the result.',
       beforeEnd:
-        'The promise of this `{{operation}}` is still pending when the transaction ends on line {{line}}, so that its failure is not heard in time. Await it before that.',
+        'The promise from {{call}} can still be pending at the commit on line {{line}}, so a failure is noticed too late. Await it before committing.',
       dropped:
-        'The promise of {{call}} is dropped here: nobody waits for it, and when it fails nobody hears of it. Await it, or return it to somebody who does.',
+        'This drops the promise from {{call}}, so the code continues even if it fails. Await or return it.',
       unheard:
-        'Who calls this function later does not take its promise: when {{call}} fails nobody hears of it. Catch the error in the function, and surface it or close the producer.',
-      await: 'Await it.',
-      awaitAll: 'Await all of the promises.',
-      loop: 'Go through the items in a loop that awaits each.',
-      makeAsync: 'Await it in an async function.',
-      waitThenAbort: 'Wait for it. Nobody aborts the transaction when it fails: do that, too.',
+        'Nothing awaits this callback, so an error from {{call}} becomes an unhandled rejection. Catch it in the callback, then recreate the producer or exit.',
+      await: 'Add `await`.',
+      awaitAll: 'Await the promises with `Promise.all`.',
+      loop: 'Replace `forEach` with a `for...of` loop.',
+      makeAsync: 'Make the function async and add `await`.',
+      waitThenAbort: 'Await the result. You still need to abort the transaction if it fails.',
     },
   },
   kinds: ['floating'],
   message(finding) {
-    const { client, operation, detail, related, call } = finding;
+    const { client, operation, detail } = finding;
     const givesHandle = operation === 'begin' && profileOf(client).behaviour.operationsOn === 'handle';
     return {
       messageId:
         detail === 'never-awaited' && givesHandle ? 'notYetBegun' : (MESSAGES[detail] ?? 'neverAwaited'),
-      data: { ...wordsOf(finding), call: callPhrase(operation, related ?? call) },
+      data: wordsOf(finding),
     };
   },
   candidates: awaited,

@@ -6,15 +6,15 @@ export const noFutileRetry = createRule({
   meta: {
     type: 'problem',
     docs: {
-      description: 'disallow retrying after errors that no retry can cure',
+      description: 'disallow retrying after errors that a retry cannot fix',
       preset: 'recommended',
     },
     schema: [],
     messages: {
       sameWork:
-        '{{call}} can fail with {{errors}}, and this does the same work again on the same producer, where it cannot succeed. Close the producer and make a new one, or surface the error.',
+        'This retry cannot succeed on the same producer after {{error}} from {{call}}. Recreate the producer, or rethrow.',
       endless:
-        '{{call}} can fail with {{errors}}, and this tries it again without an end. Limit the number of tries and surface the last error.',
+        'This retries {{call}} without a limit after {{error}}. Limit the attempts and rethrow the last error.',
     },
   },
   kinds: ['futile-retry'],

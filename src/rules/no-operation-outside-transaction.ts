@@ -7,18 +7,18 @@ export const noOperationOutsideTransaction = createRule({
   meta: {
     type: 'problem',
     docs: {
-      description: 'disallow sends and offset commits that go past an open transaction',
+      description: 'disallow sends and offset commits that bypass an open transaction',
       preset: 'recommended',
     },
     hasSuggestions: true,
     schema: [],
     messages: {
       outside:
-        'The transaction that began on line {{line}} is open, but {{client}} leaves this send of the producer out of it: an abort does not undo it. Send through the transaction.',
+        '{{client}} sends these records outside the transaction begun on line {{line}}, so an abort does not undo them. Send through the transaction.',
       rejects:
-        'The transaction that began on line {{line}} is open, and {{client}} rejects every send of the producer until it ends. Send through the transaction.',
+        '{{client}} rejects sends on the producer while the transaction begun on line {{line}} is open. Send through the transaction.',
       consumer:
-        'The transaction that began on line {{line}} is open, but this commits offsets through the consumer, whatever becomes of the transaction. Send the offsets with the transaction.',
+        'This commits offsets through the consumer, so they stay committed if the transaction begun on line {{line}} aborts. Send the offsets through the transaction.',
       sendInside: 'Send through `{{name}}`.',
     },
   },

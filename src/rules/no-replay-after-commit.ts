@@ -6,15 +6,14 @@ export const noReplayAfterCommit = createRule({
   meta: {
     type: 'problem',
     docs: {
-      description:
-        'disallow sending the same records in a new transaction after a commit that may have succeeded',
+      description: 'disallow resending records in a new transaction after a commit that may have succeeded',
       preset: 'strict',
     },
     schema: [],
     messages: {
       inDoubt:
-        '`commit` on line {{line}} can fail with {{errors}} although its records were written, and this sends the same records again in a new transaction: they may be doubled. Surface the error, or find out what was committed first.',
-      done: '`commit` on line {{line}} may have succeeded, and this sends the same records again in a new transaction: they would be doubled. Keep what can fail after the commit out of the retry.',
+        'This can duplicate records: the commit on line {{line}} may have succeeded despite {{error}}. Rethrow, or check what was committed before resending.',
+      done: 'This can duplicate records: it resends them after the commit on line {{line}} has succeeded. Move the code that follows the commit out of the retry.',
     },
   },
   kinds: ['replay'],

@@ -1,3 +1,4 @@
+import { profileOf } from '../clients/index.js';
 import { singleSend } from '../fixes/single-send.js';
 import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
@@ -7,25 +8,31 @@ export const noTransactionalSendRetry = createRule({
   meta: {
     type: 'problem',
     docs: {
-      description: 'disallow sending the same records again in a transaction after a retriable error',
+      description: 'disallow resending records in the same transaction after a retriable error',
       preset: 'recommended',
     },
     fixable: 'code',
     hasSuggestions: true,
     schema: [],
     messages: {
-      loop: '{{call}} can fail with {{errors}}, and this repeats it in the same transaction. The producer has already retried by itself and the records may be written: abort the transaction, then send them in a new one.',
+      loop: 'This repeats {{call}} in the same transaction after {{error}}, which can duplicate records. {{advice}}',
       handler:
-        '{{call}} can fail with {{errors}}, and its handler sends the same records again in the same transaction. The producer has already retried by itself and the records may be written: abort the transaction, then send them in a new one.',
-      sendOnce: 'Send once: the error goes to whoever aborts.',
-      sendOnceThenAbort: 'Send once. Nobody aborts the transaction when that fails: do so, too.',
-      throwInstead: 'Throw `{{name}}` instead of sending again.',
+        'This resends the records of {{call}} in the same transaction after {{error}}, which can duplicate them. {{advice}}',
+      sendOnce: 'Send once and let the error propagate.',
+      sendOnceThenAbort: 'Send once. You still need to abort the transaction if the send fails.',
+      throwInstead: 'Rethrow `{{name}}` instead of sending again.',
     },
   },
   kinds: ['resend'],
   message: (finding) => ({
     messageId: finding.detail === 'loop' ? 'loop' : 'handler',
-    data: wordsOf(finding),
+    data: {
+      ...wordsOf(finding),
+      advice:
+        profileOf(finding.client).behaviour.reusableAfterFailedSend === 'always'
+          ? 'Abort, then retry in a new transaction.'
+          : 'Abort, then retry with a new producer.',
+    },
   }),
   candidates: singleSend,
 });

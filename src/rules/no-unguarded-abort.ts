@@ -15,8 +15,8 @@ export const noUnguardedAbort = createRule({
     schema: [],
     messages: {
       unguarded:
-        'When this abort fails, its error takes the place of the one from line {{line}}, and the reason for the abort is lost. Catch the error of the abort, or throw both in an AggregateError.',
-      guard: 'Throw both errors in an AggregateError.',
+        "If this abort fails, its error replaces the original error from line {{line}}. Catch the abort's error, or throw both in an AggregateError.",
+      guard: 'Throw both errors if the abort fails.',
     },
   },
   kinds: ['unguarded-abort'],

@@ -7,7 +7,8 @@ export const requireApplicationRecoverablePath = createRule({
   meta: {
     type: 'problem',
     docs: {
-      description: 'require a way out for errors that end the producer: surface them, or close or replace it',
+      description:
+        'require application-recoverable errors to be rethrown, or the producer to be closed or recreated',
       preset: 'recommended',
     },
     fixable: 'code',
@@ -15,14 +16,14 @@ export const requireApplicationRecoverablePath = createRule({
     schema: [],
     messages: {
       swallowed:
-        '{{call}} can fail with {{errors}}, and this handler goes on as if nothing had happened. Surface the error, or close the producer and start again with a new one from the last known good state.',
-      rethrow: 'Throw `{{name}}` at the end of the handler.',
-      removeCatch: 'Let the error go to the caller.',
-      exitCode: 'Let the process say that it has failed: set its exit code.',
-      callBack: 'Call back with `{{name}}`.',
+        'This handler swallows application-recoverable errors from {{call}}, which leave the producer unusable. Rethrow, or recreate the producer.',
+      rethrow: 'Rethrow `{{name}}`.',
+      removeCatch: 'Remove the handler so that the error propagates.',
+      exitCode: 'Set a non-zero exit code.',
+      callBack: 'Pass `{{name}}` to the callback.',
     },
   },
   kinds: ['swallowed'],
-  message: (finding) => ({ messageId: 'swallowed', data: wordsOf(finding, 'application-recoverable') }),
+  message: (finding) => ({ messageId: 'swallowed', data: wordsOf(finding) }),
   candidates: rethrow,
 });

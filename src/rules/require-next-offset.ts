@@ -7,7 +7,7 @@ export const requireNextOffset = createRule({
   meta: {
     type: 'problem',
     docs: {
-      description: 'require the offset of the next record, not of the one just processed, in sendOffsets',
+      description: "require sending the next offset to read, not the processed record's offset",
       preset: 'recommended',
     },
     fixable: 'code',
@@ -15,12 +15,12 @@ export const requireNextOffset = createRule({
     schema: [],
     messages: {
       rawOffset:
-        "A group's position is the offset of the next record to read, but this is the offset of a record that was read already: after a restart it would be processed again. Add one.",
+        'This is the offset of a record that was already processed, so a restart would process it again. Send the offset plus one.',
       rawRecord:
-        "A group's position is the offset of the next record to read, but this hands over a record that was read already, with its own offset: after a restart it would be processed again. Give its topic and partition, and its offset plus one.",
+        "This sends a consumed record's own offset, so a restart would process the record again. Send its topic, its partition and its offset plus one.",
       appendedDigit:
-        "A group's position is the offset of the next record to read, but the client has offsets as strings, and `+ 1` appends a digit to a string: after 41 comes 411. Make it a number first.",
-      addOne: 'Add one.',
+        "{{client}} gives offsets as strings, so `+ 1` appends a digit: '41' becomes '411'. Convert the offset to a number before adding one.",
+      addOne: 'Add one to the offset.',
     },
   },
   kinds: ['raw-offset'],

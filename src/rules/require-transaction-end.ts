@@ -7,36 +7,36 @@ export const requireTransactionEnd = createRule({
   meta: {
     type: 'problem',
     docs: {
-      description: 'require that every transaction is committed or aborted on every way out',
+      description: 'require every transaction to be committed or aborted on every path',
       preset: 'recommended',
     },
     hasSuggestions: true,
     schema: [],
     messages: {
       throws:
-        'The transaction that begins here is still open when an error leaves the function, and nobody is left who could end it. Abort it before the error leaves.',
+        'This transaction is still open when the function throws. Abort it before the error propagates.',
       stranded:
-        'The transaction that begins here stays open after an error: the handler names a variable that is declared inside the try, and throws a ReferenceError. Declare it before the try.',
+        'This transaction stays open after an error, because the handler uses a variable declared inside the `try` and throws a ReferenceError. Declare it before the `try`.',
       returns:
-        'The transaction that begins here is still open when the function returns, and nobody is left who could end it. Commit or abort it on every way out.',
+        'This transaction is still open when the function returns{{where}}. Commit or abort it on every path.',
       again:
-        'The transaction that begins here is still open when the next one begins on line {{line}}. Commit or abort it first.',
-      abortBefore: 'Abort before control leaves.',
+        'This transaction is still open when the next one begins on line {{line}}. Commit or abort it first.',
+      abortBefore: 'Abort the transaction before leaving.',
       abortBeforeOnce:
-        'Abort before control leaves. The catch around it aborts, too: keep it from doing so when this abort has failed.',
-      wrap: 'Abort when something fails before the commit.',
-      beginBefore: 'Begin before the try, so that the catch knows of the transaction.',
+        'Abort the transaction before leaving. You still need to keep the enclosing `catch` from aborting again if this abort fails.',
+      wrap: 'Abort the transaction if anything fails before the commit.',
+      beginBefore: 'Begin the transaction before the `try`.',
       beginBeforeThenCommit:
-        'Begin before the try, so that the catch knows of the transaction. The commit belongs after the try, where no abort follows it.',
-      assign: 'Assign to the outer `{{name}}`, which the catch reads.',
+        'Begin the transaction before the `try`. You still need to move the commit after it.',
+      assign: 'Assign to the outer `{{name}}`, which the `catch` uses.',
       assignThenCommit:
-        'Assign to the outer `{{name}}`, which the catch reads. The commit belongs after the try, where no abort follows it.',
+        'Assign to the outer `{{name}}`, which the `catch` uses. You still need to move the commit after the `try`.',
     },
   },
   kinds: ['left-open'],
   message: (finding) => ({
     messageId: (['throws', 'stranded', 'again'] as const).find((id) => id === finding.detail) ?? 'returns',
-    data: wordsOf(finding),
+    data: { ...wordsOf(finding), where: finding.related ? ` on line ${finding.related.loc.start.line}` : '' },
   }),
   candidates: transactionEnd,
 });

@@ -21,30 +21,38 @@ export const validTransactionCall = createRule({
   meta: {
     type: 'problem',
     docs: {
-      description: 'require transactional calls that the client has and understands',
+      description: "require transactional calls to match the client's API",
       preset: 'recommended',
     },
     hasSuggestions: true,
     schema: [],
     messages: {
       discardedHandle:
-        '{{client}} gives the transaction as the value of this call, and here it is discarded: nothing can be sent in the transaction and nobody can end it. Keep it, and send, commit and abort through it.',
+        '{{client}} returns the transaction from {{method}}, and this discards it. Keep the result, and send, commit and abort through it.',
       uselessCallback:
-        '{{client}} takes no function here and never calls it: nothing of it runs, and the transaction stays open. Await the call and go on with what it gives.',
+        '{{client}} never calls a function passed to {{method}}, so the transaction stays open. Await the call and use the transaction that it returns.',
       ignoredCallback:
-        '{{client}} takes no function here and never calls it: `{{operation}}` returns a promise. Await it and go on after it.',
+        '{{client}} never calls a function passed to {{method}}. Await the promise that it returns instead.',
       noPromise:
-        'This call of {{client}} has no callback, to which its error would go, and it returns no promise. Pass a callback, or wrap the call in a promise.',
-      foreignMethod: '{{client}} has no `{{method}}` here. {{advice}}',
-      arguments: '{{client}} understands the arguments of this call otherwise. {{advice}}',
-      rename: 'Call `{{name}}`.',
-      renameThenRest: 'Call `{{name}}`. What else is wrong with this call, or after it, is reported then.',
+        '{{client}} reports the result of {{method}} to a callback and returns no promise. Pass a callback, or promisify the method.',
+      foreignMethod: '{{client}} has no {{method}} on this object. {{advice}}',
+      arguments: '{{client}} expects different arguments here. {{advice}}',
+      missingProperty: 'There is no `{{absent}}` on that object, so {{method}} gets `undefined`. {{advice}}',
+      rename: 'Call `{{name}}()` instead.',
+      renameThenRest: 'Call `{{name}}()` instead. This uncovers another problem, which is then reported.',
     },
   },
   kinds: ['invalid-call'],
-  message: (finding) => ({
-    messageId: MESSAGES[finding.detail] ?? 'foreignMethod',
-    data: wordsOf(finding),
-  }),
+  message(finding) {
+    const { method, absent, advice } = finding.quoted ?? {};
+    return {
+      messageId: absent === undefined ? (MESSAGES[finding.detail] ?? 'foreignMethod') : 'missingProperty',
+      data: {
+        ...wordsOf(finding),
+        ...(method !== undefined && { method: `\`${method}()\`` }),
+        ...(advice === '' && { advice: 'Remove the call.' }),
+      },
+    };
+  },
   candidates: ownMethod,
 });

@@ -23,14 +23,15 @@ export const validTransactionalProducer = createRule({
     hasSuggestions: true,
     schema: [],
     messages: {
-      noId: 'Transactions begin on this producer, but it is made without a transactional id. Give it one that stays the same over restarts.',
+      noId: 'This producer begins transactions but has no transactional id. Set one that stays the same across restarts.',
       randomId:
-        'The transactional id of this producer is another one at every start, so that a predecessor that still runs is never fenced and its transactions stay open until they time out. Derive the id from something that lasts.',
+        'This transactional id changes on every start, so an earlier instance is never fenced and its open transaction blocks consumers. Use an id that stays the same across restarts.',
       randomByDefault:
-        'Without a transactional id {{client}} makes up a random one, so that a predecessor that still runs is never fenced. Give the producer an id that stays the same over restarts.',
+        '{{client}} generates a random transactional id by default, so an earlier instance is never fenced. Set an id that stays the same across restarts.',
       misplacedId: '{{client}} does not read the transactional id from `{{setting}}`. {{advice}}',
-      setting: '{{client}} documents `{{setting}}: {{value}}` as required for transactions.',
-      setRequired: 'Set `{{setting}}` to {{value}}.',
+      setting:
+        '{{client}} documents `{{setting}}: {{value}}` as required for transactions. Set that in the producer options.',
+      setRequired: 'Set `{{setting}}: {{value}}`.',
     },
   },
   kinds: ['invalid-producer'],

@@ -1,80 +1,78 @@
-import type { TSESTree } from '@typescript-eslint/utils';
+/* The phrases that fill the placeholders of the rules' messages. */
+import { AST_NODE_TYPES as T } from '@typescript-eslint/utils';
 import type { Finding } from '../analysis/result.js';
-import { profileOf } from '../clients/index.js';
-import {
-  CATEGORIES,
-  categoryOf,
-  rows,
-  type Category,
-  type Operation,
-  type RowId,
-} from '../taxonomy/index.js';
+import { methodsOf, profileOf } from '../clients/index.js';
+import { lastNameOf } from '../syntax/static-name.js';
+import { categoryOf, type Category, type RowId } from '../taxonomy/index.js';
+import { errorSpellingOf } from './error-spelling.js';
 
-type ErrorName = RowId | 'unknown';
-
-/** The errors that most readers have met. They are named first; the others follow in the table's order. */
-const FAMILIAR: readonly ErrorName[] = [
+/** The errors that most readers have met. A message names the first that applies. */
+const FAMILIAR: readonly RowId[] = [
   'TimeoutException',
-  'NotLeaderOrFollowerException',
-  'TransactionAbortableException',
   'ProducerFencedException',
   'InvalidProducerEpochException',
-  'unknown',
+  'TransactionAbortableException',
 ];
 
-const ORDER: readonly ErrorName[] = [...new Set([...FAMILIAR, ...rows.map(({ id }) => id)])];
-
-const nameOf = (error: ErrorName): string => (error === 'unknown' ? 'an unknown error' : error);
-
 /**
- * Names at most two errors and their categories: "TimeoutException, ConcurrentTransactionsException and 4 more
- * (producer-retriable)". Where the categories differ, both are of the category that the message is about, if it is about
- * one, or of one each.
+ * Names a category, and one of its errors if the client has a name for it: "a producer-retriable error such as ERR__TIMED_OUT".
+ *
+ * @param about - The category to name if a known error has it.
  */
-export function errorsPhrase(errors: ReadonlySet<ErrorName>, operation: Operation, about?: Category): string {
-  const groups = CATEGORIES.map((category) => ({
-    category,
-    members: ORDER.filter((error) => errors.has(error) && categoryOf(error, operation) === category),
-  })).filter(({ members }) => members.length > 0);
-  const only = groups.length === 1 ? groups[0] : groups.find(({ category }) => category === about);
-  const named = only
-    ? only.members.slice(0, 2).map(nameOf)
-    : groups
-        .slice(0, 2)
-        .map(({ category, members: [first = 'unknown'] }) => `${nameOf(first)} (${category})`);
-  const more = errors.size - named.length;
-  if (groups.length === 1) return `${listOf(named, more)} (${only?.category ?? ''})`;
-  return only
-    ? `${listOf(named, 0)} (${only.category})${more > 0 ? ` and ${more} more` : ''}`
-    : listOf(named, more);
+export function errorPhrase(
+  { rows, client, operation }: Pick<Finding, 'rows' | 'client' | 'operation'>,
+  about?: Category,
+): string {
+  const errors = [...FAMILIAR.filter((row) => rows.has(row)), ...rows];
+  const categories = errors.map((row) => categoryOf(row, operation));
+  const category =
+    categories.find((one, index) => one === about && errors[index] !== 'unknown') ?? categories[0];
+  if (category === undefined) return 'an error';
+  const phrase = `${/^[aeiou]/.test(category) ? 'an' : 'a'} ${category} error`;
+  for (const [index, row] of errors.entries()) {
+    const spelling =
+      row !== 'unknown' && categories[index] === category && errorSpellingOf(row, client, operation);
+    if (spelling) return `${phrase} such as ${spelling.name}`;
+  }
+  return phrase;
 }
 
-const listOf = (named: readonly string[], more: number): string =>
-  more > 0 ? `${named.join(', ')} and ${more} more` : named.join(' and ');
+/** The client's method for an operation: the one that is called, or its first if the call goes through a helper. */
+function methodOf({ client, operation, call }: Finding): string {
+  const names = methodsOf(client, operation).map(({ name }) => name);
+  const called = call.type === T.CallExpression ? lastNameOf(call.callee) : undefined;
+  return names.find((name) => name === called) ?? names[0] ?? operation;
+}
 
-/** "`commit` on line 12" */
-export const callPhrase = (operation: Operation, call: TSESTree.Node): string =>
-  `\`${operation}\` on line ${call.loc.start.line}`;
-
-/** The words that messages have in common, by placeholder. */
+/** The placeholders that all messages can use, besides those of {@link Finding.quoted}. */
 export interface Words extends Record<string, string> {
-  /** The operation whose error or promise the finding is about, and its line. */
+  /** The method whose error or promise the finding is about: "`send()`". */
+  readonly method: string;
+  /** The same with its line: "`send()` (line 11)". */
   readonly call: string;
-  readonly operation: string;
-  readonly errors: string;
+  /** See {@link errorPhrase}. */
+  readonly error: string;
+  /** The client, as the first word of a sentence. */
   readonly client: string;
-  /** The line of the other place that the finding names. */
+  /** The line of {@link Finding.related}. */
   readonly line: string;
 }
 
-/** The words for a finding's message; `about` is the category whose errors the message is about. */
+/**
+ * The placeholders of a finding's message.
+ *
+ * @param about - The category of errors that the message is about.
+ */
 export function wordsOf(finding: Finding, about?: Category): Words {
+  const method = `\`${methodOf(finding)}()\``;
+  const { label } = profileOf(finding.client);
   return {
     ...finding.quoted,
-    call: callPhrase(finding.operation, finding.call),
-    operation: finding.operation,
-    errors: errorsPhrase(finding.rows, finding.operation, about),
-    client: profileOf(finding.client).label,
+    method,
+    call: `${method} (line ${finding.call.loc.start.line})`,
+    error: errorPhrase(finding, about),
+    // A package name keeps its case; a description is capitalised.
+    client: /^(?:an?|the|this) /.test(label) ? label.charAt(0).toUpperCase() + label.slice(1) : label,
     line: String((finding.related ?? finding.call).loc.start.line),
   };
 }

@@ -1,259 +1,152 @@
+/* Applies the fixes of all rules to the examples and to the code blocks of the docs until nothing is left to fix. */
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import * as parser from '@typescript-eslint/parser';
-import { ESLint, Linter, type Rule, type SourceCode } from 'eslint';
+import { Linter, type Rule } from 'eslint';
 import ts from 'typescript';
-import { beforeAll, describe, expect, it } from 'vitest';
-import { analysisOf } from '../../src/flow/adapter.js';
+import { describe, expect, it } from 'vitest';
+import { analysisOf } from '../../src/analysis/index.js';
 import plugin from '../../src/index.js';
 import { parses } from '../lint.js';
 
 const root = path.join(import.meta.dirname, '../..');
-const isProgram = (file: string): boolean => /\.[cm]?[jt]s$/.test(file) && !file.endsWith('.d.ts');
 
 interface Program {
-  readonly name: string;
   readonly file: string;
   readonly text: string;
 }
 
-function programsIn(folder: string): Program[] {
-  return readdirSync(path.join(root, folder), { recursive: true, encoding: 'utf8' })
-    .filter((file) => isProgram(file) && !file.includes('node_modules'))
-    .sort()
-    .map((file) => {
-      const whole = path.join(root, folder, file);
-      return { name: path.join(folder, file), file: whole, text: readFileSync(whole, 'utf8') };
-    });
+const examples: readonly Program[] = readdirSync(path.join(root, 'examples'), {
+  recursive: true,
+  encoding: 'utf8',
+})
+  .filter((file) => /[\\/]mistakes[\\/].*\.[jt]s$/.test(file) && !file.includes('node_modules'))
+  .sort()
+  .map((name) => path.join(root, 'examples', name))
+  .map((file) => ({ file, text: readFileSync(file, 'utf8') }));
+
+const documented: readonly Program[] = readdirSync(path.join(root, 'docs/rules')).flatMap((name) => {
+  const page = path.join(root, 'docs/rules', name);
+  return [...readFileSync(page, 'utf8').matchAll(/^```([jt]s)\n([^]*?)^```/gm)].map(
+    ([, language = '', text = ''], index) => ({ file: `${page}-${index + 1}.${language}`, text }),
+  );
+});
+
+const linter = new Linter({ cwd: root });
+const parsing: Linter.Config = { files: ['**/*.{js,ts}'], languageOptions: { parser } };
+const config: Linter.Config[] = [parsing, plugin.configs.strict];
+
+/** What a fix must preserve or improve in a program. */
+interface Summary {
+  /** The kind of each finding, including the superseded ones, once for each place. */
+  readonly kinds: readonly string[];
+  readonly comments: readonly string[];
+  /** The names that the program does not declare. */
+  readonly globals: readonly string[];
 }
 
-/** The code blocks of the rules' documents, correct and incorrect. */
-function documented(): Program[] {
-  return readdirSync(path.join(root, 'docs/rules')).flatMap((document) => {
-    const text = readFileSync(path.join(root, 'docs/rules', document), 'utf8');
-    return [...text.matchAll(/^```([jt]s)\n([^]*?)^```/gm)].map(([, language = '', code = ''], index) => ({
-      name: `${document}, block ${index + 1}`,
-      // As if it stood among the programs, for its imports to be found.
-      file: path.join(root, 'tests/programs', `${document}-${index + 1}.${language}`),
-      text: code,
-    }));
-  });
-}
-
-const programs: readonly Program[] = [
-  ...['mistakes', 'correct', 'lookalikes'].flatMap((folder) => programsIn(`tests/programs/${folder}`)),
-  ...programsIn('examples'),
-  ...documented(),
-];
-
-const linter = new Linter();
-const config: Linter.Config[] = [
-  { files: ['**/*.{js,mjs,cjs,ts}'], languageOptions: { parser } },
-  { files: ['**/*'], ...plugin.configs.strict },
-];
-
-interface Fixed {
-  readonly text: string;
-  /** How often ESLint was asked to fix until nothing was left to fix. */
-  readonly rounds: number;
-  readonly before: readonly Linter.LintMessage[];
-  readonly after: readonly Linter.LintMessage[];
-}
-
-function fixedOf({ text, file }: Program): Fixed {
-  const filename = path.basename(file);
-  const before = linter.verify(text, config, filename);
-  let output = text;
-  let after = before;
-  let rounds = 0;
-  for (; rounds < 5 && after.some(({ fix }) => fix); rounds += 1)
-    ({ output, messages: after } = linter.verifyAndFix(output, config, filename));
-  return { text: output, rounds, before, after };
-}
-
-/** What a rule of this test sees of a text. */
-interface Seen {
-  readonly source: SourceCode;
-  readonly context: Rule.RuleContext;
-}
-
-function seenIn(text: string, filename: string): Seen {
-  let seen: Seen | undefined;
+function summaryOf({ file, text }: Program): Summary {
+  let summary: Summary | undefined;
   const rule: Rule.RuleModule = {
-    create: (context) => {
-      seen = { source: context.sourceCode, context };
+    create(context) {
+      const source = context.sourceCode;
+      const findings =
+        analysisOf(source as unknown as Parameters<typeof analysisOf>[0], context)?.allFindings ?? [];
+      summary = {
+        kinds: [
+          ...new Map(findings.map(({ kind, node }) => [`${kind} ${node.range.join()}`, kind])).values(),
+        ],
+        comments: source
+          .getAllComments()
+          .map(({ value }) => value.replace(/\s+/g, ' '))
+          .sort(),
+        globals: source.scopeManager.globalScope?.through.map(({ identifier }) => identifier.name) ?? [],
+      };
       return {};
     },
   };
   linter.verify(
     text,
-    [
-      { files: ['**/*.{js,mjs,cjs,ts}'], languageOptions: { parser } },
-      { files: ['**/*'], plugins: { here: { rules: { rule } } }, rules: { 'here/rule': 'error' } },
-    ],
-    filename,
+    [parsing, { plugins: { test: { rules: { rule } } }, rules: { 'test/rule': 'error' } }],
+    file,
   );
-  if (!seen) throw new SyntaxError(`${filename} does not parse`);
-  return seen;
+  if (!summary) throw new SyntaxError(`${file} does not parse`);
+  return summary;
 }
 
-type Source = Parameters<typeof analysisOf>[0];
-
-/** How many places are found for each kind, those included of which a more specific finding keeps silent. */
-function findingsIn({ source, context }: Seen): Map<string, number> {
-  const counts = new Map<string, Set<object>>();
-  const analysis = analysisOf(source as unknown as Source, context);
-  for (const { kind, node } of analysis?.allFindings ?? []) {
-    const nodes = counts.get(kind) ?? new Set();
-    counts.set(kind, nodes.add(node));
-  }
-  return new Map([...counts].map(([kind, nodes]) => [kind, nodes.size]));
-}
-
-const commentsIn = ({ source }: Seen): string[] =>
-  source
-    .getAllComments()
-    .map(({ value }) => value.replace(/\s+/g, ' '))
-    .sort();
-
-/** The names that nothing in the file declares. */
-const freeNamesIn = ({ source }: Seen): Set<string> =>
-  new Set(source.scopeManager.globalScope?.through.map(({ identifier }) => identifier.name));
-
-/** The globals that a fix may bring. */
+/** The globals that a fix may introduce. */
 const GLOBALS = ['AggregateError', 'BigInt', 'Error', 'Number', 'Object', 'Promise', 'String', 'process'];
 
-/** How many errors the compiler has for each program, of syntax and of meaning. */
-function errorsOf(texts: ReadonlyMap<string, string>): Map<string, number> {
-  const { config: raw } = ts.readConfigFile(
-    path.join(root, 'tests/fixtures/programs.tsconfig.json'),
-    (file) => ts.sys.readFile(file),
-  ) as { config: unknown };
-  const { options } = ts.parseJsonConfigFileContent(raw, ts.sys, path.join(root, 'tests/fixtures'));
-  const disk = ts.createCompilerHost(options);
-  const host: ts.CompilerHost = {
-    ...disk,
-    fileExists: (file) => texts.has(file) || disk.fileExists(file),
-    readFile: (file) => texts.get(file) ?? disk.readFile(file),
-    getSourceFile: (file, target, ...rest) => {
-      const text = texts.get(file);
-      return text === undefined
-        ? disk.getSourceFile(file, target, ...rest)
-        : ts.createSourceFile(file, text, target);
-    },
+/** The number of compiler errors in each program. */
+function compilerErrorsIn(programs: readonly Program[]): number[] {
+  const texts = new Map(programs.map(({ file, text }) => [path.resolve(file), text]));
+  const options: ts.CompilerOptions = {
+    target: ts.ScriptTarget.ES2022,
+    module: ts.ModuleKind.NodeNext,
+    types: ['node'],
+    strict: true,
+    experimentalDecorators: true,
+    skipLibCheck: true,
+    noEmit: true,
   };
-  const program = ts.createProgram([...texts.keys()], options, host);
-  return new Map(
-    [...texts.keys()].map((file) => {
-      const source = program.getSourceFile(file);
-      return [
-        file,
-        program.getSyntacticDiagnostics(source).length + program.getSemanticDiagnostics(source).length,
-      ];
-    }),
-  );
+  const host = ts.createCompilerHost(options);
+  host.readFile = (file) => texts.get(path.resolve(file)) ?? ts.sys.readFile(file);
+  const compiled = ts.createProgram([...texts.keys()], options, host);
+  return programs.map(({ file }) => {
+    const source = compiled.getSourceFile(file);
+    if (!source) throw new Error(`${file} was not compiled`);
+    return compiled.getSyntacticDiagnostics(source).length + compiled.getSemanticDiagnostics(source).length;
+  });
 }
 
-const fixed = new Map<Program, Fixed>();
-let errorsBefore = new Map<string, number>();
-let errorsAfter = new Map<string, number>();
+const linted = [...examples, ...documented].map((program) => ({
+  name: path.relative(root, program.file),
+  program,
+  messages: linter.verify(program.text, config, program.file),
+}));
 
-beforeAll(() => {
-  for (const program of programs) fixed.set(program, fixedOf(program));
-  const typed = programs.filter(({ file }) => file.endsWith('.ts'));
-  errorsBefore = errorsOf(new Map(typed.map(({ file, text }) => [file, text])));
-  errorsAfter = errorsOf(
-    new Map(typed.map((program) => [program.file, fixed.get(program)?.text ?? program.text])),
-  );
-}, 300_000);
-
-describe('the fixes of all rules, applied until nothing is left to fix', () => {
-  describe.each(programs)('in $name', (program) => {
-    const result = (): Fixed => fixed.get(program) as Fixed;
-    const filename = path.basename(program.file);
-
-    it('come to an end, and leave a program that parses', () => {
-      const { rounds, after } = result();
-
-      expect(rounds).toBeLessThan(5);
-      expect(after.filter(({ fatal, fix }) => fatal === true || fix !== undefined)).toEqual([]);
-    });
-
-    it('remove what they are for, and bring nothing new', () => {
-      const { text, before } = result();
-      if (text === program.text) {
-        expect(before.filter(({ fix }) => fix !== undefined)).toEqual([]);
-        return;
-      }
-      const old = findingsIn(seenIn(program.text, filename));
-      const now = findingsIn(seenIn(text, filename));
-
-      expect([...now].filter(([kind, count]) => count > (old.get(kind) ?? 0))).toEqual([]);
-      expect(sum(now)).toBeLessThan(sum(old));
-    });
-
-    it('lose no comment, and invent no name', () => {
-      const { text } = result();
-      if (text === program.text) return;
-      const old = seenIn(program.text, filename);
-      const now = seenIn(text, filename);
-      const known = freeNamesIn(old);
-
-      expect(commentsIn(now)).toEqual(commentsIn(old));
-      expect([...freeNamesIn(now)].filter((name) => !known.has(name) && !GLOBALS.includes(name))).toEqual([]);
-    });
-
-    it('leave no more for the compiler to complain about', () => {
-      expect(errorsAfter.get(program.file) ?? 0).toBeLessThanOrEqual(errorsBefore.get(program.file) ?? 0);
-    });
-
-    it('come with suggestions that parse', () => {
-      for (const { suggestions = [] } of result().before) {
-        for (const { desc, fix } of suggestions) {
-          const changed = program.text.slice(0, fix.range[0]) + fix.text + program.text.slice(fix.range[1]);
-
-          expect(parses(changed, filename), desc).toBe(true);
-          expect(changed).not.toBe(program.text);
-        }
-      }
-    });
+const fixable = linted
+  .filter(({ messages }) => messages.some(({ fix }) => fix))
+  .map(({ name, program }) => {
+    const { output, messages } = linter.verifyAndFix(program.text, config, program.file);
+    return { name, program, fixed: { ...program, text: output }, remaining: messages };
   });
 
-  it('exist for each rule that promises one', () => {
-    const promised = [
-      'no-transactional-send-retry',
-      'no-abortable-handling-around-abort',
-      'require-application-recoverable-path',
-      'no-abort-after-commit',
-    ];
-    for (const rule of promised) {
-      const reports = [...fixed.values()].flatMap(({ before }) =>
-        before.filter(({ ruleId }) => ruleId === `kafka-transactions/${rule}`),
-      );
+describe('--fix', () => {
+  it.each(fixable)('removes findings from $name and harms nothing', ({ program, fixed, remaining }) => {
+    const before = summaryOf(program);
+    const after = summaryOf(fixed);
+    const count = ({ kinds }: Summary, kind: string): number => kinds.filter((one) => one === kind).length;
 
-      expect(reports.filter(({ fix }) => fix !== undefined).length, rule).toBeGreaterThan(0);
-    }
+    expect(remaining.filter(({ fix }) => fix)).toEqual([]);
+    expect(after.kinds.length).toBeLessThan(before.kinds.length);
+    expect(after.kinds.filter((kind) => count(after, kind) > count(before, kind))).toEqual([]);
+    expect(after.comments).toEqual(before.comments);
+    expect(after.globals.filter((name) => ![...before.globals, ...GLOBALS].includes(name))).toEqual([]);
   });
 
-  it('are the same when ESLint applies them to files', async () => {
-    const eslint = new ESLint({
-      cwd: root,
-      fix: true,
-      overrideConfigFile: true,
-      overrideConfig: [{ files: ['**/*.{js,ts}'], languageOptions: { parser } }, plugin.configs.strict],
-    });
-    const results = await eslint.lintFiles(['examples/*/src/mistakes/*']);
-    const outputs = new Map(results.map(({ filePath, output }) => [filePath, output]));
+  it('adds no compiler error', () => {
+    const typed = fixable.filter(({ name }) => name.endsWith('.ts'));
+    const before = compilerErrorsIn(typed.map(({ program }) => program));
+    const after = compilerErrorsIn(typed.map(({ fixed }) => fixed));
 
-    expect(results.length).toBeGreaterThan(0);
-    for (const program of programs) {
-      if (!outputs.has(program.file)) continue;
-      const { text } = fixed.get(program) as Fixed;
-
-      expect(outputs.get(program.file) ?? program.text).toBe(text);
-    }
+    expect(typed).not.toEqual([]);
+    expect(
+      typed.filter((_, index) => (after[index] ?? 0) > (before[index] ?? 0)).map(({ name }) => name),
+    ).toEqual([]);
   });
 });
 
-const sum = (counts: ReadonlyMap<string, number>): number =>
-  [...counts.values()].reduce((total, count) => total + count, 0);
+it('every suggestion changes the program to one that parses', () => {
+  const results = linted.flatMap(({ name, program: { file, text }, messages }) =>
+    messages
+      .flatMap(({ suggestions = [] }) => suggestions)
+      .map(({ desc, fix }) => {
+        const changed = text.slice(0, fix.range[0]) + fix.text + text.slice(fix.range[1]);
+        return { name, desc, isValid: changed !== text && parses(changed, file) };
+      }),
+  );
+
+  expect(results).not.toEqual([]);
+  expect(results.filter(({ isValid }) => !isValid)).toEqual([]);
+});

@@ -2,7 +2,7 @@ import { RuleTester } from '../rule-tester.js';
 import { noAbortAfterCommit } from '../../src/rules/no-abort-after-commit.js';
 import { confluent, kafkajs, platformatic } from '../rules/clients.js';
 
-new RuleTester().run('what no-abort-after-commit offers', noAbortAfterCommit, {
+new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
   valid: [],
   invalid: [
     {
@@ -163,24 +163,7 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'inDoubt',
-
-          suggestions: [
-            {
-              messageId: 'moveCommit',
-              output: platformatic(`
-export async function publish(messages) {
-  const transaction = await producer.beginTransaction();
-  try {
-    await transaction.send({ messages });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-            },
-          ],
+          suggestions: [],
         },
       ],
     },
@@ -207,6 +190,7 @@ export async function publish(messages, database) {
           suggestions: [
             {
               messageId: 'moveCommit',
+              desc: 'Move the commit after the `try`.',
               output: kafkajs(`
 export async function publish(messages, database) {
   const transaction = await producer.transaction();
@@ -248,6 +232,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'moveCommit',
+              desc: 'Move the commit after the `try`.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -267,7 +252,7 @@ export async function publish(messages) {
       ],
     },
     {
-      name: 'asks a person where the catch wraps the error',
+      name: 'only suggests where the catch wraps the error',
       code: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -287,6 +272,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'moveCommit',
+              desc: 'Move the commit after the `try`.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -305,7 +291,7 @@ export async function publish(messages) {
       ],
     },
     {
-      name: 'asks a person where the catch does not leave',
+      name: 'only suggests where the catch does not leave',
       code: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -324,7 +310,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'moveCommitAndThrow',
-              data: { name: 'error', advice: '' },
+              desc: 'Move the commit after the `try`, and rethrow `error` in the `catch`.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -361,7 +347,7 @@ export async function publish(orders) {
       errors: [{ messageId: 'ended' }],
     },
     {
-      name: 'asks a person where a name would be captured',
+      name: 'only suggests where a name would be captured',
       code: kafkajs(`
 const total = 0;
 export async function publish(orders) {
@@ -385,6 +371,7 @@ export async function publish(orders) {
           suggestions: [
             {
               messageId: 'moveCommit',
+              desc: 'Move the commit after the `try`.',
               output: kafkajs(`
 const total = 0;
 export async function publish(orders) {
@@ -407,9 +394,9 @@ export async function publish(orders) {
       ],
     },
     {
-      name: 'offers nothing where a finally closes what the commit needs',
+      name: 'offers nothing where a finally would then run before the commit',
       code: kafkajs(`
-export async function publish(messages) {
+export async function publish(messages, lock) {
   const transaction = await producer.transaction();
   try {
     await transaction.send({ topic: 'orders', messages });
@@ -418,7 +405,7 @@ export async function publish(messages) {
     await transaction.abort().catch(() => {});
     throw error;
   } finally {
-    await producer.disconnect();
+    lock.release();
   }
 }
 `),
@@ -479,7 +466,46 @@ export async function finish() {
       errors: [{ messageId: 'ended' }],
     },
     {
-      name: 'asks a person to remove an abort of a client that may need it',
+      name: 'suggests removing the abort from a catch that does more',
+      code: kafkajs(`
+export async function finish(database) {
+  const own = await producer.transaction();
+  await own.send({ topic: 'orders', messages: [] });
+  try {
+    await own.commit();
+  } catch (error) {
+    await own.abort();
+    await database.rollBack();
+    throw error;
+  }
+}
+`),
+      errors: [
+        {
+          messageId: 'ended',
+          suggestions: [
+            {
+              messageId: 'removeAbort',
+              desc: 'Remove the abort.',
+              output: kafkajs(`
+export async function finish(database) {
+  const own = await producer.transaction();
+  await own.send({ topic: 'orders', messages: [] });
+  try {
+    await own.commit();
+  } catch (error) {
+    await database.rollBack();
+    throw error;
+  }
+}
+`),
+            },
+          ],
+        },
+      ],
+    },
+    {
+      name: 'does not remove an abort that frees the producer after a refused commit',
       code: confluent(`
 export async function finish() {
   try {
@@ -493,17 +519,7 @@ export async function finish() {
       errors: [
         {
           messageId: 'inDoubt',
-
-          suggestions: [
-            {
-              messageId: 'removeAbort',
-              output: confluent(`
-export async function finish() {
-  await producer.commit();
-}
-`),
-            },
-          ],
+          suggestions: [],
         },
       ],
     },
@@ -529,7 +545,7 @@ export async function finish() {
       errors: [{ messageId: 'ended' }],
     },
     {
-      name: 'asks a person where others read the flag',
+      name: 'only suggests where others read the flag',
       code: kafkajs(`
 export async function publish(messages, done) {
   const transaction = await producer.transaction();
@@ -551,7 +567,7 @@ export async function publish(messages, done) {
           suggestions: [
             {
               messageId: 'markBefore',
-              data: { name: 'committed', advice: '' },
+              desc: 'Set `committed` before the commit.',
               output: kafkajs(`
 export async function publish(messages, done) {
   const transaction = await producer.transaction();

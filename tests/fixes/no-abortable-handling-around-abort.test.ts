@@ -2,7 +2,7 @@ import { RuleTester } from '../rule-tester.js';
 import { noAbortableHandlingAroundAbort } from '../../src/rules/no-abortable-handling-around-abort.js';
 import { confluent, kafkajs, rdkafka } from '../rules/clients.js';
 
-new RuleTester().run('what no-abortable-handling-around-abort offers', noAbortableHandlingAroundAbort, {
+new RuleTester().run('fixes of no-abortable-handling-around-abort', noAbortableHandlingAroundAbort, {
   valid: [],
   invalid: [
     {
@@ -205,7 +205,7 @@ export async function rollBack() {
       errors: [{ messageId: 'abortableTest' }],
     },
     {
-      name: 'asks a person where a comment would be lost',
+      name: 'only suggests where a comment would be lost',
       code: confluent(`
 export async function rollBack() {
   try {
@@ -226,6 +226,7 @@ export async function rollBack() {
           suggestions: [
             {
               messageId: 'removeBranch',
+              desc: 'Remove the check and its branch.',
               output: confluent(`
 export async function rollBack() {
   try {
@@ -241,53 +242,36 @@ export async function rollBack() {
       ],
     },
     {
-      name: 'removes a test that no other error of the handler makes true either',
+      name: 'offers nothing for a predicate that also tests the errors of a commit',
       code: rdkafka(`
-export async function restart() {
+const needsAbort = (error) => error.isTxnRequiresAbort;
+export async function finish() {
+  try {
+    await commit();
+  } catch (error) {
+    if (needsAbort(error)) await abort().catch(console.warn);
+    throw error;
+  }
+}
+export async function cancel() {
   try {
     await abort();
-    await begin();
   } catch (error) {
-    if (error.isTxnRequiresAbort) {
-      console.warn('still to be aborted');
-    }
+    if (needsAbort(error)) console.warn('still to be aborted');
     throw error;
   }
 }
 `),
-      output: rdkafka(`
-export async function restart() {
-  try {
-    await abort();
-    await begin();
-  } catch (error) {
-    throw error;
-  }
-}
-`),
-      errors: [{ messageId: 'abortableTest' }],
+      errors: [
+        {
+          messageId: 'sharedTest',
+          message:
+            'This passes the error from `abortTransaction()` (line 13) to a check for `isTxnRequiresAbort`, but KIP-1050 rules out producer-abortable errors from an abort. Recreate the producer instead.',
+        },
+      ],
     },
     {
-      name: 'offers nothing where another error of the handler makes the test true',
-      code: rdkafka(`
-export async function restart(offsets, consumer) {
-  const sendOffsets = promisify(producer.sendOffsetsToTransaction.bind(producer));
-  try {
-    await abort();
-    await begin();
-    await sendOffsets(offsets, consumer);
-  } catch (error) {
-    if (error.isTxnRequiresAbort) {
-      console.warn('still to be aborted');
-    }
-    throw error;
-  }
-}
-`),
-      errors: [{ messageId: 'sharedTest' }],
-    },
-    {
-      name: 'asks a person what to do about a loop',
+      name: 'suggests ending a loop',
       code: kafkajs(`
 export async function rollBack() {
   const transaction = await producer.transaction();
@@ -307,7 +291,7 @@ export async function rollBack() {
           suggestions: [
             {
               messageId: 'throwInLoop',
-              data: { name: 'error' },
+              desc: 'Rethrow `error` instead of aborting again.',
               output: kafkajs(`
 export async function rollBack() {
   const transaction = await producer.transaction();

@@ -2,7 +2,7 @@ import { RuleTester } from '../rule-tester.js';
 import { noCommitAfterFailedSend } from '../../src/rules/no-commit-after-failed-send.js';
 import { confluent, consumed, kafkajs } from '../rules/clients.js';
 
-new RuleTester().run('what no-commit-after-failed-send offers', noCommitAfterFailedSend, {
+new RuleTester().run('fixes of no-commit-after-failed-send', noCommitAfterFailedSend, {
   valid: [],
   invalid: [
     {
@@ -133,7 +133,7 @@ export async function publish(messages) {
       errors: [{ messageId: 'records' }],
     },
     {
-      name: 'asks a person where nobody would abort',
+      name: 'only suggests where nobody would abort',
       code: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -151,7 +151,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'abortAndThrow',
-              data: { name: 'error' },
+              desc: 'Abort the transaction and rethrow `error`.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -159,7 +159,7 @@ export async function publish(messages) {
     await transaction.send({ topic: 'orders', messages });
   } catch (error) {
     console.warn(error);
-    await transaction.abort().catch((abortError) => {
+    await transaction.abort().catch((abortError: unknown) => {
       throw new AggregateError([error, abortError], 'the transaction was not aborted');
     });
     throw error;
@@ -173,7 +173,7 @@ export async function publish(messages) {
       ],
     },
     {
-      name: 'asks a person where nobody would abort, whatever the handler of the promise',
+      name: 'only suggests where nobody would abort, whatever the handler of the promise',
       code: confluent(`
 export async function publish(messages) {
   await producer.transaction();
@@ -188,6 +188,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'surfaceThenAbort',
+              desc: 'Let the error propagate. You still need to abort the transaction where it is caught.',
               output: confluent(`
 export async function publish(messages) {
   await producer.transaction();
@@ -204,6 +205,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'surfaceThenAbort',
+              desc: 'Let the error propagate. You still need to abort the transaction where it is caught.',
               output: confluent(`
 export async function publish(messages) {
   await producer.transaction();
@@ -218,7 +220,7 @@ export async function publish(messages) {
       ],
     },
     {
-      name: 'asks a person where the handler collects what failed',
+      name: 'only suggests where the handler collects what failed',
       code: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -245,7 +247,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'rethrow',
-              data: { name: 'error' },
+              desc: 'Rethrow `error`.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -273,7 +275,7 @@ export async function publish(messages) {
       ],
     },
     {
-      name: 'asks a person where whoever has the producer can abort',
+      name: 'only suggests where whoever has the producer can abort',
       code: confluent(`
 /** @param {import('@confluentinc/kafka-javascript').KafkaJS.Producer} given */
 export async function publish(given, messages) {
@@ -289,6 +291,7 @@ export async function publish(given, messages) {
           suggestions: [
             {
               messageId: 'removeCatch',
+              desc: 'Remove the handler so that the error propagates.',
               output: confluent(`
 /** @param {import('@confluentinc/kafka-javascript').KafkaJS.Producer} given */
 export async function publish(given, messages) {
@@ -306,6 +309,7 @@ export async function publish(given, messages) {
           suggestions: [
             {
               messageId: 'all',
+              desc: 'Use `Promise.all`, which rejects if a send fails.',
               output: confluent(`
 /** @param {import('@confluentinc/kafka-javascript').KafkaJS.Producer} given */
 export async function publish(given, messages) {

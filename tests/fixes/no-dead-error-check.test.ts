@@ -2,7 +2,7 @@ import { RuleTester } from '../rule-tester.js';
 import { noDeadErrorCheck } from '../../src/rules/no-dead-error-check.js';
 import { confluent, kafkajs, platformatic } from '../rules/clients.js';
 
-new RuleTester().run('what no-dead-error-check offers', noDeadErrorCheck, {
+new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
   valid: [],
   invalid: [
     {
@@ -31,7 +31,13 @@ export async function finish() {
   }
 }
 `),
-      errors: [{ messageId: 'deadValue' }],
+      errors: [
+        {
+          messageId: 'deadValue',
+          message:
+            "kafkajs never sets `type` to 'NOT_COORDINATOR' here. Check for 'NOT_COORDINATOR_FOR_GROUP'.",
+        },
+      ],
     },
     {
       name: 'does not say a spelling twice that a list has already',
@@ -50,9 +56,11 @@ export async function finish() {
       errors: [
         {
           messageId: 'deadValue',
+          message: "kafkajs never sets `type` to 'PRODUCER_FENCED' here. Check for 'INVALID_PRODUCER_EPOCH'.",
           suggestions: [
             {
               messageId: 'removeTest',
+              desc: 'Remove the check and the code that only it guards.',
               output: kafkajs(`
 export async function finish() {
   const transaction = await producer.transaction();
@@ -71,7 +79,7 @@ export async function finish() {
       ],
     },
     {
-      name: "asks a person where the client's spelling stands for errors of another category, too",
+      name: "only suggests where the client's spelling stands for errors of another category, too",
       code: kafkajs(`
 export async function finish() {
   const transaction = await producer.transaction();
@@ -87,10 +95,11 @@ export async function finish() {
       errors: [
         {
           messageId: 'deadValue',
+          message: "kafkajs never sets `type` to 'PRODUCER_FENCED' here. Check for 'INVALID_PRODUCER_EPOCH'.",
           suggestions: [
             {
               messageId: 'spell',
-              data: { spelling: 'INVALID_PRODUCER_EPOCH' },
+              desc: 'Replace with INVALID_PRODUCER_EPOCH.',
               output: kafkajs(`
 export async function finish() {
   const transaction = await producer.transaction();
@@ -106,6 +115,7 @@ export async function finish() {
             },
             {
               messageId: 'removeTest',
+              desc: 'Remove the check and the code that only it guards.',
               output: kafkajs(`
 export async function finish() {
   const transaction = await producer.transaction();
@@ -123,7 +133,7 @@ export async function finish() {
       ],
     },
     {
-      name: "asks the error's cause",
+      name: "checks the error's cause",
       filename: 'file.js',
       code: kafkajs(`
 export async function publish(messages) {
@@ -151,10 +161,15 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
-      errors: [{ messageId: 'deadValue' }],
+      errors: [
+        {
+          messageId: 'deadValue',
+          message: "kafkajs never sets `type` to 'REQUEST_TIMED_OUT' here. Check `cause.type`.",
+        },
+      ],
     },
     {
-      name: 'asks a person where types may forbid to ask the cause',
+      name: 'only suggests where types may forbid reading the cause',
       filename: 'file.ts',
       code: kafkajs(`
 export async function publish(messages: { value: string }[]) {
@@ -172,10 +187,11 @@ export async function publish(messages: { value: string }[]) {
       errors: [
         {
           messageId: 'deadValue',
+          message: "kafkajs never sets `type` to 'REQUEST_TIMED_OUT' here. Check `cause.type`.",
           suggestions: [
             {
               messageId: 'askCause',
-              data: { property: 'type' },
+              desc: 'Check `cause.type` instead.',
               output: kafkajs(`
 export async function publish(messages: { value: string }[]) {
   const transaction = await producer.transaction();
@@ -192,6 +208,7 @@ export async function publish(messages: { value: string }[]) {
             },
             {
               messageId: 'removeTest',
+              desc: 'Remove the check and the code that only it guards.',
               output: kafkajs(`
 export async function publish(messages: { value: string }[]) {
   const transaction = await producer.transaction();
@@ -210,7 +227,7 @@ export async function publish(messages: { value: string }[]) {
       ],
     },
     {
-      name: 'asks the errors inside',
+      name: 'searches the nested errors',
       filename: 'file.js',
       code: platformatic(`
 export async function publish(messages) {
@@ -250,10 +267,21 @@ export async function publish(messages) {
   }
 }
 `),
-      errors: [{ messageId: 'deadValue' }, { messageId: 'deadValue' }],
+      errors: [
+        {
+          messageId: 'deadValue',
+          message:
+            "@platformatic/kafka never sets `apiId` to 'PRODUCER_FENCED' here. Search the nested errors with `findBy()`.",
+        },
+        {
+          messageId: 'deadValue',
+          message:
+            "@platformatic/kafka never sets `apiId` to 'PRODUCER_FENCED' here. Search the nested errors with `findBy()`.",
+        },
+      ],
     },
     {
-      name: 'asks a person where types may forbid to ask inside',
+      name: 'only suggests where types may forbid findBy',
       filename: 'file.ts',
       code: platformatic(`
 export async function publish(messages) {
@@ -271,10 +299,12 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'deadValue',
+          message:
+            "@platformatic/kafka never sets `apiId` to 'PRODUCER_FENCED' here. Search the nested errors with `findBy()`.",
           suggestions: [
             {
               messageId: 'find',
-              data: { property: 'apiId' },
+              desc: 'Search the nested errors with `findBy()`.',
               output: platformatic(`
 export async function publish(messages) {
   const transaction = await producer.beginTransaction();
@@ -291,6 +321,7 @@ export async function publish(messages) {
             },
             {
               messageId: 'removeTest',
+              desc: 'Remove the check and the code that only it guards.',
               output: platformatic(`
 export async function publish(messages) {
   const transaction = await producer.beginTransaction();
@@ -336,7 +367,13 @@ export async function finish() {
   }
 }
 `,
-      errors: [{ messageId: 'throws' }],
+      errors: [
+        {
+          messageId: 'throws',
+          message:
+            '@confluentinc/kafka-javascript exports no such table of codes, so `ErrorCode.ERR__FENCED` throws a TypeError. Use `ErrorCodes`.',
+        },
+      ],
     },
     {
       name: 'names the table that the client has, where it is read',
@@ -360,10 +397,16 @@ export async function finish() {
   }
 }
 `),
-      errors: [{ messageId: 'throws' }],
+      errors: [
+        {
+          messageId: 'throws',
+          message:
+            '@confluentinc/kafka-javascript exports no such table of codes, so `ErrorCode.ERR__FENCED` throws a TypeError. Use `ErrorCodes`.',
+        },
+      ],
     },
     {
-      name: 'asks a person where a test that comes alive lets an abort follow the commit',
+      name: 'only suggests where a test that comes alive lets an abort follow the commit',
       code: confluent(`
 export async function finish() {
   try {
@@ -377,10 +420,12 @@ export async function finish() {
       errors: [
         {
           messageId: 'throws',
+          message:
+            '@confluentinc/kafka-javascript exports no such table of codes, so `ErrorCode.ERR__FENCED` throws a TypeError. Use `ErrorCodes`.',
           suggestions: [
             {
               messageId: 'table',
-              data: { name: 'ErrorCodes' },
+              desc: 'Use `ErrorCodes`, then review the branch that becomes reachable.',
               output: confluent(`
 export async function finish() {
   try {
@@ -397,7 +442,7 @@ export async function finish() {
       ],
     },
     {
-      name: 'asks a person to remove a dead element of a list',
+      name: 'offers to remove a dead element of a list',
       code: kafkajs(`
 const GONE = ['TRANSACTION_ABORTABLE', 'INVALID_PRODUCER_EPOCH'];
 export async function finish() {
@@ -414,9 +459,11 @@ export async function finish() {
       errors: [
         {
           messageId: 'deadValue',
+          message: "kafkajs never sets `type` to 'TRANSACTION_ABORTABLE' here. Remove the check.",
           suggestions: [
             {
               messageId: 'removeTest',
+              desc: 'Remove the check and the code that only it guards.',
               output: kafkajs(`
 const GONE = ['INVALID_PRODUCER_EPOCH'];
 export async function finish() {
@@ -450,7 +497,12 @@ export async function finish() {
   }
 }
 `),
-      errors: [{ messageId: 'deadFlag' }],
+      errors: [
+        {
+          messageId: 'deadFlag',
+          message: '@confluentinc/kafka-javascript does not set `fatal` here. Check `code` instead.',
+        },
+      ],
     },
   ],
 });

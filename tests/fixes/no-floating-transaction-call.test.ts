@@ -2,7 +2,7 @@ import { RuleTester } from '../rule-tester.js';
 import { noFloatingTransactionCall } from '../../src/rules/no-floating-transaction-call.js';
 import { kafkajs } from '../rules/clients.js';
 
-new RuleTester().run('what no-floating-transaction-call offers', noFloatingTransactionCall, {
+new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransactionCall, {
   valid: [],
   invalid: [
     {
@@ -31,7 +31,7 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
-      errors: [{ messageId: 'dropped' }],
+      errors: [{ messageId: 'beforeEnd' }],
     },
     {
       name: 'awaits instead of void',
@@ -59,7 +59,7 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
-      errors: [{ messageId: 'dropped' }],
+      errors: [{ messageId: 'beforeEnd' }],
     },
     {
       name: 'awaits a chain as a whole',
@@ -91,7 +91,7 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
-      errors: [{ messageId: 'neverAwaited' }],
+      errors: [{ messageId: 'beforeEnd' }],
     },
     {
       name: 'awaits all that a map makes',
@@ -119,10 +119,10 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
-      errors: [{ messageId: 'dropped' }],
+      errors: [{ messageId: 'beforeEnd' }],
     },
     {
-      name: 'asks a person to go through the items one by one',
+      name: 'offers to go through the items one by one',
       code: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -139,10 +139,11 @@ export async function publish(messages) {
 `),
       errors: [
         {
-          messageId: 'dropped',
+          messageId: 'beforeEnd',
           suggestions: [
             {
               messageId: 'loop',
+              desc: 'Replace `forEach` with a `for...of` loop.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -179,7 +180,7 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
-      errors: [{ messageId: 'dropped' }],
+      errors: [{ messageId: 'beforeEnd' }],
     },
     {
       name: 'guards an abort that it waits for in a handler',
@@ -201,7 +202,7 @@ export async function publish(messages) {
   try {
     await transaction.send({ topic: 'orders', messages });
   } catch (error) {
-    await transaction.abort().catch((abortError) => {
+    await transaction.abort().catch((abortError: unknown) => {
       throw new AggregateError([error, abortError], 'the transaction was not aborted');
     });
     throw error;
@@ -211,12 +212,12 @@ export async function publish(messages) {
 `),
       errors: [
         {
-          messageId: 'dropped',
+          messageId: 'neverAwaited',
         },
       ],
     },
     {
-      name: 'asks a person to make a handler async',
+      name: 'offers to make a handler async',
       code: kafkajs(`
 export const publish = (messages) =>
   producer.transaction().then((transaction) =>
@@ -231,17 +232,18 @@ export const publish = (messages) =>
 `),
       errors: [
         {
-          messageId: 'dropped',
+          messageId: 'neverAwaited',
           suggestions: [
             {
               messageId: 'makeAsync',
+              desc: 'Make the function async and add `await`.',
               output: kafkajs(`
 export const publish = (messages) =>
   producer.transaction().then((transaction) =>
     transaction.send({ topic: 'orders', messages }).then(
       () => transaction.commit(),
       async (reason) => {
-        await transaction.abort().catch((abortError) => {
+        await transaction.abort().catch((abortError: unknown) => {
           throw new AggregateError([reason, abortError], 'the transaction was not aborted');
         });
         throw reason;
@@ -255,7 +257,7 @@ export const publish = (messages) =>
       ],
     },
     {
-      name: 'asks a person at the top level',
+      name: 'only suggests at the top level',
       code: kafkajs(`
 const transaction = await producer.transaction();
 try {
@@ -268,10 +270,11 @@ await transaction.commit();
 `),
       errors: [
         {
-          messageId: 'dropped',
+          messageId: 'beforeEnd',
           suggestions: [
             {
               messageId: 'await',
+              desc: 'Add `await`.',
               output: kafkajs(`
 const transaction = await producer.transaction();
 try {
@@ -297,7 +300,7 @@ export function publish(messages) {
       errors: [{ messageId: 'dropped' }],
     },
     {
-      name: 'asks a person to wait for all at the top level',
+      name: 'offers to wait for all at the top level',
       code: kafkajs(`
 const transaction = await producer.transaction();
 try {
@@ -310,10 +313,11 @@ await transaction.commit();
 `),
       errors: [
         {
-          messageId: 'dropped',
+          messageId: 'beforeEnd',
           suggestions: [
             {
               messageId: 'awaitAll',
+              desc: 'Await the promises with `Promise.all`.',
               output: kafkajs(`
 const transaction = await producer.transaction();
 try {

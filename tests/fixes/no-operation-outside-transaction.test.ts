@@ -2,11 +2,11 @@ import { RuleTester } from '../rule-tester.js';
 import { noOperationOutsideTransaction } from '../../src/rules/no-operation-outside-transaction.js';
 import { kafkajs } from '../rules/clients.js';
 
-new RuleTester().run('what no-operation-outside-transaction offers', noOperationOutsideTransaction, {
+new RuleTester().run('fixes of no-operation-outside-transaction', noOperationOutsideTransaction, {
   valid: [],
   invalid: [
     {
-      name: 'asks a person to send through the transaction',
+      name: 'offers to send through the transaction',
       code: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -26,7 +26,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendInside',
-              data: { name: 'transaction' },
+              desc: 'Send through `transaction`.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -46,7 +46,7 @@ export async function publish(messages) {
       ],
     },
     {
-      name: 'asks a person to send a batch through the transaction',
+      name: 'offers to send a batch through the transaction',
       code: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -66,7 +66,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendInside',
-              data: { name: 'transaction' },
+              desc: 'Send through `transaction`.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -104,7 +104,7 @@ export async function publish(messages) {
       errors: [{ messageId: 'consumer' }],
     },
     {
-      name: 'offers nothing where the handle is out of sight',
+      name: 'offers nothing where the handle is out of scope',
       code: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();

@@ -2,7 +2,7 @@ import { RuleTester } from '../rule-tester.js';
 import { noTransactionalSendRetry } from '../../src/rules/no-transactional-send-retry.js';
 import { consumed, kafkajs } from '../rules/clients.js';
 
-new RuleTester().run('what no-transactional-send-retry offers', noTransactionalSendRetry, {
+new RuleTester().run('fixes of no-transactional-send-retry', noTransactionalSendRetry, {
   valid: [],
   invalid: [
     ...[
@@ -162,7 +162,7 @@ export async function publish(messages) {
       errors: [{ messageId: 'loop' }],
     },
     {
-      name: 'asks a person where more is done after the second send',
+      name: 'only suggests where more is done after the second send',
       code: kafkajs(`
 export async function publish(messages, metrics) {
   const transaction = await producer.transaction();
@@ -187,7 +187,7 @@ export async function publish(messages, metrics) {
           suggestions: [
             {
               messageId: 'throwInstead',
-              data: { name: 'error' },
+              desc: 'Rethrow `error` instead of sending again.',
               output: kafkajs(`
 export async function publish(messages, metrics) {
   const transaction = await producer.transaction();
@@ -211,7 +211,7 @@ export async function publish(messages, metrics) {
       ],
     },
     {
-      name: 'asks a person where a handler does more than send again',
+      name: 'only suggests where a handler does more than send again',
       code: kafkajs(`
 export async function publish(messages, metrics) {
   const transaction = await producer.transaction();
@@ -233,6 +233,7 @@ export async function publish(messages, metrics) {
           suggestions: [
             {
               messageId: 'sendOnce',
+              desc: 'Send once and let the error propagate.',
               output: kafkajs(`
 export async function publish(messages, metrics) {
   const transaction = await producer.transaction();

@@ -2,7 +2,7 @@ import { RuleTester } from '../rule-tester.js';
 import { noUnguardedAbort } from '../../src/rules/no-unguarded-abort.js';
 import { kafkajs } from '../rules/clients.js';
 
-new RuleTester().run('what no-unguarded-abort offers', noUnguardedAbort, {
+new RuleTester().run('fixes of no-unguarded-abort', noUnguardedAbort, {
   valid: [],
   invalid: [
     {
@@ -25,7 +25,7 @@ export async function publish(messages) {
 	try {
 		await transaction.send({ topic: "orders", messages });
 	} catch (reason) {
-		await transaction.abort().catch((abortError) => {
+		await transaction.abort().catch((abortError: unknown) => {
 			throw new AggregateError([reason, abortError], 'the transaction was not aborted');
 		});
 		throw reason;
@@ -57,7 +57,7 @@ export async function publish(messages) {
     await transaction.send({ topic: 'orders', messages });
   } catch (error) {
     let abortError;
-    await transaction.abort().catch((abortFailure) => {
+    await transaction.abort().catch((abortFailure: unknown) => {
       throw new AggregateError([error, abortFailure], 'the transaction was not aborted');
     });
     throw error;
@@ -68,7 +68,7 @@ export async function publish(messages) {
       errors: [{ messageId: 'unguarded' }],
     },
     {
-      name: 'asks a person where the catch throws something else',
+      name: 'only suggests where the catch throws something else',
       code: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -87,13 +87,14 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'guard',
+              desc: 'Throw both errors if the abort fails.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
     await transaction.send({ topic: 'orders', messages });
   } catch (error) {
-    await transaction.abort().catch((abortError) => {
+    await transaction.abort().catch((abortError: unknown) => {
       throw new AggregateError([error, abortError], 'the transaction was not aborted');
     });
     throw new Error('not published', { cause: error });
@@ -129,7 +130,7 @@ export async function publish(messages) {
   try {
     await transaction.send({ topic: 'orders', messages });
   } catch (error) {
-    await transaction.abort().catch((abortError) => {
+    await transaction.abort().catch((abortError: unknown) => {
       throw Object.assign(new Error('the transaction was not aborted'), { errors: [error, abortError] });
     });
     throw error;

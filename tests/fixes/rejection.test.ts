@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { KAFKAJS } from '../flow/variations.js';
+import { KAFKAJS } from './preludes.js';
 import { messagesOf } from '../lint.js';
 import { consumed } from '../rules/clients.js';
 
 /** What the only report of a program offers. */
 function offerIn(code: string): 'autofix' | 'suggestion' | 'nothing' {
-  const messages = messagesOf(`${KAFKAJS}\n${code}`, 'program.ts');
+  const messages = messagesOf(`${KAFKAJS}\n${code}`, 'program.ts', 'recommended');
   expect(messages).toHaveLength(1);
   return messages[0]?.fix ? 'autofix' : messages[0]?.suggestions ? 'suggestion' : 'nothing';
 }

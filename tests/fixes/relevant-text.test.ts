@@ -4,7 +4,7 @@ import { Linter } from 'eslint';
 import { expect, it } from 'vitest';
 import { relevantText } from '../../src/fixes/relevant-text.js';
 import { ChangedText, inserted, type Change } from '../../src/fixes/change.js';
-import { analyse } from '../../src/flow/adapter.js';
+import { analyse } from '../../src/analysis/index.js';
 
 const code = `import { Kafka, type Producer } from 'kafkajs';
 

@@ -2,7 +2,7 @@ import { RuleTester } from '../rule-tester.js';
 import { requireApplicationRecoverablePath } from '../../src/rules/require-application-recoverable-path.js';
 import { consumed, kafkajs, platformatic, rdkafka } from '../rules/clients.js';
 
-new RuleTester().run('what require-application-recoverable-path offers', requireApplicationRecoverablePath, {
+new RuleTester().run('fixes of require-application-recoverable-path', requireApplicationRecoverablePath, {
   valid: [],
   invalid: [
     {
@@ -228,7 +228,7 @@ export async function finish() {
       errors: [{ messageId: 'swallowed' }],
     },
     {
-      name: 'throws from one of several ways out',
+      name: 'throws from one of several exits',
       code: consumed(
         rdkafka(`
 export async function finish() {
@@ -270,7 +270,7 @@ export async function finish() {
       errors: [{ messageId: 'swallowed' }],
     },
     {
-      name: 'asks a person in a listener, whose promise nobody waits for',
+      name: 'only suggests in a listener, whose promise nobody waits for',
       code: kafkajs(`
 import source from './source.js';
 async function publish(order) {
@@ -290,7 +290,7 @@ source.on('order', publish);
           suggestions: [
             {
               messageId: 'rethrow',
-              data: { name: 'error' },
+              desc: 'Rethrow `error`.',
               output: kafkajs(`
 import source from './source.js';
 async function publish(order) {
@@ -311,7 +311,7 @@ source.on('order', publish);
       ],
     },
     {
-      name: 'asks a person where a timer calls the function',
+      name: 'only suggests where a timer calls the function',
       code: kafkajs(`
 async function tick() {
   const transaction = await producer.transaction();
@@ -330,7 +330,7 @@ setInterval(tick, 1000);
           suggestions: [
             {
               messageId: 'rethrow',
-              data: { name: 'error' },
+              desc: 'Rethrow `error`.',
               output: kafkajs(`
 async function tick() {
   const transaction = await producer.transaction();
@@ -350,7 +350,7 @@ setInterval(tick, 1000);
       ],
     },
     {
-      name: 'asks a person where nobody waits for the function',
+      name: 'only suggests where nobody waits for the function',
       code: kafkajs(`
 async function tick() {
   const transaction = await producer.transaction();
@@ -371,7 +371,7 @@ export function start() {
           suggestions: [
             {
               messageId: 'rethrow',
-              data: { name: 'error' },
+              desc: 'Rethrow `error`.',
               output: kafkajs(`
 async function tick() {
   const transaction = await producer.transaction();
@@ -393,7 +393,7 @@ export function start() {
       ],
     },
     {
-      name: 'asks a person in a loop that goes on with other items',
+      name: 'only suggests in a loop that goes on with other items',
       code: kafkajs(`
 export async function publishAll(batches, make) {
   for (const messages of batches) {
@@ -415,7 +415,7 @@ export async function publishAll(batches, make) {
           suggestions: [
             {
               messageId: 'rethrow',
-              data: { name: 'error' },
+              desc: 'Rethrow `error`.',
               output: kafkajs(`
 export async function publishAll(batches, make) {
   for (const messages of batches) {
@@ -437,7 +437,7 @@ export async function publishAll(batches, make) {
       ],
     },
     {
-      name: 'asks a person where the handler does more than to log',
+      name: 'only suggests where the handler does more than to log',
       code: kafkajs(`
 export async function finish(failures) {
   const transaction = await producer.transaction();
@@ -455,7 +455,7 @@ export async function finish(failures) {
           suggestions: [
             {
               messageId: 'rethrow',
-              data: { name: 'error' },
+              desc: 'Rethrow `error`.',
               output: kafkajs(`
 export async function finish(failures) {
   const transaction = await producer.transaction();
@@ -474,7 +474,7 @@ export async function finish(failures) {
       ],
     },
     {
-      name: 'asks a person where something follows that a throw would skip',
+      name: 'only suggests where something follows that a throw would skip',
       code: kafkajs(`
 export async function finish(consumer) {
   const transaction = await producer.transaction();
@@ -493,7 +493,7 @@ export async function finish(consumer) {
           suggestions: [
             {
               messageId: 'rethrow',
-              data: { name: 'error' },
+              desc: 'Rethrow `error`.',
               output: kafkajs(`
 export async function finish(consumer) {
   const transaction = await producer.transaction();
@@ -528,7 +528,7 @@ export async function finish() {
       errors: [{ messageId: 'swallowed' }],
     },
     {
-      name: 'asks a person for the exit code of a script',
+      name: 'suggests setting the exit code of a script',
       code: kafkajs(`
 async function main() {
   const transaction = await producer.transaction();
@@ -550,6 +550,7 @@ main().catch((error) => {
           suggestions: [
             {
               messageId: 'exitCode',
+              desc: 'Set a non-zero exit code.',
               output: kafkajs(`
 async function main() {
   const transaction = await producer.transaction();
@@ -572,7 +573,7 @@ main().catch((error) => {
       ],
     },
     {
-      name: 'asks a person to remove a handler whose value is wanted',
+      name: 'offers to remove a handler whose value is wanted',
       code: platformatic(`
 export async function begin() {
   const transaction = await producer.beginTransaction().catch(() => undefined);
@@ -586,6 +587,7 @@ export async function begin() {
           suggestions: [
             {
               messageId: 'removeCatch',
+              desc: 'Remove the handler so that the error propagates.',
               output: platformatic(`
 export async function begin() {
   const transaction = await producer.beginTransaction();
@@ -599,7 +601,7 @@ export async function begin() {
       ],
     },
     {
-      name: 'asks a person to call back with the error',
+      name: 'offers to call back with the error',
       code: rdkafka(`
 export function start(done) {
   producer.initTransactions(10000, (error) => {
@@ -614,7 +616,7 @@ export function start(done) {
           suggestions: [
             {
               messageId: 'callBack',
-              data: { name: 'error' },
+              desc: 'Pass `error` to the callback.',
               output: rdkafka(`
 export function start(done) {
   producer.initTransactions(10000, (error) => {

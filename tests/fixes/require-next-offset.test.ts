@@ -2,7 +2,7 @@ import { RuleTester } from '../rule-tester.js';
 import { requireNextOffset } from '../../src/rules/require-next-offset.js';
 import { confluent, kafkajs, rdkafka } from '../rules/clients.js';
 
-new RuleTester().run('what require-next-offset offers', requireNextOffset, {
+new RuleTester().run('fixes of require-next-offset', requireNextOffset, {
   valid: [],
   invalid: [
     {
@@ -121,7 +121,7 @@ export function publish(message, consumer, done) {
       errors: [{ messageId: 'rawOffset' }],
     },
     {
-      name: 'asks a person where others may read the offset, too',
+      name: 'only suggests where others may read the offset, too',
       code: kafkajs(`
 export const positionOf = ({ topic, partition, message }) => ({ topics: [{ topic, partitions: [{ partition, offset: message.offset }] }] });
 export async function publish(payload) {
@@ -141,6 +141,7 @@ export async function publish(payload) {
           suggestions: [
             {
               messageId: 'addOne',
+              desc: 'Add one to the offset.',
               output: kafkajs(`
 export const positionOf = ({ topic, partition, message }) => ({ topics: [{ topic, partitions: [{ partition, offset: (BigInt(message.offset) + 1n).toString() }] }] });
 export async function publish(payload) {
@@ -175,6 +176,7 @@ export async function publish({ topic, partition, message }) {
           suggestions: [
             {
               messageId: 'addOne',
+              desc: 'Add one to the offset.',
               output: kafkajs(`
 export async function publish({ topic, partition, message }) {
   const transaction = await producer.transaction();

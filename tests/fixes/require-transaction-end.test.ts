@@ -2,11 +2,11 @@ import { RuleTester } from '../rule-tester.js';
 import { requireTransactionEnd } from '../../src/rules/require-transaction-end.js';
 import { confluent, kafkajs } from '../rules/clients.js';
 
-new RuleTester().run('what require-transaction-end offers', requireTransactionEnd, {
+new RuleTester().run('fixes of require-transaction-end', requireTransactionEnd, {
   valid: [],
   invalid: [
     {
-      name: 'asks a person to abort before a return',
+      name: 'offers to abort before a return',
       code: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -26,6 +26,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'abortBefore',
+              desc: 'Abort the transaction before leaving.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -48,7 +49,7 @@ export async function publish(messages) {
       ],
     },
     {
-      name: 'asks a person to abort when something fails',
+      name: 'offers to abort when something fails',
       code: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -66,6 +67,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'wrap',
+              desc: 'Abort the transaction if anything fails before the commit.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -76,7 +78,7 @@ export async function publish(messages) {
       consumerGroupId: 'orders', topics: [],
     });
   } catch (error) {
-    await transaction.abort().catch((abortError) => {
+    await transaction.abort().catch((abortError: unknown) => {
       throw new AggregateError([error, abortError], 'the transaction was not aborted');
     });
     throw error;
@@ -90,7 +92,7 @@ export async function publish(messages) {
       ],
     },
     {
-      name: 'asks a person to begin before the try',
+      name: 'offers to begin before the try',
       code: kafkajs(`
 export async function publish(messages) {
   try {
@@ -107,9 +109,12 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'stranded',
+          message:
+            'This transaction stays open after an error, because the handler uses a variable declared inside the `try` and throws a ReferenceError. Declare it before the `try`.',
           suggestions: [
             {
               messageId: 'beginBeforeThenCommit',
+              desc: 'Begin the transaction before the `try`. You still need to move the commit after it.',
               output: kafkajs(`
 export async function publish(messages) {
   // one for all
@@ -129,7 +134,7 @@ export async function publish(messages) {
       ],
     },
     {
-      name: 'asks a person to assign to the variable of the catch',
+      name: 'offers to assign to the variable of the catch',
       code: kafkajs(`
 export async function publish(messages) {
   let transaction;
@@ -149,7 +154,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'assignThenCommit',
-              data: { name: 'transaction' },
+              desc: 'Assign to the outer `transaction`, which the `catch` uses. You still need to move the commit after the `try`.',
               output: kafkajs(`
 export async function publish(messages) {
   let transaction;
@@ -169,7 +174,7 @@ export async function publish(messages) {
       ],
     },
     {
-      name: 'asks a person to begin before the try, and no more where the commit stands behind it',
+      name: 'offers to begin before the try, and no more where the commit comes after it',
       code: confluent(`
 export async function publish(messages) {
   try {
@@ -188,6 +193,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'beginBefore',
+              desc: 'Begin the transaction before the `try`.',
               output: confluent(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -206,7 +212,7 @@ export async function publish(messages) {
       ],
     },
     {
-      name: 'asks a person to assign to the variable of the catch, and no more where the commit stands behind the try',
+      name: 'offers to assign to the variable of the catch, and no more where the commit comes after the try',
       code: confluent(`
 export async function publish(messages) {
   let transaction;
@@ -226,7 +232,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'assign',
-              data: { name: 'transaction' },
+              desc: 'Assign to the outer `transaction`, which the `catch` uses.',
               output: confluent(`
 export async function publish(messages) {
   let transaction;
@@ -246,7 +252,7 @@ export async function publish(messages) {
       ],
     },
     {
-      name: 'asks a person to abort in a catch that does not',
+      name: 'offers to abort in a catch that does not',
       code: confluent(`
 export async function publish(messages) {
   await producer.transaction();
@@ -264,13 +270,14 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'abortBefore',
+              desc: 'Abort the transaction before leaving.',
               output: confluent(`
 export async function publish(messages) {
   await producer.transaction();
   try {
     await producer.send({ topic: 'orders', messages });
   } catch (error) {
-    await producer.abort().catch((abortError) => {
+    await producer.abort().catch((abortError: unknown) => {
       throw new AggregateError([error, abortError], 'the transaction was not aborted');
     });
     throw error;

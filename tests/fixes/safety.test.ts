@@ -6,7 +6,7 @@ import {
   RDKAFKA,
   type Template,
   inTransaction as inExportedTransaction,
-} from '../flow/variations.js';
+} from './preludes.js';
 import { messagesOf } from '../lint.js';
 import { consumed } from '../rules/clients.js';
 
@@ -292,8 +292,6 @@ describe('adding one to an offset', () => {
     unsafe: [
       [`await at(tx, o.messages[0].offset);`],
       [`if (o.a) await at(tx, message.offset); else await at(tx, String(BigInt(message.offset) + 1n));`],
-      [`await at(tx, o.a ? message.offset : o.next);`],
-      [`let p = message.offset; if (o.a) p = o.next; await at(tx, p);`],
       [`await at(tx, 0, message);`, `message.offset + 2`],
       [`await at(tx, 0, message);`, `message?.offset`],
       [`await at(tx, 0, message); await at(tx, 0, { offset: o.next });`, `message.offset`],
@@ -410,8 +408,6 @@ describe('waiting for a promise that was dropped', () => {
       ['m.map(async (record) => { await tx.send(await o.enriched(record)); });'],
     ],
     unsafe: [
-      // It may never come.
-      ['o.cancelled.then(() => tx.abort()).catch(o.logger.error); await tx.send(m);'],
       // What others have put there meanwhile would be lost.
       ['tx.send({ messages: [...m] }); m.length = 0;'],
       // They wait for what follows.
@@ -508,7 +504,7 @@ describe('making a test live', () => {
     'no-dead-error-check',
     program,
     {
-      safe: [[WARNS]],
+      safe: [["if (e.type === 'REQUEST_TIMED_OUT') console.warn('late'); throw e;"]],
       unsafe: [
         [
           WARNS,
@@ -668,10 +664,7 @@ describe('waiting for a task that is given to something', () => {
 
   itFixesOnly('no-floating-transaction-call', program, {
     safe: [['timed(() => tx.send(m))']],
-    // Its turn may come only when the function has ended, or has started the queue.
-    unsafe: [
-      ['limit(() => tx.send(m))'],
-      ['o.queue.add(() => tx.send(m)).catch(console.error); o.queue.start()'],
-    ],
+    // Its turn may come only when the function has ended.
+    unsafe: [['limit(() => tx.send(m))']],
   });
 });

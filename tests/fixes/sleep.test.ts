@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { inTransaction, KAFKAJS } from '../flow/variations.js';
+import { inTransaction, KAFKAJS } from './preludes.js';
 import { messagesOf } from '../lint.js';
 import { consumed } from '../rules/clients.js';
 

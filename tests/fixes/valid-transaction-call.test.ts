@@ -2,11 +2,11 @@ import { RuleTester } from '../rule-tester.js';
 import { validTransactionCall } from '../../src/rules/valid-transaction-call.js';
 import { kafkajs } from '../rules/clients.js';
 
-new RuleTester().run('what valid-transaction-call offers', validTransactionCall, {
+new RuleTester().run('fixes of valid-transaction-call', validTransactionCall, {
   valid: [],
   invalid: [
     {
-      name: "asks a person to call the client's own method",
+      name: "offers to call the client's own method",
       code: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -25,7 +25,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'rename',
-              data: { name: 'commit' },
+              desc: 'Call `commit()` instead.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();

@@ -1,11 +1,11 @@
 import { RuleTester } from '../rule-tester.js';
 import { validTransactionalProducer } from '../../src/rules/valid-transactional-producer.js';
 
-new RuleTester().run('what valid-transactional-producer offers', validTransactionalProducer, {
+new RuleTester().run('fixes of valid-transactional-producer', validTransactionalProducer, {
   valid: [],
   invalid: [
     {
-      name: 'asks a person to set what is missing',
+      name: 'offers to set what is missing',
       code: `
 import { Kafka } from 'kafkajs';
 const producer = new Kafka({ brokers: [] }).producer({
@@ -19,7 +19,7 @@ export const begin = () => producer.transaction();
           suggestions: [
             {
               messageId: 'setRequired',
-              data: { setting: 'idempotent: true, maxInFlightRequests', value: '1' },
+              desc: 'Set `idempotent: true, maxInFlightRequests: 1`.',
               output: `
 import { Kafka } from 'kafkajs';
 const producer = new Kafka({ brokers: [] }).producer({
@@ -34,7 +34,7 @@ export const begin = () => producer.transaction();
       ],
     },
     {
-      name: 'asks a person to set what is missing on one line',
+      name: 'offers to set what is missing on one line',
       code: `
 import { Kafka } from 'kafkajs';
 const producer = new Kafka({ brokers: [] }).producer({ transactionalId: 'orders', idempotent: true });
@@ -46,7 +46,7 @@ export const begin = () => producer.transaction();
           suggestions: [
             {
               messageId: 'setRequired',
-              data: { setting: 'maxInFlightRequests', value: '1' },
+              desc: 'Set `maxInFlightRequests: 1`.',
               output: `
 import { Kafka } from 'kafkajs';
 const producer = new Kafka({ brokers: [] }).producer({ transactionalId: 'orders', idempotent: true, maxInFlightRequests: 1 });
@@ -58,7 +58,7 @@ export const begin = () => producer.transaction();
       ],
     },
     {
-      name: 'asks a person to set what is wrong',
+      name: 'offers to set what is wrong',
       code: `
 import { Kafka } from 'kafkajs';
 const producer = new Kafka({ brokers: [] }).producer({ transactionalId: 'orders', idempotent: false, maxInFlightRequests: 1 });
@@ -70,7 +70,7 @@ export const begin = () => producer.transaction();
           suggestions: [
             {
               messageId: 'setRequired',
-              data: { setting: 'idempotent', value: 'true' },
+              desc: 'Set `idempotent: true`.',
               output: `
 import { Kafka } from 'kafkajs';
 const producer = new Kafka({ brokers: [] }).producer({ transactionalId: 'orders', idempotent: true, maxInFlightRequests: 1 });
@@ -82,7 +82,7 @@ export const begin = () => producer.transaction();
       ],
     },
     {
-      name: 'offers nothing for an id that is another one at every start',
+      name: 'offers nothing for an id that changes on every start',
       code: `
 import { Kafka } from 'kafkajs';
 import { randomUUID } from 'node:crypto';

@@ -156,7 +156,7 @@ it('reports each of very many mistakes, and looks for the fixes of the first one
   expect(readings).toBeLessThan(20);
 });
 
-it('offers one change where a transaction is left open by many ways', () => {
+it('offers one change where a transaction is left open at many exits', () => {
   const exits = Array.from({ length: 30 }, (_, index) => `  if (messages[${index}] === 1) return ${index};`);
   const text = code
     .replace('  try {', `${exits.join('\n')}\n  try {`)

@@ -1,7 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { reported } from '../flow/reports.js';
+import { lint } from '../lint.js';
 
-const rule = 'no-operation-outside-transaction';
+/** The text of the lines that no-operation-outside-transaction reports. */
+const reportedLines = (code: string): (string | undefined)[] =>
+  lint(code, 'program.mjs')
+    .filter(({ rule }) => rule === 'no-operation-outside-transaction')
+    .map(({ line }) => code.split('\n')[line - 1]);
 
 /** A consumer of batches, and what it does within and after each transaction. */
 const program = (client: string, handler: string): string => `${client}
@@ -45,7 +49,7 @@ describe.each(clients)('the offsets of a batch with %s', (_, client) => {
       await consumer.run({ eachBatch });`,
     ],
   ])('are committed beside the transaction by %s', (__, handler) => {
-    expect(reported(rule, program(client, handler))).toEqual([
+    expect(reportedLines(program(client, handler))).toEqual([
       expect.stringContaining('commitOffsetsIfNecessary();'),
     ]);
   });
@@ -64,6 +68,6 @@ describe.each(clients)('the offsets of a batch with %s', (_, client) => {
       } });`,
     ],
   ])('may be committed %s', (__, handler) => {
-    expect(reported(rule, program(client, handler))).toEqual([]);
+    expect(reportedLines(program(client, handler))).toEqual([]);
   });
 });

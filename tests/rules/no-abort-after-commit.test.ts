@@ -8,7 +8,7 @@ ruleTester.run('no-abort-after-commit', noAbortAfterCommit, {
   assertionOptions: { requireData: true, requireLocation: true },
   valid: [
     {
-      name: 'commits behind the try whose catch aborts',
+      name: 'commits after the try whose catch aborts',
       code: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -162,12 +162,8 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'ended',
-          data: {
-            line: '6',
-            errors:
-              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 21 more',
-            client: 'kafkajs',
-          },
+          message:
+            'kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit, and recreate the producer if the commit fails.',
           line: 8,
           column: 11,
           endLine: 8,
@@ -190,12 +186,8 @@ export function publish(messages) {
       errors: [
         {
           messageId: 'ended',
-          data: {
-            line: '6',
-            errors:
-              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 21 more',
-            client: 'kafkajs',
-          },
+          message:
+            'kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit, and recreate the producer if the commit fails.',
           line: 7,
           column: 25,
           endLine: 7,
@@ -235,12 +227,8 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'ended',
-          data: {
-            line: '7',
-            errors:
-              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 21 more',
-            client: 'kafkajs',
-          },
+          message:
+            'kafkajs cannot abort after the commit on line 7 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit, and recreate the producer if the commit fails.',
           line: 10,
           column: 22,
           endLine: 10,
@@ -263,11 +251,8 @@ export async function finish() {
       errors: [
         {
           messageId: 'inDoubt',
-          data: {
-            line: '4',
-            errors:
-              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 4 more',
-          },
+          message:
+            'This can abort a transaction whose commit (line 4) is in doubt after a producer-retriable error such as ERR__TIMED_OUT. Retry a commit that timed out, and abort only one that was refused.',
           line: 6,
           column: 62,
           endLine: 6,
@@ -288,11 +273,8 @@ export function finish(done) {
       errors: [
         {
           messageId: 'inDoubt',
-          data: {
-            line: '3',
-            errors:
-              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 13 more',
-          },
+          message:
+            'This can abort a transaction whose commit (line 3) is in doubt after a producer-retriable error such as ERR__TIMED_OUT. Retry a commit that timed out, and abort only one that was refused.',
           line: 4,
           column: 23,
           endLine: 4,
@@ -317,36 +299,13 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'inDoubt',
-          data: {
-            line: '6',
-            errors:
-              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 48 more',
-          },
+          message:
+            'This can abort a transaction whose commit (line 6) is in doubt after a producer-retriable error such as ERR__TIMED_OUT. Retry a commit that timed out, and abort only one that was refused.',
           line: 8,
           column: 11,
           endLine: 8,
           endColumn: 27,
-
-          suggestions: [
-            {
-              messageId: 'moveCommit',
-              data: {
-                advice: ' An abortable error of the commit still asks for an abort: add a handler for that.',
-              },
-              output: confluent(`
-export async function publish(messages) {
-  await producer.transaction();
-  try {
-    await producer.send({ topic: 'orders', messages });
-  } catch (error) {
-    await producer.abort();
-    throw error;
-  }
-  await producer.commit();
-}
-`),
-            },
-          ],
+          suggestions: [],
         },
       ],
     },
@@ -366,7 +325,17 @@ export async function publish(messages) {
   }
 }
 `),
-      errors: [{ messageId: 'done', data: { line: '6' }, line: 10, column: 11, endLine: 10, endColumn: 30 }],
+      errors: [
+        {
+          messageId: 'done',
+          message:
+            'This abort can run after the commit on line 6 has succeeded, when there is nothing to abort. Abort only for errors before the commit.',
+          line: 10,
+          column: 11,
+          endLine: 10,
+          endColumn: 30,
+        },
+      ],
     },
     {
       name: 'aborts by a helper of the same class',
@@ -412,12 +381,8 @@ export class Orders {
       errors: [
         {
           messageId: 'ended',
-          data: {
-            line: '9',
-            errors:
-              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 21 more',
-            client: 'kafkajs',
-          },
+          message:
+            'kafkajs cannot abort after the commit on line 9 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit, and recreate the producer if the commit fails.',
           line: 11,
           column: 13,
           endLine: 11,

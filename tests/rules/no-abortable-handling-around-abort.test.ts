@@ -128,11 +128,8 @@ export async function rollBack() {
       errors: [
         {
           messageId: 'again',
-          data: {
-            call: '`abort` on line 5',
-            errors:
-              'ProducerFencedException (application-recoverable), AuthenticationException (invalid-configuration) and 13 more',
-          },
+          message:
+            'This repeats `abort()` (line 5) even after an application-recoverable error such as ERR__FENCED. Retry an abort only after a timeout; otherwise recreate the producer.',
           line: 3,
           column: 3,
           endLine: 3,
@@ -164,12 +161,8 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'ended',
-          data: {
-            call: '`abort` on line 9',
-            errors:
-              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 21 more',
-            client: 'kafkajs',
-          },
+          message:
+            'kafkajs rejects a second abort once `abort()` (line 9) has failed, even with a producer-retriable error such as REQUEST_TIMED_OUT. Recreate the producer instead.',
           line: 7,
           column: 5,
           endLine: 7,
@@ -177,7 +170,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'throwThenGuard',
-              data: { name: 'abortError' },
+              desc: 'Rethrow `abortError` instead of aborting again. You still need to keep it from replacing the original error.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -227,11 +220,8 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'again',
-          data: {
-            call: '`abort` on line 4',
-            errors:
-              'ProducerFencedException (application-recoverable), AuthenticationException (invalid-configuration) and 16 more',
-          },
+          message:
+            'This repeats `abort()` (line 4) even after an application-recoverable error such as PRODUCER_FENCED. Retry an abort only after a timeout; otherwise recreate the producer.',
           line: 6,
           column: 11,
           endLine: 6,
@@ -248,11 +238,8 @@ export const rollBack = () => pRetry(() => abort(), { retries: 5 });
       errors: [
         {
           messageId: 'again',
-          data: {
-            call: '`abort` on line 3',
-            errors:
-              'ProducerFencedException (application-recoverable), AuthenticationException (invalid-configuration) and 14 more',
-          },
+          message:
+            'This repeats `abortTransaction()` (line 3) even after an application-recoverable error such as ERR__FENCED. Retry an abort only after a timeout; otherwise recreate the producer.',
           line: 3,
           column: 31,
           endLine: 3,
@@ -273,7 +260,8 @@ export function rollBack(done) {
       errors: [
         {
           messageId: 'abortableTest',
-          data: { call: '`abort` on line 3', spelling: 'isTxnRequiresAbort' },
+          message:
+            'This checks the error from `abortTransaction()` (line 3) for `isTxnRequiresAbort`, but KIP-1050 rules out producer-abortable errors from an abort. Remove the branch and recreate the producer.',
           line: 4,
           column: 18,
           endLine: 4,
@@ -319,9 +307,10 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'abortableTest',
-          data: { call: '`abort` on line 8', spelling: 'TransactionAbortableException' },
+          message:
+            'This checks the error from `abort()` (line 8) for `TransactionAbortableException`, but KIP-1050 rules out producer-abortable errors from an abort. Remove the branch and recreate the producer.',
           line: 10,
-          column: 31,
+          column: 11,
           endLine: 10,
           endColumn: 62,
         },
@@ -339,9 +328,10 @@ export const rollBack = () =>
       errors: [
         {
           messageId: 'abortableTest',
-          data: { call: '`abort` on line 3', spelling: '120' },
+          message:
+            'This checks the error from `abort()` (line 3) for `120`, but KIP-1050 rules out producer-abortable errors from an abort. Remove the branch and recreate the producer.',
           line: 4,
-          column: 24,
+          column: 9,
           endLine: 4,
           endColumn: 27,
         },
@@ -377,9 +367,10 @@ export class Orders {
       errors: [
         {
           messageId: 'abortableTest',
-          data: { call: '`abort` on line 6', spelling: 'TRANSACTION_ABORTABLE' },
+          message:
+            'This checks the error from `abort()` (line 6) for `TRANSACTION_ABORTABLE`, but KIP-1050 rules out producer-abortable errors from an abort. Remove the branch and recreate the producer.',
           line: 8,
-          column: 49,
+          column: 11,
           endLine: 8,
           endColumn: 72,
         },

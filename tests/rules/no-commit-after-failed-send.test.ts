@@ -38,7 +38,7 @@ export async function publish(batches) {
 `),
     },
     {
-      name: 'leaves both loops where a message fails, and aborts behind them',
+      name: 'leaves both loops where a message fails, and aborts after them',
       code: kafkajs(`
 export async function publish(batches) {
   const transaction = await producer.transaction();
@@ -152,12 +152,8 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'records',
-          data: {
-            call: '`send` on line 5',
-            errors:
-              'TimeoutException (producer-retriable), NotLeaderOrFollowerException (producer-refresh-retriable) and 47 more',
-            line: '9',
-          },
+          message:
+            'The commit on line 9 runs even if `send()` (line 5) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort the transaction instead.',
           line: 6,
           column: 5,
           endLine: 6,
@@ -166,7 +162,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'abortAndThrow',
-              data: { name: 'error' },
+              desc: 'Abort the transaction and rethrow `error`.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -174,7 +170,7 @@ export async function publish(messages) {
     await transaction.send({ topic: 'orders', messages });
   } catch (error) {
     console.warn(error);
-    await transaction.abort().catch((abortError) => {
+    await transaction.abort().catch((abortError: unknown) => {
       throw new AggregateError([error, abortError], 'the transaction was not aborted');
     });
     throw error;
@@ -205,12 +201,8 @@ export async function publish(batches) {
       errors: [
         {
           messageId: 'records',
-          data: {
-            call: '`send` on line 6',
-            errors:
-              'TimeoutException (producer-retriable), NotLeaderOrFollowerException (producer-refresh-retriable) and 47 more',
-            line: '11',
-          },
+          message:
+            'The commit on line 11 runs even if `send()` (line 6) fails with a producer-retriable error such as ERR__TIMED_OUT, so records can be lost. Abort the transaction instead.',
           line: 7,
           column: 7,
           endLine: 7,
@@ -219,7 +211,7 @@ export async function publish(batches) {
           suggestions: [
             {
               messageId: 'abortAndThrow',
-              data: { name: 'error' },
+              desc: 'Abort the transaction and rethrow `error`.',
               output: confluent(`
 export async function publish(batches) {
   await producer.transaction();
@@ -228,7 +220,7 @@ export async function publish(batches) {
       await producer.send({ topic: 'orders', messages });
     } catch (error) {
       console.warn('skipped', error);
-      await producer.abort().catch((abortError) => {
+      await producer.abort().catch((abortError: unknown) => {
         throw new AggregateError([error, abortError], 'the transaction was not aborted');
       });
       throw error;
@@ -254,12 +246,8 @@ export async function publish(batches) {
       errors: [
         {
           messageId: 'records',
-          data: {
-            call: '`send` on line 4',
-            errors:
-              'TimeoutException (producer-retriable), NotLeaderOrFollowerException (producer-refresh-retriable) and 47 more',
-            line: '5',
-          },
+          message:
+            'The commit on line 5 runs even if `send()` (line 4) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort the transaction instead.',
           line: 4,
           column: 9,
           endLine: 4,
@@ -268,6 +256,7 @@ export async function publish(batches) {
           suggestions: [
             {
               messageId: 'surfaceThenAbort',
+              desc: 'Let the error propagate. You still need to abort the transaction where it is caught.',
               output: kafkajs(`
 export async function publish(batches) {
   const transaction = await producer.transaction();
@@ -295,16 +284,12 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'records',
-          data: {
-            call: '`send` on line 5',
-            errors:
-              'TimeoutException (producer-retriable), NotLeaderOrFollowerException (producer-refresh-retriable) and 49 more',
-            line: '7',
-          },
-          line: 7,
-          column: 11,
-          endLine: 7,
-          endColumn: 31,
+          message:
+            'The commit on line 7 runs even if `send()` (line 5) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort the transaction instead.',
+          line: 6,
+          column: 13,
+          endLine: 8,
+          endColumn: 4,
         },
       ],
     },
@@ -321,12 +306,8 @@ export async function publish(messages, offsets) {
       errors: [
         {
           messageId: 'offsets',
-          data: {
-            call: '`sendOffsets` on line 5',
-            errors:
-              'TimeoutException (producer-retriable), UnknownTopicOrPartitionException (producer-refresh-retriable) and 30 more',
-            line: '6',
-          },
+          message:
+            'The commit on line 6 runs even if `sendOffsets()` (line 5) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so the input can be processed twice. Abort the transaction instead.',
           line: 5,
           column: 48,
           endLine: 5,
@@ -335,7 +316,7 @@ export async function publish(messages, offsets) {
           suggestions: [
             {
               messageId: 'rethrow',
-              data: { name: 'error' },
+              desc: 'Rethrow `error`.',
               output: kafkajs(`
 export async function publish(messages, offsets) {
   const transaction = await producer.transaction();
@@ -370,12 +351,8 @@ export async function publish(values) {
       errors: [
         {
           messageId: 'records',
-          data: {
-            call: '`send` on line 6',
-            errors:
-              'UnknownTopicOrPartitionException (producer-refresh-retriable), InvalidTxnStateException (producer-abortable) and 9 more',
-            line: '11',
-          },
+          message:
+            'The commit on line 11 runs even if `produce()` (line 6) fails with an application-recoverable error such as ERR__FENCED, so records can be lost. Abort the transaction instead.',
           line: 7,
           column: 7,
           endLine: 7,
@@ -384,7 +361,7 @@ export async function publish(values) {
           suggestions: [
             {
               messageId: 'surfaceThenAbort',
-              data: { name: 'error' },
+              desc: 'Let the error propagate. You still need to abort the transaction where it is caught.',
               output: rdkafka(`
 export async function publish(values) {
   await begin();
@@ -420,12 +397,8 @@ export class Orders {
       errors: [
         {
           messageId: 'records',
-          data: {
-            call: '`send` on line 7',
-            errors:
-              'TimeoutException (producer-retriable), NotLeaderOrFollowerException (producer-refresh-retriable) and 47 more',
-            line: '8',
-          },
+          message:
+            'The commit on line 8 runs even if `send()` (line 7) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort the transaction instead.',
           line: 7,
           column: 65,
           endLine: 7,
@@ -434,6 +407,7 @@ export class Orders {
           suggestions: [
             {
               messageId: 'surfaceThenAbort',
+              desc: 'Let the error propagate. You still need to abort the transaction where it is caught.',
               output: nestjs(`
 export class Orders {
   constructor(private readonly client: ClientKafka) {}

@@ -148,15 +148,15 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'deadValue',
-          data: { client: 'kafkajs', property: 'type', spelling: 'PRODUCER_FENCED' },
+          message: "kafkajs never sets `type` to 'PRODUCER_FENCED' here. Check for 'INVALID_PRODUCER_EPOCH'.",
           line: 7,
-          column: 24,
+          column: 9,
           endLine: 7,
           endColumn: 41,
           suggestions: [
             {
               messageId: 'spell',
-              data: { spelling: 'INVALID_PRODUCER_EPOCH' },
+              desc: 'Replace with INVALID_PRODUCER_EPOCH.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -172,6 +172,7 @@ export async function publish(messages) {
             },
             {
               messageId: 'removeTest',
+              desc: 'Remove the check and the code that only it guards.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -209,7 +210,7 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'deadValue',
-          data: { client: 'kafkajs', property: 'type', spelling: 'REQUEST_TIMED_OUT' },
+          message: "kafkajs never sets `type` to 'REQUEST_TIMED_OUT' here. Check `cause.type`.",
           line: 8,
           column: 12,
           endLine: 8,
@@ -235,7 +236,7 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'deadFlag',
-          data: { client: '@confluentinc/kafka-javascript', property: 'fatal' },
+          message: '@confluentinc/kafka-javascript does not set `fatal` here. Check `code` instead.',
           line: 7,
           column: 9,
           endLine: 7,
@@ -243,6 +244,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'removeTest',
+              desc: 'Remove the check and the code that only it guards.',
               output: confluent(`
 export async function publish(messages) {
   await producer.transaction();
@@ -279,7 +281,7 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'deadClass',
-          data: { client: 'kafkajs', spelling: 'KafkaJSNumberOfRetriesExceeded' },
+          message: 'kafkajs never throws `KafkaJSNumberOfRetriesExceeded` here. Remove the check.',
           line: 9,
           column: 14,
           endLine: 9,
@@ -287,6 +289,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'removeTest',
+              desc: 'Remove the check and the code that only it guards.',
               output: kafkajs(`
 import { KafkaJSError, KafkaJSNumberOfRetriesExceeded } from 'kafkajs';
 export async function publish(messages) {
@@ -320,14 +323,16 @@ export async function finish() {
       errors: [
         {
           messageId: 'missingConstant',
-          data: { client: 'node-rdkafka', property: 'code', spelling: 'ERRORS.ERR_TRANSACTION_ABORTABLE' },
+          message:
+            'node-rdkafka has no constant `ERR_TRANSACTION_ABORTABLE`, so this compares with `undefined`. Check `isTxnRequiresAbort`.',
           line: 6,
-          column: 24,
+          column: 9,
           endLine: 6,
           endColumn: 68,
           suggestions: [
             {
               messageId: 'removeTest',
+              desc: 'Remove the check and the code that only it guards.',
               output: rdkafka(`
 export async function finish() {
   try {
@@ -367,9 +372,10 @@ export async function finish() {
       errors: [
         {
           messageId: 'throws',
-          data: { client: '@confluentinc/kafka-javascript', spelling: 'ErrorCode.ERR__FENCED' },
+          message:
+            '@confluentinc/kafka-javascript exports no such table of codes, so `ErrorCode.ERR__FENCED` throws a TypeError. Use `ErrorCodes`.',
           line: 6,
-          column: 24,
+          column: 9,
           endLine: 6,
           endColumn: 53,
         },
@@ -390,14 +396,15 @@ export async function finish() {
       errors: [
         {
           messageId: 'deadValue',
-          data: { client: 'node-rdkafka', property: 'name', spelling: 'LibrdKafkaError' },
+          message: "node-rdkafka never sets `name` to 'LibrdKafkaError' here. Remove the check.",
           line: 6,
-          column: 24,
+          column: 9,
           endLine: 6,
           endColumn: 41,
           suggestions: [
             {
               messageId: 'removeTest',
+              desc: 'Remove the check and the code that only it guards.',
               output: rdkafka(`
 export async function finish() {
   try {
@@ -429,14 +436,16 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'deadValue',
-          data: { client: '@platformatic/kafka', property: 'code', spelling: 'PLT_KFK_PRODUCER_ERROR' },
+          message:
+            "@platformatic/kafka never sets `code` to 'PLT_KFK_PRODUCER_ERROR' here. Remove the check.",
           line: 7,
-          column: 24,
+          column: 9,
           endLine: 7,
           endColumn: 48,
           suggestions: [
             {
               messageId: 'removeTest',
+              desc: 'Remove the check and the code that only it guards.',
               output: platformatic(`
 export async function publish(messages) {
   const transaction = await producer.beginTransaction();
@@ -475,7 +484,7 @@ export class Orders {
       errors: [
         {
           messageId: 'deadValue',
-          data: { client: 'kafkajs', property: 'type', spelling: 'PRODUCER_FENCED' },
+          message: "kafkajs never sets `type` to 'PRODUCER_FENCED' here. Check for 'INVALID_PRODUCER_EPOCH'.",
           line: 2,
           column: 25,
           endLine: 2,
@@ -483,7 +492,7 @@ export class Orders {
           suggestions: [
             {
               messageId: 'spell',
-              data: { spelling: 'INVALID_PRODUCER_EPOCH' },
+              desc: 'Replace with INVALID_PRODUCER_EPOCH.',
               output: nestjs(`
 const FENCED = new Set(['INVALID_PRODUCER_EPOCH']);
 export class Orders {

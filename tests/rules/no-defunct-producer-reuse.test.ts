@@ -130,11 +130,8 @@ export async function publish(batches, failed) {
       errors: [
         {
           messageId: 'reused',
-          data: {
-            call: '`send` on line 6',
-            errors:
-              'ProducerFencedException, InvalidProducerEpochException and 14 more (application-recoverable)',
-          },
+          message:
+            'This reuses a producer left unusable by an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 6). Recreate the producer; an abort is not enough.',
           line: 4,
           column: 31,
           endLine: 4,
@@ -162,11 +159,8 @@ export async function publish(messages, deadLetters) {
       errors: [
         {
           messageId: 'reused',
-          data: {
-            call: '`send` on line 5',
-            errors:
-              'ProducerFencedException, InvalidProducerEpochException and 14 more (application-recoverable)',
-          },
+          message:
+            'This reuses a producer left unusable by an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 5). Recreate the producer; an abort is not enough.',
           line: 8,
           column: 26,
           endLine: 8,
@@ -193,11 +187,8 @@ export const rollBack = () => producer.abort();
       errors: [
         {
           messageId: 'reused',
-          data: {
-            call: '`commit` on line 7',
-            errors:
-              'ProducerFencedException, InvalidProducerEpochException and 22 more (application-recoverable)',
-          },
+          message:
+            'This reuses a producer left unusable by an application-recoverable error such as ERR__FENCED from `commit()` (line 7). Recreate the producer; an abort is not enough.',
           line: 4,
           column: 11,
           endLine: 4,
@@ -225,11 +216,8 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'pooled',
-          data: {
-            call: '`send` on line 7',
-            errors:
-              'ProducerFencedException, InvalidProducerEpochException and 14 more (application-recoverable)',
-          },
+          message:
+            'This keeps a producer for reuse after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 7) has made it unusable. Close it and keep a new one.',
           line: 12,
           column: 5,
           endLine: 12,
@@ -256,11 +244,8 @@ export async function publish(values, failed) {
       errors: [
         {
           messageId: 'reused',
-          data: {
-            call: '`commit` on line 7',
-            errors:
-              'ProducerFencedException and InvalidProducerEpochException (application-recoverable) and 6 more',
-          },
+          message:
+            'This reuses a producer left unusable by an application-recoverable error such as ERR__FENCED from `commitTransaction()` (line 7). Recreate the producer; an abort is not enough.',
           line: 4,
           column: 11,
           endLine: 4,
@@ -290,11 +275,8 @@ export class Orders {
       errors: [
         {
           messageId: 'reused',
-          data: {
-            call: '`commit` on line 10',
-            errors:
-              'ProducerFencedException and InvalidProducerEpochException (application-recoverable) and 21 more',
-          },
+          message:
+            'This reuses a producer left unusable by an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 9). Recreate the producer; an abort is not enough.',
           line: 7,
           column: 46,
           endLine: 7,
@@ -322,11 +304,68 @@ export async function publish(batches, failed) {
       errors: [
         {
           messageId: 'reused',
-          data: {
-            call: '`send` on line 6',
-            errors:
-              'ProducerFencedException, InvalidProducerEpochException and 15 more (application-recoverable)',
-          },
+          message:
+            'This reuses a producer left unusable by an application-recoverable error such as PRODUCER_FENCED from `send()` (line 6). Recreate the producer; an abort is not enough.',
+          line: 4,
+          column: 31,
+          endLine: 4,
+          endColumn: 58,
+        },
+      ],
+    },
+    {
+      name: 'begins the next batch after a send of kafkajs timed out and was aborted',
+      code: kafkajs(`
+export async function publish(batches, failed) {
+  for (const messages of batches) {
+    const transaction = await producer.transaction();
+    try {
+      await transaction.send({ topic: 'orders', messages });
+    } catch (error) {
+      await transaction.abort();
+      if (error.name !== 'KafkaJSNumberOfRetriesExceeded') throw error;
+      failed.push(error);
+      continue;
+    }
+    await transaction.commit();
+  }
+}
+`),
+      errors: [
+        {
+          messageId: 'reused',
+          message:
+            'This reuses a producer left unusable by an application-recoverable error from `send()` (line 6). Recreate the producer; an abort is not enough.',
+          line: 4,
+          column: 31,
+          endLine: 4,
+          endColumn: 53,
+        },
+      ],
+    },
+    {
+      name: 'begins the next batch after a send of Platformatic was refused and aborted',
+      code: platformatic(`
+export async function publish(batches, failed) {
+  for (const messages of batches) {
+    const transaction = await producer.beginTransaction();
+    try {
+      await transaction.send({ messages });
+    } catch (error) {
+      await transaction.abort();
+      if (!error.findBy?.('apiId', 'TOPIC_AUTHORIZATION_FAILED')) throw error;
+      failed.push(error);
+      continue;
+    }
+    await transaction.commit();
+  }
+}
+`),
+      errors: [
+        {
+          messageId: 'reused',
+          message:
+            'This reuses a producer left unusable by an invalid-configuration error such as TOPIC_AUTHORIZATION_FAILED from `send()` (line 6). Recreate the producer; an abort is not enough.',
           line: 4,
           column: 31,
           endLine: 4,

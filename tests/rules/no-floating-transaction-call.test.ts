@@ -117,8 +117,9 @@ export async function publish(messages) {
 `),
       errors: [
         {
-          messageId: 'dropped',
-          data: { call: '`send` on line 4' },
+          messageId: 'beforeEnd',
+          message:
+            'The promise from `send()` (line 4) can still be pending at the commit on line 5, so a failure is noticed too late. Await it before committing.',
           line: 4,
           column: 3,
           endLine: 4,
@@ -127,6 +128,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'waitThenAbort',
+              desc: 'Await the result. You still need to abort the transaction if it fails.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -167,8 +169,9 @@ export async function publish(messages) {
 `),
       errors: [
         {
-          messageId: 'dropped',
-          data: { call: '`commit` on line 10' },
+          messageId: 'neverAwaited',
+          message:
+            'The promise from `commit()` is never awaited, so the code continues even if it fails. Await or return it.',
           line: 10,
           column: 3,
           endLine: 10,
@@ -196,8 +199,9 @@ export const rollBack = () => producer.abort();
 `),
       errors: [
         {
-          messageId: 'dropped',
-          data: { call: '`send` on line 4' },
+          messageId: 'neverAwaited',
+          message:
+            'The promise from `send()` is never awaited, so the code continues even if it fails. Await or return it.',
           line: 4,
           column: 8,
           endLine: 4,
@@ -218,7 +222,8 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'beforeEnd',
-          data: { operation: 'send', line: '5' },
+          message:
+            'The promise from `send()` (line 4) can still be pending at the commit on line 5, so a failure is noticed too late. Await it before committing.',
           line: 4,
           column: 16,
           endLine: 4,
@@ -239,7 +244,8 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'beforeEnd',
-          data: { operation: 'send', line: '5' },
+          message:
+            'The promise from `send()` (line 4) can still be pending at the commit on line 5, so a failure is noticed too late. Await it before committing.',
           line: 4,
           column: 16,
           endLine: 4,
@@ -260,7 +266,8 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'neverAwaited',
-          data: { operation: 'commit' },
+          message:
+            'The promise from `commit()` is never awaited, so the code continues even if it fails. Await or return it.',
           line: 5,
           column: 21,
           endLine: 5,
@@ -281,8 +288,9 @@ export async function publish(batches) {
 `),
       errors: [
         {
-          messageId: 'dropped',
-          data: { call: '`send` on line 5' },
+          messageId: 'beforeEnd',
+          message:
+            'The promise from `send()` (line 5) can still be pending at the commit on line 7, so a failure is noticed too late. Await it before committing.',
           line: 4,
           column: 3,
           endLine: 6,
@@ -291,6 +299,7 @@ export async function publish(batches) {
           suggestions: [
             {
               messageId: 'waitThenAbort',
+              desc: 'Await the result. You still need to abort the transaction if it fails.',
               output: kafkajs(`
 export async function publish(batches) {
   const transaction = await producer.transaction();
@@ -316,8 +325,9 @@ export async function publish(batches) {
 `),
       errors: [
         {
-          messageId: 'dropped',
-          data: { call: '`send` on line 4' },
+          messageId: 'beforeEnd',
+          message:
+            'The promise from `send()` (line 4) can still be pending at the commit on line 5, so a failure is noticed too late. Await it before committing.',
           line: 4,
           column: 3,
           endLine: 4,
@@ -325,6 +335,7 @@ export async function publish(batches) {
           suggestions: [
             {
               messageId: 'waitThenAbort',
+              desc: 'Await the result. You still need to abort the transaction if it fails.',
               output: platformatic(`
 export async function publish(batches) {
   const transaction = await producer.beginTransaction();
@@ -358,7 +369,8 @@ export const rollBack = () => abort();
       errors: [
         {
           messageId: 'dropped',
-          data: { call: '`begin` on line 3' },
+          message:
+            'This drops the promise from `beginTransaction()` (line 3), so the code continues even if it fails. Await or return it.',
           line: 3,
           column: 3,
           endLine: 3,
@@ -380,11 +392,12 @@ setInterval(async () => {
       errors: [
         {
           messageId: 'unheard',
-          data: { call: '`commit` on line 4' },
+          message:
+            'Nothing awaits this callback, so an error from `transaction()` (line 3) becomes an unhandled rejection. Catch it in the callback, then recreate the producer or exit.',
           line: 6,
-          column: 1,
-          endLine: 8,
-          endColumn: 9,
+          column: 13,
+          endLine: 6,
+          endColumn: 24,
         },
       ],
     },
@@ -415,7 +428,7 @@ export class Orders {
     try {
       await transaction.send({ topic: 'orders', messages });
     } catch (error) {
-      await transaction.abort().catch((abortError) => {
+      await transaction.abort().catch((abortError: unknown) => {
         throw new AggregateError([error, abortError], 'the transaction was not aborted');
       });
       throw error;
@@ -426,8 +439,9 @@ export class Orders {
 `),
       errors: [
         {
-          messageId: 'dropped',
-          data: { call: '`abort` on line 10' },
+          messageId: 'neverAwaited',
+          message:
+            'The promise from `abort()` is never awaited, so the code continues even if it fails. Await or return it.',
           line: 10,
           column: 7,
           endLine: 10,
@@ -443,7 +457,17 @@ export function open() {
   console.info('begun');
 }
 `),
-      errors: [{ messageId: 'notYetBegun', line: 3, column: 23, endLine: 3, endColumn: 45 }],
+      errors: [
+        {
+          messageId: 'notYetBegun',
+          message:
+            'The promise from `transaction()` is never awaited, so there is no transaction to use yet. Await it and use the result.',
+          line: 3,
+          column: 23,
+          endLine: 3,
+          endColumn: 45,
+        },
+      ],
     },
   ],
 });

@@ -168,7 +168,8 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'endless',
-          data: { call: '`send` on line 7', errors: 'TopicAuthorizationException (invalid-configuration)' },
+          message:
+            'This retries `send()` (line 7) without a limit after an invalid-configuration error such as TOPIC_AUTHORIZATION_FAILED. Limit the attempts and rethrow the last error.',
           line: 5,
           column: 5,
           endLine: 5,
@@ -192,11 +193,8 @@ export async function open() {
       errors: [
         {
           messageId: 'sameWork',
-          data: {
-            call: '`begin` on line 5',
-            errors:
-              'ProducerFencedException, InvalidProducerEpochException and 7 more (application-recoverable)',
-          },
+          message:
+            'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `transaction()` (line 5). Recreate the producer, or rethrow.',
           line: 3,
           column: 3,
           endLine: 3,
@@ -216,16 +214,13 @@ export function start(done) {
 `),
       errors: [
         {
-          messageId: 'sameWork',
-          data: {
-            call: '`init` on line 3',
-            errors:
-              'ProducerFencedException and InvalidProducerEpochException (application-recoverable) and 21 more',
-          },
-          line: 3,
-          column: 3,
-          endLine: 6,
-          endColumn: 5,
+          messageId: 'endless',
+          message:
+            'This retries `initTransactions()` (line 3) without a limit after a producer-retriable error such as ERR__TIMED_OUT. Limit the attempts and rethrow the last error.',
+          line: 4,
+          column: 23,
+          endLine: 4,
+          endColumn: 58,
         },
       ],
     },
@@ -246,11 +241,8 @@ export async function start() {
       errors: [
         {
           messageId: 'endless',
-          data: {
-            call: '`init` on line 6',
-            errors:
-              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 12 more',
-          },
+          message:
+            'This retries `initTransactions()` (line 6) without a limit after a producer-retriable error such as ERR__TIMED_OUT. Limit the attempts and rethrow the last error.',
           line: 4,
           column: 3,
           endLine: 4,
@@ -277,11 +269,8 @@ export const publish = (messages) =>
       errors: [
         {
           messageId: 'sameWork',
-          data: {
-            call: '`commit` on line 12',
-            errors:
-              'ProducerFencedException and InvalidProducerEpochException (application-recoverable) and 21 more',
-          },
+          message:
+            'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `transaction()` (line 5). Recreate the producer, or rethrow.',
           line: 4,
           column: 3,
           endLine: 13,
@@ -309,10 +298,8 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'sameWork',
-          data: {
-            call: '`send` on line 6',
-            errors: 'ProducerFencedException and InvalidProducerEpochException (application-recoverable)',
-          },
+          message:
+            'This retry cannot succeed on the same producer after an application-recoverable error such as ERR__FENCED from `send()` (line 6). Recreate the producer, or rethrow.',
           line: 3,
           column: 3,
           endLine: 3,
@@ -339,12 +326,9 @@ export const publish = async (messages) => {
 `),
       errors: [
         {
-          messageId: 'sameWork',
-          data: {
-            call: '`begin` on line 4',
-            errors:
-              'ProducerFencedException and InvalidProducerEpochException (application-recoverable) and 22 more',
-          },
+          messageId: 'endless',
+          message:
+            'This retries `beginTransaction()` (line 4) without a limit after a producer-retriable error such as REQUEST_TIMED_OUT. Limit the attempts and rethrow the last error.',
           line: 7,
           column: 12,
           endLine: 7,
@@ -371,12 +355,9 @@ export class Orders {
 `),
       errors: [
         {
-          messageId: 'sameWork',
-          data: {
-            call: '`begin` on line 8',
-            errors:
-              'ProducerFencedException and InvalidProducerEpochException (application-recoverable) and 24 more',
-          },
+          messageId: 'endless',
+          message:
+            'This retries `transaction()` (line 8) without a limit after a producer-retriable error such as REQUEST_TIMED_OUT. Limit the attempts and rethrow the last error.',
           line: 6,
           column: 5,
           endLine: 6,

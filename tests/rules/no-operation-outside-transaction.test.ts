@@ -87,7 +87,8 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'outside',
-          data: { line: '3', client: 'kafkajs' },
+          message:
+            'kafkajs sends these records outside the transaction begun on line 3, so an abort does not undo them. Send through the transaction.',
           line: 4,
           column: 9,
           endLine: 4,
@@ -95,7 +96,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendInside',
-              data: { name: 'transaction' },
+              desc: 'Send through `transaction`.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -121,7 +122,8 @@ export async function publish(messages, topicMessages) {
       errors: [
         {
           messageId: 'outside',
-          data: { line: '3', client: 'kafkajs' },
+          message:
+            'kafkajs sends these records outside the transaction begun on line 3, so an abort does not undo them. Send through the transaction.',
           line: 5,
           column: 9,
           endLine: 5,
@@ -129,7 +131,7 @@ export async function publish(messages, topicMessages) {
           suggestions: [
             {
               messageId: 'sendInside',
-              data: { name: 'transaction' },
+              desc: 'Send through `transaction`.',
               output: kafkajs(`
 export async function publish(messages, topicMessages) {
   const transaction = await producer.transaction();
@@ -156,7 +158,8 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'rejects',
-          data: { line: '3', client: '@platformatic/kafka' },
+          message:
+            '@platformatic/kafka rejects sends on the producer while the transaction begun on line 3 is open. Send through the transaction.',
           line: 5,
           column: 9,
           endLine: 5,
@@ -164,7 +167,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendInside',
-              data: { name: 'transaction' },
+              desc: 'Send through `transaction`.',
               output: platformatic(`
 export async function publish(messages) {
   const transaction = await producer.beginTransaction();
@@ -189,7 +192,17 @@ export async function publish(messages, offsets) {
   await transaction.commit();
 }
 `),
-      errors: [{ messageId: 'consumer', data: { line: '4' }, line: 6, column: 9, endLine: 6, endColumn: 40 }],
+      errors: [
+        {
+          messageId: 'consumer',
+          message:
+            'This commits offsets through the consumer, so they stay committed if the transaction begun on line 4 aborts. Send the offsets through the transaction.',
+          line: 6,
+          column: 9,
+          endLine: 6,
+          endColumn: 40,
+        },
+      ],
     },
     {
       name: 'commits offsets through a consumer of the Confluent client',
@@ -203,7 +216,17 @@ export async function publish(messages, offsets) {
 }
 export const rollBack = () => producer.abort();
 `),
-      errors: [{ messageId: 'consumer', data: { line: '4' }, line: 6, column: 9, endLine: 6, endColumn: 40 }],
+      errors: [
+        {
+          messageId: 'consumer',
+          message:
+            'This commits offsets through the consumer, so they stay committed if the transaction begun on line 4 aborts. Send the offsets through the transaction.',
+          line: 6,
+          column: 9,
+          endLine: 6,
+          endColumn: 40,
+        },
+      ],
     },
     {
       name: 'commits a message through a consumer of node-rdkafka',
@@ -216,7 +239,17 @@ export async function publish(message) {
   await commit();
 }
 `),
-      errors: [{ messageId: 'consumer', data: { line: '4' }, line: 6, column: 3, endLine: 6, endColumn: 34 }],
+      errors: [
+        {
+          messageId: 'consumer',
+          message:
+            'This commits offsets through the consumer, so they stay committed if the transaction begun on line 4 aborts. Send the offsets through the transaction.',
+          line: 6,
+          column: 3,
+          endLine: 6,
+          endColumn: 34,
+        },
+      ],
     },
     {
       name: 'sends through the producer of a NestJS client',
@@ -235,7 +268,8 @@ export class Orders {
       errors: [
         {
           messageId: 'outside',
-          data: { line: '6', client: 'kafkajs' },
+          message:
+            'kafkajs sends these records outside the transaction begun on line 6, so an abort does not undo them. Send through the transaction.',
           line: 8,
           column: 11,
           endLine: 8,
@@ -243,7 +277,7 @@ export class Orders {
           suggestions: [
             {
               messageId: 'sendInside',
-              data: { name: 'transaction' },
+              desc: 'Send through `transaction`.',
               output: nestjs(`
 export class Orders {
   constructor(private readonly client: ClientKafka) {}

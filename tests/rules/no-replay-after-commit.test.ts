@@ -126,11 +126,8 @@ export async function publish(messages, left = 3) {
       errors: [
         {
           messageId: 'inDoubt',
-          data: {
-            line: '8',
-            errors:
-              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 21 more',
-          },
+          message:
+            'This can duplicate records: the commit on line 8 may have succeeded despite a producer-retriable error such as REQUEST_TIMED_OUT. Rethrow, or check what was committed before resending.',
           line: 12,
           column: 11,
           endLine: 12,
@@ -156,11 +153,8 @@ export async function publish(value) {
       errors: [
         {
           messageId: 'inDoubt',
-          data: {
-            line: '7',
-            errors:
-              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 4 more',
-          },
+          message:
+            'This can duplicate records: the commit on line 7 may have succeeded despite a producer-retriable error such as ERR__TIMED_OUT. Rethrow, or check what was committed before resending.',
           line: 3,
           column: 3,
           endLine: 3,
@@ -188,11 +182,8 @@ export const publish = (messages) =>
       errors: [
         {
           messageId: 'inDoubt',
-          data: {
-            line: '10',
-            errors:
-              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 21 more',
-          },
+          message:
+            'This can duplicate records: the commit on line 10 may have succeeded despite a producer-retriable error such as REQUEST_TIMED_OUT. Rethrow, or check what was committed before resending.',
           line: 4,
           column: 3,
           endLine: 14,
@@ -220,7 +211,17 @@ export async function publish(messages) {
 class AuditError extends Error {}
 export const rollBack = () => producer.abort();
 `),
-      errors: [{ messageId: 'done', data: { line: '8' }, line: 4, column: 3, endLine: 4, endColumn: 42 }],
+      errors: [
+        {
+          messageId: 'done',
+          message:
+            'This can duplicate records: it resends them after the commit on line 8 has succeeded. Move the code that follows the commit out of the retry.',
+          line: 4,
+          column: 3,
+          endLine: 4,
+          endColumn: 42,
+        },
+      ],
     },
     {
       name: 'falls back to a standby after a failed commit',
@@ -241,11 +242,8 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'inDoubt',
-          data: {
-            line: '7',
-            errors:
-              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 16 more',
-          },
+          message:
+            'This can duplicate records: the commit on line 7 may have succeeded despite a producer-retriable error such as REQUEST_TIMED_OUT. Rethrow, or check what was committed before resending.',
           line: 10,
           column: 11,
           endLine: 10,
@@ -277,11 +275,8 @@ export class Orders {
       errors: [
         {
           messageId: 'inDoubt',
-          data: {
-            line: '10',
-            errors:
-              'TimeoutException (producer-retriable), NotCoordinatorException (producer-refresh-retriable) and 21 more',
-          },
+          message:
+            'This can duplicate records: the commit on line 10 may have succeeded despite a producer-retriable error such as REQUEST_TIMED_OUT. Rethrow, or check what was committed before resending.',
           line: 5,
           column: 5,
           endLine: 5,

@@ -150,11 +150,8 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'loop',
-          data: {
-            call: '`send` on line 6',
-            errors:
-              'TimeoutException (producer-retriable), NotLeaderOrFollowerException (producer-refresh-retriable) and 15 more',
-          },
+          message:
+            'This repeats `send()` (line 6) in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT, which can duplicate records. Abort, then retry with a new producer.',
           line: 4,
           column: 3,
           endLine: 4,
@@ -189,11 +186,8 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'handler',
-          data: {
-            call: '`send` on line 5',
-            errors:
-              'TimeoutException (producer-retriable), NotLeaderOrFollowerException (producer-refresh-retriable) and 16 more',
-          },
+          message:
+            'This resends the records of `send()` (line 5) in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT, which can duplicate them. Abort, then retry with a new producer.',
           line: 7,
           column: 11,
           endLine: 7,
@@ -220,11 +214,8 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'loop',
-          data: {
-            call: '`send` on line 4',
-            errors:
-              'TimeoutException (producer-retriable), NotLeaderOrFollowerException (producer-refresh-retriable) and 16 more',
-          },
+          message:
+            'This repeats `send()` (line 4) in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT, which can duplicate records. Abort, then retry with a new producer.',
           line: 6,
           column: 11,
           endLine: 6,
@@ -233,7 +224,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendOnceThenAbort',
-              data: { name: 'error' },
+              desc: 'Send once. You still need to abort the transaction if the send fails.',
               output: kafkajs(`
 async function send(transaction, messages) {
   await transaction.send({ topic: 'orders', messages });
@@ -274,11 +265,8 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'loop',
-          data: {
-            call: '`send` on line 5',
-            errors:
-              'TimeoutException (producer-retriable), NotLeaderOrFollowerException (producer-refresh-retriable) and 16 more',
-          },
+          message:
+            'This repeats `send()` (line 5) in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT, which can duplicate records. Abort, then retry with a new producer.',
           line: 5,
           column: 9,
           endLine: 5,
@@ -309,7 +297,8 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'loop',
-          data: { call: '`send` on line 7', errors: 'TimeoutException (producer-retriable)' },
+          message:
+            'This repeats `send()` (line 7) in the same transaction after a producer-retriable error such as ERR__TIMED_OUT, which can duplicate records. Abort, then retry in a new transaction.',
           line: 5,
           column: 3,
           endLine: 5,
@@ -317,6 +306,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendOnce',
+              desc: 'Send once and let the error propagate.',
               output: confluent(`
 export async function publish(messages) {
   await producer.transaction();
@@ -357,11 +347,8 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'handler',
-          data: {
-            call: '`send` on line 4',
-            errors:
-              'TimeoutException (producer-retriable), NotLeaderOrFollowerException (producer-refresh-retriable) and 17 more',
-          },
+          message:
+            'This resends the records of `send()` (line 4) in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT, which can duplicate them. Abort, then retry with a new producer.',
           line: 4,
           column: 52,
           endLine: 4,
@@ -390,11 +377,12 @@ export function publish(value, done) {
       errors: [
         {
           messageId: 'loop',
-          data: { call: '`send` on line 5', errors: 'TimeoutException (producer-retriable)' },
-          line: 5,
-          column: 3,
-          endLine: 8,
-          endColumn: 5,
+          message:
+            'This repeats `produce()` (line 5) in the same transaction after a producer-retriable error such as ERR__TIMED_OUT, which can duplicate records. Abort, then retry in a new transaction.',
+          line: 6,
+          column: 75,
+          endLine: 6,
+          endColumn: 118,
         },
       ],
     },
@@ -421,11 +409,8 @@ export class Orders {
       errors: [
         {
           messageId: 'loop',
-          data: {
-            call: '`send` on line 9',
-            errors:
-              'TimeoutException (producer-retriable), NotLeaderOrFollowerException (producer-refresh-retriable) and 16 more',
-          },
+          message:
+            'This repeats `send()` (line 9) in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT, which can duplicate records. Abort, then retry with a new producer.',
           line: 7,
           column: 5,
           endLine: 7,
@@ -434,6 +419,7 @@ export class Orders {
           suggestions: [
             {
               messageId: 'sendOnceThenAbort',
+              desc: 'Send once. You still need to abort the transaction if the send fails.',
               output: nestjs(`
 export class Orders {
   constructor(private readonly client: ClientKafka) {}

@@ -94,22 +94,6 @@ export function publish(value, done) {
 `),
     },
     {
-      name: 'reports the error before it aborts',
-      code: kafkajs(`
-export async function publish(messages, tell) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    tell(error);
-    await transaction.abort();
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-    },
-    {
       name: 'aborts where no error is handled',
       code: kafkajs(`
 export async function publish(messages) {
@@ -142,7 +126,7 @@ export async function publish(messages) {
   try {
     await transaction.send({ topic: 'orders', messages });
   } catch (error) {
-    await transaction.abort().catch((abortError) => {
+    await transaction.abort().catch((abortError: unknown) => {
       throw new AggregateError([error, abortError], 'the transaction was not aborted');
     });
     throw error;
@@ -151,7 +135,15 @@ export async function publish(messages) {
 }
 `),
       errors: [
-        { messageId: 'unguarded', data: { line: '5' }, line: 7, column: 11, endLine: 7, endColumn: 30 },
+        {
+          messageId: 'unguarded',
+          message:
+            "If this abort fails, its error replaces the original error from line 5. Catch the abort's error, or throw both in an AggregateError.",
+          line: 7,
+          column: 11,
+          endLine: 7,
+          endColumn: 30,
+        },
       ],
     },
     {
@@ -167,7 +159,15 @@ export async function publish(messages) {
 }
 `),
       errors: [
-        { messageId: 'unguarded', data: { line: '4' }, line: 5, column: 11, endLine: 5, endColumn: 30 },
+        {
+          messageId: 'unguarded',
+          message:
+            "If this abort fails, its error replaces the original error from line 4. Catch the abort's error, or throw both in an AggregateError.",
+          line: 5,
+          column: 11,
+          endLine: 5,
+          endColumn: 30,
+        },
       ],
     },
     {
@@ -186,7 +186,15 @@ export async function publish(messages) {
 }
 `),
       errors: [
-        { messageId: 'unguarded', data: { line: '6' }, line: 9, column: 22, endLine: 9, endColumn: 38 },
+        {
+          messageId: 'unguarded',
+          message:
+            "If this abort fails, its error replaces the original error from line 6. Catch the abort's error, or throw both in an AggregateError.",
+          line: 9,
+          column: 22,
+          endLine: 9,
+          endColumn: 38,
+        },
       ],
     },
     {
@@ -206,8 +214,33 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
+      output: platformatic(`
+const rollBack = async (transaction) => {
+  await transaction.abort();
+};
+export async function publish(messages) {
+  const transaction = await producer.beginTransaction();
+  try {
+    await transaction.send({ messages });
+  } catch (error) {
+    await rollBack(transaction).catch((abortError: unknown) => {
+      throw new AggregateError([error, abortError], 'the transaction was not aborted');
+    });
+    throw error;
+  }
+  await transaction.commit();
+}
+`),
       errors: [
-        { messageId: 'unguarded', data: { line: '8' }, line: 3, column: 9, endLine: 3, endColumn: 28 },
+        {
+          messageId: 'unguarded',
+          message:
+            "If this abort fails, its error replaces the original error from line 8. Catch the abort's error, or throw both in an AggregateError.",
+          line: 10,
+          column: 11,
+          endLine: 10,
+          endColumn: 32,
+        },
       ],
     },
     {
@@ -226,7 +259,15 @@ export function publish(value, done) {
 }
 `),
       errors: [
-        { messageId: 'unguarded', data: { line: '6' }, line: 8, column: 14, endLine: 8, endColumn: 88 },
+        {
+          messageId: 'unguarded',
+          message:
+            "If this abort fails, its error replaces the original error from line 6. Catch the abort's error, or throw both in an AggregateError.",
+          line: 8,
+          column: 14,
+          endLine: 8,
+          endColumn: 88,
+        },
       ],
     },
     {
@@ -256,7 +297,7 @@ export class Orders {
     try {
       await transaction.send({ topic: 'orders', messages });
     } catch (error) {
-      await transaction.abort().catch((abortError) => {
+      await transaction.abort().catch((abortError: unknown) => {
         throw new AggregateError([error, abortError], 'the transaction was not aborted');
       });
       throw error;
@@ -266,7 +307,15 @@ export class Orders {
 }
 `),
       errors: [
-        { messageId: 'unguarded', data: { line: '8' }, line: 10, column: 13, endLine: 10, endColumn: 32 },
+        {
+          messageId: 'unguarded',
+          message:
+            "If this abort fails, its error replaces the original error from line 8. Catch the abort's error, or throw both in an AggregateError.",
+          line: 10,
+          column: 13,
+          endLine: 10,
+          endColumn: 32,
+        },
       ],
     },
   ],

@@ -146,11 +146,8 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'swallowed',
-          data: {
-            call: '`commit` on line 6',
-            errors:
-              'ProducerFencedException, InvalidProducerEpochException and 8 more (application-recoverable)',
-          },
+          message:
+            'This handler swallows application-recoverable errors from `commit()` (line 6), which leave the producer unusable. Rethrow, or recreate the producer.',
           line: 7,
           column: 5,
           endLine: 7,
@@ -181,7 +178,7 @@ export async function publish(messages) {
   try {
     await transaction.send({ topic: 'orders', messages });
   } catch (error) {
-    await transaction.abort().catch((abortError) => {
+    await transaction.abort().catch((abortError: unknown) => {
       throw new AggregateError([error, abortError], 'the transaction was not aborted');
     });
     throw error;
@@ -193,11 +190,8 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'swallowed',
-          data: {
-            call: '`send` on line 5',
-            errors:
-              'ProducerFencedException, InvalidProducerEpochException and 14 more (application-recoverable)',
-          },
+          message:
+            'This handler swallows application-recoverable errors from `send()` (line 5), which leave the producer unusable. Rethrow, or recreate the producer.',
           line: 6,
           column: 5,
           endLine: 6,
@@ -239,11 +233,8 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'swallowed',
-          data: {
-            call: '`commit` on line 6',
-            errors:
-              'ProducerFencedException, InvalidProducerEpochException and 8 more (application-recoverable)',
-          },
+          message:
+            'This handler swallows application-recoverable errors from `send()` (line 5), which leave the producer unusable. Rethrow, or recreate the producer.',
           line: 7,
           column: 5,
           endLine: 7,
@@ -264,11 +255,8 @@ export function finish(done) {
       errors: [
         {
           messageId: 'swallowed',
-          data: {
-            call: '`commit` on line 3',
-            errors:
-              'ProducerFencedException and InvalidProducerEpochException (application-recoverable) and 6 more',
-          },
+          message:
+            'This handler swallows application-recoverable errors from `commitTransaction()` (line 3), which leave the producer unusable. Rethrow, or recreate the producer.',
           line: 3,
           column: 37,
           endLine: 3,
@@ -277,7 +265,7 @@ export function finish(done) {
           suggestions: [
             {
               messageId: 'callBack',
-              data: { name: 'error' },
+              desc: 'Pass `error` to the callback.',
               output: rdkafka(`
 export function finish(done) {
   producer.commitTransaction(10000, (error) => {
@@ -305,11 +293,8 @@ export async function start() {
       errors: [
         {
           messageId: 'swallowed',
-          data: {
-            call: '`init` on line 4',
-            errors:
-              'ProducerFencedException, InvalidProducerEpochException and 8 more (application-recoverable)',
-          },
+          message:
+            'This handler swallows application-recoverable errors from `connect()` (line 4), which leave the producer unusable. Rethrow, or recreate the producer.',
           line: 5,
           column: 5,
           endLine: 5,
@@ -317,7 +302,7 @@ export async function start() {
           suggestions: [
             {
               messageId: 'rethrow',
-              data: { name: 'error' },
+              desc: 'Rethrow `error`.',
               output: confluent(`
 export async function start() {
   try {
@@ -348,11 +333,8 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'swallowed',
-          data: {
-            call: '`commit` on line 6',
-            errors:
-              'ProducerFencedException, InvalidProducerEpochException and 9 more (application-recoverable)',
-          },
+          message:
+            'This handler swallows application-recoverable errors from `commit()` (line 6), which leave the producer unusable. Rethrow, or recreate the producer.',
           line: 6,
           column: 36,
           endLine: 6,
@@ -361,7 +343,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'rethrow',
-              data: { name: 'error' },
+              desc: 'Rethrow `error`.',
               output: platformatic(`
 const failures = { count: 0 };
 export async function publish(messages) {
@@ -395,11 +377,8 @@ export const rollBack = () => producer.abort();
       errors: [
         {
           messageId: 'swallowed',
-          data: {
-            call: '`commit` on line 6',
-            errors:
-              'ProducerFencedException, InvalidProducerEpochException and 22 more (application-recoverable)',
-          },
+          message:
+            'This handler swallows application-recoverable errors from `send()` (line 5), which leave the producer unusable. Rethrow, or recreate the producer.',
           line: 7,
           column: 13,
           endLine: 9,
@@ -427,11 +406,8 @@ export class Orders {
       errors: [
         {
           messageId: 'swallowed',
-          data: {
-            call: '`commit` on line 9',
-            errors:
-              'ProducerFencedException, InvalidProducerEpochException and 8 more (application-recoverable)',
-          },
+          message:
+            'This handler swallows application-recoverable errors from `transaction()` (line 7), which leave the producer unusable. Rethrow, or recreate the producer.',
           line: 10,
           column: 7,
           endLine: 10,
@@ -439,7 +415,7 @@ export class Orders {
           suggestions: [
             {
               messageId: 'rethrow',
-              data: { name: 'error' },
+              desc: 'Rethrow `error`.',
               output: nestjs(`
 export class Orders {
   constructor(private readonly client: ClientKafka) {}

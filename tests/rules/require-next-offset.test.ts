@@ -117,7 +117,17 @@ await consumer.run({
   },
 });
 `),
-      errors: [{ messageId: 'appendedDigit', line: 6, column: 108, endLine: 6, endColumn: 134 }],
+      errors: [
+        {
+          messageId: 'appendedDigit',
+          message:
+            "kafkajs gives offsets as strings, so `+ 1` appends a digit: '41' becomes '411'. Convert the offset to a number before adding one.",
+          line: 6,
+          column: 108,
+          endLine: 6,
+          endColumn: 134,
+        },
+      ],
     },
     {
       name: 'makes a string of the string with a digit',
@@ -141,7 +151,17 @@ await consumer.run({
   },
 });
 `),
-      errors: [{ messageId: 'appendedDigit', line: 6, column: 108, endLine: 6, endColumn: 142 }],
+      errors: [
+        {
+          messageId: 'appendedDigit',
+          message:
+            "kafkajs gives offsets as strings, so `+ 1` appends a digit: '41' becomes '411'. Convert the offset to a number before adding one.",
+          line: 6,
+          column: 108,
+          endLine: 6,
+          endColumn: 142,
+        },
+      ],
     },
     {
       name: 'appends a digit in a template',
@@ -165,7 +185,17 @@ await consumer.run({
   },
 });
 `),
-      errors: [{ messageId: 'appendedDigit', line: 6, column: 108, endLine: 6, endColumn: 139 }],
+      errors: [
+        {
+          messageId: 'appendedDigit',
+          message:
+            "kafkajs gives offsets as strings, so `+ 1` appends a digit: '41' becomes '411'. Convert the offset to a number before adding one.",
+          line: 6,
+          column: 108,
+          endLine: 6,
+          endColumn: 139,
+        },
+      ],
     },
     {
       name: 'sends the offset of the message in eachMessage',
@@ -189,7 +219,17 @@ await consumer.run({
   },
 });
 `),
-      errors: [{ messageId: 'rawOffset', line: 6, column: 108, endLine: 6, endColumn: 130 }],
+      errors: [
+        {
+          messageId: 'rawOffset',
+          message:
+            'This is the offset of a record that was already processed, so a restart would process it again. Send the offset plus one.',
+          line: 6,
+          column: 108,
+          endLine: 6,
+          endColumn: 130,
+        },
+      ],
     },
     {
       name: 'sends the last offset of a batch',
@@ -213,7 +253,17 @@ await consumer.run({
   },
 });
 `),
-      errors: [{ messageId: 'rawOffset', line: 6, column: 138, endLine: 6, endColumn: 164 }],
+      errors: [
+        {
+          messageId: 'rawOffset',
+          message:
+            'This is the offset of a record that was already processed, so a restart would process it again. Send the offset plus one.',
+          line: 6,
+          column: 138,
+          endLine: 6,
+          endColumn: 164,
+        },
+      ],
     },
     {
       name: 'sends the offset of the last message',
@@ -239,7 +289,17 @@ await consumer.run({
   },
 });
 `),
-      errors: [{ messageId: 'rawOffset', line: 7, column: 108, endLine: 7, endColumn: 114 }],
+      errors: [
+        {
+          messageId: 'rawOffset',
+          message:
+            'This is the offset of a record that was already processed, so a restart would process it again. Send the offset plus one.',
+          line: 7,
+          column: 108,
+          endLine: 7,
+          endColumn: 114,
+        },
+      ],
     },
     {
       name: 'sends the offset of the message with the Confluent client',
@@ -263,7 +323,17 @@ await consumer.run({
   },
 });
 `),
-      errors: [{ messageId: 'rawOffset', line: 6, column: 88, endLine: 6, endColumn: 110 }],
+      errors: [
+        {
+          messageId: 'rawOffset',
+          message:
+            'This is the offset of a record that was already processed, so a restart would process it again. Send the offset plus one.',
+          line: 6,
+          column: 88,
+          endLine: 6,
+          endColumn: 110,
+        },
+      ],
     },
     {
       name: 'sends the offset of a message of node-rdkafka',
@@ -287,7 +357,17 @@ consumer.on('data', (message) => {
   });
 });
 `),
-      errors: [{ messageId: 'rawOffset', line: 6, column: 58, endLine: 6, endColumn: 64 }],
+      errors: [
+        {
+          messageId: 'rawOffset',
+          message:
+            'This is the offset of a record that was already processed, so a restart would process it again. Send the offset plus one.',
+          line: 6,
+          column: 58,
+          endLine: 6,
+          endColumn: 64,
+        },
+      ],
     },
     {
       name: 'sends the record itself with node-rdkafka',
@@ -300,7 +380,17 @@ consumer.on('data', (message) => {
   });
 });
 `),
-      errors: [{ messageId: 'rawRecord', line: 5, column: 3, endLine: 7, endColumn: 5 }],
+      errors: [
+        {
+          messageId: 'rawRecord',
+          message:
+            "This sends a consumed record's own offset, so a restart would process the record again. Send its topic, its partition and its offset plus one.",
+          line: 5,
+          column: 3,
+          endLine: 7,
+          endColumn: 5,
+        },
+      ],
     },
     {
       name: 'sends the offset of the message of a Kafka context',
@@ -330,7 +420,17 @@ export class Orders {
   }
 }
 `),
-      errors: [{ messageId: 'rawOffset', line: 9, column: 152, endLine: 9, endColumn: 158 }],
+      errors: [
+        {
+          messageId: 'rawOffset',
+          message:
+            'This is the offset of a record that was already processed, so a restart would process it again. Send the offset plus one.',
+          line: 9,
+          column: 152,
+          endLine: 9,
+          endColumn: 158,
+        },
+      ],
     },
   ],
 });

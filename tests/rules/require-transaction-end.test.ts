@@ -108,6 +108,8 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'throws',
+          message:
+            'This transaction is still open when the function throws. Abort it before the error propagates.',
           line: 3,
           column: 29,
           endLine: 3,
@@ -115,13 +117,14 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'wrap',
+              desc: 'Abort the transaction if anything fails before the commit.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
     await transaction.send({ topic: 'orders', messages });
   } catch (error) {
-    await transaction.abort().catch((abortError) => {
+    await transaction.abort().catch((abortError: unknown) => {
       throw new AggregateError([error, abortError], 'the transaction was not aborted');
     });
     throw error;
@@ -152,6 +155,8 @@ export async function publish(order) {
       errors: [
         {
           messageId: 'returns',
+          message:
+            'This transaction is still open when the function returns on line 5. Commit or abort it on every path.',
           line: 3,
           column: 29,
           endLine: 3,
@@ -159,6 +164,7 @@ export async function publish(order) {
           suggestions: [
             {
               messageId: 'abortBeforeOnce',
+              desc: 'Abort the transaction before leaving. You still need to keep the enclosing `catch` from aborting again if this abort fails.',
               output: kafkajs(`
 export async function publish(order) {
   const transaction = await producer.transaction();
@@ -194,7 +200,17 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
-      errors: [{ messageId: 'throws', line: 3, column: 29, endLine: 3, endColumn: 51 }],
+      errors: [
+        {
+          messageId: 'throws',
+          message:
+            'This transaction is still open when the function throws. Abort it before the error propagates.',
+          line: 3,
+          column: 29,
+          endLine: 3,
+          endColumn: 51,
+        },
+      ],
     },
     {
       name: 'begins the next one in a loop',
@@ -215,7 +231,8 @@ export async function publish(batches) {
       errors: [
         {
           messageId: 'again',
-          data: { line: '4' },
+          message:
+            'This transaction is still open when the next one begins on line 4. Commit or abort it first.',
           line: 4,
           column: 31,
           endLine: 4,
@@ -223,6 +240,7 @@ export async function publish(batches) {
           suggestions: [
             {
               messageId: 'abortBefore',
+              desc: 'Abort the transaction before leaving.',
               output: platformatic(`
 export async function publish(batches) {
   for (const messages of batches) {
@@ -231,7 +249,7 @@ export async function publish(batches) {
       await transaction.send({ messages });
     } catch (error) {
       console.warn(error);
-      await transaction.abort().catch((abortError) => {
+      await transaction.abort().catch((abortError: unknown) => {
         throw new AggregateError([error, abortError], 'the transaction was not aborted');
       });
       continue;
@@ -263,6 +281,8 @@ export async function publish(order) {
       errors: [
         {
           messageId: 'throws',
+          message:
+            'This transaction is still open when the function throws. Abort it before the error propagates.',
           line: 3,
           column: 29,
           endLine: 3,
@@ -270,11 +290,12 @@ export async function publish(order) {
           suggestions: [
             {
               messageId: 'abortBefore',
+              desc: 'Abort the transaction before leaving.',
               output: kafkajs(`
 export async function publish(order) {
   const transaction = await producer.transaction();
   if (!order.id) {
-    await transaction.abort().catch((abortError) => {
+    await transaction.abort().catch((abortError: unknown) => {
       throw new AggregateError([new TypeError('no id'), abortError], 'the transaction was not aborted');
     });
     throw new TypeError('no id');
@@ -310,6 +331,8 @@ export async function publish(order) {
       errors: [
         {
           messageId: 'returns',
+          message:
+            'This transaction is still open when the function returns on line 4. Commit or abort it on every path.',
           line: 3,
           column: 29,
           endLine: 3,
@@ -317,6 +340,7 @@ export async function publish(order) {
           suggestions: [
             {
               messageId: 'abortBefore',
+              desc: 'Abort the transaction before leaving.',
               output: platformatic(`
 export async function publish(order) {
   const transaction = await producer.beginTransaction();
@@ -360,6 +384,8 @@ export class Orders {
       errors: [
         {
           messageId: 'throws',
+          message:
+            'This transaction is still open when the function throws. Abort it before the error propagates.',
           line: 8,
           column: 33,
           endLine: 8,
@@ -367,7 +393,7 @@ export class Orders {
           suggestions: [
             {
               messageId: 'assignThenCommit',
-              data: { name: 'transaction' },
+              desc: 'Assign to the outer `transaction`, which the `catch` uses. You still need to move the commit after the `try`.',
               output: nestjs(`
 export class Orders {
   constructor(private readonly client: ClientKafka) {}
@@ -403,7 +429,17 @@ export function publish(values, done) {
   });
 }
 `),
-      errors: [{ messageId: 'returns', line: 4, column: 3, endLine: 9, endColumn: 5 }],
+      errors: [
+        {
+          messageId: 'throws',
+          message:
+            'This transaction is still open when the function throws. Abort it before the error propagates.',
+          line: 4,
+          column: 3,
+          endLine: 9,
+          endColumn: 5,
+        },
+      ],
     },
     {
       name: 'a private producer of the Confluent client without abort or close',
@@ -415,7 +451,34 @@ export async function publish(order) {
   await producer.commit();
 }
 `),
-      errors: [{ messageId: 'returns', line: 3, column: 9, endLine: 3, endColumn: 31 }],
+      errors: [
+        {
+          messageId: 'returns',
+          message:
+            'This transaction is still open when the function returns on line 4. Commit or abort it on every path.',
+          line: 3,
+          column: 9,
+          endLine: 3,
+          endColumn: 31,
+          suggestions: [
+            {
+              messageId: 'abortBefore',
+              desc: 'Abort the transaction before leaving.',
+              output: confluent(`
+export async function publish(order) {
+  await producer.transaction();
+  if (order.cancelled) {
+    await producer.abort();
+    return;
+  }
+  await producer.send({ topic: 'orders', messages: [order] });
+  await producer.commit();
+}
+`),
+            },
+          ],
+        },
+      ],
     },
   ],
 });

@@ -109,17 +109,13 @@ export async function commitOffsets(topics) {
 `),
       errors: [
         {
-          messageId: 'arguments',
+          messageId: 'missingProperty',
           line: 5,
           column: 33,
           endLine: 5,
           endColumn: 78,
-          data: {
-            client: 'kafkajs',
-            operation: 'sendOffsets',
-            advice:
-              'What `groupId` is read from has no such property, so that the call gets undefined. It takes `{ consumerGroupId, topics: [{ topic, partitions: [{ partition, offset }] }] }`.',
-          },
+          message:
+            'There is no `groupId` on that object, so `sendOffsets()` gets `undefined`. It takes `{ consumerGroupId, topics: [{ topic, partitions: [{ partition, offset }] }] }`.',
         },
       ],
     },
@@ -134,7 +130,8 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'discardedHandle',
-          data: { client: 'kafkajs' },
+          message:
+            'kafkajs returns the transaction from `transaction()`, and this discards it. Keep the result, and send, commit and abort through it.',
           line: 3,
           column: 9,
           endLine: 3,
@@ -154,7 +151,8 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'uselessCallback',
-          data: { client: 'kafkajs' },
+          message:
+            'kafkajs never calls a function passed to `transaction()`, so the transaction stays open. Await the call and use the transaction that it returns.',
           line: 3,
           column: 9,
           endLine: 5,
@@ -173,7 +171,8 @@ export async function finish(done) {
       errors: [
         {
           messageId: 'ignoredCallback',
-          data: { client: 'kafkajs', operation: 'commit' },
+          message:
+            'kafkajs never calls a function passed to `commit()`. Await the promise that it returns instead.',
           line: 4,
           column: 9,
           endLine: 4,
@@ -193,7 +192,8 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'uselessCallback',
-          data: { client: '@confluentinc/kafka-javascript' },
+          message:
+            '@confluentinc/kafka-javascript never calls a function passed to `transaction()`, so the transaction stays open. Await the call and use the transaction that it returns.',
           line: 3,
           column: 9,
           endLine: 5,
@@ -211,7 +211,8 @@ export async function finish() {
       errors: [
         {
           messageId: 'noPromise',
-          data: { client: 'node-rdkafka' },
+          message:
+            'node-rdkafka reports the result of `commitTransaction()` to a callback and returns no promise. Pass a callback, or promisify the method.',
           line: 3,
           column: 9,
           endLine: 3,
@@ -231,7 +232,7 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'foreignMethod',
-          data: { client: 'kafkajs', method: 'commitTransaction', advice: 'Use `commit()`.' },
+          message: 'kafkajs has no `commitTransaction()` on this object. Use `commit()`.',
           line: 5,
           column: 9,
           endLine: 5,
@@ -239,7 +240,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'rename',
-              data: { name: 'commit' },
+              desc: 'Call `commit()` instead.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -264,11 +265,8 @@ export async function publish(offsets) {
       errors: [
         {
           messageId: 'foreignMethod',
-          data: {
-            client: '@platformatic/kafka',
-            method: 'sendOffsets',
-            advice: 'Use `addConsumer()` and `addOffset()`.',
-          },
+          message:
+            '@platformatic/kafka has no `sendOffsets()` on this object. Use `addConsumer()` and `addOffset()`.',
           line: 4,
           column: 9,
           endLine: 4,
@@ -289,12 +287,8 @@ export async function publish(topics) {
       errors: [
         {
           messageId: 'arguments',
-          data: {
-            client: 'kafkajs',
-            operation: 'sendOffsets',
-            advice:
-              'It takes `{ consumerGroupId, topics: [{ topic, partitions: [{ partition, offset }] }] }`.',
-          },
+          message:
+            'kafkajs expects different arguments here. It takes `{ consumerGroupId, topics: [{ topic, partitions: [{ partition, offset }] }] }`.',
           line: 5,
           column: 33,
           endLine: 5,
@@ -314,11 +308,8 @@ export async function publish(topics) {
       errors: [
         {
           messageId: 'arguments',
-          data: {
-            client: '@confluentinc/kafka-javascript',
-            operation: 'sendOffsets',
-            advice: 'It takes `{ consumer, topics: [{ topic, partitions: [{ partition, offset }] }] }`.',
-          },
+          message:
+            '@confluentinc/kafka-javascript expects different arguments here. It takes `{ consumer, topics: [{ topic, partitions: [{ partition, offset }] }] }`.',
           line: 4,
           column: 30,
           endLine: 4,
@@ -341,7 +332,8 @@ export class Orders {
       errors: [
         {
           messageId: 'discardedHandle',
-          data: { client: 'kafkajs' },
+          message:
+            'kafkajs returns the transaction from `transaction()`, and this discards it. Keep the result, and send, commit and abort through it.',
           line: 6,
           column: 11,
           endLine: 6,
@@ -362,11 +354,8 @@ export async function forward(consumer, topic, messages) {
       errors: [
         {
           messageId: 'foreignMethod',
-          data: {
-            client: '@confluentinc/kafka-javascript',
-            method: 'sendOffsetsToTransaction',
-            advice: 'Use `sendOffsets()`.',
-          },
+          message:
+            '@confluentinc/kafka-javascript has no `sendOffsetsToTransaction()` on this object. Use `sendOffsets()`.',
           line: 5,
           column: 9,
           endLine: 5,
@@ -375,7 +364,7 @@ export async function forward(consumer, topic, messages) {
           suggestions: [
             {
               messageId: 'renameThenRest',
-              data: { name: 'sendOffsets' },
+              desc: 'Call `sendOffsets()` instead. This uncovers another problem, which is then reported.',
               output: confluent(`
 export async function forward(consumer, topic, messages) {
   await producer.transaction();

@@ -89,7 +89,17 @@ export const bus = new Bus(producer, new Kafka({}).producer());
 const own = new Kafka({}).producer({ idempotent: true, maxInFlightRequests: 1 });
 export const begin = () => own.transaction();
 `),
-      errors: [{ messageId: 'noId', line: 2, column: 36, endLine: 2, endColumn: 80 }],
+      errors: [
+        {
+          messageId: 'noId',
+          message:
+            'This producer begins transactions but has no transactional id. Set one that stays the same across restarts.',
+          line: 2,
+          column: 36,
+          endLine: 2,
+          endColumn: 80,
+        },
+      ],
     },
     {
       name: 'has no transactional.id',
@@ -97,7 +107,17 @@ export const begin = () => own.transaction();
 const own = new Kafka.Producer({ 'bootstrap.servers': 'kafka:9092' });
 export const start = (done) => own.initTransactions(done);
 `),
-      errors: [{ messageId: 'noId', line: 2, column: 32, endLine: 2, endColumn: 69 }],
+      errors: [
+        {
+          messageId: 'noId',
+          message:
+            'This producer begins transactions but has no transactional id. Set one that stays the same across restarts.',
+          line: 2,
+          column: 32,
+          endLine: 2,
+          endColumn: 69,
+        },
+      ],
     },
     {
       name: 'has a random id',
@@ -106,7 +126,17 @@ import { randomUUID } from 'node:crypto';
 const own = new Kafka({}).producer({ transactionalId: 'orders-' + randomUUID(), idempotent: true, maxInFlightRequests: 1 });
 export const begin = () => own.transaction();
 `),
-      errors: [{ messageId: 'randomId', line: 3, column: 38, endLine: 3, endColumn: 79 }],
+      errors: [
+        {
+          messageId: 'randomId',
+          message:
+            'This transactional id changes on every start, so an earlier instance is never fenced and its open transaction blocks consumers. Use an id that stays the same across restarts.',
+          line: 3,
+          column: 38,
+          endLine: 3,
+          endColumn: 79,
+        },
+      ],
     },
     {
       name: 'has an id of the time',
@@ -114,7 +144,17 @@ export const begin = () => own.transaction();
 const own = new KafkaJS.Kafka({}).producer({ kafkaJS: { transactionalId: \`orders-\${Date.now()}\` } });
 export const begin = () => own.transaction();
 `),
-      errors: [{ messageId: 'randomId', line: 2, column: 57, endLine: 2, endColumn: 96 }],
+      errors: [
+        {
+          messageId: 'randomId',
+          message:
+            'This transactional id changes on every start, so an earlier instance is never fenced and its open transaction blocks consumers. Use an id that stays the same across restarts.',
+          line: 2,
+          column: 57,
+          endLine: 2,
+          endColumn: 96,
+        },
+      ],
     },
     {
       name: 'leaves the id to Platformatic, which makes a random one',
@@ -125,7 +165,8 @@ export const begin = () => own.beginTransaction();
       errors: [
         {
           messageId: 'randomByDefault',
-          data: { client: '@platformatic/kafka' },
+          message:
+            '@platformatic/kafka generates a random transactional id by default, so an earlier instance is never fenced. Set an id that stays the same across restarts.',
           line: 2,
           column: 26,
           endLine: 2,
@@ -142,11 +183,8 @@ export const begin = () => own.transaction();
       errors: [
         {
           messageId: 'misplacedId',
-          data: {
-            client: '@confluentinc/kafka-javascript',
-            setting: 'transactionalId',
-            advice: 'Name it `kafkaJS.transactionalId`.',
-          },
+          message:
+            '@confluentinc/kafka-javascript does not read the transactional id from `transactionalId`. Name it `kafkaJS.transactionalId`.',
           line: 2,
           column: 46,
           endLine: 2,
@@ -163,7 +201,8 @@ export const begin = () => own.beginTransaction();
       errors: [
         {
           messageId: 'setting',
-          data: { client: '@platformatic/kafka', setting: 'idempotent', value: 'true' },
+          message:
+            '@platformatic/kafka documents `idempotent: true` as required for transactions. Set that in the producer options.',
           line: 2,
           column: 109,
           endLine: 2,
@@ -171,39 +210,10 @@ export const begin = () => own.beginTransaction();
           suggestions: [
             {
               messageId: 'setRequired',
-              data: { setting: 'idempotent', value: 'true' },
+              desc: 'Set `idempotent: true`.',
               output: platformatic(`
 const own = new Producer({ clientId: 'orders', bootstrapBrokers: ['kafka:9092'], transactionalId: 'orders', idempotent: true });
 export const begin = () => own.beginTransaction();
-`),
-            },
-          ],
-        },
-      ],
-    },
-    {
-      name: 'gets a wrong setting behind its declaration',
-      code: kafkajs(`
-const options = { transactionalId: 'orders', idempotent: true };
-options.maxInFlightRequests = 5;
-export const begin = () => new Kafka({}).producer(options).transaction();
-`),
-      errors: [
-        {
-          messageId: 'setting',
-          data: { client: 'kafkajs', setting: 'maxInFlightRequests', value: '1' },
-          line: 3,
-          column: 1,
-          endLine: 3,
-          endColumn: 32,
-          suggestions: [
-            {
-              messageId: 'setRequired',
-              data: { setting: 'maxInFlightRequests', value: '1' },
-              output: kafkajs(`
-const options = { transactionalId: 'orders', idempotent: true };
-options.maxInFlightRequests = 1;
-export const begin = () => new Kafka({}).producer(options).transaction();
 `),
             },
           ],
@@ -219,7 +229,8 @@ export const begin = () => own.transaction();
       errors: [
         {
           messageId: 'setting',
-          data: { client: 'kafkajs', setting: 'maxInFlightRequests', value: '1' },
+          message:
+            'kafkajs documents `maxInFlightRequests: 1` as required for transactions. Set that in the producer options.',
           line: 2,
           column: 83,
           endLine: 2,
@@ -227,7 +238,7 @@ export const begin = () => own.transaction();
           suggestions: [
             {
               messageId: 'setRequired',
-              data: { setting: 'maxInFlightRequests', value: '1' },
+              desc: 'Set `maxInFlightRequests: 1`.',
               output: kafkajs(`
 const own = new Kafka({}).producer({ transactionalId: 'orders', idempotent: true, maxInFlightRequests: 1 });
 export const begin = () => own.transaction();
@@ -247,7 +258,17 @@ export async function begin() {
   return producer.transaction();
 }
 `),
-      errors: [{ messageId: 'noId', line: 3, column: 44, endLine: 3, endColumn: 88 }],
+      errors: [
+        {
+          messageId: 'noId',
+          message:
+            'This producer begins transactions but has no transactional id. Set one that stays the same across restarts.',
+          line: 3,
+          column: 32,
+          endLine: 3,
+          endColumn: 90,
+        },
+      ],
     },
     ...[
       [

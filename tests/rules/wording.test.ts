@@ -1,56 +1,77 @@
 import { describe, expect, it } from 'vitest';
-import { errorsPhrase } from '../../src/rules/wording.js';
+import type { Finding } from '../../src/analysis/result.js';
+import { profiles, type ClientId } from '../../src/clients/index.js';
+import { rules } from '../../src/rules/index.js';
+import { errorPhrase } from '../../src/rules/wording.js';
+import type { Category, Operation, RowId } from '../../src/taxonomy/index.js';
 
-describe('the phrase for errors', () => {
-  it('names one error and its category', () => {
-    expect(errorsPhrase(new Set(['TimeoutException']), 'send')).toBe('TimeoutException (producer-retriable)');
-  });
+describe('errorPhrase', () => {
+  const phrase = (client: ClientId, operation: Operation, rows: Finding['rows'], about?: Category): string =>
+    errorPhrase({ client, operation, rows }, about);
+  const only = (...rows: (RowId | 'unknown')[]): Finding['rows'] => new Set(rows);
 
-  it('joins two of the same category', () => {
-    expect(errorsPhrase(new Set(['ConcurrentTransactionsException', 'TimeoutException']), 'send')).toBe(
-      'TimeoutException and ConcurrentTransactionsException (producer-retriable)',
+  it.each([
+    ['kafkajs', 'INVALID_PRODUCER_EPOCH'],
+    ['confluent', 'ERR__FENCED'],
+    ['rdkafka', 'ERR__FENCED'],
+    ['platformatic', 'PRODUCER_FENCED'],
+  ] as const)('spells fencing as %s does', (client, name) => {
+    expect(phrase(client, 'commit', only('ProducerFencedException'))).toBe(
+      `an application-recoverable error such as ${name}`,
     );
   });
 
-  it('names two of three and counts the third', () => {
-    expect(
-      errorsPhrase(
-        new Set(['CorruptRecordException', 'ConcurrentTransactionsException', 'TimeoutException']),
-        'send',
-      ),
-    ).toBe('TimeoutException, CorruptRecordException and 1 more (producer-retriable)');
-  });
-
-  it('calls an error without a row unknown, and application-recoverable', () => {
-    expect(errorsPhrase(new Set(['unknown']), 'commit')).toBe('an unknown error (application-recoverable)');
-  });
-
-  it('names errors of two categories, each with its own', () => {
-    expect(errorsPhrase(new Set(['ProducerFencedException', 'TimeoutException']), 'commit')).toBe(
-      'TimeoutException (producer-retriable) and ProducerFencedException (application-recoverable)',
+  it('names the most familiar of several errors', () => {
+    expect(phrase('kafkajs', 'commit', only('NotCoordinatorException', 'TimeoutException'))).toBe(
+      'a producer-retriable error such as REQUEST_TIMED_OUT',
     );
   });
 
-  it('counts what it does not name of several categories', () => {
-    expect(errorsPhrase(new Set(['ProducerFencedException', 'TimeoutException', 'unknown']), 'commit')).toBe(
-      'TimeoutException (producer-retriable), ProducerFencedException (application-recoverable) and 1 more',
+  it('prefers the category that the message is about', () => {
+    const rows = only('TimeoutException', 'ProducerFencedException');
+
+    expect(phrase('rdkafka', 'commit', rows, 'application-recoverable')).toBe(
+      'an application-recoverable error such as ERR__FENCED',
     );
   });
 
-  it('names only errors of the category that the message is about', () => {
-    expect(
-      errorsPhrase(
-        new Set(['TimeoutException', 'ProducerFencedException', 'unknown']),
-        'commit',
-        'application-recoverable',
-      ),
-    ).toBe('ProducerFencedException and an unknown error (application-recoverable) and 1 more');
-  });
-
-  it('asks the operation for the category of an error that has two', () => {
-    expect(errorsPhrase(new Set(['InvalidTxnStateException']), 'send')).toContain('(producer-abortable)');
-    expect(errorsPhrase(new Set(['InvalidTxnStateException']), 'commit')).toContain(
-      '(application-recoverable)',
+  it('does not name a local code that stands for many errors', () => {
+    expect(phrase('rdkafka', 'send', only('TransactionAbortableException'))).toBe(
+      'a producer-abortable error',
     );
   });
+
+  it('names only the category of an unknown error', () => {
+    expect(phrase('kafkajs', 'commit', only('unknown'))).toBe('an application-recoverable error');
+  });
+
+  it('takes the category from the operation', () => {
+    const rows = only('InvalidTxnStateException');
+
+    expect(phrase('kafkajs', 'send', rows)).toBe('a producer-abortable error such as INVALID_TXN_STATE');
+    expect(phrase('kafkajs', 'commit', rows)).toBe(
+      'an application-recoverable error such as INVALID_TXN_STATE',
+    );
+  });
+});
+
+it('keeps every message within two sentences and about 200 characters', () => {
+  const [client = ''] = profiles.map(({ label }) => label).toSorted((a, b) => b.length - a.length);
+  const long: Readonly<Record<string, string>> = {
+    client,
+    method: '`commitTransaction()`',
+    call: '`sendOffsets()` (line 120)',
+    error: 'a producer-retriable error such as REQUEST_TIMED_OUT',
+    advice: 'Abort, then retry in a new transaction.',
+    line: '120',
+  };
+  const tooLong = Object.values(rules)
+    .flatMap(({ meta }) => Object.entries(meta.messages))
+    .filter(([id]) => id !== 'remote')
+    .map(([, template]) =>
+      template.replaceAll(/\{\{(\w+)\}\}/g, (_, name: string) => long[name] ?? 'isTxnRequiresAbort'),
+    )
+    .filter((text) => text.length > 220 || text.split(/\. /).length > 2);
+
+  expect(tooLong).toEqual([]);
 });

@@ -1,0 +1,66 @@
+/* How a client spells the error of a taxonomy row, for messages that name one. */
+import { appearancesOf, type Appearance } from '../clients/appearances.js';
+import { profileOf, type ClientId, type ErrorLayer } from '../clients/index.js';
+import type { Operation, RowId } from '../taxonomy/index.js';
+
+/** An error as the user's code would test for it. */
+export interface ErrorSpelling {
+  /** The property that identifies it, or `class`. */
+  readonly field: 'class' | 'code' | 'type' | 'apiId';
+  /** The class name, the name of the constant for `code`, or the property's value. */
+  readonly name: string;
+  /** Which object has it: the caught error, its `cause`, or one of the errors nested in it. */
+  readonly on: 'error' | 'cause' | 'inner';
+}
+
+/** librdkafka reports these rows with a code of its own rather than the broker's. Its other local codes stand for many rows. */
+const LOCAL_CODES: Readonly<Partial<Record<RowId, string>>> = {
+  TimeoutException: 'ERR__TIMED_OUT',
+  ProducerFencedException: 'ERR__FENCED',
+  InvalidProducerEpochException: 'ERR__FENCED',
+};
+
+/** The client's name for a numeric error code. */
+function constantOf(client: ClientId, code: unknown): string | undefined {
+  return Object.values(profileOf(client).types)
+    .flatMap(({ members }) => Object.values(members))
+    .flatMap((member) => (member.is === 'codes' ? Object.entries(member.values) : []))
+    .find(([, value]) => value === code)?.[0];
+}
+
+function spellingsOn(
+  on: ErrorSpelling['on'],
+  { classes, fields }: ErrorLayer,
+  row: RowId,
+  client: ClientId,
+): ErrorSpelling[] {
+  if (classes[0] === row) return [{ field: 'class', name: row, on }];
+  // A profile without modules stands for several clients, which spell their errors differently.
+  if (Object.keys(profileOf(client).modules).length === 0) return [];
+  const constant = constantOf(client, fields['code']);
+  if (constant !== undefined)
+    return constant === LOCAL_CODES[row] || Number(fields['code']) > 0
+      ? [{ field: 'code', name: constant, on }]
+      : [];
+  return (['type', 'apiId'] as const).flatMap((field) => {
+    const name = fields[field];
+    return typeof name === 'string' ? [{ field, name, on }] : [];
+  });
+}
+
+/** How a row's error from an operation is spelled. Undefined if the client has no name for it. */
+export function errorSpellingOf(
+  row: RowId,
+  client: ClientId,
+  operation: Operation,
+): ErrorSpelling | undefined {
+  const forms = appearancesOf(row, client).find(({ operations }) => operations.includes(operation))?.forms;
+  const collect = (on: ErrorSpelling['on'], layersOf: (form: Appearance) => readonly ErrorLayer[]) =>
+    forms?.flatMap(layersOf).flatMap((layer) => spellingsOn(on, layer, row, client)) ?? [];
+  const spellings = [
+    ...collect('error', ({ layers }) => layers.slice(0, 1)),
+    ...collect('cause', ({ layers }) => layers.slice(1, 2)),
+    ...collect('inner', ({ inner }) => inner),
+  ];
+  return spellings.find(({ name }) => name === LOCAL_CODES[row]) ?? spellings[0];
+}

@@ -1,0 +1,63 @@
+/* The first lines of programs that tests of fixes complete. */
+
+const UNRESOLVED = `import { library, classify, policy, sleep, _ } from './elsewhere.js';`;
+
+/** A producer of kafkajs, a guarded abort, and a transaction that is handled correctly. */
+export const KAFKAJS = `${UNRESOLVED}
+import { Kafka, KafkaJSError, KafkaJSNumberOfRetriesExceeded } from 'kafkajs';
+const kafka = new Kafka({ brokers: ['b'] });
+const make = () => kafka.producer({ transactionalId: 't', idempotent: true, maxInFlightRequests: 1 });
+let producer = make();
+const undo = (tx) => tx.abort().catch(console.warn);
+async function write(messages) {
+  const tx = await producer.transaction();
+  try {
+    await tx.send({ topic: 't', messages });
+  } catch (error) {
+    await undo(tx);
+    throw error;
+  }
+  await tx.commit();
+}`;
+
+/** A producer of node-rdkafka with its operations promisified. */
+export const RDKAFKA = `${UNRESOLVED}
+import { promisify } from 'node:util';
+import Kafka from 'node-rdkafka';
+const { ERRORS } = Kafka.CODES;
+const producer = new Kafka.Producer({ 'transactional.id': 't' });
+const init = promisify(producer.initTransactions.bind(producer));
+const begin = promisify(producer.beginTransaction.bind(producer));
+const commit = promisify(producer.commitTransaction.bind(producer));
+const abort = promisify(producer.abortTransaction.bind(producer));`;
+
+/** A producer of Confluent's KafkaJS API, and a guarded abort. */
+export const CONFLUENT = `${UNRESOLVED}
+import { KafkaJS } from '@confluentinc/kafka-javascript';
+const { Kafka, ErrorCodes, isKafkaJSError } = KafkaJS;
+const producer = new Kafka({ kafkaJS: { brokers: ['b'] } }).producer({ kafkaJS: { transactionalId: 't' } });
+const undo = (tx) => tx.abort().catch(console.warn);`;
+
+/** A producer of Platformatic's client, and a guarded abort. */
+export const PLATFORMATIC = `${UNRESOLVED}
+import { Producer, ProtocolError, ResponseError } from '@platformatic/kafka';
+const producer = new Producer({ clientId: 'c', bootstrapBrokers: ['b'], idempotent: true, transactionalId: 't' });
+const undo = (tx) => tx.abort().catch(console.warn);`;
+
+/** A function that does some work in a transaction `tx`, which it ends correctly. */
+export const inTransaction = (
+  work: string,
+  parameter = 'm',
+): string => `export async function run(${parameter}, o) {
+  const tx = await producer.transaction();
+  try {
+    ${work}
+  } catch (e) {
+    await undo(tx);
+    throw e;
+  }
+  await tx.commit();
+}`;
+
+/** A program with placeholders. */
+export type Template = (...parts: string[]) => string;
