@@ -1,13 +1,14 @@
-// Does the searches that scripts/prove.mjs asks for, one after the other.
+// Checks the batches of programs that scripts/prove.mjs sends.
 
 import { parentPort } from 'node:worker_threads';
 import '@oxc-node/core/register';
 
-/** @typedef {{ client: import('../src/clients/index.js').ClientId, lists: number[][] }} Order */
+/** @typedef {{ client: import('../src/clients/index.js').ClientId, lists: number[][] }} Batch */
 
 // TypeScript can be imported once its loader is registered.
-const { dialectOf, search } = await import('../tests/oracle/generated/search.js');
+const { dialectOf } = await import('../tests/oracle/generated/dialects/index.js');
+const { search } = await import('../tests/oracle/generated/search.js');
 
-parentPort?.on('message', async (/** @type {Order} */ { client, lists }) => {
+parentPort?.on('message', async (/** @type {Batch} */ { client, lists }) => {
   parentPort?.postMessage(await search(dialectOf(client), lists));
 });

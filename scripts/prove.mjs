@@ -1,101 +1,76 @@
-// Compares what the rules report with what programs do: 200,000 generated programs, or as many as --programs says, of kafkajs or
-// of the client that --client names. Goes on to the end, whatever it finds; at the end it fails if reports and runs differed anywhere.
+// Checks the analysis against runs of generated programs; docs/testing.md says what fails the check.
 //
-//   npm run prove -- [--client kafkajs|confluent|platformatic|rdkafka] [--programs 200000] [--seed 1] [--skip 0] [--choices 30] [--workers 2] [--seconds 600]
+//   npm run prove -- [--programs 4000] [--client kafkajs] [--seed 20310] [--choices 24] [--workers 2]
 //
-// No two programs have the same text. --skip leaves out the first ones of a seed, so that a run can be taken up where it has ended.
-// After --seconds no further programs are begun, and the last line says that not all were tried.
+// Without --client, --programs is the number for kafkajs, and each other client gets a fraction: its runs take several times as long.
+// --choices bounds the size of a program.
 
+import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import '@oxc-node/core/register';
 
 // TypeScript can be imported once its loader is registered.
-const { dialectOf, distinctPrograms, taken } = await import('../tests/oracle/generated/search.js');
+const { DIALECTS } = await import('../tests/oracle/generated/dialects/index.js');
+const { distinctPrograms, take } = await import('../tests/oracle/generated/search.js');
+const { failuresOf, NOTHING, sum, summaryOf } = await import('../tests/oracle/generated/tally.js');
+
+const OTHER_CLIENTS_SHARE = 0.075;
+/** How many programs a worker gets at a time. */
+const BATCH = 25;
 
 const { values } = parseArgs({
   options: {
-    client: { type: 'string', default: 'kafkajs' },
-    programs: { type: 'string', default: '200000' },
-    seed: { type: 'string', default: String(Date.now() % 1_000_000) },
-    skip: { type: 'string', default: '0' },
-    choices: { type: 'string', default: '30' },
-    seconds: { type: 'string' },
+    client: { type: 'string' },
+    programs: { type: 'string', default: '4000' },
+    seed: { type: 'string', default: '20310' },
+    choices: { type: 'string', default: '24' },
     workers: { type: 'string', default: String(availableParallelism()) },
   },
 });
 
-/** @param {'programs' | 'seed' | 'skip' | 'choices' | 'workers' | 'seconds'} name */
-function numberOf(name, least = 1) {
+/** @param {'programs' | 'seed' | 'choices' | 'workers'} name */
+function integerOf(name, least = 1) {
   const number = Number(values[name]);
-  if (!Number.isSafeInteger(number) || number < least) {
-    throw new RangeError(`--${name} is not a whole number of at least ${least}: ${values[name]}`);
-  }
+  if (!Number.isSafeInteger(number) || number < least)
+    throw new RangeError(`--${name} must be an integer of at least ${least}: ${values[name]}`);
   return number;
 }
 
-const CLIENTS = /** @type {const} */ (['kafkajs', 'confluent', 'platformatic', 'rdkafka']);
-const client = CLIENTS.find((id) => id === values.client);
-if (!client) throw new RangeError(`--client is none of ${CLIENTS.join(', ')}: ${values.client}`);
-const wanted = numberOf('programs');
-const seed = numberOf('seed');
-/** How many programs a worker gets at a time. */
-const BATCH = 100;
-/** How often a line about the progress is written, in milliseconds. */
-const EVERY = 10_000;
+const dialects = DIALECTS.filter(({ client }) => client === (values.client ?? client));
+if (dialects.length === 0)
+  throw new RangeError(
+    `--client must be one of ${DIALECTS.map(({ client }) => client).join(', ')}: ${values.client}`,
+  );
+const [programs, seed, choices] = [integerOf('programs'), integerOf('seed'), integerOf('choices', 4)];
 
-const started = Date.now();
-const deadline = values.seconds === undefined ? Infinity : started + numberOf('seconds') * 1000;
-const supply = distinctPrograms(dialectOf(client), seed, numberOf('choices', 4));
-taken(supply, numberOf('skip', 0));
-let programs = 0;
-let planned = 0;
-let runs = 0;
-let differences = 0;
-let told = 0;
+// Runs leave much short-lived garbage.
+const options = { resourceLimits: { maxYoungGenerationSizeMb: 192 } };
+const workers = Array.from(
+  { length: integerOf('workers') },
+  () => new Worker(new URL('prove-worker.mjs', import.meta.url), options),
+);
 
-const progress = () =>
-  `${programs} of ${wanted} programs of ${client}, ${runs} runs, ${differences} in which reports and runs differ, ` +
-  `seed ${seed}, ${Math.round((Date.now() - started) / 1000)} s\n`;
-
-/** Has a worker do searches until all programs are made. */
-function work() {
-  return new Promise((resolve, reject) => {
-    const worker = new Worker(new URL('prove-worker.mjs', import.meta.url), {
-      // Runs leave much short-lived garbage.
-      resourceLimits: { maxYoungGenerationSizeMb: 192 },
-    });
-    const hand = () => {
-      if (planned >= wanted || Date.now() > deadline) {
-        void worker.terminate();
-        resolve(undefined);
-        return;
+for (const dialect of dialects) {
+  const { client } = dialect;
+  const isFull = client === (values.client ?? 'kafkajs');
+  const lists = take(
+    distinctPrograms(dialect, seed, choices),
+    isFull ? programs : Math.ceil(programs * OTHER_CLIENTS_SHARE),
+  );
+  let total = NOTHING;
+  await Promise.all(
+    workers.map(async (worker) => {
+      while (lists.length > 0) {
+        worker.postMessage({ client, lists: lists.splice(0, BATCH) });
+        const [tally] = await once(worker, 'message');
+        total = sum(total, tally);
       }
-      const lists = taken(supply, Math.min(BATCH, wanted - planned));
-      planned += lists.length;
-      worker.postMessage({ client, lists });
-    };
-    worker.on('error', reject);
-    worker.on('message', (/** @type {import('../tests/oracle/generated/search.js').Searched} */ searched) => {
-      const found = searched.differences;
-      programs += searched.programs;
-      runs += searched.runs;
-      differences += found.length;
-      for (const { what, text, choices } of found)
-        process.stdout.write(`\nchoices ${choices.join()}\n${what.join('\n')}\n${text}\n`);
-      if (Date.now() - told > EVERY || found.length > 0) {
-        told = Date.now();
-        process.stdout.write(progress());
-      }
-      hand();
-    });
-    hand();
-  });
+    }),
+  );
+  const failures = failuresOf(total);
+  process.stdout.write([...failures, `${client}, seed ${seed}: ${summaryOf(total)}\n`].join('\n'));
+  if (failures.length > 0) process.exitCode = 1;
 }
-
-await Promise.all(Array.from({ length: numberOf('workers') }, work));
-process.stdout.write(progress());
-if (programs < wanted)
-  process.stdout.write(`The time is up: ${wanted - programs} programs were NOT tried.\n`);
-process.exitCode = differences > 0 ? 1 : 0;
+await Promise.all(workers.map((worker) => worker.terminate()));

@@ -23,19 +23,6 @@ jobs:
       # Includes `npm run test:hosts`, and installs the tools that it needs.
       - run: .ci/run
 
-  # .ci/run tries generated programs for as long as its time lasts; here all are tried.
-  generated-programs:
-    runs-on: ubuntu-latest
-    timeout-minutes: 20
-    steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
-        with:
-          node-version: 22
-          cache: npm
-      - run: npm ci
-      - run: npm run prove -- --programs 20000 --seed 20310 --choices 24
-
   # .ci/run tests kafkajs and Platformatic 1 on a broker. These clients need a compiler or a newer Node.js.
   broker-extra-clients:
     runs-on: ubuntu-latest

@@ -7,7 +7,7 @@ import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { profileOf, type ClientId } from '../../src/clients/index.js';
 import { fakes } from '../oracle/fakes/index.js';
-import { isHeardOf, violationsOf, type Invariant } from '../oracle/invariants.js';
+import { isPropagated, violationsOf, type Invariant } from '../oracle/invariants.js';
 import { compiledProgram } from '../oracle/program.js';
 import { run, type Driver } from '../oracle/run.js';
 import type { Fault, Trace } from '../oracle/trace.js';
@@ -78,7 +78,7 @@ describe.each(PAGES)('docs/guide/%s.md', (page, client, callers) => {
     async function expectHandled(...faults: Fault[]): Promise<void> {
       const trace = await runWith(...faults);
       const failed = trace.deeds.find(({ outcome }) => outcome === 'failed');
-      const broken = violationsOf(trace).flatMap(({ invariant, isLesser }) => (isLesser ? [] : invariant));
+      const broken = violationsOf(trace).flatMap(({ invariant, isMinor }) => (isMinor ? [] : invariant));
       const name = faults.map(({ variant }) => variant.row).join(', ');
 
       expect(failed, name).toBeDefined();
@@ -86,7 +86,7 @@ describe.each(PAGES)('docs/guide/%s.md', (page, client, callers) => {
         broken.filter((invariant) => heading !== PIPELINE || !OF_CALLS.includes(invariant)),
         name,
       ).toEqual([]);
-      expect(hasCommitted(trace) || trace.exit?.code === 1 || isHeardOf(trace, failed?.error), name).toBe(
+      expect(hasCommitted(trace) || trace.exit?.code === 1 || isPropagated(trace, failed?.error), name).toBe(
         true,
       );
     }

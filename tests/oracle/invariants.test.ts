@@ -25,7 +25,7 @@ const attempt = async (act) => { try { return await act(); } catch {} };
 const ready = async () => { const one = make(); await one.connect(); await one.init(); return one; };
 exports.main = async () => {${main}};`;
   const trace = await run(plainProgram('main.js', text), fakes, { driver: MAIN, faults });
-  const found = violationsOf(trace).filter(({ isLesser }) => isLesser !== true);
+  const found = violationsOf(trace).filter(({ isMinor }) => !isMinor);
   return [...new Set(found.map(({ invariant }) => invariant))];
 }
 

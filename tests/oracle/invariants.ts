@@ -1,45 +1,50 @@
-import { profileOf, type ClientId, type ErrorVariant } from '../../src/clients/index.js';
-import type { FindingKind } from '../../src/flow/finding.js';
+/* What must hold in every run, stated over its trace. Nothing here depends on the analysis. */
+import type { FindingKind } from '../../src/analysis/result.js';
+import { profileOf, type Behaviour, type ClientId, type ErrorVariant } from '../../src/clients/index.js';
 import { categoryOf, type Category, type Operation } from '../../src/taxonomy/index.js';
-import type { Deed, Trace } from './trace.js';
+import type { Deed, Fault, Trace } from './trace.js';
 
-/** Which findings speak of a broken invariant. */
-export interface Speakers {
-  /** Those whose say it is: each names the rows with which it happens. */
-  readonly own: readonly FindingKind[];
-  /** Those that speak of the mistake behind it instead: one mistake is one report. */
-  readonly instead?: readonly FindingKind[];
+/** The findings that correspond to an invariant. */
+export interface Reporters {
+  /** The kinds that predict its violation. */
+  readonly kinds: readonly FindingKind[];
+  /** The kinds of mistakes that lead to it, and are reported in its place. */
+  readonly causes: readonly FindingKind[];
 }
 
-/** What must hold of every run, and who speaks of it when it does not. */
 export const INVARIANTS = {
-  /** No records are sent again on a transaction after a retriable error of theirs. */
-  'sent-again': { own: ['resend'], instead: ['floating'] },
-  /** No transaction is committed without what failed to be sent in it. */
+  /** Records are not sent again in a transaction after they failed with a retriable error. */
+  'sent-again': { kinds: ['resend'], causes: ['floating'] },
+  /** A transaction is not committed without the records that failed in it. */
   'committed-without': {
-    own: ['commit-after-failed-send'],
-    instead: ['resend', 'floating', 'defunct-reuse', 'futile-retry'],
+    kinds: ['commit-after-failed-send'],
+    causes: ['resend', 'floating', 'defunct-reuse', 'futile-retry'],
   },
-  /** No abort after a commit attempt that may have succeeded, or with which the transaction has ended. */
-  'aborted-after-commit': { own: ['abort-after-commit'], instead: ['defunct-reuse'] },
-  /** No records are sent in another transaction when they may be, or are, committed. */
-  'sent-after-commit': { own: ['replay'], instead: ['futile-retry', 'defunct-reuse'] },
-  /** No transaction is left open with the program gone on. */
-  'left-open': { own: ['left-open'], instead: ['invalid-call', 'invalid-producer'] },
-  /** No operation but abort and close on a producer that an error has made unusable. */
+  /** No abort follows a commit that has succeeded or is in doubt. */
+  'aborted-after-commit': { kinds: ['abort-after-commit'], causes: ['defunct-reuse'] },
+  /** Records that are or may be committed are not sent in another transaction. */
+  'sent-after-commit': { kinds: ['replay'], causes: ['futile-retry', 'defunct-reuse'] },
+  /** Every transaction ends before the program goes on. */
+  'left-open': { kinds: ['left-open'], causes: ['floating'] },
+  /** Only abort and close are called on a producer that an error has made unusable. */
   'unusable-producer': {
-    own: ['futile-retry', 'defunct-reuse'],
-    instead: ['resend', 'commit-after-failed-send', 'swallowed', 'abort-loop', 'replay', 'floating'],
+    kinds: ['futile-retry', 'defunct-reuse', 'swallowed'],
+    causes: ['resend', 'commit-after-failed-send', 'abort-loop', 'replay', 'floating'],
   },
-  /** No loop without an end. */
+  /** No transaction begins on a producer whose sequence numbers may differ from the broker's since a send failed. */
+  'stale-sequence': {
+    kinds: ['defunct-reuse'],
+    causes: ['resend', 'commit-after-failed-send', 'futile-retry', 'floating'],
+  },
+  /** A failure that does not go away is not retried for ever. */
   endless: {
-    own: ['futile-retry'],
-    instead: ['resend', 'abort-loop', 'replay', 'defunct-reuse', 'floating'],
+    kinds: ['futile-retry'],
+    causes: ['resend', 'abort-loop', 'replay', 'defunct-reuse', 'floating'],
   },
-  /** No error that ends the producer is lost. */
+  /** An application-recoverable error is propagated, or the producer is replaced. */
   'error-lost': {
-    own: ['swallowed'],
-    instead: [
+    kinds: ['swallowed'],
+    causes: [
       'resend',
       'futile-retry',
       'commit-after-failed-send',
@@ -50,566 +55,384 @@ export const INVARIANTS = {
       'defunct-reuse',
       'abort-after-commit',
       'unguarded-abort',
-      'invalid-call',
     ],
   },
-  /** Every operation is waited for before its transaction ends and before whoever called it goes on. */
-  'not-awaited': { own: ['floating'], instead: ['invalid-call'] },
-  /** While a transaction is open nothing is sent or committed beside it. */
-  outside: { own: ['outside'], instead: ['invalid-call'] },
-  /** No abort again after one that failed, but for a time-out that the client resumes. */
-  'aborted-again': { own: ['abort-loop'] },
-  /** The error of an abort does not take the place of the one that it was to clean up after. */
-  'cause-lost': { own: ['unguarded-abort'], instead: ['abort-after-commit', 'abort-loop', 'defunct-reuse'] },
-  /** Every call is one that the client has and understands. */
-  misunderstood: { own: ['invalid-call'] },
-} as const satisfies Readonly<Record<string, Speakers>>;
+  /** Every operation settles before its transaction ends and before the caller goes on. */
+  'not-awaited': { kinds: ['floating'], causes: [] },
+  /** Nothing is sent or committed outside of a transaction while it is open. */
+  outside: { kinds: ['outside'], causes: [] },
+  /** A failed abort is not repeated, except after a time-out that the client resumes. */
+  'aborted-again': { kinds: ['abort-loop'], causes: [] },
+  /** The error of an abort does not replace the error that led to the abort. */
+  'cause-lost': { kinds: ['unguarded-abort'], causes: ['abort-after-commit', 'abort-loop', 'defunct-reuse'] },
+  /** The client understands every call. Generated programs make no other calls, so no finding is compared. */
+  misunderstood: { kinds: [], causes: [] },
+} as const satisfies Readonly<Record<string, Reporters>>;
 
 export type Invariant = keyof typeof INVARIANTS;
 
 /** An invariant that a run has broken. */
 export interface Violation {
   readonly invariant: Invariant;
-  /** The call that breaks it, where there is one. */
+  /** The call that breaks it. */
   readonly deed: Deed | undefined;
-  /** The failed call behind it, where there is one. */
+  /** The failed call that led there. */
   readonly error: Deed | undefined;
-  /** The rules may leave it: what comes of a failed abort is the lesser mistake, and what the client itself refuses does nothing. */
-  readonly isLesser?: boolean;
+  /** It confirms a finding but needs none: it follows from a failed clean-up, or has no effect. */
+  readonly isMinor: boolean;
 }
 
-/** What an error leaves to be done, as the client's profile and the taxonomy have it; `before-send` is back-pressure. */
+const violation = (
+  invariant: Invariant,
+  deed: Deed | undefined,
+  error?: Deed,
+  isMinor = false,
+): Violation => ({ invariant, deed, error, isMinor });
+
+/** The category of an error; `before-send` is back-pressure. */
 export type Effect = Category | 'before-send';
 
-const effects = new Map<ClientId, WeakMap<ErrorVariant, Map<Operation, Effect>>>();
-
-/** The category of an error that an operation has failed with. */
+/** The category of an operation's error, by the client's own flags or else the taxonomy. */
 export function effectOf(client: ClientId, operation: Operation, variant: ErrorVariant): Effect {
-  let ofClient = effects.get(client);
-  if (!ofClient) effects.set(client, (ofClient = new WeakMap<ErrorVariant, Map<Operation, Effect>>()));
-  let known = ofClient.get(variant);
-  if (!known) ofClient.set(variant, (known = new Map<Operation, Effect>()));
-  let effect = known.get(operation);
-  if (!effect) known.set(operation, (effect = effectIn(client, operation, variant)));
-  return effect;
-}
-
-function effectIn(client: ClientId, operation: Operation, variant: ErrorVariant): Effect {
   if (variant.beforeSend) return 'before-send';
-  const flagged = profileOf(client).flagged?.(variant);
-  return flagged ?? categoryOf(variant.row === 'local' ? 'unknown' : variant.row, operation);
-}
-
-/** A send that is no part of a transaction: its errors are nothing to transactions. */
-const isPlain = ({ operation, transaction }: Deed): boolean =>
-  operation === 'send' && transaction === undefined;
-
-/** Whether a call of a transaction or its producer failed with an injected error of one of these categories. */
-function failedWith(deed: Deed, ...effects: readonly Effect[]): boolean {
-  if (isPlain(deed)) return false;
   return (
-    deed.fault !== undefined && effects.includes(effectOf(deed.client, deed.operation, deed.fault.variant))
+    profileOf(client).flagged?.(variant) ??
+    categoryOf(variant.row === 'local' ? 'unknown' : variant.row, operation)
   );
 }
 
 const RETRIABLE = ['producer-retriable', 'producer-refresh-retriable'] as const;
-const ANY_BUT_BACK_PRESSURE = [
+const ANY_CATEGORY = [
   ...RETRIABLE,
   'producer-abortable',
   'application-recoverable',
   'invalid-configuration',
 ] as const;
 
+const behaviourOf = ({ client }: Deed): Behaviour => profileOf(client).behaviour;
 const isSend = ({ operation }: Deed): boolean => operation === 'send' || operation === 'sendOffsets';
 const isEnd = ({ operation }: Deed): boolean => operation === 'commit' || operation === 'abort';
+/** A send outside of any transaction. */
+const isPlain = ({ operation, transaction }: Deed): boolean =>
+  operation === 'send' && transaction === undefined;
 const isAfter = (later: Deed, earlier: Deed): boolean =>
   earlier.endedAt !== undefined && later.beganAt > earlier.endedAt;
-/** The client itself has refused the call: nothing was sent. */
 const isRefused = (deed: Deed): boolean => deed.outcome === 'failed' && deed.fault === undefined;
-/** The client answers by itself, with a refusal or with the error that it has failed with before: nothing was sent. */
+/** The client refuses the call, or fails it with an earlier error, without asking a broker. */
 export const isAnsweredByClient = (deed: Deed): boolean => isRefused(deed) || deed.fault?.occurrence === 0;
-/** A record without a key and a value is what is left where there was nothing to send. */
-const sharesRecords = (a: Deed, b: Deed): boolean =>
-  a.records.some((record) => b.records.includes(record) && !/ undefined (undefined|"")$/.test(record));
+const sharesRecords = (a: Deed, b: Deed): boolean => a.records.some((record) => b.records.includes(record));
 
-/** Promises that are waited for together are left when one of them fails. */
-const failedBeside = (other: Deed, deed: Deed): boolean =>
-  other !== deed &&
-  (other.line === deed.line ||
-    (other.operation === deed.operation &&
-      other.transaction !== undefined &&
-      other.transaction === deed.transaction)) &&
-  other.outcome === 'failed' &&
-  other.endedAt !== undefined &&
-  other.endedAt > deed.beganAt &&
-  other.beganAt < (deed.endedAt ?? Infinity);
+/** Whether a transactional call failed with an injected error of one of the categories. */
+const failedWith = (deed: Deed, ...effects: readonly Effect[]): boolean =>
+  deed.fault !== undefined &&
+  !isPlain(deed) &&
+  effects.includes(effectOf(deed.client, deed.operation, deed.fault.variant));
 
-/** Whether a call goes on beside one that has failed: nobody waits for it any more, nor for what it leads to. */
-const isLeftBeside = (deeds: readonly Deed[], deed: Deed): boolean =>
-  deeds.some((other) => other.fault !== undefined && failedBeside(other, deed)) ||
-  deeds.some(
-    (earlier) =>
-      earlier.fault !== undefined &&
-      isAfter(deed, earlier) &&
-      deeds.some((other) => failedBeside(other, earlier)),
-  );
+const leavesUnusable = (deed: Deed): boolean =>
+  failedWith(deed, 'application-recoverable') ||
+  (isEnd(deed) && deed.fault !== undefined && behaviourOf(deed).stuckAfterFailedEnd);
 
-/** Whether a call is what follows where the client has refused the same call for another item at the same time. */
-const isBesideRefused = (deeds: readonly Deed[], deed: Deed): boolean =>
-  deeds.some(
-    (earlier) =>
-      isAfter(deed, earlier) && deeds.some((other) => isRefused(other) && failedBeside(other, earlier)),
-  );
-
-/** Whether a call may be what follows where the same call, for another item at the same time, has not failed. */
-const isBehindOther = (deeds: readonly Deed[], deed: Deed, failed: Deed): boolean =>
-  deeds.some(
-    (other) =>
-      other.outcome === 'ok' &&
-      other.operation === failed.operation &&
-      other.line === failed.line &&
-      other.beganAt < (failed.endedAt ?? Infinity) &&
-      (other.endedAt ?? Infinity) > failed.beganAt &&
-      isAfter(deed, other),
-  );
-
-/** Does an error leave its producer unusable? With some clients every failed end of a transaction does. */
-function leavesUnusable(deed: Deed): boolean {
-  if (failedWith(deed, 'application-recoverable')) return true;
-  return isEnd(deed) && deed.fault !== undefined && profileOf(deed.client).behaviour.stuckAfterFailedEnd;
+/** Whether a send failed so that the client and the broker may disagree on the next sequence number, even after an abort. */
+function leavesStaleSequence(send: Deed): boolean {
+  const { reusableAfterFailedSend } = behaviourOf(send);
+  if (
+    send.operation !== 'send' ||
+    send.fault?.variant.row === 'local' ||
+    reusableAfterFailedSend === 'always'
+  )
+    return false;
+  return failedWith(send, ...(reusableAfterFailedSend === 'never' ? ANY_CATEGORY : RETRIABLE));
 }
 
-/** Does an error or something that it holds (a cause, errors inside, a field) equal another? */
-export function holds(value: unknown, error: unknown, depth = 4, seen = new Set<unknown>()): boolean {
+const isInDoubt = (commit: Deed): boolean =>
+  commit.fault !== undefined &&
+  (behaviourOf(commit).stuckAfterFailedEnd || failedWith(commit, ...RETRIABLE, 'application-recoverable'));
+
+/** Whether a later attempt has learnt the outcome of a commit that timed out. */
+const isResumed = (commit: Deed, deeds: readonly Deed[]): boolean =>
+  behaviourOf(commit).resumesCommit &&
+  failedWith(commit, ...RETRIABLE) &&
+  deeds.some(
+    (one) =>
+      one.operation === 'commit' &&
+      one.transaction === commit.transaction &&
+      isAfter(one, commit) &&
+      !isRefused(one),
+  );
+
+/** Whether an abort cleans up after another error. */
+const isCleanUp = ({ deeds, mishaps }: Trace, abort: Deed): boolean =>
+  abort.operation === 'abort' &&
+  (mishaps.some(({ at }) => at < abort.beganAt) ||
+    deeds.some(
+      (other) => other.operation !== 'abort' && other.outcome === 'failed' && other.beganAt < abort.beganAt,
+    ));
+
+/** Whether a value is the error, or has it as a cause, an inner error or a field. */
+function contains(value: unknown, error: unknown, seen = new Set<unknown>()): boolean {
   if (value === error) return true;
-  if (value === null || typeof value !== 'object' || depth <= 0 || seen.has(value)) return false;
+  if (value === null || typeof value !== 'object' || seen.has(value)) return false;
   seen.add(value);
-  const inside: unknown[] = Array.isArray(value) ? (value as unknown[]) : Object.values(value);
-  const { cause } = value as { cause?: unknown };
-  const { errors } = value as { errors?: unknown };
-  // Errors may be inside of errors as deep as they like.
-  const left = depth - (value instanceof Error || Array.isArray(value) ? 0 : 1);
-  return [...inside, cause, errors].some((one) => one !== undefined && holds(one, error, left, seen));
-}
-
-/** Has somebody outside of the program got the error? */
-export function isHeardOf(trace: Trace, error: unknown): boolean {
-  return (
-    [...trace.surfaced, ...trace.unhandled].some((value) => holds(value, error)) ||
-    trace.entries.some(({ outcome, value }) => outcome !== 'pending' && holds(value, error))
+  const { cause, errors } = value as { cause?: unknown; errors?: unknown };
+  return [...(Object.values(value) as unknown[]), cause, errors].some(
+    (one) => one !== undefined && contains(one, error, seen),
   );
 }
 
-/** Is the error somebody's outside of the program, or the process over? */
-export function isSurfaced(trace: Trace, error: unknown): boolean {
-  return trace.exit !== undefined || isHeardOf(trace, error);
+/** Whether the error has left the program. */
+export const isPropagated = ({ surfaced, unhandled, entries }: Trace, error: unknown): boolean =>
+  [...surfaced, ...unhandled].some((value) => contains(value, error)) ||
+  entries.some(({ outcome, value }) => outcome !== 'pending' && contains(value, error));
+
+const hasEnded = ({ entries, exit }: Trace): boolean =>
+  exit !== undefined || entries.every(({ outcome }) => outcome !== 'pending');
+
+/** A call, with the earlier calls of its run and of its transaction. */
+interface Step {
+  readonly trace: Trace;
+  readonly deed: Deed;
+  readonly before: readonly Deed[];
+  readonly own: readonly Deed[];
 }
 
-/** A function that returns `false`, or a status, may say that something is wrong to whoever asks. */
-const isStatus = ({ outcome, value }: Trace['entries'][number]): boolean =>
-  outcome === 'returned' &&
-  (value === false || value === null || typeof value === 'string' || typeof value === 'number');
-
-/** Numbers for the calls of a run: those of one operation on one line that ended alike have the same. */
-function kindsOf(deeds: readonly Deed[]): ReadonlyMap<Deed, number> {
-  const firsts: Deed[] = [];
-  const kinds = new Map<Deed, number>();
-  for (const deed of deeds) {
-    const at = firsts.findIndex(
-      ({ operation, line, outcome, fault }) =>
-        line === deed.line &&
-        operation === deed.operation &&
-        outcome === deed.outcome &&
-        fault?.variant === deed.fault?.variant,
-    );
-    kinds.set(deed, at < 0 ? firsts.push(deed) : at + 1);
+function* checkSend({ trace, deed, before, own }: Step): Generator<Violation> {
+  if (deed.operation !== 'send' || isPlain(deed)) return;
+  for (const failed of own) {
+    if (failed.operation !== 'send' || !isAfter(deed, failed) || !failedWith(failed, ...RETRIABLE)) continue;
+    if (sharesRecords(deed, failed) && !own.some((end) => isEnd(end) && end.beganAt > failed.beganAt))
+      yield violation('sent-again', deed, failed);
   }
-  return kinds;
-}
-
-/** After how many turns of a loop its next ones show nothing new. */
-const MOST_TURNS = 4;
-
-/** Whether what failed is a use of a producer that another error had left unusable, or came after one: that use is the mistake. */
-const isBehindReuse = ({ error }: Violation, found: readonly Violation[]): boolean =>
-  error !== undefined &&
-  found.some(
-    ({ invariant, isLesser, deed, error: cause }) =>
-      invariant === 'unusable-producer' &&
-      (isLesser !== true || deed?.line === error.line) &&
-      deed !== undefined &&
-      cause !== error &&
-      deed.producer === error.producer &&
-      deed.beganAt <= error.beganAt,
-  );
-
-/** The invariants that a run breaks; what a loop breaks at each turn is one violation. */
-export function violationsOf(trace: Trace): Violation[] {
-  const { deeds } = trace;
-  const kinds = kindsOf(deeds);
-  const found: Violation[] = [];
-  const known = new Map<Invariant, Set<number>>();
-  const breaks = (
-    invariant: Invariant,
-    deed: Deed | undefined,
-    error: Deed | undefined,
-    lesser = false,
-  ): void => {
-    const kindOf = (one: Deed | undefined): number => (one && kinds.get(one)) ?? 0;
-    // A run has fewer than a thousand calls.
-    const key = (kindOf(deed) * 1_000 + kindOf(error)) * 2 + (lesser ? 1 : 0);
-    let keys = known.get(invariant);
-    if (!keys) known.set(invariant, (keys = new Set()));
-    if (keys.has(key)) return;
-    keys.add(key);
-    found.push({ invariant, deed, error, isLesser: lesser });
-  };
-  const hasEnded = trace.entries.every(({ outcome }) => outcome !== 'pending') || trace.exit !== undefined;
-
-  const failures = deeds.filter((deed) => deed.fault !== undefined && !isPlain(deed));
-  const disabling = failures.filter(leavesUnusable);
-  /** An abort's own failure is the lesser one: what comes next is about the error that it was to clean up after. */
-  const isLesser = (failed: Deed): boolean =>
-    failed.operation === 'abort' &&
-    (trace.isOtherwise ||
-      // Whoever has begun it has the error that it is aborted for.
-      deeds.some(
-        ({ isGiven, operation, transaction }) =>
-          isGiven && operation === 'begin' && transaction === failed.transaction,
-      ) ||
-      deeds.some(
-        (other) =>
-          other.operation !== 'abort' && other.outcome === 'failed' && other.beganAt < failed.beganAt,
-      ) ||
-      trace.mishaps.some(({ at }) => at < failed.beganAt));
-
-  /** Whether a call has sent other records before, as it does in a loop over items. */
-  const isNextItem = (deed: Deed): boolean =>
-    deeds.some((other) => other.line === deed.line && isAfter(deed, other) && !sharesRecords(deed, other));
-
-  /** What is sent after a failed send in a transaction that is aborted, or in a batch that ends with a throw or a close, changes nothing. */
-  const isInVain = (deed: Deed, cause: Deed): boolean => {
-    if (!isSend(deed) || !isSend(cause) || deed.transaction !== cause.transaction) return false;
-    const ends = deeds.filter((one) =>
-      one.operation === 'close'
-        ? one.producer === deed.producer && isAfter(one, deed)
-        : isEnd(one) && one.transaction === deed.transaction,
-    );
-    if (ends[0]?.operation === 'close')
-      return deeds.some((other) => other.line === cause.line && isNextItem(other));
-    return (
-      !ends.some(({ operation }) => operation === 'commit') &&
-      (ends.length > 0 || (trace.entries.some(({ outcome }) => outcome === 'threw') && isNextItem(deed)))
-    );
-  };
-
-  const closed = new Set<number>();
-  const turns = new Map<number, number>();
-  /** Whether a call is one of a loop's later turns, which break what the earlier ones have broken. */
-  const isLike = (deed: Deed): boolean => {
-    const kind = kinds.get(deed) ?? 0;
-    const turn = (turns.get(kind) ?? 0) + 1;
-    turns.set(kind, turn);
-    return turn > MOST_TURNS;
-  };
-  for (const [at, deed] of deeds.entries()) {
-    // To close a producer does not mend one that a failed end has left stuck: that may be reported.
-    if (closed.has(deed.producer) && deed.operation === 'begin' && isRefused(deed))
-      for (const cause of disabling)
-        if (isEnd(cause) && cause.producer === deed.producer && isAfter(deed, cause))
-          breaks('unusable-producer', deed, cause, true);
-    if (deed.isGiven || closed.has(deed.producer) || isLike(deed)) continue;
-    if (deed.operation === 'close') closed.add(deed.producer);
-    const before = deeds.slice(0, at);
-    const own = before.filter(
-      ({ transaction }) => transaction !== undefined && transaction === deed.transaction,
-    );
-    /** What went wrong since may be why it is done again. */
-    const isForAnother = (failed: Deed): boolean =>
-      own.some((other) => other.fault !== undefined && isAfter(other, failed));
-    if (deed.operation === 'send' && deed.transaction !== undefined) {
-      for (const failed of own) {
-        if (
-          failed.operation === 'send' &&
-          isAfter(deed, failed) &&
-          failedWith(failed, ...RETRIABLE) &&
-          sharesRecords(deed, failed) &&
-          !own.some((end) => isEnd(end) && end.beganAt > failed.beganAt)
-        )
-          breaks('sent-again', deed, failed, isBehindOther(deeds, deed, failed) || isForAnother(failed));
-      }
-      for (const commit of before) {
-        if (commit.operation !== 'commit' || commit.transaction === deed.transaction || isRefused(commit))
-          continue;
-        const sent = before.some(
-          (one) =>
-            one.operation === 'send' &&
-            one.outcome === 'ok' &&
-            one.transaction === commit.transaction &&
-            sharesRecords(one, deed),
-        );
-        const ofCommit = before.filter(({ transaction }) => transaction === commit.transaction);
-        if (sent && commit.outcome === 'failed' && leavesDoubt(commit) && !isSuperseded(commit, ofCommit))
-          breaks('sent-after-commit', deed, commit);
-        const since = trace.mishaps.filter(({ at }) => at > commit.beganAt && at < deed.beganAt);
-        // What goes wrong with the next transaction may not be the reason to send again.
-        const isReason = since.some(
-          ({ at }) =>
-            !before.some(
-              ({ operation, beganAt }) => operation === 'begin' && beganAt > commit.beganAt && beganAt < at,
-            ),
-        );
-        // Nor may what went wrong before a commit that came all the same.
-        const isPartial = ofCommit.some(({ outcome }) => outcome === 'failed');
-        if (sent && commit.outcome === 'ok' && (since.length > 0 || isPartial))
-          breaks('sent-after-commit', deed, undefined, !isReason);
-      }
-    }
-    // What the client does not do any more.
-    const isOver = isAnsweredByClient(deed) && own.some((end) => isEnd(end));
-    if (deed.operation === 'commit' && !isRefused(deed) && !isOver) {
-      for (const failed of own) {
-        if (!isSend(failed) || !isAfter(deed, failed) || !failedWith(failed, ...ANY_BUT_BACK_PRESSURE))
-          continue;
-        const made = own.filter(
-          (one) => one.operation === failed.operation && one.outcome === 'ok' && isAfter(one, failed),
-        );
-        // Of several attempts the last one stands for all.
-        const isTriedAgain = own.some(
-          (one) =>
-            one.operation === failed.operation &&
-            one.line === failed.line &&
-            isAfter(one, failed) &&
-            failedWith(one, ...ANY_BUT_BACK_PRESSURE),
-        );
-        // Of sends that have failed together, the handler of another one may be who commits.
-        const isBeside = own.some((other) => other.fault !== undefined && failedBeside(other, failed));
-        if (!failed.records.every((record) => made.some(({ records }) => records.includes(record))))
-          breaks('committed-without', deed, failed, isTriedAgain || isBeside);
-      }
-    }
-    if (deed.operation === 'abort') {
-      for (const end of own) {
-        if (!isEnd(end) || !isAfter(deed, end)) continue;
-        // A commit that was resumed has ended as it ended then.
-        if (end.operation === 'commit' && isSuperseded(end, own)) continue;
-        if (end.operation === 'abort') {
-          // An abort that the client refused was itself one too many.
-          if (end.outcome === 'failed' && !isResumable(end))
-            breaks('aborted-again', deed, end, isRefused(end));
-        } else if (end.outcome === 'ok')
-          // Whoever calls from outside knows what came of the call before.
-          breaks(
-            'aborted-after-commit',
-            deed,
-            undefined,
-            trace.entries.some(({ beganAt }) => beganAt > (end.endedAt ?? 0) && beganAt < deed.beganAt),
-          );
-        else if (!isRefused(end) && !isAbortable(end)) breaks('aborted-after-commit', deed, end);
-      }
-    }
-    if (deed.operation !== 'abort' && deed.operation !== 'close' && !isPlain(deed)) {
-      for (const cause of disabling) {
-        if (cause.producer !== deed.producer || !isAfter(deed, cause)) continue;
-        // Of several errors that leave a producer unusable the last one stands for all.
-        const isLast = !disabling.some(
-          (other) => other.producer === cause.producer && isAfter(other, cause) && isAfter(deed, other),
-        );
-        breaks(
-          'unusable-producer',
-          deed,
-          cause,
-          isOver || !isLast || isLesser(cause) || isInVain(deed, cause) || isBehindOther(deeds, deed, cause),
-        );
-      }
-    }
-    if (isEnd(deed) && !profileOf(deed.client).behaviour.commitFlushes) {
-      for (const send of own) {
-        if (
-          isSend(send) &&
-          !isLeftBeside(deeds, send) &&
-          (send.endedAt === undefined || send.endedAt > deed.beganAt)
-        )
-          breaks('not-awaited', send, undefined);
-      }
-    }
-    // With the process its transactions end, also where it ends for another item; what a commit would have waited for is not committed.
-    const isCutOff = trace.exit !== undefined && deed.endedAt === undefined && deed.transaction !== undefined;
-    const isQueued = isSend(deed) && profileOf(deed.client).behaviour.commitFlushes;
-    if (isCutOff && !isQueued && !isLeftBeside(deeds, deed) && !isBesideRefused(deeds, deed))
-      breaks('not-awaited', deed, undefined);
-    const entry = trace.entries.at(-1);
-    // Nobody has called the top level, and nobody waits for its end.
-    const isWaitedFor = trace.entries.length > 1 && entry?.isAsynchronous === true && !isPlain(deed);
-    if (isWaitedFor && entry.endedAt !== undefined && !isRefused(deed) && deed.operation !== 'close') {
-      const { endedAt } = entry;
-      const isLate =
-        deed.beganAt > endedAt
-          ? !trace.wakes.some((at) => at < deed.beganAt)
-          : deed.endedAt === undefined || deed.endedAt > endedAt;
-      // Who called it waits for the callback that it has handed over.
-      const isAnswered = trace.answers.some((at) => at > (deed.endedAt ?? Infinity));
-      // So is what goes on with another producer.
-      const isLeft =
-        entry.outcome === 'threw' &&
-        deeds.some((other) => other.fault !== undefined && other.producer !== deed.producer);
-      if (isLate && !isAnswered && !isLeft && !isLeftBeside(deeds, deed))
-        breaks('not-awaited', deed, undefined);
-    }
-  }
-
-  turns.clear();
-  for (const begun of deeds.filter(
-    ({ operation, outcome, isGiven }) => operation === 'begin' && outcome === 'ok' && !isGiven,
-  )) {
-    if (isLike(begun)) continue;
-    const { transaction, producer } = begun;
-    if (transaction !== undefined && trace.held.has(transaction)) continue;
-    const later = deeds.filter((one) => isAfter(one, begun) && one.producer === producer);
-    const next = later.find(({ operation }) => operation === 'begin');
-    // One that the client refuses begins nothing that would be closed instead: what is closed then was left open until then.
-    const accepted = later.find((one) => one.operation === 'begin' && !isRefused(one));
-    const until = next?.beganAt ?? Infinity;
-    const isOver = later.some(
-      (one) =>
-        one.beganAt < until &&
-        ((isEnd(one) && one.transaction === transaction) ||
-          (one.transaction === transaction && leavesUnusable(one)) ||
-          one.operation === 'close'),
-    );
-    const isClosedThen = later.some(
-      (one) => one.operation === 'close' && one.beganAt < (accepted?.beganAt ?? Infinity),
-    );
-    const wasClosed = deeds.some(
-      (one) => one.operation === 'close' && one.producer === producer && one.beganAt < begun.beganAt,
-    );
-    if (!isOver && !wasClosed && (next || (hasEnded && !trace.isCut && trace.exit === undefined)))
-      breaks('left-open', begun, undefined, isClosedThen);
-  }
-
-  for (const aside of trace.asides) {
-    if (aside.is === 'sent-outside' || aside.is === 'consumer-commit') {
-      const open = deeds.find(
-        (one) =>
-          one.operation === 'begin' &&
-          one.outcome === 'ok' &&
-          one.beganAt < aside.at &&
-          !deeds.some(
-            (end) =>
-              end.beganAt < aside.at &&
-              ((isEnd(end) && end.transaction === one.transaction) ||
-                (end.operation === 'close' && end.producer === one.producer)),
-          ),
+  for (const commit of before) {
+    if (commit.operation !== 'commit' || commit.transaction === deed.transaction) continue;
+    const ofCommit = before.filter(({ transaction }) => transaction === commit.transaction);
+    if (!ofCommit.some((one) => one.operation === 'send' && one.outcome === 'ok' && sharesRecords(one, deed)))
+      continue;
+    if (isInDoubt(commit) && !isResumed(commit, before)) yield violation('sent-after-commit', deed, commit);
+    if (commit.outcome === 'ok')
+      yield violation(
+        'sent-after-commit',
+        deed,
+        undefined,
+        !trace.mishaps.some(({ at }) => at > commit.beganAt),
       );
-      if (open) breaks('outside', open, undefined);
-    }
-    if (aside.is === 'misunderstood') breaks('misunderstood', undefined, undefined);
   }
+}
 
-  // What the client itself refuses, since an earlier call has failed, goes on failing, too.
-  const lastFailed = deeds.findLast((deed) => deed.outcome === 'failed' && !isPlain(deed));
-  const isLikeLast = (one: Deed): boolean =>
-    one.outcome === 'failed' &&
-    one.producer === lastFailed?.producer &&
-    one.operation === lastFailed.operation &&
-    one.line === lastFailed.line;
-  const last = failures.findLast(isLikeLast);
-  // A loop that begins anew, with another producer or with one that it has closed, does what is asked for.
-  const isRenewed = deeds.some(
-    ({ operation, producer }) => operation === 'close' && producer === last?.producer,
+function* checkCommit({ deed, own }: Step): Generator<Violation> {
+  if (deed.operation !== 'commit' || isRefused(deed) || (isAnsweredByClient(deed) && own.some(isEnd))) return;
+  for (const failed of own) {
+    if (!isSend(failed) || !isAfter(deed, failed) || !failedWith(failed, ...ANY_CATEGORY)) continue;
+    const sent = own.filter(
+      (one) => one.operation === failed.operation && one.outcome === 'ok' && isAfter(one, failed),
+    );
+    if (!failed.records.every((record) => sent.some(({ records }) => records.includes(record))))
+      yield violation('committed-without', deed, failed);
+  }
+}
+
+function* checkAbort({ deed, own }: Step): Generator<Violation> {
+  if (deed.operation !== 'abort') return;
+  const { resumesAbort, abortsAfterFailedCommit } = behaviourOf(deed);
+  for (const end of own) {
+    if (!isEnd(end) || !isAfter(deed, end)) continue;
+    if (end.operation === 'abort') {
+      if (end.outcome === 'failed' && !(resumesAbort && failedWith(end, ...RETRIABLE)))
+        yield violation('aborted-again', deed, end, isRefused(end));
+    } else if (end.outcome === 'ok') yield violation('aborted-after-commit', deed);
+    else if (
+      !isRefused(end) &&
+      !isResumed(end, own) &&
+      !(abortsAfterFailedCommit && failedWith(end, 'producer-abortable'))
+    )
+      yield violation('aborted-after-commit', deed, end);
+  }
+}
+
+function* checkProducer({ trace, deed, before, own }: Step): Generator<Violation> {
+  if (deed.operation === 'abort' || deed.operation === 'close' || isPlain(deed)) return;
+  const isBegin = deed.operation === 'begin';
+  const hasNoEffect = isAnsweredByClient(deed) && own.some(isEnd);
+  for (const failed of before) {
+    if (!failed.fault || failed.producer !== deed.producer || !isAfter(deed, failed)) continue;
+    const isStillOngoing =
+      isBegin && isRefused(deed) && failed.operation === 'begin' && behaviourOf(deed).ongoingAfterFailedBegin;
+    if (leavesUnusable(failed) || isStillOngoing)
+      yield violation('unusable-producer', deed, failed, hasNoEffect || isCleanUp(trace, failed));
+    else if (isBegin && leavesStaleSequence(failed)) yield violation('stale-sequence', deed, failed);
+  }
+}
+
+/** `Promise.all` stops waiting for the other calls, and for what follows them, when one fails. */
+function isAbandoned({ deeds }: Trace, deed: Deed): boolean {
+  const failsDuring = (failed: Deed, other: Deed): boolean =>
+    failed !== other &&
+    failed.operation === other.operation &&
+    (failed.endedAt ?? 0) > other.beganAt &&
+    failed.beganAt < (other.endedAt ?? Infinity);
+  return deeds.some(
+    (failed) =>
+      failed.outcome === 'failed' &&
+      (failsDuring(failed, deed) ||
+        (isAfter(deed, failed) && deeds.some((other) => failsDuring(failed, other)))),
   );
-  // What was made to fail a single time fails no more, wherever the run was cut off.
-  const { fault: lastFault } = lastFailed ?? {};
-  const isOver = lastFault?.repeats === 'once' && lastFault.occurrence !== 0;
-  const isStillFailing =
-    last &&
-    lastFailed &&
-    !isOver &&
-    !isRenewed &&
-    deeds.slice(-12).includes(lastFailed) &&
-    deeds.some((one) => one !== last && isLikeLast(one));
-  // Where two calls fail at each turn, the run does not tell which one brings it round.
-  const isAlone = !failures.some((one) => deeds.slice(-12).includes(one) && !isLikeLast(one));
-  if (trace.endless && isStillFailing && isFutile(last)) breaks('endless', deeds.at(-1), last, !isAlone);
-  // Who gets any error knows that something is wrong; the client's own refusal of an abort only hides why.
-  const thrown = trace.entries.find(({ outcome }) => outcome === 'threw');
+}
+
+function* checkAwaited({ trace, deed, own }: Step): Generator<Violation> {
+  const unawaited = (call: Deed): Violation =>
+    violation('not-awaited', call, undefined, isAbandoned(trace, call));
+  const { commitFlushes } = behaviourOf(deed);
+  if (isEnd(deed) && !commitFlushes)
+    yield* own.filter((send) => isSend(send) && !isAfter(deed, send)).map(unawaited);
+  if (deed.transaction === undefined) return;
+  const isCutOff = trace.exit !== undefined && deed.endedAt === undefined && !(isSend(deed) && commitFlushes);
+  // The first entry is the top level, for which nobody waits.
+  const returnedAt = trace.entries.slice(1).at(-1)?.endedAt ?? Infinity;
+  const isLate =
+    deed.beganAt > returnedAt
+      ? !trace.wakes.some((at) => at < deed.beganAt)
+      : (deed.endedAt ?? Infinity) > returnedAt;
+  if (isCutOff || (isLate && !isRefused(deed))) yield unawaited(deed);
+}
+
+function* checkEnded({ trace, deed }: Step): Generator<Violation> {
+  if (deed.operation !== 'begin' || deed.outcome !== 'ok') return;
+  const later = trace.deeds.filter((one) => one.producer === deed.producer && isAfter(one, deed));
+  const next = later.find(({ operation }) => operation === 'begin');
+  const isOver = later.some(
+    (one) =>
+      one.beganAt < (next?.beganAt ?? Infinity) &&
+      (one.operation === 'close' ||
+        (one.transaction === deed.transaction && (isEnd(one) || leavesUnusable(one)))),
+  );
+  if (!isOver && (next || (hasEnded(trace) && !trace.isCut && !trace.exit)))
+    yield violation(
+      'left-open',
+      deed,
+      undefined,
+      later.some(({ operation }) => operation === 'close'),
+    );
+}
+
+const CALL_CHECKS = [checkSend, checkCommit, checkAbort, checkProducer, checkAwaited, checkEnded];
+
+function* checkAsides({ deeds, asides }: Trace): Generator<Violation> {
+  for (const { is, at } of asides) {
+    if (is === 'misunderstood') yield violation('misunderstood', undefined);
+    if (is !== 'sent-outside' && is !== 'consumer-commit') continue;
+    const before = deeds.filter(({ beganAt }) => beganAt < at);
+    const open = before.find(
+      ({ operation, outcome, transaction, producer }) =>
+        operation === 'begin' &&
+        outcome === 'ok' &&
+        !before.some((end) =>
+          end.operation === 'close'
+            ? end.producer === producer
+            : isEnd(end) && end.transaction === transaction,
+        ),
+    );
+    if (open) yield violation('outside', open);
+  }
+}
+
+/** How many calls at the end of an endless run count as its last iteration. */
+const LAST_ITERATION = 12;
+
+/** A transaction that was aborted may be retried for ever; a failed start and a wrong configuration may not. */
+function* checkTermination({ deeds, endless }: Trace): Generator<Violation> {
+  const last = deeds.slice(-LAST_ITERATION).findLast((deed) => deed.outcome === 'failed' && !isPlain(deed));
+  if (!endless || !last || (last.fault?.repeats === 'once' && !isAnsweredByClient(last))) return;
+  const attempts = deeds.filter(
+    ({ outcome, producer, line }) => outcome === 'failed' && producer === last.producer && line === last.line,
+  );
+  const failed = attempts.findLast(({ fault }) => fault);
+  if (
+    !failed ||
+    attempts.length < 2 ||
+    deeds.some(({ operation, producer }) => operation === 'close' && producer === last.producer)
+  )
+    return;
+  if (
+    failed.operation === 'begin' ||
+    failed.operation === 'init' ||
+    failedWith(failed, 'invalid-configuration')
+  )
+    yield violation('endless', deeds.at(-1), failed);
+}
+
+function* checkErrors(trace: Trace): Generator<Violation> {
+  const { deeds, entries, surfaced, unhandled } = trace;
+  const failures = deeds.filter((deed) => deed.fault && !isPlain(deed));
+  for (const failed of failures) {
+    const isIn = (values: readonly unknown[]): boolean =>
+      values.some((value) => contains(value, failed.error));
+    if (isIn(unhandled) && !isIn(surfaced)) yield violation('not-awaited', failed);
+  }
+  // Any error tells the caller that something is wrong, except the client's refusal of an abort, which hides the cause.
+  const thrown = entries.find(({ outcome }) => outcome === 'threw');
   const refusal = deeds.find(
     (deed) => deed.operation === 'abort' && isRefused(deed) && deed.error === thrown?.value,
   );
-  const isToldOf = thrown !== undefined && !refusal;
-  // What a number or a text that is returned means no run shows.
-  const isStatusGiven = trace.entries.slice(1).some(isStatus);
-  // What was aborted is over: the analysis takes another abort of it to work.
-  const isSecondAbort =
-    refusal !== undefined &&
-    deeds.some(
-      ({ operation, outcome, transaction }) =>
-        operation === 'abort' && outcome === 'ok' && transaction === refusal.transaction,
-    );
-  if (hasEnded && !trace.endless && !trace.isBusy && !isToldOf) {
-    for (const failed of failures) {
-      if (!failedWith(failed, 'application-recoverable') || failed.operation === 'close') continue;
-      const isDealtWith = deeds.some(
-        (one) =>
-          (one.operation === 'close' && one.producer === failed.producer) ||
-          (one.operation === 'create' && one.beganAt > failed.beganAt),
-      );
-      // Somebody hears of another error of the same producer: whoever does knows that something is wrong.
-      const isReplaced = failures.some(
-        (one) => one.producer === failed.producer && isSurfaced(trace, one.error),
-      );
-      // What is done on a producer that is unusable already fails in any case: that it is used is the mistake.
-      const isReuse = disabling.some((one) => one.producer === failed.producer && isAfter(failed, one));
-      // Of calls that have failed together the error of one stands for all.
-      const isBeside = deeds.some((other) => failedBeside(other, failed));
-      if (!isDealtWith && !isReplaced && !isSurfaced(trace, failed.error))
-        breaks(
-          'error-lost',
-          refusal,
-          failed,
-          isLesser(failed) || isSecondAbort || isReuse || isBeside || isStatusGiven,
-        );
-    }
-  }
+  if (!hasEnded(trace) || trace.exit || trace.endless || trace.isBusy || (thrown && !refusal)) return;
   for (const failed of failures) {
-    const isTold = trace.surfaced.some((value) => holds(value, failed.error));
-    if (!isTold && trace.unhandled.some((value) => holds(value, failed.error)))
-      breaks('not-awaited', failed, undefined);
+    if (!failedWith(failed, 'application-recoverable')) continue;
+    const isReplaced = deeds.some(({ operation, producer, beganAt }) =>
+      operation === 'close'
+        ? producer === failed.producer
+        : operation === 'create' && beganAt > failed.beganAt,
+    );
+    if (
+      !isReplaced &&
+      !failures.some(({ producer, error }) => producer === failed.producer && isPropagated(trace, error))
+    )
+      yield violation('error-lost', refusal, failed, isCleanUp(trace, failed));
   }
-  return found.map((violation) =>
-    isBehindReuse(violation, found) ? { ...violation, isLesser: true } : violation,
-  );
+}
+
+/** Later iterations of a loop break nothing new. */
+const CHECKED_ITERATIONS = 4;
+
+/** The invariants that a run breaks. Calls on a closed producer are not checked. */
+export function violationsOf(trace: Trace): Violation[] {
+  const found = [...checkAsides(trace), ...checkTermination(trace), ...checkErrors(trace)];
+  const closed = new Set<number>();
+  const iterations = new Map<string, number>();
+  for (const [index, deed] of trace.deeds.entries()) {
+    const key = `${deed.operation} ${deed.line ?? ''} ${deed.outcome}`;
+    const iteration = (iterations.get(key) ?? 0) + 1;
+    iterations.set(key, iteration);
+    if (deed.operation === 'close') closed.add(deed.producer);
+    if (closed.has(deed.producer) || iteration > CHECKED_ITERATIONS) continue;
+    const before = trace.deeds.slice(0, index);
+    const own = before.filter(
+      ({ transaction }) => transaction !== undefined && transaction === deed.transaction,
+    );
+    for (const check of CALL_CHECKS) found.push(...check({ trace, deed, before, own }));
+  }
+  return found;
 }
 
 /**
- * Must what has failed not be done again and again? What begins or initialises must have a bound, and a wrong configuration does
- * not mend itself; a transaction that was aborted may be tried for as long as it takes.
+ * The one invariant that takes two runs: the error of an abort arrives where the original error did when the abort succeeded.
+ *
+ * @param succeeded - The run in which the abort succeeds.
+ * @param failed - The same run, in which it fails.
+ * @param fault - The original error; undefined if it is the application's own.
  */
-const isFutile = (failed: Deed): boolean =>
-  failed.operation === 'begin' || failed.operation === 'init' || failedWith(failed, 'invalid-configuration');
-
-/** May the transaction of a failed commit have been committed? */
-function leavesDoubt(commit: Deed): boolean {
-  return (
-    profileOf(commit.client).behaviour.stuckAfterFailedEnd ||
-    failedWith(commit, ...RETRIABLE, 'application-recoverable')
-  );
-}
-
-/** May the transaction of a failed commit still be aborted? */
-function isAbortable(commit: Deed): boolean {
-  return (
-    profileOf(commit.client).behaviour.abortsAfterFailedCommit && failedWith(commit, 'producer-abortable')
-  );
-}
-
-/** Has a later attempt told how the commit has ended? */
-const isSuperseded = (commit: Deed, own: readonly Deed[]): boolean =>
-  profileOf(commit.client).behaviour.resumesCommit &&
-  failedWith(commit, ...RETRIABLE) &&
-  own.some((one) => one.operation === 'commit' && isAfter(one, commit) && !isRefused(one));
-
-/** May a failed abort be tried again? */
-function isResumable(abort: Deed): boolean {
-  return profileOf(abort.client).behaviour.resumesAbort && failedWith(abort, ...RETRIABLE);
+export function causeLostIn(
+  succeeded: Trace,
+  failed: Trace,
+  fault: Fault | undefined,
+  abort: Deed,
+): Violation | undefined {
+  const closes = ({ deeds }: Trace): boolean => deeds.some(({ operation }) => operation === 'close');
+  // Closing the producer because the abort failed handles both errors.
+  if (abort.operation !== 'abort' || failed.exit || (closes(failed) && !closes(succeeded))) return undefined;
+  const causeIn = ({ deeds, mishaps }: Trace): { error: unknown; deed?: Deed } | undefined => {
+    const deed = fault && deeds.findLast((one) => one.fault === fault);
+    return deed ? { error: deed.error, deed } : mishaps.findLast(({ at }) => at < abort.beganAt);
+  };
+  const [was, is] = [causeIn(succeeded), causeIn(failed)];
+  if (!was || !is || isPropagated(failed, is.error) || !isPropagated(failed, abort.error)) return undefined;
+  if (!isPropagated(succeeded, was.error) && (succeeded.exit || !closes(succeeded))) return undefined;
+  return violation('cause-lost', abort, is.deed, closes(failed));
 }

@@ -3,7 +3,7 @@ import { knownIssues } from '../../src/taxonomy/index.js';
 import { profileOf, type ErrorVariant } from '../../src/clients/index.js';
 import { lint } from '../lint.js';
 import { fakes } from './fakes/index.js';
-import { isHeardOf } from './invariants.js';
+import { isPropagated } from './invariants.js';
 import { plainProgram } from './program.js';
 import { run, type Driver } from './run.js';
 import { STEP_BOUND, type Fault, type Trace } from './trace.js';
@@ -163,7 +163,7 @@ describe.each(Object.entries(SCENARIOS))('when %s', (_, fault) => {
       expect(trace.deeds.length).toBeLessThan(STEP_BOUND / 2);
       const failed = trace.deeds.filter((deed) => deed.fault === fault).at(-1);
       expect(failed).toBeDefined();
-      expect(hasCommitted(trace) || isHeardOf(trace, failed?.error)).toBe(true);
+      expect(hasCommitted(trace) || isPropagated(trace, failed?.error)).toBe(true);
     },
   );
 });
@@ -188,6 +188,6 @@ describe.each(Object.entries(SCENARIOS))('when %s and the error is only logged',
     expect(hasCommitted(trace)).toBe(false);
     expect(trace.entries.at(-1)?.outcome).toBe('returned');
     const failed = trace.deeds.find((deed) => deed.fault === fault);
-    expect(isHeardOf(trace, failed?.error)).toBe(false);
+    expect(isPropagated(trace, failed?.error)).toBe(false);
   });
 });

@@ -1,5 +1,5 @@
 import type { Fault, Trace } from '../trace.js';
-import type { Call } from './explored.js';
+import type { Call } from './explore.js';
 
 /** Something that a run has asked of what was chosen for it. */
 export interface Question<C extends Call> {
@@ -22,8 +22,8 @@ export interface Inquiry<C extends Call> {
 /** A run, and what has been made of it. */
 export interface KnownRun {
   readonly trace: Trace;
-  /** Whether its violations have been collected: not yet, as those of an odd call, or for good. */
-  judged: 'not' | 'odd' | 'plain';
+  /** Whether its violations have been collected. */
+  checked: 'no' | 'as-unusual' | 'yes';
 }
 
 interface Entry<C extends Call> {
@@ -66,14 +66,14 @@ export class KnownRuns<C extends Call> {
     if (!run) {
       const own = entry.runs.get(this.#keyOf(entry.faults));
       if (!own) return undefined;
-      entry.runs.set(key, (run = { trace: withFaults(own.trace, entry.faults, faults), judged: 'not' }));
+      entry.runs.set(key, (run = { trace: withFaults(own.trace, entry.faults, faults), checked: 'no' }));
     }
     return run;
   }
 
   /** Keeps a run that has just been done. */
   add(faults: readonly Fault[], trace: Trace): KnownRun {
-    const run: KnownRun = { trace, judged: 'not' };
+    const run: KnownRun = { trace, checked: 'no' };
     const entry = {
       faults,
       asked: [...this.inquiry.asked.values()],

@@ -1,5 +1,5 @@
 import type { ErrorVariant } from '../../../src/clients/index.js';
-import type { Call } from '../comparison/explored.js';
+import type { Call } from '../comparison/explore.js';
 import type { Inquiry, Question } from '../comparison/known-runs.js';
 import { errorOf } from '../fakes/error-of.js';
 import { reactionTo } from '../fakes/reaction.js';
@@ -82,12 +82,12 @@ export class Asking implements Inquiry<ChosenCall> {
   }
 
   /** A call of the program with what was chosen for it. */
-  callOf(choice: Choice, isOdd: boolean, drive: Driver['drive']): ChosenCall {
+  callOf(choice: Choice, isUnusual: boolean, drive: Driver['drive']): ChosenCall {
     const moduleOf = (name: string, { recorder }: { readonly recorder: Recorder }): unknown => {
       if (name === 'oracle') return this.#moduleOf(choice, recorder);
       return name === 'node:util' ? { promisify: promisifyIn(recorder) } : LIBRARIES[name];
     };
-    return { choice, isOdd, driver: { drive, moduleOf } };
+    return { choice, isUnusual, driver: { drive, moduleOf } };
   }
 
   #moduleOf(choice: Choice, recorder: Recorder): OracleModule {

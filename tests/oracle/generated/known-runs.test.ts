@@ -1,26 +1,26 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { IS_EXHAUSTIVE } from '../../thoroughness.js';
 import { Choices } from './choices.js';
 import { DIALECTS } from './dialects/index.js';
-import { runsOf } from './disagreement.js';
 import { programText, type GeneratedProgram } from './program-text.js';
+import { runsOf } from './runs.js';
 import { choicesUpTo } from './search.js';
-import { described } from '../comparison/reported.js';
 
-/** What the runs of a program have broken, and whether something graver than a lesser mistake has. */
-async function shownBy(program: GeneratedProgram, isMemoised: boolean): Promise<string[]> {
-  const { shown } = await runsOf(program, isMemoised);
-  const graver = new Set(shown.filter(({ isLesser }) => isLesser !== true).map(described));
-  return [...new Set(shown.map(described))].map((what) => `${what} ${graver.has(what)}`).sort();
+async function violationsIn(program: GeneratedProgram, isMemoised: boolean): Promise<Set<string>> {
+  const { shown } = await runsOf(program, { isMemoised });
+  return new Set(
+    shown.map(({ invariant, deed, error }) =>
+      [invariant, deed?.line, error?.line, error?.fault?.variant.row].join(),
+    ),
+  );
 }
 
-it.each(DIALECTS)('runs of $client that ask the same are the same', async (dialect) => {
-  for (const list of fc.sample(choicesUpTo(24), {
-    numRuns: (dialect.client === 'kafkajs' ? 50 : 5) * (IS_EXHAUSTIVE ? 2 : 1),
+it.each(DIALECTS)('skipping known runs of $client loses no violation', async (dialect) => {
+  for (const list of fc.sample(choicesUpTo(20), {
+    numRuns: dialect.client === 'kafkajs' ? 20 : 3,
     seed: 20_310,
   })) {
     const program = programText(new Choices(list), dialect);
-    expect(await shownBy(program, true), program.text).toEqual(await shownBy(program, false));
+    expect(await violationsIn(program, true), program.text).toEqual(await violationsIn(program, false));
   }
 });

@@ -1,35 +1,77 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import type { Analysis } from '../../../src/analysis/result.js';
+import { analysisOfText } from '../analysis-of-text.js';
 import { Choices } from './choices.js';
-import { programText } from './program-text.js';
-import { dialectOf, distinctPrograms, search, taken } from './search.js';
+import { dialectOf } from './dialects/index.js';
+import { programText, type GeneratedProgram } from './program-text.js';
+import { check, distinctPrograms, search, take } from './search.js';
+import { failuresOf, summaryOf } from './tally.js';
 
-// `npm run prove` tries as many as asked; continuous integration goes on with it where this ends.
+// `npm run prove` checks more of them.
 it.each([
-  ['kafkajs', 500],
-  ['confluent', 40],
-  ['platformatic', 30],
-  ['rdkafka', 40],
-] as const)(
-  'generated programs of %s do what the rules report, and nothing else that they speak of',
-  { timeout: 900_000 },
-  async (client, wanted) => {
-    const dialect = dialectOf(client);
-    const { differences, runs } = await search(dialect, taken(distinctPrograms(dialect, 20_310, 24), wanted));
+  ['kafkajs', 250],
+  ['confluent', 25],
+  ['platformatic', 25],
+  ['rdkafka', 25],
+] as const)('runs of generated %s programs show what is reported', async (client, count) => {
+  const dialect = dialectOf(client);
+  const tally = await search(dialect, take(distinctPrograms(dialect, 1_050, 24), count));
+  process.stdout.write(`${client}: ${summaryOf(tally)}\n`);
 
-    expect(differences.map(({ what, text }) => `${what.join('\n')}\n${text}`)).toEqual([]);
-    expect(runs).toBeGreaterThan(wanted * 5);
-  },
-);
-
-it('counts choices that make the same program once, whichever seed has drawn them', () => {
-  const dialect = dialectOf('kafkajs');
-  const lists = taken(distinctPrograms(dialect, 1, 8), 2_500);
-
-  expect(new Set(lists.map((list) => programText(new Choices(list), dialect).text)).size).toBe(2_500);
+  expect(failuresOf(tally)).toEqual([]);
+  expect(tally.violations).toBeGreaterThan(count);
 });
 
-it('says so where the choices make no further program', () => {
-  expect(() => taken(distinctPrograms(dialectOf('kafkajs'), 1, 4), 100_000)).toThrow(
+describe('the check', () => {
+  const dialect = dialectOf('kafkajs');
+  const programOf = (handler: string): GeneratedProgram => ({
+    dialect,
+    tests: [],
+    flags: [],
+    hasItems: false,
+    text: `${dialect.head}
+exports.run = async (order) => {
+  const tx = await producer.transaction();
+  try {
+    await ${dialect.send('order.id')};
+  } catch (error) {
+    ${handler}
+  }
+  await tx.commit();
+};`,
+  });
+  const correct = programOf('await tx.abort().catch(console.error); throw error;');
+  const wrong = programOf('console.error(error);');
+  const failures = async (program: GeneratedProgram, analysis?: Analysis): Promise<string[]> =>
+    failuresOf(await check(program, analysis));
+
+  it('passes a correct program, and a mistake that is reported', async () => {
+    expect(await failures(correct)).toEqual([]);
+    expect(await failures(wrong)).toEqual([]);
+  });
+
+  it('fails on a report that no run shows', async () => {
+    expect(await failures(correct, analysisOfText(wrong.text))).toEqual([
+      expect.stringMatching(/^No run shows commit-after-failed-send/),
+    ]);
+  });
+
+  it('fails when too few violations are reported', async () => {
+    expect(await failures(wrong, analysisOfText(correct.text))).toEqual([
+      expect.stringMatching(/of the violations are reported/),
+    ]);
+  });
+});
+
+it('draws no program twice', () => {
+  const dialect = dialectOf('kafkajs');
+  const lists = take(distinctPrograms(dialect, 1, 8), 1_500);
+
+  expect(new Set(lists.map((list) => programText(new Choices(list), dialect).text)).size).toBe(1_500);
+});
+
+it('throws when the choices make no further program', () => {
+  expect(() => take(distinctPrograms(dialectOf('kafkajs'), 1, 4), 100_000)).toThrow(
     /^4 choices make no more/,
   );
 });

@@ -1,29 +1,15 @@
+/* Generates programs, runs each, and checks its findings against the runs. */
 import { createHash } from 'node:crypto';
 import fc from 'fast-check';
+import { analysisOfText } from '../analysis-of-text.js';
+import { describeFinding, isCheckable, recallOf, verdictOn } from '../comparison/compare.js';
 import { Choices } from './choices.js';
 import type { Dialect } from './dialect.js';
-import { disagreementsOf } from './disagreement.js';
-import { programText } from './program-text.js';
+import { programText, type GeneratedProgram } from './program-text.js';
+import { runsOf } from './runs.js';
+import { NOTHING, sum, type Tally } from './tally.js';
 
-// Who loads this module by itself gets the dialects of the same clients.
-export { dialectOf } from './dialects/index.js';
-
-/** Programs in which what the rules report and what the runs show differ, made small. */
-export interface Difference {
-  readonly what: readonly string[];
-  readonly text: string;
-  /** The choices that make the program. */
-  readonly choices: readonly number[];
-}
-
-/** What a search went through. */
-export interface Searched {
-  readonly programs: number;
-  readonly runs: number;
-  readonly differences: readonly Difference[];
-}
-
-/** Lists of choices, of which a program is made. */
+/** Lists of choices, each of which makes a program. */
 export const choicesUpTo = (most: number): fc.Arbitrary<number[]> =>
   fc.array(fc.nat({ max: 239 }), { minLength: 4, maxLength: most, size: 'max' });
 
@@ -31,10 +17,9 @@ export const choicesUpTo = (most: number): fc.Arbitrary<number[]> =>
 const DRAWN = 1_000;
 
 /**
- * The choices of programs, of which no two have the same text.
+ * The choices of programs with distinct texts.
  *
- * @param seed - The first seed; the next ones follow it.
- * @param choices - How many choices a program is made of at most: the more, the larger it is.
+ * @param choices - The most choices that make up a program, which bounds its size.
  * @throws RangeError when so few choices make no further program.
  */
 export function* distinctPrograms(
@@ -56,31 +41,50 @@ export function* distinctPrograms(
   }
 }
 
-/** The next so many of an endless supply. */
-export const taken = <Item>(supply: Iterator<Item, never>, count: number): Item[] =>
+/** The next items of an endless iterator. */
+export const take = <Item>(supply: Iterator<Item, never>, count: number): Item[] =>
   Array.from({ length: count }, () => supply.next().value);
 
-/** Writes the programs that lists of choices make, and compares what the rules report in each with what its runs show. */
-export async function search(dialect: Dialect, lists: readonly (readonly number[])[]): Promise<Searched> {
-  const differences: Difference[] = [];
-  let runs = 0;
-  for (const list of lists) {
-    const compared = await disagreementsOf(programText(new Choices(list), dialect));
-    runs += compared.runs;
-    if (compared.all.length > 0) differences.push(await smallest(dialect, list));
-  }
-  return { programs: lists.length, runs, differences };
+/** Checks the findings in one program. `analysis` is the program's own, except in tests of the oracle. */
+export async function check(
+  program: GeneratedProgram,
+  analysis = analysisOfText(program.text),
+): Promise<Tally> {
+  const findings = analysis.findings.filter(isCheckable);
+  const usual = await runsOf(program);
+  const open = findings.filter((finding) => verdictOn(finding, usual) !== 'confirmed');
+  const deep = open.length > 0 ? await runsOf(program, { isDeep: true }) : undefined;
+  const verdicts = open.map((finding) => verdictOn(finding, deep ?? usual));
+  const wrong = open
+    .filter((_, index) => verdicts[index] === 'false')
+    .map((finding) => describeFinding(finding, deep ?? usual));
+  return {
+    programs: 1,
+    runs: usual.runs + (deep?.runs ?? 0),
+    findings: findings.length,
+    masked: verdicts.filter((verdict) => verdict === 'masked').length,
+    ...recallOf(analysis, usual),
+    falseReports: wrong.length > 0 ? [`${wrong.join('\n')}\n${program.text}`] : [],
+  };
 }
 
-/** Makes a program in which reports and runs differ as small as it gets. */
-async function smallest(dialect: Dialect, list: readonly number[]): Promise<Difference> {
-  const compared = (one: readonly number[]) => disagreementsOf(programText(new Choices(one), dialect));
-  const differs = fc.asyncProperty(
-    choicesUpTo(list.length),
-    async (one) => (await compared(one)).all.length === 0,
-  );
-  const { counterexample } = await fc.check(differs, { examples: [[[...list]]], numRuns: 1 });
-  const small = counterexample?.[0] ?? list;
-  const what = (await compared(small)).all.map((one) => `${one.is}: ${one.what}`);
-  return { what, text: programText(new Choices(small), dialect).text, choices: small };
+/** Checks the programs that the lists of choices make. A program with a false report is shrunk. */
+export async function search(dialect: Dialect, lists: readonly (readonly number[])[]): Promise<Tally> {
+  const checkList = (list: readonly number[]): Promise<Tally> =>
+    check(programText(new Choices(list), dialect));
+  const holds = async (list: readonly number[]): Promise<boolean> =>
+    (await checkList(list)).falseReports.length === 0;
+  let total = NOTHING;
+  for (const list of lists) {
+    let tally = await checkList(list);
+    if (tally.falseReports.length > 0) {
+      const { counterexample } = await fc.check(fc.asyncProperty(choicesUpTo(list.length), holds), {
+        examples: [[[...list]]],
+        numRuns: 1,
+      });
+      tally = { ...tally, falseReports: (await checkList(counterexample?.[0] ?? list)).falseReports };
+    }
+    total = sum(total, tally);
+  }
+  return total;
 }

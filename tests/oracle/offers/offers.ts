@@ -1,14 +1,14 @@
-import * as parser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import plugin from '../../../src/index.js';
 
 const linter = new Linter();
 const CONFIG: Linter.Config[] = [
-  { files: ['**/*.{js,mjs,cjs,jsx,ts,mts,cts,tsx}'], languageOptions: { parser } },
-  { files: ['**/*.cjs'], languageOptions: { sourceType: 'commonjs' } },
-  { files: ['**/*.{jsx,tsx}'], languageOptions: { parserOptions: { ecmaFeatures: { jsx: true } } } },
-  { files: ['**/*'], ...plugin.configs.strict },
+  plugin.configs.strict,
+  { languageOptions: { sourceType: 'commonjs' }, settings: { 'kafka-transactions': { crossFile: false } } },
 ];
+
+/** A program after `--fix`. */
+export const fixedText = (text: string): string => linter.verifyAndFix(text, CONFIG).output;
 
 /** A change of a program's text that a report offers: its fix, or one of its suggestions. */
 export interface Offer {
@@ -18,7 +18,7 @@ export interface Offer {
   /** Where the report starts. */
   readonly line: number;
   readonly column: number;
-  /** What the change puts in the place of a part of the text. */
+  /** The replaced range and its replacement. */
   readonly range: readonly [number, number];
   readonly put: string;
   readonly original: string;
@@ -28,9 +28,9 @@ export interface Offer {
 
 type Change = Pick<NonNullable<Linter.LintMessage['fix']>, 'range' | 'text'>;
 
-/** All that the reports of a program offer, each by itself. */
-export function offersIn(text: string, filename: string): Offer[] {
-  return linter.verify(text, CONFIG, filename).flatMap(({ ruleId, line, column, fix, suggestions = [] }) => {
+/** Every fix and suggestion for a program. */
+export function offersIn(text: string): Offer[] {
+  return linter.verify(text, CONFIG).flatMap(({ ruleId, line, column, fix, suggestions = [] }) => {
     const offer = (id: string, { range, text: put }: Change): Offer => ({
       rule: ruleId?.replace(/^.*\//, '') ?? '',
       id,

@@ -7,11 +7,11 @@ import type { Offer } from './offers.js';
 export interface Outcome {
   /** The report that offers it is still there. */
   readonly isStillReported: boolean;
-  /** What is reported now and was not wrong before: what another report had silenced was. */
+  /** The new reports. A finding that was superseded before is not new. */
   readonly brings: readonly FindingKind[];
 }
 
-/** Where each place of the changed text stood before; undefined for new text. */
+/** Maps an offset in the changed text to the original; undefined for new text. */
 function oldPlaces(text: string, { range: [start, end], put }: Offer): (at: number) => number | undefined {
   const places: (number | undefined)[] = [];
   let old = start;
@@ -26,17 +26,17 @@ function oldPlaces(text: string, { range: [start, end], put }: Offer): (at: numb
 }
 
 /** Compares what is reported of a program with what is reported of it after a change. */
-export function outcomeOf(offer: Offer, before: Analysis, after: Analysis | undefined): Outcome {
+export function outcomeOf(offer: Offer, before: Analysis, after: Analysis): Outcome {
   const place = oldPlaces(offer.original, offer);
   const { kinds } = rules[offer.rule as keyof typeof rules];
   const isOwn = ({ kind, node: { loc } }: Finding): boolean =>
     kinds.includes(kind) && loc.start.line === offer.line && loc.start.column === offer.column;
   const known = before.allFindings;
-  const stood = ({ kind, node }: Finding): Finding | undefined =>
+  const originalOf = ({ kind, node }: Finding): Finding | undefined =>
     known.find((one) => one.kind === kind && one.node.range[0] === place(node.range[0]));
-  const reported = after?.findings ?? [];
-  const kept = new Set(after?.allFindings.map(stood));
-  /** Where much is moved, letters alone do not tell what was where. */
+  const reported = after.findings;
+  const kept = new Set(after.allFindings.map(originalOf));
+  /** A character diff loses track of moved code, so findings there are matched by kind. */
   const moved = known.filter(
     (one) =>
       !kept.has(one) &&
@@ -50,9 +50,9 @@ export function outcomeOf(offer: Offer, before: Analysis, after: Analysis | unde
   };
   return {
     isStillReported: reported.some((finding) => {
-      const earlier = stood(finding);
+      const earlier = originalOf(finding);
       return earlier !== undefined && isOwn(earlier);
     }),
-    brings: reported.filter((finding) => !stood(finding) && !isMoved(finding)).map(({ kind }) => kind),
+    brings: reported.filter((finding) => !originalOf(finding) && !isMoved(finding)).map(({ kind }) => kind),
   };
 }

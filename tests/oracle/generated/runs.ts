@@ -1,10 +1,7 @@
-import type { Analysis } from '../../../src/flow/analysis.js';
-import { variantTable } from '../../../src/flow/errors.js';
-import { analysisOfText } from '../comparison/analysed.js';
-import { explored, type Explored } from '../comparison/explored.js';
+/* The runs of a generated program: every combination of its inputs, with every error that it can distinguish. */
+import { variantTable } from '../../../src/domain/variants.js';
+import { explore, type Exploration } from '../comparison/explore.js';
 import { byEffect, groupsOf, RAISING, type Groups } from '../comparison/groups.js';
-import { disagreementsBetween, type Disagreement } from '../comparison/reported.js';
-import { fakes } from '../fakes/index.js';
 import { reactionTo } from '../fakes/reaction.js';
 import { plainProgram } from '../program.js';
 import type { ErrorVariant } from '../../../src/clients/index.js';
@@ -13,13 +10,6 @@ import { Asking, type Choice, type ChosenCall } from './asking.js';
 import { answerOf } from './error-tests.js';
 import { instrumentedText, MISHAP } from './instrumented.js';
 import { FLAGS, type GeneratedProgram } from './program-text.js';
-
-/** The analysis of a generated program. */
-export function analysisOfProgram({ text }: GeneratedProgram): Analysis {
-  const analysis = analysisOfText(text);
-  if (!analysis) throw new Error(`No analysis of\n${text}`);
-  return analysis;
-}
 
 const knownGroups = new Map<string, Groups>();
 
@@ -83,11 +73,11 @@ function fieldOnly(test: string): ErrorVariant | undefined {
 /**
  * What a program is called with: its flags in every combination, with items and without, and what goes wrong on its side.
  *
- * @param isFurther - With a single item, too, behind which nothing comes.
+ * @param isDeep - With a single item, too, behind which nothing comes.
  */
-function* callsOf(program: GeneratedProgram, asking: Asking, isFurther: boolean): Generator<ChosenCall> {
+function* callsOf(program: GeneratedProgram, asking: Asking, isDeep: boolean): Generator<ChosenCall> {
   const next = thing('next', program.dialect.record);
-  const lists = program.hasItems ? [ITEMS, ...(isFurther ? [ITEMS.slice(0, 1)] : []), []] : [ITEMS];
+  const lists = program.hasItems ? [ITEMS, ...(isDeep ? [ITEMS.slice(0, 1)] : []), []] : [ITEMS];
   const ways = waysOf(program.flags);
   for (const [at, mishap] of mishapsOf(program).entries()) {
     for (const items of lists) {
@@ -115,51 +105,29 @@ function waysOf(read: readonly string[]): Choice['flags'][] {
   return ways;
 }
 
-/**
- * Runs a program for every group of errors at every call, and with a second failure in what it does then.
- *
- * @param isMemoised - Whether runs of which another one shows how they go are left out.
- * @param depth - How many failures are tried one after the other.
- * @param isFurther - Calls fail with errors of the client's own state, too, and there may be a single item.
- */
+interface RunsOptions {
+  /** Skip runs that must repeat an earlier one. */
+  readonly isMemoised?: boolean;
+  /** Inject three failures instead of two, errors of the client's local state too, and try a single item. */
+  readonly isDeep?: boolean;
+}
+
+/** Explores a generated program. */
 export function runsOf(
   program: GeneratedProgram,
-  isMemoised = true,
-  depth = 2,
-  isFurther = false,
-): Promise<Explored> {
-  const groups = groupsOfProgram(program, isFurther);
+  { isMemoised = true, isDeep = false }: RunsOptions = {},
+): Promise<Exploration> {
+  const groups = groupsOfProgram(program, isDeep);
   const effects = byEffect(program.dialect.client, groups);
   const asking = new Asking(program);
-  return explored({
+  return explore({
     program: plainProgram('generated.js', instrumentedText(program)),
-    backEnd: fakes,
-    asksAlways: true,
-    calls: callsOf(program, asking, isFurther),
+    calls: callsOf(program, asking, isDeep),
     groupsFor: ({ operation }) => groups.get(operation) ?? [],
     effectsFor: ({ operation }) => effects.get(operation) ?? [],
     testsErrors: program.tests.length > 0,
-    wholeTurns: 2,
-    depth,
-    ...(isMemoised && { inquiry: asking }),
+    depth: isDeep ? 3 : 2,
+    inquiry: isMemoised ? asking : undefined,
     lineOf: asking.lineOf,
   });
-}
-
-/** Compares what the analysis finds in a program with what its runs show. */
-export async function disagreementsOf(
-  program: GeneratedProgram,
-): Promise<{ all: Disagreement[]; runs: number }> {
-  const analysis = analysisOfProgram(program);
-  const two = await runsOf(program);
-  const isNeverSeen = ({ is }: Disagreement): boolean => is === 'never happens';
-  // What the analysis was not done with it cannot report.
-  const all = disagreementsBetween(analysis, two).filter(
-    (one) => isNeverSeen(one) || !(analysis.interpreter.exhausted || analysis.interpreter.leftOut),
-  );
-  if (!all.some(isNeverSeen)) return { all, runs: two.runs };
-  // What two failures do not lead to may take a third, a producer that is closed elsewhere, or a single item.
-  const three = await runsOf(program, true, 3, true);
-  const still = disagreementsBetween(analysis, three).filter(isNeverSeen);
-  return { all: [...all.filter((one) => !isNeverSeen(one)), ...still], runs: two.runs + three.runs };
 }

@@ -1,0 +1,182 @@
+/* Runs a program with every group of errors injected at every call, then with further failures in whatever it does next. */
+import type { ErrorVariant } from '../../../src/clients/index.js';
+import { fakes } from '../fakes/index.js';
+import { causeLostIn, effectOf, isAnsweredByClient, violationsOf, type Violation } from '../invariants.js';
+import type { Program } from '../program.js';
+import { run, type Driver } from '../run.js';
+import type { Deed, Fault, Trace } from '../trace.js';
+import type { Group } from './groups.js';
+import { KnownRuns, type Inquiry, type KnownRun } from './known-runs.js';
+
+/** One invocation of a program, with its arguments. */
+export interface Call {
+  readonly driver: Driver;
+  /** Its violations count as minor. */
+  readonly isUnusual: boolean;
+}
+
+/** A program, and the failures to inject into it. */
+export interface Plan<C extends Call> {
+  readonly program: Program;
+  readonly calls: Iterable<C>;
+  /** The errors to inject into a call, one group for each behaviour that the program can distinguish. */
+  readonly groupsFor: (deed: Deed) => readonly Group[];
+  /** The same errors, grouped by category only. */
+  readonly effectsFor: (deed: Deed) => readonly Group[];
+  /** If the program tests no error, later failures are injected by category only. */
+  readonly testsErrors: boolean;
+  /** The number of failures in a run. One more may hit an abort. */
+  readonly depth: number;
+  /** If given, runs that must repeat an earlier one are skipped. */
+  readonly inquiry: Inquiry<C> | undefined;
+  /** The line of the call that the program is making. */
+  readonly lineOf: () => number | undefined;
+}
+
+/** A violation, and whether it took more than one failure. */
+export type Shown = Violation & { readonly isCompound: boolean };
+
+/** What the runs of a program have shown. */
+export interface Exploration {
+  readonly shown: readonly Shown[];
+  /** The rows that an injected variant represents. */
+  readonly rowsOf: (variant: ErrorVariant) => Iterable<ErrorVariant['row']>;
+  readonly runs: number;
+  /** The lines of the calls that the client accepted in some run. */
+  readonly accepted: ReadonlySet<number | undefined>;
+  /** The lines of the failed calls after which the client refused a call of the program. */
+  readonly failedBeforeRefusal: ReadonlySet<number | undefined>;
+  /** Whether the client refused any call. */
+  readonly hasRefusal: boolean;
+}
+
+/** A run whose calls after `since` are still to be failed. */
+interface Prefix {
+  readonly trace: Trace;
+  readonly faults: readonly Fault[];
+  readonly since: number;
+  readonly isUnusual: boolean;
+}
+
+/** A loop's first iterations fail with every group, the next by category only, and later ones not at all. */
+const FULL_ITERATIONS = 2;
+const FAILED_ITERATIONS = 3;
+
+const overlaps = (a: Deed, b: Deed): boolean =>
+  a !== b && a.beganAt < (b.endedAt ?? Infinity) && (a.endedAt ?? Infinity) > b.beganAt;
+
+/** Equal for runs in which the same calls had the same outcomes. */
+const signatureOf = ({ deeds, entries }: Trace): string =>
+  `${deeds.map(({ operation, line, outcome }) => `${operation}${line ?? 0}${outcome}`).join()} ${entries.at(-1)?.outcome ?? ''}`;
+
+/** Explores a program breadth first. */
+export async function explore<C extends Call>(plan: Plan<C>): Promise<Exploration> {
+  const { program, inquiry, lineOf, depth } = plan;
+  const shown = new Map<ErrorVariant | undefined, Map<string, Shown>>();
+  const rows = new Map<ErrorVariant, Group['rows']>();
+  const accepted = new Set<number | undefined>();
+  const failedBeforeRefusal = new Set<number | undefined>();
+  const known = inquiry && new KnownRuns(inquiry);
+  let hasRefusal = false;
+  let runs = 0;
+
+  function show(violation: Violation, isCompound: boolean, isUnusual: boolean): void {
+    const { invariant, deed, error } = violation;
+    const isMinor = isUnusual || violation.isMinor;
+    const variant = error?.fault?.variant;
+    const ofVariant = shown.get(variant) ?? new Map<string, Shown>();
+    const key = [invariant, deed?.line, error?.line, isMinor, isCompound].join();
+    shown.set(variant, ofVariant.set(key, { invariant, deed, error, isMinor, isCompound }));
+  }
+
+  async function execute(call: C, faults: readonly Fault[]): Promise<KnownRun> {
+    runs++;
+    inquiry?.start(call, faults);
+    const trace = await run(program, fakes, { driver: call.driver, faults, asksAlways: true, lineOf });
+    const lastRefusal = trace.deeds.findLastIndex(isAnsweredByClient);
+    hasRefusal ||= lastRefusal >= 0;
+    for (const [index, deed] of trace.deeds.entries()) {
+      if (!isAnsweredByClient(deed)) accepted.add(deed.line);
+      if (deed.fault && index < lastRefusal) failedBeforeRefusal.add(deed.line);
+    }
+    return known?.add(faults, trace) ?? { trace, checked: 'no' };
+  }
+
+  async function traceOf(call: C, faults: readonly Fault[], isUnusual: boolean): Promise<Trace> {
+    const done = known?.find(call, faults) ?? (await execute(call, faults));
+    if (done.checked === 'no' || (done.checked === 'as-unusual' && !isUnusual)) {
+      for (const violation of violationsOf(done.trace)) show(violation, faults.length > 1, isUnusual);
+      done.checked = isUnusual ? 'as-unusual' : 'yes';
+    }
+    return done.trace;
+  }
+
+  for (const call of plan.calls) {
+    const seen = new Set<string>();
+    const queue: Prefix[] = [
+      { trace: await traceOf(call, [], call.isUnusual), faults: [], since: 0, isUnusual: call.isUnusual },
+    ];
+
+    const inject = async (prefix: Prefix, deed: Deed, wanted: Fault): Promise<Trace> => {
+      const fault = known?.fault(wanted) ?? wanted;
+      const faults = [...prefix.faults, fault];
+      // Concurrent calls that fail with an error each.
+      const isUnusual =
+        prefix.isUnusual ||
+        (faults.length > 1 &&
+          (deed.beganAt <= prefix.since ||
+            prefix.trace.deeds.some((other) => other.fault && overlaps(other, deed))));
+      const trace = await traceOf(call, faults, isUnusual);
+      const failure = trace.deeds.find((one) => one.fault === fault);
+      const lost = failure && causeLostIn(prefix.trace, trace, prefix.faults.at(-1), failure);
+      if (lost) show(lost, true, isUnusual);
+      if (faults.length > depth || !failure?.endedAt) return trace;
+      const isFatal = effectOf(deed.client, deed.operation, fault.variant) === 'application-recoverable';
+      // A lasting failure may look like a single one until something else fails, too.
+      const key = [faults.length, isFatal, depth > 2 && fault.repeats, signatureOf(trace)].join();
+      if (!seen.has(key)) queue.push({ trace, faults, since: failure.endedAt, isUnusual });
+      seen.add(key);
+      return trace;
+    };
+
+    for (const prefix of queue) {
+      const iterations = new Map<number | undefined, number>();
+      for (const deed of prefix.trace.deeds) {
+        const { operation, occurrence, line } = deed;
+        if (occurrence === undefined || operation === 'close' || (deed.outcome === 'failed' && !deed.fault))
+          continue;
+        if (
+          (deed.endedAt ?? Infinity) <= prefix.since ||
+          (prefix.faults.length >= depth && operation !== 'abort')
+        )
+          continue;
+        const iteration = (iterations.get(line) ?? 0) + 1;
+        iterations.set(line, iteration);
+        if (iteration > FAILED_ITERATIONS) continue;
+        const isByCategory = iteration > FULL_ITERATIONS || (prefix.faults.length > 0 && !plan.testsErrors);
+        for (const group of isByCategory ? plan.effectsFor(deed) : plan.groupsFor(deed)) {
+          const { variant } = group;
+          rows.set(variant, group.rows);
+          const { deeds } = await inject(prefix, deed, {
+            operation,
+            occurrence,
+            repeats: 'once',
+            line,
+            variant,
+          });
+          // A lasting failure differs only if the operation is called again.
+          if (deeds.some((one) => one.operation === operation && (one.occurrence ?? 0) > occurrence))
+            await inject(prefix, deed, { operation, occurrence, repeats: 'always', line, variant });
+        }
+      }
+    }
+  }
+  return {
+    shown: [...shown.values()].flatMap((ofVariant) => [...ofVariant.values()]),
+    rowsOf: (variant) => rows.get(variant) ?? [],
+    runs,
+    accepted,
+    failedBeforeRefusal,
+    hasRefusal,
+  };
+}
