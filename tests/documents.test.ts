@@ -4,6 +4,7 @@ import path from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { ESLint, Linter } from 'eslint';
 import * as parser from '@typescript-eslint/parser';
+import * as espree from 'espree';
 import GithubSlugger from 'github-slugger';
 import type { Code } from 'mdast';
 import { fromMarkdown } from 'mdast-util-from-markdown';
@@ -25,6 +26,7 @@ const markdownIn = (folder: string): string[] =>
 
 const documents = [
   'README.md',
+  'CHANGELOG.md',
   'CONTRIBUTING.md',
   'SECURITY.md',
   '.changeset/README.md',
@@ -38,7 +40,7 @@ interface Block {
   readonly language: string;
   readonly code: string;
   readonly line: number;
-  /** What the comment before it says: the file that it quotes. */
+  /** The file that it quotes, according to the comment before it. */
   readonly file: string | undefined;
 }
 
@@ -82,7 +84,7 @@ const blockOf = ({ lang, value }: Code): Pick<Block, 'language' | 'code'> => ({
   code: `${value}\n`,
 });
 
-/** What is wrong with a link inside of the repository; undefined for those that lead out of it. */
+/** Why a link is broken; undefined if it works or is external. */
 function faultOf(url: string, file: string): string | undefined {
   if (/^[a-z]+:/i.test(url)) return undefined;
   const [target = '', anchor] = url.split('#');
@@ -92,12 +94,23 @@ function faultOf(url: string, file: string): string | undefined {
   return read(place).anchors.has(anchor) ? undefined : `${url}: ${place} has no heading ${anchor}`;
 }
 
-function isRight({ language, code }: Block): boolean {
+/** TypeScript's parser accepts type annotations in JavaScript, so JavaScript gets ESLint's. */
+function parsesAs(language: string, code: string): boolean {
+  if (language === 'ts') return parses(code, 'example.ts');
+  try {
+    espree.parse(code, { ecmaVersion: 'latest', sourceType: 'module' });
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+function isWellFormed({ language, code }: Block): boolean {
   switch (language) {
     case 'js':
     case 'ts':
-      // A part of a configuration stands for the object that it is in.
-      return parses(code, `example.${language}`) || parses(`({${code}})`, `example.${language}`);
+      // A block may show only some properties of a configuration.
+      return parsesAs(language, code) || parsesAs(language, `({${code}})`);
     case 'json':
       JSON.parse(code);
       return true;
@@ -112,7 +125,7 @@ function isRight({ language, code }: Block): boolean {
   }
 }
 
-/** What the plugin says of a block: `line rule`. */
+/** The reports on a block, each as `line rule`. */
 const reportsOn = ({ code, language }: Block, preset: Linter.Config): string[] =>
   new Linter()
     .verify(
@@ -122,7 +135,7 @@ const reportsOn = ({ code, language }: Block, preset: Linter.Config): string[] =
     )
     .map(({ line, ruleId, message }) => `${line} ${ruleId ?? message}`);
 
-/** What the comments in a block say of the lines that they end. */
+/** The reports that a block's `// reports <rule>` comments announce. */
 const announcedIn = ({ code }: Block): string[] =>
   code.split('\n').flatMap((line, index) => {
     const rule = /\/\/ reports (\S+)$/.exec(line)?.[1];
@@ -132,7 +145,7 @@ const announcedIn = ({ code }: Block): string[] =>
 describe.each(documents)('%s', (file) => {
   const { links, blocks, inline } = read(file);
 
-  it('has links that lead somewhere', () => {
+  it('has no broken links', () => {
     expect(
       links.flatMap(({ url, line }) => {
         const fault = faultOf(url, file);
@@ -141,8 +154,8 @@ describe.each(documents)('%s', (file) => {
     ).toEqual([]);
   });
 
-  it('has code that can be read', () => {
-    for (const block of blocks) expect(isRight(block), `line ${block.line}`).toBe(true);
+  it('has code blocks that parse in their language', () => {
+    for (const block of blocks) expect(isWellFormed(block), `line ${block.line}`).toBe(true);
   });
 
   it('quotes files as they are', () => {
@@ -151,29 +164,29 @@ describe.each(documents)('%s', (file) => {
     }
   });
 
-  it('names scripts of the package that there are', () => {
+  it('names only npm scripts that exist', () => {
     const scripts = [
       ...blocks.filter(({ language }) => language === 'sh').map(({ code }) => code),
       ...inline,
     ].flatMap((code) => [...code.matchAll(/npm run (?:-\S+ )*([\w:-]+)/g)].map(([, script]) => script));
-    // Those of the examples are their own.
+    // The examples have scripts of their own.
     if (!file.startsWith('examples')) {
       expect(scripts.filter((script) => !Object.hasOwn(manifest.scripts, script ?? ''))).toEqual([]);
     }
   });
 });
 
-describe('the code of the documents that are not of one rule', () => {
+describe('the code outside the rule pages', () => {
   const texts = documents.filter((file) => !/^docs\/(?:rules|settings)|^README/.test(file));
 
-  it.each(texts)('%s: the plugin says of it what is announced', (file) => {
+  it.each(texts)('%s gets exactly the announced reports', (file) => {
     const preset = file.startsWith('docs/guide/') ? plugin.configs.strict : plugin.configs.recommended;
     for (const block of read(file).blocks.filter(({ language }) => /^[jt]s$/.test(language))) {
       expect(reportsOn(block, preset), `line ${block.line}`).toEqual(announcedIn(block));
     }
   });
 
-  it('every client has a page in the guide, with code in which its transactions are begun', () => {
+  it('has programs for every client in the guide, which are reported once they swallow errors', () => {
     const begins = {
       kafkajs: '.transaction()',
       confluent: '.transaction()',
@@ -184,7 +197,7 @@ describe('the code of the documents that are not of one rule', () => {
       const codes = read(`docs/guide/${page}.md`).blocks.filter(({ code }) => code.includes(begin));
 
       expect(codes.length, page).toBeGreaterThan(1);
-      // Nothing of it is accepted only because it is not understood: who goes on, or goes back, without a word is reported.
+      // A program must not be clean merely because the analysis fails to follow it.
       for (const block of codes) {
         const reports = ['console.error()', 'return console.error()', 'continue']
           .map((silence) => ({ ...block, code: block.code.replaceAll(SURFACES, silence) }))
@@ -197,7 +210,7 @@ describe('the code of the documents that are not of one rule', () => {
   });
 });
 
-/** What hands an error on in the guide, or closes the producer that it has ended. */
+/** The statements in the guide that propagate an error or close the producer. */
 const SURFACES =
   /throw error(?=;)|await discardProducer\(\)(?=;)|process\.exit\(1\)(?=;)|(?:return )?\bdone\(\w*(?:rror|reason)\)/g;
 
@@ -208,11 +221,12 @@ process.stdout.write(await editorPage());
 
 describe('README.md', () => {
   const { blocks } = read('README.md');
-  const [example, report, right] = blocks;
+  const start = blocks.findIndex(({ code }) => code.startsWith('// src/publish.js'));
+  const [example, report, corrected] = blocks.slice(start);
   const text = textOf('README.md');
   const spaced = (words: string): string => words.replaceAll(/\s+/g, ' ').trim();
 
-  it('shows what ESLint says of its example', async () => {
+  it('shows the output of ESLint for its example', async () => {
     const eslint = new ESLint({
       cwd: root,
       overrideConfigFile: true,
@@ -228,11 +242,11 @@ describe('README.md', () => {
     expect(report?.code).toContain('3 errors');
   });
 
-  it('shows the same done right', () => {
-    expect(reportsOn(right as Block, plugin.configs.strict)).toEqual([]);
+  it('has a corrected example that no rule reports', () => {
+    expect(reportsOn(corrected as Block, plugin.configs.strict)).toEqual([]);
   });
 
-  it('is what the picture of the editor shows: else run scripts/render-editor.mjs', () => {
+  it('matches the editor picture (run scripts/render-editor.mjs if not)', () => {
     const page = execFileSync(process.execPath, ['--input-type=module', '--eval', PRINT_PAGE], {
       cwd: root,
       encoding: 'utf8',
@@ -241,8 +255,8 @@ describe('README.md', () => {
     expect(page).toBe(textOf('docs/images/editor.html'));
   });
 
-  it('says in its other code nothing that is reported', () => {
-    for (const block of blocks.slice(2).filter(({ language }) => language === 'js'))
+  it('has no reports in its other code', () => {
+    for (const block of blocks.filter((other) => other !== example && other.language === 'js'))
       expect(reportsOn(block, plugin.configs.recommended), `line ${block.line}`).toEqual([]);
   });
 
@@ -255,12 +269,18 @@ describe('README.md', () => {
   });
 
   it('lists the clients', () => {
-    const section = text.slice(text.indexOf('## Clients'), text.indexOf('## Settings'));
+    const section = text.slice(text.indexOf('## Clients'), text.indexOf('## Command line'));
 
     for (const name of CLIENT_MODULES) expect(section).toContain(name.split('/lib/')[0]);
   });
 
-  it('says with what it works as the manifest does', () => {
+  it('links to every page under docs', () => {
+    const pages = documents.filter((file) => /^docs\/[^/]+$/.test(file));
+
+    expect(pages.filter((page) => !text.includes(`](${page})`))).toEqual([]);
+  });
+
+  it('states the versions that the manifest supports', () => {
     const row = (what: string): string =>
       new RegExp(`^\\| ${what} +\\| (.*?) +\\|$`, 'm').exec(text)?.[1] ?? '';
 
@@ -301,7 +321,7 @@ describe.each(readdirSync(path.join(root, '.github/workflows')))('.github/workfl
   };
   const steps = Object.values(jobs).flatMap((job) => job.steps);
 
-  it('runs what there is', () => {
+  it('runs only commands that exist', () => {
     const commands = steps
       .flatMap((step) => [step.run, step.with?.['publish'], step.with?.['version']])
       .filter((command) => typeof command === 'string');
@@ -314,7 +334,7 @@ describe.each(readdirSync(path.join(root, '.github/workflows')))('.github/workfl
     }
   });
 
-  it('bounds its time, and names the versions of its actions', () => {
+  it('has timeouts and versioned actions', () => {
     for (const job of Object.values(jobs)) expect(job['timeout-minutes']).toBeGreaterThan(0);
     for (const { uses } of steps) if (uses !== undefined) expect(uses).toMatch(/^[\w/-]+@v\d+$/);
   });
