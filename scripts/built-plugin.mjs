@@ -19,7 +19,7 @@ function isStale() {
 }
 
 /**
- * The plugin as its users get it, built first if it has to be.
+ * Imports the built plugin, rebuilding it first if it is stale.
  *
  * @returns {Promise<import('eslint').ESLint.Plugin & { configs: Record<string, import('eslint').Linter.Config | import('eslint').Linter.Config[]> }>}
  */
@@ -31,7 +31,7 @@ export async function builtPlugin() {
       shell: process.platform === 'win32',
     });
     if (build.status !== 0) {
-      throw new Error('The plugin does not build: npm run build says why.');
+      throw new Error('The build failed. Run npm run build for details.');
     }
   }
   const name = 'eslint-plugin-kafka-transactions';

@@ -1,4 +1,4 @@
-// The page that docs/images/editor.png is a picture of: the README's example as an editor shows it, with what ESLint reports of it.
+// Builds the page behind docs/images/editor.png: the README's example with ESLint's reports, styled like an editor.
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ const FILE = 'src/publish.js';
 /** @param {string} text */
 const escaped = (text) => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 
-/** What colours a word: enough for the example. */
+/** Syntax highlighting, sufficient for the example. */
 const WORDS = [
   ['comment', /\/\/.*/y],
   ['string', /'[^']*'/y],
@@ -24,7 +24,7 @@ const WORDS = [
 ];
 
 /**
- * The stretches of a line, each with the kind of its word and whether a report underlines it.
+ * The spans of a line, each with its token kind and whether a report underlines it.
  *
  * @param {string} text
  * @param {(column: number) => boolean} isReported
@@ -54,7 +54,7 @@ function coloured(text, isReported) {
 }
 
 /**
- * Whether a report underlines a place.
+ * Whether a report underlines a position.
  *
  * @param {LintMessage} message
  * @param {number} line

@@ -1,4 +1,4 @@
-// Makes docs/images/editor.png, and the page that it is a picture of. Needs Chromium: CHROMIUM names it, if not `chromium`.
+// Writes docs/images/editor.html and its screenshot. It uses the browser that CHROMIUM names, or `chromium`.
 
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';

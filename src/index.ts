@@ -5,7 +5,7 @@ import { fingerprint } from './modules/fingerprint.js';
 import { SETTINGS_KEY, type KafkaTransactionsSettings } from './settings.js';
 import { rules } from './rules/index.js';
 
-/** A preset; the type of its settings is that of what a configuration may say below `settings`. */
+/** A preset for flat configuration. */
 type Preset = Linter.Config & {
   readonly plugins: Record<string, ESLint.Plugin>;
   readonly settings?: { readonly [SETTINGS_KEY]?: KafkaTransactionsSettings };
@@ -25,7 +25,7 @@ const withESLintTypes = <Name extends string>(
 
 const ruleModules = withESLintTypes(rules);
 
-/** The plugin as a configuration sees it. */
+/** The plugin object. */
 interface KafkaTransactions extends ESLint.Plugin {
   readonly meta: { readonly name: string; readonly version: string; readonly namespace: string };
   readonly rules: typeof ruleModules;

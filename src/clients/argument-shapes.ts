@@ -2,7 +2,7 @@ import type { ArgumentShape } from './profile.js';
 
 const ANY: ArgumentShape = { is: 'any' };
 
-/** An object with these fields at least. */
+/** An object with at least these fields. */
 export function objectOf(...fields: readonly string[]): Extract<ArgumentShape, { is: 'object' }> {
   return { is: 'object', fields: Object.fromEntries(fields.map((name) => [name, ANY])) };
 }
@@ -16,5 +16,5 @@ export const TOPIC_OFFSETS: ArgumentShape = {
   },
 };
 
-/** What a send is told of how to deliver, beside its records (kafkajs: ProducerRecord; @platformatic/kafka: ProduceOptions). */
+/** The delivery options of a send, as opposed to its records (kafkajs: ProducerRecord; @platformatic/kafka: ProduceOptions). */
 export const DELIVERY_OPTIONS: ReadonlySet<string> = new Set(['acks', 'timeout', 'compression']);

@@ -9,10 +9,10 @@ import {
 import { profiles, spellingsOf } from './index.js';
 import type { ClientId } from './profile.js';
 
-/** What a name or number of an error stands for somewhere. */
+/** A row that an error name or code refers to. */
 export interface Called {
   readonly row: RowId;
-  /** Where it is called that: in Java, in Kafka's protocol, or in a client and there in which field of the error. */
+  /** Where the name is used: in Java, in Kafka's protocol, or in a field of a client's errors. */
   readonly as: 'class' | 'base class' | 'protocol name' | 'protocol code' | ClientId;
   readonly field: string | undefined;
 }
@@ -40,7 +40,7 @@ const FIELDS = {
 } as const;
 
 /**
- * The rows that a text stands for: the name of a Java exception, a name or code of Kafka's protocol, or a client's own spelling
+ * The rows that a text refers to: the name of a Java exception, a name or code of Kafka's protocol, or a client's own spelling
  * (a class, a type, a code or its constant's name). Case does not matter.
  *
  * @param text - The text; surrounding white space does not matter.

@@ -98,7 +98,7 @@ const ARGUMENT = local(LIBRDKAFKA_CODES.ERR__INVALID_ARG);
 const VARIANTS: Readonly<Record<Operation, () => readonly ErrorVariant[]>> = {
   // lib/kafkajs/_kafka.js: settings in the wrong place, without a code
   create: () => [UNKNOWN_VARIANT, local(LIBRDKAFKA_CODES.ERR_UNKNOWN)],
-  // lib/kafkajs/_producer.js, connect: the connection's error is converted, that of initTransactions is handed on as it is.
+  // lib/kafkajs/_producer.js, connect: the connection's error is converted, that of initTransactions is passed on unchanged.
   init: () => [
     ...librdkafkaVariants('init', 'callback'),
     { row: 'AuthenticationException', layers: [kafkaJSError(LIBRDKAFKA_CODES.ERR__AUTHENTICATION)] },
@@ -112,7 +112,7 @@ const VARIANTS: Readonly<Record<Operation, () => readonly ErrorVariant[]>> = {
     local(LIBRDKAFKA_CODES.ERR__NOT_IMPLEMENTED),
   ],
   begin: () => fromCallback('begin'),
-  // send: what produce throws is handed on as it is, delivery reports are converted.
+  // send: what produce throws is passed on unchanged, delivery reports are converted.
   send: () => [...librdkafkaVariants('send', 'sync'), ...fromCallback('send'), STATE, ARGUMENT],
   sendOffsets: () => [...fromCallback('sendOffsets'), STATE, ARGUMENT],
   commit: () => [...fromCallback('commit'), STATE],
@@ -131,7 +131,7 @@ const promise = (operation?: Operation, returns?: string): MethodMember => ({
 const sync: MethodMember = { is: 'method', style: 'sync' };
 const other = { is: 'value', type: 'other' } as const;
 
-/** A member of another profile, its types named from here. */
+/** A member of another profile, with its type names qualified. */
 function foreign(member: Member): Member {
   const abroad = (name: string) => (name === 'this' ? name : `rdkafka:${name}`);
   switch (member.is) {
@@ -302,7 +302,7 @@ export const confluent: ClientProfile = {
     '@confluentinc/kafka-javascript/lib/kafkajs': { namespace: 'namespace', types: KAFKAJS_EXPORTS },
   }),
   types: TYPES,
-  // Raw errors of the callback API leave connect and send, too.
+  // Raw errors of the callback API also escape from connect and send.
   errorClasses: { ...CHAINS, ...rdkafka.errorClasses },
   behaviour: {
     ...rdkafka.behaviour,

@@ -12,13 +12,13 @@ export function chainsOf(supers: SuperClasses): Readonly<Record<string, readonly
   return Object.fromEntries(Object.keys(supers).map((name) => [name, chainOf(name)]));
 }
 
-/** An error that no client class stands for: anything may be in it. */
+/** An error of no known class, which may have any fields. */
 export const ANY_ERROR: ErrorLayer = { classes: ['Error'], fields: {} };
 
 /** The variant of an error that no row names and of which nothing is known. */
 export const UNKNOWN_VARIANT: ErrorVariant = { row: 'unknown', layers: [ANY_ERROR], open: ['*'] };
 
-/** A mistake of the program itself, as JavaScript reports it. */
+/** A programming error that the JavaScript runtime throws. */
 export const TYPE_ERROR: ErrorLayer = { classes: ['TypeError', 'Error'], fields: { name: 'TypeError' } };
 
 /** Keeps one of several variants that a program cannot tell apart and that belong to the same row. */

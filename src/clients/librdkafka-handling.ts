@@ -1,7 +1,7 @@
 import type { RowId } from '../taxonomy/index.js';
 import type { LibrdkafkaConstant } from './codes/librdkafka.js';
 
-/** What librdkafka does with an error that a request was answered with. */
+/** What librdkafka does with an error in a response. */
 export type Handling = 'retry' | 'abortable' | 'fatal' | 'none';
 
 /** The requests of a transactional producer. */
@@ -51,7 +51,7 @@ const HANDLINGS: Partial<Record<RowId, Partial<Record<Request, Handling>>>> = {
   InvalidTxnTimeoutException: { initProducerId: 'fatal' },
 };
 
-/** What librdkafka does with a row that answers a request. */
+/** What librdkafka does with a row in the response to a request. */
 export function handlingOf(row: RowId, request: Request): Handling {
   return HANDLINGS[row]?.[request] ?? DEFAULTS[request];
 }

@@ -33,7 +33,7 @@ export const NEST_TYPES = {
     members: {
       // client/client-kafka.js, connect: the producer is made with options.producer.
       ClientKafka: { is: 'class', constructs: 'nestClient', producerSettings: ['producer'] },
-      // decorators/client.decorator.js: the field gets a client that is made with these options.
+      // decorators/client.decorator.js: the field gets a client created with these options.
       Client: {
         is: 'class',
         constructs: 'nestClient',

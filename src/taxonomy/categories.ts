@@ -1,5 +1,5 @@
 /**
- * The categories of KIP-1050, in its order, and the duty each leaves to the application.
+ * The categories of KIP-1050, in its order, and what each requires of the application.
  * Source: KIP-1050, "Public Interfaces" (base exceptions) and the handling of each, in this project's words.
  */
 export const CATEGORIES = [
@@ -19,7 +19,7 @@ export interface CategoryDoc {
   readonly baseException: string;
   /** What the application has to do, in one sentence. */
   readonly duty: string;
-  /** What the producer is good for afterwards. */
+  /** Whether the producer can be used afterwards. */
   readonly producerAfter: string;
 }
 

@@ -1,5 +1,5 @@
 /**
- * Java classes that are no rows themselves but stand above rows: class, then its superclass.
+ * The Java superclasses of rows that are not rows themselves, each with its own superclass.
  * Source: KIP-1050, "Public Interfaces"; `InvalidMetadataException` and `OutOfOrderSequenceException`'s place from
  * Apache Kafka's `org.apache.kafka.common.errors`.
  */

@@ -14,7 +14,7 @@ export type { Row, RowId } from './rows.js';
 /** Every row, KIP-1050's first and in its order. Source: KIP-1050 and, for the rest, Kafka's protocol error table. */
 export const rows: readonly Row[] = ROWS;
 
-/** What broker defects change in what a client sees. Source: the issues named. */
+/** The broker defects that change the errors that a client sees. */
 export const knownIssues: readonly KnownIssue[] = KNOWN_ISSUES;
 
 const BY_ID: ReadonlyMap<string, Row> = new Map(ROWS.map((row) => [row.id, row]));
@@ -42,7 +42,7 @@ export function rowByProtocolCode(code: number): Row | undefined {
   return BY_CODE.get(code);
 }
 
-/** Is it the simple name of a row's Java exception? */
+/** Whether a name is the simple name of a row's Java exception. */
 export function isRowId(name: string): name is RowId {
   return BY_ID.has(name);
 }
@@ -52,8 +52,8 @@ function isBaseException(name: string): name is BaseException {
 }
 
 /**
- * Is it a name of KIP-1050's hierarchy, of a row (`ProducerFencedException`) or of a base class
- * (`RetriableException`)? Applications and wrappers port these names to every client.
+ * Whether a name is in KIP-1050's hierarchy, as a row (`ProducerFencedException`) or as a base class
+ * (`RetriableException`). Applications and wrappers port these names to every client.
  */
 export function isCanonicalName(name: string): name is RowId | BaseException {
   return isRowId(name) || isBaseException(name);
@@ -61,7 +61,7 @@ export function isCanonicalName(name: string): name is RowId | BaseException {
 
 /**
  * The category of a row when that operation raises it.
- * Source: KIP-1050's columns; where one is empty, the other holds; unknown errors are application-recoverable.
+ * Source: KIP-1050's columns; where one is empty, the other applies; unknown errors are application-recoverable.
  */
 export function categoryOf(row: RowId | 'unknown', operation: Operation): Category {
   if (row === 'unknown') return 'application-recoverable';
@@ -100,12 +100,12 @@ export function categoryDoc(category: Category): CategoryDoc {
   return CATEGORY_DOCS[category];
 }
 
-/** May the producer be used again after an error of that category (after an abort, where one is due)? */
+/** Whether the producer may be reused after an error of that category, and after the abort that it may require. */
 export function leavesProducerUsable(category: Category): boolean {
   return category !== 'application-recoverable';
 }
 
-/** Does the producer itself retry errors of that category? */
+/** Whether the producer itself retries errors of that category. */
 export function isRetriable(category: Category): boolean {
   return category === 'producer-retriable' || category === 'producer-refresh-retriable';
 }

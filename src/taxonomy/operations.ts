@@ -1,4 +1,4 @@
-/** What a call does in a transactional producer's life, whatever the client calls it. */
+/** The operations of a transactional producer, independent of each client's method names. */
 export const OPERATIONS = [
   'create',
   'init',
@@ -16,7 +16,7 @@ export type Operation = (typeof OPERATIONS)[number];
 export type Api = 'producerApi' | 'transactionApi';
 
 /**
- * The column of KIP-1050's table that an operation asks.
+ * The column of KIP-1050's table that applies to an operation.
  * Only send is the Producer API; sendOffsets and everything else is the Transaction API.
  */
 export function apiOf(operation: Operation): Api {

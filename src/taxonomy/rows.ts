@@ -9,7 +9,7 @@ export interface RowShape {
   /** Its name and code in Kafka's protocol; null for errors that no broker sends. */
   readonly protocolName: string | null;
   readonly protocolCode: number | null;
-  /** The Java superclass; null for the top of what is shown here. */
+  /** The Java superclass; null at the top of the modelled hierarchy. */
   readonly extends: string | null;
   /** How clients treated it before KIP-1050, in short; null where the API does not raise it or the KIP says nothing. */
   readonly before: Readonly<Record<Api, string | null>>;
@@ -17,7 +17,7 @@ export interface RowShape {
   readonly after: Readonly<Record<Api, Category | null>>;
   /** The operations that can raise it. */
   readonly raisedBy: readonly Operation[];
-  /** Is it one of the exceptions that KIP-1050 lists? */
+  /** Whether KIP-1050 lists it. */
   readonly inKip: boolean;
   readonly comment: string | null;
   readonly source: string;
@@ -46,7 +46,7 @@ const OFFSETS_ABORTABLE = was(null, 'abortable (TxnOffsetCommit only)');
 const ABORTABLE_FATAL = was('abortable', 'fatal');
 const NOTHING = was(null, null);
 
-/* Which operations reach which request. Begin stands beside init, since kafkajs and Platformatic initialise in begin. */
+/* The operations that send each request. Begin is listed with init, because kafkajs and Platformatic initialise in begin. */
 const ANY = ['init', 'begin', 'send', 'sendOffsets', 'commit', 'abort'] as const;
 /** Whatever the connection or the client itself may raise. */
 const WIRE = [...ANY, 'close'] as const;
