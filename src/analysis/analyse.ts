@@ -88,7 +88,8 @@ function analyseTree(
   const environment = mocksProject ? { ...given, root: undefined } : given;
   const run = runChecks(module, environment);
   const allFindings = findingsOf(run, nodes, environment).filter(
-    ({ client, node }) => !mockedClients.includes(client) && !isExpectedToFail(node),
+    ({ client, node, related }) =>
+      !mockedClients.includes(client) && !isExpectedToFail(node) && !(related && isExpectedToFail(related)),
   );
   const operations = operationsByCall(run, nodes);
   const callees = new Map([...run.resolutions].map(([at, resolutions]) => [nodes.get(at), resolutions]));

@@ -12,6 +12,8 @@ interface Consumer {
   /** What its own settings say, and where they stand. */
   readonly setting: ReturnType<typeof autoCommitIn>;
   readonly site: Site;
+  /** Whether librdkafka's own key is given. */
+  readonly isNative: boolean;
   readonly group: Value | undefined;
 }
 
@@ -21,6 +23,9 @@ export const autoCommit: Check = ({ m, report }) => {
   const enabled = new Map<Value, Site | undefined>();
   /** The call that sends the offsets of each consumer or group. */
   const sent = new Map<Value, Site>();
+  /** The consumers that may have nothing to commit, because they store offsets only on request. */
+  const withoutOffsets = new Set<Value>();
+  const storing = new Set<Value>();
   const note = (consumer: Value, setting: Consumer['setting'], site: Site): void => {
     const isOn =
       (setting === 'on' || setting === 'absent') && !(enabled.has(consumer) && !enabled.get(consumer));
@@ -28,16 +33,22 @@ export const autoCommit: Check = ({ m, report }) => {
   };
   return {
     createdConsumer({ client, state, site, created, settings, at }) {
-      const { method, keys = [] } = AUTO_COMMIT[client] ?? {};
-      const setting = autoCommitIn(m, state, settings, keys);
+      const { method, keys = [], store } = AUTO_COMMIT[client] ?? {};
+      // The settings that all clients of a `Kafka` object share count only if they can be seen.
+      const known = settings.filter((part, index) => index === 0 || part.kind !== 'term');
+      const setting = autoCommitIn(m, state, known, keys);
+      if (store && !['on', 'absent'].includes(autoCommitIn(m, state, known, [[store.key]])))
+        withoutOffsets.add(created);
       const group = firstSetting(m, state, settings, ['groupId']);
+      const place = site.beside(at);
       consumers.set(created, {
         client,
         setting,
-        site: site.beside(at),
+        site: place,
+        isNative: autoCommitIn(m, state, known, [['enable.auto.commit']]) === 'on',
         group: typeof group === 'object' ? group.value : undefined,
       });
-      if (method === undefined) note(created, setting, site.beside(at));
+      if (method === undefined) note(created, setting, place);
     },
     called({ client, name, method, receiver, invocation: { state, site, args } }) {
       const where = AUTO_COMMIT[client];
@@ -50,6 +61,7 @@ export const autoCommit: Check = ({ m, report }) => {
           setting === 'absent' && consumer.setting === 'on' ? consumer.site : site,
         );
       }
+      if (where?.store?.method === name) storing.add(receiver);
       if (method.operation !== 'sendOffsets') return;
       const group = args[0] && settingIn(m, state, args[0], ['consumerGroupId']);
       if (typeof group === 'object') sent.set(group.value, site);
@@ -62,13 +74,15 @@ export const autoCommit: Check = ({ m, report }) => {
         if (consumers.has(value)) sent.set(value, site);
     },
     finish() {
-      for (const [value, { client, group }] of consumers) {
+      for (const [value, { client, group, isNative, site: settings }] of consumers) {
         const call = sent.get(value) ?? (group && sent.get(group));
         const site = enabled.get(value);
+        if (withoutOffsets.has(value) && !storing.has(value)) continue;
         // Settings in another file are reported where the offsets are sent.
         if (call && site)
           report({
             kind: 'auto-commit',
+            detail: site.at !== settings.at ? 'options' : isNative ? 'native' : 'settings',
             site: site.at.file === m.project.linted.file ? site : call.beside(site.at),
             client,
             operation: 'sendOffsets',

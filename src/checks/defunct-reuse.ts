@@ -52,7 +52,9 @@ export const defunctReuse: Check = (context) => {
         else if (
           relation === 'continuation' &&
           operation === 'send' &&
-          error.faults.some(({ handler }) => handler && isWithin(site, handler))
+          error.faults.some(
+            ({ handler, site: failed }) => handler && isWithin(site, handler) && failed !== site,
+          )
         )
           report(error, site, 'reused', defunctVariants);
       }

@@ -171,7 +171,8 @@ export function errorChecks(
       record.canBeTrue ||= question.names !== 'missing' && (variants & ~tests.answers(test, error).no) !== 0n;
       record.entries.add(m.entry);
       for (const fault of error.faults) record.faults.set(fault.site, fault);
-      if (!asksForAbortable(question)) return;
+      if (!asksForAbortable(question) && tests.declaredCategory(question.expected) !== 'producer-abortable')
+        return;
       const entry = abortable.get(site) ?? { question, faults: new Map<string, Fault>() };
       abortable.set(site, entry);
       entry.faults.set(error.table.operation, first);
@@ -207,7 +208,7 @@ export function errorChecks(
         const seesAll =
           record.site.at.file === m.project.linted.file &&
           ![...record.entries].some((entry) => withEscapes.has(entry));
-        if (!fault?.call || !isDead(record, seesAll)) continue;
+        if (!fault?.call || tests.declaredCategory(record.expected) || !isDead(record, seesAll)) continue;
         const { client, operation } = fault.call.table;
         report({
           kind: 'dead-test',

@@ -6,6 +6,7 @@ import type { Pending } from '../domain/state.js';
 import { errorsIn } from '../engine/error-flow.js';
 import { certainFaults, type Check } from './check.js';
 import { outliving } from './exits.js';
+import { userSite } from './places.js';
 
 export const floating: Check = ({ m, report }) => {
   const note = (
@@ -70,7 +71,9 @@ export const floating: Check = ({ m, report }) => {
           kind === 'throw' &&
           call.table.operation !== 'abort' &&
           state.errors.some(({ bit }) => !(bit & held));
-        if (isUnheard && !isMain && !isLeftEarly && !kept.has(promise))
+        // Another module's function that runs a whole transaction may be meant to be started and left alone.
+        const isStarted = isWhole(pending) && userSite(call.site).at.file !== userSite(site).at.file;
+        if (isUnheard && !isMain && !isLeftEarly && !isStarted && !kept.has(promise))
           note(pending, isDirect(pending) ? 'never-awaited' : 'dropped', call.site);
       }
     },

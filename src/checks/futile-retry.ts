@@ -21,8 +21,9 @@ export const futileRetry: Check = (context) => ({
         profileOf(table.client).behaviour.ongoingAfterFailedBegin &&
         !has(error, Status.Cancelled);
       const incurable = isReplaced ? 0n : isBlocked ? table.raised : defunctVariants(table);
+      const isRepeated = error.loop !== undefined || error.faults.some((fault) => fault.site.at === site.at);
       const lasting =
-        has(error, Status.Bounded) || isReplaced
+        has(error, Status.Bounded) || isReplaced || !isRepeated
           ? 0n
           : table.raised & (isStart ? table.all : maskOf(table, 'configuration'));
       const isEndless = lasting !== 0n && (isStart || certainFaults(error, incurable).length === 0);

@@ -69,15 +69,15 @@ function wrongArgument({
   const absent = [wrong, ...((wrong && state.get(wrong)?.fields.values()) ?? [])].find(
     (part) => part?.kind === 'term' && part.op === 'absent',
   );
-  const cause =
-    absent?.kind === 'term'
-      ? `\`${textOf(absent.args[0]) ?? ''}\` does not exist there, so the call gets undefined. `
-      : '';
+
   const advice =
     record === 'taken'
       ? 'It takes the consumed record as it is, and adds one to the offset itself.'
-      : `${cause}It takes ${takes.map(describe).join(', then ')}.`;
-  return { site: site.beside(code?.args[Math.max(index, 0)]?.at), quoted: { advice } };
+      : `It takes ${takes.map(describe).join(', then ')}.`;
+  return {
+    site: site.beside(code?.args[Math.max(index, 0)]?.at),
+    quoted: { advice, ...(absent?.kind === 'term' && { absent: textOf(absent.args[0]) ?? '' }) },
+  };
 }
 
 /** What this client has instead of another client's method. */

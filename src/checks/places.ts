@@ -34,7 +34,9 @@ function functionAround(m: Machine, at: Location): Location | undefined {
 /** `step` on the path to `site`, or the call of its function if that is a helper which runs a function that its caller has written. */
 export function outsideHelper(m: Machine, step: Site, site: Site): Site {
   const outer = step.chain.slice(0, -1);
-  const below = site.chain.slice(outer.length).filter(({ at }) => !isModelCode(at));
+  const below = site.chain
+    .slice(outer.length)
+    .filter(({ at }) => !isModelCode(at) && outer.every((earlier) => earlier.at !== at));
   const caller = outer.findLast(({ at }) => {
     const around = functionAround(m, at);
     return around && !contains(around, step.at) && below.some((inner) => contains(around, inner.at));

@@ -31,6 +31,11 @@ export function supersedes(other: Finding, finding: Finding): boolean {
   )
     return true;
   switch (finding.kind) {
+    // One repetition can be wrong after several errors.
+    case 'defunct-reuse':
+      return other.node === finding.node && (other.kind === 'replay' || other.kind === 'futile-retry');
+    case 'futile-retry':
+      return other.node === finding.node && other.kind === 'replay';
     case 'unguarded-abort':
       return (
         (other.kind === 'abort-after-commit' && other.offender === finding.offender) ||

@@ -3,7 +3,7 @@
  * entry point or starts other work. The error of an abort that cleans up after another error may be logged.
  */
 import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
-import type { State } from '../domain/state.js';
+
 import { maskOf } from '../domain/variants.js';
 import { hasSignalled } from '../engine/error-flow.js';
 import type { Location } from '../ir/instructions.js';
@@ -14,7 +14,7 @@ import { userSite } from './places.js';
 export const swallowed: Check = (context) => {
   const cleanUps = new Set<Location>();
   const faults: Fault[] = [];
-  const judge = (state: State, error: ErrorRecord): void => {
+  const judge = (errors: readonly ErrorRecord[], error: ErrorRecord): void => {
     if (
       !error.table ||
       !has(error, Status.Caught) ||
@@ -22,7 +22,7 @@ export const swallowed: Check = (context) => {
     )
       return;
     // What is said of an abort's failure speaks for the error that led to it.
-    if (state.errors.some((other) => other !== error && other.table?.operation === 'abort')) return;
+    if (errors.some((other) => other !== error && other.table?.operation === 'abort')) return;
     faults.push(...certainFaults(error, maskOf(error.table, 'recoverable') & error.table.raised));
   };
   return {
@@ -33,14 +33,15 @@ export const swallowed: Check = (context) => {
       )
         cleanUps.add(userSite(site).at);
     },
-    abandoned(state, error) {
-      if (!has(error, Status.Stored)) judge(state, error);
+    abandoned(_state, error, errors) {
+      if (!has(error, Status.Stored)) judge(errors, error);
     },
     exit(exit) {
       if (exit.kind !== 'return' || exit.state.errors.length === 0) return;
       const surfaced = surfacedAtExit(context.m, exit);
       for (const error of exit.state.errors)
-        if (!(surfaced & error.bit) && !(error.loop && has(error, Status.Stored))) judge(exit.state, error);
+        if (!(surfaced & error.bit) && !(error.loop && has(error, Status.Stored)))
+          judge(exit.state.errors, error);
     },
     finish() {
       for (const fault of faults)

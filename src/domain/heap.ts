@@ -11,6 +11,7 @@ export interface HeapObject {
   readonly fields: ReadonlyMap<string, Value>;
   /** The elements of a list in order if it is exact; otherwise the values that its elements may have. */
   readonly items: readonly Value[];
+  /** For a `deferred`: its executor takes no `reject`, so that it can only be fulfilled. */
   readonly isExact: boolean;
   /** It may have fields or elements that are not listed. */
   readonly isOpen: boolean;

@@ -27,9 +27,30 @@ const PLAIN = { size: 120, depth: 2, depthInHandler: 4 };
 /** Recursion is followed once. That shows what it repeats, and no arithmetic is folded, so that the inner call takes every branch. */
 function isRecursive(closure: Closure, { site, frame }: Invocation): boolean {
   let count = 0;
-  for (let at: Frame | undefined = frame; at?.parent; at = at.parent)
-    if (at.closure.fn === closure.fn && at.site.at === site.at) count += at.closure === closure ? 2 : 1;
+  for (let at: Frame | undefined = frame; at?.parent; at = at.parent) {
+    // The cycle that is being followed may pass through a function that is already running.
+    const isOnCycle = at.closure.fn !== frame?.closure.fn && at.parent.site.at !== frame?.site.at;
+    if (at.closure.fn === closure.fn && at.site.at === site.at)
+      count += at.closure === closure && !isOnCycle && !isModelCode(site.at) ? 2 : 1;
+  }
   return count >= 2;
+}
+
+/** The names that spell the callee, if the project's own code calls it. */
+const writtenPath = ({ code, site }: Invocation): readonly string[] | undefined =>
+  isModelCode(site.at) ? undefined : code?.path;
+
+/** A function that the settings list under `surface` passes on the errors being handled. */
+function applySurfaceSetting(m: Machine, { state, site }: Invocation, path: readonly string[]): void {
+  if (!m.models.isSurfacing(path)) return;
+  surface(state, caughtErrors(state), site);
+  m.host.step(state, caughtErrors(state), 'hands-on', site);
+}
+
+function callLogger(m: Machine, callee: Value, call: Invocation): Outcome[] {
+  m.host.resolved(call.site, callee, 'logger');
+  const shape = { is: 'library', name: 'console()' } as const;
+  return [returning(call.state, uninterpreted(m, callee, { ...call, args: [] }, 'logged', shape))];
 }
 
 function callClosure(m: Machine, closure: Closure, call: Invocation): Outcome[] {
@@ -44,6 +65,11 @@ function callClosure(m: Machine, closure: Closure, call: Invocation): Outcome[] 
     [...reachable(m.values, state, call.args, 'local')].some(isTracked);
   const plainDepth = isNeeded ? (isModel ? (frame?.plainDepth ?? 0) : 0) : frame.plainDepth + 1;
   const isFailing = state.errors.length > 0;
+  if (isFailing && !isModel) {
+    const path = writtenPath(call) ?? [fn.name ?? ''];
+    applySurfaceSetting(m, call, path);
+    if (m.models.isDeclaredLogger(path)) return callLogger(m, closure, call);
+  }
   if (!isModel) m.host.resolved(site, closure, 'function');
   if (fn.isGenerator && frame) {
     m.expose(state, m.values.bound(closure, call.receiver, call.args), 'exported');
@@ -56,7 +82,7 @@ function callClosure(m: Machine, closure: Closure, call: Invocation): Outcome[] 
       : plainDepth > PLAIN.depth || fn.instructionCount > PLAIN.size)
   )
     return callUnknown(m, closure, call, isFailing);
-  if (!isModel && !isModelCode(site.at) && isRecursive(closure, call))
+  if (!isModel && isRecursive(closure, call))
     return m.project.isRelevant(fn) ? [] : callUnknown(m, closure, call, false);
   if ((frame?.depth ?? 0) >= MAX_CALL_DEPTH) {
     m.limits.push({ kind: 'depth', site });
@@ -104,25 +130,14 @@ function callModel(m: Machine, model: Model, call: Invocation): Outcome[] {
 }
 
 function callTerm(m: Machine, callee: Term, call: Invocation): Outcome[] {
-  const { state, site, code } = call;
+  const { state, site } = call;
   const byClient = m.host.call(callee, call);
   if (byClient) return byClient;
   const library = libraryNameOf(callee);
-  const path = code?.path ?? pathOfTerm(callee);
-  if (m.models.isSurfacing(path)) {
-    surface(state, caughtErrors(state), site);
-    m.host.step(state, caughtErrors(state), 'hands-on', site);
-  }
+  const path = writtenPath(call) ?? pathOfTerm(callee);
+  applySurfaceSetting(m, call, path);
   const model = library === undefined ? undefined : m.models.find(library);
-  if (!model && m.models.isLogger(path, library)) {
-    m.host.resolved(site, callee, 'logger');
-    return [
-      returning(
-        state,
-        uninterpreted(m, callee, { ...call, args: [] }, 'logged', { is: 'library', name: 'console()' }),
-      ),
-    ];
-  }
+  if (!model && m.models.isLogger(path, library)) return callLogger(m, callee, call);
   const isFailing = state.errors.length > 0;
   const resolved =
     !model && (isFailing || [...reachable(m.values, state, call.args, 'local')].some(isTracked))

@@ -175,14 +175,23 @@ class Execution {
           faults.some(({ handler }) => handler && isHere(handler)) ? bits | bit : bits,
         0,
       );
+    // The caller decides what becomes of an error that is returned to it: the abort before has had its effect.
+    if (held !== 0 && frame.parent && value.kind === 'object' && !isModelCode(site.at))
+      state.updateErrors((error) =>
+        error.bit & held && !state.get(value)?.prototype ? { ...error, abort: undefined } : error,
+      );
     if (frame.parent)
       setHandler(state, held & handledHere((handler) => handler.chain.includes(frame.site)), frame.site);
     if (isModelCode(site.at) || (value.kind !== 'constant' && value.kind !== 'object')) return;
-    mark(
-      state,
-      ~held & handledHere((handler) => handler.caller === frame.site && isWithin(site, handler)),
-      Status.Returned,
-    );
+    // A return that paths without an error also take, as in a finally block, says nothing.
+    const key = `return ${site.id}`;
+    if (state.errors.length === 0) m.routine.add(key);
+    if (!m.routine.has(key))
+      mark(
+        state,
+        ~held & handledHere((handler) => handler.caller === frame.site && isWithin(site, handler)),
+        Status.Returned,
+      );
     if (!frame.parent) signal(m, state, frame.site, [value], 'returns');
   }
 

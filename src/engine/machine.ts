@@ -127,6 +127,8 @@ export interface Models {
   /** Whether an undeclared name is a built-in. */
   isGlobal(name: string): boolean;
   isLogger(path: readonly string[], library: string | undefined): boolean;
+  /** Whether the settings say that the call only logs. */
+  isDeclaredLogger(path: readonly string[]): boolean;
   /** Whether the settings say that the call surfaces the errors being handled. */
   isSurfacing(path: readonly string[]): boolean;
 }

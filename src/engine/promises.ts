@@ -62,9 +62,15 @@ const isCallResult = (value: Value | undefined): value is Term =>
   value?.kind === 'term' && (value.op === 'call' || (value.op === 'typed' && isCallResult(value.args[0])));
 
 /** What an unknown promise gives: a fresh value, or an error of the application's own. */
-function awaitUnknown(m: Machine, state: State, promise: Value, position: Position): Outcome[] {
+function awaitUnknown(
+  m: Machine,
+  state: State,
+  promise: Value,
+  position: Position,
+  canReject = true,
+): Outcome[] {
   const { site } = position;
-  const failure = mayThrow(state, position) ? [throwOwnError(m, state.fork(), site)] : [];
+  const failure = canReject && mayThrow(state, position) ? [throwOwnError(m, state.fork(), site)] : [];
   const value = m.values.term('await', [], {
     site,
     shape: awaitedShape(shapeOf(promise)),
@@ -104,7 +110,7 @@ export function awaitValue(m: Machine, state: State, value: Value, position: Pos
     if (object.items[0]) return awaitValue(m, state, object.items[0], position);
     // It may never settle, if the error was what should have settled it.
     if (object.isOpen) guess(state, caughtErrors(state), position.site, true);
-    return awaitUnknown(m, state, value, position);
+    return awaitUnknown(m, state, value, position, !object.isExact);
   }
   // A model's thenable has the promise that it stands for in this field.
   const wrapped = object?.fields.get('$promise');

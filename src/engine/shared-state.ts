@@ -66,7 +66,17 @@ const candidates = oncePer<Machine, [], Map<Value, readonly Value[]>>(() => new 
 export function initialValues(m: Machine, location: SharedLocation): readonly Value[] {
   const { address, field, initial = m.values.undefined, writers, shape } = location;
   if (writers.length === 0 && location.initial && !(isNullish(initial) && shape)) return [initial];
-  if (initial.kind !== 'constant' && (initial.kind !== 'object' || m.shared.get(initial)?.kind !== 'list'))
+  // A function that others replace is a default for a hook.
+  const isHook =
+    initial.kind === 'closure' &&
+    field !== undefined &&
+    initial.fn.kind === 'arrow' &&
+    !m.project.isRelevant(initial.fn);
+  if (
+    !isHook &&
+    initial.kind !== 'constant' &&
+    (initial.kind !== 'object' || m.shared.get(initial)?.kind !== 'list')
+  )
     return [initial];
   const unknown = m.values.term(`shared ${field ?? ''}`, [address], { flags: Flag.Shared });
   if (!isNullish(initial)) return [m.values.typed(unknown, shape)];

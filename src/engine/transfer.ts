@@ -52,7 +52,10 @@ function callBase(m: Machine, base: Value, call: Invocation): Outcome[] {
     const { state, value } = outcome;
     const self = state.get(call.receiver);
     const inherited = state.get(value)?.fields ?? (value.taint === 0 ? [] : [['cause', value] as const]);
-    const client = shapeOf(value)?.is === 'client' ? [['[...base]', value] as const] : [];
+    const client =
+      shapeOf(value)?.is === 'client' || shapeOf(value)?.is === 'object'
+        ? [['[...base]', value] as const]
+        : [];
     if (self)
       state.set(call.receiver, { ...self, fields: new Map([...self.fields, ...inherited, ...client]) });
     return outcome;

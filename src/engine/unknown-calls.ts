@@ -5,7 +5,7 @@
 import { has, Status } from '../domain/errors.js';
 import { opened } from '../domain/heap.js';
 import { digest, reachable, taintOf } from '../domain/reachability.js';
-import type { Site } from '../domain/sites.js';
+import { isWithin, type Site } from '../domain/sites.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
 import { isFunction, isNullish, libraryNameOf, shapeOf, type Shape, type Value } from '../domain/values.js';
 import { age, caughtErrors, guess, mark, signal, surface, throwOwnError } from './error-flow.js';
@@ -89,7 +89,13 @@ function runCallbacks(m: Machine, call: Invocation, isRoute: boolean): Outcome[]
         .call(arg, { ...inner, state: before.state })
         .flatMap((after) => (after.isThrow ? [after] : awaitValue(m, after.state, after.value, inner)));
       // What the unknown code makes of a failure inside of the function is not known.
-      for (const after of results) guess(after.state, ~known, site, true);
+      for (const after of results) {
+        guess(after.state, ~known, site, true);
+        // It may also keep the function for later, or never call it.
+        for (const session of after.state.sessions)
+          if (session.end && isWithin(session.end, inner.site))
+            after.state.putSession({ ...session, isEscaped: true });
+      }
       return results;
     });
   }

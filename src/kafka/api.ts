@@ -129,5 +129,9 @@ export function memberValue(values: Values, state: State, object: Term, name: st
   if (part.is !== 'client') return values.term(`.${name}`, [object], { shape: part });
   if (typeOf(part.client, part.type).kind === 'transaction' && isKnown)
     return session.phase === 'committed' || session.phase === 'aborted' ? values.undefined : session.handle;
-  return partOf(values, object, part);
+  // A begin that fails leaves its transaction on the producer.
+  const isLeft =
+    typeOf(part.client, part.type).kind === 'transaction' &&
+    state.errors.some(({ table }) => table?.operation === 'begin');
+  return isLeft ? values.term('resource', [object], { shape: part }) : partOf(values, object, part);
 }

@@ -59,6 +59,8 @@ export class ClientCalls {
   constructor(
     private readonly m: Machine,
     private readonly observer: Required<Observer>,
+    /** The clients of the wrappers in the settings. Their producers are declared in order to be checked. */
+    private readonly wrapped: readonly ClientCall['client'][],
   ) {}
 
   #bitOf(table: VariantTable): number {
@@ -169,9 +171,10 @@ export class ClientCalls {
     const members = Object.entries(types['producer']?.members ?? {});
     return (
       this.#hasId.get(producer) ??
-      members.some(
-        ([name, member]) => member.is === 'method' && member.operation === 'begin' && names.has(name),
-      )
+      ((method.operation === 'init' && this.wrapped.includes(client)) ||
+        members.some(
+          ([name, member]) => member.is === 'method' && member.operation === 'begin' && names.has(name),
+        ))
     );
   }
 
@@ -229,7 +232,9 @@ export class ClientCalls {
     this.observer.operation(full);
     const key = `operation ${site.id}`;
     if (state.errors.length === 0) m.routine.add(key);
-    for (const error of advanceErrors(full, m.routine.has(key))) this.observer.abandoned(state, error);
+    const { errors } = state;
+    for (const error of advanceErrors(full, m.routine.has(key)))
+      this.observer.abandoned(state, error, errors);
     if (operation !== 'close' && style !== 'sync') state.last = call;
     const outcomes = transition(m.values, full, this.#resultOf(event), this.#bitOf(table));
     for (const { state: after, isThrow } of outcomes) {

@@ -27,8 +27,10 @@ interface AutoCommit {
   /** The method whose options count first; only they count if `keys` is empty. */
   readonly method?: string;
   readonly optionKeys: readonly (readonly string[])[];
-  /** The keys in the consumer's own settings. */
+  /** The keys in the consumer's own settings. The first that is given counts. */
   readonly keys: readonly (readonly string[])[];
+  /** A setting that leaves nothing to commit when it is false, unless the program calls the method. */
+  readonly store?: { readonly key: string; readonly method: string };
 }
 
 /** Where each client reads whether to commit offsets by itself. All of them do by default. */
@@ -36,12 +38,13 @@ export const AUTO_COMMIT: Partial<Record<ClientId, AutoCommit>> = {
   // src/consumer/index.js, run
   kafkajs: { method: 'run', optionKeys: [['autoCommit']], keys: [] },
   // lib/kafkajs/_consumer.js, #kafkaJSToConsumerConfig: a native key overrides the other.
-  confluent: {
+  confluent: { optionKeys: [], keys: [['enable.auto.commit'], ['kafkaJS', 'autoCommit']] },
+  // librdkafka/CONFIGURATION.md
+  rdkafka: {
     optionKeys: [],
-    keys: [['enable.auto.commit'], ['kafkaJS', 'autoCommit'], ['enable.auto.offset.store']],
+    keys: [['enable.auto.commit']],
+    store: { key: 'enable.auto.offset.store', method: 'offsetsStore' },
   },
-  // librdkafka/CONFIGURATION.md: without stored offsets there is nothing to commit.
-  rdkafka: { optionKeys: [], keys: [['enable.auto.commit'], ['enable.auto.offset.store']] },
   // dist/clients/consumer/consumer.js, consume
   platformatic: { method: 'consume', optionKeys: [['autocommit']], keys: [['autocommit']] },
 };
@@ -55,11 +58,8 @@ export function autoCommitIn(
 ): 'on' | 'off' | 'absent' | 'unknown' {
   const given = keys
     .map((key) => constantOf(firstSetting(m, state, settings, key)))
-    .filter((value) => value !== 'absent');
-  if (given.some((value) => value === false || value === 'false')) return 'off';
-  return given.length === 0
-    ? 'absent'
-    : given.every((value) => value === true || value === 'true' || typeof value === 'number')
-      ? 'on'
-      : 'unknown';
+    .find((value) => value !== 'absent');
+  if (given === undefined) return 'absent';
+  if (given === false || given === 'false') return 'off';
+  return given === true || given === 'true' || typeof given === 'number' ? 'on' : 'unknown';
 }

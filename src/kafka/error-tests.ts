@@ -8,7 +8,7 @@ import { categoryOfVariant, type VariantTable } from '../domain/variants.js';
 import type { Split } from '../engine/conditions.js';
 import type { Primitive } from '../ir/instructions.js';
 import { categoryOfClass, categoryOfCode, type Settings } from '../settings.js';
-import { isCanonicalName, supersOf } from '../taxonomy/index.js';
+import { isCanonicalName, supersOf, type Category } from '../taxonomy/index.js';
 import { memberOf } from './api.js';
 
 /** The value of a term for one variant: a primitive, an error of the `cause` chain, or undecided. */
@@ -216,6 +216,11 @@ export class ErrorTests {
   readonly #answers = new Map<string, Answers>();
 
   constructor(private readonly settings: Settings) {}
+
+  /** The category that the settings give to an error code or a class name. */
+  declaredCategory(name: unknown): Category | undefined {
+    return categoryOfCode(this.settings, name) ?? categoryOfClass(this.settings, String(name));
+  }
 
   answers(condition: Term, { table, bit }: ErrorRecord): Answers {
     const key = `${condition.id} ${bit}`;

@@ -57,7 +57,7 @@ export interface Observer {
   calledForeign?(event: Omit<ClientCall, 'method' | 'producer'>, operation: Operation): void;
   operation?(event: OperationEvent): void;
   /** The path has gone on to other work, and the error is no longer tracked. */
-  abandoned?(state: State, error: ErrorRecord): void;
+  abandoned?(state: State, error: ErrorRecord, all: readonly ErrorRecord[]): void;
   /** A test of an error is computed, or decides a branch. */
   tested?(state: State, test: Term, site: Site, isBranch: boolean): void;
   retained?(state: State, value: Value, target: Value, site: Site): void;

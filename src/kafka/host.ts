@@ -44,7 +44,11 @@ export class KafkaHost implements Host {
     private readonly m: Machine,
     private readonly options: HostOptions,
   ) {
-    this.#calls = new ClientCalls(m, options.observer);
+    this.#calls = new ClientCalls(
+      m,
+      options.observer,
+      options.settings.modules.map(({ client }) => client),
+    );
     this.inference = new Inference(m);
     this.resolved = options.resolved;
   }

@@ -55,6 +55,14 @@ export class Inference {
         : undefined;
   }
 
+  /** Whether a value comes from a class that is no client's, or the module has a `transaction` method of its own. */
+  #hasOtherOrigin(value: Value | undefined): boolean {
+    for (let link = value; link?.kind === 'term'; link = link.args[0]) if (link.op === 'new') return true;
+    return this.m.project.linted.functions.some(
+      ({ name, kind }) => name === 'transaction' && kind === 'function',
+    );
+  }
+
   /** Notes a call of unknown code. */
   note(callee: Term, { state, args, site, frame }: Invocation): void {
     const name = fieldNameOf(callee) ?? '';
@@ -80,7 +88,7 @@ export class Inference {
         ? this.#producerOf(receiver)
         : undefined;
     const owner = producer && this.#usages.get(producer);
-    if (owner) owner.hasKafkajsTransaction = true;
+    if (owner && !this.#hasOtherOrigin(producer)) owner.hasKafkajsTransaction = true;
   }
 
   static #clientOf({

@@ -51,6 +51,7 @@ export const modelsFor = (settings: Settings): Models => ({
   isGlobal,
   isRoute: (name) => ROUTES.test(name),
   isLogger: (path, library) => isLogger(path, library, settings),
+  isDeclaredLogger: (path) => isNamed(path, settings.log),
   isSurfacing: (path) => isNamed(path, settings.surface),
 });
 

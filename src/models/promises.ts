@@ -124,7 +124,10 @@ const construct: Native = (m, call) => {
         after,
         toPromise(m, settlement ? returning(after, settlement) : outcome, site, operation),
       );
-    after.set(deferred, { ...object, isOpen: operation !== undefined });
+    const [executor] = call.args;
+    const canReject =
+      operation !== undefined || executor?.kind !== 'closure' || executor.fn.parameters.length !== 1;
+    after.set(deferred, { ...object, isOpen: operation !== undefined, isExact: !canReject });
     return returning(after, deferred);
   });
 };
