@@ -26,11 +26,11 @@ export type StepKind =
   | 'returns'
   /** Passes the error to unknown code. */
   | 'hands-on'
-  /** Calls unknown code that does not get the error, but may be the recovery. */
+  /** Calls unknown code or writes shared state without passing on the error. That may be the recovery. */
   | 'unseen'
-  /** Writes to shared state. */
+  /** Stores the error where other code can read it. */
   | 'stores'
-  /** Ends the process. */
+  /** Ends the process, or sets its exit code. */
   | 'exits'
   /** The error leaves the entry point. */
   | 'surfaces'

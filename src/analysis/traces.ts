@@ -10,6 +10,7 @@ import { has, Status, type ErrorRecord, type Fault, type TraceStep } from '../do
 import type { Session } from '../domain/sessions.js';
 import type { Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
+import { libraryNameOf } from '../domain/values.js';
 import { errorsIn } from '../engine/error-flow.js';
 import type { Exit } from '../engine/machine.js';
 import { callbackOf } from '../kafka/client-calls.js';
@@ -78,11 +79,11 @@ const OPERATION_STEPS: Readonly<Record<Operation, StepKind>> = {
 };
 
 /** Steps after which the error is not lost. */
-const NOTIFYING: ReadonlySet<Kind> = new Set(['returns', 'hands-on', 'stores']);
+const NOTIFYING: ReadonlySet<Kind> = new Set(['returns', 'hands-on', 'stores', 'exits']);
 
 const isAbortError = ({ table }: ErrorRecord): boolean => table?.operation === 'abort';
 
-const tracedErrors = ({ errors }: State): readonly ErrorRecord[] =>
+const tracedErrors = ({ errors }: Pick<State, 'errors'>): readonly ErrorRecord[] =>
   errors.some(isAbortError) ? errors.filter(isAbortError) : errors;
 
 const isOpen = (session: Session | undefined): session is Session & { readonly begin: Site } =>
@@ -105,8 +106,6 @@ export class TraceRecorder {
   readonly #seen = new Set<string>();
   /** Whether the last operation reports its result to a callback that it was not given. */
   #isUnobserved = false;
-  /** The errors that were traced when the last operation started. */
-  #traced = 0;
 
   get origins(): Iterable<Origin> {
     return this.#origins.values();
@@ -118,8 +117,12 @@ export class TraceRecorder {
       if (this.#isUnobserved) this.#end(state, error, (fault) => [['unheard', fault.site]]);
     },
     step: (state, taint, kind, site) => {
-      if (kind !== 'throws' || !isModelCode(site.at))
-        this.#step(state, site, ({ bit }) => (bit & taint ? kind : undefined));
+      if (kind === 'throws' && isModelCode(site.at)) return;
+      this.#step(state, site, (error) => {
+        if (!(error.bit & taint)) return undefined;
+        // A write of something else than the error matters only if other code reacts to it.
+        return kind === 'stores' && !has(error, Status.Surfaced) ? 'unseen' : kind;
+      });
     },
     created: ({ state, site }) => {
       if (!m.isMuted)
@@ -129,11 +132,22 @@ export class TraceRecorder {
       if (name === 'seek')
         this.#step(state, site, (error) => (has(error, Status.Caught) ? 'rewinds' : undefined));
     },
+    retained: (state, value, target, site) => {
+      // `process.exitCode = 1`
+      if (/^process:?$/.test(libraryNameOf(target) ?? '') && !(value.kind === 'constant' && !value.value))
+        this.#step(state, site, (error) => (has(error, Status.Caught) ? 'exits' : undefined));
+    },
+    // The handler fails with a ReferenceError, and the engine ends the path.
+    outOfScope: (state, site) => {
+      const end: Steps = [['replaced', site]];
+      for (const error of state.errors)
+        this.#end(state, error, () => (state.sessions.some(isOpen) ? [...end, ['left-open', site]] : end));
+    },
     operation: (event) => {
       this.#operation(event);
     },
-    abandoned: (state, error) => {
-      if (!(error.bit & this.#traced)) return;
+    abandoned: (state, error, errors) => {
+      if (!tracedErrors({ errors }).some(({ bit }) => bit === error.bit)) return;
       this.#end(state, error, (fault, trace) =>
         has(error, Status.Stored) ? [['stores', handlerOf(fault)]] : dropped(error, fault, trace),
       );
@@ -170,7 +184,9 @@ export class TraceRecorder {
         (known === kind || ((NOTIFYING.has(kind) || kind === 'unseen') && NOTIFYING.has(known)));
       const faults = error.faults.map((fault) => {
         const before = this.#traceOf(state, error, fault);
-        const trace = before.steps.some(isRedundant) ? before : before.after(kind, userSite(site));
+        // The result of an entry point has no place of its own.
+        const place = userSite(site.caller ? site : handlerOf(fault));
+        const trace = before.steps.some(isRedundant) ? before : before.after(kind, place);
         trace.reached |= fault.mask;
         return { ...fault, trace };
       });
@@ -202,7 +218,6 @@ export class TraceRecorder {
     if (!this.#seen.has(key)) this.operations.push(call);
     this.#seen.add(key);
     this.#isUnobserved = call.table.style === 'callback' && !callbackOf(event);
-    this.#traced = tracedErrors(state).reduce((bits, { bit }) => bits | bit, 0);
     const step = OPERATION_STEPS[operation];
     if (operation === 'begin' && isOpen(session)) {
       if (state.errors.length === 0) this.leftOpen.add(session.begin);
@@ -219,6 +234,7 @@ export class TraceRecorder {
             : step;
       if (relation === 'retry') this.#end(state, error, (fault) => [[repeated(fault), site]]);
       else if (relation === 'same-work') this.#end(state, error, () => [['replays', site]]);
+      else if (relation === 'undecided') this.#end(state, error, () => [['unseen', site]]);
       else if (relation === 'continuation' && !error.table && operation !== 'abort')
         this.#end(state, error, () => [[step, site]]);
     }
@@ -242,7 +258,7 @@ export class TraceRecorder {
     const endOf = (error: ErrorRecord, fault: Fault, trace: TraceNode): Steps => {
       const thrown = trace.kind === 'throws' ? trace.site : handlerOf(fault);
       const isNotified = trace.steps.some(([step]) => NOTIFYING.has(step));
-      if (kind === 'exit') return [['exits', site]];
+      if (kind === 'exit') return trace.kind === 'exits' ? [] : [['exits', site]];
       if (kind === 'throw' && leaving & error.bit)
         return [[error.table && error.carrier ? 'replaced' : 'surfaces', thrown]];
       if (isNotified) return [];

@@ -7,17 +7,17 @@ import { hasClientDependency, projectRootOf, realPathOf } from '../modules/proje
 import type { HandlingMap, MapLimit, Place } from './handling-map.js';
 import { hasLostPath } from './layout.js';
 import { lineOf, placeOf } from './places.js';
-import { reportOf } from './reports.js';
+import { hasRule, reportOf } from './reports.js';
 import { findingsIn, tableOf } from './table.js';
 import { unresolvedCalls } from './unresolved-calls.js';
 
 const LIMITS: Readonly<Record<ReachedLimit['kind'], string>> = {
-  states: 'the number of paths through one block',
+  states: 'the number of states at one point',
   depth: 'the depth of calls',
   steps: 'the number of steps in one entry point',
   nesting: 'the nesting of code',
   files: 'the number of imported files',
-  size: 'the size of an imported file',
+  size: 'the bytes in an imported file',
 };
 
 /** The map of a file: for each transaction, what the program does after each operation's errors. */
@@ -27,9 +27,11 @@ export function handlingMapOf(sourceCode: Readonly<TSESLint.SourceCode>, context
   const nameOf = (file: string, from = realCwd): string => relative(from, file).split(sep).join('/');
   const placeAt = ({ file, line, column }: Position): Place =>
     file === undefined ? { line, column } : { file: nameOf(file), line, column };
-  const limitOf = ({ kind, node, remote }: ReachedLimit): MapLimit => {
+  const limitOf = ({ kind, maximum, node, remote }: ReachedLimit): MapLimit => {
+    const limit =
+      maximum === undefined ? LIMITS[kind] : `${LIMITS[kind]} (${maximum.toLocaleString('en-US')})`;
     const where = remote ? ` in ${nameOf(resolve(dirname(realFile), remote.file))}:${remote.line}` : '';
-    const message = `The analysis reached its limit on ${LIMITS[kind]}${where}. Paths and reports may be missing.`;
+    const message = `The analysis reached its limit on ${limit}${where}. Paths and reports may be missing.`;
     return { kind, place: placeOf(node), message };
   };
 
@@ -43,7 +45,8 @@ export function handlingMapOf(sourceCode: Readonly<TSESLint.SourceCode>, context
     tableOf(transaction, { isComplete: limits.length === 0, placeAt }),
   );
   const inTables = new Set(transactions.flatMap(findingsIn));
-  const others = analysis?.findings.filter((finding) => !inTables.has(finding)) ?? [];
+  const others =
+    analysis?.findings.filter((finding) => hasRule(finding.kind) && !inTables.has(finding)) ?? [];
   const isKafkaProject = hasClientDependency(realFile, projectRootOf(realFile, realCwd));
   const unresolved = unresolvedCalls(sourceCode, analysis, isKafkaProject);
   const cells = tables.flatMap(({ operations }) => operations.flatMap((line) => line.cells));

@@ -5,7 +5,7 @@ import { totalsOf } from './totals.js';
 /**
  * Maps as JSON, as docs/handling-map.schema.json describes it.
  *
- * Schema 1 may only gain fields, not enumerated values. A suppressed cell is therefore written as an open one with `suppressed: true`,
+ * Schema 1 gains no verdicts or kinds of steps. A suppressed cell is therefore written as an open one with `suppressed: true`,
  * and a rewind as a replay with `rewinds: true`.
  */
 export function jsonText(maps: readonly HandlingMap[], version: string): string {

@@ -1,4 +1,5 @@
 import type { Finding } from '../analysis/result.js';
+import type { Rule } from '../rules/create-rule.js';
 import { rules, type RuleName } from '../rules/index.js';
 import type { HandlingMap, MapReport } from './handling-map.js';
 import { placeOf } from './places.js';
@@ -19,14 +20,18 @@ const HANDLING_KINDS: ReadonlySet<string> = new Set([
   'missing-rewind',
 ]);
 
-/** Whether findings of a kind make a cell wrong. The others are listed after the tables. */
-export const isAboutHandling = (kind: string): boolean => HANDLING_KINDS.has(kind);
+const RULES = new Map<string, Rule>(
+  Object.values(rules).flatMap((rule) => rule.kinds.map((kind) => [kind, rule])),
+);
 
-const ruleOf = ({ kind }: Finding) => Object.values(rules).find(({ kinds }) => kinds.includes(kind));
+export const hasRule = (kind: string): boolean => RULES.has(kind);
+
+/** Whether findings of a kind make a cell wrong. The others are listed after the tables. */
+export const isAboutHandling = (kind: string): boolean => HANDLING_KINDS.has(kind) && hasRule(kind);
 
 /** The report of the finding at an index of a list. */
 export function reportOf(finding: Finding, index: number): MapReport {
-  const rule = ruleOf(finding);
+  const rule = RULES.get(finding.kind);
   if (!rule) throw new Error(`No rule reports ${finding.kind}`);
   return {
     number: index + 1,

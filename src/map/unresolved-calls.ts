@@ -9,7 +9,7 @@ import { enclosingFunction } from '../syntax/enclosing.js';
 import { calledMethod } from '../syntax/static-name.js';
 import { unwrapped } from '../syntax/unwrapped.js';
 import { variableOf } from '../syntax/variables.js';
-import { someNode, walk } from '../syntax/walk.js';
+import { walk } from '../syntax/walk.js';
 import type { UnresolvedCall } from './handling-map.js';
 import { placeOf, shortCode } from './places.js';
 
@@ -38,6 +38,31 @@ function importedFrom(source: Source, expression: TSESTree.Node): string | undef
   return undefined;
 }
 
+/** The source text of each receiver of a send. */
+function sendersIn(source: Source, scope: TSESTree.Node): Set<string> {
+  const senders = new Set<string>();
+  walk(scope, source.visitorKeys, (node) => {
+    const method = calledMethod(node);
+    if (method && SENDS.includes(method.name)) senders.add(source.getText(method.receiver));
+  });
+  return senders;
+}
+
+/** Whether the function around a call sends on its receiver, or on the variable that takes its result. */
+function isSentOn(source: Source, call: TSESTree.Node, receiver: TSESTree.Node): boolean {
+  const { parent } = call.parent?.type === T.AwaitExpression ? call.parent : call;
+  const target =
+    parent?.type === T.VariableDeclarator
+      ? parent.id
+      : parent?.type === T.AssignmentExpression
+        ? parent.left
+        : receiver;
+  const senders = sendersIn(source, enclosingFunction(call) ?? source.ast);
+  return [receiver, target].some((node) =>
+    senders.has(node.type === T.Identifier ? node.name : source.getText(node)),
+  );
+}
+
 function describe(source: Source, call: TSESTree.Node, specifier: string | undefined): UnresolvedCall {
   const code = shortCode(source.getText(call));
   const settings = `settings['${SETTINGS_KEY}']`;
@@ -62,8 +87,6 @@ export function unresolvedCalls(
   const { text, ast, visitorKeys } = source;
   const mentionsKafka = KAFKA.test(text);
   if (!(mentionsKafka || isKafkaProject) || !BEGINS.some((name) => text.includes(name))) return [];
-  const hasSend = (scope: TSESTree.Node): boolean =>
-    someNode(scope, visitorKeys, (node) => SENDS.includes(calledMethod(node)?.name ?? ''));
   const found: UnresolvedCall[] = [];
   walk(ast, visitorKeys, (call) => {
     const method = calledMethod(call);
@@ -79,8 +102,9 @@ export function unresolvedCalls(
     const hasWork = method.name === 'transaction' && call.arguments.length > 0;
     const isPlausible =
       KAFKA.test(specifier ?? '') ||
-      (!hasWork && /kafka|producer/i.test(source.getText(method.receiver))) ||
-      hasSend(hasWork ? call : (enclosingFunction(call) ?? ast));
+      (hasWork
+        ? sendersIn(source, call).size > 0
+        : /kafka|producer/i.test(source.getText(method.receiver)) || isSentOn(source, call, method.receiver));
     if (isPlausible) found.push(describe(source, call, specifier));
   });
   return found;

@@ -27,7 +27,7 @@ const WORDS: Readonly<Record<Kind, string>> = {
   'goes-on': 'continues',
   returns: 'returns a value',
   'hands-on': 'passes it on',
-  stores: 'updates shared state',
+  stores: 'stores it',
   exits: 'exits',
   surfaces: 'propagates',
   replaced: 'throws another error',

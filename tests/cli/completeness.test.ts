@@ -53,6 +53,11 @@ export async function publish(record) {
       KAFKA_PROJECT,
     ],
     [
+      'on a database, next to a send',
+      "import db from 'knex';\nexport async function save(mailer) { const trx = await db.transaction(); await mailer.send(); await trx.commit(); }",
+      KAFKA_PROJECT,
+    ],
+    [
       'that the analysis has followed',
       "import { Kafka } from 'kafkajs';\nexport const begin = () => new Kafka({}).producer({ transactionalId: 't' }).transaction();",
       KAFKA_PROJECT,
@@ -62,6 +67,19 @@ export async function publish(record) {
 
     expect(json).toMatchObject({ complete: true, files: [{ unresolved: [] }] });
   });
+});
+
+it('maps a producer of unknown origin', async () => {
+  const code = `export function publish(producer, record) {
+  producer.initTransactions();
+  producer.beginTransaction();
+  producer.send(record);
+  producer.commitTransaction();
+}`;
+  const { complete, files } = await mapJson('a.js', project({ 'a.js': code }));
+
+  expect(complete).toBe(true);
+  expect(files[0]?.tables.at(-1)).toMatchObject({ of: 'transaction', client: 'kip-1050' });
 });
 
 describe('a limit that is reached', () => {
@@ -88,7 +106,7 @@ export async function publish() {
         kind: 'size',
         place: { line: 2, column: 1 },
         message:
-          'The analysis reached its limit on the size of an imported file in huge.js:1. Paths and reports may be missing.',
+          'The analysis reached its limit on the bytes in an imported file (1,000,000) in huge.js:1. Paths and reports may be missing.',
       },
     ]);
     expect(new Set(cells?.map(({ verdict }) => verdict))).toEqual(new Set(['open', 'impossible']));
@@ -97,6 +115,6 @@ export async function publish() {
   it.each(FORMATS)('is shown with %j', async (options) => {
     const { out } = await invoked(['map', ...options, 'a.js'], service());
 
-    expect(out).toMatch(/not fully analysed[^]*a\.js:2:1[^]*the size of an imported file/i);
+    expect(out).toMatch(/not fully analysed[^]*a\.js:2:1[^]*the bytes in an imported file/i);
   });
 });

@@ -47,6 +47,6 @@ it('counts an abort and a rewind as handling, and keeps the step within schema 1
   });
 });
 
-it('does not count an abort without a rewind as handling', async () => {
-  expect((await abortableSend(''))?.verdict).toMatch(/^(?:open|wrong)$/);
+it('marks an abort without a rewind as wrong', async () => {
+  expect((await abortableSend(''))?.verdict).toBe('wrong');
 });

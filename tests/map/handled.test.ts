@@ -5,6 +5,7 @@ import { mapOf } from './map-of.js';
 function verdictOf(handler: string, loop = 'for (const messages of batches)'): string | undefined {
   const code = `import { Kafka } from 'kafkajs';
     const producer = new Kafka({ brokers: ['b'] }).producer({ transactionalId: 't' });
+    export const status = {};
     export async function publish(batches, messages) {
       ${loop} {
         const tx = await producer.transaction();
@@ -31,9 +32,18 @@ describe('a failed send that is aborted', () => {
     ['goes on with the next batch', 'continue;'],
     ['calls unknown code without the error', 'batches.onFailure(); return;'],
     ['rethrows depending on unknown code', 'if (batches.isHarmless(error.code)) return; throw error;'],
+    ['only resets a flag', 'status.isBusy = false; return;'],
     ['closes the producer and returns', 'await producer.disconnect(); return;'],
   ])('is open if the handler %s', (_, handler) => {
     expect(verdictOf(handler)).toBe('open');
+  });
+
+  it('is handled if the handler sets an exit code', () => {
+    expect(verdictOf('process.exitCode = 1; return;')).toBe('right');
+  });
+
+  it('is handled if the handler stores the error', () => {
+    expect(verdictOf('status.failure = error; return;')).toBe('right');
   });
 
   it('is handled if the handler rethrows', () => {
@@ -46,5 +56,28 @@ describe('a failed send that is aborted', () => {
 
   it('is handled if the same records are retried', () => {
     expect(verdictOf('continue;', 'for (let attempt = 0; attempt < 3; attempt++)')).toBe('right');
+  });
+});
+
+it('follows a handler that names a transaction which is out of scope', () => {
+  const { tables, complete } = mapOf(
+    `import { Kafka } from 'kafkajs';
+    const producer = new Kafka({ brokers: ['b'] }).producer({ transactionalId: 't' });
+    export async function publish(record) {
+      try {
+        const tx = await producer.transaction();
+        await tx.send(record);
+        await tx.commit();
+      } catch {
+        await tx.abort();
+      }
+    }`,
+    'publish.js',
+  );
+
+  expect(complete).toBe(true);
+  expect(tables[0]?.operations[1]?.cells[0]).toMatchObject({
+    verdict: 'wrong',
+    handling: [{ ways: [[{ kind: 'replaced' }, { kind: 'left-open' }]] }],
   });
 });

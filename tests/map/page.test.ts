@@ -142,19 +142,15 @@ describe('the HTML page in Chromium', () => {
     await page.close();
   });
 
-  it('asks for nothing but itself', () => {
+  it('loads no other resource', () => {
     expect(requested.length).toBeGreaterThan(0);
     expect(requested.filter((url) => !url.startsWith('file://'))).toEqual([]);
     expect([...html.matchAll(/\b(?:src|srcset)=|@import|url\(/g)]).toEqual([]);
   });
 });
 
-it('shows text as text, whatever a program is called', () => {
-  const [map] = FILES.slice(1).flatMap(
-    (name) => mapOf(readFileSync(path.join(root, name), 'utf8'), name) ?? [],
-  );
-  expect(map).toBeDefined();
-  if (!map) return;
+it('shows text as text, whatever a file is called', () => {
+  const map = mapOfFile('examples/order-service/src/mistakes/place-order.ts');
   const page = htmlPage([{ ...map, file: '<img src=x onerror=alert(1)>&".ts' }], { rows: true });
 
   expect(page).not.toContain('<img');

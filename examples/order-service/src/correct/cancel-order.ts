@@ -1,7 +1,7 @@
 import type { Order } from '../domain.js';
 import { transact } from '../transact.js';
 
-/** A failure reaches the caller, which decides whether the service can go on. */
+/** A failure reaches the caller, which must then end the process: the producer may be unusable. */
 export async function cancelOrder(order: Order): Promise<void> {
   await transact(async (transaction) => {
     await transaction.send({
