@@ -32,12 +32,12 @@ function lint(code: string, settings: unknown, filename = 'src/orders.ts'): stri
   });
 }
 
-/** A file that gets a transaction from a module, swallows what a send raises and commits. */
+/** A file that gets a transaction from a module, swallows what a send raises and commits. Its calls alone do not show a client. */
 const swallowing = (imports: string, begin: string): string => `${imports}
 export async function record(value: string) {
   const tx = ${begin};
   try {
-    await tx.send({ topic: 'orders', messages: [{ value }] });
+    await tx.send(recordOf(value));
   } catch (error) {
     console.error(error);
   }
@@ -77,9 +77,18 @@ describe('wrong settings', () => {
   const tx = `${root}.modules['./kafka'].exports['tx']`;
 
   it.each<[unknown, string]>([
-    [null, `${root} is null, but must be an object with the keys modules, errors, surface, log, types.`],
-    [[], `${root} is [], but must be an object with the keys modules, errors, surface, log, types.`],
-    [{ module: {} }, `${root} has the key module, which is not one of modules, errors, surface, log, types.`],
+    [
+      null,
+      `${root} is null, but must be an object with the keys modules, errors, surface, log, types, crossFile, fingerprint.`,
+    ],
+    [
+      [],
+      `${root} is [], but must be an object with the keys modules, errors, surface, log, types, crossFile, fingerprint.`,
+    ],
+    [
+      { module: {} },
+      `${root} has the key module, which is not one of modules, errors, surface, log, types, crossFile, fingerprint.`,
+    ],
     [{ modules: ['./kafka'] }, `${root}.modules is ["./kafka"], but must be an object.`],
     [{ modules: { './kafka': 'kafka' } }, `${root}.modules['./kafka'] is "kafka", but must be ${CLIENTS}.`],
     [

@@ -42,13 +42,13 @@ export function lintTyped(
   ]);
 }
 
-/** Lints the labelled programs of a folder with all rules and type information. */
-export function lintProgramsTyped(folder: 'correct' | 'lookalikes'): Promise<TypedReport[]> {
+/** Lints the labelled programs of a folder with all rules. */
+export function lintPrograms(folder: 'correct' | 'lookalikes', types: boolean): Promise<TypedReport[]> {
   const cwd = resolve(import.meta.dirname, 'programs', folder);
   const project = resolve(import.meta.dirname, 'fixtures', 'programs.tsconfig.json');
-  return reportsOf(cwd, ['.'], { project }, [
+  return reportsOf(cwd, ['.'], types ? { project } : {}, [
     plugin.configs.strict,
-    { settings: { 'kafka-transactions': { types: true } } },
+    { settings: { 'kafka-transactions': { types } } },
   ]);
 }
 

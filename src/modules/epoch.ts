@@ -7,7 +7,9 @@ const MAX_PAUSE_MS = 2000;
 
 const caches: Map<string, unknown>[] = [];
 const linted = new Set<string>();
-let last = { file: '', text: '', time: 0 };
+let lastTime = 0;
+/** The last lint, until control returns to the event loop. ESLint runs the passes of `--fix` synchronously. */
+let running: { readonly file: string; readonly text: string } | undefined;
 
 export function startEpoch(): void {
   for (const cache of caches) cache.clear();
@@ -17,10 +19,12 @@ export function startEpoch(): void {
 /** Notes that a file is about to be linted. */
 export function noteLint(file: string, text: string): void {
   const time = Date.now();
-  const isFixPass = file === last.file && text !== last.text;
-  if ((linted.has(file) && !isFixPass) || time - last.time > MAX_PAUSE_MS) startEpoch();
+  const isFixPass = file === running?.file && text !== running.text;
+  if ((linted.has(file) && !isFixPass) || time - lastTime > MAX_PAUSE_MS) startEpoch();
   linted.add(file);
-  last = { file, text, time };
+  lastTime = time;
+  if (!running) queueMicrotask(() => (running = undefined));
+  running = { file, text };
 }
 
 /** Computes a value for a key once in each epoch. Further arguments must not change the value. */

@@ -169,6 +169,16 @@ describe('the next lint of a file sees', () => {
     expect(project.lint('orders.js')).toEqual(MISTAKE);
   });
 
+  it('a new dependency, also if the file itself has been edited', async () => {
+    const text = mistake(from('./kafka.js'));
+    const project = new TestProject({ 'orders.js': text });
+    expect(project.lint('orders.js')).toEqual([]);
+
+    await Promise.resolve();
+    project.write({ 'kafka.js': KAFKA_MODULE, 'orders.js': `${text}\n` });
+    expect(project.lint('orders.js')).toEqual(MISTAKE);
+  });
+
   it('a dependency that has begun to use transactions', () => {
     const project = new TestProject({
       'kafka.js': KAFKA_MODULE,

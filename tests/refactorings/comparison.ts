@@ -1,0 +1,84 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { crc32 } from 'node:zlib';
+import type { TSESLint } from '@typescript-eslint/utils';
+import { analysisOf, type FileContext } from '../../src/analysis/index.js';
+import { sourceOf } from '../source-of.js';
+import { REFACTORINGS } from './refactorings.js';
+import { rename } from './renaming.js';
+import { Rewriter, type Refactoring } from './rewriter.js';
+import { split, SPLITS } from './splitting.js';
+
+const folder = path.join(import.meta.dirname, '../programs');
+
+/** About one in `every` labelled programs. It is chosen by name, so that a new program does not change the sample. */
+export const programsOneIn = (every: number): string[] =>
+  readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .map((file) => file.replaceAll('\\', '/'))
+    .filter((file) => /\.[cm]?[jt]sx?$/.test(file) && crc32(path.basename(file)) % every === 0)
+    .sort();
+
+export const programAt = (file: string): TSESLint.SourceCode =>
+  sourceOf(readFileSync(path.join(folder, file), 'utf8'), file);
+
+const kindsIn = (source: TSESLint.SourceCode, context?: FileContext): string[] =>
+  analysisOf(source, context)?.findings.map(({ kind }) => kind) ?? [];
+
+/** Gives the kinds of the findings after a change; undefined if the change does not apply to the program. */
+export type Change = (source: TSESLint.SourceCode, file: string) => readonly string[] | undefined;
+
+const rewriting =
+  (refactoring: Refactoring): Change =>
+  (source, file) => {
+    const text = new Rewriter(source, /tsx?$/.test(file), refactoring).text();
+    return text === source.text ? undefined : kindsIn(sourceOf(text, file));
+  };
+
+const splitting =
+  (types: Parameters<typeof split>[1]): Change =>
+  (source, file) => {
+    const extension = path.extname(file);
+    const parts = split(source, types, `./moved${extension}`);
+    if (!parts) return undefined;
+    const cwd = mkdtempSync(path.join(tmpdir(), 'split-'));
+    try {
+      const files = Object.entries(parts).map(([name, text]) => ({
+        filename: path.join(cwd, name + extension),
+        text,
+      }));
+      for (const { filename, text } of files) writeFileSync(filename, text);
+      return files.flatMap(({ filename, text }) =>
+        kindsIn(sourceOf(text, file), { cwd, filename, settings: {} }),
+      );
+    } finally {
+      rmSync(cwd, { recursive: true });
+    }
+  };
+
+export const REWRITES: Record<string, Change> = Object.fromEntries(
+  Object.entries(REFACTORINGS).map(([name, refactoring]) => [name, rewriting(refactoring)]),
+);
+
+export const MOVES: Record<string, Change> = Object.fromEntries(
+  Object.entries(SPLITS).map(([name, types]) => [name, splitting(types)]),
+);
+
+export const RENAMES: Record<string, Change> = { rename: rewriting(rename) };
+
+/** For each change that alters the findings, the kinds of which there are more and fewer afterwards: `+replay -resend`. */
+export function differencesIn(file: string, changes: Record<string, Change>): Record<string, string> {
+  const source = programAt(file);
+  const before = kindsIn(source);
+  const count = (kinds: readonly string[], kind: string): number =>
+    kinds.filter((one) => one === kind).length;
+  return Object.fromEntries(
+    Object.entries(changes).flatMap(([name, change]) => {
+      const after = change(source, file) ?? before;
+      const changed = [...new Set([...before, ...after])]
+        .filter((kind) => count(before, kind) !== count(after, kind))
+        .map((kind) => `${count(after, kind) > count(before, kind) ? '+' : '-'}${kind}`);
+      return changed.length === 0 ? [] : [[name, changed.sort().join(' ')]];
+    }),
+  );
+}
