@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { defineConfig, type Rolldown, type UserConfig } from 'tsdown';
 
 /**
@@ -17,18 +18,39 @@ const inlineNodeTypes: Rolldown.Plugin = {
   },
 };
 
-/**
- * Makes the engine a file of its own that is loaded when the first file needs it. Rules are synchronous, so it is loaded by `require`,
- * which also takes ES modules in all supported versions of Node.js.
- */
-const lazyCore = (file: string): Rolldown.Plugin => ({
-  name: 'lazy-core',
+/** The parts that are loaded when the first file needs them. The source reaches each through a module `load-<name>.ts`. */
+const deferred = {
+  clients: 'src/clients/index.ts',
+  rules: 'src/rules/index.ts',
+  core: 'src/analysis/core.ts',
+};
+
+/** The metadata of the rules as JSON. ESLint reads it before it lints any file. */
+const ruleMetadata = execFileSync(
+  process.execPath,
+  [
+    '--import=@oxc-node/core/register',
+    '--eval',
+    "import('./src/rules/load-rules.ts').then((rules) => console.log(JSON.stringify(rules.RULE_METADATA)))",
+  ],
+  { encoding: 'utf8' },
+);
+
+const LOADER = /[\\/]load-(clients|rules|core)\.ts$/;
+
+/** Replaces the loaders. Rules are synchronous, so they use `require`, which takes ES modules too in all supported versions of Node.js. */
+const deferredLoading = (extension: string): Rolldown.Plugin => ({
+  name: 'deferred-loading',
   load: {
-    filter: { id: /analysis[\\/]load-core\.ts$/ },
-    handler: () =>
-      `import { createRequire } from 'node:module';
-      let core;
-      export const loadCore = () => (core ??= createRequire(import.meta.url)('./${file}'));`,
+    filter: { id: LOADER },
+    handler(id) {
+      const name = LOADER.exec(id)?.[1] ?? '';
+      return `import { createRequire } from 'node:module';
+        let loaded;
+        export const load${name.replace(/^./, (first) => first.toUpperCase())} = () =>
+          (loaded ??= createRequire(import.meta.url)('./${name}${extension}'));
+        ${name === 'rules' ? `export const RULE_METADATA = ${ruleMetadata};` : ''}`;
+    },
   },
 });
 
@@ -38,7 +60,7 @@ const shared = {
   fixedExtension: false,
   deps: { neverBundle: ['@typescript-eslint/utils'] },
 } satisfies UserConfig;
-const modules = { index: 'src/index.ts', taxonomy: 'src/exports/taxonomy.ts', core: 'src/analysis/core.ts' };
+const modules = { index: 'src/index.ts', taxonomy: 'src/exports/taxonomy.ts', ...deferred };
 const dts = { entry: [modules.index, modules.taxonomy] };
 
 export default defineConfig([
@@ -47,7 +69,7 @@ export default defineConfig([
     ...shared,
     entry: { ...modules, 'kafka-transactions': 'src/cli/kafka-transactions.ts' },
     format: 'esm',
-    plugins: [inlineNodeTypes, lazyCore('core.js')],
+    plugins: [inlineNodeTypes, deferredLoading('.js')],
     dts,
     clean: true,
   },
@@ -55,7 +77,7 @@ export default defineConfig([
     ...shared,
     entry: modules,
     format: 'cjs',
-    plugins: [inlineNodeTypes, lazyCore('core.cjs')],
+    plugins: [inlineNodeTypes, deferredLoading('.cjs')],
     dts,
     clean: false,
   },

@@ -1,9 +1,12 @@
 import type { ESLint, Linter, Rule } from 'eslint';
 import manifest from '../package.json' with { type: 'json' };
+import { isWithoutClient } from './analysis/index.js';
 import { NAMESPACE, presets, typeCheckedPresets, type PresetName } from './configs/index.js';
 import { fingerprint } from './modules/fingerprint.js';
 import { SETTINGS_KEY, type KafkaTransactionsSettings } from './settings.js';
-import { rules } from './rules/index.js';
+import type { Rule as OwnRule } from './rules/create-rule.js';
+import type { RuleName } from './rules/index.js';
+import { loadRules, RULE_METADATA } from './rules/load-rules.js';
 
 /** A preset for flat configuration. */
 type Preset = Linter.Config & {
@@ -18,12 +21,18 @@ interface LegacyPreset {
   readonly settings?: NonNullable<Preset['settings']>;
 }
 
-/** Gives the rules ESLint's own type, so that the published declarations need nothing from typescript-eslint. */
-const withESLintTypes = <Name extends string>(
-  modules: Record<Name, unknown>,
-): Record<Name, Rule.RuleModule> => modules as Record<Name, Rule.RuleModule>;
+/** A rule whose code is loaded when the first file needs it. */
+const deferredRule = (name: RuleName): Pick<OwnRule, 'name' | 'meta' | 'create'> => ({
+  name,
+  meta: RULE_METADATA[name],
+  create: (context) =>
+    isWithoutClient(context.sourceCode, context) ? {} : loadRules().rules[name].create(context),
+});
 
-const ruleModules = withESLintTypes(rules);
+// ESLint's own type, so that the published declarations need nothing from typescript-eslint.
+const ruleModules = Object.fromEntries(
+  Object.keys(RULE_METADATA).map((name): [string, unknown] => [name, deferredRule(name as RuleName)]),
+) as Record<RuleName, Rule.RuleModule>;
 
 /** The plugin object. */
 interface KafkaTransactions extends ESLint.Plugin {

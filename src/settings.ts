@@ -1,5 +1,6 @@
-import { moduleShapeOf, profileOf, type ClientId, type ModuleShape } from './clients/index.js';
-import { CATEGORIES, type Category } from './taxonomy/index.js';
+import type { ClientId, ModuleShape } from './clients/index.js';
+import { loadClients } from './clients/load-clients.js';
+import { CATEGORIES, type Category } from './taxonomy/categories.js';
 
 /** The key below which a configuration's `settings` speak to this plugin. */
 export const SETTINGS_KEY = 'kafka-transactions';
@@ -162,7 +163,7 @@ export const categoryOfCode = (settings: Settings, value: unknown): Category | u
 
 /** The name in a profile of the type that a thing of a client has, or undefined when the client has none. */
 export function typeOfThing(client: ClientId, shape: ModuleShape, thing: Thing): string | undefined {
-  const profile = profileOf(client);
+  const profile = loadClients().profileOf(client);
   // Where the operations sit on the producer, a transaction is its producer.
   const name = thing === 'transaction' && profile.behaviour.operationsOn === 'producer' ? 'producer' : thing;
   if ((THINGS as readonly string[]).includes(name)) return name in profile.types ? name : undefined;
@@ -220,7 +221,7 @@ interface ClientOf {
 }
 
 function clientModule(name: ClientModuleName): ClientOf {
-  const found = moduleShapeOf(name);
+  const found = loadClients().moduleShapeOf(name);
   if (!found) throw new Error(`No client has the module ${name}.`);
   return found;
 }

@@ -711,8 +711,7 @@ export const finish = (tx: Transaction) => tx.commit().catch(logger.error);
 
   it('surface: a function of the file that is given as a handler', () => {
     const chain = `import type { Transaction } from 'kafkajs';
-const failures: string[] = [];
-function note(error: unknown) { console.error(error); failures.push('commit'); }
+function note(error: unknown) { console.error(error); }
 export const finish = (tx: Transaction) => tx.commit().catch(note);
 `;
 

@@ -1,11 +1,9 @@
 /* Decides from text alone whether a file needs the engine. Nothing is parsed here. */
-import { profiles } from '../clients/index.js';
+import { CLIENT_PACKAGES } from '../clients/packages.js';
 import { spellsTransactionApi, spellsTransactionUse } from '../modules/api-spelling.js';
 import { hasClientDependency } from '../modules/project-root.js';
 import { importedFiles, reaches, specifiersIn } from '../modules/source-files.js';
 import type { Settings } from '../settings.js';
-
-const CLIENT_MODULES = [...new Set(profiles.flatMap(({ modules }) => Object.keys(modules)))];
 
 /** A file that works on a transaction has at least one of these words. */
 export const hasTransactionalWord = (text: string): boolean =>
@@ -27,7 +25,7 @@ export function hasOwnEvidence(text: string, settings: Settings): boolean {
   if (mentionsWrapper(text, settings)) return true;
   return (
     hasTransactionalWord(text) &&
-    (CLIENT_MODULES.some((module) => text.includes(module)) || spellsTransactionApi(text))
+    (CLIENT_PACKAGES.some((module) => text.includes(module)) || spellsTransactionApi(text))
   );
 }
 

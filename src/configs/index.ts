@@ -1,21 +1,21 @@
 import type { Rule } from '../rules/create-rule.js';
-import { rules } from '../rules/index.js';
+import { RULE_METADATA } from '../rules/load-rules.js';
 
 /** The namespace of the rules in a configuration. */
 export const NAMESPACE = 'kafka-transactions';
 
 type Severity = 'warn' | 'error';
 
-function severitiesOf(severityOf: (rule: Rule) => Severity | undefined): Record<string, Severity> {
+function severitiesOf(severityOf: (meta: Rule['meta']) => Severity | undefined): Record<string, Severity> {
   return Object.fromEntries(
-    Object.entries<Rule>(rules).flatMap(([name, rule]) => {
-      const severity = severityOf(rule);
+    Object.entries(RULE_METADATA).flatMap(([name, meta]) => {
+      const severity = severityOf(meta);
       return severity ? [[`${NAMESPACE}/${name}`, severity] as const] : [];
     }),
   );
 }
 
-const inRecommended = ({ meta: { docs } }: Rule): Severity | undefined =>
+const inRecommended = ({ docs }: Rule['meta']): Severity | undefined =>
   docs?.preset !== 'recommended' ? undefined : docs.warnsInRecommended ? 'warn' : 'error';
 
 /** The rules of each preset, as each rule's own meta says. */

@@ -1,5 +1,4 @@
 /* Hashes the files on which the findings of other files can depend. */
-import { createHash } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { join, relative, resolve, sep } from 'node:path';
 import { spellsTransactionUse } from './api-spelling.js';
@@ -40,7 +39,8 @@ export function fingerprint(folder = '.'): string {
     for (const next of dependenciesOf(file, root)) imported.set(next, root);
 
   const nameOf = (file: string): string => relative(start, file).split(sep).join('/');
-  const hash = createHash('sha256');
+  // Not imported: loading it would add to every start.
+  const hash = process.getBuiltinModule('node:crypto').createHash('sha256');
   for (const [file, root] of [...imported].sort(([a], [b]) => (a < b ? -1 : 1)))
     hash.update(
       JSON.stringify([

@@ -1,7 +1,7 @@
 /* Finds the project that a file belongs to. Nothing outside of its root is read. */
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
-import { moduleShapeOf } from '../clients/index.js';
+import { isClientPackage } from '../clients/packages.js';
 import { perEpoch } from './epoch.js';
 import { versionOf } from './file-version.js';
 
@@ -88,7 +88,7 @@ export function linkedPackages(folder: string, root: string): Map<unknown, strin
 }
 
 const dependsOnClient = perEpoch((folder: string): boolean =>
-  dependenciesIn(folder).some(([name]) => moduleShapeOf(name)),
+  dependenciesIn(folder).some(([name]) => isClientPackage(name)),
 );
 
 const hasClientInWorkspace = perEpoch((root: string): boolean =>

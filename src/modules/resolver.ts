@@ -4,7 +4,7 @@ import { createRequire, isBuiltin } from 'node:module';
 import { dirname, extname, join, resolve, sep } from 'node:path';
 import type enhancedResolve from 'enhanced-resolve';
 import type * as GetTsconfig from 'get-tsconfig';
-import { moduleShapeOf } from '../clients/index.js';
+import { isClientPackage } from '../clients/packages.js';
 import { perEpoch } from './epoch.js';
 import { versionOf } from './file-version.js';
 import { isInside, linkedPackages, manifestIn, realPathOf, workspacePackages } from './project-root.js';
@@ -202,7 +202,7 @@ export function resolveSpecifier(specifier: string, from: string, root: string):
     const path = resolve(from, '..', specifier);
     return resolvePath(`${root}\0${path}`, path, root);
   }
-  if (isBuiltin(specifier) || moduleShapeOf(specifier)) return resolveByName(specifier);
+  if (isBuiltin(specifier) || isClientPackage(specifier)) return resolveByName(specifier);
   const scope = scopeOf(dirname(from), root);
   return resolveName(`${root}\0${scope}\0${specifier}`, specifier, scope, root);
 }

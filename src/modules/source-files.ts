@@ -1,6 +1,6 @@
 /* Reads dependencies from disk, and scans their text. Nothing is parsed here. */
 import { readFileSync } from 'node:fs';
-import { moduleShapeOf } from '../clients/index.js';
+import { isClientPackage } from '../clients/packages.js';
 import { spellsOperation } from './api-spelling.js';
 import { perEpoch } from './epoch.js';
 import { versionOf } from './file-version.js';
@@ -49,7 +49,7 @@ export const specifiersIn = (text: string): string[] => capturesOf(text, SPECIFI
 
 function scanText(text: string): Scan {
   const specifiers = specifiersIn(text);
-  const importsClient = specifiers.some((specifier) => moduleShapeOf(specifier) !== undefined);
+  const importsClient = specifiers.some((specifier) => isClientPackage(specifier));
   return {
     specifiers,
     exports: copyOf(text.match(EXPORT)?.join(' ') ?? ''),

@@ -28,10 +28,11 @@ const FILES = {
 };
 
 describe.each([
-  ['ES module', `(await import(${quoted(esModule)})).default`, join(dirname(commonJs), 'core.js')],
-  ['CommonJS', `require(${quoted(commonJs)})`, join(dirname(commonJs), 'core.cjs')],
-])('the %s build', (_, plugin, core) => {
-  it('loads the engine when the first file needs it', () => {
+  ['ES module', `(await import(${quoted(esModule)})).default`, '.js'],
+  ['CommonJS', `require(${quoted(commonJs)})`, '.cjs'],
+])('the %s build', (_, plugin, extension) => {
+  it('loads the rules and the engine when the first file needs it', () => {
+    const parts = ['rules', 'core'].map((name) => join(dirname(commonJs), name + extension));
     const script = `
       import { readFileSync } from 'node:fs';
       import { createRequire } from 'node:module';
@@ -40,11 +41,11 @@ describe.each([
       const { configs } = ${plugin};
       for (const file of ['plain.js', 'orders.js']) {
         const { length } = new Linter().verify(readFileSync(file, 'utf8'), configs.recommended, file);
-        console.log(file, length, ${quoted(core)} in require.cache ? 'loaded' : 'not loaded');
+        console.log(file, length, ${quoted(parts)}.filter((part) => part in require.cache).length);
       }`;
 
     expect(node(new TestProject({ ...FILES, 'run.mjs': script }), 'run.mjs')).toBe(
-      'plain.js 0 not loaded\norders.js 1 loaded\n',
+      'plain.js 0 0\norders.js 1 2\n',
     );
   });
 });
