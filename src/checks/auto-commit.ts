@@ -23,9 +23,8 @@ export const autoCommit: Check = ({ m, report }) => {
   const enabled = new Map<Value, Site | undefined>();
   /** The call that sends the offsets of each consumer or group. */
   const sent = new Map<Value, Site>();
-  /** The consumers that may have nothing to commit, because they store offsets only on request. */
+  /** The consumers that may have nothing to commit, because they store offsets only on request and this file makes none. */
   const withoutOffsets = new Set<Value>();
-  const storing = new Set<Value>();
   const note = (consumer: Value, setting: Consumer['setting'], site: Site): void => {
     const isOn =
       (setting === 'on' || setting === 'absent') && !(enabled.has(consumer) && !enabled.get(consumer));
@@ -37,7 +36,11 @@ export const autoCommit: Check = ({ m, report }) => {
       // The settings that all clients of a `Kafka` object share count only if they can be seen.
       const known = settings.filter((part, index) => index === 0 || part.kind !== 'term');
       const setting = autoCommitIn(m, state, known, keys);
-      if (store && !['on', 'absent'].includes(autoCommitIn(m, state, known, [[store.key]])))
+      if (
+        store &&
+        !m.project.linted.main.names.has(store.method) &&
+        !['on', 'absent'].includes(autoCommitIn(m, state, known, [[store.key]]))
+      )
         withoutOffsets.add(created);
       const group = firstSetting(m, state, settings, ['groupId']);
       const place = site.beside(at);
@@ -61,7 +64,6 @@ export const autoCommit: Check = ({ m, report }) => {
           setting === 'absent' && consumer.setting === 'on' ? consumer.site : site,
         );
       }
-      if (where?.store?.method === name) storing.add(receiver);
       if (method.operation !== 'sendOffsets') return;
       const group = args[0] && settingIn(m, state, args[0], ['consumerGroupId']);
       if (typeof group === 'object') sent.set(group.value, site);
@@ -77,9 +79,8 @@ export const autoCommit: Check = ({ m, report }) => {
       for (const [value, { client, group, isNative, site: settings }] of consumers) {
         const call = sent.get(value) ?? (group && sent.get(group));
         const site = enabled.get(value);
-        if (withoutOffsets.has(value) && !storing.has(value)) continue;
         // Settings in another file are reported where the offsets are sent.
-        if (call && site)
+        if (call && site && !withoutOffsets.has(value))
           report({
             kind: 'auto-commit',
             detail: site.at !== settings.at ? 'options' : isNative ? 'native' : 'settings',

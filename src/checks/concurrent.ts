@@ -23,6 +23,14 @@ function isPerInvocation(value: Value, root: Site): boolean {
 export const concurrent: Check = ({ m, report }) => {
   const found = new Map<Site, Report>();
   const guarded = new Set<Site>();
+  const producers = new Map<Site, Value>();
+  /** Whether a producer is one of several that invocations choose from. */
+  const isPooled = (producer: Value, site: Site): boolean =>
+    (producers.get(site) ?? producer) !== producer ||
+    [...m.shared.values()].some(
+      ({ kind, items, fields }) =>
+        (kind === 'list' || kind === 'map') && [...items, ...fields.values()].includes(producer),
+    );
   return {
     operation({ operation, state, site, producer, client }) {
       if (operation !== 'begin' || state.errors.length > 0) return;
@@ -45,15 +53,17 @@ export const concurrent: Check = ({ m, report }) => {
       const kind = m.entry?.kind;
       const isParallel =
         (kind === 'request' || kind === 'parallel-consumer') && !isPerInvocation(producer, rootOf(site));
-      if (isUnderWay || isParallel)
-        found.set(site, {
-          kind: 'concurrent',
-          detail: isUnderWay ? 'calls' : kind === 'request' ? 'requests' : 'partitions',
-          site,
-          client,
-          operation,
-          call: site,
-        });
+      if (!isUnderWay && !isParallel) return;
+      if (isPooled(producer, site)) guarded.add(site);
+      producers.set(site, producer);
+      found.set(site, {
+        kind: 'concurrent',
+        detail: isUnderWay ? 'calls' : kind === 'request' ? 'requests' : 'partitions',
+        site,
+        client,
+        operation,
+        call: site,
+      });
     },
     finish() {
       for (const [site, one] of found) if (!guarded.has(site)) report(one);

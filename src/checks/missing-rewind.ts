@@ -19,7 +19,7 @@ export const missingRewind: Check = ({ m, report }) => {
     const { abort } = error;
     if (
       !abort ||
-      has(error, Status.Rewound | Status.Reused | Status.Surfaced | Status.Recovered) ||
+      has(error, Status.Rewound | Status.Reused | Status.Surfaced | Status.Stored | Status.Recovered) ||
       state.errors.length > 1
     )
       return;

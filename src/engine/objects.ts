@@ -243,7 +243,7 @@ function loadFromObject(
     const inherited = m.host.member(state, unknownBase, name);
     if (inherited) return inherited;
   }
-  if (isShared && (writers.length > 0 || shape) && value?.kind !== 'closure') {
+  if (isShared && (writers.length > 0 || shape) && (value?.kind !== 'closure' || value.fn.kind === 'arrow')) {
     const closureOf = (fn: IrFunction): Value | undefined => methodAround(m, state, address, fn);
     const values = initialValues(m, { address, field: name, initial: value, writers, shape, closureOf }).map(
       (one) => m.values.typed(one, shape),

@@ -84,7 +84,10 @@ function lowerParameters(b: Builder, node: FunctionNode, tags: readonly TypeTag[
     if (parameter.type !== T.RestElement) b.fn.parameters.push(b.register());
   for (const [position, declared] of parameters.entries()) {
     const pattern = declared.type === T.TSParameterProperty ? declared.parameter : declared;
-    const type = annotationOf(pattern) ?? documentedType(tags, pattern, position);
+    const type =
+      annotationOf(pattern) ??
+      b.module.tagsOf(declared).find(({ tag }) => tag === 'type')?.type ??
+      documentedType(tags, pattern, position);
     b.fn.parameterNames.push(pattern.type === T.Identifier ? pattern.name : undefined);
     if (pattern.type === T.RestElement) b.fn.restIndex = position;
     if (pattern.type === T.Identifier) b.declare(pattern.name).type = type;

@@ -8,6 +8,7 @@ import {
   type Member,
   type ModuleShape,
 } from '../clients/index.js';
+import { has, Status } from '../domain/errors.js';
 import type { State } from '../domain/state.js';
 import { shapeOf, type Shape, type Term, type Value, type Values } from '../domain/values.js';
 
@@ -127,11 +128,14 @@ export function memberValue(values: Values, state: State, object: Term, name: st
     return values.constant(session.phase === 'committed' || session.phase === 'aborted');
   const part = clientShape(shape.client, member.type);
   if (part.is !== 'client') return values.term(`.${name}`, [object], { shape: part });
-  if (typeOf(part.client, part.type).kind === 'transaction' && isKnown)
-    return session.phase === 'committed' || session.phase === 'aborted' ? values.undefined : session.handle;
+  if (typeOf(part.client, part.type).kind !== 'transaction') return partOf(values, object, part);
   // A begin that fails leaves its transaction on the producer.
-  const isLeft =
-    typeOf(part.client, part.type).kind === 'transaction' &&
-    state.errors.some(({ table }) => table?.operation === 'begin');
-  return isLeft ? values.term('resource', [object], { shape: part }) : partOf(values, object, part);
+  if (
+    state.errors.some(
+      (error) => error.table?.operation === 'begin' && !has(error, Status.Cancelled | Status.Restarted),
+    )
+  )
+    return values.term('resource', [object], { shape: part });
+  if (!isKnown) return partOf(values, object, part);
+  return session.phase === 'committed' || session.phase === 'aborted' ? values.undefined : session.handle;
 }

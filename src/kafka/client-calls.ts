@@ -78,6 +78,8 @@ export class ClientCalls {
     if (ids.some((id) => typeof id === 'object')) this.#hasId.set(producer, true);
     else if (ids.every((id) => id === 'absent') && !this.#hasId.has(producer))
       this.#hasId.set(producer, false);
+    // Nothing more is to be learned from the producers that it replaces.
+    state.sessions = state.sessions.filter(({ isClosed }) => !isClosed);
     state.putSession({
       ...newSession(client, producer, producer),
       setup: path.length === 0 ? 'new' : undefined,
