@@ -1,38 +1,36 @@
-// Measures what the rules cost. `npm run bench` measures all, `npm run bench -- kafka growth` some of it.
+// Measures what the plugin costs, as ratios of CPU time. Every measurement runs in a process of its own.
+//
+//   npm run bench -- [peers] [startup] [no-kafka] [growth] [--project FOLDER] [--rounds 3]
+//
+// Without arguments it runs the four parts. --project lints a repository, or each checkout in a folder that is not a repository itself;
+// it writes nothing there and runs none of its code. The exit code is 1 if a larger program loses findings.
 
 import { availableParallelism } from 'node:os';
+import { parseArgs } from 'node:util';
 import { ESLint } from 'eslint';
 import { benchGrowth } from './bench/growth.mjs';
-import { benchKafka } from './bench/kafka.mjs';
-import { benchLinters } from './bench/linters.mjs';
-import { benchMemory } from './bench/memory.mjs';
-import { benchPeers } from './bench/peers.mjs';
-import { benchPlain } from './bench/plain.mjs';
-import { benchTyped } from './bench/typed.mjs';
+import { benchNoKafka, benchPeers, benchProject, benchStartup } from './bench/projects.mjs';
+import { builtPlugin } from './built-plugin.mjs';
 
-/** @type {Readonly<Record<string, () => Promise<string>>>} */
-const PARTS = {
-  plain: benchPlain,
-  kafka: benchKafka,
-  growth: benchGrowth,
-  peers: benchPeers,
-  linters: benchLinters,
-  memory: benchMemory,
-  typed: benchTyped,
-};
+/** @type {Readonly<Record<string, (rounds: number) => string>>} */
+const PARTS = { peers: benchPeers, startup: benchStartup, 'no-kafka': benchNoKafka, growth: benchGrowth };
 
-const chosen = process.argv.slice(2);
-const unknown = chosen.find((name) => !Object.hasOwn(PARTS, name));
-if (unknown !== undefined) {
-  process.stderr.write(`There is no part "${unknown}". The parts are ${Object.keys(PARTS).join(', ')}.\n`);
-  process.exit(2);
-}
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { project: { type: 'string' }, rounds: { type: 'string', default: '3' } },
+});
+const unknown = positionals.find((name) => !Object.hasOwn(PARTS, name));
+if (unknown !== undefined)
+  throw new RangeError(`Unknown part "${unknown}". The parts are ${Object.keys(PARTS).join(', ')}.`);
+const rounds = Number(values.rounds);
+if (!Number.isSafeInteger(rounds) || rounds < 1)
+  throw new RangeError(`--rounds must be a positive integer: ${values.rounds}`);
 
+await builtPlugin();
 process.stdout.write(
-  `Processor time, ${availableParallelism()} cores, Node.js ${process.versions.node}, ESLint ${ESLint.version}.\n`,
+  `CPU time, least of ${rounds} runs. ${availableParallelism()} cores, Node.js ${process.versions.node}, ESLint ${ESLint.version}.\n`,
 );
-for (const [name, part] of Object.entries(PARTS)) {
-  if (chosen.length === 0 || chosen.includes(name)) {
-    process.stdout.write(`\n${await part()}`);
-  }
-}
+const isAll = positionals.length === 0 && values.project === undefined;
+for (const [name, part] of Object.entries(PARTS))
+  if (isAll || positionals.includes(name)) process.stdout.write(`\n${part(rounds)}`);
+if (values.project !== undefined) process.stdout.write(`\n${benchProject(values.project, rounds)}`);

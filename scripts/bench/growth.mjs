@@ -1,80 +1,102 @@
-import { Linter } from 'eslint';
-import * as parser from '@typescript-eslint/parser';
-import { builtPlugin } from '../built-plugin.mjs';
-import { table, verdict } from '../table.mjs';
-import { GROWING, HARD_HANDLERS } from './growth-files.mjs';
-import { Clock, configOf, lintFile, timedParser, timedPlugin } from './measured.mjs';
+// How time and memory grow when a program is ten times as large, and whether its mistakes are still reported.
 
-const SIZES = [1_000, 10_000, 50_000];
-/** A small file is soon linted and needs more rounds to be measured well; the first ones also warm the engine up. */
-const ROUNDS = [8, 4, 2];
-const TARGET_EXPONENT = 1.15;
-const TARGET_HANDLER = 100;
+import { measure } from './measure.mjs';
+import { table } from './table.mjs';
 
-/** The slope of the line through the points' logarithms: 1 where twice the size takes twice the time. */
-function exponentOf(/** @type {readonly number[]} */ sizes, /** @type {readonly number[]} */ times) {
-  const x = sizes.map(Math.log);
-  const y = times.map(Math.log);
-  const mean = (/** @type {number[]} */ of) => of.reduce((sum, value) => sum + value, 0) / of.length;
-  const [mx, my] = [mean(x), mean(y)];
-  const over = x.reduce((sum, value, index) => sum + (value - mx) * ((y[index] ?? 0) - my), 0);
-  return over / x.reduce((sum, value) => sum + (value - mx) ** 2, 0);
-}
+const FACTOR = 10;
 
-/** How the rules' time grows with a file, and what functions cost that are hard to follow. */
-export async function benchGrowth() {
-  const plugin = await builtPlugin();
-  const linter = new Linter();
-  const rules = new Clock();
-  const clocks = { rules, parse: new Clock(rules) };
-  const config = configOf(timedPlugin(plugin, clocks.rules), timedParser(parser, clocks.parse));
-
-  /** The fastest of some rounds over a file, in milliseconds. */
-  const fastest = (
-    /** @type {import('./service-files.mjs').SourceFile} */ file,
-    /** @type {number} */ rounds,
-  ) => {
-    const best = { parse: Infinity, rules: Infinity };
-    for (let round = 0; round < rounds; round += 1) {
-      lintFile(linter, file, config);
-      best.parse = Math.min(best.parse, clocks.parse.take());
-      best.rules = Math.min(best.rules, clocks.rules.take());
-    }
-    return best;
-  };
-
-  const growths = Object.entries(GROWING).map(([name, make]) => {
-    const times = SIZES.map((size, index) => fastest(make(size), ROUNDS[index] ?? 1));
-    const rules = times.map((time) => time.rules);
-    const parse = times.map((time) => time.parse);
-    return { name, rules, exponent: exponentOf(SIZES, rules), parse: exponentOf(SIZES, parse) };
-  });
-  const handlers = Object.entries(HARD_HANDLERS).map(([name, file]) => ({
-    name,
-    time: fastest(file, ROUNDS[0] ?? 1).rules,
-  }));
-  const worst = Math.max(...growths.map(({ exponent }) => exponent));
-  const slowest = Math.max(...handlers.map(({ time }) => time));
-  return `${table(
-    [
-      'All rules (ms) for a file of',
-      ...SIZES.map((size) => `${size.toLocaleString('en')} lines`),
-      'Exponent',
-      "Parser's exponent",
-    ],
-    growths.map(({ name, rules, exponent, parse }) => [
-      name,
-      ...rules.map((time) => time.toFixed(1)),
-      exponent.toFixed(2),
-      parse.toFixed(2),
-    ]),
-  )}
-Fastest of ${ROUNDS.join(', ')} rounds. ${verdict(worst, TARGET_EXPONENT)}
-
-${table(
-  ['One function', 'All rules (ms)'],
-  handlers.map(({ name, time }) => [name, time.toFixed(1)]),
-)}
-Fastest of ${ROUNDS[0] ?? 1} rounds. ${verdict(slowest, TARGET_HANDLER, ' ms')}
+const HEAD = `import { Kafka } from 'kafkajs';
+const producer = new Kafka({ brokers: [] }).producer({ transactionalId: 'orders', idempotent: true, maxInFlightRequests: 1 });
 `;
+
+/** @type {(count: number, piece: (index: number) => string) => string} */
+const repeat = (count, piece) => Array.from({ length: count }, (_, index) => piece(index)).join('\n');
+
+const send = (/** @type {number} */ index) =>
+  `await tx.send({ topic: 'topic${index}', messages: [{ value: order.id }] });`;
+
+const ABORT = 'await tx.abort().catch((abortError) => console.error(abortError));';
+
+/**
+ * A function with one mistake, after its steps: it aborts when the commit fails.
+ *
+ * @type {(name: string, steps: string) => string}
+ */
+const transaction = (name, steps) => `export async function ${name}(order) {
+  const tx = await producer.transaction();
+  try {
+    ${steps}
+    await tx.commit();
+  } catch (error) {
+    ${ABORT}
+    throw error;
+  }
+}`;
+
+/** @type {readonly { name: string, size: number, text: (size: number) => string, mistakes?: (size: number) => number }[]} */
+const SHAPES = [
+  {
+    name: 'functions with a mistake each',
+    size: 100,
+    text: (size) => repeat(size, (index) => transaction(`publish${index}`, send(index))),
+    mistakes: (size) => size,
+  },
+  { name: 'sends in a row', size: 200, text: (size) => transaction('publish', repeat(size, send)) },
+  {
+    name: 'branches with a send',
+    size: 200,
+    text: (size) =>
+      transaction(
+        'publish',
+        repeat(size, (index) => `if (order.flag${index}) ${send(index)}`),
+      ),
+  },
+  {
+    name: 'branches that set a variable',
+    size: 200,
+    text: (size) =>
+      transaction(
+        'publish',
+        `${repeat(size, (index) => `let part${index} = 0; if (order.flag${index}) part${index} = 1;`)}\n${send(0)}`,
+      ),
+  },
+  {
+    name: 'sends with a handler each',
+    size: 100,
+    text: (size) =>
+      transaction(
+        'publish',
+        repeat(
+          size,
+          (index) => `try { ${send(index)} } catch (cause) { throw new Error('step ${index}', { cause }); }`,
+        ),
+      ),
+  },
+];
+
+/** Sets the exit code if a program's mistakes are not all reported. */
+export function benchGrowth(/** @type {number} */ rounds) {
+  const rows = SHAPES.map(({ name, size, text, mistakes = () => 1 }) => {
+    const sizes = [size, size * FACTOR];
+    const jobs = sizes.map((count) => ({
+      warmUp: HEAD + text(2),
+      text: HEAD + text(count),
+      rule: 'no-abort-after-commit',
+    }));
+    const [small, large] = measure('growth-process.mjs', jobs, rounds);
+    if (!small || !large) throw new Error(`No measurement of ${name}.`);
+    const isComplete = small.reports === mistakes(size) && large.reports === mistakes(size * FACTOR);
+    if (!isComplete) process.exitCode = 1;
+    const growth = (/** @type {'time' | 'memory'} */ key) => [
+      `${small[key].toFixed(0)} / ${large[key].toFixed(0)}`,
+      (large[key] / small[key]).toFixed(1),
+    ];
+    return [
+      `${sizes.join(' / ')} ${name}`,
+      ...growth('time'),
+      ...growth('memory'),
+      `${small.reports} / ${large.reports}${isComplete ? '' : ' WRONG'}`,
+    ];
+  });
+  return table(['Program', 'Rules, CPU ms', 'Ratio', 'Added peak MiB', 'Ratio', 'Findings'], rows);
 }

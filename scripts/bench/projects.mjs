@@ -1,0 +1,126 @@
+// The cost of linting files on disk, as a ratio to linting them without rules.
+
+import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join, resolve } from 'node:path';
+import { root } from '../built-plugin.mjs';
+import { measure } from './measure.mjs';
+import { table } from './table.mjs';
+
+/** @typedef {import('./lint-process.mjs').Job['setup']} Setup */
+
+const SKIPPED = /^(?:\..*|node_modules|dist|build|coverage|.*\.min\.js|.*\.d\.[cm]?ts)$/;
+
+/** @type {(folder: string) => string[]} */
+const sourcesIn = (folder) =>
+  readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
+    if (SKIPPED.test(entry.name)) return [];
+    const path = join(folder, entry.name);
+    if (entry.isDirectory()) return sourcesIn(path);
+    return entry.isFile() && /\.[cm]?[jt]sx?$/.test(entry.name) ? [path] : [];
+  });
+
+/** @type {(use: (folder: string) => string) => string} */
+function inTemporaryFolder(use) {
+  const folder = mkdtempSync(join(tmpdir(), 'bench-'));
+  try {
+    return use(folder);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+/**
+ * A table of what each setup costs on the source files in a folder.
+ *
+ * @param {string} title
+ * @param {string} cwd
+ * @param {readonly Setup[]} setups
+ * @param {{ rounds: number, isWarm?: boolean }} options
+ */
+function compare(title, cwd, setups, { rounds, isWarm = false }) {
+  const files = sourcesIn(cwd);
+  if (files.length === 0) return `${title}: no source files.\n`;
+  return inTemporaryFolder((folder) => {
+    // A checkout's own tsconfig may omit files, or extend a package that is not installed.
+    const tsconfig = join(folder, 'tsconfig.json');
+    const compilerOptions = {
+      target: 'esnext',
+      module: 'preserve',
+      jsx: 'preserve',
+      allowJs: true,
+      strict: true,
+    };
+    writeFileSync(tsconfig, JSON.stringify({ compilerOptions, files }));
+    const all = ['no rules', ...setups];
+    const usages = measure(
+      'lint-process.mjs',
+      all.map((setup) => ({ setup, cwd, files, tsconfig, isWarm })),
+      rounds,
+    );
+    const baseline = usages[0]?.time ?? NaN;
+    return table(
+      [
+        `${title} (${files.length} linted, ${isWarm ? 'warm' : 'whole process'})`,
+        'CPU ms',
+        'Ratio',
+        'Peak MiB',
+        'Reports',
+        'Not parsed',
+      ],
+      usages.map(({ time, memory, reports, unparsed }, index) => [
+        all[index] ?? '',
+        time.toFixed(0),
+        (time / baseline).toFixed(2),
+        memory.toFixed(0),
+        String(reports),
+        String(unparsed),
+      ]),
+    );
+  });
+}
+
+/** The worst case: nearly every file of the examples has transactions, and half of them have mistakes. */
+export const benchPeers = (/** @type {number} */ rounds) =>
+  [false, true]
+    .map((isWarm) =>
+      compare(
+        'Examples',
+        join(root, 'examples'),
+        ['this plugin', 'eslint-plugin-promise', 'no-floating-promises'],
+        { rounds, isWarm },
+      ),
+    )
+    .join('\n');
+
+/** The cost of loading the plugin. A run is short, so it takes more of them. */
+export const benchStartup = (/** @type {number} */ rounds) =>
+  inTemporaryFolder((folder) => {
+    writeFileSync(join(folder, 'package.json'), '{}');
+    writeFileSync(join(folder, 'add.js'), 'export const add = (a, b) => a + b;\n');
+    return compare('One JavaScript file without Kafka', folder, ['this plugin'], { rounds: rounds * 5 });
+  });
+
+/** ESLint's own sources are the project. They are copied because nothing in node_modules is linted. */
+export const benchNoKafka = (/** @type {number} */ rounds) =>
+  inTemporaryFolder((folder) => {
+    for (const name of ['lib', 'package.json'])
+      cpSync(join(root, 'node_modules', 'eslint', name), join(folder, name), { recursive: true });
+    return compare('A project without Kafka', folder, ['this plugin'], { rounds });
+  });
+
+/** @type {(path: string, rounds: number) => string} */
+export function benchProject(path, rounds) {
+  const folder = resolve(path);
+  if (!existsSync(folder)) throw new Error(`--project: ${folder} does not exist.`);
+  const isRepository = ['package.json', '.git'].some((name) => existsSync(join(folder, name)));
+  const checkouts = isRepository
+    ? [folder]
+    : readdirSync(folder, { withFileTypes: true })
+        .filter((entry) => entry.isDirectory())
+        .map(({ name }) => join(folder, name));
+  if (checkouts.length === 0) throw new Error(`--project: ${folder} is no repository and contains none.`);
+  return checkouts
+    .map((cwd) => compare(basename(cwd), cwd, ['this plugin', 'recommended-type-checked'], { rounds }))
+    .join('\n');
+}
