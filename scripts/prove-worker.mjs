@@ -3,7 +3,7 @@
 import { parentPort } from 'node:worker_threads';
 import '@oxc-node/core/register';
 
-/** @typedef {{ client: import('../src/clients/index.js').ClientId, lists: number[][] }} Batch */
+/** @typedef {{ client: Parameters<typeof dialectOf>[0], lists: number[][] }} Batch */
 
 // TypeScript can be imported once its loader is registered.
 const { dialectOf } = await import('../tests/oracle/generated/dialects/index.js');

@@ -18,7 +18,7 @@ const MAIN: Driver = {
   },
 };
 
-/** The invariants that a program breaks, without those that the rules may leave. */
+/** The invariants that a program breaks, minor violations aside. */
 async function brokenBy({ head }: ClientInUse, main: string, ...faults: Fault[]): Promise<Invariant[]> {
   const text = `${head}
 const attempt = async (act) => { try { return await act(); } catch {} };
@@ -42,7 +42,7 @@ const failing = (operation: Operation, variant: ErrorVariant): Fault => ({
   variant,
 });
 
-/** A failure of an operation that leaves that to be done. */
+/** A failure of an operation with this row and category. */
 function failureOf(use: ClientInUse, operation: Operation, row: ErrorVariant['row'], effect?: Effect): Fault {
   const variant = variantsOf(use, operation).find(
     (one) => one.row === row && (!effect || effectOf(use.client, operation, one) === effect),
@@ -165,12 +165,42 @@ describe.each(CLIENTS_IN_USE)('a program of $client ($module)', (use) => {
     expect(await brokenBy(use, `${SENT} await one.send('b'); process.exit(1);`)).toEqual([]);
   });
 
-  it('that goes on with a producer that is done for breaks that', async () => {
+  it('that goes on with an unusable producer breaks that', async () => {
     const main = `${SENT}
   await attempt(one.commit);
   await one.begin();`;
     expect(await brokenBy(use, main, refused(use, 'commit'))).toContain('unusable-producer');
   });
+
+  if (!use.isQueueing) {
+    it('that begins again after a send timed out has a stale sequence, unless the client renews its epoch', async () => {
+      const main = `
+  const one = await ready();
+  await one.begin();
+  await attempt(() => one.send('a'));
+  await one.abort();
+  await one.begin();
+  await one.commit();`;
+      const isRenewed = use.client === 'confluent' || use.client === 'rdkafka';
+      expect(await brokenBy(use, main, timedOut(use, 'send'))).toEqual(isRenewed ? [] : ['stale-sequence']);
+    });
+  }
+
+  it.runIf(use.client === 'platformatic')(
+    'that retries a begin must cancel the failed one first',
+    async () => {
+      const retry = (between: string): string => `
+  const one = await ready();
+  await attempt(one.begin);
+  ${between}
+  await one.begin();
+  await one.commit();`;
+      expect(await brokenBy(use, retry(''), timedOut(use, 'begin'))).toEqual(['unusable-producer']);
+      expect(
+        await brokenBy(use, retry('await one.producer.transaction.cancel();'), timedOut(use, 'begin')),
+      ).toEqual([]);
+    },
+  );
 
   it('that loses the error that ends its producer breaks that', async () => {
     const main = `${SENT}

@@ -6,7 +6,7 @@ import type { Program } from '../program.js';
 import { run, type Driver } from '../run.js';
 import type { Deed, Fault, Trace } from '../trace.js';
 import type { Group } from './groups.js';
-import { KnownRuns, type Inquiry, type KnownRun } from './known-runs.js';
+import { KnownRuns, type InputLog, type KnownRun } from './known-runs.js';
 
 /** One invocation of a program, with its arguments. */
 export interface Call {
@@ -28,7 +28,7 @@ export interface Plan<C extends Call> {
   /** The number of failures in a run. One more may hit an abort. */
   readonly depth: number;
   /** If given, runs that must repeat an earlier one are skipped. */
-  readonly inquiry: Inquiry<C> | undefined;
+  readonly inputs: InputLog<C> | undefined;
   /** The line of the call that the program is making. */
   readonly lineOf: () => number | undefined;
 }
@@ -71,12 +71,12 @@ const signatureOf = ({ deeds, entries }: Trace): string =>
 
 /** Explores a program breadth first. */
 export async function explore<C extends Call>(plan: Plan<C>): Promise<Exploration> {
-  const { program, inquiry, lineOf, depth } = plan;
+  const { program, inputs, lineOf, depth } = plan;
   const shown = new Map<ErrorVariant | undefined, Map<string, Shown>>();
   const rows = new Map<ErrorVariant, Group['rows']>();
   const accepted = new Set<number | undefined>();
   const failedBeforeRefusal = new Set<number | undefined>();
-  const known = inquiry && new KnownRuns(inquiry);
+  const known = inputs && new KnownRuns(inputs);
   let hasRefusal = false;
   let runs = 0;
 
@@ -91,7 +91,7 @@ export async function explore<C extends Call>(plan: Plan<C>): Promise<Exploratio
 
   async function execute(call: C, faults: readonly Fault[]): Promise<KnownRun> {
     runs++;
-    inquiry?.start(call, faults);
+    inputs?.start(call, faults);
     const trace = await run(program, fakes, { driver: call.driver, faults, asksAlways: true, lineOf });
     const lastRefusal = trace.deeds.findLastIndex(isAnsweredByClient);
     hasRefusal ||= lastRefusal >= 0;

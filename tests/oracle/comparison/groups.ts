@@ -4,7 +4,7 @@ import type { Operation } from '../../../src/taxonomy/index.js';
 import { errorOf } from '../fakes/error-of.js';
 import { effectOf, type Effect } from '../invariants.js';
 
-/** Errors of an operation that a program cannot tell apart and that mean the same, and one of them. */
+/** Errors of one category that a program cannot distinguish, with a representative. */
 export interface Group {
   readonly operation: Operation;
   readonly variant: ErrorVariant;
@@ -33,12 +33,7 @@ export const RAISING = [
   'abort',
 ] as const satisfies readonly Operation[];
 
-/**
- * The errors of a client, put together where a program does not tell them apart.
- *
- * @param looks - What the program sees of an error, or meets after it: errors for which it gives the same are alike to the program.
- * @param isWithLocal - Those of the client's own state are among them, which come of something that the program does not show.
- */
+/** Groups a client's errors by category and by `looks`, what the program can observe of them. `isWithLocal` adds the client's own state errors. */
 export function groupsOf(
   client: ClientId,
   style: CallStyle,
@@ -49,7 +44,7 @@ export function groupsOf(
   for (const operation of RAISING) {
     const byKey = new Map<string, { variant: ErrorVariant; rows: Set<ErrorVariant['row']> }>();
     for (const variant of variantTable(client, operation, style).variants) {
-      // Back-pressure comes of nothing but the program's own sends.
+      // Of the local errors, only back-pressure can follow from the program's own calls.
       if (variant.row === 'local' && !isWithLocal && variant.beforeSend !== true) continue;
       const key = [
         effectOf(client, operation, variant),
@@ -68,7 +63,7 @@ export function groupsOf(
   return groups;
 }
 
-/** Groups of errors that mean the same, whatever the program makes of them. */
+/** Merges the groups of each category. */
 export function byEffect(client: ClientId, groups: Groups): Groups {
   return new Map(
     [...groups].map(([operation, all]) => {

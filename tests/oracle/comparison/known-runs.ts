@@ -1,25 +1,22 @@
 import type { Fault, Trace } from '../trace.js';
 import type { Call } from './explore.js';
 
-/** Something that a run has asked of what was chosen for it. */
-export interface Question<C extends Call> {
+/** An input that a run has read, and its value. */
+export interface Input<C extends Call> {
   readonly answer: unknown;
-  /** The answer in another run. */
+  /** Its value in another run. */
   readonly in: (call: C, faults: readonly Fault[]) => unknown;
 }
 
-/**
- * What a program asks of what was chosen for a run: its flags, what it is given, what its tests make of an error. Runs in which
- * the same calls fail, and in which the same questions get the same answers, are the same run.
- */
-export interface Inquiry<C extends Call> {
-  /** A run begins. */
+/** Records what a run reads: flags, items and the results of error tests. Two runs are equal if the same calls fail and these agree. */
+export interface InputLog<C extends Call> {
+  /** Starts a new run. */
   start(call: C, faults: readonly Fault[]): void;
-  /** What the run that began last has asked. */
-  readonly asked: ReadonlyMap<string, Question<C>>;
+  /** What the latest run has read. */
+  readonly read: ReadonlyMap<string, Input<C>>;
 }
 
-/** A run, and what has been made of it. */
+/** A run in the cache. */
 export interface KnownRun {
   readonly trace: Trace;
   /** Whether its violations have been collected. */
@@ -28,26 +25,26 @@ export interface KnownRun {
 
 interface Entry<C extends Call> {
   readonly faults: readonly Fault[];
-  readonly asked: readonly Question<C>[];
-  /** The run with each list of faults that it cannot tell from its own. */
+  readonly read: readonly Input<C>[];
+  /** The same run under each list of faults that it cannot distinguish from its own. */
   readonly runs: Map<string, KnownRun>;
 }
 
-/** Runs that were done, by what can be different in another one. */
+/** A cache of runs, keyed by the calls that fail and the inputs that were read. */
 export class KnownRuns<C extends Call> {
   readonly #entries = new Map<string, Entry<C>[]>();
   readonly #faults = new Map<string, Fault>();
   readonly #ids = new Map<object, number>();
 
-  constructor(private readonly inquiry: Inquiry<C>) {}
+  constructor(private readonly inputs: InputLog<C>) {}
 
-  #id(thing: object): number {
-    let id = this.#ids.get(thing);
-    if (id === undefined) this.#ids.set(thing, (id = this.#ids.size));
+  #id(value: object): number {
+    let id = this.#ids.get(value);
+    if (id === undefined) this.#ids.set(value, (id = this.#ids.size));
     return id;
   }
 
-  /** The one fault of those that are alike. */
+  /** Interns a fault. */
   fault(fault: Fault): Fault {
     const key = `${placeOf(fault)} ${this.#id(fault.variant)}`;
     const known = this.#faults.get(key);
@@ -55,11 +52,11 @@ export class KnownRuns<C extends Call> {
     return known ?? fault;
   }
 
-  /** The run with these faults, where one that was done shows how it goes. */
+  /** The run with these faults, if it follows from a cached one. */
   find(call: C, faults: readonly Fault[]): KnownRun | undefined {
     const entry = this.#entries
       .get(faults.map(placeOf).join())
-      ?.find(({ asked }) => asked.every((question) => question.in(call, faults) === question.answer));
+      ?.find(({ read }) => read.every((input) => input.in(call, faults) === input.answer));
     if (!entry) return undefined;
     const key = this.#keyOf(faults);
     let run = entry.runs.get(key);
@@ -71,12 +68,12 @@ export class KnownRuns<C extends Call> {
     return run;
   }
 
-  /** Keeps a run that has just been done. */
+  /** Caches a run. */
   add(faults: readonly Fault[], trace: Trace): KnownRun {
     const run: KnownRun = { trace, checked: 'no' };
     const entry = {
       faults,
-      asked: [...this.inquiry.asked.values()],
+      read: [...this.inputs.read.values()],
       runs: new Map([[this.#keyOf(faults), run]]),
     };
     const places = faults.map(placeOf).join();

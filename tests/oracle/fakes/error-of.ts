@@ -28,6 +28,7 @@ function classOf(client: ClientId, name: string): ErrorClass {
   if (name === 'TypeError') return TypeError;
   if (name === 'AssertionError') return AssertionError;
   if (name === 'LibrdKafkaError') return LibrdKafkaError;
+  if (client === 'kip-1050' || client === 'kafkajs-like') throw new Error(`${client} has no fake`);
   const found = client === 'confluent' ? REAL.confluent.KafkaJS[name] : REAL[client][name];
   if (typeof found !== 'function') throw new Error(`${client} has no error class ${name}`);
   return found as ErrorClass;

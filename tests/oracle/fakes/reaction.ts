@@ -28,6 +28,8 @@ function reactionIn(client: ClientId, operation: Operation, variant: ErrorVarian
   switch (client) {
     // It does the same whatever the error.
     case 'kafkajs':
+    case 'kafkajs-like':
+    case 'kip-1050':
       return NONE;
     // dist/clients/producer/producer.js, #handleFencingError
     case 'platformatic': {

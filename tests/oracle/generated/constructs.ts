@@ -2,7 +2,7 @@ import type { Choices } from './choices.js';
 import type { Dialect } from './dialect.js';
 import { indented, OUT_OF_LOOPS, type Place } from './place.js';
 
-/** What the writer of a program has for those who write a part of it. */
+/** The part of the program writer that constructs use. */
 export interface Writing {
   readonly choices: Choices;
   readonly dialect: Dialect;
@@ -25,10 +25,10 @@ export interface Writing {
 /** Writes some statements within a transaction. */
 type Construct = (writing: Writing, place: Place) => readonly string[];
 
-/** In a function of its own, whose caller goes on with the transaction. */
+/** In a nested function, whose caller continues the transaction. */
 const inFunction = (place: Place): Place => ({ ...place, ...OUT_OF_LOOPS, goesOn: true, inner: true });
 
-/** Sends at the same time: those of two records, or one for each item. */
+/** Concurrent sends: of two records, or one for each item. */
 function sends(writing: Writing, place: Place): readonly string[] {
   const isOfItems = place.value !== 'item' && writing.choices.once(2);
   if (!isOfItems) return ['[', ...indented([`${writing.send(place)},`, `${writing.send(place)},`]), ']'];
@@ -36,7 +36,7 @@ function sends(writing: Writing, place: Place): readonly string[] {
   return [`items.map((item) => ${writing.send({ ...place, value: 'item' })})`];
 }
 
-/** Lines around others, of which the first and the last one go on. */
+/** Adds a prefix to the first line and a suffix to the last. */
 const around = (before: string, [first = '', ...others]: readonly string[], after: string): string[] => {
   const last = others.pop();
   if (last === undefined) return [`${before}${first}${after}`];
@@ -45,7 +45,7 @@ const around = (before: string, [first = '', ...others]: readonly string[], afte
 
 const together: Construct = (writing, place) => around('await Promise.all(', sends(writing, place), ');');
 
-/** Sends at the same time, of which the failed ones are looked for. */
+/** Concurrent sends under `Promise.allSettled`. */
 const settled: Construct = (writing, place) => {
   const results = writing.name('results');
   const failed = writing.name('failed');
@@ -104,7 +104,7 @@ const eachItem: Construct = (writing, place) => {
   }
 };
 
-/** A promise made by hand. */
+/** `new Promise`. */
 const byHand: Construct = (writing, place) => {
   const head = 'await new Promise((resolve, reject) => {';
   switch (writing.choices.below(3)) {
@@ -125,7 +125,7 @@ const byHand: Construct = (writing, place) => {
   }
 };
 
-/** A function within the transaction's one. */
+/** A nested function. */
 const nested: Construct = (writing, place) => {
   const name = writing.name('work');
   return [
@@ -141,7 +141,7 @@ const nested: Construct = (writing, place) => {
   ];
 };
 
-/** A function that keeps its error in a variable around it. */
+/** A function that stores its error in an outer variable. */
 const keeping: Construct = (writing, place) => {
   const name = writing.name('work');
   const failure = writing.name('failure');
@@ -177,7 +177,7 @@ const OWN_RETRY = [
   '}',
 ];
 
-/** Work that a helper of the same file or a library tries again. */
+/** Work that a local helper or a library retries. */
 function retried(writing: Writing, workOf: () => readonly string[]): string[] {
   const [name, helper, options] = writing.choices.of<readonly [string, readonly string[], string]>([
     ['retry', OWN_RETRY, ''],
@@ -195,5 +195,5 @@ const again: Construct = (writing, place) =>
       : writing.dialect.sendOffsets,
   );
 
-/** Constructs of the language of which a program has few. */
+/** The less common constructs. */
 export const CONSTRUCTS: readonly Construct[] = [together, settled, eachItem, byHand, nested, keeping, again];

@@ -1,6 +1,6 @@
 import type { CallStyle, ClientId } from '../../../src/clients/index.js';
 
-/** How generated programs speak with one client. Everything is JavaScript text. */
+/** The JavaScript with which generated programs use one client. */
 export interface Dialect {
   readonly client: ClientId;
   /** How the errors of the operations arrive. */
@@ -13,18 +13,18 @@ export interface Dialect {
   readonly handle: string;
   /** Statements that begin a transaction. */
   readonly begin: readonly string[];
-  /** The same where it may fail in view of who would end it: a variable that tells, and statements that set it. */
+  /** The same for use inside `try`: a variable that says whether it began, and statements that set it. */
   readonly guarded: { readonly name: string; readonly begin: readonly string[] };
   /** Statements that send the offset of the record `next`. */
   readonly sendOffsets: readonly string[];
-  /** What of the record `next` is no text. */
+  /** The fields of the record `next` that are not strings. */
   readonly record: Readonly<Record<string, unknown>>;
   /** Expressions that give a promise. */
   readonly send: (value: string) => string;
   readonly commit: string;
   readonly abort: string;
   readonly close: string;
-  /** A producer's own send, where the client leaves that out of the transaction; one that it refuses ends the rest. */
+  /** A send on the producer, for clients that leave it out of the open transaction. */
   readonly sendOutside: string | undefined;
   /** The classes that the tests name. */
   readonly classes: object;

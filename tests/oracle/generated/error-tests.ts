@@ -21,12 +21,7 @@ export function compiledTest(test: string, { client, classes }: Dialect): Test {
 const PLAIN = {};
 const answers = new WeakMap<object, Map<string, boolean>>();
 
-/**
- * What a test makes of an error.
- *
- * @param variant - The client's error; undefined for one of the application's own.
- * @param isCause - The error is the cause of the one that is tested.
- */
+/** The result of a test on a client error (or an application error, without `variant`), or on an error that has it as its cause. */
 export function answerOf(
   test: string,
   dialect: Dialect,

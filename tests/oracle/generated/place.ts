@@ -1,23 +1,23 @@
-/** Where a statement stands. */
+/** The context of a generated statement. */
 export interface Place {
   readonly depth: number;
   /** The records that a send sends. */
   readonly value: string;
   /** In a loop: one around transactions, or one within a transaction. */
   readonly loop: 'around' | 'within' | undefined;
-  /** The function goes on with the transaction after the statement. */
+  /** The transaction continues after the statement. */
   readonly goesOn: boolean;
-  /** In a function of the transaction's own function: whoever called it goes on with the transaction. */
+  /** In a nested function, whose caller continues the transaction. */
   readonly inner: boolean;
   /** In a function that a loop calls. */
   readonly isRepeated?: boolean;
-  /** The error was kept, and is looked at behind the handler. */
+  /** The error was stored, and is examined after the handler. */
   readonly isKept?: boolean;
-  /** The handle may not be there: the begin may have failed. */
+  /** The begin may have failed, leaving no handle. */
   readonly maybeUnbegun?: boolean;
-  /** The flags that the statements around have tested: another test of theirs would leave code that is never reached. */
+  /** The flags that enclosing statements test. Testing one again would create dead code. */
   readonly tested?: readonly string[];
-  /** The loops around in the same function, the innermost last. */
+  /** The enclosing loops of the same function, the innermost last. */
   readonly loops?: readonly Loop[];
   /** In a switch statement of the innermost loop: a break without a label leaves that. */
   readonly inSwitch?: boolean;

@@ -1,10 +1,10 @@
 import type { Choices } from './choices.js';
 import type { Dialect } from './dialect.js';
 import { CONSTRUCTS, type Writing } from './constructs.js';
-import { MISHAP } from './instrumented.js';
+import { THROW_OWN_ERROR } from './instrumented.js';
 import { indented, OUT_OF_LOOPS, within, type Loop, type Place } from './place.js';
 
-/** A generated program: its text, and what of its surroundings it asks for. */
+/** A generated program, and the inputs that it reads. */
 export interface GeneratedProgram {
   readonly dialect: Dialect;
   readonly text: string;
@@ -17,13 +17,13 @@ export interface GeneratedProgram {
 }
 
 const DEEPEST = 4;
-/** What a program asks of who calls it, and what the answer can be. */
+/** The flag parameters of a program, and their values. */
 export const FLAGS: Readonly<Record<string, readonly (boolean | string)[]>> = {
   a: [true, false],
   b: [true, false],
   kind: ['first', 'second', 'other'],
 };
-/** How many loops are in each other at most. */
+/** The deepest nesting of loops. */
 const MOST_LOOPS = 2;
 
 /** Writes a program of a dialect as the choices have it. */
@@ -80,7 +80,7 @@ class Writer implements Writing {
     if (!this.#helpers.includes(lines[0] ?? '')) this.#helpers.push(...lines);
   }
 
-  /** A test of a flag that the statements around have not tested, and the place within; undefined where there is none. */
+  /** A test of a flag that no enclosing statement tests, and the context inside it. */
   #flag(place: Place): { readonly test: string; readonly within: Place } | undefined {
     const { tested = [] } = place;
     const [first, ...others] = Object.keys(FLAGS).filter((name) => !tested.includes(name));
@@ -128,7 +128,7 @@ class Writer implements Writing {
     }
   }
 
-  /** A loop, with a label where something within it says so. */
+  /** A loop, labelled if its body names it. */
   #loop(
     head: string,
     place: Place,
@@ -226,7 +226,7 @@ class Writer implements Writing {
     return this.dialect.send(value);
   }
 
-  /** A send of what was sent before, as far as it is in view here. */
+  /** A send of an earlier record that is in scope. */
   #sendAgain(place: Place): string {
     const known = this.#sent.filter(
       (value) => value.startsWith('order.') || value.startsWith(`${place.value}.`),
@@ -239,7 +239,7 @@ class Writer implements Writing {
     if (++this.#statements > 9 || place.depth > DEEPEST) return [`await ${this.send(place)};`];
     const deeper = { ...place, depth: place.depth + 1 };
     const choice = this.choices.below(30);
-    // More loops in each other have more ways through them than the analysis follows.
+    // Deeper nesting makes too many runs.
     const around = (place.loops ?? []).filter(({ is }) => is === 'within').length;
     if ((around >= MOST_LOOPS || place.isRepeated === true) && [4, 6, 14].includes(choice))
       return [`await ${this.send(place)};`];
@@ -272,7 +272,7 @@ class Writer implements Writing {
       }
       case 7: {
         const flag = this.#flag(place);
-        return flag ? [`if (${flag.test}) ${MISHAP}`] : [`await ${this.send(place)};`];
+        return flag ? [`if (${flag.test}) ${THROW_OWN_ERROR}`] : [`await ${this.send(place)};`];
       }
       case 8: {
         const name = this.name('e');
@@ -294,7 +294,7 @@ class Writer implements Writing {
       case 13:
         return this.choices.once(3) ? [`${this.send(place)};`] : [`await ${this.send(place)};`];
       case 14:
-        // Each turn does an operation: past the step bound it does not go on.
+        // Each iteration calls the client, so the step bound ends the loop.
         return this.#loop('while (true)', deeper, 'within', (inner) =>
           this.attempt(inner, [`await ${this.send(inner)};`, ...this.steps(inner), 'break;']),
         );
@@ -302,7 +302,7 @@ class Writer implements Writing {
         return this.#switchOfFlag(deeper);
       case 17:
       case 18:
-        // Of several errors that the next transaction meets one is reported, not the same one that the runs show.
+        // With several concurrent failures, the report may name another one than the runs do.
         if (this.#isFirst) return [`await ${this.send(place)};`];
         return CONSTRUCTS[choice - 17]?.(this, deeper) ?? [`await ${this.send(place)};`];
       case 19:
@@ -363,7 +363,7 @@ class Writer implements Writing {
             lines.push(
               ...(this.choices.once(3)
                 ? this.#switchOfError({ ...place, depth: place.depth + 1 }, error)
-                : this.#judged({ ...place, depth: place.depth + 1 }, error)),
+                : this.#ifOnError({ ...place, depth: place.depth + 1 }, error)),
             );
           break;
         case 5: {
@@ -392,7 +392,7 @@ class Writer implements Writing {
     return lines;
   }
 
-  /** What is done with a transaction, where there may be none. */
+  /** Guards statements that need a transaction where the begin may have failed. */
   #begun(place: Place, lines: readonly string[]): readonly string[] {
     if (place.maybeUnbegun !== true) return lines;
     return [`if (${this.dialect.guarded.name}) {`, ...indented(lines), '}'];
@@ -400,7 +400,7 @@ class Writer implements Writing {
 
   #abort(place: Place, error: string): string[] {
     const { abort } = this.dialect;
-    // What leaves behind a handler is not told apart from what follows it.
+    // An abort for a stored error is always guarded: `no-unguarded-abort` covers only handlers.
     switch (this.choices.below(4) || (place.isKept === true ? 1 : 0)) {
       case 0:
         return [`await ${abort};`];
@@ -419,8 +419,8 @@ class Writer implements Writing {
     }
   }
 
-  /** A test of the error, and what is done where it holds and where it does not. */
-  #judged(place: Place, error: string): string[] {
+  /** An `if` on the error. */
+  #ifOnError(place: Place, error: string): string[] {
     const test = this.#test(error);
     const then = this.handler(place, error);
     const otherwise = this.choices.once(2) ? ['} else {', ...indented(this.handler(place, error))] : [];
@@ -430,7 +430,7 @@ class Writer implements Writing {
   /** A switch over a field of the error. */
   #switchOfError(place: Place, error: string): string[] {
     const [first, ...others] = subjectsOf(this.dialect);
-    if (!first) return this.#judged(place, error);
+    if (!first) return this.#ifOnError(place, error);
     const { subject, values } = this.choices.of([first, ...others]);
     const isWhole = values.length > 1 && this.choices.once(2);
     const from = this.choices.below(values.length);
@@ -441,7 +441,7 @@ class Writer implements Writing {
     );
   }
 
-  /** A switch over the flag that is a text. */
+  /** A switch over the string flag. */
   #switchOfFlag(place: Place): string[] {
     const { tested = [] } = place;
     if (tested.includes('kind')) return [`await ${this.send(place)};`];
@@ -454,7 +454,7 @@ class Writer implements Writing {
     );
   }
 
-  /** A switch statement, in which one case may go on to the next. */
+  /** A switch statement whose cases may fall through. */
   #switch(
     subject: string,
     values: readonly string[],
@@ -504,10 +504,10 @@ class Writer implements Writing {
     return inSwitch && innermost ? `break ${innermost.label};` : 'break;';
   }
 
-  /** How control leaves a handler or another block; where the transaction has ended nobody goes on with it. */
+  /** How control leaves a block. It never continues a transaction that has ended. */
   #leave(place: Place, error: string | undefined, hasEnded = false): string[] {
     const mayReturn = !(hasEnded && place.inner);
-    const mayTurn = place.loop === 'around' || (place.loop === 'within' && !hasEnded);
+    const mayIterate = place.loop === 'around' || (place.loop === 'within' && !hasEnded);
     const outer = (place.loops ?? [])
       .slice(0, place.loop === undefined ? undefined : -1)
       .filter(({ is }) => (is === 'around') === hasEnded);
@@ -516,7 +516,7 @@ class Writer implements Writing {
       ...(hasEnded && place.goesOn ? [] : error === undefined ? ['return;'] : ['']),
       ...(error === undefined ? [] : [`throw new Error('failed', { cause: ${error} });`]),
       ...(mayReturn ? ['return;'] : []),
-      ...(mayTurn ? ['continue;', this.#breakOf(place), 'continue;'] : []),
+      ...(mayIterate ? ['continue;', this.#breakOf(place), 'continue;'] : []),
       ...outer.flatMap(({ label }) => [`continue ${label};`, `break ${label};`]),
       'process.exit(1);',
     ];
@@ -525,7 +525,7 @@ class Writer implements Writing {
   }
 }
 
-/** What of an error a switch can be over, and the values with which the tests compare it. */
+/** The error fields that a switch can test, and their values. */
 function subjectsOf({ tests }: Dialect): { readonly subject: string; readonly values: readonly string[] }[] {
   const subjects = new Map<string, string[]>();
   for (const test of tests) {
@@ -536,5 +536,5 @@ function subjectsOf({ tests }: Dialect): { readonly subject: string; readonly va
   return [...subjects].map(([subject, values]) => ({ subject, values }));
 }
 
-/** A statement behind which nothing is reached. */
+/** A statement that does not complete normally. */
 const LEAVES = /^(?:return|throw|continue|break|process\.exit)\b/;

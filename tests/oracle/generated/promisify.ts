@@ -3,7 +3,7 @@ import type { Recorder } from '../trace.js';
 
 type Fn = Parameters<typeof util.promisify>[0];
 
-/** Who waits for a promise hears of what has failed at once only when all that is called at the same time has been called. */
+/** `util.promisify`, with a synchronous failure recorded as ending when a caller could first observe it. */
 export const promisifyIn = (recorder: Recorder) => (fn: Fn) => {
   const promisified = util.promisify(fn) as (...args: readonly unknown[]) => Promise<unknown>;
   return (...args: readonly unknown[]): Promise<unknown> => {

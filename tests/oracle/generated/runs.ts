@@ -6,17 +6,17 @@ import { reactionTo } from '../fakes/reaction.js';
 import { plainProgram } from '../program.js';
 import type { ErrorVariant } from '../../../src/clients/index.js';
 import type { Driver } from '../run.js';
-import { Asking, type Choice, type ChosenCall } from './asking.js';
+import { InputTracker, type Choice, type ChosenCall } from './input-tracker.js';
 import { answerOf } from './error-tests.js';
-import { instrumentedText, MISHAP } from './instrumented.js';
+import { instrumentedText, THROW_OWN_ERROR } from './instrumented.js';
 import { FLAGS, type GeneratedProgram } from './program-text.js';
 
 const knownGroups = new Map<string, Groups>();
 
-/** The errors of the client, put together where the program's tests do not tell them apart, as they are or as a cause. */
+/** The client's errors, grouped by the results of the program's tests on them and on errors that wrap them. */
 function groupsOfProgram({ dialect, tests, text }: GeneratedProgram, isWithLocal: boolean): Groups {
-  const ways = text.includes('cause: ') ? [false, true] : [false];
-  const key = JSON.stringify([dialect.client, dialect.style, tests, ways, isWithLocal]);
+  const wrappings = text.includes('cause: ') ? [false, true] : [false];
+  const key = JSON.stringify([dialect.client, dialect.style, tests, wrappings, isWithLocal]);
   const groups =
     knownGroups.get(key) ??
     groupsOf(
@@ -25,30 +25,27 @@ function groupsOfProgram({ dialect, tests, text }: GeneratedProgram, isWithLocal
       (_, variant, operation) =>
         [
           reactionTo(dialect.client, operation, variant).kind,
-          ...tests.flatMap((test) => ways.map((isCause) => answerOf(test, dialect, variant, isCause))),
+          ...tests.flatMap((test) => wrappings.map((isCause) => answerOf(test, dialect, variant, isCause))),
         ].join(),
       isWithLocal,
     );
-  // More tests than one hardly come together again.
+  // Combinations of tests rarely recur.
   if (tests.length < 2) knownGroups.set(key, groups);
   return groups;
 }
 
-/** A thing whose every field is a text of its own, but for those that it has. */
-const thing = (name: string, own: Readonly<Record<string, unknown>> = {}): object =>
+/** An object in which every field that is not given has a distinct string value. */
+const recordNamed = (name: string, own: Readonly<Record<string, unknown>> = {}): object =>
   new Proxy(own, {
     get: (_, field) => (typeof field === 'string' ? (own[field] ?? `${name} ${field}`) : undefined),
   });
 
-const ITEMS = [thing('one'), thing('two')];
-const ORDER = thing('order');
+const ITEMS = [recordNamed('one'), recordNamed('two')];
+const ORDER = recordNamed('order');
 
-/**
- * Errors of the application's own: a plain one, and for each of the program's tests one that passes it, and one of no class of the
- * client's that has the field which is tested.
- */
+/** The application's own errors: a plain one, and for each test a client error that passes it and a foreign one with the tested field. */
 function mishapsOf({ text, tests, dialect }: GeneratedProgram): (ErrorVariant | undefined)[] {
-  if (!text.includes(MISHAP)) return [undefined];
+  if (!text.includes(THROW_OWN_ERROR)) return [undefined];
   const { client, style } = dialect;
   const variants = RAISING.flatMap((operation) => variantTable(client, operation, style).variants);
   const passing = tests.flatMap((test) => [
@@ -58,7 +55,7 @@ function mishapsOf({ text, tests, dialect }: GeneratedProgram): (ErrorVariant | 
   return [undefined, ...passing.filter((variant) => variant !== undefined)];
 }
 
-/** An error that has nothing but the field that a test compares; undefined where the test asks something else. */
+/** An error with only the field that a test compares; undefined for other tests. */
 function fieldOnly(test: string): ErrorVariant | undefined {
   const [, cause, field, value] = /^e(\??\.cause)?\??\.(\w+) === (.+)$/.exec(test) ?? [];
   if (field === undefined || value === undefined) return undefined;
@@ -70,39 +67,35 @@ function fieldOnly(test: string): ErrorVariant | undefined {
   return { row: 'unknown', layers: cause === undefined ? [layer] : [plain, layer] };
 }
 
-/**
- * What a program is called with: its flags in every combination, with items and without, and what goes wrong on its side.
- *
- * @param isDeep - With a single item, too, behind which nothing comes.
- */
-function* callsOf(program: GeneratedProgram, asking: Asking, isDeep: boolean): Generator<ChosenCall> {
-  const next = thing('next', program.dialect.record);
+/** Every combination of flags, item lists and application errors. `isDeep` adds a list of one item. */
+function* callsOf(program: GeneratedProgram, tracker: InputTracker, isDeep: boolean): Generator<ChosenCall> {
+  const next = recordNamed('next', program.dialect.record);
   const lists = program.hasItems ? [ITEMS, ...(isDeep ? [ITEMS.slice(0, 1)] : []), []] : [ITEMS];
-  const ways = waysOf(program.flags);
+  const combinations = flagCombinations(program.flags);
   for (const [at, mishap] of mishapsOf(program).entries()) {
     for (const items of lists) {
-      for (const flags of ways) {
+      for (const flags of combinations) {
         const choice: Choice = { flags, items, mishap };
         const drive: Driver['drive'] = (exports, running) => {
           const entry = exports['run'] as (...args: readonly unknown[]) => unknown;
           const { a, b, kind } = flags;
           running.call('run', () => entry(ORDER, items, next, a, b, kind));
         };
-        // That an error of the application's own looks like one of the client's need not be thought of.
-        yield asking.callOf(choice, at > 0, drive);
+        // An application error that imitates a client error is unusual.
+        yield tracker.callOf(choice, at > 0, drive);
       }
     }
   }
 }
 
-/** What the flags can be: those that the program reads in every combination. */
-function waysOf(read: readonly string[]): Choice['flags'][] {
-  let ways: Choice['flags'][] = [{}];
+/** Every combination of the flags that the program reads. */
+function flagCombinations(read: readonly string[]): Choice['flags'][] {
+  let combinations: Choice['flags'][] = [{}];
   for (const [flag, values] of Object.entries(FLAGS)) {
     const possible = read.includes(flag) ? values : values.slice(0, 1);
-    ways = ways.flatMap((way) => possible.map((value) => ({ ...way, [flag]: value })));
+    combinations = combinations.flatMap((flags) => possible.map((value) => ({ ...flags, [flag]: value })));
   }
-  return ways;
+  return combinations;
 }
 
 interface RunsOptions {
@@ -119,15 +112,15 @@ export function runsOf(
 ): Promise<Exploration> {
   const groups = groupsOfProgram(program, isDeep);
   const effects = byEffect(program.dialect.client, groups);
-  const asking = new Asking(program);
+  const tracker = new InputTracker(program);
   return explore({
     program: plainProgram('generated.js', instrumentedText(program)),
-    calls: callsOf(program, asking, isDeep),
+    calls: callsOf(program, tracker, isDeep),
     groupsFor: ({ operation }) => groups.get(operation) ?? [],
     effectsFor: ({ operation }) => effects.get(operation) ?? [],
     testsErrors: program.tests.length > 0,
     depth: isDeep ? 3 : 2,
-    inquiry: isMemoised ? asking : undefined,
-    lineOf: asking.lineOf,
+    inputs: isMemoised ? tracker : undefined,
+    lineOf: tracker.lineOf,
   });
 }

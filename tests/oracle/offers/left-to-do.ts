@@ -1,11 +1,11 @@
 import type { FindingKind } from '../../../src/analysis/result.js';
 import type { Invariant } from '../invariants.js';
 
-/** What a suggestion leaves to whoever takes it. */
+/** What a suggestion leaves to the author. */
 interface Left {
-  /** What may be reported then: its message says so. */
+  /** The reports that it may cause; its message says so. */
   readonly brings?: readonly FindingKind[];
-  /** What runs may break then that they did not before. */
+  /** The invariants that it may newly break. */
   readonly breaks: readonly Invariant[];
   readonly why: string;
 }
@@ -20,17 +20,17 @@ export const LEFT_TO_DO: Readonly<Record<string, Left>> = {
   'no-commit-after-failed-send surfaceThenAbort': {
     brings: ['left-open'],
     breaks: ['left-open'],
-    why: 'Where the abort belongs, the handler that swallows does not say.',
+    why: 'Only the author knows where the abort belongs.',
   },
   'no-floating-transaction-call waitThenAbort': {
     brings: ['left-open'],
     breaks: ['left-open'],
-    why: 'Nobody heard of the error; where the abort belongs, the call does not say.',
+    why: 'The error now propagates, and only the author knows where the abort belongs.',
   },
   'no-transactional-send-retry sendOnceThenAbort': {
     brings: ['left-open'],
     breaks: ['left-open'],
-    why: 'Nothing ended the repetition but a success; where the abort belongs, it does not say.',
+    why: 'The loop ended only on success, so there is no abort to reuse.',
   },
   'require-transaction-end abortBeforeOnce': {
     brings: ['abort-loop'],
@@ -50,6 +50,6 @@ export const LEFT_TO_DO: Readonly<Record<string, Left>> = {
   'valid-transaction-call renameThenRest': {
     brings: ['invalid-call'],
     breaks: [],
-    why: 'What a method is given that the client does not have, nobody looks at.',
+    why: 'The arguments of a method that does not exist were not checked.',
   },
 };

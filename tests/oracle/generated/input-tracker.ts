@@ -1,6 +1,6 @@
 import type { ErrorVariant } from '../../../src/clients/index.js';
 import type { Call } from '../comparison/explore.js';
-import type { Inquiry, Question } from '../comparison/known-runs.js';
+import type { InputLog, Input } from '../comparison/known-runs.js';
 import { errorOf } from '../fakes/error-of.js';
 import { reactionTo } from '../fakes/reaction.js';
 import { LIBRARIES } from '../libraries.js';
@@ -11,35 +11,35 @@ import { answerOf, compiledTest } from './error-tests.js';
 import type { GeneratedProgram } from './program-text.js';
 import { promisifyIn } from './promisify.js';
 
-/** What a program is called with. */
+/** The arguments of a generated program. */
 export interface Choice {
   readonly flags: Readonly<Record<string, boolean | string>>;
   readonly items: readonly object[];
-  /** What goes wrong on the application's side: an error of its own, or one that looks like this one of the client's. */
+  /** The client error that the application's own error imitates, if any. */
   readonly mishap: ErrorVariant | undefined;
 }
 
-/** A call with what was chosen for it. */
+/** An invocation with its arguments. */
 export interface ChosenCall extends Call {
   readonly choice: Choice;
 }
 
-/** The module by which an instrumented program (instrumented.ts) tells a run of itself. */
+/** The hooks that an instrumented program (instrumented.ts) calls. */
 interface OracleModule {
   at<T>(line: number, receiver: T): T;
   flag(name: string): boolean | string;
   items(): readonly object[];
   test(index: number, error: unknown): boolean;
-  /** Every test is made of an error, of which a field is looked at. */
-  told<T>(error: T): T;
+  /** Applies every test to the subject of a `switch`. */
+  switched<T>(error: T): T;
   mishap(): Error;
 }
 
 const causeOf = (error: unknown): unknown => (error instanceof Error ? error.cause : undefined);
 
-/** Runs an instrumented program, and notes what it asks. */
-export class Asking implements Inquiry<ChosenCall> {
-  readonly #asked = new Map<string, Question<ChosenCall>>();
+/** Supplies an instrumented program with its inputs, and records which it reads. */
+export class InputTracker implements InputLog<ChosenCall> {
+  readonly #read = new Map<string, Input<ChosenCall>>();
   readonly #dialect: Dialect;
   readonly #tests: readonly string[];
   #line: number | undefined;
@@ -54,34 +54,34 @@ export class Asking implements Inquiry<ChosenCall> {
   /** The line of the call that is being made. */
   readonly lineOf = (): number | undefined => this.#line;
 
-  get asked(): ReadonlyMap<string, Question<ChosenCall>> {
+  get read(): ReadonlyMap<string, Input<ChosenCall>> {
     const isChosen = ({ fault }: Deed): boolean => fault !== undefined && this.#faults.includes(fault);
-    // With what the client has made a later call fail is up to the earlier error.
+    // A later call's error may depend on the injected one.
     if (this.#recorder?.deeds.some((deed) => deed.outcome === 'failed' && !isChosen(deed)))
-      this.#askReaction('whole');
-    return this.#asked;
+      this.#readReaction('whole');
+    return this.#read;
   }
 
   start(_: ChosenCall, faults: readonly Fault[]): void {
-    this.#asked.clear();
+    this.#read.clear();
     this.#faults = faults;
-    // The client asks, too.
-    this.#askReaction('kind');
+    // The client branches on the error, too.
+    this.#readReaction('kind');
   }
 
-  /** Notes that a run goes on as the client does on the errors that were chosen. */
-  #askReaction(of: 'kind' | 'whole'): void {
+  /** Records that the run depends on how the client reacts to the injected errors. */
+  #readReaction(of: 'kind' | 'whole'): void {
     const { client } = this.#dialect;
     const reaction = (fault: Fault | undefined): string | undefined =>
       fault && reactionTo(client, fault.operation, fault.variant)[of];
     for (const [at, fault] of this.#faults.entries())
-      this.#asked.set(`${of} of the reaction to ${at}`, {
+      this.#read.set(`${of} of the reaction to ${at}`, {
         answer: reaction(fault),
         in: (_call, faults) => reaction(faults[at]),
       });
   }
 
-  /** A call of the program with what was chosen for it. */
+  /** An invocation of the program with these arguments. */
   callOf(choice: Choice, isUnusual: boolean, drive: Driver['drive']): ChosenCall {
     const moduleOf = (name: string, { recorder }: { readonly recorder: Recorder }): unknown => {
       if (name === 'oracle') return this.#moduleOf(choice, recorder);
@@ -95,13 +95,13 @@ export class Asking implements Inquiry<ChosenCall> {
     this.#recorder = recorder;
     const dialect = this.#dialect;
     const mishaps = new Set<unknown>();
-    const ask = (question: string, answer: unknown, of: Question<ChosenCall>['in']): void => {
-      this.#asked.set(question, { answer, in: of });
+    const record = (input: string, answer: unknown, of: Input<ChosenCall>['in']): void => {
+      this.#read.set(input, { answer, in: of });
     };
-    /** Notes that an error which was chosen is tested; false for any other. */
+    /** Records a test of an injected error; false for any other error. */
     const isChosen = (test: string, error: unknown, isCause: boolean, answer: boolean): boolean => {
       if (mishaps.has(error)) {
-        ask(`${test} of mishap ${isCause}`, answer, (call) =>
+        record(`${test} of mishap ${isCause}`, answer, (call) =>
           answerOf(test, dialect, call.choice.mishap, isCause),
         );
         return true;
@@ -110,7 +110,7 @@ export class Asking implements Inquiry<ChosenCall> {
       if (!fault) return false;
       const at = this.#faults.indexOf(fault);
       if (at < 0) return false;
-      ask(`${test} of ${at} ${isCause}`, answer, (_call, faults) =>
+      record(`${test} of ${at} ${isCause}`, answer, (_call, faults) =>
         answerOf(test, dialect, faults[at]?.variant, isCause),
       );
       return true;
@@ -127,15 +127,15 @@ export class Asking implements Inquiry<ChosenCall> {
       },
       flag: (name) => {
         const answer = choice.flags[name] ?? true;
-        ask(name, answer, (call) => call.choice.flags[name] ?? true);
+        record(name, answer, (call) => call.choice.flags[name] ?? true);
         return answer;
       },
       items: () => {
-        ask('items', choice.items, (call) => call.choice.items);
+        record('items', choice.items, (call) => call.choice.items);
         return choice.items;
       },
       test: (index, error) => tested(this.#tests[index] ?? 'false', error),
-      told: (error) => {
+      switched: (error) => {
         for (const test of this.#tests) tested(test, error);
         return error;
       },
