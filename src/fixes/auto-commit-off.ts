@@ -1,4 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import type { Finding } from '../analysis/result.js';
 import type { ClientId } from '../clients/index.js';
 import { resolved } from '../syntax/variables.js';
 import type { Candidate, FixContext } from './candidate.js';
@@ -11,17 +12,23 @@ const KEYS: Readonly<Partial<Record<ClientId, string>>> = {
   confluent: 'autoCommit',
   platformatic: 'autocommit',
 };
-const PLACES: Readonly<Partial<Record<ClientId, string>>> = {
-  kafkajs: 'the options of `run()`',
-  confluent: "the consumer's `kafkaJS` options",
-};
+
+const keyOf = ({ client, detail }: Finding): string =>
+  (detail === 'native' ? undefined : KEYS[client]) ?? NATIVE_KEY;
 
 const switchedOff = (key: string): string => `${key === NATIVE_KEY ? `'${key}'` : key}: false`;
 
-/** How a client switches auto-commit off, and where. */
-export const autoCommitSettingOf = (client: ClientId): { setting: string; place: string } => ({
-  setting: switchedOff(KEYS[client] ?? NATIVE_KEY),
-  place: PLACES[client] ?? "the consumer's options",
+function placeOf({ client, detail }: Finding): string {
+  if (detail === 'options') return `the options of \`${client === 'kafkajs' ? 'run' : 'consume'}()\``;
+  return client === 'confluent' && detail !== 'native'
+    ? "the consumer's `kafkaJS` options"
+    : "the consumer's options";
+}
+
+/** How the client switches auto-commit off, and where. */
+export const autoCommitSettingOf = (finding: Finding): { setting: string; place: string } => ({
+  setting: switchedOff(keyOf(finding)),
+  place: placeOf(finding),
 });
 
 /** Switches auto-commit off in the options of the reported call. Offsets that no transaction carries then stay uncommitted: no autofix. */
@@ -43,10 +50,9 @@ export function autoCommitOff({ finding, sourceCode }: FixContext): Candidate<'s
   };
   const options = literalOf('arguments' in node ? node.arguments[0] : node);
   if (!options) return [];
-  if (client !== 'confluent') return setIn(options, KEYS[client] ?? NATIVE_KEY);
-  // The native key overrides the `kafkaJS` block.
-  const block = propertyNamed(options, NATIVE_KEY)
-    ? undefined
-    : literalOf(propertyNamed(options, 'kafkaJS')?.value);
-  return block ? setIn(block, 'autoCommit') : setIn(options, NATIVE_KEY);
+  const key = keyOf(finding);
+  if (client !== 'confluent' || key === NATIVE_KEY) return setIn(options, key);
+  // The native key overrides a `kafkaJS` block that cannot be edited.
+  const block = literalOf(propertyNamed(options, 'kafkaJS')?.value);
+  return block ? setIn(block, key) : setIn(options, NATIVE_KEY);
 }

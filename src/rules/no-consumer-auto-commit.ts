@@ -18,6 +18,6 @@ export const noConsumerAutoCommit = createRule({
     },
   },
   kinds: ['auto-commit'],
-  message: ({ client }) => ({ messageId: 'enabled', data: autoCommitSettingOf(client) }),
+  message: (finding) => ({ messageId: 'enabled', data: autoCommitSettingOf(finding) }),
   candidates: autoCommitOff,
 });

@@ -1,0 +1,122 @@
+import { expect, it } from 'vitest';
+import { noConcurrentTransactions } from '../../src/rules/no-concurrent-transactions.js';
+import { ATOMICALLY, KAFKA_MODULE, NEW_PRODUCER, TestProject } from '../modules/project.js';
+import { RuleTester } from '../rule-tester.js';
+import { confluent, kafkajs, platformatic, rdkafka } from './clients.js';
+
+const MESSAGES = {
+  requests:
+    'Concurrent requests share this producer, which allows one open transaction at a time. Queue the transactions, or take a producer from a pool.',
+  partitions:
+    'Partitions that are consumed concurrently share this producer, which allows one open transaction at a time. Use a producer per partition, or consume one partition at a time.',
+  calls:
+    'Concurrent calls share this producer, which allows one open transaction at a time. Await each transaction before the next, or send all records in one.',
+};
+
+/** A function `publish` whose begin is on line 3. */
+const publish = (begin: string): string => `
+async function publish(record, own = producer) {
+  const tx = await own.${begin}();
+  await tx.send(record);
+  await tx.commit();
+}
+`;
+
+const PUBLISHERS = {
+  kafkajs: kafkajs(publish('transaction')),
+  Confluent: confluent(publish('transaction')),
+  Platformatic: platformatic(publish('beginTransaction')),
+  'node-rdkafka': rdkafka(`
+async function publish(record) {
+  await begin();
+  producer.produce('orders', null, record);
+  await commit();
+}
+`),
+};
+
+const route = (body: string): string =>
+  `import express from 'express'; express().post('/orders', async (request, response) => { ${body} response.end(); });`;
+const consume = (partitions: string, body = 'await publish(message);'): string =>
+  `await new Kafka({}).consumer({ groupId: 'g' }).run({ partitionsConsumedConcurrently: ${partitions}, eachMessage: async ({ partition, message }) => { ${body} } });`;
+const exported = (body: string): string => `export async function publishAll(records) { ${body} }`;
+
+const reported = (name: string, code: string, messageId: keyof typeof MESSAGES) => ({
+  name,
+  code,
+  errors: [{ messageId, message: MESSAGES[messageId], line: 3 }],
+});
+
+new RuleTester().run('no-concurrent-transactions', noConcurrentTransactions, {
+  valid: Object.entries({
+    'is only exported': 'export { publish };',
+    'awaits each call in a loop': exported('for (const record of records) await publish(record);'),
+    'sends in parallel in one transaction': exported(
+      'const tx = await producer.transaction(); await Promise.all(records.map((record) => tx.send(record))); await tx.commit();',
+    ),
+    'runs in a mutex': `import { Mutex } from 'async-mutex'; const mutex = new Mutex(); ${route('await mutex.runExclusive(() => publish(request.body));')}`,
+    'acquires a lock': `import { Mutex } from 'async-mutex'; const mutex = new Mutex(); ${route('const release = await mutex.acquire(); try { await publish(request.body); } finally { release(); }')}`,
+    'runs in a queue': `import PQueue from 'p-queue'; const queue = new PQueue({ concurrency: 1 }); ${exported('await Promise.all(records.map((record) => queue.add(() => publish(record))));')}`,
+    'chains on the previous promise': `let last = Promise.resolve(); ${route('const result = last.then(() => publish(request.body)); last = result.catch(() => {}); await result;')}`,
+    'has a busy flag': `let busy = false; ${route('if (busy) return; busy = true; try { await publish(request.body); } finally { busy = false; }')}`,
+    'runs in an unknown wrapper': `import { serially } from 'scheduling'; ${route('await serially(() => publish(request.body));')}`,
+    'has a producer per request': route(`await publish(request.body, ${NEW_PRODUCER});`),
+    'has a producer per call': exported(
+      `await Promise.all(records.map((record) => publish(record, ${NEW_PRODUCER})));`,
+    ),
+    'has a producer per partition': `const producers = new Map(); ${consume('4', `if (!producers.has(partition)) producers.set(partition, ${NEW_PRODUCER}); const tx = await producers.get(partition).transaction(); await tx.send(message); await tx.commit();`)}`,
+    'picks a producer by partition': `const producers = [${NEW_PRODUCER}, ${NEW_PRODUCER}]; ${consume('2', 'await publish(message, producers[partition]);')}`,
+    'takes a producer from a pool': `const idle = [${NEW_PRODUCER}]; ${route('const own = idle.pop(); if (!own) return; await publish(request.body, own); idle.push(own);')}`,
+    'consumes one partition at a time': consume('1'),
+    'consumes an unknown number of partitions': consume('Number(process.env.PARTITIONS)'),
+  }).map(([name, code]) => ({ name, code: PUBLISHERS.kafkajs + code })),
+  invalid: [
+    ...Object.entries(PUBLISHERS).flatMap(([client, code]) => [
+      reported(`${client}: a route handler`, code + route('await publish(request.body);'), 'requests'),
+      reported(
+        `${client}: an async map`,
+        code + exported('await Promise.all(records.map((record) => publish(record)));'),
+        'calls',
+      ),
+    ]),
+    reported(
+      'an async forEach',
+      PUBLISHERS.kafkajs + exported('records.forEach(async (record) => { await publish(record); });'),
+      'calls',
+    ),
+    reported(
+      'two calls in Promise.all',
+      PUBLISHERS.kafkajs + exported('await Promise.all([publish(records[0]), publish(records[1])]);'),
+      'calls',
+    ),
+    reported('kafkajs: four partitions', PUBLISHERS.kafkajs + consume('4'), 'partitions'),
+    reported(
+      'Confluent: four partitions',
+      PUBLISHERS.Confluent + consume('4').replace('new Kafka', 'new KafkaJS.Kafka'),
+      'partitions',
+    ),
+  ],
+});
+
+it('reports at the route when the transaction is in another file', () => {
+  const project = new TestProject({
+    'kafka.js': `${KAFKA_MODULE}\nexport ${ATOMICALLY}`,
+    'routes.js': `import { atomically } from './kafka.js';\n${route('await atomically((tx) => tx.send(request.body));')}`,
+  });
+
+  expect(project.messages('routes.js')).toMatchObject([
+    { line: 2, message: `${MESSAGES.requests} The cause is in kafka.js:4.` },
+  ]);
+  expect(project.lint('kafka.js')).toEqual([]);
+});
+
+it('reports at the route when its handler is imported', () => {
+  const project = new TestProject({
+    'controller.js': `${KAFKA_MODULE}\n${ATOMICALLY}\nexport const create = (request) => atomically((tx) => tx.send(request.body));`,
+    'routes.js': `import express from 'express';\nimport { create } from './controller.js';\nexpress().post('/orders', create);`,
+  });
+
+  expect(project.messages('routes.js')).toMatchObject([
+    { line: 3, message: `${MESSAGES.requests} The cause is in controller.js:4.` },
+  ]);
+});

@@ -1,0 +1,162 @@
+import { expect, it } from 'vitest';
+import { requireRewindAfterAbort } from '../../src/rules/require-rewind-after-abort.js';
+import { lint } from '../lint.js';
+import { KAFKA_MODULE, TestProject } from '../modules/project.js';
+import { RuleTester } from '../rule-tester.js';
+import { confluent, kafkajs, platformatic, rdkafka } from './clients.js';
+
+const MESSAGE =
+  'This handler goes on to the next record after an abort, so the next commit skips the aborted input. Rethrow, or rewind the consumer to its committed offsets.';
+
+const NEXT = 'topics: [{ topic, partitions: [{ partition, offset: String(BigInt(message.offset) + 1n) }] }]';
+const SEND = "await tx.send({ topic: 'payments', messages: [message] });";
+const SEND_OFFSETS = `await tx.sendOffsets({ consumerGroupId: 'payments', ${NEXT} });`;
+const ABORT = 'await tx.abort().catch(console.error);';
+
+// In each program the handler starts on line 7, and `reaction` runs for a time-out or an abortable error, after the abort.
+
+const charge = (reaction: string, work = `${SEND} ${SEND_OFFSETS}`): string =>
+  `async function charge({ topic, partition, message }) {
+  const tx = await producer.transaction();
+  try {
+    ${work}
+  } catch (error) {
+    ${ABORT}
+    if (error.name !== 'KafkaJSRequestTimeoutError') throw error;
+    ${reaction}
+  }
+  await tx.commit();
+}`;
+
+const withKafkajs = (reaction: string, work?: string): string =>
+  kafkajs(`
+import { recover } from 'recovery'; const consumer = new Kafka({}).consumer({ groupId: 'payments' });
+${charge(reaction, work)}
+await consumer.run({ autoCommit: false, eachMessage: charge });`);
+
+const withConfluent = (reaction: string): string =>
+  confluent(`
+const consumer = new KafkaJS.Kafka({}).consumer({ kafkaJS: { groupId: 'payments', autoCommit: false } });
+async function charge({ topic, partition, message }) {
+  const tx = await producer.transaction();
+  try {
+    ${SEND} await tx.sendOffsets({ consumer, ${NEXT} });
+  } catch (error) {
+    ${ABORT}
+    if (error.code !== KafkaJS.ErrorCodes.ERR__MSG_TIMED_OUT) throw error;
+    ${reaction}
+  }
+  await tx.commit();
+}
+await consumer.run({ eachMessage: charge });`);
+
+const withRdkafka = (reaction: string): string =>
+  rdkafka(`
+const consumer = new Kafka.KafkaConsumer({ 'group.id': 'payments', 'enable.auto.commit': false }, {});
+export async function run() { for (;;) { const [message] = await promisify(consumer.consume.bind(consumer))(1);
+  await begin(); producer.produce('payments', null, message.value);
+  try {
+    await promisify(producer.sendOffsetsToTransaction.bind(producer))(consumer.position(), consumer); await commit();
+  } catch (error) {
+    if (!error.isTxnRequiresAbort) throw error;
+    await abort().catch(console.error);
+    ${reaction}
+  }
+} }`);
+
+const withPlatformatic = (reaction: string): string =>
+  platformatic(`
+import { Consumer } from '@platformatic/kafka'; const consumer = new Consumer({ groupId: 'payments', autocommit: false });
+export async function run() { restart: for (;;) for await (const message of await consumer.consume({ topics: ['orders'], mode: 'committed' })) {
+  const tx = await producer.beginTransaction();
+  try {
+    await tx.addConsumer(consumer); await tx.send({ messages: [message] }); await tx.addOffset(message);
+  } catch (error) {
+    ${ABORT}
+    if (!error.findBy('apiId', 'TRANSACTION_ABORTABLE')) throw error;
+    ${reaction}
+  }
+  await tx.commit();
+} }`);
+
+const reported = (name: string, program: (reaction: string) => string, reaction: string, fixed: string) => ({
+  name,
+  code: program(reaction),
+  errors: [
+    {
+      messageId: 'skipped',
+      message: MESSAGE,
+      line: 7,
+      column: 5,
+      suggestions: [{ messageId: 'rethrow', desc: 'Rethrow `error`.', output: program(fixed) }],
+    },
+  ],
+});
+
+new RuleTester().run('require-rewind-after-abort', requireRewindAfterAbort, {
+  valid: [
+    { name: 'rethrows', code: withKafkajs('throw error;') },
+    { name: 'exits', code: withKafkajs('process.exit(1);') },
+    {
+      name: 'seeks with kafkajs',
+      code: withKafkajs('consumer.seek({ topic, partition, offset: message.offset }); return;'),
+    },
+    {
+      name: 'seeks with Confluent',
+      code: withConfluent('consumer.seek({ topic, partition, offset: message.offset }); return;'),
+    },
+    { name: 'seeks with node-rdkafka', code: withRdkafka('consumer.seek(message, 1000, console.error);') },
+    { name: 'starts a new stream', code: withPlatformatic('continue restart;') },
+    {
+      name: 'creates a new consumer',
+      code: withKafkajs("recover(new Kafka({}).consumer({ groupId: 'payments' })); return;"),
+    },
+    { name: 'retries the same record', code: withKafkajs('return charge({ topic, partition, message });') },
+    {
+      name: 'sends a dead letter',
+      code: withKafkajs(
+        "await new Kafka({}).producer().send({ topic: 'dead', messages: [message] }); return;",
+      ),
+    },
+    { name: 'passes the consumer to unknown code', code: withKafkajs('await recover(consumer); return;') },
+    {
+      name: 'aborts without an error',
+      code: withKafkajs(
+        'throw error;',
+        `${SEND} ${SEND_OFFSETS} if (!message.value) return await tx.abort();`,
+      ),
+    },
+    { name: 'sends no offsets', code: withKafkajs('return;', SEND) },
+  ],
+  invalid: [
+    reported('returns from a kafkajs handler', withKafkajs, 'return;', 'throw error;'),
+    reported('returns from a Confluent handler', withConfluent, 'return;', 'throw error;'),
+    reported(
+      'polls again with node-rdkafka',
+      withRdkafka,
+      'console.warn(error);',
+      'console.warn(error);\n    throw error;',
+    ),
+    reported('continues a Platformatic stream', withPlatformatic, 'continue;', 'throw error;'),
+  ],
+});
+
+it('leaves a handler that swallows every error to require-application-recoverable-path', () => {
+  const code = withKafkajs('return;').replace(/if \(error\.name.*/, '');
+
+  expect(lint(code, 'charge.js').map(({ rule }) => rule)).toEqual(['require-application-recoverable-path']);
+});
+
+it('reports at the consumer when the handler is in another file', () => {
+  const project = new TestProject({
+    'charge.js': `${KAFKA_MODULE}\nexport ${charge('return;')}`,
+    'main.js': `import { Kafka } from 'kafkajs';
+import { charge } from './charge.js';
+await new Kafka({}).consumer({ groupId: 'payments' }).run({ autoCommit: false, eachMessage: charge });`,
+  });
+
+  expect(project.messages('main.js')).toMatchObject([
+    { line: 3, message: `${MESSAGE} The cause is in charge.js:7.` },
+  ]);
+  expect(project.lint('charge.js')).toEqual([]);
+});
