@@ -208,7 +208,10 @@ export function errorChecks(
         const seesAll =
           record.site.at.file === m.project.linted.file &&
           ![...record.entries].some((entry) => withEscapes.has(entry));
-        if (!fault?.call || tests.declaredCategory(record.expected) || !isDead(record, seesAll)) continue;
+        const isOwnField =
+          !NAMING.has(record.property) && m.project.propertyWriters(record.property).length > 0;
+        if (!fault?.call || isOwnField || tests.declaredCategory(record.expected) || !isDead(record, seesAll))
+          continue;
         const { client, operation } = fault.call.table;
         report({
           kind: 'dead-test',

@@ -29,7 +29,9 @@ export const swallowed: Check = (context) => {
     operation({ operation, state, site, session }) {
       if (
         operation === 'abort' &&
-        (state.errors.some(({ table }) => table?.operation !== 'abort') || session.phase !== 'open')
+        (state.errors.some(({ table }) => table?.operation !== 'abort') ||
+          session.phase !== 'open' ||
+          !session.begin)
       )
         cleanUps.add(userSite(site).at);
     },

@@ -34,6 +34,19 @@ class Join {
 
   #value(a: Value, b: Value, slot: string | number): Value | undefined {
     if (a === b) return a;
+    // The values that one step gives a counter keep their common minimum.
+    if (
+      a.kind === 'term' &&
+      b.kind === 'term' &&
+      a.op === 'counter' &&
+      b.op === a.op &&
+      a.site === b.site &&
+      a.args[0] === b.args[0] &&
+      a.flags === b.flags
+    ) {
+      this.isChanged ||= b.args.length < a.args.length;
+      return b.args.length < a.args.length ? b : a;
+    }
     if (!this.#canForget(a, this.a) || !this.#canForget(b, this.b)) return undefined;
     const roots = union(rootsOf(digest(this.values, this.a, a)), rootsOf(digest(this.values, this.b, b)));
     const joined = this.values.summary(`join ${slot}`, roots, {

@@ -17,8 +17,8 @@ import { caughtErrors, errorsIn, setHandler, surface } from './error-flow.js';
 import { execute } from './execute.js';
 import type { Frame, Invocation, Machine, Model } from './machine.js';
 import { load, nameOf, outcomesOf, resolveObject } from './objects.js';
-import { runAsync } from './promises.js';
-import { callUnknown, isRelevant, uninterpreted } from './unknown-calls.js';
+import { LOCK_PACKAGES, runAsync } from './promises.js';
+import { callUnknown, isRelevant, uninterpreted, wrapsOperation } from './unknown-calls.js';
 
 export const MAX_CALL_DEPTH = 64;
 /** A function that has nothing to do with transactions is entered for the values that it makes, if it is this small and this shallow. */
@@ -137,7 +137,9 @@ function callTerm(m: Machine, callee: Term, call: Invocation): Outcome[] {
   const path = writtenPath(call) ?? pathOfTerm(callee);
   applySurfaceSetting(m, call, path);
   const model = library === undefined ? undefined : m.models.find(library);
-  if (!model && m.models.isLogger(path, library)) return callLogger(m, callee, call);
+  // A span or a timer that wraps an operation does more than record.
+  if (!model && m.models.isLogger(path, library) && !wrapsOperation(m, call))
+    return callLogger(m, callee, call);
   const isFailing = state.errors.length > 0;
   const resolved =
     !model && (isFailing || [...reachable(m.values, state, call.args, 'local')].some(isTracked))
@@ -146,6 +148,7 @@ function callTerm(m: Machine, callee: Term, call: Invocation): Outcome[] {
   if (resolved !== callee)
     return callValue(m, resolved, { ...call, receiver: m.force(state, call.receiver) });
   m.host.resolved(site, callee, library === undefined ? 'unknown' : 'library');
+  state.isGuarded ||= model !== undefined && LOCK_PACKAGES.test(library ?? '');
   return model ? callModel(m, model, call) : callUnknown(m, callee, call, library === undefined);
 }
 

@@ -6,7 +6,7 @@ import { Flag, rootsOf, type Term, type Value } from '../domain/values.js';
 import type { Branch } from '../ir/instructions.js';
 import { caughtErrors, guess, markBounded } from './error-flow.js';
 import type { Machine, Position } from './machine.js';
-import { isMissing, isObject } from './operators.js';
+import { isMissing, isTruthy } from './operators.js';
 
 /** The states in which a condition is true and false. */
 export type Split = readonly [State | undefined, State | undefined];
@@ -31,7 +31,7 @@ function recall({ facts }: State, term: Term): boolean | undefined {
   return undefined;
 }
 
-const isDecided = (condition: Value): boolean => isMissing(condition) || isObject(condition);
+const isDecided = (condition: Value): boolean => isMissing(condition) || isTruthy(condition);
 
 export function assume(m: Machine, state: State, condition: Value, site: Site): Split {
   if (condition.kind !== 'term' || isDecided(condition))
@@ -75,6 +75,16 @@ const countedSince = ({ errors }: State, test: Value): number =>
     0,
   );
 
+/** Whether a test asks if a parameter of an entry point is given. */
+function isPresenceTest(test: Value | undefined): boolean {
+  if (test?.kind !== 'term') return false;
+  const [operand] = test.args;
+  const isTypeTest = test.op === '===' && operand?.kind === 'term' && operand.op === 'typeof';
+  return isTypeTest || ['!', 'nullish', 'typeof', 'typed'].includes(test.op)
+    ? isPresenceTest(operand)
+    : test.op.startsWith('parameter ');
+}
+
 /** Executes a branch, and notes what it means for the errors being handled. */
 export function branch(
   m: Machine,
@@ -99,6 +109,8 @@ export function branch(
     const isCountdown = (test.flags & Flag.Countdown) !== 0;
     if (isCountdown || (test.flags & (Flag.Counter | Flag.Local | Flag.Shared) && !isInLoop))
       guess(side, isCountdown ? caught : caught & ~countedSince(side, test), site, side === yes);
+    // An optional callback that is not given is its caller's choice.
+    if (isPresenceTest(test)) guess(side, caught, site, side === yes);
     // A counter may also tell which callback is the last one, and ends the transaction.
     if (isCountdown || (test.flags & Flag.Counter && caught === 0))
       for (const session of side.sessions)

@@ -6,7 +6,7 @@ import { capturedCells, isTracked, reachable } from '../domain/reachability.js';
 import { Site } from '../domain/sites.js';
 import { State, type Outcome } from '../domain/state.js';
 import type { Closure, Value } from '../domain/values.js';
-import type { IrFunction, IrModule } from '../ir/instructions.js';
+import type { IrFunction, IrModule, Location } from '../ir/instructions.js';
 import { exportedValue, runModule, scopeOf } from './imports.js';
 import type { Entry, EntryKind, Machine } from './machine.js';
 import { awaitValue } from './promises.js';
@@ -18,6 +18,8 @@ import { closureIn } from './variables.js';
 export const FUEL = { base: 200_000, perInstruction: 200 };
 /** How often one function is entered with different captured values. */
 const MAX_ACTIVATIONS = 3;
+/** The kinds of entry point that say more of a function than its own file knows. */
+const CALLED_AS_KNOWN: ReadonlySet<EntryKind> = new Set(['request', 'consumer', 'parallel-consumer']);
 
 const closureOf = (value: Value): Closure | undefined =>
   value.kind === 'bound' ? closureOf(value.target) : value.kind === 'closure' ? value : undefined;
@@ -124,9 +126,20 @@ export class EntryPoints {
   }
 
   /** Queues the functions that a value holds, each with the object that holds it as its receiver. */
-  expose(state: State, value: Value, kind: EntryKind, shapes?: Entry['shapes']): void {
+  expose(state: State, value: Value, kind: EntryKind, shapes?: Entry['shapes'], at?: Location): void {
     const { m } = this;
     if (m.isMuted || value.kind === 'constant' || value.kind === 'term') return;
+    // How a handler is called is known only here, so one from another file is entered too.
+    if (
+      at?.file === this.module.file &&
+      CALLED_AS_KNOWN.has(kind) &&
+      !this.#isOwn(state, value) &&
+      isRelevant(m, value)
+    ) {
+      publish(m, state, [value]);
+      this.#add({ callee: value, receiver: undefined, kind, at, ...(shapes && { shapes }) });
+      return;
+    }
     const found = reachable(m.values, state, [value], 'data');
     if (![...found].some((part) => this.#isOwn(state, part) || this.#isClass(state, part))) return;
     publish(m, state, [value]);
@@ -169,7 +182,7 @@ export class EntryPoints {
     const { m } = this;
     const closure = closureOf(entry.callee);
     if (!closure) return;
-    const site = new Site(closure.fn.at);
+    const site = entry.at ? new Site(entry.at).child(closure, closure.fn.at) : new Site(closure.fn.at);
     const isNew = this.#isClass(new State(m.shared), entry.callee);
     m.entry = entry;
     m.fuel = this.#fuel;

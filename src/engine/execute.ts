@@ -127,7 +127,8 @@ class Execution {
     let code: Instruction | undefined;
     const at = (): Position => this.#position(block, code ?? frame.closure.fn);
     for (let index = start; (code = instructions[index]); index++) {
-      m.fuel--;
+      // A call takes time for each promise that is still pending.
+      m.fuel -= code.op === 'call' ? 1 + state.pending.length : 1;
       const before = code.op === 'call' && isTopLevel && state.errors.length === 0 ? state.fork() : undefined;
       const result = transfer(m, state, code, frame, at);
       // The top level of a service may never get past the call that starts it. What it declares afterwards still exists.

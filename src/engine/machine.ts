@@ -4,7 +4,7 @@ import type { Site } from '../domain/sites.js';
 import type { Heap, Outcome, State } from '../domain/state.js';
 import type { HeapObject } from '../domain/heap.js';
 import type { Closure, Shape, Term, Value, Values } from '../domain/values.js';
-import type { Call, IrFunction, IrModule } from '../ir/instructions.js';
+import type { Call, IrFunction, IrModule, Location } from '../ir/instructions.js';
 import type { Project } from '../modules/project.js';
 
 /** One activation of a function. */
@@ -65,6 +65,8 @@ export interface Entry {
   readonly kind: EntryKind;
   /** The shapes of its first arguments. */
   readonly shapes?: readonly (Shape | undefined)[];
+  /** Where a function of another file is registered. */
+  readonly at?: Location;
 }
 
 /** The end of a path. `exit` ends the process; `side` ends a listener that was run in the middle of another path. */
@@ -173,5 +175,5 @@ export interface Machine {
   /** Runs a function on unknown arguments without findings, and gives the states at its end. */
   probe(callee: Value, receiver: Value | undefined, isNew?: boolean): Outcome[];
   /** Queues the functions in a value as entry points. */
-  expose(state: State, value: Value, kind: EntryKind, shapes?: Entry['shapes']): void;
+  expose(state: State, value: Value, kind: EntryKind, shapes?: Entry['shapes'], at?: Location): void;
 }

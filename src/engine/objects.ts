@@ -244,6 +244,7 @@ function loadFromObject(
     if (inherited) return inherited;
   }
   if (isShared && (writers.length > 0 || shape) && (value?.kind !== 'closure' || value.fn.kind === 'arrow')) {
+    state.isGuarded ||= value?.kind === 'promise' && writers.length > 0;
     const closureOf = (fn: IrFunction): Value | undefined => methodAround(m, state, address, fn);
     const values = initialValues(m, { address, field: name, initial: value, writers, shape, closureOf }).map(
       (one) => m.values.typed(one, shape),

@@ -42,7 +42,7 @@ export function negate(m: Machine, value: Value): Value {
 export function isNullishTest(m: Machine, value: Value, op = 'nullish'): Value {
   if (value.kind === 'constant')
     return m.values.constant(op === 'absent' ? value.value === undefined : isNullish(value));
-  return isObject(value) || isMissing(value)
+  return isTruthy(value) || isMissing(value)
     ? m.values.constant(isMissing(value))
     : m.values.term('nullish', [value]);
 }
@@ -50,6 +50,10 @@ export function isNullishTest(m: Machine, value: Value, op = 'nullish'): Value {
 /** The value that a counter is known to have at least: it has only been increased from there. */
 const minimumOf = (value: Value): number | undefined =>
   value.kind === 'term' && value.op === 'counter' ? numberOf(value.args[0]) : undefined;
+
+/** Whether a value is certainly truthy: an object, the time, a random value, or a counter that has passed zero. */
+export const isTruthy = (value: Value): boolean =>
+  isObject(value) || (value.kind === 'term' && value.op === 'volatile') || (minimumOf(value) ?? 0) > 0;
 
 /** A size is compared with zero by its truthiness, so that the path condition relates all spellings of that test. */
 const isSize = (value: Value): boolean =>

@@ -82,7 +82,7 @@ function awaitUnknown(
   return [returning(state, value), ...failure];
 }
 
-const LOCK_PACKAGES = /lock|mutex|sema|queue|limit|bottleneck|redis/;
+export const LOCK_PACKAGES = /lock|mutex|sema|queue|limit|bottleneck|redis/;
 
 /** Whether waiting for a value may be waiting for a lock: it is unsettled, shared, or comes from unknown code or a package for locking. */
 function mayBeLock(state: State, value: Value): boolean {
@@ -98,7 +98,10 @@ export function awaitValue(m: Machine, state: State, value: Value, position: Pos
   state.unfinished = undefined;
   state.isGuarded ||= mayBeLock(state, value);
   // A chain on the side of a promise that is awaited itself only watches it.
-  const call = position.frame && !isModelCode(position.site.at) ? m.operationOf.get(value) : undefined;
+  const { frame } = position;
+  const isChaining =
+    frame && isModelCode(position.site.at) && !frame.closure.fn.parameterNames.includes('promises');
+  const call = frame && !isChaining ? m.operationOf.get(value) : undefined;
   if (call)
     state.pending = state.pending.filter(
       (one) => one.call.site !== call.site || (one.promise.kind === 'promise' && one.promise.isRejected),

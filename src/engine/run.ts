@@ -55,8 +55,8 @@ export function runEngine({ module, values, project, models, createHost }: Setup
       m.isMuted = isMuted;
       return outcomes;
     },
-    expose: (state, value, kind, shapes) => {
-      entryPoints.expose(state, value, kind, shapes);
+    expose: (state, value, kind, shapes, at) => {
+      entryPoints.expose(state, value, kind, shapes, at);
     },
   };
   const host: Host = createHost(m);

@@ -8,6 +8,7 @@ import { digest, reachable, taintOf } from '../domain/reachability.js';
 import { isWithin, type Site } from '../domain/sites.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
 import { isFunction, isNullish, libraryNameOf, shapeOf, type Shape, type Value } from '../domain/values.js';
+import { isModelCode } from '../modules/project.js';
 import { age, caughtErrors, guess, mark, signal, surface, throwOwnError } from './error-flow.js';
 import type { Invocation, Machine } from './machine.js';
 import { awaitValue, mayThrow, observe } from './promises.js';
@@ -20,7 +21,11 @@ export function escape(m: Machine, state: State, values: readonly Value[], site:
   for (const value of found) {
     if (value.kind === 'promise') state.last = observe(state, value) ?? state.last;
     const object = value.kind === 'object' ? state.heap.get(value) : undefined;
-    if (object?.kind === 'list' && object.items.length === 0) state.set(value, opened(object));
+    if (
+      (object?.kind === 'list' || (object?.kind === 'record' && !object.prototype)) &&
+      object.items.length + object.fields.size === 0
+    )
+      state.set(value, opened(object));
   }
   for (const session of state.sessions) {
     const isGiven = found.has(session.handle);
@@ -57,6 +62,10 @@ export function isRelevant(m: Machine, value: Value): boolean {
   return value.kind === 'closure' ? m.project.isRelevant(value.fn) : shapeOf(value)?.is === 'member';
 }
 
+/** Whether a call is given a function that may perform an operation, or the promise of one. */
+export const wrapsOperation = (m: Machine, { state, args }: Invocation): boolean =>
+  args.some((arg) => isRelevant(m, arg) || state.pending.some(({ promise }) => promise === arg));
+
 /** Whether a call registers an HTTP route with one handler. A middleware before it may serialise the requests. */
 const isRoute = (m: Machine, callee: Value, { args }: Invocation): boolean =>
   args.length === 2 && args[0]?.kind === 'constant' && m.models.isRoute(libraryNameOf(callee) ?? '');
@@ -70,7 +79,7 @@ function runCallbacks(m: Machine, call: Invocation, isRoute: boolean): Outcome[]
   for (const arg of call.args) {
     if (!isFunction(arg) || !(isFailing || (isBusy && isRelevant(m, arg)))) {
       forgetAssignedFlags(m, state, arg);
-      m.expose(state, arg, isRoute ? 'request' : 'callback');
+      m.expose(state, arg, isRoute ? 'request' : 'callback', undefined, site.at);
       continue;
     }
     const inner = {
@@ -110,11 +119,13 @@ export function callUnknown(m: Machine, callee: Value, call: Invocation, isOpaqu
   const { site, args, receiver, code } = call;
   const shape = resultShape(m, shapeOf(callee));
   const isFresh = !call.isNew && args.every(({ kind }) => kind === 'constant');
-  const runsOperations = call.state.isBusy && args.some((arg) => isRelevant(m, arg));
+  const runsOperations = call.state.isBusy && wrapsOperation(m, call);
   const computed = uninterpreted(m, callee, call, call.isNew ? 'new' : 'call', shape);
   return runCallbacks(m, call, isRoute(m, callee, call)).flatMap(({ state, value, isThrow }) => {
     const given = [...args, ...(call.rest ? [call.rest] : []), ...(isOpaque ? [receiver] : []), value];
     const taint = escape(m, state, given, site);
+    // A rejection handler may well throw again.
+    if (isOpaque && isModelCode(site.at) && args[0]?.taint) guess(state, args[0].taint, site, true);
     // A callback is told of a failure by its first argument.
     if (isOpaque && !code?.isOperand)
       signal(m, state, site, args[0] && isNullish(args[0]) ? [] : args, 'hands-on', callee);

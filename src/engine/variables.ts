@@ -47,6 +47,8 @@ export function readVariable(
   if (own && !isStaleFlag(own, variable, reader)) return own;
   const initial = own ?? state.shared.get(address)?.items[0];
   if (initial && initial.kind !== 'constant' && variable.writers.length === 0) return initial;
+  // A shared promise that is replaced is the tail of a queue.
+  state.isGuarded ||= initial?.kind === 'promise';
   const module = m.project.moduleOf(scope.at.file);
   const shape = variable.type && module && resolveType(m, module, variable.type);
   const closureOf = (fn: IrFunction): Value | undefined =>

@@ -175,7 +175,10 @@ export class ClientCalls {
       this.#hasId.get(producer) ??
       ((method.operation === 'init' && this.wrapped.includes(client)) ||
         members.some(
-          ([name, member]) => member.is === 'method' && member.operation === 'begin' && names.has(name),
+          ([name, member]) =>
+            member.is === 'method' &&
+            (member.operation === 'begin' || name.endsWith('Transaction')) &&
+            names.has(name),
         ))
     );
   }
@@ -296,6 +299,7 @@ export class ClientCalls {
           handler,
           consumerKind(m, state, first, key),
           payload === undefined ? [] : [clientShape(client, payload)],
+          invocation.site.at,
         );
       }
     } else if (first?.kind === 'constant' && second && first.value === typeOf(client, type).recordEvent)
@@ -322,7 +326,7 @@ export class ClientCalls {
       const inherited = profileOf(event.client).transactional.inheritsFromKafka
         ? [this.#inherited.get(event.receiver) ?? event.receiver]
         : [];
-      const settings = [args[0] ?? m.values.undefined, ...inherited];
+      const settings = [args[0] ?? invocation.rest ?? m.values.undefined, ...inherited];
       const creation = {
         client: event.client,
         state,

@@ -171,7 +171,9 @@ class Evaluation {
         return this.#equals(first, second);
       case '<': {
         const [left, right] = [this.of(first), this.of(second)];
-        return left && right && known(Number(primitiveOf(left)) < Number(primitiveOf(right)));
+        const difference = Number(primitiveOf(left)) - Number(primitiveOf(right));
+        // `a >= b` is lowered to `!(a < b)`, which does not hold for a field that is missing.
+        return Number.isNaN(difference) ? undefined : known(difference < 0);
       }
       case 'in': {
         const field = this.#field(this.of(second), String(primitiveOf(this.of(first))));

@@ -68,6 +68,8 @@ export class Inference {
     const name = fieldNameOf(callee) ?? '';
     const [receiver] = callee.args;
     if (!OF_INTEREST.has(name) || receiver?.kind !== 'term') return;
+    // An import that can be resolved is what its origin says.
+    if (this.m.force(state, receiver) !== receiver) return;
     const usage = this.#usages.get(receiver) ?? {
       methods: new Set<string>(),
       calls: new Set<Location>(),

@@ -20,6 +20,9 @@ const POSITIONAL = [0, 2, 3];
 function contentOf(values: Values, state: State, value: Value, depth: number): Value {
   const object = value.kind === 'object' && depth > 0 ? state.get(value) : undefined;
   if (!object || (object.isOpen && object.kind !== 'record')) return digest(values, state, value);
+  // A buffer that is sent while it seems empty has been filled by other code.
+  if (object.kind === 'list' && object.items.length === 0)
+    return values.term('volatile', [], { flags: Flag.Volatile });
   const fields = [...object.fields].filter(([name]) => !IGNORED_FIELDS.has(name));
   const parts = [...fields.map(([, field]) => field), ...object.items].map((part) =>
     contentOf(values, state, part, depth - 1),

@@ -36,6 +36,7 @@ export function settingIn(
     if (spread) return spread;
     if (!field)
       return object.prototype ||
+        (object.isOpen && names.length === 0 && !state.shared.has(address)) ||
         (state.shared.has(address) && m.project.propertyWriters(name).length > 0) ||
         names.some((other) => /^\[\d/.test(other))
         ? 'unknown'

@@ -39,7 +39,7 @@ const pureFunction = (name: string): Native =>
   );
 
 const errorConstructor = (name: string): Native =>
-  computing((m, { state, site, args }) => {
+  computing((m, { state, site, args, frame }) => {
     const isAggregate = name === 'AggregateError';
     const [errors, message, options] = isAggregate ? args : [undefined, ...args];
     const parts = {
@@ -51,10 +51,15 @@ const errorConstructor = (name: string): Native =>
     const fields = new Map(
       Object.entries(parts).flatMap(([key, value]) => (value ? [[key, value] as const] : [])),
     );
+    // The wrappers that one function makes for the same error share an address, so that their paths can be joined.
+    const wrapper =
+      parts.cause?.kind === 'term' && parts.cause.op === 'error'
+        ? frame?.site.child(m.values.term(name, [parts.cause]), site.at)
+        : undefined;
     return allocate(
       m,
       state,
-      site,
+      wrapper ?? site,
       heapObject('record', { fields, prototype: m.values.library(`${name}.prototype`) }),
     );
   });
