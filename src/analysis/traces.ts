@@ -204,7 +204,9 @@ export class TraceRecorder {
         trace = trace.after(kind, userSite(site));
         trace.reached |= fault.mask;
       }
-      if (fault.guesses === '') trace.certain |= fault.mask;
+      // An error that goes straight to unknown code, as in `.catch(next)`, is passed on whatever that code does.
+      const isPassedOn = trace.kind === 'hands-on' && trace.steps.length === 1;
+      if (fault.guesses === '' || isPassedOn) trace.certain |= fault.mask;
       else {
         trace.guessed |= fault.mask;
         trace.handler = handlerOf(fault);

@@ -40,7 +40,7 @@ const pathKey = (path: Path): string => path.map(({ kind, place }) => `${kind} $
 /** Equal for equal sets of paths. */
 export const pathsKey = (paths: readonly Path[]): string => paths.map(pathKey).sort().join(' | ');
 
-/** The distinct paths of some variants of an error, and whether all of them are known to handle it. */
+/** The distinct paths of some variants of an error, the shortest first, and whether all of them are known to handle it. */
 export function pathsOf(
   traces: readonly Trace[],
   variants: bigint,
@@ -49,7 +49,9 @@ export function pathsOf(
   const taken = traces.filter(({ mask }) => (mask & variants) !== 0n);
   const paths = taken.map((trace) => pathOf(trace, variants, options));
   return {
-    paths: [...new Map(paths.map((path) => [pathKey(path), path])).values()],
+    paths: [...new Map(paths.map((path) => [pathKey(path), path])).values()].sort(
+      (a, b) => a.length - b.length,
+    ),
     isHandled:
       taken.length > 0 &&
       taken.every(

@@ -110,14 +110,14 @@ describe('the HTML page in Chromium', () => {
     await page.close();
   });
 
-  it.each([1400, 390])('gives a screen reader tables with heads, %i pixels wide', async (width) => {
+  it.each([1400, 390])('gives a screen reader tables with headers, %i pixels wide', async (width) => {
     const page = await open({ viewport: { width, height: 900 } });
     const table = page.getByRole('table', {
       name: 'What happens after each error of the transaction begun in placeOrder (kafkajs), line 14',
     });
 
     expect(await table.count()).toBe(1);
-    expect(await table.getByRole('rowheader').count()).toBe(5);
+    expect(await table.getByRole('rowheader').count()).toBe(6);
     expect(await table.getByRole('columnheader').allTextContents()).toEqual([
       'Operation',
       'Retriable',
@@ -127,7 +127,7 @@ describe('the HTML page in Chromium', () => {
       'Invalid configuration',
     ]);
     const wrong = table.getByRole('cell').filter({ hasText: 'Wrong:' });
-    expect(await wrong.count()).toBe(2);
+    expect(await wrong.count()).toBe(3);
     expect((await wrong.first().textContent())?.replaceAll(/\s+/g, ' ')).toContain(
       'Wrong: TimeoutExceptionsends again :23',
     );
