@@ -52,9 +52,8 @@ function withData(rule: Rule, test: InvalidCase): InvalidTestCase<string, readon
     errors: test.errors.map(({ message, suggestions, ...error }) => ({
       ...error,
       ...dataOf(error.messageId, message),
-      ...(suggestions !== undefined && {
-        suggestions:
-          suggestions && suggestions.map(({ desc, ...one }) => ({ ...one, ...dataOf(one.messageId, desc) })),
+      ...(suggestions && {
+        suggestions: suggestions.map(({ desc, ...one }) => ({ ...one, ...dataOf(one.messageId, desc) })),
       }),
     })),
     before() {

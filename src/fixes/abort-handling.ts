@@ -3,10 +3,10 @@ import type { ErrorTest } from '../analysis/result.js';
 import { profileOf, type ClientId } from '../clients/index.js';
 import { alwaysLeaves, exitsOf } from '../syntax/exits.js';
 import { isLoop } from '../syntax/node-kinds.js';
-import { wrapped } from '../syntax/unwrapped.js';
+import { unwrapped, wrapped } from '../syntax/unwrapped.js';
 import type { Candidate, FixContext } from './candidate.js';
 import { maySeeOtherErrors, withoutTest } from './dead-branch.js';
-import { isInert, NO_OPERATIONS } from './effects.js';
+import { isInert, localCallee, NO_OPERATIONS } from './effects.js';
 import { errorNameOf } from './names.js';
 import { appended } from './statements.js';
 
@@ -37,24 +37,49 @@ function withoutRetry({ finding, sourceCode }: FixContext): Candidate<MessageIds
 
 function withoutAbortableTest(context: FixContext): Candidate<MessageIds>[] {
   const { finding, analysis } = context;
-  const { node, client } = finding;
-  const test = analysis.errorTests.get(node);
-  if (!test || test.canBeTrue || !analysis.complete) return [];
-  if (mayBeTrueWithLibrdkafka(client, test) && !guardsOnlyLogging(context, node)) return [];
+  const { node, offender = node, client } = finding;
+  const test = analysis.errorTests.get(offender);
+  if (!test || !analysis.complete) return [];
+  const isDirect = offender === node;
+  if (isDirect ? test.canBeTrue : !isDecidedBy(context, node, offender)) return [];
   const removal = withoutTest(context, node);
   if (!removal) return [];
+  const mayRun = mayBeTrueWithLibrdkafka(client, test) && !guardsOnlyLogging(context, node);
   return [
     {
       change: removal.change,
-      isSafe: !removal.losesComment && !maySeeOtherErrors(context),
+      isSafe: isDirect && !mayRun && !removal.losesComment && !maySeeOtherErrors(context),
       messageId: 'removeBranch',
     },
   ];
 }
 
+/** Whether a call runs a predicate of one expression that is false whenever a test in it is. */
+function isDecidedBy(context: FixContext, call: TSESTree.Node, test: TSESTree.Node): boolean {
+  const predicate = call.type === T.CallExpression ? localCallee(context, call) : undefined;
+  if (!predicate || predicate.async) return false;
+  const { body } = predicate;
+  const [first] = body.type === T.BlockStatement ? body.body : [];
+  const requires = (expression: TSESTree.Node): boolean => {
+    const node = unwrapped(expression);
+    if (node === unwrapped(test)) return true;
+    if (node.type === T.LogicalExpression)
+      return node.operator === '&&' && (requires(node.left) || requires(node.right));
+    // `error.findBy('apiId', id) !== null`
+    return (
+      node.type === T.BinaryExpression &&
+      node.operator.startsWith('!=') &&
+      context.sourceCode.getText(node.right) === 'null' &&
+      unwrapped(node.left).type === T.CallExpression &&
+      requires(node.left)
+    );
+  };
+  return requires((first?.type === T.ReturnStatement ? first.argument : undefined) ?? body);
+}
+
 /**
- * Contrary to KIP-1050, librdkafka marks a refused abort as abortable, and a second abort then recovers the producer. What such a test
- * guards does run.
+ * Contrary to KIP-1050, librdkafka can mark a refused abort as abortable, and a second abort then recovers the producer. Only injected
+ * errors are known to cause that, so the removal is suggested but not applied.
  */
 const mayBeTrueWithLibrdkafka = (client: ClientId, { property }: ErrorTest): boolean =>
   (client === 'rdkafka' || client === 'confluent') &&

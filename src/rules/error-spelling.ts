@@ -1,4 +1,5 @@
 /* How a client spells the error of a taxonomy row, for messages that name one. */
+import { onceByKey } from '../cache/memoize.js';
 import { appearancesOf, type Appearance } from '../clients/appearances.js';
 import { profileOf, type ClientId, type ErrorLayer } from '../clients/index.js';
 import type { Operation, RowId } from '../taxonomy/index.js';
@@ -48,12 +49,18 @@ function spellingsOn(
   });
 }
 
+const cache = onceByKey((client: ClientId) =>
+  onceByKey((operation: Operation) => onceByKey((row: RowId) => findSpelling(row, client, operation))),
+);
+
 /** How a row's error from an operation is spelled. Undefined if the client has no name for it. */
-export function errorSpellingOf(
+export const errorSpellingOf = (
   row: RowId,
   client: ClientId,
   operation: Operation,
-): ErrorSpelling | undefined {
+): ErrorSpelling | undefined => cache(client)(operation)(row);
+
+function findSpelling(row: RowId, client: ClientId, operation: Operation): ErrorSpelling | undefined {
   const forms = appearancesOf(row, client).find(({ operations }) => operations.includes(operation))?.forms;
   const collect = (on: ErrorSpelling['on'], layersOf: (form: Appearance) => readonly ErrorLayer[]) =>
     forms?.flatMap(layersOf).flatMap((layer) => spellingsOn(on, layer, row, client)) ?? [];

@@ -17,24 +17,22 @@ const FAMILIAR: readonly RowId[] = [
 /**
  * Names a category, and one of its errors if the client has a name for it: "a producer-retriable error such as ERR__TIMED_OUT".
  *
- * @param about - The category to name if a known error has it.
+ * @param about - The category to prefer.
  */
 export function errorPhrase(
   { rows, client, operation }: Pick<Finding, 'rows' | 'client' | 'operation'>,
   about?: Category,
 ): string {
-  const errors = [...FAMILIAR.filter((row) => rows.has(row)), ...rows];
-  const categories = errors.map((row) => categoryOf(row, operation));
-  const category =
-    categories.find((one, index) => one === about && errors[index] !== 'unknown') ?? categories[0];
+  const errors = [...FAMILIAR.filter((row) => rows.has(row)), ...rows].map((row) => ({
+    category: categoryOf(row, operation),
+    name: row === 'unknown' ? undefined : errorSpellingOf(row, client, operation)?.name,
+  }));
+  const named = errors.filter(({ name }) => name !== undefined);
+  const choices = named.length > 0 ? named : errors;
+  const { category, name } = choices.find((error) => error.category === about) ?? choices[0] ?? {};
   if (category === undefined) return 'an error';
   const phrase = `${/^[aeiou]/.test(category) ? 'an' : 'a'} ${category} error`;
-  for (const [index, row] of errors.entries()) {
-    const spelling =
-      row !== 'unknown' && categories[index] === category && errorSpellingOf(row, client, operation);
-    if (spelling) return `${phrase} such as ${spelling.name}`;
-  }
-  return phrase;
+  return name === undefined ? phrase : `${phrase} such as ${name}`;
 }
 
 /** The client's method for an operation: the one that is called, or its first if the call goes through a helper. */

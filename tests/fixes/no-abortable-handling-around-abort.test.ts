@@ -1,6 +1,33 @@
 import { RuleTester } from '../rule-tester.js';
 import { noAbortableHandlingAroundAbort } from '../../src/rules/no-abortable-handling-around-abort.js';
-import { confluent, kafkajs, rdkafka } from '../rules/clients.js';
+import { confluent, kafkajs, platformatic, rdkafka } from '../rules/clients.js';
+
+const rollBack = (branch: string): string =>
+  rdkafka(`
+export async function rollBack(library) {
+  try {
+    await abort();
+  } catch (error) {${branch}
+    throw error;
+  }
+}
+`);
+
+const cancel = (
+  predicate: string,
+  branch = "\n    if (has(error, 'TRANSACTION_ABORTABLE')) return;",
+): string =>
+  platformatic(`
+const has = (error, id) => ${predicate};
+export async function cancel() {
+  const transaction = await producer.beginTransaction();
+  try {
+    await transaction.abort();
+  } catch (error) {${branch}
+    throw error;
+  }
+}
+`);
 
 new RuleTester().run('fixes of no-abortable-handling-around-abort', noAbortableHandlingAroundAbort, {
   valid: [],
@@ -242,7 +269,7 @@ export async function rollBack() {
       ],
     },
     {
-      name: 'offers nothing for a predicate that also tests the errors of a commit',
+      name: 'keeps a predicate that also tests the errors of a commit',
       code: rdkafka(`
 const needsAbort = (error) => error.isTxnRequiresAbort;
 export async function finish() {
@@ -265,6 +292,29 @@ export async function cancel() {
       errors: [
         {
           messageId: 'sharedTest',
+          suggestions: [
+            {
+              messageId: 'removeBranch',
+              output: rdkafka(`
+const needsAbort = (error) => error.isTxnRequiresAbort;
+export async function finish() {
+  try {
+    await commit();
+  } catch (error) {
+    if (needsAbort(error)) await abort().catch(console.warn);
+    throw error;
+  }
+}
+export async function cancel() {
+  try {
+    await abort();
+  } catch (error) {
+    throw error;
+  }
+}
+`),
+            },
+          ],
           message:
             'This passes the error from `abortTransaction()` (line 13) to a check for `isTxnRequiresAbort`, but KIP-1050 rules out producer-abortable errors from an abort. Recreate the producer instead.',
         },
@@ -329,23 +379,39 @@ export async function rollBack() {
       errors: [{ messageId: 'again' }],
     },
     ...[
-      'if (error.isTxnRequiresAbort) return abort();',
-      'if (error.isTxnRequiresAbort) await library.recover();',
-      'if (!error.isTxnRequiresAbort) console.warn(error);',
-      'if (error.isFatal || error.isTxnRequiresAbort) process.exit(1);',
-    ].map((branch) => ({
-      name: `keeps a branch that runs when librdkafka refuses an abort: ${branch}`,
-      code: rdkafka(`
-export async function rollBack(library) {
-  try {
-    await abort();
-  } catch (error) {
-    ${branch}
-    throw error;
-  }
-}
-`),
-      errors: [{ messageId: 'abortableTest' as const }],
+      ['if (error.isTxnRequiresAbort) return abort();', ''],
+      ['if (error.isTxnRequiresAbort) await library.recover();', ''],
+      ['if (!error.isTxnRequiresAbort) console.warn(error);', '\n    console.warn(error);'],
+      [
+        'if (error.isFatal || error.isTxnRequiresAbort) process.exit(1);',
+        '\n    if (error.isFatal) process.exit(1);',
+      ],
+    ].map(([branch = '', rest = '']) => ({
+      name: `only suggests removing a branch that runs if librdkafka refuses an abort: ${branch}`,
+      code: rollBack(`\n    ${branch}`),
+      errors: [
+        { messageId: 'abortableTest', suggestions: [{ messageId: 'removeBranch', output: rollBack(rest) }] },
+      ],
     })),
+    {
+      name: 'suggests removing the call of a predicate',
+      code: cancel(`error instanceof Error && error.findBy('apiId', id) !== null`),
+      errors: [
+        {
+          messageId: 'abortableTest',
+          suggestions: [
+            {
+              messageId: 'removeBranch',
+              output: cancel(`error instanceof Error && error.findBy('apiId', id) !== null`, ''),
+            },
+          ],
+        },
+      ],
+    },
+    {
+      name: 'offers nothing where the predicate is true for other errors too',
+      code: cancel(`error.canRetry || error.findBy('apiId', id) !== null`),
+      errors: [{ messageId: 'abortableTest' }],
+    },
   ],
 });

@@ -59,9 +59,7 @@ describe('the stages for continuous integration', () => {
           file: path.join(project.folder, EXAMPLE),
           line: '12',
           severity: 'error',
-          message: expect.stringMatching(
-            /^`commit` on line 10 can fail with .*, and then this aborts/,
-          ) as string,
+          message: expect.stringMatching(/^kafkajs cannot abort after the commit on line 10 fails/) as string,
           code: RULE,
         },
       ]);

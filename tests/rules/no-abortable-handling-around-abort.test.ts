@@ -266,6 +266,19 @@ export function rollBack(done) {
           column: 18,
           endLine: 4,
           endColumn: 42,
+          suggestions: [
+            {
+              messageId: 'removeBranch',
+              desc: 'Remove the check and its branch.',
+              output: rdkafka(`
+export function rollBack(done) {
+  producer.abortTransaction(5000, (error) => {
+    done(error);
+  });
+}
+`),
+            },
+          ],
         },
       ],
     },
@@ -334,6 +347,18 @@ export const rollBack = () =>
           column: 9,
           endLine: 4,
           endColumn: 27,
+          suggestions: [
+            {
+              messageId: 'removeBranch',
+              desc: 'Remove the check and its branch.',
+              output: confluent(`
+export const rollBack = () =>
+  producer.abort().catch((error) => {
+    throw error;
+  });
+`),
+            },
+          ],
         },
       ],
     },

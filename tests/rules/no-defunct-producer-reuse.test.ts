@@ -335,7 +335,7 @@ export async function publish(batches, failed) {
         {
           messageId: 'reused',
           message:
-            'This reuses a producer left unusable by an application-recoverable error from `send()` (line 6). Recreate the producer; an abort is not enough.',
+            'This reuses a producer left unusable by a producer-retriable error such as REQUEST_TIMED_OUT from `send()` (line 6). Recreate the producer; an abort is not enough.',
           line: 4,
           column: 31,
           endLine: 4,
