@@ -13,7 +13,7 @@ import plugin from 'eslint-plugin-kafka-transactions';
 
 const require = createRequire(import.meta.url);
 const programs = path.join(import.meta.dirname, 'programs');
-const folders = ['correct', 'lookalikes', 'mistakes'];
+const folders = ['correct', 'lookalikes', 'incorrect'];
 
 /** What a linter says about the corpus: `file:line:column rule message`, sorted. */
 type Reports = readonly string[];
@@ -101,7 +101,7 @@ describe('the built plugin reports the same mistakes of the corpus', () => {
   });
 
   it('with ESLint 10, at all', async () => {
-    const files = await readdir(path.join(programs, 'mistakes'));
+    const files = await readdir(path.join(programs, 'incorrect'), { recursive: true });
 
     expect(ESLint10.version).toMatch(/^10\./);
     expect(expected.length).toBeGreaterThan(files.length / 3);
@@ -120,7 +120,7 @@ describe('the built plugin reports the same mistakes of the corpus', () => {
 it('fixes the same mistakes in the same way with oxlint, in JavaScript and in TypeScript', async () => {
   const folder = await mkdtemp(path.join(tmpdir(), 'fixes-'));
   try {
-    await cp(path.join(programs, 'mistakes'), folder, { recursive: true });
+    await cp(path.join(programs, 'incorrect'), folder, { recursive: true });
     const before = await textsIn(folder);
     const eslint = new ESLint10({
       cwd: folder,

@@ -1,10 +1,10 @@
-import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { parse } from '@typescript-eslint/parser';
 import type { TSESTree } from '@typescript-eslint/utils';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { rules } from '../src/rules/index.js';
+import { labelledPrograms } from './labelled-programs.js';
 import { lint, parses } from './lint.js';
 import { sourceOf } from './source-of.js';
 import { IS_EXHAUSTIVE } from './thoroughness.js';
@@ -186,12 +186,7 @@ describe('no program makes a rule throw', () => {
   });
 });
 
-const corpus = ['correct', 'lookalikes', 'mistakes'].flatMap((folder) => {
-  const full = path.join(import.meta.dirname, 'programs', folder);
-  return readdirSync(full)
-    .filter((file) => /\.[cm]?[jt]s$/.test(file))
-    .map((file) => ({ file, code: readFileSync(path.join(full, file), 'utf8') }));
-});
+const corpus = labelledPrograms.map(({ name, text }) => ({ file: path.basename(name), code: text }));
 
 /** The statements of a program that stand in lists, nested ones included, by their ranges. */
 function statementsOf(code: string, filename: string): [number, number][] {

@@ -26,8 +26,11 @@ async function projectWith(versions: string): Promise<Project> {
   const project = await copied('setups/eslintrc');
   const { folder } = project;
   await succeeds(`${INSTALL} --save-dev --save-exact ${versions}`, folder);
-  const mistakes = path.join(root, 'tests/programs/mistakes');
-  for (const [index, name] of (await readdir(mistakes)).sort().entries()) {
+  const mistakes = path.join(root, 'tests/programs/incorrect');
+  for (const [index, name] of (await readdir(mistakes, { recursive: true }))
+    .filter((name) => /\.[cm]?[jt]s$/.test(name))
+    .sort()
+    .entries()) {
     if (IS_EXHAUSTIVE || index % 3 === 0)
       await cp(path.join(mistakes, name), path.join(folder, 'mistakes', name), { recursive: true });
   }

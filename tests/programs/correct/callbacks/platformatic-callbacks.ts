@@ -1,0 +1,12 @@
+import { Producer } from '@platformatic/kafka';
+const producer = new Producer({
+  clientId: 'c',
+  bootstrapBrokers: ['b'],
+  idempotent: true,
+  transactionalId: 't',
+});
+
+export function run(m, done) {
+  producer.beginTransaction({}, done);
+}
+export const end = () => producer.transaction.commit();

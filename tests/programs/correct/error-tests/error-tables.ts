@@ -1,0 +1,24 @@
+import { Kafka } from 'kafkajs';
+const kafka = new Kafka({ brokers: ['b'] });
+const make = () => kafka.producer({ transactionalId: 't', idempotent: true, maxInFlightRequests: 1 });
+let producer = make();
+const undo = (tx) => tx.abort().catch(console.warn);
+async function write(messages) {
+  const tx = await producer.transaction();
+  try {
+    await tx.send({ topic: 't', messages });
+  } catch (error) {
+    await undo(tx);
+    throw error;
+  }
+  await tx.commit();
+}
+const ACTIONS = { INVALID_PRODUCER_EPOCH: 'exit' };
+export async function run(m) {
+  try {
+    await write(m);
+  } catch (e) {
+    if (ACTIONS[e.type] === 'exit') process.exit(1);
+    throw e;
+  }
+}

@@ -1,0 +1,22 @@
+import { Kafka } from 'kafkajs';
+const kafka = new Kafka({ brokers: ['b'] });
+const make = () => kafka.producer({ transactionalId: 't', idempotent: true, maxInFlightRequests: 1 });
+let producer = make();
+const undo = (tx) => tx.abort().catch(console.warn);
+async function write(messages) {
+  const tx = await producer.transaction();
+  try {
+    await tx.send({ topic: 't', messages });
+  } catch (error) {
+    await undo(tx);
+    throw error;
+  }
+  await tx.commit();
+}
+import { defer, catchError, of, map, from } from 'rxjs';
+export function run(m, o) {
+  return defer(() => write(m)).pipe(
+    map(() => true),
+    catchError(() => of(false)),
+  );
+}

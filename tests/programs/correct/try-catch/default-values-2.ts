@@ -1,0 +1,15 @@
+import { Kafka } from 'kafkajs';
+const kafka = new Kafka({ brokers: ['b'] });
+const make = () => kafka.producer({ transactionalId: 't', idempotent: true, maxInFlightRequests: 1 });
+let producer = make();
+
+export async function run(o) {
+  for (let n = 0; ; n++) {
+    try {
+      return await producer.transaction();
+    } catch (e) {
+      const text = typeof e?.message === 'string' ? e.message : 'unknown';
+      if (n > 4 || !text.includes('busy')) throw e;
+    }
+  }
+}

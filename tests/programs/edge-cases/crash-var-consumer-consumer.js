@@ -1,9 +1,0 @@
-// crash: var consumer = consumer(...)
-import { Kafka } from 'kafkajs'; import { inc, log } from './m.js';
-const producer = new Kafka({ brokers: ['b'] }).producer({ transactionalId: 'n-1', idempotent: true, maxInFlightRequests: 1 });
-var c = c(1);
-export async function run(v) {
-  const tx = await producer.transaction();
-  try { await tx.send({ topic: 't', messages: [{ value: v }] }); } catch (e) { await tx.abort().catch(() => {}); throw e; }
-  await tx.commit();
-}

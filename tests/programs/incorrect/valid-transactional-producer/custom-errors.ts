@@ -1,0 +1,3 @@
+import { Kafka } from 'kafkajs';
+jest.mock('./database');
+export const begin = () => new Kafka({}).producer().transaction();
