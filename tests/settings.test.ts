@@ -433,7 +433,7 @@ export async function record(kafka: KafkaService, value: string) {
     const work = (body: string): string => `async (tx) => { ${body} }`;
     const retried = work(`
   for (let attempt = 1; ; attempt += 1) {
-    try { await tx.send({ topic: 'orders', messages: [] }); return; }
+    try { await tx.send({ topic: 'orders', messages: [{ value: 'a' }] }); return; }
     catch (error) { if (attempt === 3) throw error; }
   }`);
     const once = work(`await tx.send({ topic: 'orders', messages: [] });`);

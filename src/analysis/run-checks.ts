@@ -71,7 +71,7 @@ function broadcast(m: Machine, observers: readonly Observer[]): Required<Observe
 
 function runOnce(
   module: IrModule,
-  { settings, cwd, root, parser }: Environment,
+  { settings, cwd, root, parser, followsAll = false }: Environment & { readonly followsAll?: boolean },
   further: Check | undefined,
   assumptions: Assumptions,
 ): Run & { readonly inferred: Assumptions } {
@@ -81,7 +81,7 @@ function runOnce(
       ...Object.keys('class' in setting ? setting.class.members : {}),
     ]),
   );
-  const project = new Project(module, { root, parser, seeds });
+  const project = new Project(module, { root, parser, seeds, followsAll });
   const reports: Report[] = [];
   const operations = new Map<Site, OperationCall>();
   const tests = new Map<Location, TestRecord>();
@@ -128,9 +128,13 @@ const NEED_EXACT_CLIENT: ReadonlySet<Report['kind']> = new Set([
 ]);
 
 export function runChecks(module: IrModule, environment: Environment, further?: Check): Run {
-  const first = runOnce(module, environment, further, new Map());
+  const quick = runOnce(module, environment, further, new Map());
+  if (quick.inferred.size === 0) return quick;
+  // An origin is unknown only if no import tells it, including those that lead to no client.
+  const thorough = { ...environment, followsAll: true };
+  const first = quick.project.hasSkipped ? runOnce(module, thorough, further, new Map()) : quick;
   if (first.inferred.size === 0) return first;
-  const second = runOnce(module, environment, further, first.inferred);
+  const second = runOnce(module, thorough, further, first.inferred);
   const clients = new Set(
     [...first.inferred.values()].flatMap((shape) => (shape.is === 'client' ? [shape.client] : [])),
   );

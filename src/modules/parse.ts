@@ -2,10 +2,11 @@
 import { createRequire } from 'node:module';
 import type { TSESTree } from '@typescript-eslint/utils';
 import { parse } from 'acorn';
+import { oncePer } from '../cache/memoize.js';
 import type { IrModule } from '../ir/instructions.js';
 import { lowerModule } from '../ir/lower.js';
 import { versionOf } from './file-version.js';
-import { readSource } from './source-files.js';
+import { MAX_FILE_BYTES, readSource } from './source-files.js';
 
 /** The part of an ESLint parser that gives a syntax tree. */
 export interface Parser {
@@ -84,15 +85,19 @@ function lowerFile(file: string, parser: Parser | undefined): IrModule | undefin
   }
 }
 
+let parserCount = 0;
+const idOf = oncePer<Parser, [], number>(() => ++parserCount);
+
 /** The IR of a file as it is on disk now; undefined if it cannot be read or parsed. */
 export function loadModule(file: string, parser: Parser | undefined): IrModule | undefined {
+  // What one file's parser can read must not change the results of a file with another parser.
+  const key = `${parser ? idOf(parser) : 0} ${file}`;
   const version = versionOf(file);
-  const known = cache.get(file);
-  if (cache.delete(file)) cachedBytes -= known?.size ?? 0;
-  if (!version) return undefined;
-  const module = (known?.stamp === version.stamp ? known.module : undefined) ?? lowerFile(file, parser);
-  if (!module) return undefined;
-  cache.set(file, { ...version, module });
+  const known = cache.get(key);
+  if (cache.delete(key)) cachedBytes -= known?.size ?? 0;
+  if (!version || version.size > MAX_FILE_BYTES) return undefined;
+  const module = known?.stamp === version.stamp ? known.module : lowerFile(file, parser);
+  cache.set(key, { ...version, module });
   cachedBytes += version.size;
   for (const [oldest, { size }] of cache) {
     if (cachedBytes <= MAX_CACHED_BYTES) break;

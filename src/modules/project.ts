@@ -21,6 +21,8 @@ export interface ProjectOptions {
   readonly parser: Parser | undefined;
   /** Further names whose use makes a function relevant. */
   readonly seeds: readonly string[];
+  /** Whether to follow the imports that lead to no client, too. */
+  readonly followsAll: boolean;
 }
 
 export interface FileLimit {
@@ -47,6 +49,8 @@ const specifiersOf = oncePer(({ imports, functions }: IrModule): string[] => [
 
 export class Project {
   readonly limits: FileLimit[] = [];
+  /** Whether an import was passed over because it leads to no client. */
+  hasSkipped = false;
   readonly #modules = new Map<string, IrModule | undefined>();
   readonly #relevance = new Map<string, Relevance>();
   readonly #exporters = new Map<string, readonly string[]>();
@@ -103,12 +107,15 @@ export class Project {
 
   /** Whether an export of a file, or any of them, may be a client's value or a function that performs an operation. */
   reachesClient(file: string, name?: string): boolean {
-    const { root } = this.options;
+    const { root, followsAll } = this.options;
+    if (root === undefined) return false;
+    if (followsAll) return true;
     const reachesAny = (one: string): boolean =>
-      root !== undefined && (reaches(one, root, 'importsClient') || reaches(one, root, 'spellsOperation'));
-    if (!reachesAny(file)) return false;
-    const exporters = name === undefined ? [] : this.#filesExporting(file, name);
-    return exporters.length === 0 || exporters.some(reachesAny);
+      reaches(one, root, 'importsClient') || reaches(one, root, 'spellsOperation');
+    const exporters = name !== undefined && reachesAny(file) ? this.#filesExporting(file, name) : [];
+    const isReached = (exporters.length > 0 ? exporters : [file]).some(reachesAny);
+    this.hasSkipped ||= !isReached;
+    return isReached;
   }
 
   /** The module that declares an export, through `export *` too. The barrels in between are not parsed. */

@@ -118,6 +118,20 @@ describe('a file is not read', () => {
   });
 });
 
+it('a class of the project is not taken for a client that has the same API', () => {
+  const service = mistake("import type { Outbox } from './outbox.js';")
+    .replace('(record)', '(producer: Outbox, record)')
+    .replace('send(record)', "send({ topic: 'orders', messages: [record] })");
+  const project = new TestProject({ 'orders.ts': service });
+  expect(project.lint('orders.ts')).not.toEqual([]);
+
+  project.write({
+    'outbox.ts':
+      'export class Outbox { async transaction() { return { async send() {}, async commit() {}, async abort() {} }; } }',
+  });
+  expect(project.lint('orders.ts')).toEqual([]);
+});
+
 describe('a mistake in a helper', () => {
   it("is reported once, in the helper's file, if it shows there", () => {
     const project = new TestProject({
