@@ -207,9 +207,14 @@ export function errorChecks(
         // A classifier in another file, and unknown code that gets the transaction, may bring the errors of other operations.
         const seesAll =
           record.site.at.file === m.project.linted.file &&
+          // A search through nested errors is not followed to its end.
+          !m.project.linted.main.names.has('errors') &&
           ![...record.entries].some((entry) => withEscapes.has(entry));
         const isOwnField =
           !NAMING.has(record.property) && m.project.propertyWriters(record.property).length > 0;
+        record.seesOtherErrors ||= [...record.faults.values()].some(
+          ({ handler }) => handler && m.ownErrorHandlers.has(handler),
+        );
         if (!fault?.call || isOwnField || tests.declaredCategory(record.expected) || !isDead(record, seesAll))
           continue;
         const { client, operation } = fault.call.table;

@@ -14,6 +14,8 @@ export const futileRetry: Check = (context) => ({
       const { table } = error;
       const relation = relationOf(error, event);
       if (!table || operation === 'abort' || (relation !== 'retry' && relation !== 'same-work')) continue;
+      // An abort that fails while it cleans up is the lesser error.
+      if (table.operation === 'abort' && state.errors.length > 1) continue;
       const isReplaced = has(error, Status.Recovered) || !isOnProducer(error, producer);
       const isStart = table.operation === 'init' || table.operation === 'begin';
       const isBlocked =

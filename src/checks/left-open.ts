@@ -81,6 +81,7 @@ export const leftOpen: Check = ({ m, report: publish }) => {
         const hasHolder =
           !isMadeHere ||
           exported.has(producer) ||
+          m.returned.has(producer) ||
           others?.has('abort') ||
           others?.has('close') ||
           others?.has(hasFailed ? 'own abort' : 'commit');

@@ -4,6 +4,7 @@
  */
 import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 
+import type { Site } from '../domain/sites.js';
 import { maskOf } from '../domain/variants.js';
 import { hasSignalled } from '../engine/error-flow.js';
 import type { Location } from '../ir/instructions.js';
@@ -14,6 +15,8 @@ import { userSite } from './places.js';
 export const swallowed: Check = (context) => {
   const cleanUps = new Set<Location>();
   const faults: Fault[] = [];
+  /** The variants of each operation that some path surfaces or recovers from. Which path is taken may depend on what cannot be seen. */
+  const handled = new Map<Site, bigint>();
   const judge = (errors: readonly ErrorRecord[], error: ErrorRecord): void => {
     if (
       !error.table ||
@@ -39,15 +42,25 @@ export const swallowed: Check = (context) => {
       if (!has(error, Status.Stored)) judge(errors, error);
     },
     exit(exit) {
-      if (exit.kind !== 'return' || exit.state.errors.length === 0) return;
+      if (exit.state.errors.length === 0) return;
       const surfaced = surfacedAtExit(context.m, exit);
+      for (const error of exit.state.errors)
+        if (exit.state.errors.length === 1 && (surfaced & error.bit || has(error, Status.Recovered)))
+          for (const { site, mask } of certainFaults(error))
+            handled.set(site, (handled.get(site) ?? 0n) | mask);
+      if (exit.kind !== 'return') return;
       for (const error of exit.state.errors)
         if (!(surfaced & error.bit) && !(error.loop && has(error, Status.Stored)))
           judge(exit.state.errors, error);
     },
     finish() {
       for (const fault of faults)
-        if (fault.handler && !cleanUps.has(userSite(fault.site).at) && !hasSignalled(context.m, fault))
+        if (
+          fault.handler &&
+          fault.mask & ~(handled.get(fault.site) ?? 0n) &&
+          !cleanUps.has(userSite(fault.site).at) &&
+          !hasSignalled(context.m, fault)
+        )
           reportFault(context, fault, { kind: 'swallowed', site: fault.handler });
     },
   };

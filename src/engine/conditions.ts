@@ -1,9 +1,10 @@
 /* Splits a state by a condition. The path condition holds the truthiness of terms; there is no solver. */
 import { has, hasAged, Status } from '../domain/errors.js';
-import type { Site } from '../domain/sites.js';
+import { isWithin, type Site } from '../domain/sites.js';
 import { MAX_FACTS, type State } from '../domain/state.js';
 import { Flag, rootsOf, type Term, type Value } from '../domain/values.js';
 import type { Branch } from '../ir/instructions.js';
+import { isModelCode } from '../modules/project.js';
 import { caughtErrors, guess, markBounded } from './error-flow.js';
 import type { Machine, Position } from './machine.js';
 import { isMissing, isTruthy } from './operators.js';
@@ -12,8 +13,11 @@ import { isMissing, isTruthy } from './operators.js';
 export type Split = readonly [State | undefined, State | undefined];
 
 /** What the path condition says of a term. */
-function recall({ facts }: State, term: Term): boolean | undefined {
+function recall({ facts, errors }: State, term: Term): boolean | undefined {
   const [subject, expected] = term.args;
+  // A producer that has raised an error exists.
+  if (errors.some(({ producer }) => producer === (term.op === 'nullish' ? subject : term)))
+    return term.op !== 'nullish';
   for (const { term: known, holds } of facts) {
     if (known === term) return holds;
     if (!holds && known.op === 'nullish' && known.args[0] === term && term.taint === 0) return true;
@@ -67,22 +71,27 @@ function atLoopTest(code: Branch, test: Value, [yes, no]: readonly [State, State
   return staying === yes ? [yes, undefined] : [undefined, no];
 }
 
-/** The errors since which the counter in a test has changed: it counts their attempts. */
-const countedSince = ({ errors }: State, test: Value): number =>
+/** The errors whose handler tests a counter that has changed since: it counts their attempts. */
+const countedSince = ({ errors }: State, test: Value, site: Site): number =>
   errors.reduce(
     (bits, error) =>
-      rootsOf(test).some((root) => root.op === 'counter' && hasAged(error, root)) ? bits | error.bit : bits,
+      (error.abort ||
+        error.table?.operation !== 'send' ||
+        error.faults.some(({ handler }) => handler && isWithin(site, handler))) &&
+      rootsOf(test).some((root) => root.op === 'counter' && hasAged(error, root))
+        ? bits | error.bit
+        : bits,
     0,
   );
 
-/** Whether a test asks if a parameter of an entry point is given. */
-function isPresenceTest(test: Value | undefined): boolean {
+/** Whether a test asks if a parameter of an entry point is given, or, in a model, an option. */
+function isPresenceTest(test: Value | undefined, isOption: boolean): boolean {
   if (test?.kind !== 'term') return false;
   const [operand] = test.args;
   const isTypeTest = test.op === '===' && operand?.kind === 'term' && operand.op === 'typeof';
   return isTypeTest || ['!', 'nullish', 'typeof', 'typed'].includes(test.op)
-    ? isPresenceTest(operand)
-    : test.op.startsWith('parameter ');
+    ? isPresenceTest(operand, isOption)
+    : (isOption ? /^(?:parameter |import |\.)/ : /^parameter /).test(test.op);
 }
 
 /** Executes a branch, and notes what it means for the errors being handled. */
@@ -108,9 +117,9 @@ export function branch(
     // Outside of a loop, the program's own counters, collections and flags tell how far the work came, and so whether something has failed.
     const isCountdown = (test.flags & Flag.Countdown) !== 0;
     if (isCountdown || (test.flags & (Flag.Counter | Flag.Local | Flag.Shared) && !isInLoop))
-      guess(side, isCountdown ? caught : caught & ~countedSince(side, test), site, side === yes);
+      guess(side, isCountdown ? caught : caught & ~countedSince(side, test, site), site, side === yes);
     // An optional callback that is not given is its caller's choice.
-    if (isPresenceTest(test)) guess(side, caught, site, side === yes);
+    if (isPresenceTest(test, isModelCode(site.at))) guess(side, caught, site, side === yes);
     // A counter may also tell which callback is the last one, and ends the transaction.
     if (isCountdown || (test.flags & Flag.Counter && caught === 0))
       for (const session of side.sessions)

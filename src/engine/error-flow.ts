@@ -105,6 +105,7 @@ export function setHandler(state: State, taint: number, handler: Site): void {
 
 export function onCatch(m: Machine, state: State, value: Value, handler: Site, isFinally = false): void {
   const taint = errorsIn(m, state, [value]);
+  if (taint & OWN_ERROR) m.ownErrorHandlers.add(handler);
   setHandler(state, taint, handler);
   mark(state, taint, Status.Caught);
   if (!isFinally) state.updateErrors((error) => (error.bit & taint ? withSink(error, handler) : error));

@@ -144,6 +144,8 @@ export interface Machine {
   readonly shared: Map<Value, HeapObject>;
   /** What paths without an error have done. The same on a path with an error is not a reaction to it. */
   readonly routine: Set<string>;
+  /** The handlers that have caught an error of the application's own. */
+  readonly ownErrorHandlers: Set<Site>;
   /** The operation that each promise depends on. */
   readonly operationOf: Map<Value, OperationCall>;
   /** The unknown promise that each awaited value came from. */

@@ -27,6 +27,7 @@ export function runEngine({ module, values, project, models, createHost }: Setup
     },
     shared: new Map(),
     routine: new Set(),
+    ownErrorHandlers: new Set(),
     operationOf: new Map(),
     awaited: new Map(),
     moduleStates: new Map(),

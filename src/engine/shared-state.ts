@@ -67,11 +67,7 @@ export function initialValues(m: Machine, location: SharedLocation): readonly Va
   const { address, field, initial = m.values.undefined, writers, shape } = location;
   if (writers.length === 0 && location.initial && !(isNullish(initial) && shape)) return [initial];
   // A function that others replace is a default for a hook.
-  const isHook =
-    initial.kind === 'closure' &&
-    field !== undefined &&
-    initial.fn.kind === 'arrow' &&
-    !m.project.isRelevant(initial.fn);
+  const isHook = initial.kind === 'closure' && !m.project.isRelevant(initial.fn);
   if (
     !isHook &&
     initial.kind !== 'constant' &&
