@@ -29,10 +29,15 @@ const deferredRule = (name: RuleName): Pick<OwnRule, 'name' | 'meta' | 'create'>
     isWithoutClient(context.sourceCode, context) ? {} : loadRules().rules[name].create(context),
 });
 
-// ESLint's own type, so that the published declarations need nothing from typescript-eslint.
-const ruleModules = Object.fromEntries(
-  Object.keys(RULE_METADATA).map((name): [string, unknown] => [name, deferredRule(name as RuleName)]),
-) as Record<RuleName, Rule.RuleModule>;
+/** Gives the rules ESLint's own type, so that the published declarations need nothing from typescript-eslint. */
+const deferredRules = <Name extends RuleName>(
+  metadata: Record<Name, unknown>,
+): Record<Name, Rule.RuleModule> =>
+  Object.fromEntries(
+    Object.keys(metadata).map((name): [string, unknown] => [name, deferredRule(name as Name)]),
+  ) as Record<Name, Rule.RuleModule>;
+
+const ruleModules = deferredRules(RULE_METADATA);
 
 /** The plugin object. */
 interface KafkaTransactions extends ESLint.Plugin {

@@ -10,9 +10,7 @@ function methodNames(operations: readonly Operation[]): string[] {
   return profiles.flatMap(({ types }) =>
     Object.values(types).flatMap(({ members }) =>
       Object.entries(members).flatMap(([name, member]) =>
-        'operation' in member && member.operation && operations.includes(member.operation)
-          ? [name, `${name}Async`]
-          : [],
+        'operation' in member && operations.includes(member.operation) ? [name, `${name}Async`] : [],
       ),
     ),
   );
