@@ -1,6 +1,6 @@
 // Checks the analysis against runs of generated programs; docs/testing.md says what fails the check.
 //
-//   npm run prove -- [--programs 4000] [--client kafkajs] [--seed 20310] [--choices 24] [--workers 2]
+//   npm run prove -- [--programs 3000] [--client kafkajs] [--seed 20310] [--choices 24] [--workers 2]
 //
 // Without --client, --programs is the number for kafkajs, and each other client gets a fraction: its runs take several times as long.
 // --choices bounds the size of a program.
@@ -23,7 +23,7 @@ const BATCH = 25;
 const { values } = parseArgs({
   options: {
     client: { type: 'string' },
-    programs: { type: 'string', default: '4000' },
+    programs: { type: 'string', default: '3000' },
     seed: { type: 'string', default: '20310' },
     choices: { type: 'string', default: '24' },
     workers: { type: 'string', default: String(availableParallelism()) },

@@ -56,8 +56,8 @@ const driver: Driver = {
 
 const consumed = [{ topic: 'orders', partition: 0, offset: 41, key: 'key', value: 'an order' }];
 
-const hasCommitted = ({ deeds }: Trace): boolean =>
-  deeds.some(({ operation, outcome }) => operation === 'commit' && outcome === 'ok');
+const hasCommitted = ({ events }: Trace): boolean =>
+  events.some(({ operation, outcome }) => operation === 'commit' && outcome === 'ok');
 
 describe.each(PAGES)('docs/guide/%s.md', (page, client, callers) => {
   const text = readFileSync(path.join(import.meta.dirname, '../../docs/guide', `${page}.md`), 'utf8');
@@ -77,7 +77,7 @@ describe.each(PAGES)('docs/guide/%s.md', (page, client, callers) => {
 
     async function expectHandled(...faults: Fault[]): Promise<void> {
       const trace = await runWith(...faults);
-      const failed = trace.deeds.find(({ outcome }) => outcome === 'failed');
+      const failed = trace.events.find(({ outcome }) => outcome === 'failed');
       const broken = violationsOf(trace).flatMap(({ invariant, isMinor }) => (isMinor ? [] : invariant));
       const name = faults.map(({ variant }) => variant.row).join(', ');
 

@@ -10,11 +10,11 @@ import type { Recorder } from './trace.js';
  *
  * - `recorder.newProducer(client)` when a producer is made, `recorder.newTransaction()` when a begin has succeeded;
  * - `recorder.begin({ operation, producer, transaction, records, ... })` when an operation is called, before anything else
- *   happens (it reads the line of the program off the stack), and `succeeded(deed)` or `failed(deed, error, fault)` when it ends;
- * - `recorder.aside(...)` for what is no operation of a transaction but matters (trace.ts, Aside).
+ *   happens (it reads the line of the program off the stack), and `succeeded(event)` or `failed(event, error, fault)` when it ends;
+ * - `recorder.sideEffect(...)` for what is no operation of a transaction but matters (trace.ts, SideEffect).
  *
  * `recorder.faults` says which calls are to fail, with which error in the client's own form. A fake asks
- * `recorder.faultOf(deed)` and throws `errorOf(variant)` (fakes/error-of.ts); a back end with a broker of its own makes the broker
+ * `recorder.faultOf(event)` and throws `errorOf(variant)` (fakes/error-of.ts); a back end with a broker of its own makes the broker
  * answer the row's protocol code to the request behind that operation, and passes the same fault to `failed` when the call has
  * failed. The records' fingerprints come from `fingerprintsOf` (fingerprint.ts), so that traces of different back ends compare.
  *
@@ -34,16 +34,9 @@ export interface RunContext {
   readonly clock: VirtualClock;
   /** Every call asks a broker and can fail, as the profiles have it: also where the client would know the answer by itself. */
   readonly asksAlways: boolean;
-  /** What stands in for a value that the program does not contain, as the client's own code can work with it. */
-  readonly plain: Plain;
   /** What consumers read. */
   readonly consumed: readonly ConsumedRecord[];
-  /** What consumers give to a program that asks for it, where nobody calls what it has handed over. */
-  polled(): readonly ConsumedRecord[];
 }
-
-/** Gives a value without stand-ins in it; `name` says what it is. */
-export type Plain = (value: unknown, name: string) => unknown;
 
 /** A record that a consumer reads; each client hands it over in its own form. */
 export interface ConsumedRecord {

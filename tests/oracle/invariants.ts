@@ -2,7 +2,7 @@
 import type { FindingKind } from '../../src/analysis/result.js';
 import { profileOf, type Behaviour, type ClientId, type ErrorVariant } from '../../src/clients/index.js';
 import { categoryOf, type Category, type Operation } from '../../src/taxonomy/index.js';
-import type { Deed, Fault, Trace } from './trace.js';
+import type { OperationEvent, Fault, Trace } from './trace.js';
 
 /** The findings that correspond to an invariant. */
 export interface Reporters {
@@ -75,19 +75,19 @@ export type Invariant = keyof typeof INVARIANTS;
 export interface Violation {
   readonly invariant: Invariant;
   /** The call that breaks it. */
-  readonly deed: Deed | undefined;
+  readonly event: OperationEvent | undefined;
   /** The failed call that led there. */
-  readonly error: Deed | undefined;
+  readonly error: OperationEvent | undefined;
   /** It confirms a finding but needs none: it follows from a failed clean-up, or has no effect. */
   readonly isMinor: boolean;
 }
 
 const violation = (
   invariant: Invariant,
-  deed: Deed | undefined,
-  error?: Deed,
+  event: OperationEvent | undefined,
+  error?: OperationEvent,
   isMinor = false,
-): Violation => ({ invariant, deed, error, isMinor });
+): Violation => ({ invariant, event, error, isMinor });
 
 /** The category of an error; `before-send` is back-pressure. */
 export type Effect = Category | 'before-send';
@@ -109,31 +109,34 @@ const ANY_CATEGORY = [
   'invalid-configuration',
 ] as const;
 
-const behaviourOf = ({ client }: Deed): Behaviour => profileOf(client).behaviour;
-const isSend = ({ operation }: Deed): boolean => operation === 'send' || operation === 'sendOffsets';
-const isEnd = ({ operation }: Deed): boolean => operation === 'commit' || operation === 'abort';
+const behaviourOf = ({ client }: OperationEvent): Behaviour => profileOf(client).behaviour;
+const isSend = ({ operation }: OperationEvent): boolean =>
+  operation === 'send' || operation === 'sendOffsets';
+const isEnd = ({ operation }: OperationEvent): boolean => operation === 'commit' || operation === 'abort';
 /** A send outside of any transaction. */
-const isPlain = ({ operation, transaction }: Deed): boolean =>
+const isPlain = ({ operation, transaction }: OperationEvent): boolean =>
   operation === 'send' && transaction === undefined;
-const isAfter = (later: Deed, earlier: Deed): boolean =>
+const isAfter = (later: OperationEvent, earlier: OperationEvent): boolean =>
   earlier.endedAt !== undefined && later.beganAt > earlier.endedAt;
-const isRefused = (deed: Deed): boolean => deed.outcome === 'failed' && deed.fault === undefined;
+const isRefused = (event: OperationEvent): boolean => event.outcome === 'failed' && event.fault === undefined;
 /** The client refuses the call, or fails it with an earlier error, without asking a broker. */
-export const isAnsweredByClient = (deed: Deed): boolean => isRefused(deed) || deed.fault?.occurrence === 0;
-const sharesRecords = (a: Deed, b: Deed): boolean => a.records.some((record) => b.records.includes(record));
+export const isAnsweredByClient = (event: OperationEvent): boolean =>
+  isRefused(event) || event.fault?.occurrence === 0;
+const sharesRecords = (a: OperationEvent, b: OperationEvent): boolean =>
+  a.records.some((record) => b.records.includes(record));
 
 /** Whether a transactional call failed with an injected error of one of the categories. */
-const failedWith = (deed: Deed, ...effects: readonly Effect[]): boolean =>
-  deed.fault !== undefined &&
-  !isPlain(deed) &&
-  effects.includes(effectOf(deed.client, deed.operation, deed.fault.variant));
+const failedWith = (event: OperationEvent, ...effects: readonly Effect[]): boolean =>
+  event.fault !== undefined &&
+  !isPlain(event) &&
+  effects.includes(effectOf(event.client, event.operation, event.fault.variant));
 
-const leavesUnusable = (deed: Deed): boolean =>
-  failedWith(deed, 'application-recoverable') ||
-  (isEnd(deed) && deed.fault !== undefined && behaviourOf(deed).stuckAfterFailedEnd);
+const leavesUnusable = (event: OperationEvent): boolean =>
+  failedWith(event, 'application-recoverable') ||
+  (isEnd(event) && event.fault !== undefined && behaviourOf(event).stuckAfterFailedEnd);
 
 /** Whether a send failed so that the client and the broker may disagree on the next sequence number, even after an abort. */
-function leavesStaleSequence(send: Deed): boolean {
+function leavesStaleSequence(send: OperationEvent): boolean {
   const { reusableAfterFailedSend } = behaviourOf(send);
   if (
     send.operation !== 'send' ||
@@ -144,15 +147,15 @@ function leavesStaleSequence(send: Deed): boolean {
   return failedWith(send, ...(reusableAfterFailedSend === 'never' ? ANY_CATEGORY : RETRIABLE));
 }
 
-const isInDoubt = (commit: Deed): boolean =>
+const isInDoubt = (commit: OperationEvent): boolean =>
   commit.fault !== undefined &&
   (behaviourOf(commit).stuckAfterFailedEnd || failedWith(commit, ...RETRIABLE, 'application-recoverable'));
 
 /** Whether a later attempt has learnt the outcome of a commit that timed out. */
-const isResumed = (commit: Deed, deeds: readonly Deed[]): boolean =>
+const isResumed = (commit: OperationEvent, events: readonly OperationEvent[]): boolean =>
   behaviourOf(commit).resumesCommit &&
   failedWith(commit, ...RETRIABLE) &&
-  deeds.some(
+  events.some(
     (one) =>
       one.operation === 'commit' &&
       one.transaction === commit.transaction &&
@@ -161,10 +164,10 @@ const isResumed = (commit: Deed, deeds: readonly Deed[]): boolean =>
   );
 
 /** Whether an abort cleans up after another error. */
-const isCleanUp = ({ deeds, mishaps }: Trace, abort: Deed): boolean =>
+const isCleanUp = ({ events, ownErrors }: Trace, abort: OperationEvent): boolean =>
   abort.operation === 'abort' &&
-  (mishaps.some(({ at }) => at < abort.beganAt) ||
-    deeds.some(
+  (ownErrors.some(({ at }) => at < abort.beganAt) ||
+    events.some(
       (other) => other.operation !== 'abort' && other.outcome === 'failed' && other.beganAt < abort.beganAt,
     ));
 
@@ -190,124 +193,131 @@ const hasEnded = ({ entries, exit }: Trace): boolean =>
 /** A call, with the earlier calls of its run and of its transaction. */
 interface Step {
   readonly trace: Trace;
-  readonly deed: Deed;
-  readonly before: readonly Deed[];
-  readonly own: readonly Deed[];
+  readonly event: OperationEvent;
+  readonly before: readonly OperationEvent[];
+  readonly own: readonly OperationEvent[];
 }
 
-function* checkSend({ trace, deed, before, own }: Step): Generator<Violation> {
-  if (deed.operation !== 'send' || isPlain(deed)) return;
+function* checkSend({ trace, event, before, own }: Step): Generator<Violation> {
+  if (event.operation !== 'send' || isPlain(event)) return;
   for (const failed of own) {
-    if (failed.operation !== 'send' || !isAfter(deed, failed) || !failedWith(failed, ...RETRIABLE)) continue;
-    if (sharesRecords(deed, failed) && !own.some((end) => isEnd(end) && end.beganAt > failed.beganAt))
-      yield violation('sent-again', deed, failed);
+    if (failed.operation !== 'send' || !isAfter(event, failed) || !failedWith(failed, ...RETRIABLE)) continue;
+    if (sharesRecords(event, failed) && !own.some((end) => isEnd(end) && end.beganAt > failed.beganAt))
+      yield violation('sent-again', event, failed);
   }
   for (const commit of before) {
-    if (commit.operation !== 'commit' || commit.transaction === deed.transaction) continue;
+    if (commit.operation !== 'commit' || commit.transaction === event.transaction) continue;
     const ofCommit = before.filter(({ transaction }) => transaction === commit.transaction);
-    if (!ofCommit.some((one) => one.operation === 'send' && one.outcome === 'ok' && sharesRecords(one, deed)))
+    if (
+      !ofCommit.some((one) => one.operation === 'send' && one.outcome === 'ok' && sharesRecords(one, event))
+    )
       continue;
-    if (isInDoubt(commit) && !isResumed(commit, before)) yield violation('sent-after-commit', deed, commit);
+    if (isInDoubt(commit) && !isResumed(commit, before)) yield violation('sent-after-commit', event, commit);
     if (commit.outcome === 'ok')
       yield violation(
         'sent-after-commit',
-        deed,
+        event,
         undefined,
-        !trace.mishaps.some(({ at }) => at > commit.beganAt),
+        !trace.ownErrors.some(({ at }) => at > commit.beganAt),
       );
   }
 }
 
-function* checkCommit({ deed, own }: Step): Generator<Violation> {
-  if (deed.operation !== 'commit' || isRefused(deed) || (isAnsweredByClient(deed) && own.some(isEnd))) return;
+function* checkCommit({ event, own }: Step): Generator<Violation> {
+  if (event.operation !== 'commit' || isRefused(event) || (isAnsweredByClient(event) && own.some(isEnd)))
+    return;
   for (const failed of own) {
-    if (!isSend(failed) || !isAfter(deed, failed) || !failedWith(failed, ...ANY_CATEGORY)) continue;
+    if (!isSend(failed) || !isAfter(event, failed) || !failedWith(failed, ...ANY_CATEGORY)) continue;
     const sent = own.filter(
       (one) => one.operation === failed.operation && one.outcome === 'ok' && isAfter(one, failed),
     );
     if (!failed.records.every((record) => sent.some(({ records }) => records.includes(record))))
-      yield violation('committed-without', deed, failed);
+      yield violation('committed-without', event, failed);
   }
 }
 
-function* checkAbort({ deed, own }: Step): Generator<Violation> {
-  if (deed.operation !== 'abort') return;
-  const { resumesAbort, abortsAfterFailedCommit } = behaviourOf(deed);
+function* checkAbort({ event, own }: Step): Generator<Violation> {
+  if (event.operation !== 'abort') return;
+  const { resumesAbort, abortsAfterFailedCommit } = behaviourOf(event);
   for (const end of own) {
-    if (!isEnd(end) || !isAfter(deed, end)) continue;
+    if (!isEnd(end) || !isAfter(event, end)) continue;
     if (end.operation === 'abort') {
       if (end.outcome === 'failed' && !(resumesAbort && failedWith(end, ...RETRIABLE)))
-        yield violation('aborted-again', deed, end, isRefused(end));
-    } else if (end.outcome === 'ok') yield violation('aborted-after-commit', deed);
+        yield violation('aborted-again', event, end, isRefused(end));
+    } else if (end.outcome === 'ok') yield violation('aborted-after-commit', event);
     else if (
       !isRefused(end) &&
       !isResumed(end, own) &&
       !(abortsAfterFailedCommit && failedWith(end, 'producer-abortable'))
     )
-      yield violation('aborted-after-commit', deed, end);
+      yield violation('aborted-after-commit', event, end);
   }
 }
 
-function* checkProducer({ trace, deed, before, own }: Step): Generator<Violation> {
-  if (deed.operation === 'abort' || deed.operation === 'close' || isPlain(deed)) return;
-  const isBegin = deed.operation === 'begin';
-  const hasNoEffect = isAnsweredByClient(deed) && own.some(isEnd);
+function* checkProducer({ trace, event, before, own }: Step): Generator<Violation> {
+  if (event.operation === 'abort' || event.operation === 'close' || isPlain(event)) return;
+  const isBegin = event.operation === 'begin';
+  const hasNoEffect = isAnsweredByClient(event) && own.some(isEnd);
   for (const failed of before) {
-    if (!failed.fault || failed.producer !== deed.producer || !isAfter(deed, failed)) continue;
+    if (!failed.fault || failed.producer !== event.producer || !isAfter(event, failed)) continue;
     const isStillOngoing =
-      isBegin && isRefused(deed) && failed.operation === 'begin' && behaviourOf(deed).ongoingAfterFailedBegin;
+      isBegin &&
+      isRefused(event) &&
+      failed.operation === 'begin' &&
+      behaviourOf(event).ongoingAfterFailedBegin;
     if (leavesUnusable(failed) || isStillOngoing)
-      yield violation('unusable-producer', deed, failed, hasNoEffect || isCleanUp(trace, failed));
-    else if (isBegin && leavesStaleSequence(failed)) yield violation('stale-sequence', deed, failed);
+      yield violation('unusable-producer', event, failed, hasNoEffect || isCleanUp(trace, failed));
+    else if (isBegin && leavesStaleSequence(failed)) yield violation('stale-sequence', event, failed);
   }
 }
 
 /** `Promise.all` stops waiting for the other calls, and for what follows them, when one fails. */
-function isAbandoned({ deeds }: Trace, deed: Deed): boolean {
-  const failsDuring = (failed: Deed, other: Deed): boolean =>
+function isAbandoned({ events }: Trace, event: OperationEvent): boolean {
+  const failsDuring = (failed: OperationEvent, other: OperationEvent): boolean =>
     failed !== other &&
     failed.operation === other.operation &&
     (failed.endedAt ?? 0) > other.beganAt &&
     failed.beganAt < (other.endedAt ?? Infinity);
-  return deeds.some(
+  return events.some(
     (failed) =>
       failed.outcome === 'failed' &&
-      (failsDuring(failed, deed) ||
-        (isAfter(deed, failed) && deeds.some((other) => failsDuring(failed, other)))),
+      (failsDuring(failed, event) ||
+        (isAfter(event, failed) && events.some((other) => failsDuring(failed, other)))),
   );
 }
 
-function* checkAwaited({ trace, deed, own }: Step): Generator<Violation> {
-  const unawaited = (call: Deed): Violation =>
+function* checkAwaited({ trace, event, own }: Step): Generator<Violation> {
+  const unawaited = (call: OperationEvent): Violation =>
     violation('not-awaited', call, undefined, isAbandoned(trace, call));
-  const { commitFlushes } = behaviourOf(deed);
-  if (isEnd(deed) && !commitFlushes)
-    yield* own.filter((send) => isSend(send) && !isAfter(deed, send)).map(unawaited);
-  if (deed.transaction === undefined) return;
-  const isCutOff = trace.exit !== undefined && deed.endedAt === undefined && !(isSend(deed) && commitFlushes);
+  const { commitFlushes } = behaviourOf(event);
+  if (isEnd(event) && !commitFlushes)
+    yield* own.filter((send) => isSend(send) && !isAfter(event, send)).map(unawaited);
+  if (event.transaction === undefined) return;
+  const isCutOff =
+    trace.exit !== undefined && event.endedAt === undefined && !(isSend(event) && commitFlushes);
   // The first entry is the top level, for which nobody waits.
   const returnedAt = trace.entries.slice(1).at(-1)?.endedAt ?? Infinity;
   const isLate =
-    deed.beganAt > returnedAt
-      ? !trace.wakes.some((at) => at < deed.beganAt)
-      : (deed.endedAt ?? Infinity) > returnedAt;
-  if (isCutOff || (isLate && !isRefused(deed))) yield unawaited(deed);
+    event.beganAt > returnedAt
+      ? !trace.wakes.some((at) => at < event.beganAt)
+      : (event.endedAt ?? Infinity) > returnedAt;
+  if (isCutOff || (isLate && !isRefused(event))) yield unawaited(event);
 }
 
-function* checkEnded({ trace, deed }: Step): Generator<Violation> {
-  if (deed.operation !== 'begin' || deed.outcome !== 'ok') return;
-  const later = trace.deeds.filter((one) => one.producer === deed.producer && isAfter(one, deed));
+function* checkEnded({ trace, event }: Step): Generator<Violation> {
+  if (event.operation !== 'begin' || event.outcome !== 'ok') return;
+  const later = trace.events.filter((one) => one.producer === event.producer && isAfter(one, event));
   const next = later.find(({ operation }) => operation === 'begin');
   const isOver = later.some(
     (one) =>
       one.beganAt < (next?.beganAt ?? Infinity) &&
       (one.operation === 'close' ||
-        (one.transaction === deed.transaction && (isEnd(one) || leavesUnusable(one)))),
+        (one.transaction === event.transaction && (isEnd(one) || leavesUnusable(one)))),
   );
   if (!isOver && (next || (hasEnded(trace) && !trace.isCut && !trace.exit)))
     yield violation(
       'left-open',
-      deed,
+      event,
       undefined,
       later.some(({ operation }) => operation === 'close'),
     );
@@ -315,11 +325,11 @@ function* checkEnded({ trace, deed }: Step): Generator<Violation> {
 
 const CALL_CHECKS = [checkSend, checkCommit, checkAbort, checkProducer, checkAwaited, checkEnded];
 
-function* checkAsides({ deeds, asides }: Trace): Generator<Violation> {
-  for (const { is, at } of asides) {
+function* checkSideEffects({ events, sideEffects }: Trace): Generator<Violation> {
+  for (const { is, at } of sideEffects) {
     if (is === 'misunderstood') yield violation('misunderstood', undefined);
     if (is !== 'sent-outside' && is !== 'consumer-commit') continue;
-    const before = deeds.filter(({ beganAt }) => beganAt < at);
+    const before = events.filter(({ beganAt }) => beganAt < at);
     const open = before.find(
       ({ operation, outcome, transaction, producer }) =>
         operation === 'begin' &&
@@ -338,17 +348,19 @@ function* checkAsides({ deeds, asides }: Trace): Generator<Violation> {
 const LAST_ITERATION = 12;
 
 /** A transaction that was aborted may be retried for ever; a failed start and a wrong configuration may not. */
-function* checkTermination({ deeds, endless }: Trace): Generator<Violation> {
-  const last = deeds.slice(-LAST_ITERATION).findLast((deed) => deed.outcome === 'failed' && !isPlain(deed));
+function* checkTermination({ events, endless }: Trace): Generator<Violation> {
+  const last = events
+    .slice(-LAST_ITERATION)
+    .findLast((event) => event.outcome === 'failed' && !isPlain(event));
   if (!endless || !last || (last.fault?.repeats === 'once' && !isAnsweredByClient(last))) return;
-  const attempts = deeds.filter(
+  const attempts = events.filter(
     ({ outcome, producer, line }) => outcome === 'failed' && producer === last.producer && line === last.line,
   );
   const failed = attempts.findLast(({ fault }) => fault);
   if (
     !failed ||
     attempts.length < 2 ||
-    deeds.some(({ operation, producer }) => operation === 'close' && producer === last.producer)
+    events.some(({ operation, producer }) => operation === 'close' && producer === last.producer)
   )
     return;
   if (
@@ -356,12 +368,12 @@ function* checkTermination({ deeds, endless }: Trace): Generator<Violation> {
     failed.operation === 'init' ||
     failedWith(failed, 'invalid-configuration')
   )
-    yield violation('endless', deeds.at(-1), failed);
+    yield violation('endless', events.at(-1), failed);
 }
 
 function* checkErrors(trace: Trace): Generator<Violation> {
-  const { deeds, entries, surfaced, unhandled } = trace;
-  const failures = deeds.filter((deed) => deed.fault && !isPlain(deed));
+  const { events, entries, surfaced, unhandled } = trace;
+  const failures = events.filter((event) => event.fault && !isPlain(event));
   for (const failed of failures) {
     const isIn = (values: readonly unknown[]): boolean =>
       values.some((value) => contains(value, failed.error));
@@ -369,13 +381,13 @@ function* checkErrors(trace: Trace): Generator<Violation> {
   }
   // Any error tells the caller that something is wrong, except the client's refusal of an abort, which hides the cause.
   const thrown = entries.find(({ outcome }) => outcome === 'threw');
-  const refusal = deeds.find(
-    (deed) => deed.operation === 'abort' && isRefused(deed) && deed.error === thrown?.value,
+  const refusal = events.find(
+    (event) => event.operation === 'abort' && isRefused(event) && event.error === thrown?.value,
   );
   if (!hasEnded(trace) || trace.exit || trace.endless || trace.isBusy || (thrown && !refusal)) return;
   for (const failed of failures) {
     if (!failedWith(failed, 'application-recoverable')) continue;
-    const isReplaced = deeds.some(({ operation, producer, beganAt }) =>
+    const isReplaced = events.some(({ operation, producer, beganAt }) =>
       operation === 'close'
         ? producer === failed.producer
         : operation === 'create' && beganAt > failed.beganAt,
@@ -393,20 +405,20 @@ const CHECKED_ITERATIONS = 4;
 
 /** The invariants that a run breaks. Calls on a closed producer are not checked. */
 export function violationsOf(trace: Trace): Violation[] {
-  const found = [...checkAsides(trace), ...checkTermination(trace), ...checkErrors(trace)];
+  const found = [...checkSideEffects(trace), ...checkTermination(trace), ...checkErrors(trace)];
   const closed = new Set<number>();
   const iterations = new Map<string, number>();
-  for (const [index, deed] of trace.deeds.entries()) {
-    const key = `${deed.operation} ${deed.line ?? ''} ${deed.outcome}`;
+  for (const [index, event] of trace.events.entries()) {
+    const key = `${event.operation} ${event.line ?? ''} ${event.outcome}`;
     const iteration = (iterations.get(key) ?? 0) + 1;
     iterations.set(key, iteration);
-    if (deed.operation === 'close') closed.add(deed.producer);
-    if (closed.has(deed.producer) || iteration > CHECKED_ITERATIONS) continue;
-    const before = trace.deeds.slice(0, index);
+    if (event.operation === 'close') closed.add(event.producer);
+    if (closed.has(event.producer) || iteration > CHECKED_ITERATIONS) continue;
+    const before = trace.events.slice(0, index);
     const own = before.filter(
-      ({ transaction }) => transaction !== undefined && transaction === deed.transaction,
+      ({ transaction }) => transaction !== undefined && transaction === event.transaction,
     );
-    for (const check of CALL_CHECKS) found.push(...check({ trace, deed, before, own }));
+    for (const check of CALL_CHECKS) found.push(...check({ trace, event, before, own }));
   }
   return found;
 }
@@ -422,17 +434,17 @@ export function causeLostIn(
   succeeded: Trace,
   failed: Trace,
   fault: Fault | undefined,
-  abort: Deed,
+  abort: OperationEvent,
 ): Violation | undefined {
-  const closes = ({ deeds }: Trace): boolean => deeds.some(({ operation }) => operation === 'close');
+  const closes = ({ events }: Trace): boolean => events.some(({ operation }) => operation === 'close');
   // Closing the producer because the abort failed handles both errors.
   if (abort.operation !== 'abort' || failed.exit || (closes(failed) && !closes(succeeded))) return undefined;
-  const causeIn = ({ deeds, mishaps }: Trace): { error: unknown; deed?: Deed } | undefined => {
-    const deed = fault && deeds.findLast((one) => one.fault === fault);
-    return deed ? { error: deed.error, deed } : mishaps.findLast(({ at }) => at < abort.beganAt);
+  const causeIn = ({ events, ownErrors }: Trace): { error: unknown; event?: OperationEvent } | undefined => {
+    const event = fault && events.findLast((one) => one.fault === fault);
+    return event ? { error: event.error, event } : ownErrors.findLast(({ at }) => at < abort.beganAt);
   };
   const [was, is] = [causeIn(succeeded), causeIn(failed)];
   if (!was || !is || isPropagated(failed, is.error) || !isPropagated(failed, abort.error)) return undefined;
   if (!isPropagated(succeeded, was.error) && (succeeded.exit || !closes(succeeded))) return undefined;
-  return violation('cause-lost', abort, is.deed, closes(failed));
+  return violation('cause-lost', abort, is.event, closes(failed));
 }

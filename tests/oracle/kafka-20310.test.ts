@@ -142,8 +142,8 @@ const SCENARIOS = { 'the next id is lost': nextIdLost, 'the previous id is lost'
 const runWith = (text: string, fault: Fault): Promise<Trace> =>
   run(plainProgram('program.js', HEAD + text), fakes, { driver, faults: [fault] });
 
-const hasCommitted = ({ deeds }: Trace): boolean =>
-  deeds.some(({ operation, outcome }) => operation === 'commit' && outcome === 'ok');
+const hasCommitted = ({ events }: Trace): boolean =>
+  events.some(({ operation, outcome }) => operation === 'commit' && outcome === 'ok');
 
 it('is a known issue of init, which kafkajs does in begin', () => {
   expect(
@@ -160,8 +160,8 @@ describe.each(Object.entries(SCENARIOS))('when %s', (_, fault) => {
       const trace = await runWith(text, fault);
 
       expect(trace.endless).toBe(false);
-      expect(trace.deeds.length).toBeLessThan(STEP_BOUND / 2);
-      const failed = trace.deeds.filter((deed) => deed.fault === fault).at(-1);
+      expect(trace.events.length).toBeLessThan(STEP_BOUND / 2);
+      const failed = trace.events.filter((event) => event.fault === fault).at(-1);
       expect(failed).toBeDefined();
       expect(hasCommitted(trace) || isPropagated(trace, failed?.error)).toBe(true);
     },
@@ -187,7 +187,7 @@ describe.each(Object.entries(SCENARIOS))('when %s and the error is only logged',
 
     expect(hasCommitted(trace)).toBe(false);
     expect(trace.entries.at(-1)?.outcome).toBe('returned');
-    const failed = trace.deeds.find((deed) => deed.fault === fault);
+    const failed = trace.events.find((event) => event.fault === fault);
     expect(isPropagated(trace, failed?.error)).toBe(false);
   });
 });

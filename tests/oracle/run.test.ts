@@ -44,8 +44,10 @@ exports.place = async () => {
 };
 `;
 
-const told = ({ deeds }: Trace): string[] =>
-  deeds.map(({ operation, outcome, line, transaction }) => `${line}: ${operation} ${outcome} ${transaction}`);
+const told = ({ events }: Trace): string[] =>
+  events.map(
+    ({ operation, outcome, line, transaction }) => `${line}: ${operation} ${outcome} ${transaction}`,
+  );
 
 describe('a run of a kafkajs program', () => {
   it('records what the program does, where, and in which transaction', async () => {

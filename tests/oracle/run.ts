@@ -1,38 +1,22 @@
-import type { BackEnd, ConsumedRecord, Plain } from './back-end.js';
+import type { BackEnd, ConsumedRecord } from './back-end.js';
 import { timersOf, VirtualClock } from './clock.js';
 import type { Program } from './program.js';
 import { Recorder, Stopped, type Entry, type Fault, type Trace } from './trace.js';
 
 /** What runs a program's own code once it is loaded. */
 export interface Driver {
-  /** Other modules, globals and what the program is given; the client modules come from the back end. */
+  /** Other modules; the clients come from the back end. */
   moduleOf?(specifier: string, run: Running): unknown;
-  /** What the client's code gets in place of a value of the program's. */
-  plain?(value: unknown, name: string): unknown;
-  /** What the program gets when it asks a consumer for records. */
-  polled?(run: Running): readonly ConsumedRecord[];
-  /** Makes what the program is given. Called before its top level runs. */
-  prepare?(run: Running): Promise<void>;
-  /** Further names that the program finds. */
-  globals?(run: Running): Readonly<Record<string, unknown>>;
   /** Calls what the program exports. Called when the top level has been left for the first time. */
   drive(exports: Readonly<Record<string, unknown>>, run: Running): void | Promise<void>;
-  /** Called when all has settled: what the program keeps can be looked at. */
-  end?(run: Running): void;
 }
 
 /** A run while it goes on. */
 export interface Running {
   readonly recorder: Recorder;
   readonly clock: VirtualClock;
-  /** The end of the program's top level, which may wait; rejects with what it throws. */
-  readonly loaded: Promise<void>;
   /** Calls something of the program from outside and records how it ends. */
   call(name: string, fn: () => unknown): Entry;
-  /** Lets everything happen that is going to happen. */
-  settle(): Promise<void>;
-  /** A module as the program gets it. */
-  moduleOf(specifier: string): unknown;
 }
 
 export interface RunOptions {
@@ -116,7 +100,7 @@ function processOf(recorder: Recorder): unknown {
       own[String(name)] = value;
       // Whoever has started the process hears that something is wrong.
       if (name === 'exitCode' && Boolean(value))
-        for (const { error } of recorder.deeds) if (error !== undefined) recorder.surfaced.push(error);
+        for (const { error } of recorder.events) if (error !== undefined) recorder.surfaced.push(error);
       return true;
     },
   });
@@ -137,17 +121,17 @@ function replaceGlobals(replacements: Globals): () => void {
 
 /** The runs that go on: with real clients there may be several at once. */
 const recording = new Set<Recorder>();
-let giveBack: (() => void) | undefined;
+let restoreListeners: (() => void) | undefined;
 
 /** Takes the process's unhandled rejections for as long as a run lasts; gives what ends that. */
 function takeRejections(recorder: Recorder): () => void {
   recording.add(recorder);
-  giveBack ??= replaceListeners();
+  restoreListeners ??= replaceListeners();
   return () => {
     recording.delete(recorder);
     if (recording.size > 0) return;
-    giveBack?.();
-    giveBack = undefined;
+    restoreListeners?.();
+    restoreListeners = undefined;
   };
 }
 
@@ -155,16 +139,13 @@ function replaceListeners(): () => void {
   const names = ['unhandledRejection', 'rejectionHandled', 'uncaughtException'] as const;
   const before = names.map((name) => [name, process.rawListeners(name)] as const);
   for (const name of names) process.removeAllListeners(name);
-  const take = (reason: unknown, promise: unknown) => {
+  const take = (reason: unknown) => {
     // Which run it comes from is not known.
     if (reason instanceof Stopped) return;
-    for (const recorder of recording) {
-      recorder.unhandled.push(reason);
-      recorder.rejected.push({ promise, reason });
-    }
+    for (const recorder of recording) recorder.unhandled.push(reason);
   };
   process.on('unhandledRejection', take);
-  // What is thrown where nothing catches it ends the process, and everybody hears of it.
+  // What is thrown where nothing catches it ends the process, so the error is visible.
   process.on('uncaughtException', (error: unknown) => {
     if (!(error instanceof Stopped)) for (const recorder of recording) recorder.surfaced.push(error);
   });
@@ -197,47 +178,31 @@ export async function run(
     // Nobody reads the stacks of the many errors that a run makes.
     Error.stackTraceLimit = 0;
   }
-  let running: Running;
   try {
-    const plain: Plain = (value, name) => driver.plain?.(value, name) ?? value;
     const session = await backEnd.open({
       recorder,
       clock,
       asksAlways,
-      plain,
       consumed,
-      polled: () => driver.polled?.(running) ?? consumed,
     });
     try {
       const settle = () => (virtual ? settleVirtually(recorder, clock) : settleReally(recorder));
       const require = (specifier: string): unknown =>
         session.moduleOf(specifier) ?? driver.moduleOf?.(specifier, running) ?? missing(specifier);
-      const started = {
-        recorder,
-        clock,
-        loaded: Promise.resolve(),
-        call: (name: string, fn: () => unknown) => calledEntry(recorder, name, fn),
-        settle,
-        moduleOf: require,
-      };
-      running = started;
-      await driver.prepare?.(running);
+      const running: Running = { recorder, clock, call: (name, fn) => calledEntry(recorder, name, fn) };
       let loaded: ReturnType<Program['instantiate']> | undefined;
       running.call('top level', () => {
         loaded = program.instantiate({
           require,
           process: processOf(recorder),
           console: SILENT,
-          globals: driver.globals?.(running) ?? {},
         });
-        started.loaded = loaded.done;
         return loaded.done;
       });
       await macrotask();
       if (loaded && recorder.entries[0]?.outcome !== 'threw')
         await driver.drive(loaded.exports as Readonly<Record<string, unknown>>, running);
       await settle();
-      driver.end?.(running);
     } finally {
       await session.close?.();
     }
@@ -266,7 +231,6 @@ function calledEntry(recorder: Recorder, name: string, fn: () => unknown): Entry
     value: undefined,
     beganAt: recorder.tick(),
     endedAt: undefined,
-    isAsynchronous: false,
   };
   recorder.entries.push(entry);
   const end = (outcome: 'returned' | 'threw') => (value: unknown) => {
@@ -277,7 +241,6 @@ function calledEntry(recorder: Recorder, name: string, fn: () => unknown): Entry
   };
   try {
     const value = fn();
-    entry.isAsynchronous = isThenable(value);
     if (isThenable(value)) value.then(end('returned'), end('threw'));
     else end('returned')(value);
   } catch (error) {
@@ -297,7 +260,7 @@ async function settleVirtually(recorder: Recorder, clock: VirtualClock): Promise
     if (recorder.isOver || clock.isIdle) return;
     if (
       !isWaiting(recorder) &&
-      (++later > LATER_TIMERS || !(clock.isWaiting || isAtWork(recorder) || later < 4))
+      (++later > LATER_TIMERS || !(clock.isWaiting || hasPendingCall(recorder) || later < 4))
     ) {
       recorder.isCut = clock.isHolding;
       recorder.isBusy = later > LATER_TIMERS && clock.isWaiting;
@@ -307,20 +270,20 @@ async function settleVirtually(recorder: Recorder, clock: VirtualClock): Promise
       clock.advance();
     } catch (error) {
       if (error instanceof Stopped) continue;
-      // Nothing catches what a timer's or a client's callback throws: everybody hears of it, and the process ends.
+      // Nothing catches what a timer's or a client's callback throws: so the error is visible, and the process ends.
       recorder.surfaced.push(error);
       recorder.exited('uncaught');
     }
   }
 }
 
-const isAtWork = (recorder: Recorder): boolean =>
-  recorder.deeds.some(({ outcome }) => outcome === 'pending') && !recorder.isOver;
+const hasPendingCall = (recorder: Recorder): boolean =>
+  recorder.events.some(({ outcome }) => outcome === 'pending') && !recorder.isOver;
 
 /** Waits until all that was called, and what nobody waited for, has ended, for a limited time. */
 async function settleReally(recorder: Recorder): Promise<void> {
   const end = Date.now() + REAL_TIME;
-  while (isWaiting(recorder) || isAtWork(recorder)) {
+  while (isWaiting(recorder) || hasPendingCall(recorder)) {
     // What the program did after its clients are closed would be no answer of theirs.
     if (Date.now() > end) throw new Error(`The run takes more than ${REAL_TIME / 1000} seconds.`);
     await new Promise((resolve) => {

@@ -30,7 +30,7 @@ export function errorText(error: unknown): string {
 /** What a run recorded, line by line, in words that two back ends share when the program meets the same. */
 export function traceText(trace: Trace): string[] {
   return [
-    ...trace.deeds.map(({ line, operation, producer, transaction, records, outcome, error }) =>
+    ...trace.events.map(({ line, operation, producer, transaction, records, outcome, error }) =>
       [
         `line ${line ?? '?'}: ${operation} ${outcome}`,
         `producer ${producer}`,
@@ -39,7 +39,7 @@ export function traceText(trace: Trace): string[] {
         ...(outcome === 'failed' ? [errorText(error)] : []),
       ].join(', '),
     ),
-    ...trace.asides.map(({ is, line, what }) => `line ${line ?? '?'}: ${is} ${what}`),
+    ...trace.sideEffects.map(({ is, line, what }) => `line ${line ?? '?'}: ${is} ${what}`),
     ...trace.entries.map(
       ({ name, outcome, value }) => `${name} ${outcome}${outcome === 'threw' ? ` ${errorText(value)}` : ''}`,
     ),

@@ -16,10 +16,10 @@ export interface Fault {
 }
 
 /** How a call ended; `pending` until it has. A call past the step bound never ends. */
-export type DeedOutcome = 'pending' | 'ok' | 'failed';
+export type Outcome = 'pending' | 'ok' | 'failed';
 
-/** What a program had a client do. */
-export interface Deed {
+/** A call of a client's operation. */
+export interface OperationEvent {
   readonly client: ClientId;
   readonly operation: Operation;
   /** The producer's number: each producer made in the run has its own. */
@@ -30,7 +30,7 @@ export interface Deed {
   readonly records: readonly string[];
   /** The line of the program's text that made the call; undefined where nothing of the program is on the stack. */
   readonly line: number | undefined;
-  outcome: DeedOutcome;
+  outcome: Outcome;
   /** What it failed with. */
   error: unknown;
   /** Which call of its operation it is among those that can be made to fail, counted from 1; undefined for one that cannot. */
@@ -40,16 +40,14 @@ export interface Deed {
   /** When it began and ended, in the order of everything that a run records. */
   readonly beganAt: number;
   endedAt: number | undefined;
-  /** The run did it, to give the program what it asks for. */
-  readonly isGiven: boolean;
 }
 
 /**
  * Something that only the client or the consumer notices: a producer's own send beside an open transaction, offsets
- * committed through the consumer, an end that nobody but the client hears of, a call that the client does not have or
- * understands otherwise.
+ * committed through the consumer, a cancelled transaction, a call that the client does not have or
+ * misinterprets.
  */
-export interface Aside {
+export interface SideEffect {
   readonly is: 'sent-outside' | 'consumer-commit' | 'local-end' | 'misunderstood';
   readonly producer: number | undefined;
   readonly line: number | undefined;
@@ -65,45 +63,29 @@ export interface Entry {
   value: unknown;
   readonly beganAt: number;
   endedAt: number | undefined;
-  /** It gave a promise: who called it can wait for its end. */
-  isAsynchronous: boolean;
-}
-
-/** A function that a program has handed over. */
-export interface Listener {
-  readonly name: string;
-  readonly fn: (...args: unknown[]) => unknown;
-  /** The function as the program has it, where `fn` calls it. */
-  readonly own?: (...args: unknown[]) => unknown;
 }
 
 /** Everything that a run records. */
 export interface Trace {
-  readonly deeds: readonly Deed[];
-  readonly asides: readonly Aside[];
+  readonly events: readonly OperationEvent[];
+  readonly sideEffects: readonly SideEffect[];
   readonly entries: readonly Entry[];
   /** What was handed to error callbacks, emitters and other code that the program does not contain. */
   readonly surfaced: readonly unknown[];
-  /** Rejections that nobody took, and what listeners and timers threw. */
+  /** Unhandled rejections, and what listeners and timers threw. */
   readonly unhandled: readonly unknown[];
-  /** What went wrong in the application's own part, and when. */
-  readonly mishaps: readonly { readonly at: number; readonly error: Error }[];
+  /** The application's own errors, and when they were thrown. */
+  readonly ownErrors: readonly { readonly at: number; readonly error: Error }[];
   /** The process was ended, with this code. */
   readonly exit: { readonly code: unknown; readonly at: number } | undefined;
   /** The step bound was reached. */
   readonly endless: boolean;
-  /** The world outside was not as usual, which may have been a reason to abort. */
-  readonly isOtherwise: boolean;
   /** The run was ended while the program would have gone on. */
   readonly isCut: boolean;
-  /** It was at something that it does again and again. */
+  /** It was cut off in a loop of timers. */
   readonly isBusy: boolean;
   /** When a timer of the program's has fired. */
   readonly wakes: readonly number[];
-  /** When a function was called that whoever called the program has handed over. */
-  readonly answers: readonly number[];
-  /** Transactions that somebody outside of the program can end. */
-  readonly held: ReadonlySet<number>;
 }
 
 /** The most operations that a run does: more are the sign of a loop without an end. */
@@ -112,43 +94,29 @@ export const STEP_BOUND = 48;
 /** Thrown to stop code that runs on after `process.exit` or past the step bound. */
 export class Stopped extends Error {}
 
-/** What a client has to say of a call before it is made. */
-export type DeedStart = Pick<Deed, 'client' | 'operation' | 'producer' | 'transaction' | 'records'>;
+/** What is known of a call when it starts. */
+export type OperationStart = Pick<
+  OperationEvent,
+  'client' | 'operation' | 'producer' | 'transaction' | 'records'
+>;
 
 /** Writes the trace of a run, and says which calls are to fail. A back end has one for each run. */
 export class Recorder implements Trace {
-  readonly deeds: Deed[] = [];
-  readonly asides: Aside[] = [];
+  readonly events: OperationEvent[] = [];
+  readonly sideEffects: SideEffect[] = [];
   readonly entries: Entry[] = [];
   readonly surfaced: unknown[] = [];
   readonly unhandled: unknown[] = [];
-  /** The promises that were rejected with them, where they are known. */
-  readonly rejected: { readonly promise: unknown; readonly reason: unknown }[] = [];
-  readonly mishaps: { readonly at: number; readonly error: Error }[] = [];
+  readonly ownErrors: { readonly at: number; readonly error: Error }[] = [];
   exit: { readonly code: unknown; readonly at: number } | undefined;
   endless = false;
   #now = 0;
   #producers = 0;
   #transactions = 0;
   readonly #calls = new Map<Operation, number>();
-  isOtherwise = false;
   isCut = false;
   isBusy = false;
   readonly wakes: number[] = [];
-  readonly answers: number[] = [];
-  readonly held = new Set<number>();
-  /** Whether what is done now is done by the run and not by the program. */
-  isGiving = false;
-  /** Things of the clients: what they can do is not the program's. */
-  readonly things = new WeakSet<object>();
-  /** The transactions of handles. */
-  readonly handles = new WeakMap<object, number>();
-  /** The numbers of producers that have their transactions. */
-  readonly numbers = new WeakMap<object, number>();
-  /** Functions that the program has handed over, to be called when something comes. */
-  readonly listeners: Listener[] = [];
-  /** The producers that were made. */
-  readonly producers: { readonly client: ClientId; readonly producer: object }[] = [];
 
   /**
    * @param faults - The errors to inject.
@@ -162,8 +130,8 @@ export class Recorder implements Trace {
   /** Records that a producer is made. */
   newProducer(client: ClientId): number {
     const producer = ++this.#producers;
-    const deed = this.begin({ client, operation: 'create', producer, transaction: undefined, records: [] });
-    this.succeeded(deed);
+    const event = this.begin({ client, operation: 'create', producer, transaction: undefined, records: [] });
+    this.succeeded(event);
     return producer;
   }
 
@@ -182,9 +150,9 @@ export class Recorder implements Trace {
   }
 
   /** Records that a call is made. */
-  begin({ client, operation, producer, transaction, records }: DeedStart): Deed {
+  begin({ client, operation, producer, transaction, records }: OperationStart): OperationEvent {
     // Field by field: V8 gives each object that extends a spread a shape of its own, which makes every read of it slow.
-    const deed: Deed = {
+    const event: OperationEvent = {
       client,
       operation,
       producer,
@@ -197,46 +165,45 @@ export class Recorder implements Trace {
       fault: undefined,
       beganAt: this.tick(),
       endedAt: undefined,
-      isGiven: this.isGiving,
     };
-    if (this.isOver) return deed;
-    if (this.deeds.filter(({ isGiven }) => !isGiven).length >= STEP_BOUND) this.endless = true;
-    else this.deeds.push(deed);
-    return deed;
+    if (this.isOver) return event;
+    if (this.events.length >= STEP_BOUND) this.endless = true;
+    else this.events.push(event);
+    return event;
   }
 
   /** The fault that a call is to fail with; to be asked once for each call that reaches the broker. */
-  faultOf(deed: Deed): Fault | undefined {
-    const call = (this.#calls.get(deed.operation) ?? 0) + 1;
-    this.#calls.set(deed.operation, call);
-    deed.occurrence = call;
+  faultOf(event: OperationEvent): Fault | undefined {
+    const call = (this.#calls.get(event.operation) ?? 0) + 1;
+    this.#calls.set(event.operation, call);
+    event.occurrence = call;
     return this.faults.find(
       ({ operation, occurrence, repeats, line }) =>
-        operation === deed.operation &&
+        operation === event.operation &&
         (call === occurrence ||
-          (repeats === 'always' && call > occurrence && (line === undefined || line === deed.line))),
+          (repeats === 'always' && call > occurrence && (line === undefined || line === event.line))),
     );
   }
 
-  succeeded(deed: Deed): void {
-    deed.outcome = 'ok';
-    deed.endedAt = this.tick();
+  succeeded(event: OperationEvent): void {
+    event.outcome = 'ok';
+    event.endedAt = this.tick();
   }
 
-  failed(deed: Deed, error: unknown, fault?: Fault): void {
-    deed.outcome = 'failed';
-    deed.error = error;
-    deed.fault = fault;
-    deed.endedAt = this.tick();
+  failed(event: OperationEvent, error: unknown, fault?: Fault): void {
+    event.outcome = 'failed';
+    event.error = error;
+    event.fault = fault;
+    event.endedAt = this.tick();
   }
 
-  aside(is: Aside['is'], producer: number | undefined, what = ''): void {
-    if (!this.isOver) this.asides.push({ is, producer, line: this.lineOf(), at: this.tick(), what });
+  sideEffect(is: SideEffect['is'], producer: number | undefined, what = ''): void {
+    if (!this.isOver) this.sideEffects.push({ is, producer, line: this.lineOf(), at: this.tick(), what });
   }
 
-  /** Something of the application's own goes wrong. */
-  mishap(error: Error): Error {
-    this.mishaps.push({ at: this.tick(), error });
+  /** Records an error of the application's own. */
+  ownError(error: Error): Error {
+    this.ownErrors.push({ at: this.tick(), error });
     return error;
   }
 

@@ -17,18 +17,20 @@ const coversAny = (node: Finding['node'], lines: Iterable<number | undefined>): 
   [...lines].some((line) => covers(node, line));
 
 /** Whether a finding says that the violation happens. */
-function predicts(finding: Finding, { invariant, deed, error }: Violation): boolean {
+function predicts(finding: Finding, { invariant, event, error }: Violation): boolean {
   const { kinds }: Reporters = INVARIANTS[invariant];
   if (!kinds.includes(finding.kind)) return false;
   if (['unguarded-abort', 'left-open', 'floating'].includes(finding.kind))
-    return covers(finding.call, deed?.line);
+    return covers(finding.call, event?.line);
   return finding.error === undefined || !error?.fault || covers(finding.call, error.line);
 }
 
 /** Whether a finding is about the mistake that leads to the violation. */
-function explains({ kind, call, offender = call }: Finding, { invariant, deed, error }: Violation): boolean {
+function explains({ kind, call, offender = call }: Finding, { invariant, event, error }: Violation): boolean {
   const { causes }: Reporters = INVARIANTS[invariant];
-  return causes.includes(kind) && [call, offender].some((node) => coversAny(node, [deed?.line, error?.line]));
+  return (
+    causes.includes(kind) && [call, offender].some((node) => coversAny(node, [event?.line, error?.line]))
+  );
 }
 
 /** Whether an invariant corresponds to the finding's kind. Runs say nothing about the others. */
@@ -76,7 +78,7 @@ export function recallOf(
   const distinct = new Map(
     shown
       .filter(({ isMinor }) => !isMinor)
-      .map((one) => [[one.invariant, one.deed?.line, one.error?.line].join(), one]),
+      .map((one) => [[one.invariant, one.event?.line, one.error?.line].join(), one]),
   );
   const reported = [...distinct.values()].filter((violation) =>
     allFindings.some((finding) => predicts(finding, violation) || explains(finding, violation)),

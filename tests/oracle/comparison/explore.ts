@@ -4,7 +4,7 @@ import { fakes } from '../fakes/index.js';
 import { causeLostIn, effectOf, isAnsweredByClient, violationsOf, type Violation } from '../invariants.js';
 import type { Program } from '../program.js';
 import { run, type Driver } from '../run.js';
-import type { Deed, Fault, Trace } from '../trace.js';
+import type { OperationEvent, Fault, Trace } from '../trace.js';
 import type { Group } from './groups.js';
 import { KnownRuns, type InputLog, type KnownRun } from './known-runs.js';
 
@@ -20,9 +20,9 @@ export interface Plan<C extends Call> {
   readonly program: Program;
   readonly calls: Iterable<C>;
   /** The errors to inject into a call, one group for each behaviour that the program can distinguish. */
-  readonly groupsFor: (deed: Deed) => readonly Group[];
+  readonly groupsFor: (event: OperationEvent) => readonly Group[];
   /** The same errors, grouped by category only. */
-  readonly effectsFor: (deed: Deed) => readonly Group[];
+  readonly effectsFor: (event: OperationEvent) => readonly Group[];
   /** If the program tests no error, later failures are injected by category only. */
   readonly testsErrors: boolean;
   /** The number of failures in a run. One more may hit an abort. */
@@ -62,12 +62,12 @@ interface Prefix {
 const FULL_ITERATIONS = 2;
 const FAILED_ITERATIONS = 3;
 
-const overlaps = (a: Deed, b: Deed): boolean =>
+const overlaps = (a: OperationEvent, b: OperationEvent): boolean =>
   a !== b && a.beganAt < (b.endedAt ?? Infinity) && (a.endedAt ?? Infinity) > b.beganAt;
 
 /** Equal for runs in which the same calls had the same outcomes. */
-const signatureOf = ({ deeds, entries }: Trace): string =>
-  `${deeds.map(({ operation, line, outcome }) => `${operation}${line ?? 0}${outcome}`).join()} ${entries.at(-1)?.outcome ?? ''}`;
+const signatureOf = ({ events, entries }: Trace): string =>
+  `${events.map(({ operation, line, outcome }) => `${operation}${line ?? 0}${outcome}`).join()} ${entries.at(-1)?.outcome ?? ''}`;
 
 /** Explores a program breadth first. */
 export async function explore<C extends Call>(plan: Plan<C>): Promise<Exploration> {
@@ -81,23 +81,23 @@ export async function explore<C extends Call>(plan: Plan<C>): Promise<Exploratio
   let runs = 0;
 
   function show(violation: Violation, isCompound: boolean, isUnusual: boolean): void {
-    const { invariant, deed, error } = violation;
+    const { invariant, event, error } = violation;
     const isMinor = isUnusual || violation.isMinor;
     const variant = error?.fault?.variant;
     const ofVariant = shown.get(variant) ?? new Map<string, Shown>();
-    const key = [invariant, deed?.line, error?.line, isMinor, isCompound].join();
-    shown.set(variant, ofVariant.set(key, { invariant, deed, error, isMinor, isCompound }));
+    const key = [invariant, event?.line, error?.line, isMinor, isCompound].join();
+    shown.set(variant, ofVariant.set(key, { invariant, event, error, isMinor, isCompound }));
   }
 
   async function execute(call: C, faults: readonly Fault[]): Promise<KnownRun> {
     runs++;
     inputs?.start(call, faults);
     const trace = await run(program, fakes, { driver: call.driver, faults, asksAlways: true, lineOf });
-    const lastRefusal = trace.deeds.findLastIndex(isAnsweredByClient);
+    const lastRefusal = trace.events.findLastIndex(isAnsweredByClient);
     hasRefusal ||= lastRefusal >= 0;
-    for (const [index, deed] of trace.deeds.entries()) {
-      if (!isAnsweredByClient(deed)) accepted.add(deed.line);
-      if (deed.fault && index < lastRefusal) failedBeforeRefusal.add(deed.line);
+    for (const [index, event] of trace.events.entries()) {
+      if (!isAnsweredByClient(event)) accepted.add(event.line);
+      if (event.fault && index < lastRefusal) failedBeforeRefusal.add(event.line);
     }
     return known?.add(faults, trace) ?? { trace, checked: 'no' };
   }
@@ -117,21 +117,21 @@ export async function explore<C extends Call>(plan: Plan<C>): Promise<Exploratio
       { trace: await traceOf(call, [], call.isUnusual), faults: [], since: 0, isUnusual: call.isUnusual },
     ];
 
-    const inject = async (prefix: Prefix, deed: Deed, wanted: Fault): Promise<Trace> => {
+    const inject = async (prefix: Prefix, event: OperationEvent, wanted: Fault): Promise<Trace> => {
       const fault = known?.fault(wanted) ?? wanted;
       const faults = [...prefix.faults, fault];
       // Concurrent calls that fail with an error each.
       const isUnusual =
         prefix.isUnusual ||
         (faults.length > 1 &&
-          (deed.beganAt <= prefix.since ||
-            prefix.trace.deeds.some((other) => other.fault && overlaps(other, deed))));
+          (event.beganAt <= prefix.since ||
+            prefix.trace.events.some((other) => other.fault && overlaps(other, event))));
       const trace = await traceOf(call, faults, isUnusual);
-      const failure = trace.deeds.find((one) => one.fault === fault);
+      const failure = trace.events.find((one) => one.fault === fault);
       const lost = failure && causeLostIn(prefix.trace, trace, prefix.faults.at(-1), failure);
       if (lost) show(lost, true, isUnusual);
       if (faults.length > depth || !failure?.endedAt) return trace;
-      const isFatal = effectOf(deed.client, deed.operation, fault.variant) === 'application-recoverable';
+      const isFatal = effectOf(event.client, event.operation, fault.variant) === 'application-recoverable';
       // A lasting failure may look like a single one until something else fails, too.
       const key = [faults.length, isFatal, depth > 2 && fault.repeats, signatureOf(trace)].join();
       if (!seen.has(key)) queue.push({ trace, faults, since: failure.endedAt, isUnusual });
@@ -141,12 +141,12 @@ export async function explore<C extends Call>(plan: Plan<C>): Promise<Exploratio
 
     for (const prefix of queue) {
       const iterations = new Map<number | undefined, number>();
-      for (const deed of prefix.trace.deeds) {
-        const { operation, occurrence, line } = deed;
-        if (occurrence === undefined || operation === 'close' || (deed.outcome === 'failed' && !deed.fault))
+      for (const event of prefix.trace.events) {
+        const { operation, occurrence, line } = event;
+        if (occurrence === undefined || operation === 'close' || (event.outcome === 'failed' && !event.fault))
           continue;
         if (
-          (deed.endedAt ?? Infinity) <= prefix.since ||
+          (event.endedAt ?? Infinity) <= prefix.since ||
           (prefix.faults.length >= depth && operation !== 'abort')
         )
           continue;
@@ -154,10 +154,10 @@ export async function explore<C extends Call>(plan: Plan<C>): Promise<Exploratio
         iterations.set(line, iteration);
         if (iteration > FAILED_ITERATIONS) continue;
         const isByCategory = iteration > FULL_ITERATIONS || (prefix.faults.length > 0 && !plan.testsErrors);
-        for (const group of isByCategory ? plan.effectsFor(deed) : plan.groupsFor(deed)) {
+        for (const group of isByCategory ? plan.effectsFor(event) : plan.groupsFor(event)) {
           const { variant } = group;
           rows.set(variant, group.rows);
-          const { deeds } = await inject(prefix, deed, {
+          const { events } = await inject(prefix, event, {
             operation,
             occurrence,
             repeats: 'once',
@@ -165,8 +165,8 @@ export async function explore<C extends Call>(plan: Plan<C>): Promise<Exploratio
             variant,
           });
           // A lasting failure differs only if the operation is called again.
-          if (deeds.some((one) => one.operation === operation && (one.occurrence ?? 0) > occurrence))
-            await inject(prefix, deed, { operation, occurrence, repeats: 'always', line, variant });
+          if (events.some((one) => one.operation === operation && (one.occurrence ?? 0) > occurrence))
+            await inject(prefix, event, { operation, occurrence, repeats: 'always', line, variant });
         }
       }
     }

@@ -93,9 +93,9 @@ const placeOf = ({ operation, occurrence, repeats, line }: Fault): string =>
 
 /** A run in which the same calls have failed with other errors. */
 function withFaults(trace: Trace, before: readonly Fault[], after: readonly Fault[]): Trace {
-  const deeds = trace.deeds.map((deed) => {
-    const at = deed.fault ? before.indexOf(deed.fault) : -1;
-    return at < 0 ? deed : { ...deed, fault: after[at] };
+  const events = trace.events.map((event) => {
+    const at = event.fault ? before.indexOf(event.fault) : -1;
+    return at < 0 ? event : { ...event, fault: after[at] };
   });
-  return { ...trace, deeds };
+  return { ...trace, events };
 }

@@ -1,5 +1,5 @@
 import type { RunContext } from '../back-end.js';
-import type { Deed, DeedStart, Fault } from '../trace.js';
+import type { OperationEvent, OperationStart, Fault } from '../trace.js';
 import { errorOf } from './error-of.js';
 
 /** How long an answer takes, in milliseconds of the virtual clock. */
@@ -23,26 +23,26 @@ interface Course {
 /** Settles an operation in a callback's manner: with the error, or without. */
 export function answered(
   { recorder, clock, asksAlways }: RunContext,
-  start: DeedStart,
+  start: OperationStart,
   { refuse, overtaken, asks, asked, done }: Course & { readonly done: (error: Error | undefined) => void },
-): Deed {
-  const deed = recorder.begin(start);
+): OperationEvent {
+  const event = recorder.begin(start);
   // A call that never ends: the process is gone, or the run would go on for ever.
-  if (recorder.isOver) return deed;
+  if (recorder.isOver) return event;
   const fail = (error: Error, fault?: Fault) => {
-    recorder.failed(deed, error, fault);
+    recorder.failed(event, error, fault);
     done(error);
   };
   const refusal = refuse?.();
   if (refusal) {
-    recorder.failed(deed, refusal);
+    recorder.failed(event, refusal);
     clock.after(0, () => {
       done(refusal);
     });
-    return deed;
+    return event;
   }
   const isAsking = asksAlways || (asks?.() ?? true);
-  const fault = isAsking ? recorder.faultOf(deed) : undefined;
+  const fault = isAsking ? recorder.faultOf(event) : undefined;
   asked?.();
   clock.after(isAsking ? ANSWER : 0, () => {
     if (recorder.exit) return;
@@ -50,24 +50,24 @@ export function answered(
     if (changed) fail(changed);
     else if (fault) fail(errorOf(start.client, fault.variant), fault);
     else {
-      recorder.succeeded(deed);
+      recorder.succeeded(event);
       done(undefined);
     }
   });
-  return deed;
+  return event;
 }
 
 /** Settles an operation in a promise's manner. `value` is what the call resolves to. */
 export function promised<T>(
   context: RunContext,
-  start: DeedStart,
-  { value, ...course }: Course & { readonly value: (failed: boolean, deed: Deed) => T },
+  start: OperationStart,
+  { value, ...course }: Course & { readonly value: (failed: boolean, event: OperationEvent) => T },
 ): Promise<T> {
   return new Promise((resolve, reject) => {
-    const deed = answered(context, start, {
+    const event = answered(context, start, {
       ...course,
       done: (error) => {
-        const given = value(error !== undefined, deed);
+        const given = value(error !== undefined, event);
         if (error) reject(error);
         else resolve(given);
       },

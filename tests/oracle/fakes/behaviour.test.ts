@@ -86,14 +86,14 @@ async function retriableFlagOf(use: ClientInUse): Promise<string | undefined> {
   const shown: { readonly error: Record<string, unknown>; readonly isResumed: boolean }[] = [];
   for (const variant of variantsOf(use, 'commit').filter(({ open }) => open?.includes('*') !== true)) {
     const effect = effectOf(use.client, 'commit', variant);
-    const { deeds } = await runMain(
+    const { events } = await runMain(
       use,
       `${BEGUN}
   await attempt(one.commit);
   await attempt(one.commit);`,
       [failing('commit', variant)],
     );
-    const [failed, again] = deeds.filter(({ operation }) => operation === 'commit');
+    const [failed, again] = events.filter(({ operation }) => operation === 'commit');
     shown.push({
       error: failed?.error as Record<string, unknown>,
       isResumed: again?.outcome === 'ok' && effect.endsWith('retriable'),
@@ -112,14 +112,14 @@ async function alwaysFalseOf(use: ClientInUse): Promise<readonly string[]> {
   const seen = new Map<string, boolean>();
   for (const operation of ['send', 'sendOffsets', 'commit', 'abort'] as const) {
     for (const variant of variantsOf(use, operation)) {
-      const { deeds } = await runMain(
+      const { events } = await runMain(
         use,
         `${BEGUN}
   await attempt(one.commit);
   await attempt(one.abort);`,
         [failing(operation, variant), ...(operation === 'abort' ? [refusedCommit(use)] : [])],
       );
-      for (const { error } of deeds)
+      for (const { error } of events)
         for (const [name, value] of Object.entries(error ?? {}))
           if (typeof value === 'boolean') seen.set(name, (seen.get(name) ?? false) || value);
     }
@@ -208,7 +208,7 @@ const OBSERVED: Readonly<Record<FakedFlag, (use: ClientInUse) => Promise<unknown
     );
   },
   commitFlushes: async (use) => {
-    const { deeds } = await runMain(
+    const { events } = await runMain(
       use,
       `
   const one = make();
@@ -219,8 +219,8 @@ const OBSERVED: Readonly<Record<FakedFlag, (use: ClientInUse) => Promise<unknown
   attempt(() => one.send('b'));
   await one.commit();`,
     );
-    const [, late] = deeds.filter(({ operation }) => operation === 'send');
-    const commit = deeds.find(({ operation }) => operation === 'commit');
+    const [, late] = events.filter(({ operation }) => operation === 'send');
+    const commit = events.find(({ operation }) => operation === 'commit');
     return late?.outcome === 'ok' && (late.endedAt ?? Infinity) < (commit?.endedAt ?? 0);
   },
   offsets: (use) =>

@@ -38,16 +38,13 @@ export function fakeConfluent(context: RunContext): object {
   class FakeKafka {
     readonly #settings: Settings;
     constructor(settings: Settings = {}) {
-      this.#settings = context.plain(settings, 'settings') as Settings;
+      this.#settings = settings;
       // It refuses settings in the wrong place.
       new Kafka(this.#settings);
     }
     producer(settings: Settings = {}) {
       const calls = new LibrdkafkaCalls(context, 'confluent', PACKAGE);
-      return recordedConfluent(
-        new Kafka(quiet(this.#settings)).producer(context.plain(settings, 'settings') as Settings),
-        calls,
-      );
+      return recordedConfluent(new Kafka(quiet(this.#settings)).producer(settings), calls);
     }
     consumer() {
       return confluentConsumer(context, LOGGER);

@@ -1,5 +1,5 @@
 import type { RunContext } from '../back-end.js';
-import type { Deed, Fault } from '../trace.js';
+import type { OperationEvent, Fault } from '../trace.js';
 import { errorOf } from './error-of.js';
 import { ProducerCalls } from './producer-calls.js';
 
@@ -12,7 +12,7 @@ export class Call {
   isAsItIs = false;
 
   constructor(
-    readonly deed: Deed,
+    readonly event: OperationEvent,
     readonly context: RunContext,
   ) {}
 
@@ -20,7 +20,7 @@ export class Call {
   ask(): Fault | undefined {
     if (!this.#isAsked) {
       this.#isAsked = true;
-      this.#fault = this.context.recorder.faultOf(this.deed);
+      this.#fault = this.context.recorder.faultOf(this.event);
     }
     return this.#fault;
   }
@@ -38,26 +38,26 @@ export class Call {
 
 /** The calls to a fake's producer: what a broker answers, and the errors that faults make of it. */
 export class FakeCalls extends ProducerCalls {
-  readonly #calls = new WeakMap<Deed, Call>();
+  readonly #calls = new WeakMap<OperationEvent, Call>();
 
-  callOf(deed: Deed): Call {
-    const known = this.#calls.get(deed);
+  callOf(event: OperationEvent): Call {
+    const known = this.#calls.get(event);
     if (known) return known;
-    const call = new Call(deed, this.context);
-    this.#calls.set(deed, call);
+    const call = new Call(event, this.context);
+    this.#calls.set(event, call);
     return call;
   }
 
-  override faultBehind(deed: Deed, error: Error): Fault | undefined {
-    return this.callOf(deed).struck ?? super.faultBehind(deed, error);
+  override faultBehind(event: OperationEvent, error: Error): Fault | undefined {
+    return this.callOf(event).struck ?? super.faultBehind(event, error);
   }
 
   /** The program gets the error of the fault that has struck, in the form of the profile. */
-  override end(deed: Deed, error: Error | undefined): Error | undefined {
-    const call = this.callOf(deed);
+  override end(event: OperationEvent, error: Error | undefined): Error | undefined {
+    const call = this.callOf(event);
     // Whatever closing asks of a broker, it is no request of a transaction's.
-    if (deed.operation === 'close' && call.ask()) call.strike();
+    if (event.operation === 'close' && call.ask()) call.strike();
     const { struck } = call;
-    return super.end(deed, struck && !call.isAsItIs ? errorOf(this.client, struck.variant) : error);
+    return super.end(event, struck && !call.isAsItIs ? errorOf(this.client, struck.variant) : error);
   }
 }

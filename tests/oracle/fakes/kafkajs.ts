@@ -56,7 +56,7 @@ function producerOf(context: RunContext, settings: Readonly<Record<string, unkno
   const disconnected = () => (isConnected ? undefined : new KafkaJSError('The producer is disconnected'));
 
   const sendOutside = (request: unknown) => {
-    if (open !== undefined && state === 'transacting') recorder.aside('sent-outside', producer);
+    if (open !== undefined && state === 'transacting') recorder.sideEffect('sent-outside', producer);
     return promised(
       context,
       { client, producer, operation: 'send', transaction: undefined, records: fingerprintsOf(request) },
@@ -105,7 +105,7 @@ function producerOf(context: RunContext, settings: Readonly<Record<string, unkno
           },
         },
       );
-    const handle = {
+    return {
       send,
       sendBatch: send,
       sendOffsets: (offsets: unknown) =>
@@ -123,12 +123,9 @@ function producerOf(context: RunContext, settings: Readonly<Record<string, unkno
       abort: end('abort', 'aborting'),
       isActive,
     };
-    recorder.things.add(handle);
-    recorder.handles.set(handle, transaction);
-    return handle;
   };
 
-  const thing = {
+  return {
     connect: () => {
       isConnected = true;
       return Promise.resolve();
@@ -152,7 +149,7 @@ function producerOf(context: RunContext, settings: Readonly<Record<string, unkno
     sendBatch: sendOutside,
     transaction: (...args: readonly unknown[]) => {
       if (args.some((arg) => typeof arg === 'function'))
-        recorder.aside('misunderstood', producer, 'callback');
+        recorder.sideEffect('misunderstood', producer, 'callback');
       return promised(
         context,
         { client, producer, operation: 'begin', transaction: undefined, records: [] },
@@ -173,19 +170,17 @@ function producerOf(context: RunContext, settings: Readonly<Record<string, unkno
           asks: () => state === 'uninitialised',
           overtaken: () =>
             state === 'ready' || state === 'uninitialised' ? undefined : illegal('beginTransaction', state),
-          value: (failed, deed) => {
+          value: (failed, event) => {
             if (failed) return undefined;
             state = 'transacting';
             isOngoing = false;
-            open = deed.transaction = recorder.newTransaction();
+            open = event.transaction = recorder.newTransaction();
             return handleOf(open);
           },
         },
       );
     },
   };
-  recorder.things.add(thing);
-  return thing;
 }
 
 interface RunSettings {
@@ -230,22 +225,17 @@ function consumerOf({ recorder, clock, consumed }: RunContext) {
     }
   }
 
-  const thing = {
+  return {
     connect: done,
     disconnect: done,
     subscribe: done,
     stop: done,
     run: (settings?: Readonly<Record<string, unknown>>) => {
-      for (const name of ['eachMessage', 'eachBatch']) {
-        const fn = settings?.[name];
-        if (typeof fn === 'function')
-          recorder.listeners.push({ name, fn: fn as (...args: unknown[]) => unknown });
-      }
       void read(settings ?? {});
       return done();
     },
     commitOffsets: () => {
-      recorder.aside('consumer-commit', undefined);
+      recorder.sideEffect('consumer-commit', undefined);
       return Promise.resolve();
     },
     describeGroup: done,
@@ -260,15 +250,13 @@ function consumerOf({ recorder, clock, consumed }: RunContext) {
     logger: () => LOGGER,
     events: CONSUMER_EVENTS,
   };
-  recorder.things.add(thing);
-  return thing;
 }
 
 /** kafkajs with the real error classes and a broker that answers as the run's faults say. */
 export function fakeKafkajs(context: RunContext): object {
   class Kafka {
     producer(settings?: Readonly<Record<string, unknown>>) {
-      return producerOf(context, context.plain(settings, 'producer') as typeof settings);
+      return producerOf(context, settings);
     }
     consumer() {
       return consumerOf(context);

@@ -1,7 +1,7 @@
 import type { ClientId } from '../../../src/clients/index.js';
 import { withProducerPart } from '../../clients/librdkafka-binding.js';
 import type { RunContext } from '../back-end.js';
-import type { Deed } from '../trace.js';
+import type { OperationEvent } from '../trace.js';
 import { FakeCalls } from './fake-calls.js';
 import { LibrdkafkaProducer, type RdkafkaPackage } from './librdkafka.js';
 
@@ -26,8 +26,8 @@ export class LibrdkafkaCalls extends FakeCalls {
   }
 
   /** The packages call the native part at once; one of them makes it when it connects. */
-  override during<T>(deed: Deed, act: () => T): T {
-    const call = this.callOf(deed);
+  override during<T>(event: OperationEvent, act: () => T): T {
+    const call = this.callOf(event);
     const calling = (native: LibrdkafkaProducer) => {
       native.call = call;
       return native;

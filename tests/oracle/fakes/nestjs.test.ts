@@ -29,13 +29,13 @@ describe('the fake of ClientKafka', () => {
   });
 
   it('gives kafkajs, whose producers begin transactions', async () => {
-    const { deeds } = await runMain(`
+    const { events } = await runMain(`
   const kafka = await client.createClient();
   const tx = await kafka.producer({ transactionalId: 'orders' }).transaction();
   await tx.send({ topic: 'orders', messages: [{ value: 'a' }] });
   await tx.commit();`);
 
-    expect(deeds.map(({ operation, outcome }) => `${operation} ${outcome}`)).toEqual([
+    expect(events.map(({ operation, outcome }) => `${operation} ${outcome}`)).toEqual([
       'create ok',
       'begin ok',
       'send ok',
@@ -44,18 +44,18 @@ describe('the fake of ClientKafka', () => {
   });
 
   it('sends outside of an open transaction what it emits', async () => {
-    const { deeds, asides } = await runMain(`
+    const { events, sideEffects } = await runMain(`
   await client.connect();
   await client.producer.transaction();
   await new Promise((resolve) => client.emit('orders', 'an order').subscribe({ complete: resolve }));`);
 
-    expect(asides.map(({ is }) => is)).toEqual(['sent-outside']);
-    expect(deeds.find(({ operation }) => operation === 'send')?.transaction).toBeUndefined();
+    expect(sideEffects.map(({ is }) => is)).toEqual(['sent-outside']);
+    expect(events.find(({ operation }) => operation === 'send')?.transaction).toBeUndefined();
   });
 
   it('closes its producer', async () => {
-    const { deeds } = await runMain('await client.connect(); await client.close();');
+    const { events } = await runMain('await client.connect(); await client.close();');
 
-    expect(deeds.map(({ operation }) => operation)).toEqual(['create', 'close']);
+    expect(events.map(({ operation }) => operation)).toEqual(['create', 'close']);
   });
 });

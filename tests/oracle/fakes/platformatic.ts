@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import * as platformatic from '@platformatic/kafka';
 import type { ConsumedRecord, RunContext } from '../back-end.js';
 import { RunStorage } from '../storage.js';
-import type { Deed } from '../trace.js';
+import type { OperationEvent } from '../trace.js';
 import { errorOf } from './error-of.js';
 import { FakeCalls, type Call } from './fake-calls.js';
 import { recordedPlatformatic, type PlatformaticProducer } from './recorded-platformatic.js';
@@ -33,27 +33,27 @@ interface Internals extends PlatformaticProducer {
 
 const RealProducer = platformatic.Producer as unknown as new (settings: Settings) => Internals;
 
-const current = new RunStorage<Deed>();
+const current = new RunStorage<OperationEvent>();
 
 /** Hundreds of names, which are not copied for each run. */
 const EXPORTS = { ...platformatic };
 
 /** Which call of the program's a request is for. */
 class PlatformaticCalls extends FakeCalls {
-  override during<T>(deed: Deed, act: () => T): T {
-    return current.run(deed, act);
+  override during<T>(event: OperationEvent, act: () => T): T {
+    return current.run(event, act);
   }
 
   /** Where every call can fail, so can one that asks nobody: a begin after the first one. */
-  override end(deed: Deed, error: Error | undefined): Error | undefined {
-    const call = this.callOf(deed);
-    if (!error && this.context.asksAlways && deed.operation !== 'close' && call.ask()) call.strike();
-    return super.end(deed, error);
+  override end(event: OperationEvent, error: Error | undefined): Error | undefined {
+    const call = this.callOf(event);
+    if (!error && this.context.asksAlways && event.operation !== 'close' && call.ask()) call.strike();
+    return super.end(event, error);
   }
 
   get current(): Call | undefined {
-    const deed = current.getStore();
-    return deed && this.callOf(deed);
+    const event = current.getStore();
+    return event && this.callOf(event);
   }
 }
 
@@ -75,12 +75,12 @@ const ANSWERS: Readonly<Record<string, (args: readonly unknown[]) => unknown>> =
  * Whether a request is an operation's own: the search for a coordinator has another one beside it, and sends at the same time share
  * what adds their partitions.
  */
-const isOwn = (request: string, { deed: { operation } }: Call): boolean =>
+const isOwn = (request: string, { event: { operation } }: Call): boolean =>
   operation === 'send' ? request === 'Produce' : request !== 'FindCoordinator';
 
 function producerOf(context: RunContext, settings: Settings): object {
   const calls = new PlatformaticCalls(context, 'platformatic');
-  const real = new RealProducer({ ...(context.plain(settings, 'options') as Settings) });
+  const real = new RealProducer({ ...settings });
   const known = new Set<string>();
   const later = (milliseconds: number, act: () => void) => {
     const bound = AsyncLocalStorage.bind(act);
@@ -145,7 +145,7 @@ function messageOf({ recorder }: RunContext, groupId: string, record: ConsumedRe
     timestamp: 0n,
     metadata: { consumer: { groupId, generationId: 0, memberId: 'member', coordinatorId } },
     commit: () => {
-      recorder.aside('consumer-commit', undefined);
+      recorder.sideEffect('consumer-commit', undefined);
       return Promise.resolve();
     },
   };
@@ -154,10 +154,10 @@ function messageOf({ recorder }: RunContext, groupId: string, record: ConsumedRe
 function consumerOf(context: RunContext, { groupId }: Settings) {
   const group = String(groupId);
   const done = () => Promise.resolve();
-  const thing = {
+  return {
     groupId: group,
     consume: () => {
-      const messages = context.polled().map((record) => messageOf(context, group, record));
+      const messages = context.consumed.map((record) => messageOf(context, group, record));
       const stream = {
         async *[Symbol.asyncIterator]() {
           for (const message of messages) {
@@ -167,18 +167,13 @@ function consumerOf(context: RunContext, { groupId }: Settings) {
             yield message;
           }
         },
-        on: (event: string, listener: (...args: unknown[]) => unknown) => {
-          // Nobody takes what it gives.
-          const fn = (...args: unknown[]): void => void listener(...args);
-          if (event === 'data') context.recorder.listeners.push({ name: event, fn, own: listener });
-          return stream;
-        },
+        on: () => stream,
         close: done,
       };
       return Promise.resolve(stream);
     },
     commit: () => {
-      context.recorder.aside('consumer-commit', undefined);
+      context.recorder.sideEffect('consumer-commit', undefined);
       return done();
     },
     joinGroup: done,
@@ -186,8 +181,6 @@ function consumerOf(context: RunContext, { groupId }: Settings) {
     on: () => undefined,
     close: done,
   };
-  context.recorder.things.add(thing);
-  return thing;
 }
 
 /** @platformatic/kafka with a broker that answers as the run's faults say. */

@@ -20,13 +20,7 @@ class Consumer extends EventEmitter {
 
   constructor(readonly context: RunContext) {
     super();
-    this.#waiting = [...context.polled()];
-    context.recorder.things.add(this);
-  }
-
-  override on(event: string, listener: (...args: unknown[]) => void): this {
-    if (event === 'data') this.context.recorder.listeners.push({ name: event, fn: listener });
-    return super.on(event, listener);
+    this.#waiting = [...context.consumed];
   }
 
   connect(_options?: unknown, done?: Callback): this {
@@ -80,8 +74,7 @@ class Consumer extends EventEmitter {
     return this;
   }
   /** With a number: that many at most, to the callback. Without: each as an event. */
-  consume(first?: unknown, done?: Callback): void {
-    const count = done ? this.context.plain(first, 'batchSize') : first;
+  consume(count?: unknown, done?: Callback): void {
     const messages = this.#waiting.splice(0, typeof count === 'number' ? count : Infinity).map(messageOf);
     const callback = typeof count === 'function' ? (count as Callback) : done;
     this.context.clock.after(1, () => {
@@ -90,7 +83,7 @@ class Consumer extends EventEmitter {
     });
   }
   commit(): this {
-    this.context.recorder.aside('consumer-commit', undefined);
+    this.context.recorder.sideEffect('consumer-commit', undefined);
     return this;
   }
   commitSync(): this {
@@ -127,14 +120,13 @@ export function callbackApi(
     const Real = real[name] as ProducerClass;
     const Recorded = function Recorded(settings: Settings, topicSettings?: Settings) {
       const calls = new LibrdkafkaCalls(context, 'rdkafka', owner);
-      const plain = context.plain(settings, 'settings') as Settings;
       // A class of the program may extend it.
       const Made =
         (new.target as unknown as ProducerClass | undefined) ?? (Recorded as unknown as ProducerClass);
       const producer = calls.made(() =>
         Reflect.construct<[Settings, Settings | undefined], RdkafkaProducer>(
           Real,
-          [plain, topicSettings],
+          [settings, topicSettings],
           Made,
         ),
       );

@@ -24,24 +24,21 @@ const topicsOf = (offsets: unknown): unknown =>
 
 /** A producer whose calls are recorded. */
 export function recordedConfluent(real: ConfluentProducer, calls: ProducerCalls): object {
-  const { plain, recorder } = calls.context;
+  const { recorder } = calls.context;
   const producer = {
     connect: () => calls.promised('init', [], () => real.connect()),
     disconnect: () => calls.promised('close', [], () => real.disconnect()),
     transaction: async (...args: readonly unknown[]): Promise<object> => {
       if (args.some((arg) => typeof arg === 'function'))
-        recorder.aside('misunderstood', calls.producer, 'callback');
+        recorder.sideEffect('misunderstood', calls.producer, 'callback');
       await calls.promised('begin', [], () => real.transaction());
       return producer;
     },
-    send: (request: unknown) =>
-      calls.promised('send', fingerprintsOf(request), () => real.send(plain(request, 'request'))),
+    send: (request: unknown) => calls.promised('send', fingerprintsOf(request), () => real.send(request)),
     sendBatch: (request: unknown) =>
-      calls.promised('send', fingerprintsOf(request), () => real.sendBatch(plain(request, 'batch'))),
+      calls.promised('send', fingerprintsOf(request), () => real.sendBatch(request)),
     sendOffsets: (offsets: unknown) =>
-      calls.promised('sendOffsets', [fingerprintOf(topicsOf(offsets))], () =>
-        real.sendOffsets(plain(offsets, 'offsets')),
-      ),
+      calls.promised('sendOffsets', [fingerprintOf(topicsOf(offsets))], () => real.sendOffsets(offsets)),
     commit: () => calls.promised('commit', [], () => real.commit()),
     abort: () => calls.promised('abort', [], () => real.abort()),
     flush: (...args: readonly unknown[]) => real.flush(...args),
@@ -52,8 +49,5 @@ export function recordedConfluent(real: ConfluentProducer, calls: ProducerCalls)
     },
     dependentAdmin: () => real.dependentAdmin(),
   };
-  recorder.numbers.set(producer, calls.producer);
-  recorder.producers.push({ client: 'confluent', producer });
-  recorder.things.add(producer);
   return producer;
 }

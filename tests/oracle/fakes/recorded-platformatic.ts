@@ -1,5 +1,5 @@
-import { fingerprintOf, fingerprintsOf, isStandIn } from '../fingerprint.js';
-import type { Deed, DeedStart } from '../trace.js';
+import { fingerprintOf, fingerprintsOf } from '../fingerprint.js';
+import type { OperationEvent, OperationStart } from '../trace.js';
 import type { Place, ProducerCalls } from './producer-calls.js';
 
 type Callback = (error?: Error | null, value?: unknown) => void;
@@ -54,47 +54,36 @@ const OPERATIONS = {
 
 type Begun = PlatformaticTransaction | undefined;
 
-/** A record of a consumer of a group, in place of one that the program does not contain. */
-const consumedIn = (groupId: unknown): object => ({
-  topic: 'consumed',
-  partition: 0,
-  offset: 42n,
-  metadata: { consumer: { groupId, generationId: 0, memberId: 'member', coordinatorId: 1 } },
-});
-
 /** Has the calls of a producer recorded: the program gets this in its place. */
 export function recordedPlatformatic(real: PlatformaticProducer, calls: ProducerCalls): object {
   const handles = new WeakMap<PlatformaticTransaction, object>();
 
   /** A call whose outcome goes to the callback that comes last, or to a promise. */
   function perform(
-    operation: DeedStart['operation'],
+    operation: OperationStart['operation'],
     place: Place,
     records: readonly string[],
     args: readonly unknown[],
     act: Method,
-    given: (value: unknown, deed: Deed) => unknown = (value) => value,
+    given: (value: unknown, event: OperationEvent) => unknown = (value) => value,
   ): unknown {
     const last = args.at(-1);
-    // What stands for a record, say, can be called, too.
-    const isRecord = args.length === 1 && act.length > 1 && isStandIn(last);
-    const callback = typeof last === 'function' && !isRecord ? (last as Callback) : undefined;
-    const deed = calls.begin(operation, records, place);
-    if (!deed) return callback ? undefined : new Promise(() => undefined);
+    const callback = typeof last === 'function' ? (last as Callback) : undefined;
+    const event = calls.begin(operation, records, place);
+    if (!event) return callback ? undefined : new Promise(() => undefined);
     const start = (take: Callback): void => {
       const others = callback ? args.slice(0, -1) : [...args];
-      if (operation === 'send') others[0] = calls.context.plain(others[0], 'request');
       // Options that are left out stand before the callback.
       while (others.length < act.length - 1) others.push(undefined);
       const settle: Callback = (error, value) => {
-        const shown = calls.end(deed, error ?? undefined);
+        const shown = calls.end(event, error ?? undefined);
         if (shown) take(shown, value);
-        else take(null, given(value, deed));
+        else take(null, given(value, event));
       };
       try {
-        calls.during(deed, () => act(...others, settle));
+        calls.during(event, () => act(...others, settle));
       } catch (error) {
-        throw calls.end(deed, error as Error) ?? error;
+        throw calls.end(event, error as Error) ?? error;
       }
     };
     if (callback) {
@@ -110,15 +99,9 @@ export function recordedPlatformatic(real: PlatformaticProducer, calls: Producer
   }
 
   function handleOf(transaction: PlatformaticTransaction, place: number | undefined): object {
-    let groupId: unknown;
     const method = (name: keyof typeof OPERATIONS) => {
       const act = transaction[name].bind(transaction);
-      return (...args: unknown[]) => {
-        if (name === 'addConsumer') ({ groupId } = args[0] as { groupId?: unknown });
-        const given =
-          name === 'addOffset' && isStandIn(args[0]) ? [consumedIn(groupId), ...args.slice(1)] : args;
-        return perform(OPERATIONS[name], place, RECORDS[name](args[0]), given, act);
-      };
+      return (...args: unknown[]) => perform(OPERATIONS[name], place, RECORDS[name](args[0]), args, act);
     };
     const handle = {
       id: transaction.id,
@@ -132,14 +115,11 @@ export function recordedPlatformatic(real: PlatformaticProducer, calls: Producer
       abort: method('abort'),
       addPartitions: transaction.addPartitions.bind(transaction),
       cancel: (...args: unknown[]) => {
-        calls.context.recorder.aside('local-end', calls.producer);
+        calls.context.recorder.sideEffect('local-end', calls.producer);
         return transaction.cancel(...args);
       },
     };
     handles.set(transaction, handle);
-    const { recorder } = calls.context;
-    recorder.things.add(handle);
-    if (place !== undefined) recorder.handles.set(handle, place);
     return handle;
   }
 
@@ -158,28 +138,25 @@ export function recordedPlatformatic(real: PlatformaticProducer, calls: Producer
         [],
         typeof args[0] === 'function' ? args.slice(1) : args,
         begin,
-        (value, deed) => {
+        (value, event) => {
           const transaction = value as Begun;
-          return transaction && handleOf(transaction, deed.transaction);
+          return transaction && handleOf(transaction, event.transaction);
         },
       ),
     initIdempotentProducer: (...args: unknown[]) =>
       perform('init', undefined, [], args, real.initIdempotentProducer.bind(real)),
     send: (...args: unknown[]) => {
-      if (real.transaction) calls.context.recorder.aside('sent-outside', calls.producer);
+      if (real.transaction) calls.context.recorder.sideEffect('sent-outside', calls.producer);
       return perform('send', undefined, fingerprintsOf(args[0]), args, send);
     },
     close: (...args: unknown[]) => perform('close', undefined, [], args, real.close.bind(real)),
   };
   // What else a producer has and does is no operation of a transaction.
-  const recorded = new Proxy(producer, {
+  return new Proxy(producer, {
     get: (target, name) => {
       if (Reflect.has(target, name)) return Reflect.get(target, name) as unknown;
       const value: unknown = Reflect.get(real, name, real);
       return typeof value === 'function' ? (value.bind(real) as unknown) : value;
     },
   });
-  calls.context.recorder.numbers.set(recorded, calls.producer);
-  calls.context.recorder.things.add(recorded);
-  return recorded;
 }

@@ -5,7 +5,7 @@ import { errorOf } from '../fakes/error-of.js';
 import { reactionTo } from '../fakes/reaction.js';
 import { LIBRARIES } from '../libraries.js';
 import type { Driver } from '../run.js';
-import type { Deed, Fault, Recorder } from '../trace.js';
+import type { OperationEvent, Fault, Recorder } from '../trace.js';
 import type { Dialect } from './dialect.js';
 import { answerOf, compiledTest } from './error-tests.js';
 import type { GeneratedProgram } from './program-text.js';
@@ -16,7 +16,7 @@ export interface Choice {
   readonly flags: Readonly<Record<string, boolean | string>>;
   readonly items: readonly object[];
   /** The client error that the application's own error imitates, if any. */
-  readonly mishap: ErrorVariant | undefined;
+  readonly ownError: ErrorVariant | undefined;
 }
 
 /** An invocation with its arguments. */
@@ -32,7 +32,7 @@ interface OracleModule {
   test(index: number, error: unknown): boolean;
   /** Applies every test to the subject of a `switch`. */
   switched<T>(error: T): T;
-  mishap(): Error;
+  ownError(): Error;
 }
 
 const causeOf = (error: unknown): unknown => (error instanceof Error ? error.cause : undefined);
@@ -55,9 +55,10 @@ export class InputTracker implements InputLog<ChosenCall> {
   readonly lineOf = (): number | undefined => this.#line;
 
   get read(): ReadonlyMap<string, Input<ChosenCall>> {
-    const isChosen = ({ fault }: Deed): boolean => fault !== undefined && this.#faults.includes(fault);
+    const isChosen = ({ fault }: OperationEvent): boolean =>
+      fault !== undefined && this.#faults.includes(fault);
     // A later call's error may depend on the injected one.
-    if (this.#recorder?.deeds.some((deed) => deed.outcome === 'failed' && !isChosen(deed)))
+    if (this.#recorder?.events.some((event) => event.outcome === 'failed' && !isChosen(event)))
       this.#readReaction('whole');
     return this.#read;
   }
@@ -94,19 +95,19 @@ export class InputTracker implements InputLog<ChosenCall> {
     this.#line = undefined;
     this.#recorder = recorder;
     const dialect = this.#dialect;
-    const mishaps = new Set<unknown>();
+    const ownErrors = new Set<unknown>();
     const record = (input: string, answer: unknown, of: Input<ChosenCall>['in']): void => {
       this.#read.set(input, { answer, in: of });
     };
     /** Records a test of an injected error; false for any other error. */
     const isChosen = (test: string, error: unknown, isCause: boolean, answer: boolean): boolean => {
-      if (mishaps.has(error)) {
-        record(`${test} of mishap ${isCause}`, answer, (call) =>
-          answerOf(test, dialect, call.choice.mishap, isCause),
+      if (ownErrors.has(error)) {
+        record(`${test} of ownError ${isCause}`, answer, (call) =>
+          answerOf(test, dialect, call.choice.ownError, isCause),
         );
         return true;
       }
-      const fault = recorder.deeds.find((deed) => deed.fault && deed.error === error)?.fault;
+      const fault = recorder.events.find((event) => event.fault && event.error === error)?.fault;
       if (!fault) return false;
       const at = this.#faults.indexOf(fault);
       if (at < 0) return false;
@@ -139,11 +140,11 @@ export class InputTracker implements InputLog<ChosenCall> {
         for (const test of this.#tests) tested(test, error);
         return error;
       },
-      mishap: () => {
-        const { mishap } = choice;
-        const error = mishap ? errorOf(dialect.client, mishap) : new Error('the application');
-        mishaps.add(error);
-        return recorder.mishap(error);
+      ownError: () => {
+        const { ownError } = choice;
+        const error = ownError ? errorOf(dialect.client, ownError) : new Error('the application');
+        ownErrors.add(error);
+        return recorder.ownError(error);
       },
     };
   }

@@ -10,7 +10,7 @@ export function instrumentedText({ text, tests }: Pick<GeneratedProgram, 'text' 
   const calls = /\b(tx|producer)\.(\w+)\(/g;
   const lines = text.split('\n').map((line, at) => {
     let hooked = line
-      .replaceAll(THROW_OWN_ERROR, 'throw oracle.mishap();')
+      .replaceAll(THROW_OWN_ERROR, 'throw oracle.ownError();')
       .replaceAll(calls, (_, receiver: string, name: string) => `oracle.at(${at + 1}, ${receiver}).${name}(`)
       .replaceAll(/\b(if|switch) \((!?)(a|b|kind)\b/g, `$1 ($2oracle.flag('$3')`)
       .replaceAll(/\bswitch \((\w+)(\??\.[\w.?]+)\)/g, 'switch (oracle.switched($1)$2)')

@@ -9,8 +9,8 @@ import { choicesUpTo } from './search.js';
 async function violationsIn(program: GeneratedProgram, isMemoised: boolean): Promise<Set<string>> {
   const { shown } = await runsOf(program, { isMemoised });
   return new Set(
-    shown.map(({ invariant, deed, error }) =>
-      [invariant, deed?.line, error?.line, error?.fault?.variant.row].join(),
+    shown.map(({ invariant, event, error }) =>
+      [invariant, event?.line, error?.line, error?.fault?.variant.row].join(),
     ),
   );
 }

@@ -7,12 +7,12 @@ type Fn = Parameters<typeof util.promisify>[0];
 export const promisifyIn = (recorder: Recorder) => (fn: Fn) => {
   const promisified = util.promisify(fn) as (...args: readonly unknown[]) => Promise<unknown>;
   return (...args: readonly unknown[]): Promise<unknown> => {
-    const { length } = recorder.deeds;
+    const { length } = recorder.events;
     const promise = promisified(...args);
-    const deed = recorder.deeds[length];
-    if (deed?.endedAt !== undefined)
+    const event = recorder.events[length];
+    if (event?.endedAt !== undefined)
       queueMicrotask(() => {
-        deed.endedAt = recorder.tick();
+        event.endedAt = recorder.tick();
       });
     return promise;
   };

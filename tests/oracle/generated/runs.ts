@@ -44,7 +44,7 @@ const ITEMS = [recordNamed('one'), recordNamed('two')];
 const ORDER = recordNamed('order');
 
 /** The application's own errors: a plain one, and for each test a client error that passes it and a foreign one with the tested field. */
-function mishapsOf({ text, tests, dialect }: GeneratedProgram): (ErrorVariant | undefined)[] {
+function ownErrorsOf({ text, tests, dialect }: GeneratedProgram): (ErrorVariant | undefined)[] {
   if (!text.includes(THROW_OWN_ERROR)) return [undefined];
   const { client, style } = dialect;
   const variants = RAISING.flatMap((operation) => variantTable(client, operation, style).variants);
@@ -72,10 +72,10 @@ function* callsOf(program: GeneratedProgram, tracker: InputTracker, isDeep: bool
   const next = recordNamed('next', program.dialect.record);
   const lists = program.hasItems ? [ITEMS, ...(isDeep ? [ITEMS.slice(0, 1)] : []), []] : [ITEMS];
   const combinations = flagCombinations(program.flags);
-  for (const [at, mishap] of mishapsOf(program).entries()) {
+  for (const [at, ownError] of ownErrorsOf(program).entries()) {
     for (const items of lists) {
       for (const flags of combinations) {
-        const choice: Choice = { flags, items, mishap };
+        const choice: Choice = { flags, items, ownError };
         const drive: Driver['drive'] = (exports, running) => {
           const entry = exports['run'] as (...args: readonly unknown[]) => unknown;
           const { a, b, kind } = flags;

@@ -10,7 +10,7 @@ import { recordedPlatformatic, type PlatformaticProducer } from '../fakes/record
 import { plainProgram, type Program } from '../program.js';
 import { run, type Driver } from '../run.js';
 import { traceText } from '../trace-text.js';
-import type { Deed, Fault } from '../trace.js';
+import type { OperationEvent, Fault } from '../trace.js';
 import { startAnsweringBroker, type AnsweringBroker, type RequestName } from './answering-broker.js';
 import { HANDLING_PROGRAMS, QUIET_PROGRAMS } from './agreement-programs.js';
 import { RefusedCalls, Setbacks, type SetbackOf } from './refused-calls.js';
@@ -59,7 +59,7 @@ function realPlatformatic(broker: AnsweringBroker, setbackOf: SetbackOf): BackEn
 }
 
 /** The request of a call for offsets: the group comes first, then its offsets. */
-const requestOf = ({ records }: Deed): RequestName =>
+const requestOf = ({ records }: OperationEvent): RequestName =>
   records.includes('"group"') ? 'AddOffsetsToTxn' : 'TxnOffsetCommit';
 
 /** One code of each kind that the client treats alike: retried or not, with stale metadata, fenced, unknown to its table. */
@@ -98,18 +98,18 @@ describe('the fake of @platformatic/kafka', () => {
     const variants = profile.variantsOf(operation, 'promise').filter((variant) => variant.row === row);
     const [anyVariant] = variants;
     if (!anyVariant) throw new Error(`${operation} has no ${row}`);
-    const real = await runReal(program, [{ operation, ...times, variant: anyVariant }], (_, deed) => ({
-      request: operation === 'sendOffsets' ? requestOf(deed) : request,
+    const real = await runReal(program, [{ operation, ...times, variant: anyVariant }], (_, event) => ({
+      request: operation === 'sendOffsets' ? requestOf(event) : request,
       code,
     }));
-    const deed = real.deeds.find(({ fault }) => fault !== undefined);
-    const shown = deed ? variants.find((variant) => isVariant(variant, deed.error)) : anyVariant;
-    if (!shown) return { refused: true, difference: { ordeal, times, unexpected: deed?.error } };
+    const event = real.events.find(({ fault }) => fault !== undefined);
+    const shown = event ? variants.find((variant) => isVariant(variant, event.error)) : anyVariant;
+    if (!shown) return { refused: true, difference: { ordeal, times, unexpected: event?.error } };
     const fake = await runFake(program, [{ operation, ...times, variant: shown }]);
     const [ofFake, ofReal] = [traceText(fake), traceText(real)];
     const difference =
       ofFake.join('\n') === ofReal.join('\n') ? undefined : { ordeal, times, ofFake, ofReal };
-    return { refused: deed !== undefined, difference };
+    return { refused: event !== undefined, difference };
   }
 
   it.each(QUIET_PROGRAMS)('does what the client does without an error: $name', async (program) => {
