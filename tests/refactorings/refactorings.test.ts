@@ -3,9 +3,9 @@ import { differencesIn, MOVES, programAt, programsOneIn, RENAMES, REWRITES } fro
 import { DIFFERENCES } from './differences.js';
 
 describe.each([
-  { how: 'is rewritten', changes: REWRITES, every: 80 },
-  { how: 'has its identifiers renamed', changes: RENAMES, every: 20 },
-  { how: 'has its producer and helpers moved to another file', changes: MOVES, every: 20 },
+  { how: 'is rewritten', changes: REWRITES, every: 20 },
+  { how: 'has its identifiers renamed', changes: RENAMES, every: 4 },
+  { how: 'has its producer and helpers moved to another file', changes: MOVES, every: 4 },
 ])('a program that $how', ({ changes, every }) => {
   it.each(programsOneIn(every))('keeps its findings: %s', (file) => {
     const known = Object.entries(DIFFERENCES[file] ?? {}).filter(([name]) => name in changes);
