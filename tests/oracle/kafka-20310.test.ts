@@ -71,6 +71,7 @@ exports.run = async () => {
   let last;
   for (let attempt = 0; attempt < 3; attempt++) {
     const producer = kafka.producer(settings);
+    await producer.connect();
     let tx;
     try {
       tx = await producer.transaction();
