@@ -167,6 +167,7 @@ class Join {
     }
     state.last = a.last ?? b.last;
     state.isGuarded ||= b.isGuarded;
+    state.hasCaught &&= b.hasCaught;
     if (a.unfinished !== b.unfinished) state.unfinished = undefined;
     state.isEnteringLoop = this.#keep(a.isEnteringLoop, a.isEnteringLoop && b.isEnteringLoop);
     return state;

@@ -3,13 +3,18 @@ import type { HeapObject } from './heap.js';
 import type { Heap, State } from './state.js';
 import { Flag, shapeOf, type Closure, type Value, type Values } from './values.js';
 
+const captured = new WeakMap<Closure, readonly Value[]>();
+
 /** The address of each cell that a closure captures. */
-export function capturedCells(values: Values, { fn, scopes }: Closure): Value[] {
+export function capturedCells(values: Values, closure: Closure): readonly Value[] {
+  const known = captured.get(closure);
+  if (known) return known;
   const cells: Value[] = [];
-  for (const variable of fn.captures) {
-    const scope = scopes[variable.depth];
+  for (const variable of closure.fn.captures) {
+    const scope = closure.scopes[variable.depth];
     if (scope) cells.push(values.ref(scope.child(variable, scope.at)));
   }
+  captured.set(closure, cells);
   return cells;
 }
 
@@ -26,9 +31,15 @@ function addContents(object: HeapObject | undefined, found: Set<Value>): void {
  */
 export type Extent = 'local' | 'data' | 'all';
 
-/** The values that are reachable from `roots`, these included. */
-export function reachable(values: Values, state: State, roots: Iterable<Value>, extent: Extent): Set<Value> {
-  const found = new Set(roots);
+/** Adds to `found` what is reachable from it. The objects that are as in `unchanged` are not entered. */
+function addReachable(
+  values: Values,
+  state: State,
+  found: Set<Value>,
+  extent: Extent,
+  unchanged?: Heap,
+): void {
+  const { heap, shared } = state;
   // A set's iterator also visits what is added meanwhile.
   for (const value of found) {
     if (value.kind === 'promise') found.add(value.value);
@@ -36,13 +47,20 @@ export function reachable(values: Values, state: State, roots: Iterable<Value>, 
       for (const part of [value.target, value.receiver, ...value.args]) found.add(part);
     else if (value.kind === 'token') found.add(value.source ?? value);
     else if (value.kind !== 'constant') {
-      addContents(state.heap.get(value), found);
-      if (extent !== 'local') addContents(state.shared.get(value), found);
+      const object = heap.get(value);
+      if (object && object !== unchanged?.get(value)) addContents(object, found);
+      if (extent !== 'local') addContents(shared.get(value), found);
       if (value.kind === 'term' && value.shape?.is === 'member' && value.args[0]) found.add(value.args[0]);
       if (value.kind === 'closure' && extent !== 'data')
-        for (const address of capturedCells(values, value)) if (state.heap.has(address)) found.add(address);
+        for (const address of capturedCells(values, value)) if (heap.has(address)) found.add(address);
     }
   }
+}
+
+/** The values that are reachable from `roots`, these included. */
+export function reachable(values: Values, state: State, roots: Iterable<Value>, extent: Extent): Set<Value> {
+  const found = new Set(roots);
+  addReachable(values, state, found, extent);
   return found;
 }
 
@@ -69,15 +87,22 @@ export const sharedAddresses = (state: State): Value[] =>
 
 /** Removes the objects that neither `roots` nor the callers, whose heap was `inherited`, can reach. */
 export function collectGarbage(values: Values, state: State, roots: readonly Value[], inherited: Heap): void {
-  const kept = [...roots];
-  for (const [address, { kind }] of state.heap)
-    if (inherited.has(address) || kind === 'patch' || state.shared.has(address)) kept.push(address);
-  if (kept.length - roots.length < state.heap.size) {
-    const live = reachable(values, state, kept, 'local');
-    const heap = new Map<Value, HeapObject>();
-    for (const [address, object] of state.heap) if (live.has(address)) heap.set(address, object);
-    if (heap.size < state.heap.size) state.replaceHeap(heap);
+  const { heap } = state;
+  state.liveSize = heap.size;
+  if (heap === inherited) return;
+  const found = new Set(roots);
+  const young: Value[] = [];
+  // An object that is as the callers left it cannot refer to a younger one.
+  for (const [address, object] of heap) {
+    const before = inherited.get(address);
+    if (before === object) continue;
+    if (before || object.kind === 'patch' || state.shared.has(address)) found.add(address);
+    else young.push(address);
   }
+  if (young.length === 0) return;
+  addReachable(values, state, found, 'local', inherited);
+  const dead = young.filter((address) => !found.has(address));
+  if (dead.length > 0) state.remove(dead);
   state.liveSize = state.heap.size;
 }
 

@@ -5,6 +5,7 @@ export class Site {
   static #count = 0;
   readonly id = Site.#count++;
   #children: Map<object, Site> | undefined;
+  #chain: readonly Site[] | undefined;
 
   constructor(
     readonly at: Location,
@@ -26,7 +27,7 @@ export class Site {
 
   /** This site and its callers, outermost first. The entry point is not among them. */
   get chain(): readonly Site[] {
-    return this.caller ? [...this.caller.chain, this] : [];
+    return (this.#chain ??= this.caller ? [...this.caller.chain, this] : []);
   }
 }
 

@@ -41,6 +41,8 @@ export class State {
   unfinished: OperationCall | undefined;
   /** The path has entered a loop and has not taken its back edge yet. */
   isEnteringLoop = false;
+  /** The path has caught an exception, even if it is one that is not tracked. */
+  hasCaught = false;
   /** The size of the heap after the last garbage collection. */
   liveSize = 0;
   #heap = new Map<Value, HeapObject>();
@@ -61,6 +63,7 @@ export class State {
     state.isGuarded = this.isGuarded;
     state.unfinished = this.unfinished;
     state.isEnteringLoop = this.isEnteringLoop;
+    state.hasCaught = this.hasCaught;
     state.liveSize = this.liveSize;
     state.#heap = this.#heap;
     state.#ownsHeap = this.#ownsHeap = false;
@@ -94,6 +97,11 @@ export class State {
     this.#heap.set(address, object);
   }
 
+  remove(addresses: readonly Value[]): void {
+    if (!this.#ownsHeap) this.replaceHeap(new Map(this.#heap));
+    for (const address of addresses) this.#heap.delete(address);
+  }
+
   updateErrors(change: (error: ErrorRecord) => ErrorRecord | undefined): void {
     if (this.errors.length > 0) this.errors = this.errors.map(change).filter((error) => error !== undefined);
   }
@@ -114,6 +122,11 @@ export class State {
   /** Whether a transaction is under way or an error is being handled. */
   get isBusy(): boolean {
     return this.errors.length > 0 || this.sessions.some(isActive);
+  }
+
+  /** Whether nothing has failed on this path. */
+  get isRoutine(): boolean {
+    return this.errors.length === 0 && !this.hasCaught;
   }
 
   /** States are joined only if their keys are equal. */

@@ -160,6 +160,7 @@ export class Values {
   readonly #constants = new Map<Primitive, Constant>();
   readonly #interned = new Map<string, Value>();
   readonly #refs = new Map<Site, Ref>();
+  readonly #libraries = new Map<string, Term>();
   readonly #shapeKeys = new Map<Shape, string>();
   readonly undefined = this.constant(undefined);
 
@@ -248,7 +249,10 @@ export class Values {
   }
 
   library(name: string): Term {
-    return this.term('library', [], { shape: { is: 'library', name } });
+    let term = this.#libraries.get(name);
+    if (!term)
+      this.#libraries.set(name, (term = this.term('library', [], { shape: { is: 'library', name } })));
+    return term;
   }
 
   /** An unknown value with a shape. One that has a shape already keeps it, unless it only came from a library. */

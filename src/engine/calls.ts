@@ -65,10 +65,17 @@ function callClosure(m: Machine, closure: Closure, call: Invocation): Outcome[] 
     [...reachable(m.values, state, call.args, 'local')].some(isTracked);
   const plainDepth = isNeeded ? (isModel ? (frame?.plainDepth ?? 0) : 0) : frame.plainDepth + 1;
   const isFailing = state.errors.length > 0;
-  if (isFailing && !isModel) {
+  if (frame && !isModel) {
     const path = writtenPath(call) ?? [fn.name ?? ''];
-    applySurfaceSetting(m, call, path);
-    if (m.models.isDeclaredLogger(path)) return callLogger(m, closure, call);
+    if (isFailing) applySurfaceSetting(m, call, path);
+    // A logger from another file is one whether or not its module has been loaded.
+    const isImported =
+      fn.at.file !== site.at.file &&
+      !isModelCode(site.at) &&
+      !m.project.isRelevant(fn) &&
+      !wrapsOperation(m, call);
+    if (m.models.isDeclaredLogger(path) || (isImported && m.models.isLogger(path, undefined)))
+      return callLogger(m, closure, call);
   }
   if (!isModel) m.host.resolved(site, closure, 'function');
   if (fn.isGenerator && frame) {

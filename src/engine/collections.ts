@@ -13,6 +13,8 @@ import { itemShape } from './shapes.js';
 /** A list with more untracked elements than this is summarised by one of them. */
 const MAX_PLAIN_ITEMS = 24;
 
+const MAX_UNROLLED = 48;
+
 /** Any element of an unknown collection. */
 export function elementOf(m: Machine, source: Value, shape = shapeOf(source)): Term {
   return m.values.term('element', [source], { shape: itemShape(m, shape), isRoot: true });
@@ -135,7 +137,11 @@ export interface Step {
 export function advance(m: Machine, state: State, iterator: Value, site: Site): Step[] {
   if (iterator.kind !== 'token' || !iterator.source) return [{ state }];
   const { index, source } = iterator;
-  const { items, isExact, roots } = elementsOf(m, state, source);
+  const all = elementsOf(m, state, source);
+  // A long table is not gone through entry by entry.
+  const isLong = all.items.length > MAX_UNROLLED && !all.items.some((item) => isTracked(item));
+  const element = isLong ? elementOf(m, source) : undefined;
+  const { items, isExact, roots } = element ? { items: [element], isExact: false, roots: [element] } : all;
   const at = (path: State, position: number): Step[] => {
     const item = items[position];
     return item ? [{ state: path, next: { item, iterator: m.values.token(position + 1, source) } }] : [];

@@ -105,6 +105,7 @@ export function setHandler(state: State, taint: number, handler: Site): void {
 
 export function onCatch(m: Machine, state: State, value: Value, handler: Site, isFinally = false): void {
   const taint = errorsIn(m, state, [value]);
+  state.hasCaught = true;
   if (taint & OWN_ERROR) m.ownErrorHandlers.add(handler);
   setHandler(state, taint, handler);
   mark(state, taint, Status.Caught);
@@ -124,8 +125,8 @@ export function signal(
   subject: Site | Value = site,
 ): void {
   const key = `${'kind' in subject ? 'value' : 'site'} ${subject.id}:${parts.map((part) => literalsOf(digest(m.values, state, part, 2), 2)).join()}`;
-  if (state.errors.length === 0) m.routine.add(key);
-  if (m.routine.has(key)) return;
+  if (state.isRoutine) m.routine.add(key);
+  if (state.errors.length === 0 || m.routine.has(key)) return;
   // Paths without an error may still come to the same effect, so that the verdict has to wait.
   const add = (fault: Fault): Fault =>
     fault.signals.includes(key) || fault.signals.length >= MAX_SIGNALS

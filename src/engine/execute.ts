@@ -186,7 +186,7 @@ class Execution {
     if (isModelCode(site.at) || (value.kind !== 'constant' && value.kind !== 'object')) return;
     // A return that paths without an error also take, as in a finally block, says nothing.
     const key = `return ${site.id}`;
-    if (state.errors.length === 0) m.routine.add(key);
+    if (state.isRoutine) m.routine.add(key);
     if (!m.routine.has(key))
       mark(
         state,

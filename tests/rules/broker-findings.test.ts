@@ -29,7 +29,7 @@ import { Producer } from '@platformatic/kafka';
 const producer = new Producer({ clientId: 'orders', bootstrapBrokers: ['localhost:9092'], idempotent: true, transactionalId: 'orders' });`;
 
 describe('reusableAfterFailedSend', () => {
-  it.todo('reports the next batch on a kafkajs producer whose send timed out', () => {
+  it('reports the next batch on a kafkajs producer whose send timed out', () => {
     expectReports(`${KAFKAJS}
 export async function publishAll(batches, failed) {
   for (const messages of batches) {
@@ -49,7 +49,7 @@ export async function publishAll(batches, failed) {
 }`);
   });
 
-  it.todo('reports a retry of the whole transaction on that producer', () => {
+  it('reports a retry of the whole transaction on that producer', () => {
     expectReports(`${KAFKAJS}
 export async function publish(messages) {
   for (let left = 3; ; left -= 1) {
@@ -68,7 +68,7 @@ export async function publish(messages) {
 }`);
   });
 
-  it.todo('reports the next batch on a Platformatic producer whose send was refused', () => {
+  it('reports the next batch on a Platformatic producer whose send was refused', () => {
     expectReports(`${PLATFORMATIC}
 export async function publishAll(batches, failed) {
   for (const messages of batches) {
@@ -109,7 +109,7 @@ export async function publish(messages) {
 });
 
 describe('ongoingAfterFailedCommit', () => {
-  it.todo('accepts a guarded abort after a Confluent commit that failed with anything but a time-out', () => {
+  it('accepts a guarded abort after a Confluent commit that failed with anything but a time-out', () => {
     expectReports(`${CONFLUENT}
 export async function publish(messages) {
   await producer.transaction();
@@ -149,7 +149,7 @@ export async function publish(messages) {
 });
 
 describe('ongoingAfterFailedBegin', () => {
-  it.todo('reports a Platformatic begin that is retried without cancelling the failed one', () => {
+  it('reports a Platformatic begin that is retried without cancelling the failed one', () => {
     expectReports(`${PLATFORMATIC}
 export async function begin() {
   for (let attempt = 1; ; attempt += 1) { // report: no-futile-retry
@@ -187,7 +187,7 @@ export async function call(/** @type {import('kafkajs').Transaction} */ transact
     expectReports(testing('transaction.sendOffsets(offsets)', 'ILLEGAL_GENERATION', DEAD));
   });
 
-  it.todo('are found by findBy in their causes, as in Platformatic 2', () => {
+  it('are found by findBy in their causes, as in Platformatic 2', () => {
     expectReports(`${PLATFORMATIC}
 export async function begin() {
   try {
