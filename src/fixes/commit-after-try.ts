@@ -31,6 +31,8 @@ type MessageIds = 'moveCommit' | 'moveCommitAndThrow' | 'removeAbort' | 'markBef
 /** Moves the commit, and what follows it, out of the `try` whose `catch` aborts. The `catch` must not fall through to it. */
 export function commitAfterTry(context: FixContext): Candidate<MessageIds>[] {
   const { finding, sourceCode } = context;
+  // With these clients the abort is what frees the producer after a refused commit, so taking it away would leave the producer stuck.
+  if (profileOf(finding.client).behaviour.ongoingAfterFailedCommit) return [];
   const commit = finding.related ?? finding.call;
   const chained = withoutHandler(context, commit);
   if (chained.length > 0) return chained;
@@ -51,12 +53,10 @@ export function commitAfterTry(context: FixContext): Candidate<MessageIds>[] {
   if (!declared) return [];
   const move = [...declared, ...movedAfter(sourceCode, attempt, kept, moved)];
   if (alwaysLeaves(handler.body)) {
-    const { stuckAfterFailedEnd } = profileOf(finding.client).behaviour;
     return [
       {
         change: move,
-        // Other clients may need an abort after a failed commit.
-        isSafe: stuckAfterFailedEnd && isPlainHandler(context, handler) && !endsProcess(sourceCode, handler),
+        isSafe: isPlainHandler(context, handler) && !endsProcess(sourceCode, handler),
         messageId: 'moveCommit',
       },
     ];
@@ -165,13 +165,12 @@ function removeAbort(
   if (statement?.type !== T.ExpressionStatement || statement.parent !== handler.body) return [];
   if (attempt.block.body.length > 1) return [];
   if (hasComment(sourceCode, statement.range)) return [];
-  const { stuckAfterFailedEnd } = profileOf(finding.client).behaviour;
   const rest = handler.body.body.filter((other) => other !== statement);
   const unwrapped = isRethrow(rest, handler) ? unwrappedTry(sourceCode, attempt) : undefined;
   return [
     {
       change: unwrapped ?? [removedWithLine(sourceCode, statement.range)],
-      isSafe: stuckAfterFailedEnd && isPlainHandler(context, handler) && alwaysLeaves(handler.body),
+      isSafe: isPlainHandler(context, handler) && alwaysLeaves(handler.body),
       messageId: 'removeAbort',
     },
   ];
@@ -208,14 +207,13 @@ function markBefore(
       sourceCode.visitorKeys,
       (node) => node.type === T.ThrowStatement || node.type === T.ReturnStatement,
     ) && isInert(context, finalizer);
-  const { stuckAfterFailedEnd } = profileOf(finding.client).behaviour;
   return [
     {
       change: [
         { range: statement.range, pieces: [mark.range] },
         { range: mark.range, pieces: [statement.range] },
       ],
-      isSafe: isOwn && plain && stuckAfterFailedEnd,
+      isSafe: isOwn && plain,
       messageId: 'markBefore',
       data: { name: left.name },
     },
@@ -238,12 +236,10 @@ function withoutHandler(context: FixContext, commit: TSESTree.Node): Candidate<M
   const throwsOn = exitsOf(body.body).every(
     (exit) => exit.type === T.ThrowStatement && throwsOnly(exit.argument, param.name),
   );
-  const { stuckAfterFailedEnd } = profileOf(finding.client).behaviour;
   return [
     {
       change: [removed(range)],
       isSafe:
-        stuckAfterFailedEnd &&
         throwsOn &&
         isInert(context, body) &&
         !endsProcess(sourceCode, body) &&

@@ -3,9 +3,6 @@ import { commitAfterTry } from '../fixes/commit-after-try.js';
 import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
 
-/** What a suggestion leaves to do with a client whose transaction stays open when a commit fails with an abortable error. */
-const ABORTABLE = ' An abortable error of the commit still asks for an abort: add a handler for that.';
-
 export const noAbortAfterCommit = createRule({
   name: 'no-abort-after-commit',
   meta: {
@@ -23,11 +20,11 @@ export const noAbortAfterCommit = createRule({
       ended:
         '`commit` on line {{line}} can fail with {{errors}}, and then this aborts, although the commit has ended the transaction for {{client}}: the abort can only be rejected, and unless it is guarded that hides the error. Abort only for errors from before the commit; after it, the producer has to be closed.',
       done: '`commit` on line {{line}} may have succeeded when control comes to this abort: there is nothing left to abort. Keep what can fail after the commit out of reach of the abort.',
-      moveCommit: 'Move the commit after the try, so that no abort follows it.{{advice}}',
+      moveCommit: 'Move the commit after the try, so that no abort follows it.',
       moveCommitAndThrow:
-        'Move the commit after the try, so that no abort follows it, and throw `{{name}}` at the end of the catch.{{advice}}',
-      removeAbort: 'Remove the abort: there is nothing left that it could end.{{advice}}',
-      markBefore: 'Set `{{name}}` before the commit, so that only what fails earlier is aborted.{{advice}}',
+        'Move the commit after the try, so that no abort follows it, and throw `{{name}}` at the end of the catch.',
+      removeAbort: 'Remove the abort: there is nothing left that it could end.',
+      markBefore: 'Set `{{name}}` before the commit, so that only what fails earlier is aborted.',
     },
   },
   kinds: ['abort-after-commit'],
@@ -40,12 +37,5 @@ export const noAbortAfterCommit = createRule({
           : 'inDoubt',
     data: wordsOf(finding),
   }),
-  candidates(context) {
-    const { client, detail } = context.finding;
-    const advice = detail !== 'done' && profileOf(client).behaviour.abortsAfterFailedCommit ? ABORTABLE : '';
-    return commitAfterTry(context).map((candidate) => ({
-      ...candidate,
-      data: { ...candidate.data, advice },
-    }));
-  },
+  candidates: commitAfterTry,
 });

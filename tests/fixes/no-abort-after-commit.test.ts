@@ -163,24 +163,7 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'inDoubt',
-
-          suggestions: [
-            {
-              messageId: 'moveCommit',
-              output: platformatic(`
-export async function publish(messages) {
-  const transaction = await producer.beginTransaction();
-  try {
-    await transaction.send({ messages });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-            },
-          ],
+          suggestions: [],
         },
       ],
     },
@@ -324,7 +307,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'moveCommitAndThrow',
-              data: { name: 'error', advice: '' },
+              data: { name: 'error' },
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -479,7 +462,45 @@ export async function finish() {
       errors: [{ messageId: 'ended' }],
     },
     {
-      name: 'asks a person to remove an abort of a client that may need it',
+      name: 'suggests removing the abort from a catch that does more',
+      code: kafkajs(`
+export async function finish(database) {
+  const own = await producer.transaction();
+  await own.send({ topic: 'orders', messages: [] });
+  try {
+    await own.commit();
+  } catch (error) {
+    await own.abort();
+    await database.rollBack();
+    throw error;
+  }
+}
+`),
+      errors: [
+        {
+          messageId: 'ended',
+          suggestions: [
+            {
+              messageId: 'removeAbort',
+              output: kafkajs(`
+export async function finish(database) {
+  const own = await producer.transaction();
+  await own.send({ topic: 'orders', messages: [] });
+  try {
+    await own.commit();
+  } catch (error) {
+    await database.rollBack();
+    throw error;
+  }
+}
+`),
+            },
+          ],
+        },
+      ],
+    },
+    {
+      name: 'does not remove an abort that frees the producer after a refused commit',
       code: confluent(`
 export async function finish() {
   try {
@@ -493,17 +514,7 @@ export async function finish() {
       errors: [
         {
           messageId: 'inDoubt',
-
-          suggestions: [
-            {
-              messageId: 'removeAbort',
-              output: confluent(`
-export async function finish() {
-  await producer.commit();
-}
-`),
-            },
-          ],
+          suggestions: [],
         },
       ],
     },
@@ -551,7 +562,7 @@ export async function publish(messages, done) {
           suggestions: [
             {
               messageId: 'markBefore',
-              data: { name: 'committed', advice: '' },
+              data: { name: 'committed' },
               output: kafkajs(`
 export async function publish(messages, done) {
   const transaction = await producer.transaction();

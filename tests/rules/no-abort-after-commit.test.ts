@@ -326,27 +326,7 @@ export async function publish(messages) {
           column: 11,
           endLine: 8,
           endColumn: 27,
-
-          suggestions: [
-            {
-              messageId: 'moveCommit',
-              data: {
-                advice: ' An abortable error of the commit still asks for an abort: add a handler for that.',
-              },
-              output: confluent(`
-export async function publish(messages) {
-  await producer.transaction();
-  try {
-    await producer.send({ topic: 'orders', messages });
-  } catch (error) {
-    await producer.abort();
-    throw error;
-  }
-  await producer.commit();
-}
-`),
-            },
-          ],
+          suggestions: [],
         },
       ],
     },

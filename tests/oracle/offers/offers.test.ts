@@ -9,7 +9,7 @@ const isWanted = IS_EXHAUSTIVE;
 const PROGRAMS = 'tests/programs';
 
 describe('what a report on the documents of the rules offers', () => {
-  itKeepsItsWord(shownUnder('Incorrect'), 50, true);
+  itKeepsItsWord(shownUnder('Incorrect'), 45, true);
 });
 
 describe.each([
