@@ -16,7 +16,7 @@ export function createPlaceOrder({ producer, stock, log }: { producer: Producer;
         messages: [{ key: order.id, value: JSON.stringify(order) }],
       });
     } catch (error) {
-      // The client has spent its own retries. What is left is to abort, and to let the customer try again.
+      // The client has spent its own retries. Abort; the caller replaces the producer and lets the customer try again.
       await transaction.abort().catch((abortError: unknown) => {
         log.warn('the abort failed, too', abortError);
       });

@@ -16,7 +16,7 @@ async function rollBack(transaction: Transaction, log: Log): Promise<void> {
   }
 }
 
-/** Sends once. After a failure the consumer delivers the record again, for a new transaction. */
+/** Sends once. A failure crashes the consumer, on which the service exits; its next run reads the record again. */
 export function requestShipments({ producer, consumer, log }: Deps): Promise<void> {
   return consumer.run({
     eachMessage: async ({ message: { key, value } }) => {
