@@ -114,6 +114,12 @@ const USER = genericError('UserError', { canRetry: false });
 const MULTIPLE = aggregate('MultipleErrors');
 const RESPONSE = aggregate('ResponseError');
 
+const FENCED_INSTANCE = genericError('ProtocolError', {
+  ...protocolError(82, { apiId: 'FENCED_INSTANCE_ID', canRetry: false }).fields,
+  needsRejoin: true,
+  fencedInstanceId: true,
+});
+
 const alone = (error: ErrorLayer): Original => ({ layers: [error] });
 
 /** dist/network/connection.js, #onConnectionError: a refused login arrives as a lost connection with a cause. */
@@ -133,6 +139,8 @@ const OWN_ERRORS: Partial<Record<RowId, readonly Original[]>> = {
   CorrelationIdMismatchException: [
     { layers: [NETWORK, genericError('UnexpectedCorrelationIdError', { canRetry: false })] },
   ],
+  // Version 2 flags this protocol error: dist/errors.js.
+  FencedInstanceIdException: [{ layers: [RESPONSE], inner: [FENCED_INSTANCE] }],
   // dist/clients/base/base.js, kGetApi
   UnsupportedVersionException: [alone(genericError('UnsupportedApiError', { canRetry: false }))],
   // dist/protocol/records.js
