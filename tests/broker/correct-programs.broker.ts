@@ -1,4 +1,5 @@
-import { describe, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { CLIENTS, clientsOf } from './clients/index.js';
 import { CORRECT_PROGRAMS } from './correct-programs.js';
 import { ALL_FAULTS } from './harness/faults.js';
 
@@ -9,5 +10,14 @@ const cases = CORRECT_PROGRAMS.flatMap(({ name, carriesOffsets, expectSurvives }
 );
 
 describe.concurrent('a program presented as correct', () => {
+  it('is found in the README, the guide, the pages of the rules and the fixes', () => {
+    const names = CORRECT_PROGRAMS.map(({ name }) => name).join('\n');
+    const hasKafkajs = clientsOf('kafkajs').length > 0;
+
+    for (const client of CLIENTS) expect(names).toContain(`${client.name}: docs/guide/`);
+    expect(names).toContain(', Correct');
+    expect([names.includes('README.md'), names.includes('fixed')]).toEqual([hasKafkajs, hasKafkajs]);
+  });
+
   it.each(cases)('%s survives: %s', (_program, _fault, expectSurvives) => expectSurvives());
 });

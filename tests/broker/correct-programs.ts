@@ -11,7 +11,6 @@ import { expectPipelineSurvives, expectPublisherSurvives } from './harness/workl
 
 export interface CorrectProgram {
   readonly name: string;
-  readonly program: Program;
   readonly carriesOffsets: boolean;
   readonly expectSurvives: (fault: Fault) => Promise<void>;
 }
@@ -72,7 +71,6 @@ export const CORRECT_PROGRAMS: readonly CorrectProgram[] = CLIENTS.flatMap((clie
     const expectSurvives = carriesOffsets ? expectPipelineSurvives : expectPublisherSurvives;
     return {
       name: `${client.name}: ${name}`,
-      program,
       carriesOffsets,
       expectSurvives: (fault) => expectSurvives(client, program, fault),
     };

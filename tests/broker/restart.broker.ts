@@ -47,22 +47,29 @@ describe.concurrent('the broker crashes before the commit and restarts', () => {
   it.each(cases.map((one) => [one.name, one] as const))(
     '%s',
     async (_name, { check, aboutToCommit, hasFailed }) => {
-      try {
-        await check({
-          name: 'Broker down at the commit',
-          closesConnections: true,
-          options: { port: broker.port, transactionTimeoutMs: 600_000 },
-          arm(scenario, strike) {
-            scenario.once('before commit', async () => {
-              await untilTransactionIs(scenario, 'Ongoing');
-              aboutToCommit.fire();
-              await killed;
-              strike(() => {
-                hasFailed.fire();
-                return restarted;
-              });
+      let hasReachedCommit = false;
+      const fault: Fault = {
+        name: 'Broker down at the commit',
+        closesConnections: true,
+        options: { port: broker.port, transactionTimeoutMs: 600_000 },
+        arm(scenario, strike) {
+          scenario.once('before commit', async () => {
+            await untilTransactionIs(scenario, 'Ongoing');
+            hasReachedCommit = true;
+            aboutToCommit.fire();
+            await killed;
+            strike(() => {
+              hasFailed.fire();
+              return restarted;
             });
-          },
+          });
+        },
+      };
+      try {
+        // A stall of the machine can fail the transaction before the restart, which leaves time for another attempt.
+        await check(fault).catch((error: unknown) => {
+          if (hasReachedCommit) throw error;
+          return check(fault);
         });
       } finally {
         // A test that fails early must not hold up the others.

@@ -1,14 +1,15 @@
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
-import { randomBytes } from 'node:crypto';
+import { randomBytes, randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer, type AddressInfo } from 'node:net';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { Cluster } from './cluster.js';
 import { kafkaClassPath } from './kafka-jars.js';
 import { HOST } from './proxy.js';
+import { eventually } from './wait.js';
 
 /** One Apache Kafka node, broker and controller, on loopback. */
 export interface Broker {
@@ -24,13 +25,15 @@ export interface Broker {
 /** The process is short-lived, so the optimising compiler and a concurrent collector cost more than they save. */
 const JVM_OPTIONS = ['-Xmx1g', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
 
-async function freePorts(count: number): Promise<number[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, HOST));
-  await Promise.all(servers.map((server) => once(server, 'listening')));
-  const ports = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(servers.map((server) => once(server.close(), 'close')));
-  return ports;
-}
+/** A free port below the range from which the system assigns ports, so that no connection takes it while the broker is down. */
+const freePort = (from: number): Promise<number> =>
+  eventually('a free port is found', async () => {
+    const port = from + randomInt(5000);
+    const server = createServer().listen(port, HOST);
+    await once(server, 'listening');
+    await once(server.close(), 'close');
+    return port;
+  });
 
 const properties = (folder: string, port: number, controllerPort: number): string => `
 process.roles=broker,controller
@@ -59,7 +62,8 @@ allow.everyone.if.no.acl.found=true
 export async function startBroker(): Promise<Broker> {
   const java = [...JVM_OPTIONS, '-cp', kafkaClassPath()];
   const folder = mkdtempSync(path.join(tmpdir(), 'kafka-'));
-  const [port = 0, controllerPort = 0] = await freePorts(2);
+  const port = await freePort(20_000);
+  const controllerPort = await freePort(25_000);
   const config = path.join(folder, 'server.properties');
   writeFileSync(config, properties(folder, port, controllerPort));
 

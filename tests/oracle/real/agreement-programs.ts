@@ -6,7 +6,7 @@ const BEGUN = `
   await one.begin();`;
 
 /** The program that goes on with its producer after an abort. */
-export const GOES_ON = 'goes on with the next transaction whatever happens';
+const GOES_ON = 'goes on with the next transaction whatever happens';
 
 const MAINS = {
   'commits behind the try': `${BEGUN}

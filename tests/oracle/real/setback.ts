@@ -2,7 +2,7 @@ import type { ErrorVariant } from '../../../src/clients/index.js';
 import { isRowId, rowOf, rowsRaisedBy, type Operation, type RowId } from '../../../src/taxonomy/index.js';
 import { CONNECTION_LOST, type RequestName } from './answering-broker.js';
 
-/** How a mock cluster brings an error about: the request that it refuses, and the code that it answers. */
+/** How the stub broker causes an error: the request that it refuses, and the code that it answers. */
 export interface Setback {
   readonly request: RequestName;
   readonly code: number;
@@ -23,10 +23,6 @@ export const REQUESTS: Readonly<Record<AskedOperation, readonly RequestName[]>> 
   commit: ['EndTxn'],
   abort: ['EndTxn'],
 };
-
-export function isAsked(operation: Operation): operation is AskedOperation {
-  return Object.hasOwn(REQUESTS, operation);
-}
 
 /** A code that no row has. */
 export const NO_ROW = 999;
