@@ -66,7 +66,7 @@ export function typeOf(client: ClientId, name: TypeName): ApiType {
 
 const isTransactional = ({ kind }: ApiType): boolean => kind === 'producer' || kind === 'transaction';
 
-/** What database libraries call the operations (Knex, Sequelize, TypeORM, MongoDB); no client of Kafka does. */
+/** Operation names of database libraries (Knex, Sequelize, TypeORM, MongoDB) that no Kafka client uses. */
 const OF_DATABASES: ReadonlyMap<string, Operation> = new Map([
   ['startTransaction', 'begin'],
   ['rollback', 'abort'],
@@ -74,8 +74,8 @@ const OF_DATABASES: ReadonlyMap<string, Operation> = new Map([
 ]);
 
 /**
- * What a method that a client's producer or transaction does not have does in another client that has it there, or in a database's,
- * or what its own does whose name differs by a plural alone (`abortTransactions`); undefined for a method that the type has, and for any other name.
+ * The operation intended by a method that this producer or transaction lacks: a method of another client or of a database library, or
+ * one of its own with a wrong plural (`abortTransactions`). Undefined for methods that exist and for all other names.
  */
 export function foreignOperationOf(client: ClientId, type: TypeName, method: string): Operation | undefined {
   const own = typeOf(client, type);
@@ -90,7 +90,7 @@ export function foreignOperationOf(client: ClientId, type: TypeName, method: str
   return meant?.is === 'method' ? meant.operation : OF_DATABASES.get(method);
 }
 
-/** A name of several words with a plural too many or too few: `abortTransactions`, `sendOffsetToTransaction`. */
+/** Misspellings of a camel-case name that add or drop a plural: `abortTransactions`, `sendOffsetToTransaction`. */
 export function slipsOf(name: string): readonly string[] {
   if (!/[A-Z]/.test(name)) return [];
   return [name.replace(/s(?=[A-Z]|$)/, ''), `${name}s`].filter(
@@ -186,7 +186,7 @@ export function rowsSpelled(
     .filter(isRowId);
 }
 
-/** Does no error of the client, of whatever row, ever have that value in that field? */
+/** Is there no error of the client that has that value in that field? */
 export function neverOccurs(client: ClientId, field: string, value: string | number | boolean): boolean {
   return ![...variantsByRow(client).values()]
     .flat()
@@ -197,7 +197,7 @@ export function neverOccurs(client: ClientId, field: string, value: string | num
     );
 }
 
-/** The fields of which some error of some client is true or false: its flags. */
+/** The boolean fields of a client's errors. */
 const flags = onceByKey(
   (client: ClientId): ReadonlySet<string> =>
     new Set([
@@ -210,5 +210,5 @@ const flags = onceByKey(
     ]),
 );
 
-/** Whether a field is a flag of some client's errors, so that nobody asks an error for it that has nothing to do with Kafka. */
+/** Whether a field is a flag of some client's errors, so that a test of it is meant for a Kafka error. */
 export const isFlag = (field: string): boolean => profiles.some(({ id }) => flags(id).has(field));

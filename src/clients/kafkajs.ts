@@ -84,14 +84,14 @@ function protocolError({
   return errorOf('KafkaJSProtocolError', retriable, { type, code });
 }
 
-/** src/retry/index.js: what is left of a retriable error once the retries are spent. */
+/** src/retry/index.js: wraps a retriable error once the retries are used up. */
 const SPENT = errorOf('KafkaJSNumberOfRetriesExceeded', false);
-/** src/retry/index.js: what the retrier makes of a non-retriable error thrown, not bailed out, inside it. */
+/** src/retry/index.js: wraps a non-retriable error that is thrown inside the retrier without `bail`. */
 const WRAPPED = errorOf('KafkaJSNonRetriableError', false);
 
 const UNKNOWN_CODE_ERROR = protocolError(UNKNOWN_CODE);
 
-/** What Node.js calls a connection that fails (errors of `net`, `dns` and `tls`); kafkajs hands it on as `code`. */
+/** Codes of Node.js connection errors (`net`, `dns`, `tls`), which kafkajs passes on as `code`. */
 const CONNECTION_CODES = [
   'ECONNREFUSED',
   'ECONNRESET',
@@ -111,7 +111,7 @@ const CONNECTION_CODES = [
   'ERR_STREAM_WRITE_AFTER_END',
 ];
 
-/** Errors of the client's own that stand for a row. Source: where the client throws them. */
+/** The client's own errors that correspond to a row. Source: where the client throws them. */
 const OWN_ERRORS: Partial<Record<RowId, readonly ErrorLayer[]>> = {
   // src/network/requestQueue/socketRequest.js; src/utils/lock.js
   TimeoutException: [errorOf('KafkaJSRequestTimeoutError', true), errorOf('KafkaJSLockTimeout', false)],
@@ -163,7 +163,7 @@ const NEVER_ANSWERED: readonly RowId[] = [
   'UnknownTopicIdException',
 ];
 
-/** The objects that stand for a row before a retrier has seen them. */
+/** The errors of a row before a retrier wraps them. */
 function originalsOf(row: Row): readonly ErrorLayer[] {
   const own = OWN_ERRORS[row.id] ?? [];
   const code = rowOf(DOWNGRADED_TO[row.id] ?? row.id).protocolCode;
@@ -199,7 +199,7 @@ function fromSend(row: Row, error: ErrorLayer): readonly ErrorVariant[] {
   return [variant(row.id, error), variant(row.id, WRAPPED, error)];
 }
 
-/** src/cluster/index.js, findGroupCoordinator: the only errors it retries; the others leave as they are. */
+/** src/cluster/index.js, findGroupCoordinator: it retries only these errors; the others propagate unwrapped. */
 function fromCoordinator(row: Row, error: ErrorLayer): readonly ErrorVariant[] {
   if (isNamed(error, 'KafkaJSBrokerNotFound')) return [variant(row.id, SPENT, error)];
   if (isNamed(error, 'KafkaJSConnectionError'))
@@ -244,7 +244,7 @@ const ARRIVALS: Readonly<Record<Operation, (row: Row, error: ErrorLayer) => read
   close: (row, error) => [variant(row.id, error)],
 };
 
-/** Errors that the operation's requests cannot meet in this client. */
+/** Can the operation raise this error in this client? */
 function isPossible(operation: Operation, row: Row, error: ErrorLayer): boolean {
   if (NEVER_ANSWERED.includes(row.id)) return false;
   // Locks guard brokers and topics of a send: src/producer/sendMessages.js, src/cluster/index.js.

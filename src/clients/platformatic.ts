@@ -56,12 +56,12 @@ const STATIC_CODES: Readonly<Record<Exclude<PlatformaticClass, 'GenericError'>, 
   UserError: 'PLT_KFK_USER',
 };
 
-/** The code of instances: TimeoutError hands NetworkError's to its superclass. */
+/** The code of instances: TimeoutError passes NetworkError's code to its superclass. */
 function codeOf(name: Exclude<PlatformaticClass, 'GenericError'>): string {
   return STATIC_CODES[name === 'TimeoutError' ? 'NetworkError' : name];
 }
 
-/** An error as a program meets it, before retries and concurrent sends have gathered it with others. */
+/** An error before retries or concurrent sends aggregate it with others. */
 interface Original {
   readonly layers: readonly [ErrorLayer, ...ErrorLayer[]];
   readonly inner?: readonly ErrorLayer[];
@@ -127,7 +127,7 @@ const REFUSED_LOGIN: Original = {
   layers: [NETWORK, genericError('AuthenticationError', { canRetry: false })],
 };
 
-/** Errors of the client's own that stand for a row. */
+/** The client's own errors that correspond to a row. */
 const OWN_ERRORS: Partial<Record<RowId, readonly Original[]>> = {
   // dist/network/connection.js; version 2 retries a request that timed out.
   TimeoutException: [false, true].map((canRetry) => alone(genericError('TimeoutError', { canRetry }))),
@@ -183,7 +183,7 @@ function gathered({ layers, inner = [] }: Original): Original {
 }
 
 /**
- * dist/clients/base/base.js, kPerformWithRetry: after a retry all errors come together; so they do after a send
+ * dist/clients/base/base.js, kPerformWithRetry: errors are aggregated after a retry, and again after a send
  * (dist/clients/producer/producer.js, #performSend), whose errors may have been retried before.
  */
 function arrivals(operation: Operation, row: RowId | 'unknown', original: Original): readonly ErrorVariant[] {
@@ -195,7 +195,7 @@ function arrivals(operation: Operation, row: RowId | 'unknown', original: Origin
   );
 }
 
-/** A code that the table lacks: dist/errors.js, ProtocolError, takes a part of what it does not find. */
+/** A code that the table lacks: dist/errors.js, ProtocolError destructures the missing entry and throws a TypeError. */
 const UNKNOWN_CODE: Original = alone(TYPE_ERROR);
 
 /** State errors of the client itself: dist/clients/producer, dist/clients/base/base.js (kCheckNotClosed). */
@@ -232,7 +232,7 @@ const either = (operation?: Operation, returns?: string): MethodMember => ({
 const sync: MethodMember = { is: 'method', style: 'sync' };
 const other = { is: 'value', type: 'other' } as const;
 
-/** True for every error of the client, those of many errors included: a symbol marks them, not their class. */
+/** True for every error of the client, including aggregates: a symbol marks them, not their class. */
 const IS_GENERIC: ErrorPredicateMember = {
   is: 'error-predicate',
   classes: ['GenericError', 'MultipleErrors'],
@@ -301,7 +301,7 @@ const TYPES = {
     members: {
       ...BASE,
       initIdempotentProducer: either('init'),
-      // dist/clients/producer/producer.js: what it gets first are options, whatever it is.
+      // dist/clients/producer/producer.js: the first argument is always taken as options.
       beginTransaction: { ...either('begin', 'transaction'), takes: [{ is: 'options' }] },
       send: { ...either('send'), membership: 'rejects' },
       asStream: { ...sync, returns: 'other' },
@@ -331,7 +331,7 @@ const TYPES = {
       id: other,
     },
   },
-  // dist/clients/consumer/messages-stream.js: what the stream gives commits its own offset.
+  // dist/clients/consumer/messages-stream.js: each message can commit its own offset.
   messagesStream: { kind: 'other', items: 'message', members: {} },
   message: {
     kind: 'other',
@@ -401,7 +401,7 @@ export const platformatic: ClientProfile = {
     commitFlushes: false,
     // dist/protocol/records.d.ts, Message
     offsets: 'bigint',
-    // dist/errors.js: `canRetry` is of the errors inside of MultipleErrors
+    // dist/errors.js: `canRetry` is set only on the errors nested in MultipleErrors
     retriableFlag: undefined,
     alwaysFalse: [],
   },
@@ -413,7 +413,7 @@ export const platformatic: ClientProfile = {
     randomByDefault: true,
     inheritsFromKafka: false,
   },
-  // The network error around it can be tried again, and that is what a program sees.
+  // The program sees the retriable network error that wraps it.
   flagged: ({ row }) => (row === 'CorrelationIdMismatchException' ? 'producer-refresh-retriable' : undefined),
   variantsOf: (operation) => variantsOfOperation(operation),
 };

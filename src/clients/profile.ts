@@ -4,7 +4,7 @@ import type { Category, Operation, RowId } from '../taxonomy/index.js';
 export type ClientId = 'kafkajs' | 'confluent' | 'rdkafka' | 'platformatic';
 
 /**
- * What kind of thing a value of a client's API is.
+ * The kind of a value in a client's API.
  * `namespace` is a module or an object of exports, `codes` a table of error constants,
  * `error-class` a class of errors, `class` any other constructor.
  */
@@ -20,32 +20,31 @@ export type ApiKind =
   | 'context'
   | 'other';
 
-/** How a call hands its outcome over. `either` returns a promise unless a callback is passed last. */
+/** How a call delivers its result. `either` returns a promise unless a callback is passed last. */
 export type CallStyle = 'promise' | 'callback' | 'either' | 'sync';
 
 /** A name of a type in the same profile file (a key of {@link ClientApi.types}), or one of another profile as `client:type`. */
 export type TypeName = string;
 
 /**
- * What a method wants as an argument, as far as a call's text can show that it is given something else. `any` is anything
- * that is there.
+ * The shape that a method expects of an argument, as far as a mismatch is visible in the source. `any` only requires a value.
  */
 export type ArgumentShape =
   | { readonly is: 'any' }
   | { readonly is: 'consumer' }
-  /** An object that may be left out: a callback comes after it. */
+  /** An optional object that precedes a callback. */
   | { readonly is: 'options' }
   | { readonly is: 'list'; readonly item?: ArgumentShape }
   | {
       readonly is: 'object';
       readonly fields: Readonly<Record<string, ArgumentShape>>;
-      /** Fields with which the client refuses the call. */
+      /** Fields that make the client reject the call. */
       readonly refused?: readonly string[];
     };
 
 export interface MethodMember {
   readonly is: 'method';
-  /** What the call does in the design's words; absent for calls without a part in transactions. */
+  /** The transactional operation that the call performs, if any. */
   readonly operation?: Operation;
   /**
    * `join`: sends a record through the transaction; `outside`: a producer-level send that the client leaves out of an open
@@ -53,17 +52,17 @@ export interface MethodMember {
    */
   readonly membership?: 'join' | 'outside' | 'rejects';
   readonly style: CallStyle;
-  /** What it wants as its first arguments. */
+  /** The expected shapes of its first arguments. */
   readonly takes?: readonly ArgumentShape[];
-  /** Functions in the object that it gets first, by their names: the type of what each gets first. */
+  /** Callbacks in its options object, by name, with the type of each callback's first parameter. */
   readonly handlers?: Readonly<Record<string, TypeName>>;
-  /** It gives a consumed record, a list of them where it is told how many (`counted`), or takes one and adds one to its offset itself. */
+  /** It returns a consumed record (`given`), returns a list when passed a count (`counted`), or takes a record and adds 1 to its offset (`taken`). */
   readonly record?: 'given' | 'counted' | 'taken';
-  /** The type of the value that the call gives (for promises: that they resolve to). `this` is the receiver itself. */
+  /** The type that the call returns or resolves to. `this` is the receiver itself. */
   readonly returns?: TypeName;
   /**
-   * Further roles: a consumer's own offset commit, a question for the transaction's state, an end that only the client notices, a
-   * wrapper's function that may give another thing at each call.
+   * Other roles: a consumer's own offset commit, a query of the transaction's state, an end that the broker is not told of, or a
+   * wrapper's function that may return a different object on each call.
    */
   readonly role?:
     | 'outside-send'
@@ -78,22 +77,22 @@ export interface MethodMember {
 export interface ValueMember {
   readonly is: 'value';
   readonly type: TypeName;
-  /** Whether the value may be undefined or null at times (a getter of a running transaction). */
+  /** Whether the value may be undefined or null, like the getter of the current transaction. */
   readonly optional?: boolean;
   /** The value is a promise of the type. */
   readonly promised?: boolean;
-  /** A getter that tells whether the transaction runs, or whether an end of it has succeeded (Platformatic's `completed`). */
+  /** A getter for whether the transaction is active, or whether it has ended successfully (Platformatic's `completed`). */
   readonly role?: 'is-active' | 'is-ended';
 }
 
 export interface ClassMember {
   readonly is: 'class';
-  /** The type that `new` gives. */
+  /** The type of its instances. */
   readonly constructs: TypeName;
   readonly operation?: 'create';
-  /** Where in the first argument the settings of the producer stand that comes with it. */
+  /** The path to the producer's settings in the first argument. */
   readonly producerSettings?: readonly string[];
-  /** It is no class, but a decorator that has a field of that type filled. */
+  /** It is a decorator that injects a field of that type, not a class. */
   readonly isDecorator?: boolean;
   /** Methods of the class itself. */
   readonly statics?: Readonly<Record<string, MethodMember>>;
@@ -103,7 +102,7 @@ export interface ClassMember {
 export interface ErrorClassMember {
   readonly is: 'error-class';
   readonly name: string;
-  /** What stands on the class itself: `GenericError.isGenericError`. A name that is not a key is not known here. */
+  /** Static predicates, such as `GenericError.isGenericError`. Other names are unknown. */
   readonly statics?: Readonly<Record<string, ErrorPredicateMember>>;
   /** Constants on the class itself: `NetworkError.code`. */
   readonly constants?: Readonly<Record<string, string | number>>;
@@ -130,7 +129,7 @@ export interface ApiType {
   readonly recordEvent?: string;
   /** It is a consumed record itself. */
   readonly isRecord?: boolean;
-  /** What going through it gives. */
+  /** The type of the items that iterating it yields. */
   readonly items?: TypeName;
   readonly members: Readonly<Record<string, Member>>;
   /** Names that programs and documents use but that the package does not have here: each reads as undefined. */
@@ -145,7 +144,7 @@ export interface ErrorLayer {
   readonly fields: Readonly<Record<string, string | number | boolean>>;
 }
 
-/** One way in which a row reaches a program as an exception. */
+/** One form in which a row reaches a program as an exception. */
 export interface ErrorVariant {
   /** The row; `unknown` for an error that no row names; `local` for a client's own state error, which has no row. */
   readonly row: RowId | 'unknown' | 'local';
@@ -164,9 +163,9 @@ export interface ErrorVariant {
   readonly beforeSend?: true;
 }
 
-/** How a client behaves where clients differ. Each fact's source stands in the profile beside it. */
+/** How a client behaves where clients differ. Each profile cites the source of each fact, and tests/broker checks those about failures. */
 export interface Behaviour {
-  /** Where the operations of a transaction sit: on a handle of its own, or on the producer. */
+  /** Whether a transaction's operations are methods of a separate handle or of the producer. */
   readonly operationsOn: 'handle' | 'producer';
   /** May a commit (an abort) that timed out be called again to learn its outcome? */
   readonly resumesCommit: boolean;
@@ -192,11 +191,11 @@ export interface Behaviour {
   readonly reusableAfterFailedSend: 'always' | 'if-refused' | 'never';
   /** Which call initialises the transactional producer. */
   readonly initialisedBy: 'init' | 'connect' | 'begin';
-  /** Does commit wait for sends that nobody awaited? */
+  /** Does commit wait for unawaited sends? */
   readonly commitFlushes: boolean;
   /** The type of the offset of a consumed record. */
   readonly offsets: 'string' | 'number' | 'bigint';
-  /** The field by which an error says that the call that failed may be made again. */
+  /** The error field that marks the failed call as repeatable. */
   readonly retriableFlag: string | undefined;
   /** Fields of an error that this client defines but that are always false. */
   readonly alwaysFalse: readonly string[];
@@ -219,7 +218,7 @@ export interface ModuleShape {
 export interface TransactionalConfig {
   /** Paths of the key that makes a producer transactional, dots between the parts of nested objects; a key with a dot in it is one part in the array. */
   readonly idKeys: readonly (readonly string[])[];
-  /** Keys of an id with which the client refuses to make a producer, whatever else it is given. */
+  /** Id keys that make the client refuse to create the producer. */
   readonly refusedIdKeys?: readonly (readonly string[])[];
   /** Settings that the client documents as required for transactions, and the value each must have when it is given or left out. */
   readonly required: readonly {
@@ -227,9 +226,9 @@ export interface TransactionalConfig {
     readonly value: string | number | boolean;
     readonly whenAbsent: 'fault' | 'fine';
   }[];
-  /** Does the client make up a random id when none is given? */
+  /** Does the client generate a random id when none is given? */
   readonly randomByDefault: boolean;
-  /** Do settings given to the object that makes producers (`new Kafka(...)`) count for its producers, too? */
+  /** Do producers inherit the settings passed to `new Kafka(...)`? */
   readonly inheritsFromKafka: boolean;
 }
 

@@ -16,9 +16,9 @@ import type {
   ModuleShape,
 } from './profile.js';
 
-/* Sources: paths in node-rdkafka 3.6.1; `librdkafka/` stands for its deps/librdkafka (2.15.0). */
+/* Sources: paths in node-rdkafka 3.6.1; `librdkafka/` stands for librdkafka 2.15, which Confluent's package bundles. */
 
-/** lib/error.js, ERR__END: the ends of `origin` are mixed up there. */
+/** lib/error.js, ERR__END: the two values of `origin` are swapped there. */
 const FIRST_LOCAL_CODE = LIBRDKAFKA_CODES.ERR__END;
 
 /**
@@ -73,7 +73,7 @@ function rawCodesOf(row: Row): readonly number[] {
   return row.id === 'InvalidProducerEpochException' ? [LIBRDKAFKA_CODES.ERR_INVALID_PRODUCER_EPOCH] : [];
 }
 
-/** Codes of librdkafka's own that stand for a row in the transactional calls. Source: librdkafka/src/rdkafka_txnmgr.c. */
+/** librdkafka's own codes that correspond to a row in the transactional calls. Source: librdkafka/src/rdkafka_txnmgr.c. */
 const OWN_CODES: Partial<
   Record<RowId, { readonly constant: LibrdkafkaConstant; readonly handling: Exclude<Handling, 'none'> }[]>
 > = {
@@ -92,7 +92,7 @@ function answeredVariants(row: Row, request: Request): readonly ErrorVariant[] {
     ),
   );
   const answered = codesOf(row).map((code) => variant(row.id, code, FLAGS[handling]));
-  // The call's time-out comes first as often as not (rd_kafka_txn_op_req0); init names what it was waiting for instead
+  // The call often times out first (rd_kafka_txn_op_req0); init names what it was waiting for instead
   // (rd_kafka_init_transactions, txn_init_err).
   const timedOut =
     handling === 'retry' && row.protocolCode !== null && request !== 'initProducerId'
@@ -102,7 +102,7 @@ function answeredVariants(row: Row, request: Request): readonly ErrorVariant[] {
 }
 
 /**
- * What is left to do once the call is over: TxnOffsetCommit is retried for as long as the call lasts, and fails the transaction
+ * The handling that applies once the call returns: TxnOffsetCommit is retried for as long as the call lasts, and fails the transaction
  * then (rd_kafka_txn_handle_TxnOffsetCommit).
  */
 function lastHandlingOf(row: Row, request: Request): Handling {
@@ -110,7 +110,7 @@ function lastHandlingOf(row: Row, request: Request): Handling {
   return handling === 'retry' && request === 'txnOffsetCommit' ? 'abortable' : handling;
 }
 
-/** Java's own exceptions have no code: what is left of them is an error without a flag. */
+/** Java's client-side exceptions have no protocol code; their counterparts carry no flag. */
 function codelessVariants(row: Row, flags?: Flags): readonly ErrorVariant[] {
   switch (row.id) {
     case 'AuthenticationException':
@@ -124,7 +124,7 @@ function codelessVariants(row: Row, flags?: Flags): readonly ErrorVariant[] {
   }
 }
 
-/** Errors of earlier sends or offsets that an open transaction hands to the next call: rd_kafka_txn_require_states0. */
+/** Errors of earlier sends or offsets that an open transaction reports on the next call: rd_kafka_txn_require_states0. */
 function earlierErrors(
   requests: readonly { operation: Operation; request: Request }[],
 ): readonly ErrorVariant[] {
@@ -334,7 +334,7 @@ export function librdkafkaVariants(operation: Operation, style: CallStyle): read
   return variantsOfSituation(operation === 'send' && style !== 'sync' ? 'delivery' : operation);
 }
 
-/** Whether an error is librdkafka's word for one that leaves the producer unusable (librdkafka/src/rdkafka.c, rd_kafka_set_fatal_error0). */
+/** Whether an error is librdkafka's generic fatal error (librdkafka/src/rdkafka.c, rd_kafka_set_fatal_error0). */
 export const saysFatal = ({ layers: [{ fields }] }: ErrorVariant): boolean =>
   fields['code'] === LIBRDKAFKA_CODES.ERR__FATAL;
 
@@ -409,7 +409,7 @@ const TYPES = {
   },
   codes: { kind: 'namespace', members: { ERRORS: { is: 'codes', values: LIBRDKAFKA_CODES } } },
   producer: { kind: 'producer', members: PRODUCER },
-  // lib/producer/high-level-producer.js: its produce throws nothing, the trailing callback gets everything.
+  // lib/producer/high-level-producer.js: its produce never throws; the trailing callback gets every error.
   highLevelProducer: {
     kind: 'producer',
     members: {
@@ -459,7 +459,7 @@ const TYPES = {
   other: { kind: 'other', members: {} },
 } as const satisfies Readonly<Record<string, ApiType>>;
 
-/** index.d.ts. LibrdKafkaError is a type alone: no such value is exported. */
+/** index.d.ts. LibrdKafkaError is only a type; no such value is exported. */
 export const RDKAFKA_TYPE_EXPORTS = {
   Producer: 'producer',
   HighLevelProducer: 'highLevelProducer',
