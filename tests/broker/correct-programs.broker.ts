@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { lint } from '../lint.js';
 import { CLIENTS, clientsOf } from './clients/index.js';
 import { CORRECT_PROGRAMS } from './correct-programs.js';
 import { ALL_FAULTS } from './harness/faults.js';
@@ -17,6 +18,10 @@ describe.concurrent('a program presented as correct', () => {
     for (const client of CLIENTS) expect(names).toContain(`${client.name}: docs/guide/`);
     expect(names).toContain(', Correct');
     expect([names.includes('README.md'), names.includes('fixed')]).toEqual([hasKafkajs, hasKafkajs]);
+  });
+
+  it.for(CORRECT_PROGRAMS)('is clean under strict: $name', ({ program }) => {
+    expect(lint(program.code, `example.${program.language}`)).toEqual([]);
   });
 
   it.each(cases)('%s survives: %s', (_program, _fault, expectSurvives) => expectSurvives());

@@ -11,6 +11,7 @@ import { expectPipelineSurvives, expectPublisherSurvives } from './harness/workl
 
 export interface CorrectProgram {
   readonly name: string;
+  readonly program: Program;
   readonly carriesOffsets: boolean;
   readonly expectSurvives: (fault: Fault) => Promise<void>;
 }
@@ -37,15 +38,23 @@ const applied = (
   needsRestart: true,
 });
 
+const reportsOn = ({ code, language }: Program) => messagesOf(code, `example.${language}`);
+
+/** Applies autofixes until none is left, as `--fix` does. */
+function fullyFixed(program: Program): Program {
+  const fix = reportsOn(program).find((report) => report.fix)?.fix;
+  return fix ? fullyFixed(applied(program, fix)) : program;
+}
+
 /** What the fix and the suggestions of `no-abort-after-commit` make of the rule's incorrect examples. */
 function fixResults(client: TestClient): [string, Program][] {
   return ruleExamples('no-abort-after-commit', 'Incorrect', client).flatMap((example, index) =>
-    messagesOf(example.code, `example.${example.language}`)
+    reportsOn(example)
       .filter(({ ruleId }) => ruleId === 'kafka-transactions/no-abort-after-commit')
       .flatMap(({ fix, suggestions = [] }) => [...(fix ? [fix] : []), ...suggestions.map((one) => one.fix)])
       .map((fix): [string, Program] => [
         `no-abort-after-commit, example ${index + 1} fixed`,
-        applied(example, fix),
+        fullyFixed(applied(example, fix)),
       ]),
   );
 }
@@ -71,6 +80,7 @@ export const CORRECT_PROGRAMS: readonly CorrectProgram[] = CLIENTS.flatMap((clie
     const expectSurvives = carriesOffsets ? expectPipelineSurvives : expectPublisherSurvives;
     return {
       name: `${client.name}: ${name}`,
+      program,
       carriesOffsets,
       expectSurvives: (fault) => expectSurvives(client, program, fault),
     };

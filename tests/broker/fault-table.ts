@@ -15,6 +15,8 @@ const DOCUMENT = 'docs/broker.md';
 const HEAD =
   '| Fault | Client | The application sees | Committed | What recovers |\n| --- | --- | --- | --- | --- |\n';
 
+const TRANSIENT = /^(?:Network|Timeout)Exception$/;
+
 type Failure = NonNullable<Observation['failure']>;
 
 /** The rows of the taxonomy as which the client's profile lists the error. */
@@ -32,9 +34,7 @@ function errorName(error: unknown): string {
 
 function failureCell(client: TestClient, fault: Fault, failure: Failure | undefined): string {
   if (!failure) return 'nothing';
-  const isTransient = rowsInProfile(client, failure).some((row) =>
-    /^(?:Network|Timeout)Exception$/.test(row),
-  );
+  const isTransient = rowsInProfile(client, failure).some((row) => TRANSIENT.test(row));
   const name =
     fault.closesConnections && isTransient ? 'network error or time-out' : errorName(failure.error);
   const flags = ['isFatal', 'isRetriable', 'isTxnRequiresAbort'].filter(
@@ -52,6 +52,24 @@ function recoveryCell({ failure, steps, delivered }: Observation): string {
   return steps.length > 1 ? (steps[0] ?? '') : `${failure.operation} again`;
 }
 
+/** The flags of the profile that an observation bears on. */
+function expectBehaviour(client: TestClient, { failure, steps, delivered }: Observation): void {
+  const { behaviour } = profileOf(client.profile);
+  const isReusable = delivered.includes('same-producer');
+  if (failure?.operation === 'begin') expect(isReusable).toBe(!behaviour.ongoingAfterFailedBegin);
+  if (failure?.operation !== 'send' && failure?.operation !== 'commit') return;
+  const rows = rowsInProfile(client, failure);
+  const isTransient = rows.some((row) => TRANSIENT.test(row));
+  if (failure.operation === 'commit') {
+    if (isTransient) expect(steps.includes('commit again')).toBe(behaviour.resumesCommit);
+  } else if (
+    behaviour.reusableAfterFailedSend !== 'never' &&
+    (isTransient || rows.includes('RecordTooLargeException'))
+  ) {
+    expect(isReusable).toBe(behaviour.reusableAfterFailedSend === 'always' || !isTransient);
+  }
+}
+
 /** Checks an observation against the client's profile and against its row in the document. */
 export function expectDocumented(client: TestClient, fault: Fault, observation: Observation): void {
   const { failure, delivered } = observation;
@@ -59,6 +77,8 @@ export function expectDocumented(client: TestClient, fault: Fault, observation: 
   expect(delivered).toContain('new-producer');
   if (failure)
     expect(rowsInProfile(client, failure), `the profile lists ${String(failure.error)}`).not.toEqual([]);
+
+  expectBehaviour(client, observation);
 
   const key = `| ${fault.name} | ${client.name} |`;
   const committed = delivered.includes('struck') ? 'yes' : 'no';
