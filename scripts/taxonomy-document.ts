@@ -106,7 +106,8 @@ ${table(
   }),
 )}
 
-An error that the table does not name is application-recoverable.
+An error that the table does not name is application-recoverable. kafkajs and Platformatic fall short of the last column: after a
+failed send, [their producer has to be recreated](broker.md#what-the-broker-showed) whatever the category.
 
 ## The exceptions of KIP-1050
 

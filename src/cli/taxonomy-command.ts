@@ -1,14 +1,16 @@
 import { appearancesOf, type Appearance, type Appearances } from '../clients/appearances.js';
 import { knownNames, rowsCalled, type Called } from '../clients/called.js';
 import { LIBRDKAFKA_CODES } from '../clients/codes/librdkafka.js';
-import { profiles, type ClientId, type ErrorLayer } from '../clients/index.js';
+import { profileOf, profiles, type ClientId, type ErrorLayer } from '../clients/index.js';
 import { wrapped, type Look } from '../map/terminal.js';
 import { HEADS } from '../map/words.js';
 import {
   CATEGORIES,
   categoryDoc,
   categoryOf,
+  isRetriable,
   knownIssues,
+  leavesProducerUsable,
   OPERATIONS,
   rowOf,
   rows,
@@ -145,6 +147,18 @@ function formText({ layers, inner }: Appearance, client: ClientId): string {
     : `${chain}, holding ${inner.map((layer) => layerText(layer, client)).join(' and ')}`;
 }
 
+const RECREATE = 'After a send, an abort is not enough with this client: recreate the producer.';
+
+/** Does this error of a send leave the client's producer unusable although its category does not? */
+function needsNewProducer(row: Row, client: ClientId): boolean {
+  const category = categoryOf(row.id, 'send');
+  const reusable = profileOf(client).behaviour.reusableAfterFailedSend;
+  return (
+    leavesProducerUsable(category) &&
+    (reusable === 'never' || (reusable === 'if-refused' && isRetriable(category)))
+  );
+}
+
 function rowText(row: Row, width: number, paint: Paint): string {
   const out: string[] = [];
   const item = (label: string, text: string): void => {
@@ -173,6 +187,9 @@ function rowText(row: Row, width: number, paint: Paint): string {
     for (const { operations, forms } of appearances) {
       out.push(...wrapped(`after ${operations.join(', ')}`, width - 2).map((l) => paint('faint', `  ${l}`)));
       for (const form of forms) out.push(...wrapped(formText(form, id), width - 6).map(hanging));
+    }
+    if (appearances.some(({ operations }) => operations.includes('send')) && needsNewProducer(row, id)) {
+      out.push(...wrapped(RECREATE, width - 2).map((line) => `  ${line}`));
     }
   }
   const before = [...new Set(Object.values(row.before).filter((b) => b !== null))];

@@ -29,6 +29,17 @@ describe('kafka-transactions taxonomy', () => {
     expect(out.split('\n').filter((line) => line.length > 120)).toEqual([]);
   });
 
+  it.each([
+    ['TimeoutException', ['kafkajs', '@platformatic/kafka']],
+    ['TopicAuthorizationException', ['@platformatic/kafka']],
+    ['GroupAuthorizationException', []],
+  ])('says which clients need a new producer after %s', async (row, clients) => {
+    const sections = (await asked(row)).out.split(/^(?=\S)/m);
+    const advising = sections.filter((section) => section.includes('recreate the producer'));
+
+    expect(advising.map((section) => section.split('\n')[0])).toEqual(clients);
+  });
+
   it('shows both categories of the row that has two', async () => {
     const { out } = await asked('InvalidTxnStateException');
 
