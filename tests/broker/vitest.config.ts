@@ -11,6 +11,7 @@ export default defineConfig({
     hookTimeout: 400_000,
     // The tests mostly wait for time-outs. Those of a restart all have to run at once.
     maxWorkers: 3,
-    maxConcurrency: 40,
+    // Each librdkafka client runs several threads.
+    maxConcurrency: process.env['KAFKA_TEST_CLIENTS'] === 'extra' ? 24 : 40,
   },
 });

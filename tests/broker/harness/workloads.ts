@@ -9,9 +9,6 @@ import { succeeds } from './recovery.js';
 import { Scenario } from './scenario.js';
 import { waitUntil } from './wait.js';
 
-/** A loaded machine causes time-outs of its own, which a program may report. One that is stuck fails every attempt. */
-const ATTEMPTS = 5;
-
 /** Every acknowledged record is delivered exactly once, every other at most once, and publishing works again after the fault. */
 export async function expectPublisherSurvives(
   client: TestClient,
@@ -23,31 +20,30 @@ export async function expectPublisherSurvives(
       startPublisher(await scenario.startApplication(), client, program);
     let publish = await start();
     const acknowledged: string[] = [];
-    async function attempt(value: string, bytes = 0): Promise<boolean> {
+    let count = 0;
+    async function attempt(name: string, bytes = 0): Promise<boolean> {
+      count += 1;
+      const value = `${name}-${count}`;
       const succeeded = await succeeds(publish(value.padEnd(bytes)));
       if (succeeded) acknowledged.push(value);
       else if (program.needsRestart) publish = await start();
       return succeeded;
     }
-    async function publishOne(name: string): Promise<void> {
-      for (let number = 1; number <= ATTEMPTS; number += 1) if (await attempt(`${name}-${number}`)) return;
-      throw new Error(`No "${name}" record was published`, {
-        cause: scenario.calls.findLast(({ failed }) => failed)?.error,
-      });
-    }
+    // A loaded machine causes time-outs of its own, which a program may report. One that is stuck fails every attempt.
+    const publishOne = (name: string): Promise<void> =>
+      waitUntil(`a "${name}" record is published`, () => attempt(name));
 
     if (!fault.strikesAtStart) await publishOne('first');
     const injection = await inject(scenario, fault);
-    for (let number = 1; number <= ATTEMPTS; number += 1) {
-      await attempt(`struck-${number}`, fault.recordBytes);
-      if (injection.hasStruck()) break;
-    }
+    await waitUntil('the fault strikes', async () => {
+      await attempt('struck', fault.recordBytes);
+      return injection.hasStruck();
+    });
     await injection.end();
     await publishOne('next');
 
     // The README's program writes JSON.
     const delivered = (await scenario.delivered()).map((value) => value.replaceAll('"', '').trim());
-    expect(injection.hasStruck()).toBe(true);
     expect(delivered).toEqual([...new Set(delivered)]);
     expect(delivered).toEqual(expect.arrayContaining(acknowledged));
   });
