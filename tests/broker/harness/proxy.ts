@@ -11,6 +11,7 @@ const API_KEYS = {
   Metadata: 3,
   OffsetCommit: 8,
   FindCoordinator: 10,
+  JoinGroup: 11,
   InitProducerId: 22,
   AddPartitionsToTxn: 24,
   AddOffsetsToTxn: 25,

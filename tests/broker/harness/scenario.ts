@@ -27,10 +27,11 @@ export interface ScenarioOptions {
 /** Where a fault can pause the application. */
 export type Breakpoint = 'after begin' | 'before commit' | 'before abort';
 
-/** The requests that change what a consumer sees. */
+/** The requests that change what a consumer sees. JoinGroup is one: a crashed kafkajs consumer restarts itself and would take the partition. */
 const WRITES: readonly Api[] = [
   'Produce',
   'OffsetCommit',
+  'JoinGroup',
   'InitProducerId',
   'AddPartitionsToTxn',
   'AddOffsetsToTxn',
