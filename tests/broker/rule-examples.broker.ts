@@ -23,23 +23,13 @@ const failedAborts = ({ calls }: Run): number =>
 // A stall of the machine adds a time-out to the injected fault; a wrong claim fails every attempt.
 describe.concurrent('the examples of', { retry: 2 }, () => {
   describe('no-transactional-send-retry', () => {
-    const incorrect = (client: TestClient, index = 0) =>
-      example('no-transactional-send-retry', 'Incorrect', client, index);
+    const incorrect = (client: TestClient) => example('no-transactional-send-retry', 'Incorrect', client);
 
     it.for(clientsOf('kafkajs'))('$name: a single record with a key is deduplicated', async (client) => {
       const run = await runUnderFault(client, incorrect(client), FAULTS.produceLost, ['a']);
 
       expect(run).toMatchObject({ outcome: 'returned', delivered: ['a'] });
     });
-
-    it.for(clientsOf('kafkajs'))(
-      '$name: rounds commit the failed record twice and lose the next',
-      async (client) => {
-        const run = await runUnderFault(client, incorrect(client, 1), FAULTS.produceLost, ['a', 'b']);
-
-        expect(run).toMatchObject({ outcome: 'returned', delivered: ['a', 'a'] });
-      },
-    );
 
     it.for(clientsOf('confluent'))(
       '$name: every retry is refused and the transaction stays open',
@@ -64,6 +54,18 @@ describe.concurrent('the examples of', { retry: 2 }, () => {
 
       expect(run).toMatchObject({ outcome: 'returned', delivered: ['a', 'a'] });
     });
+  });
+
+  describe('no-commit-after-failed-send', () => {
+    it.for(clientsOf('kafkajs'))(
+      '$name: rounds commit the failed record twice and lose the next',
+      async (client) => {
+        const inRounds = example('no-commit-after-failed-send', 'Incorrect', client, 2);
+        const run = await runUnderFault(client, inRounds, FAULTS.produceLost, ['a', 'b']);
+
+        expect(run).toMatchObject({ outcome: 'returned', delivered: ['a', 'a'] });
+      },
+    );
   });
 
   describe('no-abortable-handling-around-abort', () => {
