@@ -48,7 +48,7 @@ export function moduleShapeOf(specifier: string): ClientModule | undefined {
   return MODULES.get(specifier) ?? MODULES.get(packageOf(specifier));
 }
 
-/** The package that a specifier of Deno names, which has a registry and maybe a version with it: `npm:kafkajs@2.2.4`. */
+/** The package in a Deno specifier, without its registry and version: `npm:kafkajs@2.2.4`. */
 const packageOf = (specifier: string): string =>
   specifier.replace(/^npm:\/?(@[^/]+\/[^@/]+|[^@/]+)(?:@[^/]+)?/, '$1');
 
@@ -173,7 +173,7 @@ function spelled(row: RowId, client: ClientId): Spellings {
   };
 }
 
-/** The rows of which some error of the client, or a cause of it, has that value in that field. */
+/** The rows whose error in this client, or one of its causes, has that value in that field. */
 export function rowsSpelled(
   client: ClientId,
   field: string,

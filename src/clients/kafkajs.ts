@@ -404,7 +404,7 @@ const TYPES = {
       logger: sync,
       events: other,
     },
-    // A consumer does not tell which group it is in.
+    // A consumer does not expose its group id.
     absent: ['groupId'],
   },
   // types/index.d.ts, EachBatchPayload

@@ -322,7 +322,7 @@ const TYPES = {
       send: { ...either('send'), membership: 'join' },
       addPartitions: either('send'),
       addConsumer: { ...either('sendOffsets'), takes: [{ is: 'consumer' }] },
-      // The consumer stands in the record's metadata; kTransactionCommitOffset in producer.js adds one.
+      // The consumer is in the record's metadata; kTransactionCommitOffset in producer.js adds one.
       addOffset: { ...either('sendOffsets'), takes: [RECORD], record: 'taken' },
       commit: either('commit'),
       abort: either('abort'),
