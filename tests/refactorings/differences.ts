@@ -6,6 +6,12 @@ export const DIFFERENCES: Readonly<Record<string, Readonly<Record<string, string
   'correct/unknown-code/hooks.ts': {
     'move-helpers': '+swallowed',
   },
+  'incorrect/no-unguarded-abort/ski-lifts.js': {
+    'move-helpers': '-unguarded-abort',
+  },
+  'incorrect/require-application-recoverable-path/notification-dispatch.js': {
+    'name-receiver': '-swallowed',
+  },
   'incorrect/require-application-recoverable-path/waste-pickups.js': {
     'move-helpers': '-swallowed',
   },

@@ -1,8 +1,9 @@
-import Kafka from 'node-rdkafka';
-import { promisify } from 'node:util';
-const consumer = new Kafka.KafkaConsumer({ 'group.id': 'g' });
-const producer = new Kafka.Producer({ 'transactional.id': 'p' });
-
+import { Kafka } from 'kafkajs';
+const kafka = new Kafka({ brokers: ['kafka:9092'] });
+const consumer = kafka.consumer({ groupId: 'g' });
+const producer = kafka.producer({ transactionalId: 'p', idempotent: true, maxInFlightRequests: 1 });
+import { imported } from './elsewhere.mjs';
 export async function run(value, offset, done, topics) {
-  await new Promise((resolve, reject) => producer.abortTransaction(5000, (e) => (e ? reject(e) : resolve())));
+  if (producer.beginTransaction) await producer.beginTransaction();
+  else imported();
 }

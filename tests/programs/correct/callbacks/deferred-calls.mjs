@@ -18,8 +18,8 @@ async function flush(value) {
   }
   await tx.commit();
 }
-export const later = (v) => {
+export const later = (v, done) => {
   setTimeout(() => {
-    flush(v).catch((error) => bus.emit('error', error));
+    flush(v).then(() => done(), done);
   }, 10);
 };

@@ -1,35 +1,54 @@
-import retry from 'async-retry';
-import type { Producer } from 'kafkajs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { MultipleErrors, Producer, stringSerializers } from '@platformatic/kafka';
 
-export interface TideLevel {
-  gauge: string;
-  metres: number;
-  at: string;
+interface Gauge {
+  harbour: string;
+  centimetres: number;
 }
 
-export class TideGaugeWriter {
-  constructor(private readonly producer: Producer) {}
+const producer = new Producer({
+  clientId: 'tide-gauges',
+  bootstrapBrokers: ['sea-kafka:9092'],
+  idempotent: true,
+  transactionalId: 'tide-gauges-writer',
+  serializers: stringSerializers,
+});
 
-  async write(levels: TideLevel[]): Promise<void> {
-    const messages = levels.map((level) => ({
-      key: level.gauge,
-      value: JSON.stringify({ metres: level.metres, at: level.at }),
-    }));
+function mayRetry(err: unknown): boolean {
+  return MultipleErrors.isMultipleErrors(err as Error) && (err as MultipleErrors).findBy('canRetry', true) !== null;
+}
 
-    const tx = await this.producer.transaction();
-    try {
-      await retry(
-        async () => {
-          await tx.send({ topic: 'tides.levels', messages });
-        },
-        { retries: 4, minTimeout: 250, factor: 2 },
-      );
-    } catch (err) {
-      await tx.abort().catch((abortErr: unknown) => {
-        console.error('tides: abort failed', abortErr);
-      });
-      throw err;
-    }
+export async function write(gauges: Gauge[]): Promise<void> {
+  const messages = gauges.map(({ harbour, centimetres }) => ({
+    topic: 'tides',
+    key: harbour,
+    value: centimetres.toString(),
+  }));
+
+  const tx = await producer.beginTransaction();
+  try {
+    let tries = 0;
+    let sent = false;
+    do {
+      try {
+        await tx.send({ messages });
+        sent = true;
+      } catch (err) {
+        if (++tries > 5 || !mayRetry(err)) throw err;
+        await sleep(100 * tries);
+      }
+    } while (!sent);
+  } catch (err) {
+    await tx.abort();
+    throw err;
+  }
+
+  try {
     await tx.commit();
+  } catch (err) {
+    await producer.close(true);
+    throw err;
   }
 }
+
+export const close = (): Promise<void> => producer.close();

@@ -1,0 +1,25 @@
+import { library } from './elsewhere.js';
+import { Kafka } from 'kafkajs';
+const kafka = new Kafka({ brokers: ['b'] });
+const make = () => kafka.producer({ transactionalId: 't', idempotent: true, maxInFlightRequests: 1 });
+let producer = make();
+const undo = (tx) => tx.abort().catch(console.warn);
+async function write(messages) {
+  const tx = await producer.transaction();
+  try {
+    await tx.send({ topic: 't', messages });
+  } catch (error) {
+    await undo(tx);
+    throw error;
+  }
+  await tx.commit();
+}
+
+export async function run(rows, options) {
+  try {
+    await write(rows);
+  } catch (error) {
+    if (error.fatal) library.page();
+    throw error;
+  }
+}
