@@ -5,20 +5,16 @@
 import { dirname, relative, sep } from 'node:path';
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { Report } from '../checks/check.js';
+import { userSite } from '../checks/places.js';
 import type { Site } from '../domain/sites.js';
 import { rowsIn } from '../domain/variants.js';
-import type { Location } from '../ir/instructions.js';
-import { onceByKey } from '../cache/memoize.js';
-import { isModelCode } from '../modules/project.js';
+import type { IrModule, Location } from '../ir/instructions.js';
+import { perEpoch } from '../modules/epoch.js';
+import type { Settings } from '../settings.js';
 import type { Finding, RemoteLocation } from './result.js';
 import { runChecks, type Environment, type Run } from './run-checks.js';
 
 export type Nodes = ReadonlyMap<Location, TSESTree.Node>;
-
-/** The nearest site in the project's own code. */
-export function userSite(site: Site): Site {
-  return isModelCode(site.at) && site.caller ? userSite(site.caller) : site;
-}
 
 /** The node of a site, or of the nearest of its callers that is in the linted file. */
 export function nodeOf(nodes: Nodes, site: Site | undefined): TSESTree.Node | undefined {
@@ -39,19 +35,33 @@ export function remoteLocationOf(
 
 const placeOf = ({ kind, site }: Report): string => `${kind} ${userSite(site).at.start}`;
 
+const ownPlaces = perEpoch<[], WeakMap<Settings, ReadonlySet<string>>>(() => new WeakMap());
+
+/** The places at which a dependency has findings when it is analysed alone. */
+function ownPlacesOf(module: IrModule | undefined, environment: Environment): ReadonlySet<string> {
+  if (!module) return new Set();
+  const known = ownPlaces(`${environment.root ?? ''} ${module.file}`);
+  let places = known.get(environment.settings);
+  if (!places) {
+    const { reports } = runChecks(module, environment);
+    places = new Set(reports.filter(({ site }) => userSite(site).at.file === module.file).map(placeOf));
+    known.set(environment.settings, places);
+  }
+  return places;
+}
+
 export function findingsOf({ reports, project }: Run, nodes: Nodes, environment: Environment): Finding[] {
   const linted = project.linted.file;
-  const ownPlacesOf = onceByKey((file: string): ReadonlySet<string> => {
-    const module = project.moduleOf(file);
-    const own = module ? runChecks(module, environment).reports : [];
-    return new Set(own.filter(({ site }) => userSite(site).at.file === file).map(placeOf));
-  });
   const findings = new Map<string, Finding>();
   for (const report of reports) {
     const { kind, detail = '', site, client, operation, fault, quoted } = report;
     const { at } = userSite(site);
     const node = nodeOf(nodes, site);
-    if (!node || (at.file !== linted && ownPlacesOf(at.file).has(placeOf(report)))) continue;
+    if (
+      !node ||
+      (at.file !== linted && ownPlacesOf(project.moduleOf(at.file), environment).has(placeOf(report)))
+    )
+      continue;
     const error = fault?.call && errorIdOf(nodes, fault.site, fault.call.table.operation);
     const rows = fault?.call ? rowsIn(fault.call.table, fault.mask) : new Set<never>();
     const key = `${kind} ${detail} ${node.range.join()} ${error ?? ''}`;

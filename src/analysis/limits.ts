@@ -5,7 +5,8 @@ import { MAX_CALL_DEPTH } from '../engine/calls.js';
 import { MAX_STATES } from '../engine/execute.js';
 import { MAX_FILES, type FileLimit } from '../modules/project.js';
 import { MAX_FILE_BYTES } from '../modules/source-files.js';
-import { nodeOf, remoteLocationOf, userSite, type Nodes } from './findings.js';
+import { nodeOf, remoteLocationOf, type Nodes } from './findings.js';
+import { userSite } from '../checks/places.js';
 import type { ReachedLimit } from './result.js';
 import type { Run } from './run-checks.js';
 

@@ -86,7 +86,7 @@ function callClosure(m: Machine, closure: Closure, call: Invocation): Outcome[] 
     !isNeeded &&
     (isFailing
       ? plainDepth > PLAIN.depthInHandler
-      : plainDepth > PLAIN.depth || fn.instructionCount > PLAIN.size)
+      : plainDepth > PLAIN.depth || fn.instructionCount > PLAIN.size || (fn.isAsync && !state.isBusy))
   )
     return callUnknown(m, closure, call, isFailing);
   if (!isModel && isRecursive(closure, call))

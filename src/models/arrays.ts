@@ -2,9 +2,11 @@
 
 export const ARRAY_SOURCE = `
 function forEach(callback) {
+  if (isIdle(this, callback)) return skip(callback);
   for (const item of this) callback(item, indexOf(item));
 }
 function map(callback) {
+  if (isIdle(this, callback)) return this.concat(callback);
   const results = [];
   for (const item of this) append(results, callback(item, indexOf(item)));
   return sizedLike(results, this);

@@ -4,6 +4,7 @@ import { returning } from '../domain/state.js';
 import { Flag, isNullish, rootsOf, type Value } from '../domain/values.js';
 import { append } from '../engine/collections.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
+import { forgetAssignedFlags } from '../engine/shared-state.js';
 import { callUnknown, isRelevant } from '../engine/unknown-calls.js';
 import { declaredMajorVersion } from '../modules/project-root.js';
 import { isModelCode } from '../modules/project.js';
@@ -69,6 +70,30 @@ export const INTRINSICS: ReadonlyMap<string, Native> = new Map<string, Native>([
       if (object && original?.isExact !== true)
         state.set(list, { ...object, isExact: false, isNonEmpty: original?.isNonEmpty ?? false });
       return list;
+    }),
+  ],
+  // Whether a callback over untyped data runs outside of any transaction, starts none and computes no offsets.
+  [
+    'isIdle',
+    computing((m, { state }, items, callback) =>
+      m.values.constant(
+        !state.isBusy &&
+          items.kind === 'term' &&
+          !items.shape &&
+          items.taint === 0 &&
+          callback.kind === 'closure' &&
+          !isModelCode(callback.fn.at) &&
+          !callback.fn.names.has('offset') &&
+          !m.project.isRelevant(callback.fn),
+      ),
+    ),
+  ],
+  // Gives up what a callback that is not run may change.
+  [
+    'skip',
+    computing((m, { state }, callback) => {
+      forgetAssignedFlags(m, state, callback);
+      return m.values.undefined;
     }),
   ],
   // Whether neither a collection nor a callback has anything to do with errors or transactions.
