@@ -49,8 +49,8 @@ function calleeOf(nodes: Nodes, { callee, kind }: Resolution): Callee {
 function operationsByCall({ operations }: Run, nodes: Nodes): Map<TSESTree.Node, Set<Operation>> {
   const byCall = new Map<TSESTree.Node, Set<Operation>>();
   for (const { site, table } of operations.values()) {
-    for (let at: Site | undefined = site; at?.caller; at = at.caller) {
-      const node = nodes.get(at.at);
+    for (const { at } of site.chain) {
+      const node = nodes.get(at);
       if (node) byCall.set(node, (byCall.get(node) ?? new Set<Operation>()).add(table.operation));
     }
   }

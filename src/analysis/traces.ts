@@ -18,7 +18,7 @@ import type { Observer, OperationEvent } from '../kafka/events.js';
 import { isOnProducer, relationOf } from '../kafka/transitions.js';
 import { isModelCode } from '../modules/project.js';
 import type { Operation } from '../taxonomy/index.js';
-import { userSite } from './findings.js';
+import { userSite } from '../checks/places.js';
 import type { StepKind } from './trace-result.js';
 
 /** `throws` only gives a later `surfaces` its place. */

@@ -82,9 +82,7 @@ export const leftOpen: Check = ({ m, report: publish }) => {
           !isMadeHere ||
           exported.has(producer) ||
           m.returned.has(producer) ||
-          others?.has('abort') ||
-          others?.has('close') ||
-          others?.has(hasFailed ? 'own abort' : 'commit');
+          ['abort', 'close', hasFailed ? 'own abort' : 'commit'].some((end) => others?.has(end));
         if (!hasHolder) report(found);
       }
       for (const found of reports) publish({ ...found, site: transactions.callTo(found.site, found.site) });

@@ -159,8 +159,10 @@ export class EntryPoints {
       const names = new Set(['prototype', 'constructor']);
       for (let object = state.get(part); object; object = object.prototype && state.get(object.prototype)) {
         for (const item of object.items) visit(item, undefined);
-        for (const [name, field] of object.fields)
-          if (!names.has(name) && names.add(name)) visit(field, part);
+        for (const [name, field] of object.fields) {
+          if (!names.has(name)) visit(field, part);
+          names.add(name);
+        }
       }
     };
     visit(value, undefined);

@@ -144,8 +144,9 @@ export function lowerEnum(b: Builder, node: TSESTree.TSEnumDeclaration): void {
 
 /** A TypeScript namespace is an object of the values that it exports. */
 export function lowerNamespace(b: Builder, node: TSESTree.TSModuleDeclaration): void {
-  if (node.declare || node.id.type !== T.Identifier || !node.body) return;
-  const { body } = node.body;
+  if (node.declare || node.id.type !== T.Identifier) return;
+  // `module name;` has no body.
+  const body = (node.body as TSESTree.TSModuleBlock | undefined)?.body ?? [];
   const at = b.at(node);
   let object = UNDEFINED;
   b.inScope(() => {

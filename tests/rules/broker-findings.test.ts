@@ -187,6 +187,18 @@ export async function call(/** @type {import('kafkajs').Transaction} */ transact
     expectReports(testing('transaction.sendOffsets(offsets)', 'ILLEGAL_GENERATION', DEAD));
   });
 
+  it('include the fencedInstanceId flag of Platformatic 2', () => {
+    expectReports(`${PLATFORMATIC}
+export async function acknowledge(message) {
+  try {
+    await producer.transaction.addOffset(message);
+  } catch (error) {
+    if (error.findBy?.('fencedInstanceId', true)) console.error('Another instance has taken over');
+    throw error;
+  }
+}`);
+  });
+
   it('are found by findBy in their causes, as in Platformatic 2', () => {
     expectReports(`${PLATFORMATIC}
 export async function begin() {
