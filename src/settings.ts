@@ -19,25 +19,25 @@ export const CLIENT_MODULES = [
 export type ClientModuleName = (typeof CLIENT_MODULES)[number];
 
 /** What a name of a wrapper can stand for with every client. */
-export const THINGS = ['producer', 'transaction', 'kafka', 'consumer'] as const;
+export const VALUE_KINDS = ['producer', 'transaction', 'kafka', 'consumer'] as const;
 
-/** One of {@link THINGS}, or a type by the name under which the client's module exports it (`ClientKafka`). */
-export type Thing = (typeof THINGS)[number] | (string & Record<never, never>);
+/** One of {@link VALUE_KINDS}, or a type by the name under which the client's module exports it (`ClientKafka`). */
+export type ValueKind = (typeof VALUE_KINDS)[number] | (string & Record<never, never>);
 
 /** What an export of a wrapper, or a member of its class, is. */
 export type MemberSetting =
-  | { /** It is the thing. */ readonly is: Thing }
+  | { /** The export is such a value. */ readonly is: ValueKind }
   | {
-      /** A call of it gives the thing; a call that gives a transaction begins it. */ readonly returns: Thing;
+      /** A call of it returns such a value; a call that gives a transaction begins it. */ readonly returns: ValueKind;
     }
-  | { /** A call of it gives a promise of the thing. */ readonly resolves: Thing }
+  | { /** A call of it returns a promise of such a value. */ readonly resolves: ValueKind }
   | {
-      /** It calls the function it is given with the thing, and ends what it has begun. */ readonly passes: Thing;
+      /** It calls the function it is given with such a value, and ends what it has begun. */ readonly passes: ValueKind;
     };
 
 export type ExportSetting =
   | MemberSetting
-  | { /** A type of that name is the thing's type. */ readonly type: Thing }
+  | { /** A type of that name is the type of such a value. */ readonly type: ValueKind }
   | {
       /** A class whose instances have these members. */
       readonly class: { readonly members: Readonly<Record<string, MemberSetting>> };
@@ -161,12 +161,12 @@ export const categoryOfClass = (settings: Settings, name: string): Category | un
 export const categoryOfCode = (settings: Settings, value: unknown): Category | undefined =>
   typeof value === 'string' || typeof value === 'number' ? settings.errorCodes.get(String(value)) : undefined;
 
-/** The name in a profile of the type that a thing of a client has, or undefined when the client has none. */
-export function typeOfThing(client: ClientId, shape: ModuleShape, thing: Thing): string | undefined {
+/** The name in a profile of the type that a kind of value has, or undefined when the client has none. */
+export function typeOfKind(client: ClientId, shape: ModuleShape, kind: ValueKind): string | undefined {
   const profile = loadClients().profileOf(client);
   // Where the operations sit on the producer, a transaction is its producer.
-  const name = thing === 'transaction' && profile.behaviour.operationsOn === 'producer' ? 'producer' : thing;
-  if ((THINGS as readonly string[]).includes(name)) return name in profile.types ? name : undefined;
+  const name = kind === 'transaction' && profile.behaviour.operationsOn === 'producer' ? 'producer' : kind;
+  if ((VALUE_KINDS as readonly string[]).includes(name)) return name in profile.types ? name : undefined;
   return Object.hasOwn(shape.types, name) ? shape.types[name] : undefined;
 }
 
@@ -230,12 +230,12 @@ const MEMBER_KEYS = ['is', 'returns', 'resolves', 'passes'] as const;
 
 function exportAt(at: string, value: unknown, client: ClientOf): ExportSetting {
   const key = onlyKeyAt(at, value, [...MEMBER_KEYS, 'type', 'class']);
-  if (key !== 'class') return thingAt(at, key, value, client) as ExportSetting;
+  if (key !== 'class') return kindAt(at, key, value, client) as ExportSetting;
   const { members } = objectAt(`${at}.class`, (value as Record<string, unknown>)['class'], ['members']);
   const fields = objectAt(`${at}.class.members`, members);
   for (const [name, member] of Object.entries(fields)) {
     const place = `${at}.class.members['${name}']`;
-    thingAt(place, onlyKeyAt(place, member, MEMBER_KEYS), member, client);
+    kindAt(place, onlyKeyAt(place, member, MEMBER_KEYS), member, client);
   }
   return value as ExportSetting;
 }
@@ -248,12 +248,12 @@ function onlyKeyAt(at: string, value: unknown, keys: readonly string[]): string 
   return key;
 }
 
-function thingAt(at: string, key: string, value: unknown, { client, shape }: ClientOf): unknown {
-  const thing = (value as Record<string, unknown>)[key];
-  const things = THINGS.filter((name) => typeOfThing(client, shape, name) !== undefined);
-  if (typeof thing !== 'string' || typeOfThing(client, shape, thing) === undefined) {
+function kindAt(at: string, key: string, value: unknown, { client, shape }: ClientOf): unknown {
+  const kind = (value as Record<string, unknown>)[key];
+  const kinds = VALUE_KINDS.filter((name) => typeOfKind(client, shape, name) !== undefined);
+  if (typeof kind !== 'string' || typeOfKind(client, shape, kind) === undefined) {
     const exported = Object.entries(shape.types).flatMap(([name, type]) => (type === 'other' ? [] : [name]));
-    fault(`${at}.${key}`, thing, oneOf([...things, ...exported]));
+    fault(`${at}.${key}`, kind, oneOf([...kinds, ...exported]));
   }
   return value;
 }

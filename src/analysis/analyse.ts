@@ -3,7 +3,6 @@ import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 import { reportedAmong } from '../checks/precedence.js';
 import { moduleShapeOf } from '../clients/index.js';
 import type { OperationCall } from '../domain/errors.js';
-import type { Site } from '../domain/sites.js';
 import { fieldNameOf, libraryNameOf, shapeOf } from '../domain/values.js';
 import type { Location } from '../ir/instructions.js';
 import { lowerModule, type Source } from '../ir/lower.js';

@@ -1,5 +1,5 @@
-/* Calls of a client's methods and classes: their styles of completion, and the methods that are no operations. */
-import { profileOf, typeOf, type CallStyle, type ClassMember } from '../clients/index.js';
+/* Calls of a client's methods: their styles of completion, and the methods that are no operations. */
+import { profileOf, typeOf, type CallStyle } from '../clients/index.js';
 import { Status, type OperationCall } from '../domain/errors.js';
 import { newSession, type Session } from '../domain/sessions.js';
 import type { Site } from '../domain/sites.js';
@@ -7,15 +7,15 @@ import { returning, type Outcome } from '../domain/state.js';
 import { isFunction, type Shape, type Value } from '../domain/values.js';
 import { variantTable, type VariantTable } from '../domain/variants.js';
 import { age, caughtErrors, mark, onCatch } from '../engine/error-flow.js';
-import type { Invocation, Machine } from '../engine/machine.js';
+import type { Machine } from '../engine/machine.js';
 import { observe, toPromise } from '../engine/promises.js';
 import { callDetached, register } from '../models/promises.js';
 import type { Operation } from '../taxonomy/index.js';
 import { clientShape, kindOf, partOf, RECORD, RECORDS } from './api.js';
-import type { ClientCall, Creation, Observer, OperationEvent } from './events.js';
+import type { ClientCall, Observer, OperationEvent } from './events.js';
 import { consumerKind } from './consumers.js';
+import type { Creations } from './creations.js';
 import { payloadOf } from './records.js';
-import { firstSetting } from './settings-reader.js';
 import { advanceErrors, transition } from './transitions.js';
 
 /** The function to which a call reports its result, if it has one. */
@@ -48,10 +48,6 @@ const READ_ONLY: ReadonlySet<string> = new Set([
 
 export class ClientCalls {
   readonly #bits = new Map<VariantTable, number>();
-  /** The settings of each object that makes producers. */
-  readonly #inherited = new Map<Value, Value>();
-  /** Whether each producer that was made here has a transactional id; absent if that cannot be seen. */
-  readonly #hasId = new Map<Value, boolean>();
   readonly #sends = new Set<Site>();
   /** The table of the last operation; it stands for the client when an error of the application's own is tested. */
   lastTable: VariantTable | undefined;
@@ -59,6 +55,7 @@ export class ClientCalls {
   constructor(
     private readonly m: Machine,
     private readonly observer: Required<Observer>,
+    private readonly creations: Creations,
     /** The clients of the wrappers in the settings. Their producers are declared in order to be checked. */
     private readonly wrapped: readonly ClientCall['client'][],
   ) {}
@@ -67,71 +64,6 @@ export class ClientCalls {
     let bit = this.#bits.get(table);
     if (bit === undefined) this.#bits.set(table, (bit = 2 << (this.#bits.size % 30)));
     return bit;
-  }
-
-  /** A new producer replaces that of the errors being handled. */
-  #create(creation: Creation, producer: Value): void {
-    const { state, client, settings, path } = creation;
-    const ids = profileOf(client).transactional.idKeys.map((key) =>
-      firstSetting(this.m, state, settings, [...path, ...key]),
-    );
-    if (ids.some((id) => typeof id === 'object')) this.#hasId.set(producer, true);
-    else if (ids.every((id) => id === 'absent') && !this.#hasId.has(producer))
-      this.#hasId.set(producer, false);
-    // Nothing more is to be learned from the producers that it replaces.
-    state.sessions = state.sessions.filter(({ isClosed }) => !isClosed);
-    state.putSession({
-      ...newSession(client, producer, producer),
-      setup: path.length === 0 ? 'new' : undefined,
-    });
-    mark(state, caughtErrors(state), Status.Recovered);
-    this.observer.created({ ...creation, created: producer });
-  }
-
-  /** A new consumer starts from the committed offsets. */
-  #createConsumer(creation: Creation): void {
-    mark(creation.state, caughtErrors(creation.state), Status.Rewound);
-    this.observer.createdConsumer(creation);
-  }
-
-  construct(
-    client: ClientCall['client'],
-    member: ClassMember,
-    { state, site, args, code }: Invocation,
-  ): Outcome[] {
-    const { values } = this.m;
-    const shape = clientShape(client, member.constructs);
-    const created = values.term('resource', [], { site, shape });
-    const settings = args[0] ?? values.undefined;
-    this.#inherited.set(created, settings);
-    if (shape.is === 'client' && kindOf(created) === 'consumer')
-      this.#createConsumer({
-        client: shape.client,
-        state,
-        site,
-        created,
-        settings: [settings],
-        path: [],
-        at: code?.args[0]?.at ?? site.at,
-      });
-    if (shape.is === 'client' && (member.operation ?? member.producerSettings)) {
-      const producer = member.producerSettings
-        ? partOf(values, created, clientShape(client, 'producer'))
-        : created;
-      this.#create(
-        {
-          client: shape.client,
-          state,
-          site,
-          created,
-          settings: [settings],
-          path: member.producerSettings ?? [],
-          at: code?.args[0]?.at ?? site.at,
-        },
-        producer,
-      );
-    }
-    return [returning(state, created)];
   }
 
   #resultOf({ client, method, receiver, producer, invocation: { site } }: ClientCall): Value {
@@ -172,7 +104,7 @@ export class ClientCalls {
     const { names } = this.m.project.linted.main;
     const members = Object.entries(types['producer']?.members ?? {});
     return (
-      this.#hasId.get(producer) ??
+      this.creations.hasId(producer) ??
       ((method.operation === 'init' && this.wrapped.includes(client)) ||
         members.some(
           ([name, member]) =>
@@ -319,26 +251,7 @@ export class ClientCalls {
     if (method.role === 'local-end') mark(state, caughtErrors(state), Status.Cancelled);
     if (method.role === 'local-end' && session) state.putSession({ ...session, phase: 'aborted' });
     const result = this.#resultOf(event);
-    if (
-      method.operation === 'create' ||
-      (kindOf(result) === 'consumer' && kindOf(event.receiver) === 'kafka')
-    ) {
-      const inherited = profileOf(event.client).transactional.inheritsFromKafka
-        ? [this.#inherited.get(event.receiver) ?? event.receiver]
-        : [];
-      const settings = [args[0] ?? invocation.rest ?? m.values.undefined, ...inherited];
-      const creation = {
-        client: event.client,
-        state,
-        site,
-        created: result,
-        settings,
-        path: [],
-        at: invocation.code?.args[0]?.at ?? site.at,
-      };
-      if (method.operation === 'create') this.#create(creation, result);
-      else this.#createConsumer(creation);
-    }
+    this.creations.noteResult(event, result);
     if (event.name === 'connect' && session?.setup === 'new')
       state.putSession({
         ...session,

@@ -21,6 +21,7 @@ import {
   RECORD,
 } from './api.js';
 import { ClientCalls } from './client-calls.js';
+import { Creations } from './creations.js';
 import type { ErrorTests } from './error-tests.js';
 import type { Observer } from './events.js';
 import { Inference, type Assumptions } from './inference.js';
@@ -36,6 +37,7 @@ export interface HostOptions {
 }
 
 export class KafkaHost implements Host {
+  readonly #creations: Creations;
   readonly #calls: ClientCalls;
   readonly inference: Inference;
   readonly resolved: Host['resolved'];
@@ -44,9 +46,11 @@ export class KafkaHost implements Host {
     private readonly m: Machine,
     private readonly options: HostOptions,
   ) {
+    this.#creations = new Creations(m, options.observer);
     this.#calls = new ClientCalls(
       m,
       options.observer,
+      this.#creations,
       options.settings.modules.map(({ client }) => client),
     );
     this.inference = new Inference(m);
@@ -122,11 +126,11 @@ export class KafkaHost implements Host {
   ): Outcome[] | undefined {
     const { m } = this;
     const result = shape.returns();
-    const thing = awaitedShape(result);
-    if (thing?.is !== 'client') return undefined;
+    const given = awaitedShape(result);
+    if (given?.is !== 'client') return undefined;
     if (shape.role === 'passes') {
       const callback = call.args.find(isFunction);
-      if (callback) m.expose(call.state, callback, 'callback', [thing]);
+      if (callback) m.expose(call.state, callback, 'callback', [given]);
       return callUnknown(
         m,
         m.values.term('wrapper'),
@@ -144,9 +148,9 @@ export class KafkaHost implements Host {
           })
         : [];
     const receiver = m.values.term(`.${producers.length === 1 ? (producers[0]?.[0] ?? '') : ''}`, [owner], {
-      shape: clientShape(thing.client, 'producer'),
+      shape: clientShape(given.client, 'producer'),
     });
-    const returns = profileOf(thing.client).behaviour.operationsOn === 'handle' ? thing.type : 'this';
+    const returns = profileOf(given.client).behaviour.operationsOn === 'handle' ? given.type : 'this';
     const method = {
       is: 'method',
       operation: 'begin',
@@ -154,7 +158,7 @@ export class KafkaHost implements Host {
       returns,
     } as const;
     return this.#calls.call({
-      client: thing.client,
+      client: given.client,
       type: 'producer',
       name: fieldNameOf(callee) ?? '',
       receiver,
@@ -201,7 +205,7 @@ export class KafkaHost implements Host {
       return this.#callForeign(callee, invocation) ?? this.#callInferred(callee, invocation);
     const { client, type, name } = shape;
     this.resolved(invocation.site, callee, 'library');
-    if (member.is === 'class') return this.#calls.construct(client, member, invocation);
+    if (member.is === 'class') return this.#creations.construct(client, member, invocation);
     if (member.is === 'method')
       return this.#calls.call({
         client,

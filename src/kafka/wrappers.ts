@@ -3,10 +3,10 @@ import { posix, resolve, win32 } from 'node:path';
 import type { LazyShape, Shape } from '../domain/values.js';
 import { oncePer } from '../cache/memoize.js';
 import {
-  typeOfThing,
+  typeOfKind,
   type ExportSetting,
   type Settings,
-  type Thing,
+  type ValueKind,
   type WrapperModule,
 } from '../settings.js';
 import { clientShape, exportedType } from './api.js';
@@ -39,9 +39,9 @@ export function findWrapper(
   });
 }
 
-function thingShape({ client, shape }: WrapperModule, thing: Thing): Shape {
-  const found = clientShape(client, typeOfThing(client, shape, thing) ?? 'other');
-  return found.is === 'client' && /(^|\.)transaction$/i.test(thing)
+function kindShape({ client, shape }: WrapperModule, kind: ValueKind): Shape {
+  const found = clientShape(client, typeOfKind(client, shape, kind) ?? 'other');
+  return found.is === 'client' && /(^|\.)transaction$/i.test(kind)
     ? { ...found, isInTransaction: true }
     : found;
 }
@@ -60,19 +60,19 @@ function membersShape(
 
 function exportShape(wrapper: WrapperModule, setting: ExportSetting): Shape | undefined {
   if ('type' in setting) return undefined;
-  if ('is' in setting) return thingShape(wrapper, setting.is);
+  if ('is' in setting) return kindShape(wrapper, setting.is);
   if ('passes' in setting)
-    return { is: 'function', role: 'passes', returns: () => thingShape(wrapper, setting.passes) };
+    return { is: 'function', role: 'passes', returns: () => kindShape(wrapper, setting.passes) };
   if ('class' in setting) {
     const instance = membersShape(wrapper, Object.entries(setting.class.members));
     return { is: 'function', returns: () => instance };
   }
-  const thing = thingShape(wrapper, 'returns' in setting ? setting.returns : setting.resolves);
-  const result: Shape = 'returns' in setting ? thing : { is: 'promise', item: () => thing };
+  const value = kindShape(wrapper, 'returns' in setting ? setting.returns : setting.resolves);
+  const result: Shape = 'returns' in setting ? value : { is: 'promise', item: () => value };
   return {
     is: 'function',
     returns: () => result,
-    ...(thing.is === 'client' && thing.isInTransaction && { role: 'begins' }),
+    ...(value.is === 'client' && value.isInTransaction && { role: 'begins' }),
   };
 }
 
@@ -86,7 +86,7 @@ export function wrapperType(wrapper: WrapperModule, path: readonly string[]): Sh
   const [name = ''] = path;
   const setting = wrapper.exports.get(name);
   if (!setting) return exportedType(wrapper.client, wrapper.shape, path);
-  if ('type' in setting) return thingShape(wrapper, setting.type);
+  if ('type' in setting) return kindShape(wrapper, setting.type);
   const shape = wrapperShape(wrapper);
   const constructor = shape.is === 'object' ? shape.fields.get(name)?.() : undefined;
   return 'class' in setting && constructor?.is === 'function' ? constructor.returns() : undefined;

@@ -1,0 +1,106 @@
+/* The creation of producers and consumers, by a class or by a factory method. */
+import { profileOf, type ClassMember } from '../clients/index.js';
+import { Status } from '../domain/errors.js';
+import { newSession } from '../domain/sessions.js';
+import { returning, type Outcome } from '../domain/state.js';
+import type { Value } from '../domain/values.js';
+import { caughtErrors, mark } from '../engine/error-flow.js';
+import type { Invocation, Machine } from '../engine/machine.js';
+import { clientShape, kindOf, partOf } from './api.js';
+import type { ClientCall, Creation, Observer } from './events.js';
+import { firstSetting } from './settings-reader.js';
+
+export class Creations {
+  /** The settings of each object that makes producers. */
+  readonly #inherited = new Map<Value, Value>();
+  /** Whether each producer that was made here has a transactional id; absent if that cannot be seen. */
+  readonly #hasId = new Map<Value, boolean>();
+
+  constructor(
+    private readonly m: Machine,
+    private readonly observer: Required<Observer>,
+  ) {}
+
+  hasId(producer: Value): boolean | undefined {
+    return this.#hasId.get(producer);
+  }
+
+  /** A new producer replaces that of the errors being handled. */
+  #create(creation: Creation, producer: Value): void {
+    const { state, client, settings, path } = creation;
+    const ids = profileOf(client).transactional.idKeys.map((key) =>
+      firstSetting(this.m, state, settings, [...path, ...key]),
+    );
+    if (ids.some((id) => typeof id === 'object')) this.#hasId.set(producer, true);
+    else if (ids.every((id) => id === 'absent') && !this.#hasId.has(producer))
+      this.#hasId.set(producer, false);
+    // Nothing more is to be learned from the producers that it replaces.
+    state.sessions = state.sessions.filter(({ isClosed }) => !isClosed);
+    state.putSession({
+      ...newSession(client, producer, producer),
+      setup: path.length === 0 ? 'new' : undefined,
+    });
+    mark(state, caughtErrors(state), Status.Recovered);
+    this.observer.created({ ...creation, created: producer });
+  }
+
+  /** A new consumer starts from the committed offsets. */
+  #createConsumer(creation: Creation): void {
+    mark(creation.state, caughtErrors(creation.state), Status.Rewound);
+    this.observer.createdConsumer(creation);
+  }
+
+  construct(
+    client: ClientCall['client'],
+    member: ClassMember,
+    { state, site, args, code }: Invocation,
+  ): Outcome[] {
+    const { values } = this.m;
+    const shape = clientShape(client, member.constructs);
+    const created = values.term('resource', [], { site, shape });
+    const settings = args[0] ?? values.undefined;
+    this.#inherited.set(created, settings);
+    if (shape.is === 'client' && kindOf(created) === 'consumer')
+      this.#createConsumer({
+        client: shape.client,
+        state,
+        site,
+        created,
+        settings: [settings],
+        path: [],
+        at: code?.args[0]?.at ?? site.at,
+      });
+    if (shape.is === 'client' && (member.operation ?? member.producerSettings)) {
+      const producer = member.producerSettings
+        ? partOf(values, created, clientShape(client, 'producer'))
+        : created;
+      this.#create(
+        {
+          client: shape.client,
+          state,
+          site,
+          created,
+          settings: [settings],
+          path: member.producerSettings ?? [],
+          at: code?.args[0]?.at ?? site.at,
+        },
+        producer,
+      );
+    }
+    return [returning(state, created)];
+  }
+
+  /** Notes the result of a method, if it is a new producer or consumer. */
+  noteResult({ client, method, receiver, invocation }: ClientCall, created: Value): void {
+    const isProducer = method.operation === 'create';
+    if (!isProducer && (kindOf(created) !== 'consumer' || kindOf(receiver) !== 'kafka')) return;
+    const { state, site, args, rest, code } = invocation;
+    const inherited = profileOf(client).transactional.inheritsFromKafka
+      ? [this.#inherited.get(receiver) ?? receiver]
+      : [];
+    const settings = [args[0] ?? rest ?? this.m.values.undefined, ...inherited];
+    const creation = { client, state, site, created, settings, path: [], at: code?.args[0]?.at ?? site.at };
+    if (isProducer) this.#create(creation, created);
+    else this.#createConsumer(creation);
+  }
+}
