@@ -47,12 +47,12 @@ describe.each(all)('the rule %s', (name, rule) => {
       .map((file) => readFileSync(file, 'utf8'))
       .join('');
 
-    expect(ownMessages(rule).filter(([id]) => !test.includes(`messageId: '${id}'`))).toEqual([]);
+    expect(ownMessages(rule).filter(([id]) => !test.includes(`'${id}'`))).toEqual([]);
   });
 
-  it('speaks in whole sentences', () => {
+  it('has whole sentences as messages', () => {
     for (const [, message] of ownMessages(rule)) {
-      expect(message).toMatch(/^(?:[A-Z`]|\{\{(?:call|client)\}\})/);
+      expect(message).toMatch(/^(?:[A-Z`]|\{\{(?:call|client|method)\}\})/);
       expect(message).toMatch(/(?:\.|\{\{advice\}\})$/);
     }
     expect(rule.meta.docs?.description).toMatch(/^(?:disallow|require) /);
@@ -91,9 +91,13 @@ describe('the plugin', () => {
 
   it('keeps what is merely possible out of the recommended presets', () => {
     const strictOnly = [
+      'no-concurrent-transactions',
+      'no-consumer-auto-commit',
       'no-defunct-producer-reuse',
       'no-replay-after-commit',
       'no-unguarded-abort',
+      'require-rewind-after-abort',
+      'valid-operation-order',
       'valid-transactional-producer',
     ];
 

@@ -138,14 +138,12 @@ describe.each(CLIENTS_IN_USE)('a program of $client ($module)', (use) => {
   });
 
   // No commit of kafkajs raises an abortable error.
-  it.runIf(behaviour.abortsAfterFailedCommit)(
-    'that aborts what could not be committed is right',
-    async () => {
+  if (behaviour.abortsAfterFailedCommit)
+    it('that aborts what could not be committed is right', async () => {
       const main = `${SENT}
   try { await one.commit(); } catch (error) { await attempt(one.abort); throw error; }`;
       expect(await brokenBy(use, main, toBeAborted(use, 'commit'))).toEqual([]);
-    },
-  );
+    });
 
   it('that commits again after a time-out breaks nothing: the client resumes it, or refuses', async () => {
     const main = `${SENT}
@@ -186,9 +184,8 @@ describe.each(CLIENTS_IN_USE)('a program of $client ($module)', (use) => {
     });
   }
 
-  it.runIf(use.client === 'platformatic')(
-    'that retries a begin must cancel the failed one first',
-    async () => {
+  if (use.client === 'platformatic')
+    it('that retries a begin must cancel the failed one first', async () => {
       const retry = (between: string): string => `
   const one = await ready();
   await attempt(one.begin);
@@ -199,8 +196,7 @@ describe.each(CLIENTS_IN_USE)('a program of $client ($module)', (use) => {
       expect(
         await brokenBy(use, retry('await one.producer.transaction.cancel();'), timedOut(use, 'begin')),
       ).toEqual([]);
-    },
-  );
+    });
 
   it('that loses the error that ends its producer breaks that', async () => {
     const main = `${SENT}
@@ -220,9 +216,8 @@ describe.each(CLIENTS_IN_USE)('a program of $client ($module)', (use) => {
     expect(await brokenBy(use, main, timedOut(use, 'commit'))).toContain('sent-after-commit');
   });
 
-  it.runIf(behaviour.resumesCommit && use.isQueueing)(
-    'that sends the same in another transaction once the resumed commit has asked for an abort breaks nothing',
-    async () => {
+  if (behaviour.resumesCommit && use.isQueueing)
+    it('that sends the same in another transaction once the resumed commit has asked for an abort breaks nothing', async () => {
       const main = `${SENT}
   try { await one.commit(); } catch {
     await attempt(one.commit);
@@ -233,6 +228,5 @@ describe.each(CLIENTS_IN_USE)('a program of $client ($module)', (use) => {
   }`;
       const resumed = { ...toBeAborted(use, 'commit'), occurrence: 2 };
       expect(await brokenBy(use, main, timedOut(use, 'commit'), resumed)).toEqual([]);
-    },
-  );
+    });
 });

@@ -165,31 +165,32 @@ describe('the stages for continuous integration', () => {
 });
 
 // It installs a project of its own, which takes a minute.
-it.runIf(IS_EXHAUSTIVE)(
-  'Turborepo lints a package only when it, or one that it depends on, has changed',
-  async () => {
-    const { folder, remove } = await installed('setups/monorepo');
-    onTestFinished(remove);
-    await succeeds('git init -q && git add -A', folder);
-    const orders = path.join(folder, 'packages/orders/src/publish.ts');
-    const client = path.join(folder, 'packages/kafka-client/src/index.ts');
-    const mistaken = await readFile(orders, 'utf8');
+if (IS_EXHAUSTIVE)
+  it(
+    'Turborepo lints a package only when it, or one that it depends on, has changed',
+    async () => {
+      const { folder, remove } = await installed('setups/monorepo');
+      onTestFinished(remove);
+      await succeeds('git init -q && git add -A', folder);
+      const orders = path.join(folder, 'packages/orders/src/publish.ts');
+      const client = path.join(folder, 'packages/kafka-client/src/index.ts');
+      const mistaken = await readFile(orders, 'utf8');
 
-    // Nothing that fails is kept.
-    expect((await run('npm run lint', folder)).status).not.toBe(0);
+      // Nothing that fails is kept.
+      expect((await run('npm run lint', folder)).status).not.toBe(0);
 
-    await writeFile(orders, committedBehind(mistaken));
-    await succeeds('npm run lint', folder);
-    expect(await cachedBy(folder)).toBe('2 cached, 2 total');
+      await writeFile(orders, committedBehind(mistaken));
+      await succeeds('npm run lint', folder);
+      expect(await cachedBy(folder)).toBe('2 cached, 2 total');
 
-    await writeFile(orders, `${committedBehind(mistaken)}\nexport const topic = 'orders';\n`);
-    expect(await cachedBy(folder)).toBe('1 cached, 2 total');
+      await writeFile(orders, `${committedBehind(mistaken)}\nexport const topic = 'orders';\n`);
+      expect(await cachedBy(folder)).toBe('1 cached, 2 total');
 
-    await writeFile(client, `${await readFile(client, 'utf8')}\nexport const clientId = 'orders';\n`);
-    expect(await cachedBy(folder)).toBe('0 cached, 2 total');
-  },
-  SLOW,
-);
+      await writeFile(client, `${await readFile(client, 'utf8')}\nexport const clientId = 'orders';\n`);
+      expect(await cachedBy(folder)).toBe('0 cached, 2 total');
+    },
+    SLOW,
+  );
 
 /** How many tasks Turborepo took from its cache. */
 const cachedBy = async (folder: string): Promise<string | undefined> =>
