@@ -16,7 +16,8 @@ const cachedIn =
   };
 
 /** Memoizes a function by its argument. */
-export const onceByKey = <K, V>(compute: (key: K) => V): ((key: K) => V) => cachedIn(new Map<K, V>(), compute);
+export const onceByKey = <K, V>(compute: (key: K) => V): ((key: K) => V) =>
+  cachedIn(new Map<K, V>(), compute);
 
 /**
  * Memoizes a function by its first argument (a node, a variable, a file), for as long as that object lives.

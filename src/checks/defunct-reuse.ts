@@ -35,7 +35,7 @@ export const defunctReuse: Check = (context) => {
       reportFault(context, fault, {
         kind: 'defunct-reuse',
         detail,
-        site: detail === 'pooled' ? site : placeOf(error, fault, site),
+        site: detail === 'pooled' ? callFrom(fault.handler, site) : placeOf(error, fault, site),
         offender: site,
         related: fault.site,
       });

@@ -87,7 +87,12 @@ export const invalidProducer: Check = ({ m, report }) => {
     finish() {
       // A class may serve a transactional producer in one instance and a plain one in another.
       const isSharedBegin = (producer: Value, { at }: Site): boolean =>
-        [...begins].some(([other, site]) => other !== producer && site.at === at && site.chain.length === 1);
+        [...begins].some(
+          ([other, site]) =>
+            made.get(other)?.creation.site.at !== made.get(producer)?.creation.site.at &&
+            site.at === at &&
+            site.chain.length === 1,
+        );
       const exported = reachable(m.values, new State(m.shared), m.exported, 'data');
       for (const [
         producer,

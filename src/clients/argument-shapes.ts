@@ -15,6 +15,3 @@ export const TOPIC_OFFSETS: ArgumentShape = {
     fields: { topic: ANY, partitions: { is: 'list', item: objectOf('partition', 'offset') } },
   },
 };
-
-/** The delivery options of a send, as opposed to its records (kafkajs: ProducerRecord; @platformatic/kafka: ProduceOptions). */
-export const DELIVERY_OPTIONS: ReadonlySet<string> = new Set(['acks', 'timeout', 'compression']);

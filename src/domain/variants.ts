@@ -104,15 +104,6 @@ export function rowsIn(table: VariantTable, mask: bigint): ReadonlySet<RowId | '
   return rows;
 }
 
-/** The effects of the rows that a mask selects. */
-export function effectsIn(table: VariantTable, mask: bigint): ReadonlySet<Effect> {
-  return new Set(table.groups.filter((g) => (g.mask & mask & table.raised) !== 0n).map((g) => g.effect));
-}
-
-/** Whether a mask selects a row with that effect. */
-export const hasEffect = (table: VariantTable, mask: bigint, effect: Effect): boolean =>
-  (maskOf(table, effect) & mask & table.raised) !== 0n;
-
 /** The bits of an effect. */
 export const maskOf = (table: VariantTable, effect: Effect): bigint =>
   table.groups.find((g) => g.effect === effect)?.mask ?? 0n;

@@ -94,7 +94,8 @@ function withType(
   code: Extract<Instruction, { op: 'hasType' }>,
 ): Value {
   const object = value.kind === 'object' ? state.heap.get(value) : undefined;
-  const isCollection = (object?.kind === 'list' || object?.kind === 'map') && !object.shape;
+  const isDictionary = object?.kind === 'record' && object.fields.size === 0 && !object.prototype;
+  const isCollection = (object?.kind === 'list' || object?.kind === 'map' || isDictionary) && !object.shape;
   const isUnknown =
     value.kind === 'term' && value.taint === 0 && (!value.shape || libraryNameOf(value) !== undefined);
   const module = isCollection || isUnknown ? m.project.moduleOf(code.at.file) : undefined;

@@ -30,7 +30,7 @@ describe('the command line of the packed package', () => {
     expect(stderr).toBe('');
     expect(status).toBe(1);
     expect(stdout).toContain('transaction begun in publish (kafkajs)');
-    expect(stdout).toContain('lost.js:5:62 no-commit-after-failed-send');
+    expect(stdout).toContain('lost.js:5:9 no-commit-after-failed-send');
   });
 
   it('ends with 2 where a file cannot be read', async () => {

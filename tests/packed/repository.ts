@@ -6,7 +6,14 @@ import { succeeds } from './fresh-project.js';
 const root = path.join(import.meta.dirname, '../..');
 
 /** The development dependencies that `npm run build` needs. */
-const BUILD_TOOLS = ['@types/node', '@typescript-eslint/utils', 'eslint', 'tsdown', 'typescript'];
+const BUILD_TOOLS = [
+  '@oxc-node/core',
+  '@types/node',
+  '@typescript-eslint/utils',
+  'eslint',
+  'tsdown',
+  'typescript',
+];
 
 /** Lets git commit in a new repository. */
 export const IDENTITY = 'git config user.name Somebody && git config user.email somebody@example.com';
