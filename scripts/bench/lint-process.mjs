@@ -34,6 +34,19 @@ async function typed(configsOf) {
 
 const SETUPS = {
   'no rules': () => [],
+  // What ESLint itself spends on as many rules as the plugin has.
+  'empty rules': () => {
+    const names = Array.from({ length: 21 }, (_, index) => `rule-${index}`);
+    const rules = Object.fromEntries(
+      names.map((name) => [name, { meta: { schema: [] }, create: () => ({}) }]),
+    );
+    return [
+      {
+        plugins: { empty: { rules } },
+        rules: Object.fromEntries(names.map((name) => [`empty/${name}`, 'error'])),
+      },
+    ];
+  },
   'this plugin': async () => [(await import(PLUGIN)).default.configs.strict],
   'eslint-plugin-promise': async () => [
     (await import('eslint-plugin-promise')).default.configs['flat/recommended'],

@@ -98,7 +98,9 @@ export const benchStartup = (/** @type {number} */ rounds) =>
   inTemporaryFolder((folder) => {
     writeFileSync(join(folder, 'package.json'), '{}');
     writeFileSync(join(folder, 'add.js'), 'export const add = (a, b) => a + b;\n');
-    return compare('One JavaScript file without Kafka', folder, ['this plugin'], { rounds: rounds * 5 });
+    return compare('One JavaScript file without Kafka', folder, ['empty rules', 'this plugin'], {
+      rounds: rounds * 5,
+    });
   });
 
 /** ESLint's own sources are the project. They are copied because nothing in node_modules is linted. */
@@ -106,7 +108,7 @@ export const benchNoKafka = (/** @type {number} */ rounds) =>
   inTemporaryFolder((folder) => {
     for (const name of ['lib', 'package.json'])
       cpSync(join(root, 'node_modules', 'eslint', name), join(folder, name), { recursive: true });
-    return compare('A project without Kafka', folder, ['this plugin'], { rounds });
+    return compare('A project without Kafka', folder, ['empty rules', 'this plugin'], { rounds });
   });
 
 /** @type {(path: string, rounds: number) => string} */

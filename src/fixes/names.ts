@@ -40,7 +40,11 @@ export function variablesUsedIn(
 ): readonly TSESLint.Scope.Variable[] {
   const within = ({ range }: TSESTree.Node, nodes: readonly TSESTree.Node[]): boolean =>
     nodes.some((node) => node.range[0] <= range[0] && range[1] <= node.range[1]);
-  return (source.scopeManager?.scopes ?? [])
+  const parent = declared[0]?.parent;
+  const scopes = new Set(parent ? [source.getScope(parent).variableScope] : []);
+  // A set's iterator also visits what is added meanwhile.
+  for (const { childScopes } of scopes) for (const child of childScopes) scopes.add(child);
+  return [...scopes]
     .flatMap(({ variables }) => variables)
     .filter(
       ({ identifiers, references }) =>

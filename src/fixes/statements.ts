@@ -50,12 +50,11 @@ export const hasCommentOutside = (
         range[0] < end && range[1] > start && !kept.some((k) => k[0] <= range[0] && range[1] <= k[1]),
     );
 
-/** The end of the last token or comment before an offset. */
+/** The end of the last token or comment before the token at an offset. */
 export function endBefore(source: Source, offset: number): number {
-  let end = 0;
-  for (const { range } of [...source.ast.tokens, ...source.getAllComments()])
-    if (range[1] <= offset && range[1] > end) end = range[1];
-  return end;
+  const options = { includeComments: true };
+  const token = source.getTokenByRangeStart(offset, options);
+  return (token && source.getTokenBefore(token, options))?.range[1] ?? offset;
 }
 
 /** The end of the comments that finish the line of an offset; the offset itself if code follows. */
