@@ -21,12 +21,19 @@ interface LegacyPreset {
   readonly settings?: NonNullable<Preset['settings']>;
 }
 
-/** A rule whose code is loaded when the first file needs it. */
-const deferredRule = (name: RuleName): Pick<OwnRule, 'name' | 'meta' | 'create'> => ({
+/**
+ * A rule whose code is loaded when the first file needs it. It rejects options itself: a schema would make ESLint load its validator,
+ * which adds a sixth to a short run.
+ */
+const deferredRule = (name: RuleName): Pick<OwnRule, 'name' | 'create'> & { readonly meta: object } => ({
   name,
-  meta: RULE_METADATA[name],
-  create: (context) =>
-    isWithoutClient(context.sourceCode, context) ? {} : loadRules().rules[name].create(context),
+  meta: { ...RULE_METADATA[name], schema: false },
+  create(context) {
+    const options: readonly unknown[] = context.options;
+    if (options.length > 0)
+      throw new TypeError(`${NAMESPACE}/${name} takes no options, but was given ${JSON.stringify(options)}.`);
+    return isWithoutClient(context.sourceCode, context) ? {} : loadRules().rules[name].create(context);
+  },
 });
 
 /** Gives the rules ESLint's own type, so that the published declarations need nothing from typescript-eslint. */

@@ -41,7 +41,7 @@ export function variablesUsedIn(
   const within = ({ range }: TSESTree.Node, nodes: readonly TSESTree.Node[]): boolean =>
     nodes.some((node) => node.range[0] <= range[0] && range[1] <= node.range[1]);
   const parent = declared[0]?.parent;
-  const scopes = new Set(parent ? [source.getScope(parent).variableScope] : []);
+  const scopes = new Set<TSESLint.Scope.Scope>(parent ? [source.getScope(parent).variableScope] : []);
   // A set's iterator also visits what is added meanwhile.
   for (const { childScopes } of scopes) for (const child of childScopes) scopes.add(child);
   return [...scopes]

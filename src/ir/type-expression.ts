@@ -72,8 +72,8 @@ export function typeExpressionOf(node: TSESTree.TypeNode | undefined): TypeExpre
       };
     }
     case T.TSImportType: {
-      // Older parsers have the specifier in `argument`.
-      const { argument, source = argument?.literal } = node as ImportType;
+      // Older parsers have the specifier in `argument`. Newer ones print a warning when that is read.
+      const source = (node as ImportType).source ?? (node as ImportType).argument?.literal;
       const path = node.qualifier ? pathOf(node.qualifier) : [];
       return source && typeof source.value === 'string' && path
         ? { is: 'import', module: source.value, path }
