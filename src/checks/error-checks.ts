@@ -5,6 +5,7 @@ import { contains, type Site } from '../domain/sites.js';
 import { fieldNameOf, isErrorPath, shapeOf, type Term, type Value } from '../domain/values.js';
 import type { Entry, Machine } from '../engine/machine.js';
 import type { Location } from '../ir/instructions.js';
+import { readsProperty } from '../ir/property-reads.js';
 import { classNameOf } from '../kafka/error-tests.js';
 import type { Observer } from '../kafka/events.js';
 import {
@@ -208,7 +209,7 @@ export function errorChecks(
         const seesAll =
           record.site.at.file === m.project.linted.file &&
           // A search through nested errors is not followed to its end.
-          !m.project.linted.main.names.has('errors') &&
+          !readsProperty(m.project.linted.functions, 'errors') &&
           ![...record.entries].some((entry) => withEscapes.has(entry));
         const isOwnField =
           !NAMING.has(record.property) && m.project.propertyWriters(record.property).length > 0;

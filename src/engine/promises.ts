@@ -97,7 +97,8 @@ export function awaitValue(m: Machine, state: State, value: Value, position: Pos
   state.last = observe(state, value) ?? state.last;
   state.unfinished = undefined;
   state.isGuarded ||= mayBeLock(state, value);
-  // A chain on the side of a promise that is awaited itself only watches it.
+  // Once an operation's promise is awaited, the chains on it no longer count as pending. Of the models, only the combinators
+  // such as `Promise.all`, whose parameter is `promises`, await for the user; `then` only makes another chain.
   const { frame } = position;
   const isChaining =
     frame && isModelCode(position.site.at) && !frame.closure.fn.parameterNames.includes('promises');

@@ -58,8 +58,10 @@ export class Inference {
   /** Whether a value comes from a class that is no client's, or the module has a `transaction` method of its own. */
   #hasOtherOrigin(value: Value | undefined): boolean {
     for (let link = value; link?.kind === 'term'; link = link.args[0]) if (link.op === 'new') return true;
-    return this.m.project.linted.functions.some(
-      ({ name, kind }) => name === 'transaction' && kind === 'function',
+    const { functions, variables } = this.m.project.linted;
+    return (
+      !variables.has('transaction') &&
+      functions.some(({ name, kind, depth }) => name === 'transaction' && kind === 'function' && depth === 1)
     );
   }
 
