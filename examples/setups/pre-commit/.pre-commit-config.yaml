@@ -1,6 +1,6 @@
 repos:
   - repo: https://github.com/eslint-plugin-kafka-transactions/eslint-plugin-kafka-transactions
-    rev: 4f435df09fa5e2098904d7fa326cb1af40e5b999
+    rev: 744b779ddf1cbcaf41ba1300fbe71431aa44d7c9
     hooks:
       - id: kafka-transactions
         args: [--fix]
