@@ -68,6 +68,8 @@ export interface KafkaTransactionsSettings {
   readonly types?: boolean;
   /** Whether to follow imports into the project's other files. The default is true. */
   readonly crossFile?: boolean;
+  /** Whether to analyse test files. The default is false. */
+  readonly testFiles?: boolean;
   /** The result of `fingerprint()`. It is not read: it makes ESLint's cache depend on the imported files. */
   readonly fingerprint?: string;
 }
@@ -90,6 +92,7 @@ export interface Settings {
   readonly log: readonly (readonly string[])[];
   readonly types: boolean;
   readonly crossFile: boolean;
+  readonly testFiles: boolean;
 }
 
 export const NO_SETTINGS: Settings = {
@@ -100,6 +103,7 @@ export const NO_SETTINGS: Settings = {
   log: [],
   types: false,
   crossFile: true,
+  testFiles: false,
 };
 
 const checked = new WeakMap<object, Settings>();
@@ -123,6 +127,7 @@ export function settingsOf(given: unknown): Settings {
     'log',
     'types',
     'crossFile',
+    'testFiles',
     'fingerprint',
   ]);
   if (fields['fingerprint'] !== undefined && typeof fields['fingerprint'] !== 'string')
@@ -139,6 +144,7 @@ export function settingsOf(given: unknown): Settings {
     log: pathsAt(`${root}.log`, fields['log']),
     types: booleanAt(`${root}.types`, fields['types']) ?? false,
     crossFile: booleanAt(`${root}.crossFile`, fields['crossFile']) ?? true,
+    testFiles: booleanAt(`${root}.testFiles`, fields['testFiles']) ?? false,
   };
   checked.set(given as object, settings);
   return settings;

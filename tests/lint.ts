@@ -2,6 +2,7 @@ import * as parser from '@typescript-eslint/parser';
 import type { TSESLint } from '@typescript-eslint/utils';
 import { Linter } from 'eslint';
 import plugin from '../src/index.js';
+import { SETTINGS_KEY, type KafkaTransactionsSettings } from '../src/settings.js';
 
 const linter = new Linter();
 
@@ -16,7 +17,12 @@ export interface Report {
 type Preset = 'recommended' | 'strict';
 
 /** What ESLint says of a program with a preset, fixes and suggestions included. */
-export function messagesOf(code: string, filename: string, preset: Preset = 'strict'): Linter.LintMessage[] {
+export function messagesOf(
+  code: string,
+  filename: string,
+  preset: Preset = 'strict',
+  settings: KafkaTransactionsSettings = {},
+): Linter.LintMessage[] {
   return linter.verify(
     code,
     [
@@ -33,14 +39,20 @@ export function messagesOf(code: string, filename: string, preset: Preset = 'str
         },
       },
       { files: ['**/*'], ...plugin.configs[preset] },
+      { settings: { [SETTINGS_KEY]: settings } },
     ],
     filename,
   );
 }
 
 /** Lints a program with a preset. Throws where a program does not parse or a rule crashes. */
-export function lint(code: string, filename: string, preset?: Preset): Report[] {
-  return messagesOf(code, filename, preset).map(({ ruleId, line, column, message }) => {
+export function lint(
+  code: string,
+  filename: string,
+  preset?: Preset,
+  settings?: KafkaTransactionsSettings,
+): Report[] {
+  return messagesOf(code, filename, preset, settings).map(({ ruleId, line, column, message }) => {
     if (ruleId === null) throw new SyntaxError(`${filename}:${line} ${message}`);
     return { rule: ruleId.replace('kafka-transactions/', ''), line, column, message };
   });

@@ -1,19 +1,15 @@
 /* Analyses one file. */
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 import { reportedAmong } from '../checks/precedence.js';
-import { moduleShapeOf } from '../clients/index.js';
 import type { OperationCall } from '../domain/errors.js';
 import { fieldNameOf, libraryNameOf, shapeOf } from '../domain/values.js';
 import type { Location } from '../ir/instructions.js';
 import { lowerModule, type Source } from '../ir/lower.js';
-import { findWrapper } from '../kafka/wrappers.js';
-import { resolveSpecifier } from '../modules/resolver.js';
 import type { Operation } from '../taxonomy/index.js';
 import { errorIdOf, findingsOf, nodeOf, type Nodes } from './findings.js';
 import { limitsOf } from './limits.js';
 import type { Analysis, Callee, ErrorSource, ErrorTest } from './result.js';
 import { runChecks, type Environment, type Resolution, type Run } from './run-checks.js';
-import { testCodeAmong } from './test-code.js';
 import { tracesOf } from './transactions.js';
 
 function sourceOf(nodes: Nodes, { site, table: { client, operation, style } }: OperationCall): ErrorSource[] {
@@ -70,33 +66,21 @@ function errorTestsOf({ tests }: Run, nodes: Nodes): Map<TSESTree.Node, ErrorTes
 function analyseTree(
   sourceCode: Readonly<TSESLint.SourceCode>,
   file: string,
-  given: Environment,
+  environment: Environment,
   checkedTypeOf?: Source['checkedTypeOf'],
 ): Analysis {
   const nodes = new Map<Location, TSESTree.Node>();
   const { text, ast } = sourceCode;
   const module = lowerModule({ file, text, ast, nodes, checkedTypeOf });
-  const { mocked, isExpectedToFail } = testCodeAmong(nodes.values());
-  const { settings, cwd, root } = given;
-  const mockedClients = mocked.map(
-    (specifier) => (findWrapper(settings, specifier, file, cwd) ?? moduleShapeOf(specifier))?.client,
-  );
-  // The sources of a mocked module do not say what the test runs.
-  const mocksProject =
-    root !== undefined && mocked.some((specifier) => resolveSpecifier(specifier, file, root).kind === 'file');
-  const environment = mocksProject ? { ...given, root: undefined } : given;
   const run = runChecks(module, environment);
-  const allFindings = findingsOf(run, nodes, environment).filter(
-    ({ client, node, related }) =>
-      !mockedClients.includes(client) && !isExpectedToFail(node) && !(related && isExpectedToFail(related)),
-  );
+  const allFindings = findingsOf(run, nodes, environment);
   const operations = operationsByCall(run, nodes);
   const callees = new Map([...run.resolutions].map(([at, resolutions]) => [nodes.get(at), resolutions]));
   const findings = reportedAmong(allFindings);
   return {
     findings,
     allFindings,
-    traces: given.traces
+    traces: environment.traces
       ? tracesOf(run, sourceCode, nodes, { findings, allFindings }, environment)
       : undefined,
     complete: run.limits.length + run.project.limits.length === 0,

@@ -1,12 +1,28 @@
-/* Decides from text alone whether a file needs the engine. Nothing is parsed here. */
+/* Decides whether a file needs the engine, and says why not. Most files are turned away by their text alone. */
+import type { TSESLint } from '@typescript-eslint/utils';
 import { CLIENT_PACKAGES } from '../clients/packages.js';
 import { spellsTransactionApi, spellsTransactionUse } from '../modules/api-spelling.js';
 import { hasClientDependency } from '../modules/project-root.js';
 import { importedFiles, reaches, specifiersIn } from '../modules/source-files.js';
+import { isTestFile } from '../modules/test-files.js';
 import type { Settings } from '../settings.js';
+import { loadCore } from './load-core.js';
+import type { Environment } from './run-checks.js';
+
+/** The reasons for which a file is not analysed. Each text completes "The file is not analysed, because". */
+export const SKIP_REASONS = {
+  'test-file': 'it is a test file, and the setting `testFiles` is not true',
+  'imports-not-followed': 'it has no Kafka transaction of its own, and the setting `crossFile` is false',
+  'no-client-dependency':
+    'it has no Kafka transaction of its own, and neither its package nor its workspace depends on a Kafka client',
+  'no-transaction': 'there is no Kafka transaction in it or in the files that it imports',
+  'transaction-not-used': 'it uses none of the functions of its imports that begin or end a transaction',
+} as const;
+
+export type SkipReason = keyof typeof SKIP_REASONS;
 
 /** A file that works on a transaction has at least one of these words. */
-export const hasTransactionalWord = (text: string): boolean =>
+const hasTransactionalWord = (text: string): boolean =>
   /transaction|sendoffsets|\bcommit\b|\babort\b/i.test(text);
 
 function mentionsWrapper(text: string, { modules }: Settings): boolean {
@@ -21,7 +37,7 @@ function mentionsWrapper(text: string, { modules }: Settings): boolean {
 }
 
 /** Whether a file's own text is reason to analyse it. */
-export function hasOwnEvidence(text: string, settings: Settings): boolean {
+function hasOwnEvidence(text: string, settings: Settings): boolean {
   if (mentionsWrapper(text, settings)) return true;
   return (
     hasTransactionalWord(text) &&
@@ -30,17 +46,24 @@ export function hasOwnEvidence(text: string, settings: Settings): boolean {
 }
 
 /**
- * What a file's imports say. `true`: analyse it. Otherwise the imported files that lead to an operation; the file is analysed if it uses
- * a name that they offer.
+ * Why a file is not analysed; undefined if it is.
+ *
+ * @throws Error when the settings ask for types that the parser does not give.
  */
-export function evidenceOfImports(
-  text: string,
-  file: string,
-  root: string,
-  { modules }: Settings,
-): true | readonly string[] {
-  if (modules.length === 0 && !hasClientDependency(file, root)) return [];
+export function reasonToSkip(
+  sourceCode: Readonly<TSESLint.SourceCode>,
+  { file, cwd, root, parser, settings }: Environment & { readonly file: string },
+): SkipReason | undefined {
+  const { text } = sourceCode;
+  if (!settings.testFiles && isTestFile(file, cwd)) return 'test-file';
+  if (settings.types && loadCore().checkedTypesOf(sourceCode) && hasTransactionalWord(text)) return undefined;
+  if (hasOwnEvidence(text, settings)) return undefined;
+  if (root === undefined) return 'imports-not-followed';
+  if (settings.modules.length === 0 && !hasClientDependency(file, root)) return 'no-client-dependency';
   const imported = importedFiles(specifiersIn(text), file, root);
-  if (spellsTransactionUse(text) && imported.some((one) => reaches(one, root, 'importsClient'))) return true;
-  return imported.filter((one) => reaches(one, root, 'spellsOperation'));
+  if (spellsTransactionUse(text) && imported.some((one) => reaches(one, root, 'importsClient')))
+    return undefined;
+  const transacting = imported.filter((one) => reaches(one, root, 'spellsOperation'));
+  if (transacting.length === 0) return 'no-transaction';
+  return loadCore().usesOfferedName(text, transacting, root, parser) ? undefined : 'transaction-not-used';
 }

@@ -5,7 +5,7 @@ import { noteLint } from '../modules/epoch.js';
 import type { Parser } from '../modules/parse.js';
 import { projectRootOf, realPathOf } from '../modules/project-root.js';
 import { SETTINGS_KEY, settingsOf, type Settings } from '../settings.js';
-import { evidenceOfImports, hasOwnEvidence, hasTransactionalWord } from './gate.js';
+import { reasonToSkip, type SkipReason } from './gate.js';
 import { loadCore } from './load-core.js';
 import type { Analysis } from './result.js';
 import type { Environment } from './run-checks.js';
@@ -47,24 +47,11 @@ function environmentOf(context: FileContext): Environment & { readonly file: str
   };
 }
 
-function passesGate(sourceCode: Source, context: FileContext): boolean {
-  const { text } = sourceCode;
-  const settings = settingsIn(context);
-  if (settings.types && loadCore().checkedTypesOf(sourceCode) && hasTransactionalWord(text)) return true;
-  if (hasOwnEvidence(text, settings)) return true;
-  const { file, root, parser } = environmentOf(context);
-  if (root === undefined) return false;
-  const evidence = evidenceOfImports(text, file, root, settings);
-  return (
-    evidence === true || (evidence.length > 0 && loadCore().usesOfferedName(text, evidence, root, parser))
-  );
-}
-
 /** What is known of one lint of a file. All rules share it. */
 interface Lint {
   readonly settings: Settings;
   readonly path: string;
-  readonly isRelevant: boolean;
+  readonly skipped: SkipReason | undefined;
   analysis?: Analysis;
 }
 
@@ -75,7 +62,7 @@ function lintOf(sourceCode: Source, context: FileContext): Lint {
   let lint = lints.get(sourceCode);
   if (lint?.settings !== settings || lint.path !== context.filename) {
     noteLint(resolve(context.cwd, context.filename), sourceCode.text);
-    lint = { settings, path: context.filename, isRelevant: passesGate(sourceCode, context) };
+    lint = { settings, path: context.filename, skipped: reasonToSkip(sourceCode, environmentOf(context)) };
     lints.set(sourceCode, lint);
   }
   return lint;
@@ -87,7 +74,11 @@ function lintOf(sourceCode: Source, context: FileContext): Lint {
  * @throws Error when the settings are wrong, or ask for types that the parser does not give.
  */
 export const isWithoutClient = (sourceCode: Source, context: FileContext): boolean =>
-  !lintOf(sourceCode, context).isRelevant;
+  lintOf(sourceCode, context).skipped !== undefined;
+
+/** Why a file is not analysed; undefined if it is. `SKIP_REASONS` in gate.ts has a sentence for each reason. */
+export const skipReasonOf = (sourceCode: Source, context: FileContext): SkipReason | undefined =>
+  lintOf(sourceCode, context).skipped;
 
 /**
  * The analysis of a linted file, computed once; undefined for a file that has nothing to do with transactions.
@@ -96,7 +87,7 @@ export const isWithoutClient = (sourceCode: Source, context: FileContext): boole
  */
 export function analysisOf(sourceCode: Source, context: FileContext = STANDALONE): Analysis | undefined {
   const lint = lintOf(sourceCode, context);
-  if (lint.isRelevant) lint.analysis ??= analyse(sourceCode, context, { types: lint.settings.types });
+  if (!lint.skipped) lint.analysis ??= analyse(sourceCode, context, { types: lint.settings.types });
   return lint.analysis;
 }
 

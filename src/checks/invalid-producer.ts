@@ -8,6 +8,7 @@ import type { Machine } from '../engine/machine.js';
 import type { Location } from '../ir/instructions.js';
 import type { Creation } from '../kafka/events.js';
 import { firstSetting, settingIn, type Setting } from '../kafka/settings-reader.js';
+import { hasTestName } from '../modules/test-files.js';
 import type { Check } from './check.js';
 
 interface Problem {
@@ -20,8 +21,6 @@ interface Verdict {
   readonly hasId: boolean;
   readonly problems: readonly Problem[];
 }
-
-const TEST_FILE = /[.-](?:test|spec|e2e-spec)\.[cm]?[jt]sx?$|[\\/]__tests__[\\/]/;
 
 const changesAtStart = (value: Value): boolean =>
   (value.flags & Flag.Volatile) !== 0 ||
@@ -110,7 +109,7 @@ export const invalidProducer: Check = ({ m, report }) => {
           withId.length > 0 ? withId : begin && !isSharedBegin(producer, begin) ? verdicts : [];
         for (const { detail, at, quoted = {} } of begin || isOffered ? (relevant[0]?.problems ?? []) : []) {
           // A test wants a new id for each run.
-          if (detail === 'random-id' && TEST_FILE.test(site.at.file)) continue;
+          if (detail === 'random-id' && hasTestName(site.at.file)) continue;
           if (!relevant.every(({ problems }) => problems.some((other) => other.detail === detail))) continue;
           const isRemote = at && at.file !== m.project.linted.file && site.at.file !== m.project.linted.file;
           report({

@@ -52,7 +52,7 @@ export const leftOpen: Check = ({ m, report: publish }) => {
     exit(exit) {
       const { state, kind } = exit;
       const open =
-        kind === 'return' || (kind === 'throw' && exit.entry.kind !== 'test')
+        kind === 'return' || kind === 'throw'
           ? state.sessions.filter((session) => session.begin && isOpen(state, session))
           : [];
       const kept = open.length > 0 ? outliving(m, exit) : undefined;

@@ -57,7 +57,7 @@ export type Model = Native | { readonly module: IrModule; readonly name: string 
  * handler. `consumer`: a client goes on to the next record when it resolves. Calls of a `request` or a `parallel-consumer` can overlap.
  */
 export type EntryKind =
-  'module' | 'exported' | 'callback' | 'detached' | 'test' | 'request' | 'consumer' | 'parallel-consumer';
+  'module' | 'exported' | 'callback' | 'detached' | 'request' | 'consumer' | 'parallel-consumer';
 
 export interface Entry {
   readonly callee: Value;

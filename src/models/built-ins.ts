@@ -112,16 +112,6 @@ const objectEntries = computing((m, call, source) => {
     : uninterpreted(m, source, call, 'entries');
 });
 
-const TEST_FUNCTIONS = ['', 'vitest:', 'test:', '@jest/globals:', 'mocha:']
-  .flatMap((module) => [`${module}it`, `${module}test`])
-  .concat('test:');
-
-/** A test that throws has failed, and leaves the clean-up to its runner. */
-const declareTest = computing((m, { state, args }) => {
-  for (const arg of args) m.expose(state, arg, 'test');
-  return m.values.undefined;
-});
-
 const parse: Native = (m, call) => [
   returning(call.state, uninterpreted(m, m.values.undefined, call, 'JSON.parse')),
   ...(mayThrow(call.state, call) ? [throwOwnError(m, call.state.fork(), call.site)] : []),
@@ -167,7 +157,6 @@ const NATIVES: ReadonlyMap<string, Native> = new Map([
   ['Object.values', objectValues],
   ['Object.entries', objectEntries],
   ['Object.freeze', identity],
-  ...TEST_FUNCTIONS.map((name) => [name, declareTest] as const),
   ['structuredClone', identity],
   ['bluebird:promisifyAll', identity],
   ['JSON.parse', parse],

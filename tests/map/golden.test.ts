@@ -23,7 +23,9 @@ const cases = Object.entries(FOLDERS).flatMap(([folder, goldens]) =>
 
 it.each(cases)('maps $source', async ({ source, goldens }) => {
   const file = source.replace(/\.txt$/, '');
-  const { map, reports } = lintedAndMapped(readFileSync(path.join(root, source), 'utf8'), file);
+  const { map, reports } = lintedAndMapped(readFileSync(path.join(root, source), 'utf8'), file, {
+    testFiles: true,
+  });
   const text = terminalText([map], { width: 90, rows: false, paint: (_, plain) => plain });
 
   expect(map.tables.length).toBeGreaterThan(0);

@@ -107,15 +107,6 @@ describe('a file is not read', () => {
 
     expect(project.lint('orders.js')).toEqual([]);
   });
-
-  it('if a test mocks it', () => {
-    const project = new TestProject({
-      'kafka.js': KAFKA_MODULE,
-      'orders.js': mistake(`${from('./kafka.js')} vi.mock('./kafka.js');`),
-    });
-
-    expect(project.lint('orders.js')).toEqual([]);
-  });
 });
 
 it('a class of the project is not taken for a client that has the same API', () => {

@@ -1,0 +1,102 @@
+import { readFileSync } from 'node:fs';
+import type { TSESLint } from '@typescript-eslint/utils';
+import { Linter } from 'eslint';
+import { describe, expect, it } from 'vitest';
+import { SKIP_REASONS } from '../../src/analysis/gate.js';
+import { skipReasonOf } from '../../src/analysis/index.js';
+import type { KafkaTransactionsSettings } from '../../src/settings.js';
+import { ATOMICALLY, caller, KAFKA_MODULE, mistake, MISTAKE, TestProject } from './project.js';
+
+const WRONG = mistake(KAFKA_MODULE);
+
+function reasonFor(
+  project: TestProject,
+  file: string,
+  settings: KafkaTransactionsSettings = {},
+  cwd = project.root,
+): string | undefined {
+  const linter = new Linter();
+  linter.verify(readFileSync(project.path(file), 'utf8'), {});
+  return skipReasonOf(linter.getSourceCode() as unknown as TSESLint.SourceCode, {
+    cwd,
+    filename: project.path(file),
+    settings: { 'kafka-transactions': settings },
+  });
+}
+
+describe('test files', () => {
+  it.each([
+    'src/orders.test.js',
+    'src/orders.spec.ts',
+    'src/orders.e2e-spec.ts',
+    'src/orders_test.mjs',
+    'src/orders.cy.ts',
+    'test.js',
+    'test/orders.js',
+    'packages/orders/tests/support/producer.js',
+    'src/__tests__/orders.js',
+    'src/__mocks__/orders.js',
+    'e2e/orders.js',
+  ])('%s is analysed only with the setting testFiles', (file) => {
+    const project = new TestProject({ [file]: WRONG });
+
+    expect(project.lint(file)).toEqual([]);
+    expect(project.lint(file, { testFiles: true })).toEqual(MISTAKE);
+  });
+
+  it.each(['src/contest.js', 'src/latest/orders.js', 'src/test-drives/orders.js', 'src/test.service.ts'])(
+    '%s is not one',
+    (file) => {
+      expect(new TestProject({ [file]: WRONG }).lint(file)).toEqual(MISTAKE);
+    },
+  );
+
+  it("a folder above the project's root does not count", () => {
+    const project = new TestProject({ 'test/shop/.git/HEAD': '', 'test/shop/orders.js': WRONG });
+
+    expect(project.lint('test/shop/orders.js')).toEqual(MISTAKE);
+  });
+
+  it('a folder above the working directory does not count', () => {
+    const project = new TestProject({ '.git/HEAD': '', 'test/shop/orders.js': WRONG });
+
+    expect(reasonFor(project, 'test/shop/orders.js', {}, project.path('test/shop'))).toBeUndefined();
+  });
+
+  it('may have a random transactional id', () => {
+    const random = WRONG.replace("'orders'", "'orders-' + Date.now()");
+    const project = new TestProject({ 'orders.test.js': random, 'orders.js': random });
+
+    expect(project.lint('orders.js')).toContain('valid-transactional-producer');
+    expect(project.lint('orders.test.js', { testFiles: true })).toEqual(MISTAKE);
+  });
+
+  it('are followed when other code imports them', () => {
+    const project = new TestProject({
+      'test/kafka.js': KAFKA_MODULE,
+      'orders.js': mistake("import { producer } from './test/kafka.js';"),
+    });
+
+    expect(project.lint('orders.js')).toEqual(MISTAKE);
+  });
+});
+
+it('the gate says why a file is not analysed', () => {
+  const project = new TestProject({
+    'kafka.js': `${KAFKA_MODULE} export ${ATOMICALLY} export const TOPIC = 'orders';`,
+    'orders.js': caller("import { atomically } from './kafka.js';"),
+    'orders.test.js': WRONG,
+    'topic.js': "import { TOPIC } from './kafka.js';",
+    'sum.js': 'export const sum = (a, b) => a + b;',
+  });
+  const withoutClient = new TestProject({ 'package.json': '{}', 'sum.js': '' });
+
+  expect(reasonFor(project, 'orders.js')).toBeUndefined();
+  expect([
+    reasonFor(project, 'orders.test.js'),
+    reasonFor(project, 'orders.js', { crossFile: false }),
+    reasonFor(withoutClient, 'sum.js'),
+    reasonFor(project, 'sum.js'),
+    reasonFor(project, 'topic.js'),
+  ]).toEqual(Object.keys(SKIP_REASONS));
+});
