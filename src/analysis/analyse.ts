@@ -6,6 +6,7 @@ import { fieldNameOf, libraryNameOf, shapeOf } from '../domain/values.js';
 import type { Location } from '../ir/instructions.js';
 import { lowerModule, type Source } from '../ir/lower.js';
 import type { Operation } from '../taxonomy/index.js';
+import { entryPointsOf } from './entry-points.js';
 import { errorIdOf, findingsOf, nodeOf, type Nodes } from './findings.js';
 import { limitsOf } from './limits.js';
 import type { Analysis, Callee, ErrorSource, ErrorTest } from './result.js';
@@ -87,6 +88,7 @@ function analyseTree(
     limits: limitsOf(run, nodes, ast),
     sources: distinct([...run.operations.values()].flatMap((call) => sourceOf(nodes, call))),
     errorTests: errorTestsOf(run, nodes),
+    entryPoints: entryPointsOf(run, nodes),
     operationsAt: (call) => operations.get(call) ?? new Set(),
     calleesAt: (call) => (callees.get(call) ?? []).map((resolution) => calleeOf(nodes, resolution)),
   };
@@ -105,6 +107,7 @@ export const analyseSource: typeof analyseTree = (sourceCode, ...rest) => {
       limits: [{ kind: 'nesting', node: sourceCode.ast, remote: undefined }],
       sources: [],
       errorTests: new Map(),
+      entryPoints: [],
       operationsAt: () => new Set(),
       calleesAt: () => [],
     };

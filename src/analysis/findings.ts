@@ -43,7 +43,7 @@ function ownPlacesOf(module: IrModule | undefined, environment: Environment): Re
   const known = ownPlaces(`${environment.root ?? ''} ${module.file}`);
   let places = known.get(environment.settings);
   if (!places) {
-    const { reports } = runChecks(module, environment);
+    const { reports } = runChecks(module, { ...environment, isSkipped: undefined });
     places = new Set(reports.filter(({ site }) => userSite(site).at.file === module.file).map(placeOf));
     known.set(environment.settings, places);
   }

@@ -96,20 +96,22 @@ export interface AnalyseOptions {
   readonly types?: boolean;
   /** Record what the program does after each error. This takes a second run. */
   readonly traces?: boolean;
+  /** Whether to leave out the entry point of the function that starts at an offset of the text. */
+  readonly skips?: ((offset: number) => boolean) | undefined;
 }
 
 /** Analyses a text in the place of the context's file, with no gate and no cache. */
 export function analyse(
   sourceCode: Source,
   context: FileContext = STANDALONE,
-  { types = false, ...options }: AnalyseOptions = {},
+  { types = false, skips, ...options }: AnalyseOptions = {},
 ): Analysis {
   const { analyseSource, checkedTypesOf } = loadCore();
   const { file, ...environment } = environmentOf(context);
   return analyseSource(
     sourceCode,
     file,
-    { ...environment, ...options },
+    { ...environment, ...options, isSkipped: skips && ((at) => at.file === file && skips(at.start)) },
     types ? checkedTypesOf(sourceCode) : undefined,
   );
 }

@@ -118,6 +118,43 @@ export interface ReachedLimit {
   readonly remote: RemoteLocation | undefined;
 }
 
+/** What becomes of the producer on a path that has an operation's error. */
+export type Fate =
+  /** Later calls get another producer. */
+  | 'replaced'
+  /** It is closed, but later calls still get it. */
+  | 'closed'
+  /** The process ends. */
+  | 'exits'
+  /** It was made for this call alone. */
+  | 'discarded'
+  /** It belongs to an unknown caller, who gets the error. */
+  | 'returned'
+  /** It is kept, and the error makes a consumer deliver the record again. */
+  | 'redelivered'
+  | 'kept';
+
+/** One way in which the errors of an operation can end. */
+export interface ErrorOutcome {
+  /** The operation's call, or the call in the linted file that leads to it. */
+  readonly call: TSESTree.Node;
+  readonly client: ClientId;
+  readonly operation: Operation;
+  readonly rows: ReadonlySet<RowId | 'unknown'>;
+  readonly fate: Fate;
+}
+
+/** The module's top level, or a function that code outside of the analysis can call. */
+export interface EntryPoint {
+  /** Undefined for the top level, and for a function of another file. */
+  readonly node: TSESTree.Node | undefined;
+  /** The functions that it executes. Those that initialise shared state count for the top level. */
+  readonly calls: ReadonlySet<TSESTree.Node>;
+  /** The functions that it makes entry points. */
+  readonly registers: ReadonlySet<TSESTree.Node>;
+  readonly outcomes: readonly ErrorOutcome[];
+}
+
 /** The result of analysing one file. */
 export interface Analysis {
   /** What is reported: one finding for each mistake. */
@@ -133,6 +170,7 @@ export interface Analysis {
   /** Every call of an operation that was reached. */
   readonly sources: readonly ErrorSource[];
   readonly errorTests: ReadonlyMap<TSESTree.Node, ErrorTest>;
+  readonly entryPoints: readonly EntryPoint[];
   /** The operations that a call performs, itself or through the functions that it runs. */
   operationsAt(call: TSESTree.Node): ReadonlySet<Operation>;
   /** What a call was seen to call. Empty for a call that the analysis did not reach. */

@@ -5,6 +5,7 @@ import { startChecks } from '../checks/index.js';
 import type { OperationCall } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import { Values, type Value } from '../domain/values.js';
+import { Coverage } from '../engine/coverage.js';
 import type { Limit, Machine } from '../engine/machine.js';
 import { runEngine } from '../engine/run.js';
 import type { IrModule, Location } from '../ir/instructions.js';
@@ -16,6 +17,7 @@ import type { Settings } from '../settings.js';
 import { modelsFor } from '../models/index.js';
 import type { Parser } from '../modules/parse.js';
 import { Project } from '../modules/project.js';
+import { producerFates, type FateRecord } from './producer-fates.js';
 
 export interface Environment {
   readonly settings: Settings;
@@ -24,6 +26,8 @@ export interface Environment {
   readonly root: string | undefined;
   readonly parser: Parser | undefined;
   readonly traces?: boolean;
+  /** Whether to leave out the entry point of the function at a location. */
+  readonly isSkipped?: ((at: Location) => boolean) | undefined;
 }
 
 /** What a call was resolved to. */
@@ -39,6 +43,8 @@ export interface Run {
   readonly operations: ReadonlyMap<Site, OperationCall>;
   readonly tests: ReadonlyMap<Location, TestRecord>;
   readonly resolutions: ReadonlyMap<Location, readonly Resolution[]>;
+  readonly coverage: Coverage;
+  readonly fates: readonly FateRecord[];
 }
 
 /** One observer that passes each event on to all of `observers`. Only creations are passed on while the machine is muted. */
@@ -71,7 +77,14 @@ function broadcast(m: Machine, observers: readonly Observer[]): Required<Observe
 
 function runOnce(
   module: IrModule,
-  { settings, cwd, root, parser, followsAll = false }: Environment & { readonly followsAll?: boolean },
+  {
+    settings,
+    cwd,
+    root,
+    parser,
+    isSkipped,
+    followsAll = false,
+  }: Environment & { readonly followsAll?: boolean },
   further: Check | undefined,
   assumptions: Assumptions,
 ): Run & { readonly inferred: Assumptions } {
@@ -92,6 +105,8 @@ function runOnce(
     if (known.length < 8 && !known.some((one) => one.callee === callee))
       resolutions.set(at, [...known, { callee, kind }]);
   };
+  const coverage = new Coverage(module.main, isSkipped);
+  const fates: FateRecord[] = [];
   let host: KafkaHost | undefined;
   let observer: Required<Observer> | undefined;
   const { limits } = runEngine({
@@ -99,10 +114,15 @@ function runOnce(
     project,
     values: new Values(),
     models: modelsFor(settings),
+    coverage,
     createHost(m) {
       const errorTests = new ErrorTests(settings);
       const context: CheckContext = { m, tests: errorTests, report: (report) => reports.push(report) };
-      const checks = [...startChecks(context, tests), ...(further ? [further(context)] : [])];
+      const checks = [
+        ...startChecks(context, tests),
+        producerFates(context, fates),
+        ...(further ? [further(context)] : []),
+      ];
       observer = broadcast(m, [...checks, { operation: ({ site, call }) => operations.set(site, call) }]);
       return (host = new KafkaHost(m, { settings, cwd, tests: errorTests, observer, resolved, assumptions }));
     },
@@ -115,6 +135,8 @@ function runOnce(
     operations,
     tests,
     resolutions,
+    coverage,
+    fates,
     inferred: host?.inference.assumptions ?? new Map(),
   };
 }

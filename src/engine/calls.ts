@@ -96,6 +96,7 @@ function callClosure(m: Machine, closure: Closure, call: Invocation): Outcome[] 
     return callUnknown(m, closure, call, true);
   }
   if (!m.isMuted) m.entered.add(fn);
+  m.coverage.called(fn, m.isMuted);
   // A function that a library calls with an error is its handler.
   if (!isModel && isModelCode(site.at))
     setHandler(

@@ -108,6 +108,7 @@ export class EntryPoints {
   #add(entry: Entry): void {
     const fn = closureOf(entry.callee)?.fn;
     const key = entry.receiver ? this.m.values.bound(entry.callee, entry.receiver) : entry.callee;
+    if (fn) this.m.coverage.registered(fn);
     if (!fn || (this.#kinds.has(key) && entry.kind === 'exported')) return;
     if (entry.kind === 'exported' && this.#isRoute(fn)) {
       this.#add({ ...entry, kind: 'request' });
@@ -183,7 +184,7 @@ export class EntryPoints {
   #enter(entry: Entry): void {
     const { m } = this;
     const closure = closureOf(entry.callee);
-    if (!closure) return;
+    if (!closure || !m.coverage.begin(closure.fn)) return;
     const site = entry.at ? new Site(entry.at).child(closure, closure.fn.at) : new Site(closure.fn.at);
     const isNew = this.#isClass(new State(m.shared), entry.callee);
     m.entry = entry;

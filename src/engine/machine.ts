@@ -6,6 +6,7 @@ import type { HeapObject } from '../domain/heap.js';
 import type { Closure, Shape, Term, Value, Values } from '../domain/values.js';
 import type { Call, IrFunction, IrModule, Location } from '../ir/instructions.js';
 import type { Project } from '../modules/project.js';
+import type { Coverage } from './coverage.js';
 
 /** One activation of a function. */
 export interface Frame {
@@ -157,6 +158,7 @@ export interface Machine {
   /** What its entry points return. */
   readonly returned: Set<Value>;
   readonly entered: Set<IrFunction>;
+  readonly coverage: Coverage;
   readonly limits: Limit[];
   /** The entry point that is running. */
   entry: Entry | undefined;

@@ -4,6 +4,7 @@ import type { Values } from '../domain/values.js';
 import type { IrModule } from '../ir/instructions.js';
 import type { Project } from '../modules/project.js';
 import { callMethod, callValue } from './calls.js';
+import type { Coverage } from './coverage.js';
 import { EntryPoints, invoke } from './entry-points.js';
 import { force, importValue, isEager, moduleVariable } from './imports.js';
 import type { Host, Machine, Models } from './machine.js';
@@ -13,11 +14,12 @@ export interface Setup {
   readonly values: Values;
   readonly project: Project;
   readonly models: Models;
+  readonly coverage: Coverage;
   readonly createHost: (machine: Machine) => Host;
 }
 
 /** Executes a module and all its entry points. The host learns what happens; the result says how far the analysis came. */
-export function runEngine({ module, values, project, models, createHost }: Setup): Machine {
+export function runEngine({ module, values, project, models, coverage, createHost }: Setup): Machine {
   const m: Machine = {
     values,
     project,
@@ -34,6 +36,7 @@ export function runEngine({ module, values, project, models, createHost }: Setup
     exported: [],
     returned: new Set(),
     entered: new Set(),
+    coverage,
     limits: [],
     entry: undefined,
     fuel: 0,

@@ -1,0 +1,97 @@
+/*
+ * Records what becomes of the producer on each path that has an operation's error. Unlike a finding, a fate need not be certain: the fixes
+ * use it to tell whether a change is safe on every path.
+ */
+import type { CheckContext } from '../checks/check.js';
+import { outliving } from '../checks/exits.js';
+import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
+import { reachable, sharedAddresses } from '../domain/reachability.js';
+import { State } from '../domain/state.js';
+import { isNullish, type Value } from '../domain/values.js';
+import type { Exit } from '../engine/machine.js';
+import type { IrFunction } from '../ir/instructions.js';
+import type { Observer } from '../kafka/events.js';
+import { isOnProducer } from '../kafka/transitions.js';
+import type { Fate } from './result.js';
+
+export interface FateRecord {
+  /** The function of the entry point. */
+  readonly entry: IrFunction;
+  readonly faults: readonly Fault[];
+  readonly fate: Fate;
+}
+
+/** Whether a value is, or was read from, an argument of an entry point. */
+const isArgument = (value: Value | undefined): boolean =>
+  value?.kind === 'term' &&
+  value.op !== 'parameter this' &&
+  (value.op === 'arguments' || isArgument(value.args[0]));
+
+/** Whether the path has emptied a shared variable or field, as code does that creates its producer on demand. */
+const hasClearedShared = (state: State): boolean =>
+  sharedAddresses(state).some((address) => {
+    const object = state.heap.get(address);
+    return object !== undefined && [...object.items, ...object.fields.values()].some(isNullish);
+  });
+
+/** A producer that is only closed can be connected again, which does not make it new. */
+function recoveryOf(state: State, error: ErrorRecord): Fate | undefined {
+  if (!has(error, Status.Recovered)) return undefined;
+  return state.sessionOf(error.producer)?.isClosed && !hasClearedShared(state) ? 'closed' : 'replaced';
+}
+
+function fateAt({ state, kind, entry }: Exit, error: ErrorRecord): Fate {
+  if (kind === 'exit' || (kind === 'throw' && entry.kind === 'module')) return 'exits';
+  const recovery = recoveryOf(state, error);
+  if (recovery || kind !== 'throw') return recovery ?? 'kept';
+  if (entry.kind === 'consumer' || entry.kind === 'parallel-consumer') return 'redelivered';
+  return isArgument(error.producer) ? 'returned' : 'kept';
+}
+
+export function producerFates({ m }: CheckContext, records: FateRecord[]): Observer {
+  /** The entry point that has made each producer, and those that use it. Code that runs muted makes a producer for all. */
+  const makers = new Map<Value, IrFunction | undefined>();
+  const users = new Map<Value, Set<IrFunction>>();
+  /** The paths that end without passing their producer on. It is discarded unless another entry point uses it. */
+  const unshared: (FateRecord & { readonly producer: Value })[] = [];
+  return {
+    created({ created }) {
+      makers.set(created, m.isMuted ? undefined : m.coverage.current);
+    },
+    operation({ state, operation, producer }) {
+      const entry = m.coverage.current;
+      if (operation !== 'close')
+        users.set(producer, (users.get(producer) ?? new Set<IrFunction>()).add(entry));
+      if (operation !== 'begin') return;
+      for (const error of state.errors) {
+        if (!error.table || !has(error, Status.Caught)) continue;
+        const fate = recoveryOf(state, error) ?? (isOnProducer(error, producer) ? 'kept' : undefined);
+        if (fate) records.push({ entry, faults: error.faults, fate });
+      }
+    },
+    exit(exit) {
+      const entry = m.coverage.current;
+      for (const error of exit.kind === 'side' ? [] : exit.state.errors) {
+        if (!error.table) continue;
+        const { faults, producer } = error;
+        const fate = fateAt(exit, error);
+        const isOwn =
+          fate !== 'exits' &&
+          fate !== 'replaced' &&
+          makers.get(producer) === entry &&
+          !outliving(m, exit).has(producer);
+        if (isOwn) unshared.push({ entry, faults, fate, producer });
+        else records.push({ entry, faults, fate });
+      }
+    },
+    finish() {
+      if (unshared.length === 0) return;
+      const exported = reachable(m.values, new State(m.shared), m.exported, 'data');
+      for (const { producer, ...record } of unshared) {
+        const isShared = exported.has(producer) || (users.get(producer)?.size ?? 0) > 1;
+        if (isShared) records.push(record);
+        else records.push({ ...record, fate: record.fate === 'closed' ? 'replaced' : 'discarded' });
+      }
+    },
+  };
+}

@@ -1,0 +1,51 @@
+/* Records what each entry point reaches, and leaves out the entry points that a run was told to skip. */
+import type { IrFunction, Location } from '../ir/instructions.js';
+
+/** What one entry point, or a module's top level, reaches. */
+export interface Reach {
+  /** The functions that it executes. */
+  readonly calls: Set<IrFunction>;
+  /** The entry points that it queues. */
+  readonly registers: Set<IrFunction>;
+}
+
+export class Coverage {
+  readonly entries = new Map<IrFunction, Reach>();
+  #current: IrFunction;
+
+  /** @param isSkipped - Whether to leave out the entry point of the function at a location. */
+  constructor(
+    private readonly main: IrFunction,
+    private readonly isSkipped?: (at: Location) => boolean,
+  ) {
+    this.#current = main;
+  }
+
+  /** The function of the entry point that is running. */
+  get current(): IrFunction {
+    return this.#current;
+  }
+
+  /** Starts an entry point. False if it is skipped. */
+  begin(fn: IrFunction): boolean {
+    if (this.isSkipped?.(fn.at)) return false;
+    this.#current = fn;
+    this.#reachOf(fn);
+    return true;
+  }
+
+  /** A function that runs muted leaves values for every entry point, as the top level does. */
+  called(fn: IrFunction, isMuted: boolean): void {
+    this.#reachOf(isMuted ? this.main : this.#current).calls.add(fn);
+  }
+
+  registered(fn: IrFunction): void {
+    this.#reachOf(this.#current).registers.add(fn);
+  }
+
+  #reachOf(fn: IrFunction): Reach {
+    let reach = this.entries.get(fn);
+    if (!reach) this.entries.set(fn, (reach = { calls: new Set(), registers: new Set() }));
+    return reach;
+  }
+}
