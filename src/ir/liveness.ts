@@ -57,7 +57,7 @@ function targetOf(code: Instruction | Terminator): Register | undefined {
   return 'to' in code ? code.to : undefined;
 }
 
-function successorsOf({ terminator }: Block): readonly Block[] {
+export function successorsOf({ terminator }: Block): readonly Block[] {
   switch (terminator.op) {
     case 'jump':
     case 'repeat':
