@@ -1,6 +1,6 @@
 import type { TSESLint } from '@typescript-eslint/utils';
 import type { Analysis, Finding, FindingKind } from '../analysis/result.js';
-import type { Change } from './change.js';
+import type { Change } from './editing/change.js';
 import type { Target } from './target.js';
 
 /** A change that may resolve a finding. */

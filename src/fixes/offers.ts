@@ -7,9 +7,9 @@ import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 import type { Analysis, Finding } from '../analysis/result.js';
 import { oncePer } from '../cache/memoize.js';
 import type { Candidate } from './candidate.js';
-import { inOrder, inserted, newText, type Change } from './change.js';
-import { namedFunction } from './statements.js';
-import { verify, type Verdict } from './verification.js';
+import { inOrder, inserted, newText, type Change } from './editing/change.js';
+import { namedFunction } from './editing/statements.js';
+import { verify, type Verdict } from './verification/verify.js';
 
 type Source = Readonly<TSESLint.SourceCode>;
 type Context = Readonly<TSESLint.RuleContext<string, readonly unknown[]>>;

@@ -1,7 +1,7 @@
 /* What to write instead of an error check that is never true. */
 import type { Finding } from '../analysis/result.js';
 import { neverOccurs, profileOf, type ErrorLayer, type ErrorVariant } from '../clients/index.js';
-import { rowNamed, similarTable } from '../fixes/live-test.js';
+import { rowNamed, similarTable } from '../fixes/rules/no-dead-error-check.js';
 import { categoryOf, type RowId } from '../taxonomy/index.js';
 import { errorSpellingOf, type ErrorSpelling } from './error-spelling.js';
 

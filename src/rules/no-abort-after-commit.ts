@@ -1,5 +1,5 @@
 import { profileOf } from '../clients/index.js';
-import { commitAfterTry } from '../fixes/commit-after-try.js';
+import { commitAfterTry } from '../fixes/rules/no-abort-after-commit/index.js';
 import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
 

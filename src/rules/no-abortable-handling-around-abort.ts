@@ -1,6 +1,6 @@
 import type { Finding } from '../analysis/result.js';
 import { profileOf } from '../clients/index.js';
-import { abortHandling } from '../fixes/abort-handling.js';
+import { abortHandling } from '../fixes/rules/no-abortable-handling-around-abort.js';
 import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
 

@@ -1,4 +1,4 @@
-import { surfacedSend } from '../fixes/rethrow.js';
+import { surfacedSend } from '../fixes/rules/no-commit-after-failed-send.js';
 import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
 

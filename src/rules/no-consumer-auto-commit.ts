@@ -1,4 +1,4 @@
-import { autoCommitOff, autoCommitSettingOf } from '../fixes/auto-commit-off.js';
+import { autoCommitOff, autoCommitSettingOf } from '../fixes/rules/no-consumer-auto-commit.js';
 import { createRule } from './create-rule.js';
 
 export const noConsumerAutoCommit = createRule({

@@ -1,5 +1,5 @@
 import type { Finding } from '../analysis/result.js';
-import { liveTest } from '../fixes/live-test.js';
+import { liveTest } from '../fixes/rules/no-dead-error-check.js';
 import { createRule, type Message } from './create-rule.js';
 import { flagAdvice, tableAdvice, valueAdvice } from './dead-check-advice.js';
 import { wordsOf } from './wording.js';

@@ -1,4 +1,4 @@
-import { insideTransaction } from '../fixes/inside-transaction.js';
+import { insideTransaction } from '../fixes/rules/no-operation-outside-transaction.js';
 import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
 

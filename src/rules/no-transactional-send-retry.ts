@@ -1,5 +1,5 @@
 import { profileOf } from '../clients/index.js';
-import { singleSend } from '../fixes/single-send.js';
+import { singleSend } from '../fixes/rules/no-transactional-send-retry/index.js';
 import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
 

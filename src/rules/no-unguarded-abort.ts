@@ -1,4 +1,4 @@
-import { guardedAbort } from '../fixes/guarded-abort.js';
+import { guardedAbort } from '../fixes/rules/no-unguarded-abort.js';
 import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
 

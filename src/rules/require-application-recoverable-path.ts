@@ -1,4 +1,4 @@
-import { rethrow } from '../fixes/rethrow.js';
+import { surfaced } from '../fixes/rules/require-application-recoverable-path.js';
 import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
 
@@ -25,5 +25,5 @@ export const requireApplicationRecoverablePath = createRule({
   },
   kinds: ['swallowed'],
   message: (finding) => ({ messageId: 'swallowed', data: wordsOf(finding) }),
-  candidates: rethrow,
+  candidates: surfaced,
 });

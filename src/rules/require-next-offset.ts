@@ -1,4 +1,4 @@
-import { nextOffset } from '../fixes/next-offset.js';
+import { nextOffset } from '../fixes/rules/require-next-offset.js';
 import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
 

@@ -1,4 +1,4 @@
-import { rethrow } from '../fixes/rethrow.js';
+import { redelivered } from '../fixes/rules/require-rewind-after-abort.js';
 import { createRule } from './create-rule.js';
 
 export const requireRewindAfterAbort = createRule({
@@ -19,9 +19,5 @@ export const requireRewindAfterAbort = createRule({
   },
   kinds: ['missing-rewind'],
   message: () => ({ messageId: 'skipped', data: {} }),
-  // Never an autofix: a record that always fails would then stop the consumer.
-  candidates: (context) =>
-    rethrow(context).flatMap(({ change, messageId, data = {} }) =>
-      messageId === 'rethrow' ? [{ change, messageId, data, isSafe: false }] : [],
-    ),
+  candidates: redelivered,
 });

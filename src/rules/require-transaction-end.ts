@@ -1,4 +1,4 @@
-import { transactionEnd } from '../fixes/transaction-end.js';
+import { transactionEnd } from '../fixes/rules/require-transaction-end.js';
 import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
 

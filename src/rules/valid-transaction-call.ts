@@ -1,4 +1,4 @@
-import { ownMethod } from '../fixes/own-method.js';
+import { ownMethod } from '../fixes/rules/valid-transaction-call.js';
 import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
 

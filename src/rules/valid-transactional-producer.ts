@@ -1,4 +1,4 @@
-import { requiredSetting } from '../fixes/required-setting.js';
+import { requiredSetting } from '../fixes/rules/valid-transactional-producer.js';
 import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
 

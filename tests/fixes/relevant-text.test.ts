@@ -2,8 +2,8 @@ import * as parser from '@typescript-eslint/parser';
 import type { TSESLint } from '@typescript-eslint/utils';
 import { Linter } from 'eslint';
 import { expect, it } from 'vitest';
-import { relevantText } from '../../src/fixes/relevant-text.js';
-import { ChangedText, inserted, type Change } from '../../src/fixes/change.js';
+import { relevantText } from '../../src/fixes/verification/relevant-text.js';
+import { ChangedText, inserted, type Change } from '../../src/fixes/editing/change.js';
 import { analyse } from '../../src/analysis/index.js';
 
 const code = `import { Kafka, type Producer } from 'kafkajs';

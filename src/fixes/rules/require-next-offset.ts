@@ -1,16 +1,16 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { profileOf } from '../clients/index.js';
-import { enclosingCatch } from '../syntax/enclosing.js';
-import { referencesTo } from '../syntax/function-references.js';
-import { isFunction } from '../syntax/node-kinds.js';
-import { parametersOf } from '../syntax/parameters.js';
-import { calledMethod, lastNameOf, memberName } from '../syntax/static-name.js';
-import { unwrapped } from '../syntax/unwrapped.js';
-import { isCalled } from '../syntax/usage.js';
-import { initialiserOf, isGlobalName, isReassigned, resolved, variableOf } from '../syntax/variables.js';
-import type { Candidate, FixContext } from './candidate.js';
-import { inserted, replaced, type Piece } from './change.js';
-import { hasCommentOutside } from './statements.js';
+import { profileOf } from '../../clients/index.js';
+import { enclosingCatch } from '../../syntax/enclosing.js';
+import { referencesTo } from '../../syntax/function-references.js';
+import { isFunction } from '../../syntax/node-kinds.js';
+import { parametersOf } from '../../syntax/parameters.js';
+import { calledMethod, lastNameOf, memberName } from '../../syntax/static-name.js';
+import { unwrapped } from '../../syntax/unwrapped.js';
+import { isCalled } from '../../syntax/usage.js';
+import { initialiserOf, isGlobalName, isReassigned, resolved, variableOf } from '../../syntax/variables.js';
+import type { Candidate, FixContext } from '../candidate.js';
+import { inserted, replaced, type Piece } from '../editing/change.js';
+import { hasCommentOutside } from '../editing/statements.js';
 
 type MessageIds = 'addOne';
 

@@ -1,17 +1,15 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { profileOf } from '../clients/index.js';
-import { contains, enclosingTry } from '../syntax/enclosing.js';
-import { alwaysLeaves, exitsOf, isProcessExit } from '../syntax/exits.js';
-import { isFunction } from '../syntax/node-kinds.js';
-import { lastNameOf, memberName } from '../syntax/static-name.js';
-import { variableOf } from '../syntax/variables.js';
-import { someNode } from '../syntax/walk.js';
-import type { Candidate, FixContext } from './candidate.js';
-import { inserted, removed, type Change, type Piece } from './change.js';
-import { declaredBefore } from './declared-before.js';
-import { ENDS, isInert } from './effects.js';
-import { indentAt, isFirstOnLine, layoutOf, reindented } from './layout.js';
-import { freeErrorName, variablesUsedIn } from './names.js';
+import { profileOf } from '../../../clients/index.js';
+import { contains, enclosingTry } from '../../../syntax/enclosing.js';
+import { alwaysLeaves, exitsOf, isProcessExit } from '../../../syntax/exits.js';
+import { isFunction } from '../../../syntax/node-kinds.js';
+import { memberName } from '../../../syntax/static-name.js';
+import { variableOf } from '../../../syntax/variables.js';
+import { someNode } from '../../../syntax/walk.js';
+import type { Candidate, FixContext } from '../../candidate.js';
+import { inserted, removed, type Change, type Piece } from '../../editing/change.js';
+import { indentAt, isFirstOnLine, layoutOf, reindented } from '../../editing/layout.js';
+import { freeErrorName, variablesUsedIn } from '../../editing/names.js';
 import {
   appended,
   enclosingStatement,
@@ -22,8 +20,11 @@ import {
   rangeWithComments,
   removedWithLine,
   separatorBefore,
-} from './statements.js';
-import { isRethrow, unwrappedTry } from './unwrapped-try.js';
+} from '../../editing/statements.js';
+import { isRethrow, unwrappedTry } from '../../editing/unwrapped-try.js';
+import { ENDS, isInert } from '../../preconditions/effects.js';
+import { isPlainHandler, throwsOnly } from '../../preconditions/handlers.js';
+import { declaredBefore } from './declared-before.js';
 
 type Source = Readonly<TSESLint.SourceCode>;
 type MessageIds = 'moveCommit' | 'moveCommitAndThrow' | 'removeAbort' | 'markBefore';
@@ -105,21 +106,6 @@ const BRANCHING: ReadonlySet<string> = new Set([
 
 const endsProcess = (source: Source, handler: TSESTree.Node): boolean =>
   someNode(handler, source.visitorKeys, isProcessExit);
-
-/** Whether a handler only aborts, logs and rethrows, so that an error takes the same path without it. */
-export function isPlainHandler(context: FixContext, handler: TSESTree.CatchClause): boolean {
-  const { param, body } = handler;
-  if (param?.type !== T.Identifier || !isInert(context, body)) return false;
-  return exitsOf(body.body).every(
-    (exit) => exit.type === T.ThrowStatement && throwsOnly(exit.argument, param.name),
-  );
-}
-
-/** Whether an expression is the caught error, or an error that lists it together with that of the abort. */
-function throwsOnly(argument: TSESTree.Expression | null, name: string): boolean {
-  if (argument?.type === T.Identifier && argument.name === name) return true;
-  return argument?.type === T.NewExpression && lastNameOf(argument.callee) === 'AggregateError';
-}
 
 /** Moves the last statements of a `try` block, with their comments, to after the `try`. */
 function movedAfter(

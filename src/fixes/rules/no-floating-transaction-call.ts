@@ -1,20 +1,26 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { enclosingCatch, enclosingFunction, enclosingTry } from '../syntax/enclosing.js';
-import { exitsOf, isProcessExit } from '../syntax/exits.js';
-import { isFunction, type FunctionNode } from '../syntax/node-kinds.js';
-import { parametersOf } from '../syntax/parameters.js';
-import { chainEnd, chainStart, discardOf, isChainCall, rejectionHandlerOf } from '../syntax/promise-chain.js';
-import { calledMethod } from '../syntax/static-name.js';
-import { unwrapped } from '../syntax/unwrapped.js';
-import { isGlobalName } from '../syntax/variables.js';
-import { someNode } from '../syntax/walk.js';
-import { abortGuard } from './abort-guard.js';
-import type { Candidate, FixContext } from './candidate.js';
-import { inserted, replaced, type Change } from './change.js';
-import { isPlainHandler } from './commit-after-try.js';
-import { directOperationsAt, localCallee, skipsCleanup } from './effects.js';
-import { indentAt } from './layout.js';
-import { hasCommentOutside } from './statements.js';
+import { enclosingCatch, enclosingFunction, enclosingTry } from '../../syntax/enclosing.js';
+import { exitsOf, isProcessExit } from '../../syntax/exits.js';
+import { isFunction, type FunctionNode } from '../../syntax/node-kinds.js';
+import { parametersOf } from '../../syntax/parameters.js';
+import {
+  chainEnd,
+  chainStart,
+  discardOf,
+  isChainCall,
+  rejectionHandlerOf,
+} from '../../syntax/promise-chain.js';
+import { calledMethod } from '../../syntax/static-name.js';
+import { unwrapped } from '../../syntax/unwrapped.js';
+import { isGlobalName } from '../../syntax/variables.js';
+import { someNode } from '../../syntax/walk.js';
+import type { Candidate, FixContext } from '../candidate.js';
+import { abortGuard } from '../editing/abort-guard.js';
+import { inserted, replaced, type Change } from '../editing/change.js';
+import { indentAt } from '../editing/layout.js';
+import { hasCommentOutside } from '../editing/statements.js';
+import { directOperationsAt, localCallee, skipsCleanup } from '../preconditions/effects.js';
+import { isPlainHandler } from '../preconditions/handlers.js';
 
 type MessageIds = 'await' | 'awaitAll' | 'loop' | 'makeAsync' | 'waitThenAbort';
 

@@ -1,24 +1,24 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { profileOf } from '../clients/index.js';
-import { contains, enclosingCatch, enclosingFunction } from '../syntax/enclosing.js';
-import { exitsOf, type Exit } from '../syntax/exits.js';
-import { isFunction } from '../syntax/node-kinds.js';
-import { unwrapped } from '../syntax/unwrapped.js';
-import { variableOf } from '../syntax/variables.js';
-import { someNode } from '../syntax/walk.js';
-import { abortGuard, hasAbortMethod } from './abort-guard.js';
-import type { Candidate, FixContext } from './candidate.js';
-import { inserted, replaced, type Edit } from './change.js';
-import { directOperationsAt } from './effects.js';
-import { indentAt, isFirstOnLine, layoutOf, lineStart, reindented } from './layout.js';
-import { namesIn, variablesUsedIn } from './names.js';
+import { profileOf } from '../../clients/index.js';
+import { contains, enclosingCatch, enclosingFunction } from '../../syntax/enclosing.js';
+import { exitsOf, type Exit } from '../../syntax/exits.js';
+import { isFunction } from '../../syntax/node-kinds.js';
+import { unwrapped } from '../../syntax/unwrapped.js';
+import { variableOf } from '../../syntax/variables.js';
+import { someNode } from '../../syntax/walk.js';
+import type { Candidate, FixContext } from '../candidate.js';
+import { abortGuard, hasAbortMethod } from '../editing/abort-guard.js';
+import { inserted, replaced, type Edit } from '../editing/change.js';
+import { indentAt, isFirstOnLine, layoutOf, lineStart, reindented } from '../editing/layout.js';
+import { namesIn, variablesUsedIn } from '../editing/names.js';
 import {
   enclosingStatement,
   listOf,
   rangeWithComments,
   removedWithLine,
   type StatementList,
-} from './statements.js';
+} from '../editing/statements.js';
+import { directOperationsAt } from '../preconditions/effects.js';
 
 type Source = Readonly<TSESLint.SourceCode>;
 type MessageIds =

@@ -1,10 +1,10 @@
 import { AST_NODE_TYPES as T } from '@typescript-eslint/utils';
-import { enclosingCatch } from '../syntax/enclosing.js';
-import { abortGuard } from './abort-guard.js';
-import type { Candidate, FixContext } from './candidate.js';
-import { inserted } from './change.js';
-import { isPlainHandler } from './commit-after-try.js';
-import { indentAt } from './layout.js';
+import { enclosingCatch } from '../../syntax/enclosing.js';
+import type { Candidate, FixContext } from '../candidate.js';
+import { abortGuard } from '../editing/abort-guard.js';
+import { inserted } from '../editing/change.js';
+import { indentAt } from '../editing/layout.js';
+import { isPlainHandler } from '../preconditions/handlers.js';
 
 type MessageIds = 'guard';
 

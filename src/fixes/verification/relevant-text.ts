@@ -1,7 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import type { Analysis } from '../analysis/result.js';
-import { isAddedTo } from '../syntax/usage.js';
-import { ChangedText, replaced, type Change } from './change.js';
+import type { Analysis } from '../../analysis/result.js';
+import { isAddedTo } from '../../syntax/usage.js';
+import { ChangedText, replaced, type Change } from '../editing/change.js';
 
 type Source = Readonly<TSESLint.SourceCode>;
 type Statement = TSESTree.ProgramStatement;

@@ -1,10 +1,10 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { enclosingCatch, enclosingFunction } from '../syntax/enclosing.js';
-import { alwaysLeaves } from '../syntax/exits.js';
-import { someNode } from '../syntax/walk.js';
-import type { FixContext } from './candidate.js';
+import { enclosingCatch, enclosingFunction } from '../../syntax/enclosing.js';
+import { alwaysLeaves } from '../../syntax/exits.js';
+import { someNode } from '../../syntax/walk.js';
+import type { FixContext } from '../candidate.js';
+import { hasOtherFailures, isInert, NO_OPERATIONS } from '../preconditions/effects.js';
 import { removed, replaced, type Change, type Piece } from './change.js';
-import { hasOtherFailures, isInert, NO_OPERATIONS } from './effects.js';
 import { indentAt, reindented } from './layout.js';
 import {
   declaresNames,

@@ -1,9 +1,9 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { isFunction } from '../syntax/node-kinds.js';
-import { lastNameOf } from '../syntax/static-name.js';
-import { unwrapped } from '../syntax/unwrapped.js';
-import { globalPathOf, variableOf } from '../syntax/variables.js';
-import { onlyExpression } from './statements.js';
+import { isFunction } from '../../syntax/node-kinds.js';
+import { lastNameOf } from '../../syntax/static-name.js';
+import { unwrapped } from '../../syntax/unwrapped.js';
+import { globalPathOf, variableOf } from '../../syntax/variables.js';
+import { onlyExpression } from '../editing/statements.js';
 
 type Source = Readonly<TSESLint.SourceCode>;
 

@@ -1,29 +1,20 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { contains, enclosingFunction } from '../syntax/enclosing.js';
-import { alwaysLeaves, exitsOf, isJump } from '../syntax/exits.js';
-import type { LoopNode } from '../syntax/node-kinds.js';
-import { isWritten } from '../syntax/usage.js';
+import { contains, enclosingFunction } from '../../../syntax/enclosing.js';
+import { alwaysLeaves, exitsOf, isJump } from '../../../syntax/exits.js';
+import type { LoopNode } from '../../../syntax/node-kinds.js';
+import { isWritten } from '../../../syntax/usage.js';
 import {
   isDeclaredAsExport,
   isReassigned,
   resolved,
   variableOf,
   type Variable,
-} from '../syntax/variables.js';
-import { someNode } from '../syntax/walk.js';
-import type { FixContext } from './candidate.js';
-import { replaced, type Change, type Edit } from './change.js';
-import {
-  directOperationsAt,
-  hasOtherFailures,
-  isBackoff,
-  isInert,
-  NO_OPERATIONS,
-  suitsEveryError,
-  testsOnlyError,
-} from './effects.js';
-import { indentAt, isFirstOnLine, layoutOf, rebuilt, reindented } from './layout.js';
-import { errorNameOf } from './names.js';
+} from '../../../syntax/variables.js';
+import { someNode } from '../../../syntax/walk.js';
+import type { FixContext } from '../../candidate.js';
+import { replaced, type Change, type Edit } from '../../editing/change.js';
+import { indentAt, isFirstOnLine, layoutOf, rebuilt, reindented } from '../../editing/layout.js';
+import { errorNameOf } from '../../editing/names.js';
 import {
   hasComment,
   hasCommentOutside,
@@ -32,8 +23,17 @@ import {
   removedWithLine,
   trimmed,
   type StatementList,
-} from './statements.js';
-import { isRethrow } from './unwrapped-try.js';
+} from '../../editing/statements.js';
+import { isRethrow } from '../../editing/unwrapped-try.js';
+import {
+  directOperationsAt,
+  hasOtherFailures,
+  isBackoff,
+  isInert,
+  NO_OPERATIONS,
+  suitsEveryError,
+  testsOnlyError,
+} from '../../preconditions/effects.js';
 
 type Source = Readonly<TSESLint.SourceCode>;
 /** A retry loop reduced to one attempt. */

@@ -4,16 +4,16 @@
  * may not await it, and an unhandled rejection ends the process.
  */
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { enclosingFunction, enclosingTry, isInLoop } from '../syntax/enclosing.js';
-import { declaredFunction, referencesTo } from '../syntax/function-references.js';
-import type { FunctionNode } from '../syntax/node-kinds.js';
-import { parametersOf } from '../syntax/parameters.js';
-import { isChainCall, nextInChain, rejectionHandlerOf } from '../syntax/promise-chain.js';
-import { calledMethod, staticName } from '../syntax/static-name.js';
-import { wrapped } from '../syntax/unwrapped.js';
-import { globalPathOf, variableOf } from '../syntax/variables.js';
-import { someNode } from '../syntax/walk.js';
-import type { FixContext } from './candidate.js';
+import { enclosingFunction, enclosingTry, isInLoop } from '../../syntax/enclosing.js';
+import { declaredFunction, referencesTo } from '../../syntax/function-references.js';
+import type { FunctionNode } from '../../syntax/node-kinds.js';
+import { parametersOf } from '../../syntax/parameters.js';
+import { isChainCall, nextInChain, rejectionHandlerOf } from '../../syntax/promise-chain.js';
+import { calledMethod, staticName } from '../../syntax/static-name.js';
+import { wrapped } from '../../syntax/unwrapped.js';
+import { globalPathOf, variableOf } from '../../syntax/variables.js';
+import { someNode } from '../../syntax/walk.js';
+import type { FixContext } from '../candidate.js';
 import { localCallee, skipsCleanup } from './effects.js';
 
 /** The functions whose callers are being checked. A recursive call adds no new caller. */

@@ -1,28 +1,18 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { profileOf } from '../clients/index.js';
-import { contains, enclosingCatch, enclosingFunction } from '../syntax/enclosing.js';
-import { alwaysLeaves } from '../syntax/exits.js';
-import { declaredFunction } from '../syntax/function-references.js';
-import { isFunction, isLoop, type FunctionNode, type LoopNode } from '../syntax/node-kinds.js';
-import { memberName, staticName } from '../syntax/static-name.js';
-import { unwrapped } from '../syntax/unwrapped.js';
-import { resolved } from '../syntax/variables.js';
-import { someNode, walk } from '../syntax/walk.js';
-import type { Operation } from '../taxonomy/index.js';
-import type { Candidate, FixContext } from './candidate.js';
-import { removed, replaced, type Change, type Edit } from './change.js';
-import {
-  directOperationsAt,
-  hasExternalEffects,
-  isBackoff,
-  isInert,
-  localCallee,
-  suitsEveryError,
-  testsOnlyError,
-} from './effects.js';
-import { indentAt, layoutOf, reindented } from './layout.js';
-import { errorNameOf } from './names.js';
-import { isRejectionHandled, isThrowHandled } from './rejection.js';
+import { profileOf } from '../../../clients/index.js';
+import { contains, enclosingCatch, enclosingFunction } from '../../../syntax/enclosing.js';
+import { alwaysLeaves } from '../../../syntax/exits.js';
+import { declaredFunction } from '../../../syntax/function-references.js';
+import { isFunction, isLoop, type FunctionNode, type LoopNode } from '../../../syntax/node-kinds.js';
+import { memberName, staticName } from '../../../syntax/static-name.js';
+import { unwrapped } from '../../../syntax/unwrapped.js';
+import { resolved } from '../../../syntax/variables.js';
+import { someNode, walk } from '../../../syntax/walk.js';
+import type { Operation } from '../../../taxonomy/index.js';
+import type { Candidate, FixContext } from '../../candidate.js';
+import { removed, replaced, type Change, type Edit } from '../../editing/change.js';
+import { indentAt, layoutOf, reindented } from '../../editing/layout.js';
+import { errorNameOf } from '../../editing/names.js';
 import {
   appended,
   declaresNames,
@@ -33,8 +23,18 @@ import {
   rangeWithComments,
   removedWithLine,
   unblocked,
-} from './statements.js';
-import { isRethrow, unwrappedTry } from './unwrapped-try.js';
+} from '../../editing/statements.js';
+import { isRethrow, unwrappedTry } from '../../editing/unwrapped-try.js';
+import {
+  directOperationsAt,
+  hasExternalEffects,
+  isBackoff,
+  isInert,
+  localCallee,
+  suitsEveryError,
+  testsOnlyError,
+} from '../../preconditions/effects.js';
+import { isRejectionHandled, isThrowHandled } from '../../preconditions/rejection.js';
 import { withoutLoop } from './without-loop.js';
 
 type MessageIds = 'sendOnce' | 'throwInstead' | 'sendOnceThenAbort';

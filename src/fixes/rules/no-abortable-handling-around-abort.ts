@@ -1,14 +1,14 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import type { ErrorTest } from '../analysis/result.js';
-import { profileOf, type ClientId } from '../clients/index.js';
-import { alwaysLeaves, exitsOf } from '../syntax/exits.js';
-import { isLoop } from '../syntax/node-kinds.js';
-import { unwrapped, wrapped } from '../syntax/unwrapped.js';
-import type { Candidate, FixContext } from './candidate.js';
-import { maySeeOtherErrors, withoutTest } from './dead-branch.js';
-import { isInert, localCallee, NO_OPERATIONS } from './effects.js';
-import { errorNameOf } from './names.js';
-import { appended } from './statements.js';
+import type { ErrorTest } from '../../analysis/result.js';
+import { profileOf, type ClientId } from '../../clients/index.js';
+import { alwaysLeaves, exitsOf } from '../../syntax/exits.js';
+import { isLoop } from '../../syntax/node-kinds.js';
+import { unwrapped, wrapped } from '../../syntax/unwrapped.js';
+import type { Candidate, FixContext } from '../candidate.js';
+import { maySeeOtherErrors, withoutTest } from '../editing/dead-branch.js';
+import { errorNameOf } from '../editing/names.js';
+import { appended } from '../editing/statements.js';
+import { isInert, localCallee, NO_OPERATIONS } from '../preconditions/effects.js';
 
 type MessageIds = 'removeBranch' | 'throwInLoop' | 'throwThenGuard';
 

@@ -1,5 +1,5 @@
 import { AST_NODE_TYPES as T, AST_TOKEN_TYPES, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { oncePer } from '../cache/memoize.js';
+import { oncePer } from '../../cache/memoize.js';
 import { inOrder, type Change, type Piece } from './change.js';
 
 type Source = Readonly<TSESLint.SourceCode>;

@@ -1,7 +1,7 @@
 import type { TSESTree } from '@typescript-eslint/utils';
-import { profileOf, type ClientId } from '../clients/index.js';
-import { isGlobalName } from '../syntax/variables.js';
-import type { FixContext } from './candidate.js';
+import { profileOf, type ClientId } from '../../clients/index.js';
+import { isGlobalName } from '../../syntax/variables.js';
+import type { FixContext } from '../candidate.js';
 import { layoutOf } from './layout.js';
 import { namesIn } from './names.js';
 

@@ -1,10 +1,10 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import type { Finding } from '../analysis/result.js';
-import type { ClientId } from '../clients/index.js';
-import { resolved } from '../syntax/variables.js';
-import type { Candidate, FixContext } from './candidate.js';
-import { replaced } from './change.js';
-import { appendedProperty, propertyNamed } from './properties.js';
+import type { Finding } from '../../analysis/result.js';
+import type { ClientId } from '../../clients/index.js';
+import { resolved } from '../../syntax/variables.js';
+import type { Candidate, FixContext } from '../candidate.js';
+import { replaced } from '../editing/change.js';
+import { appendedProperty, propertyNamed } from '../editing/properties.js';
 
 const NATIVE_KEY = 'enable.auto.commit';
 const KEYS: Readonly<Partial<Record<ClientId, string>>> = {

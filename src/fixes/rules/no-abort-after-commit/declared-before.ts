@@ -1,12 +1,12 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { contains } from '../syntax/enclosing.js';
-import { unwrapped } from '../syntax/unwrapped.js';
-import { isCaptured, variableOf, type Variable } from '../syntax/variables.js';
-import { someNode } from '../syntax/walk.js';
-import type { FixContext } from './candidate.js';
-import { inserted, type Change, type Edit } from './change.js';
-import { indentAt, isFirstOnLine, layoutOf } from './layout.js';
-import { hasComment, rangeWithComments } from './statements.js';
+import { contains } from '../../../syntax/enclosing.js';
+import { unwrapped } from '../../../syntax/unwrapped.js';
+import { isCaptured, variableOf, type Variable } from '../../../syntax/variables.js';
+import { someNode } from '../../../syntax/walk.js';
+import type { FixContext } from '../../candidate.js';
+import { inserted, type Change, type Edit } from '../../editing/change.js';
+import { indentAt, isFirstOnLine, layoutOf } from '../../editing/layout.js';
+import { hasComment, rangeWithComments } from '../../editing/statements.js';
 
 /**
  * Hoists declarations out of a `try` block so that code moved after the `try` still sees them: `let result;` before it, and

@@ -1,5 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { someNode, walk } from '../syntax/walk.js';
+import { someNode, walk } from '../../syntax/walk.js';
 import { inserted, type Change } from './change.js';
 
 type Source = Readonly<TSESLint.SourceCode>;

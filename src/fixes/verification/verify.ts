@@ -2,10 +2,10 @@
  * Checks changes by applying them, analysing the new text and comparing the findings. Several changes can be checked with one analysis.
  */
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
-import { analyse, usesTypes } from '../analysis/index.js';
-import type { Analysis, Finding, FindingKind } from '../analysis/result.js';
-import { oncePer } from '../cache/memoize.js';
-import { isConsistent, type Change, type ChangedText } from './change.js';
+import { analyse, usesTypes } from '../../analysis/index.js';
+import type { Analysis, Finding, FindingKind } from '../../analysis/result.js';
+import { oncePer } from '../../cache/memoize.js';
+import { isConsistent, type Change, type ChangedText } from '../editing/change.js';
 import { relevantText } from './relevant-text.js';
 import { hasPrivateParser, reparsed } from './reparsed.js';
 

@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import { extname } from 'node:path';
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
-import { childrenOf } from '../syntax/walk.js';
+import { childrenOf } from '../../syntax/walk.js';
 
 type Context = Readonly<TSESLint.RuleContext<string, readonly unknown[]>>;
 type Source = Readonly<TSESLint.SourceCode>;

@@ -1,155 +1,59 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { contains, enclosingFunction, enclosingTry, isInLoop } from '../syntax/enclosing.js';
-import { alwaysLeaves, exitsOf, isJump } from '../syntax/exits.js';
-import { isFunction, type FunctionNode } from '../syntax/node-kinds.js';
-import { parametersOf } from '../syntax/parameters.js';
-import { chainEnd, discardOf, rejectionHandlerOf } from '../syntax/promise-chain.js';
-import { memberName } from '../syntax/static-name.js';
-import { unwrapped } from '../syntax/unwrapped.js';
-import { isAddedTo } from '../syntax/usage.js';
-import { globalPathOf, isGlobalName, variableOf } from '../syntax/variables.js';
-import { abortGuard, hasAbortMethod } from './abort-guard.js';
-import type { Candidate, FixContext } from './candidate.js';
+import { isInLoop } from '../../syntax/enclosing.js';
+import { alwaysLeaves, exitsOf, isJump } from '../../syntax/exits.js';
+import { isFunction, type FunctionNode } from '../../syntax/node-kinds.js';
+import { parametersOf } from '../../syntax/parameters.js';
+import { chainEnd, discardOf, rejectionHandlerOf } from '../../syntax/promise-chain.js';
+import { memberName } from '../../syntax/static-name.js';
+import { unwrapped } from '../../syntax/unwrapped.js';
+import type { Candidate, FixContext } from '../candidate.js';
+import {
+  directOperationsAt,
+  ENDS,
+  hasOtherFailures,
+  isInert,
+  skipsCleanup,
+} from '../preconditions/effects.js';
+import { isRejectionHandled, isThrowHandled } from '../preconditions/rejection.js';
+import { abortGuard } from './abort-guard.js';
 import { inserted, replaced, type Change, type Edit } from './change.js';
-import { directOperationsAt, ENDS, hasOtherFailures, isInert, skipsCleanup } from './effects.js';
 import { indentAt, layoutOf } from './layout.js';
 import { errorNameOf, freeErrorName } from './names.js';
-import { isRejectionHandled, isThrowHandled } from './rejection.js';
 import {
   appended,
-  declaresNames,
   enclosingStatement,
   hasComment,
   hasCommentOutside,
-  innerIndent,
   listOf,
   statementsAfter,
 } from './statements.js';
 import { unwrappedTry, withoutCatch } from './unwrapped-try.js';
 
 type Source = Readonly<TSESLint.SourceCode>;
-type MessageIds = 'rethrow' | 'removeCatch' | 'exitCode' | 'callBack';
-type SendMessageIds = 'rethrow' | 'removeCatch' | 'all' | 'abortAndThrow' | 'surfaceThenAbort';
+type MessageIds = 'rethrow' | 'removeCatch';
 
 /**
- * Propagates a swallowed send error to the code that aborts. The statements that the throw skips belong to the aborted
- * transaction.
+ * Propagates the error that a `catch` clause or a rejection handler swallows.
+ *
+ * @param isSend - The error is that of a send, so the statements that the throw skips belong to a transaction that is aborted.
  */
-export function surfacedSend(context: FixContext): Candidate<SendMessageIds>[] {
-  const { node } = context.finding;
-  const propagating: Candidate<SendMessageIds>[] =
-    node.type === T.CatchClause
-      ? fromCatch(context, node, true).filter(isOfSend)
-      : isFunction(node)
-        ? fromFunction(context, node, true).filter(isOfSend)
-        : node.type === T.CallExpression
-          ? allOf(context, node)
-          : [];
-  if (isAbortedAround(context)) return propagating;
-  const aborted = node.type === T.CatchClause ? abortedSend(context, node) : [];
-  return [
-    ...aborted,
-    ...propagating.map((candidate): Candidate<SendMessageIds> => ({
-      ...candidate,
-      isSafe: false,
-      isLastResort: aborted.length > 0,
-      followUps: { 'left-open': 'surfaceThenAbort' },
-    })),
-  ];
-}
-
-/** Aborts and rethrows in the handler that swallows a send error. */
-function abortedSend(context: FixContext, handler: TSESTree.CatchClause): Candidate<SendMessageIds>[] {
-  const { finding, sourceCode } = context;
-  const { call, client } = finding;
-  const named = errorNameOf(sourceCode, handler);
-  if (!named || call.type !== T.CallExpression || !hasAbortMethod(client) || alwaysLeaves(handler.body))
-    return [];
-  const fn = enclosingFunction(handler);
-  const callee = unwrapped(call.callee);
-  if (!fn?.async || enclosingFunction(call) !== fn || callee.type !== T.MemberExpression) return [];
-  // The receiver may be declared inside the `try`, out of the handler's scope.
-  if (declaresNames(handler.parent.block.body)) return [];
-  const { name, binding } = named;
-  const { newline, semicolon } = layoutOf(sourceCode);
-  const inner = innerIndent(sourceCode, handler.body);
-  const guard = abortGuard(context, handler, name, inner);
-  if (guard === undefined) return [];
-  const abort = `await ${sourceCode.getText(callee.object)}.abort()${guard}${semicolon}`;
-  return [
-    {
-      change: [...binding, appended(sourceCode, handler.body, `${abort}${newline}${inner}throw ${name}`)],
-      isSafe: false,
-      messageId: 'abortAndThrow',
-      data: { name },
-    },
-  ];
-}
-
-/** Whether an outer `catch` receives the error, or the transaction belongs to the caller. */
-function isAbortedAround(context: FixContext): boolean {
-  const { node } = context.finding;
-  const from = node.parent;
-  if (!from) return false;
-  for (let at = enclosingTry(from); at; at = enclosingTry(at)) if (at.handler) return true;
-  const fn = enclosingFunction(from);
-  return (
-    fn !== undefined &&
-    !context.analysis.sources.some((source) => source.operation === 'begin' && contains(fn, source.node))
-  );
-}
-
-const isOfSend = (candidate: Candidate<MessageIds>): candidate is Candidate<'rethrow' | 'removeCatch'> =>
-  candidate.messageId === 'rethrow' || candidate.messageId === 'removeCatch';
-
-/** Replaces a `Promise.allSettled` whose result is unused with `Promise.all`. */
-function allOf(context: FixContext, call: TSESTree.CallExpression): Candidate<SendMessageIds>[] {
-  const { sourceCode } = context;
-  const { callee } = call;
-  if (globalPathOf(sourceCode, callee) !== 'Promise.allSettled' || callee.type !== T.MemberExpression)
-    return [];
-  const isUnused =
-    call.parent.type === T.AwaitExpression && call.parent.parent.type === T.ExpressionStatement;
-  if (!isUnused || hasComment(sourceCode, callee.range)) return [];
-  return [
-    {
-      change: [replaced(callee.property.range, 'all')],
-      isSafe:
-        isRejectionHandled(context, call) &&
-        !sourcesOf(context, call).some((code) => hasOtherFailures(context, code)),
-      messageId: 'all',
-    },
-  ];
-}
-
-/** A call, and the expressions that fill the array that it is passed. */
-function sourcesOf({ sourceCode }: FixContext, call: TSESTree.CallExpression): readonly TSESTree.Node[] {
-  const [given] = call.arguments;
-  const uses = (given && variableOf(sourceCode, given)?.references) ?? [];
-  return [
-    call,
-    ...uses.flatMap(
-      ({ identifier, writeExpr }) =>
-        writeExpr ??
-        (isAddedTo(identifier) && identifier.parent.parent?.type === T.CallExpression
-          ? identifier.parent.parent.arguments
-          : []),
-    ),
-  ];
-}
-
-/** Propagates a swallowed error by throwing it at the end of its handler. */
-export function rethrow(context: FixContext): Candidate<MessageIds>[] {
-  const { node } = context.finding;
-  if (node.type === T.CatchClause) return fromCatch(context, node);
-  if (isFunction(node)) return fromFunction(context, node);
-  return [];
+export function rethrown(
+  context: FixContext,
+  handler: TSESTree.Node,
+  isSend = false,
+): Candidate<MessageIds>[] {
+  if (handler.type === T.CatchClause) return fromCatch(context, handler, isSend);
+  const call = handler.parent;
+  const isChained = call?.type === T.CallExpression && rejectionHandlerOf(call) === handler;
+  return isChained && isFunction(handler) && !discardOf(chainEnd(call))
+    ? fromRejectionHandler(context, handler, call, isSend)
+    : [];
 }
 
 function fromCatch(
   context: FixContext,
   handler: TSESTree.CatchClause,
-  isSend = false,
+  isSend: boolean,
 ): Candidate<MessageIds>[] {
   const { sourceCode } = context;
   const attempt = handler.parent;
@@ -238,13 +142,6 @@ const isInertAfter = (context: FixContext, statement: TSESTree.Node): boolean =>
   // Skipping a commit or an abort is allowed here: verification finds a transaction that stays open.
   statementsAfter(statement).every((other) => isInert(context, other, ENDS));
 
-function fromFunction(context: FixContext, fn: FunctionNode, isSend = false): Candidate<MessageIds>[] {
-  const call = fn.parent;
-  if (call.type !== T.CallExpression) return [];
-  if (rejectionHandlerOf(call) === fn) return fromRejectionHandler(context, fn, call, isSend);
-  return fromCallback(context, fn);
-}
-
 /** Rethrows in `.catch((error) => log(error))`. */
 function fromRejectionHandler(
   context: FixContext,
@@ -253,7 +150,6 @@ function fromRejectionHandler(
   isSend: boolean,
 ): Candidate<MessageIds>[] {
   const { sourceCode } = context;
-  if (discardOf(chainEnd(call))) return enclosingFunction(call) ? [] : exitCode(context, fn);
   const isAwaited = call.parent.type === T.AwaitExpression;
   const statement = enclosingStatement(call);
   const isSafe =
@@ -338,52 +234,4 @@ function parameterAdded(source: Source, fn: FunctionNode, name: string): Change 
   const open = source.getFirstToken(fn, (token) => token.value === '(');
   const close = open && source.getTokenAfter(open);
   return close?.value === ')' ? [inserted(open?.range[1] ?? 0, name)] : undefined;
-}
-
-/** Sets the exit code in `main().catch(...)` at the end of a script. */
-function exitCode({ sourceCode }: FixContext, fn: FunctionNode): Candidate<MessageIds>[] {
-  if (fn.body.type !== T.BlockStatement || !isGlobalName(sourceCode, 'process', fn)) return [];
-  return [
-    {
-      change: [appended(sourceCode, fn.body, 'process.exitCode = 1')],
-      isSafe: false,
-      messageId: 'exitCode',
-    },
-  ];
-}
-
-/** Passes the error on where an error-first callback ends by calling back without it. */
-function fromCallback({ sourceCode }: FixContext, fn: FunctionNode): Candidate<MessageIds>[] {
-  if (fn.body.type !== T.BlockStatement) return [];
-  const [param] = parametersOf(fn);
-  if (param?.type !== T.Identifier) return [];
-  const last = fn.body.body.at(-1);
-  const expression =
-    last?.type === T.ExpressionStatement
-      ? last.expression
-      : last?.type === T.ReturnStatement
-        ? last.argument
-        : null;
-  if (expression?.type !== T.CallExpression) return [];
-  // The callback of an enclosing function is its last parameter.
-  const [definition] = variableOf(sourceCode, expression.callee)?.defs ?? [];
-  if (!definition || !isFunction(definition.node) || definition.node.params.at(-1) !== definition.name)
-    return [];
-  const [first] = expression.arguments;
-  const isEmptyCall = expression.arguments.length === 0;
-  const isNull =
-    first !== undefined &&
-    ((first.type === T.Literal && first.value === null) ||
-      (first.type === T.Identifier && first.name === 'undefined'));
-  if (!isEmptyCall && !isNull) return [];
-  const open = sourceCode.getTokenAfter(expression.callee, (token) => token.value === '(');
-  if (!open) return [];
-  return [
-    {
-      change: [isNull ? replaced(first.range, param.name) : inserted(open.range[1], param.name)],
-      isSafe: false,
-      messageId: 'callBack',
-      data: { name: param.name },
-    },
-  ];
 }

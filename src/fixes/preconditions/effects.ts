@@ -3,20 +3,20 @@
  * run for other errors. Calls are classified by scope and by the analysis, and a call that neither resolves may do anything.
  */
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import type { Analysis } from '../analysis/result.js';
-import { oncePer } from '../cache/memoize.js';
-import { contains, enclosingCatch, enclosingFunction } from '../syntax/enclosing.js';
-import { exitsOf, isProcessExit } from '../syntax/exits.js';
-import { declaredFunction } from '../syntax/function-references.js';
-import { isFunction, isLoop, type FunctionNode } from '../syntax/node-kinds.js';
-import { isChainCall } from '../syntax/promise-chain.js';
-import { calledMethod } from '../syntax/static-name.js';
-import { isAwaited, isWritten } from '../syntax/usage.js';
-import { globalPathOf, resolved, variableOf } from '../syntax/variables.js';
-import { childrenOf, someNode } from '../syntax/walk.js';
-import type { Operation } from '../taxonomy/index.js';
-import type { FixContext } from './candidate.js';
-import { listOf, type StatementList } from './statements.js';
+import type { Analysis } from '../../analysis/result.js';
+import { oncePer } from '../../cache/memoize.js';
+import { contains, enclosingCatch, enclosingFunction } from '../../syntax/enclosing.js';
+import { exitsOf, isProcessExit } from '../../syntax/exits.js';
+import { declaredFunction } from '../../syntax/function-references.js';
+import { isFunction, isLoop, type FunctionNode } from '../../syntax/node-kinds.js';
+import { isChainCall } from '../../syntax/promise-chain.js';
+import { calledMethod } from '../../syntax/static-name.js';
+import { isAwaited, isWritten } from '../../syntax/usage.js';
+import { globalPathOf, resolved, variableOf } from '../../syntax/variables.js';
+import { childrenOf, someNode } from '../../syntax/walk.js';
+import type { Operation } from '../../taxonomy/index.js';
+import type { FixContext } from '../candidate.js';
+import { listOf, type StatementList } from '../editing/statements.js';
 import { isSleep } from './sleep.js';
 
 export const NO_OPERATIONS: ReadonlySet<Operation> = new Set();

@@ -1,8 +1,8 @@
 import { AST_NODE_TYPES as T } from '@typescript-eslint/utils';
-import { methodsOf, typeOf } from '../clients/index.js';
-import { unwrapped } from '../syntax/unwrapped.js';
-import type { Candidate, FixContext } from './candidate.js';
-import { replaced } from './change.js';
+import { methodsOf, typeOf } from '../../clients/index.js';
+import { unwrapped } from '../../syntax/unwrapped.js';
+import type { Candidate, FixContext } from '../candidate.js';
+import { replaced } from '../editing/change.js';
 
 type MessageIds = 'rename' | 'renameThenRest';
 

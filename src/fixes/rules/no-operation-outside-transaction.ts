@@ -1,10 +1,10 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { methodsOf } from '../clients/index.js';
-import { memberName } from '../syntax/static-name.js';
-import { unwrapped } from '../syntax/unwrapped.js';
-import { variableNamed, variableOf } from '../syntax/variables.js';
-import type { Candidate, FixContext } from './candidate.js';
-import { replaced } from './change.js';
+import { methodsOf } from '../../clients/index.js';
+import { memberName } from '../../syntax/static-name.js';
+import { unwrapped } from '../../syntax/unwrapped.js';
+import { variableNamed, variableOf } from '../../syntax/variables.js';
+import type { Candidate, FixContext } from '../candidate.js';
+import { replaced } from '../editing/change.js';
 
 type MessageIds = 'sendInside';
 

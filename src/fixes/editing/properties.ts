@@ -1,5 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { staticName } from '../syntax/static-name.js';
+import { staticName } from '../../syntax/static-name.js';
 import { inserted, replaced, type Edit } from './change.js';
 import { indentAt, isFirstOnLine, layoutOf } from './layout.js';
 

@@ -1,7 +1,7 @@
 import { AST_NODE_TYPES as T } from '@typescript-eslint/utils';
-import type { Candidate, FixContext } from './candidate.js';
-import { replaced } from './change.js';
-import { appendedProperty } from './properties.js';
+import type { Candidate, FixContext } from '../candidate.js';
+import { replaced } from '../editing/change.js';
+import { appendedProperty } from '../editing/properties.js';
 
 type MessageIds = 'setRequired';
 

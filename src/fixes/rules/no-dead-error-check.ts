@@ -1,12 +1,12 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { profileOf, type ErrorVariant } from '../clients/index.js';
-import { variantsIn, variantTable, type VariantTable } from '../domain/variants.js';
-import { oncePer } from '../cache/memoize.js';
-import { contains, enclosingCatch, enclosingFunction } from '../syntax/enclosing.js';
-import { alwaysLeaves, exitsOf } from '../syntax/exits.js';
-import { referencesTo } from '../syntax/function-references.js';
-import { lastNameOf, memberName, staticName } from '../syntax/static-name.js';
-import { variableOf } from '../syntax/variables.js';
+import { oncePer } from '../../cache/memoize.js';
+import { profileOf, type ErrorVariant } from '../../clients/index.js';
+import { variantsIn, variantTable, type VariantTable } from '../../domain/variants.js';
+import { contains, enclosingCatch, enclosingFunction } from '../../syntax/enclosing.js';
+import { alwaysLeaves, exitsOf } from '../../syntax/exits.js';
+import { referencesTo } from '../../syntax/function-references.js';
+import { lastNameOf, memberName, staticName } from '../../syntax/static-name.js';
+import { variableOf } from '../../syntax/variables.js';
 import {
   categoryOf,
   isRowId,
@@ -14,12 +14,12 @@ import {
   rowByProtocolName,
   type Operation,
   type RowId,
-} from '../taxonomy/index.js';
-import type { Candidate, FixContext } from './candidate.js';
-import { inserted, replaced } from './change.js';
-import { maySeeOtherErrors, withoutTest } from './dead-branch.js';
-import { isThrowHandled } from './rejection.js';
-import { hasCommentOutside } from './statements.js';
+} from '../../taxonomy/index.js';
+import type { Candidate, FixContext } from '../candidate.js';
+import { inserted, replaced } from '../editing/change.js';
+import { maySeeOtherErrors, withoutTest } from '../editing/dead-branch.js';
+import { hasCommentOutside } from '../editing/statements.js';
+import { isThrowHandled } from '../preconditions/rejection.js';
 
 type MessageIds = 'spell' | 'askCause' | 'find' | 'table' | 'removeTest';
 

@@ -1,5 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { isFunction, type FunctionNode } from '../syntax/node-kinds.js';
+import { isFunction, type FunctionNode } from '../../syntax/node-kinds.js';
 import { removed, type Edit, type Piece } from './change.js';
 import { indentAt, isFirstOnLine, layoutOf, lineStart, reindented } from './layout.js';
 

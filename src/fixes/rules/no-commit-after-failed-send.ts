@@ -1,0 +1,115 @@
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { contains, enclosingFunction, enclosingTry } from '../../syntax/enclosing.js';
+import { alwaysLeaves } from '../../syntax/exits.js';
+import { unwrapped } from '../../syntax/unwrapped.js';
+import { isAddedTo } from '../../syntax/usage.js';
+import { globalPathOf, variableOf } from '../../syntax/variables.js';
+import type { Candidate, FixContext } from '../candidate.js';
+import { abortGuard, hasAbortMethod } from '../editing/abort-guard.js';
+import { replaced } from '../editing/change.js';
+import { layoutOf } from '../editing/layout.js';
+import { errorNameOf } from '../editing/names.js';
+import { rethrown } from '../editing/rethrow.js';
+import { appended, declaresNames, hasComment, innerIndent } from '../editing/statements.js';
+import { hasOtherFailures } from '../preconditions/effects.js';
+import { isRejectionHandled } from '../preconditions/rejection.js';
+
+type MessageIds = 'rethrow' | 'removeCatch' | 'all' | 'abortAndThrow' | 'surfaceThenAbort';
+
+/**
+ * Propagates a swallowed send error to the code that aborts. The statements that the throw skips belong to the aborted
+ * transaction.
+ */
+export function surfacedSend(context: FixContext): Candidate<MessageIds>[] {
+  const { node } = context.finding;
+  const propagating: Candidate<MessageIds>[] =
+    node.type === T.CallExpression ? allOf(context, node) : rethrown(context, node, true);
+  if (isAbortedAround(context)) return propagating;
+  const aborted = node.type === T.CatchClause ? abortedSend(context, node) : [];
+  return [
+    ...aborted,
+    ...propagating.map((candidate): Candidate<MessageIds> => ({
+      ...candidate,
+      isSafe: false,
+      isLastResort: aborted.length > 0,
+      followUps: { 'left-open': 'surfaceThenAbort' },
+    })),
+  ];
+}
+
+/** Aborts and rethrows in the handler that swallows a send error. */
+function abortedSend(context: FixContext, handler: TSESTree.CatchClause): Candidate<MessageIds>[] {
+  const { finding, sourceCode } = context;
+  const { call, client } = finding;
+  const named = errorNameOf(sourceCode, handler);
+  if (!named || call.type !== T.CallExpression || !hasAbortMethod(client) || alwaysLeaves(handler.body))
+    return [];
+  const fn = enclosingFunction(handler);
+  const callee = unwrapped(call.callee);
+  if (!fn?.async || enclosingFunction(call) !== fn || callee.type !== T.MemberExpression) return [];
+  // The receiver may be declared inside the `try`, out of the handler's scope.
+  if (declaresNames(handler.parent.block.body)) return [];
+  const { name, binding } = named;
+  const { newline, semicolon } = layoutOf(sourceCode);
+  const inner = innerIndent(sourceCode, handler.body);
+  const guard = abortGuard(context, handler, name, inner);
+  if (guard === undefined) return [];
+  const abort = `await ${sourceCode.getText(callee.object)}.abort()${guard}${semicolon}`;
+  return [
+    {
+      change: [...binding, appended(sourceCode, handler.body, `${abort}${newline}${inner}throw ${name}`)],
+      isSafe: false,
+      messageId: 'abortAndThrow',
+      data: { name },
+    },
+  ];
+}
+
+/** Whether an outer `catch` receives the error, or the transaction belongs to the caller. */
+function isAbortedAround(context: FixContext): boolean {
+  const { node } = context.finding;
+  const from = node.parent;
+  if (!from) return false;
+  for (let at = enclosingTry(from); at; at = enclosingTry(at)) if (at.handler) return true;
+  const fn = enclosingFunction(from);
+  return (
+    fn !== undefined &&
+    !context.analysis.sources.some((source) => source.operation === 'begin' && contains(fn, source.node))
+  );
+}
+
+/** Replaces a `Promise.allSettled` whose result is unused with `Promise.all`. */
+function allOf(context: FixContext, call: TSESTree.CallExpression): Candidate<MessageIds>[] {
+  const { sourceCode } = context;
+  const { callee } = call;
+  if (globalPathOf(sourceCode, callee) !== 'Promise.allSettled' || callee.type !== T.MemberExpression)
+    return [];
+  const isUnused =
+    call.parent.type === T.AwaitExpression && call.parent.parent.type === T.ExpressionStatement;
+  if (!isUnused || hasComment(sourceCode, callee.range)) return [];
+  return [
+    {
+      change: [replaced(callee.property.range, 'all')],
+      isSafe:
+        isRejectionHandled(context, call) &&
+        !sourcesOf(context, call).some((code) => hasOtherFailures(context, code)),
+      messageId: 'all',
+    },
+  ];
+}
+
+/** A call, and the expressions that fill the array that it is passed. */
+function sourcesOf({ sourceCode }: FixContext, call: TSESTree.CallExpression): readonly TSESTree.Node[] {
+  const [given] = call.arguments;
+  const uses = (given && variableOf(sourceCode, given)?.references) ?? [];
+  return [
+    call,
+    ...uses.flatMap(
+      ({ identifier, writeExpr }) =>
+        writeExpr ??
+        (isAddedTo(identifier) && identifier.parent.parent?.type === T.CallExpression
+          ? identifier.parent.parent.arguments
+          : []),
+    ),
+  ];
+}
