@@ -1,4 +1,7 @@
 import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { defineConfig, type Rolldown, type UserConfig } from 'tsdown';
 
 /**
@@ -54,6 +57,35 @@ const deferredLoading = (extension: string): Rolldown.Plugin => ({
   },
 });
 
+const PARSER = 'typescript-parser';
+
+/** Makes src/modules/typescript-parser.ts load the bundled parser. */
+const bundledParser: Rolldown.Plugin = {
+  name: 'bundled-parser',
+  transform: {
+    filter: { id: /[\\/]modules[\\/]typescript-parser\.ts$/ },
+    handler: (code) => code.replace(/["']@typescript-eslint\/parser["']/, `'./vendor/${PARSER}.cjs'`),
+  },
+};
+
+/** Writes the licences of the packages in a bundle beside it. */
+const licences: Rolldown.Plugin = {
+  name: 'licences',
+  generateBundle() {
+    const folders = [...this.getModuleIds()].flatMap(
+      (id) => /^.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+/.exec(id) ?? [],
+    );
+    const texts = [...new Set(folders)].sort().flatMap((folder) => {
+      const read = (file: string): string => readFileSync(join(folder, file), 'utf8');
+      const { name, version } = JSON.parse(read('package.json')) as { name: string; version: string };
+      const files = readdirSync(folder).filter((file) => /^(?:licen[cs]e|thirdpartynotice)/i.test(file));
+      if (files.length === 0) this.error(`${name} is bundled, but has no licence file.`);
+      return [`===== ${name} ${version} =====`, ...files.map(read)];
+    });
+    this.emitFile({ type: 'asset', fileName: 'LICENSES.txt', source: texts.join('\n\n') });
+  },
+};
+
 const shared = {
   platform: 'node',
   target: 'es2022',
@@ -69,7 +101,7 @@ export default defineConfig([
     ...shared,
     entry: { ...modules, 'kafka-transactions': 'src/cli/kafka-transactions.ts' },
     format: 'esm',
-    plugins: [inlineNodeTypes, deferredLoading('.js')],
+    plugins: [inlineNodeTypes, deferredLoading('.js'), bundledParser],
     dts,
     clean: true,
   },
@@ -77,8 +109,24 @@ export default defineConfig([
     ...shared,
     entry: modules,
     format: 'cjs',
-    plugins: [inlineNodeTypes, deferredLoading('.cjs')],
+    plugins: [inlineNodeTypes, deferredLoading('.cjs'), bundledParser],
     dts,
+    clean: false,
+  },
+  // typescript-eslint's parser with its own TypeScript. As dependencies, the two would have to agree with the project's versions, and a
+  // package manager would add TypeScript to projects that have none.
+  {
+    entry: { [PARSER]: fileURLToPath(import.meta.resolve('@typescript-eslint/parser')) },
+    outDir: 'dist/vendor',
+    platform: 'node',
+    target: 'es2022',
+    format: 'cjs',
+    deps: { alwaysBundle: [/./], onlyBundle: false },
+    outputOptions: { codeSplitting: false },
+    plugins: [licences],
+    minify: true,
+    dts: false,
+    report: false,
     clean: false,
   },
 ]);

@@ -2,9 +2,10 @@ const NAME = 'kafka-transactions';
 
 export const HELP = `Usage: ${NAME} <command> [options]
 
-Shows what a program does when an operation of a transactional Kafka producer fails.
+Checks what a program does when an operation of a transactional Kafka producer fails.
 
 Commands:
+  check [paths...]    report the mistakes in a project; needs no configuration
   map <files...>      for each transaction, what happens after each error
   taxonomy [error]    the errors of KIP-1050, or one of them: its category, what to do,
                       and how each client spells it
@@ -15,8 +16,35 @@ Options:
 
 Exit codes:
   0  nothing is wrong
-  1  a cell of a map is wrong: a rule reports it
+  1  a rule reports an error
   2  invalid usage, or a file could not be read
+`;
+
+export const CHECK_HELP = `Usage: ${NAME} check [options] [files, folders or globs...]
+
+Runs the rules on the JavaScript and TypeScript files of the given paths, by default of
+the working directory, and says how many transactions it found. It honours .gitignore and
+eslint-disable comments, and needs neither an ESLint configuration nor a parser.
+
+Options:
+      --preset NAME     strict (the default) or recommended
+      --fix             apply the autofixes
+  -f, --format NAME     terminal (the default), json, sarif, or github for annotations
+  -o, --output FILE     write to a file instead of the terminal
+      --settings JSON   the plugin's settings: a JSON file, or a JSON object
+  -c, --config FILE     take the settings, parsers and ignore patterns from an ESLint
+                        configuration; the preset still chooses the rules
+      --ignore-pattern PATTERN
+                        leave out files, in the syntax of .gitignore; can be repeated
+      --quiet           leave out warnings
+      --max-warnings N  exit with 1 if there are more warnings
+      --color           force colour, or turn it off with --no-color
+  -h, --help            show this help
+
+Exit codes:
+  0  no error is reported
+  1  a rule reports an error
+  2  invalid usage, or a file could not be read, parsed or written
 `;
 
 export const MAP_HELP = `Usage: ${NAME} map [options] <files, folders or globs...>
@@ -28,9 +56,8 @@ A cell is wrong if a rule of the strict preset reports it, whichever rules the p
 enables. A report that an eslint-disable comment turns off is shown as suppressed and does
 not count for the exit code.
 
-ESLint finds and parses the files, with the ignore patterns, parsers and
-settings['kafka-transactions'] of the project's flat configuration, if it has one.
-TypeScript needs @typescript-eslint/parser or typescript-eslint in the project.
+Files are found and parsed as by check. The ignore patterns, parsers and
+settings['kafka-transactions'] of the project's flat ESLint configuration also apply.
 
 Options:
       --rows          list each error of the taxonomy instead of each category
@@ -39,6 +66,7 @@ Options:
       --html          print a self-contained HTML page
   -o, --output FILE   write to a file instead of the terminal
   -c, --config FILE   the ESLint configuration to use instead of the project's
+      --settings JSON the plugin's settings: a JSON file, or a JSON object
       --color         force colour, or turn it off with --no-color; by default it is on
                       in a terminal unless NO_COLOR is set
   -h, --help          show this help
@@ -46,7 +74,7 @@ Options:
 Exit codes:
   0  no cell is wrong
   1  a cell is wrong
-  2  invalid usage, ESLint is missing or too old, or a file could not be read or parsed
+  2  invalid usage, or a file could not be read or parsed
 `;
 
 export const TAXONOMY_HELP = `Usage: ${NAME} taxonomy [options] [error]

@@ -1,5 +1,6 @@
 import manifest from '../../package.json' with { type: 'json' };
 import { withVisibleControls } from '../map/control-characters.js';
+import { checkCommand } from './check/command.js';
 import { HELP } from './help.js';
 import { mapCommand } from './map-command.js';
 import { parsed } from './options.js';
@@ -8,11 +9,12 @@ import type { Io } from './terminal-io.js';
 import { UsageError } from './usage-error.js';
 
 const COMMANDS: Readonly<Record<string, (args: readonly string[], io: Io) => number | Promise<number>>> = {
+  check: checkCommand,
   map: mapCommand,
   taxonomy: taxonomyCommand,
 };
 
-/** Runs the command line. Returns the exit code: 0 if nothing is wrong, 1 if a cell is wrong, 2 for invalid usage or an unreadable file. */
+/** Runs the command line. Returns the exit code: 0 if nothing is wrong, 1 if a rule reports an error, 2 for invalid usage or an unreadable file. */
 export async function run(args: readonly string[], io: Io): Promise<number> {
   const [first, ...rest] = args;
   try {
@@ -20,7 +22,7 @@ export async function run(args: readonly string[], io: Io): Promise<number> {
     if (command) return await command(rest, io);
     if (first !== undefined && !first.startsWith('-'))
       throw new UsageError(
-        `Unknown command '${first}'. The commands are ${Object.keys(COMMANDS).join(' and ')}.`,
+        `Unknown command '${first}'. The commands are ${new Intl.ListFormat('en-GB').format(Object.keys(COMMANDS))}.`,
       );
     const { values } = parsed(args, {
       help: { type: 'boolean', short: 'h' },

@@ -1,5 +1,4 @@
 /* Parses and lowers dependencies, and caches their IR for the process. */
-import { createRequire } from 'node:module';
 import type { TSESTree } from '@typescript-eslint/utils';
 import { parse } from 'acorn';
 import { oncePer } from '../cache/memoize.js';
@@ -7,6 +6,7 @@ import type { IrModule } from '../ir/instructions.js';
 import { lowerModule } from '../ir/lower.js';
 import { versionOf } from './file-version.js';
 import { MAX_FILE_BYTES, readSource } from './source-files.js';
+import { typescriptParser } from './typescript-parser.js';
 
 /** The part of an ESLint parser that gives a syntax tree. */
 export interface Parser {
@@ -44,14 +44,12 @@ function parseWith(parser: Parser | undefined, text: string, file: string): TSES
     TSESTree.Program | undefined;
 }
 
-/** Tries the fastest parser that may fit first, then the linter's own, then the project's TypeScript parser. */
+/** Tries the fastest parser that may fit first, then the linter's own, then the package's TypeScript parser. */
 function parseSource(text: string, file: string, parser: Parser | undefined): TSESTree.Program | undefined {
   const attempts = [
     () => (/\.[cm]?js$/.test(file) ? parseJavaScript(text) : undefined),
     () => parseWith(parser, text, file),
-    ...[file, import.meta.url].map(
-      (base) => () => parseWith(createRequire(base)('@typescript-eslint/parser') as Parser, text, file),
-    ),
+    () => parseWith(typescriptParser, text, file),
   ];
   for (const attempt of attempts) {
     try {

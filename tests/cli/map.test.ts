@@ -4,6 +4,7 @@ import path from 'node:path';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { invoked, plain } from './invoked.js';
+import { project } from './project.js';
 
 const root = path.resolve(import.meta.dirname, '../..');
 
@@ -194,7 +195,7 @@ describe('kafka-transactions map', () => {
     const terminal = await invoked(['map', 'many-*.mjs'], folder, { isTTY: true, columns: 120 });
     const pipe = await invoked(['map', 'many-*.mjs'], folder);
 
-    expect(terminal.err).toMatch(/6 files, many-\d\.mjs/);
+    expect(terminal.err).toMatch(/6 of 6 files, many-\d\.mjs/);
     expect(terminal.err).toMatch(/\r\u001B\[K$/);
     expect(pipe.err).toBe('');
   });
@@ -207,7 +208,7 @@ describe('kafka-transactions map', () => {
     [['map', '--config', 'none.mjs', 'src'], 'none.mjs'],
     [['map', '-o', 'none/map.txt', 'src/fine.mjs'], 'Cannot write'],
     [['map', '--config', 'wrong.config.mjs', 'wrapped.js'], "settings['kafka-transactions'].modules"],
-    [['mop'], "Unknown command 'mop'. The commands are map and taxonomy."],
+    [['mop'], "Unknown command 'mop'. The commands are check, "],
   ])('%j is an error that says what is wrong', async (args, message) => {
     const { code, out, err } = await invoked(args, folder);
 
@@ -225,12 +226,23 @@ describe('kafka-transactions map', () => {
     expect(out).toContain('src/fine.mjs:4');
   });
 
-  it('says how to install a TypeScript parser', async () => {
-    const { code, err } = await invoked(['map', 'typed.ts'], bare);
+  it('reads TypeScript in a project without a parser', async () => {
+    const { code, out, err } = await invoked(['map', 'typed.ts'], bare);
 
-    expect(code).toBe(2);
-    expect(err).toContain('typed.ts:14:8 ');
-    expect(err).toContain('npm install --save-dev @typescript-eslint/parser');
+    expect({ code, err }).toEqual({ code: 0, err: '' });
+    expect(out).toContain('1 transaction in 1 file');
+  });
+
+  it('goes on without a configuration whose packages are not installed', async () => {
+    const uninstalled = project({
+      'lost.js': LOST,
+      'eslint.config.mjs': "export { default } from '@acme/eslint-config';",
+    });
+    const { code, err } = await invoked(['map', 'lost.js'], uninstalled);
+
+    expect(code).toBe(1);
+    expect(err).toMatch(/^The project's ESLint configuration is not applied, .*'@acme\/eslint-config'.*\n$/);
+    expect((await invoked(['map', '-c', 'eslint.config.mjs', 'lost.js'], uninstalled)).code).toBe(2);
   });
 
   it('says which file is ignored', async () => {
@@ -250,6 +262,7 @@ describe('help', () => {
   it.each([
     [['--help'], 'Usage: kafka-transactions <command>'],
     [['-h'], 'Usage: kafka-transactions <command>'],
+    [['check', '--help'], 'Usage: kafka-transactions check'],
     [['map', '--help'], 'Usage: kafka-transactions map'],
     [['taxonomy', '-h'], 'Usage: kafka-transactions taxonomy'],
   ])('%j shows it', async (args, start) => {

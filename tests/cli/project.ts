@@ -4,7 +4,7 @@ import path from 'node:path';
 import { onTestFinished } from 'vitest';
 
 /** Writes files to a temporary folder that is removed after the current test. */
-export function project(files: Readonly<Record<string, string>>): string {
+export function project(files: Readonly<Record<string, string | Buffer>>): string {
   const folder = mkdtempSync(path.join(tmpdir(), 'map-'));
   onTestFinished(() => {
     rmSync(folder, { recursive: true });

@@ -1,0 +1,47 @@
+/* What `check` has found. Every format is made from this. Lines and columns start at 1. */
+
+/** Replaces the text between two offsets. They count UTF-16 code units, after a byte order mark. */
+export interface Edit {
+  readonly range: readonly [number, number];
+  readonly text: string;
+}
+
+export interface Report {
+  readonly file: string;
+  readonly line: number;
+  readonly column: number;
+  readonly endLine: number;
+  /** The column after the last character. */
+  readonly endColumn: number;
+  /** Without the plugin's namespace. */
+  readonly rule: string;
+  readonly severity: 'error' | 'warning';
+  readonly message: string;
+  /** The text of the first line. */
+  readonly source: string;
+  readonly fix?: Edit;
+  readonly suggestions: readonly (Edit & { readonly description: string })[];
+}
+
+/** The transactions of one client in one file. */
+export interface FileCoverage {
+  readonly file: string;
+  /** The package's name, or `unknown` for a producer that was recognised by its methods. */
+  readonly client: string;
+  readonly transactions: number;
+}
+
+export interface CheckResult {
+  readonly reports: readonly Report[];
+  readonly coverage: readonly FileCoverage[];
+  /** The number of source files that were checked. */
+  readonly files: number;
+  /** The number of test files that were skipped. */
+  readonly testFiles: number;
+  /** The number of reports that `eslint-disable` comments turn off. */
+  readonly suppressed: number;
+  /** The files that `--fix` has changed. */
+  readonly fixed: readonly string[];
+  /** One message for each file that could not be read, parsed or written. */
+  readonly errors: readonly string[];
+}

@@ -1,0 +1,52 @@
+import { counted } from '../../map/words.js';
+import { UNKNOWN_CLIENT } from './coverage.js';
+import type { CheckResult, FileCoverage, Report } from './result.js';
+
+export const countOf = (reports: readonly Report[], severity: Report['severity']): number =>
+  reports.filter((report) => report.severity === severity).length;
+
+const transactionsIn = (coverage: readonly FileCoverage[]): number =>
+  coverage.reduce((sum, { transactions }) => sum + transactions, 0);
+
+function problemsText({ reports, suppressed }: CheckResult): string {
+  const fixable = reports.filter(({ fix }) => fix).length;
+  const counts = (['error', 'warning'] as const)
+    .filter((severity) => countOf(reports, severity) > 0)
+    .map((severity) => counted(countOf(reports, severity), severity));
+  const parts = [
+    counts.join(' and ') || 'No problems',
+    ...(fixable > 0 ? [`${fixable} fixable with --fix`] : []),
+    ...(suppressed > 0 ? [`${suppressed} suppressed by comments`] : []),
+  ];
+  return `${parts.join(', ')}.`;
+}
+
+function clientsText(coverage: readonly FileCoverage[]): string {
+  const clients = [...new Set(coverage.map(({ client }) => client))].sort().map((client, _, all) => {
+    const name = client === UNKNOWN_CLIENT ? 'an unidentified client' : client;
+    const count = transactionsIn(coverage.filter((one) => one.client === client));
+    return all.length === 1 ? name : `${name} (${count})`;
+  });
+  return new Intl.ListFormat('en-GB').format(clients);
+}
+
+function coverageText({ coverage, files, testFiles }: CheckResult): string {
+  const sources = counted(files, 'source file');
+  const transacting = new Set(coverage.map(({ file }) => file)).size;
+  const text =
+    coverage.length === 0
+      ? `Found no Kafka transactions in ${sources}.`
+      : `Checked ${counted(transactionsIn(coverage), 'transaction')} in ${transacting} of ${sources}, with ${clientsText(coverage)}.`;
+  return testFiles > 0 ? `${text} Skipped ${counted(testFiles, 'test file')}.` : text;
+}
+
+/** What was found and what was covered, a sentence a line. A run that found no transaction does not say that there are no problems. */
+export function summaryOf(result: CheckResult): string[] {
+  const { reports, coverage, fixed, errors } = result;
+  return [
+    ...(fixed.length > 0 ? [`Fixed ${counted(fixed.length, 'file')}.`] : []),
+    ...(reports.length + coverage.length > 0 ? [problemsText(result)] : []),
+    coverageText(result),
+    ...(errors.length > 0 ? [`The run is incomplete: ${counted(errors.length, 'file')} failed.`] : []),
+  ];
+}

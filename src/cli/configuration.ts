@@ -1,0 +1,123 @@
+/* Decides with which parser and settings a command reads each file. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { ESLint, Linter } from 'eslint';
+import manifest from '../../package.json' with { type: 'json' };
+import { NAMESPACE } from '../configs/index.js';
+import { typescriptParser } from '../modules/typescript-parser.js';
+import { SETTINGS_KEY, settingsOf } from '../settings.js';
+import { installedESLint } from './installed-eslint.js';
+import { reasonOf, UsageError } from './usage-error.js';
+
+/** The options of every command that reads source files. */
+export const CONFIGURATION_OPTIONS = {
+  config: { type: 'string', short: 'c' },
+  settings: { type: 'string' },
+} as const;
+
+export interface ConfigurationOptions {
+  readonly cwd: string;
+  /** `--config`: an ESLint configuration file. */
+  readonly config?: string | undefined;
+  /** `--settings`: a JSON file, or a JSON object as text. It replaces the settings of the ESLint configuration. */
+  readonly settings?: string | undefined;
+  /** Whether the project's ESLint configuration applies if `config` names none. */
+  readonly findsConfig: boolean;
+}
+
+/** How one file is read. */
+export interface FileConfig {
+  readonly languageOptions: Linter.LanguageOptions;
+  readonly settings: Readonly<Record<string, unknown>>;
+  readonly noInlineConfig: boolean;
+  /** The name under which the project registers this plugin, which is the one that its comments use. */
+  readonly namespace: string;
+}
+
+export interface Configuration {
+  readonly cwd: string;
+  readonly Linter: typeof Linter;
+  /** Messages about configuration that is there but does not apply. It grows as files are looked up. */
+  readonly warnings: ReadonlySet<string>;
+  /**
+   * Undefined for a file that the ESLint configuration ignores.
+   *
+   * @throws UsageError if the ESLint configuration or its settings are wrong.
+   */
+  readonly configOf: (file: string) => Promise<FileConfig | undefined>;
+}
+
+const SCRIPTS = {
+  files: ['**/*.{js,mjs,cjs,jsx}'],
+  languageOptions: { parserOptions: { ecmaFeatures: { jsx: true } } },
+};
+const TYPESCRIPT = {
+  files: ['**/*.{ts,mts,cts,tsx}'],
+  languageOptions: { parser: typescriptParser as Linter.Parser },
+};
+
+const defaultsOf = (file: string): Linter.Config => (/\.[cm]?tsx?$/.test(file) ? TYPESCRIPT : SCRIPTS);
+
+function readSettings(option: string, cwd: string): unknown {
+  const isInline = option.trimStart().startsWith('{');
+  try {
+    const text = isInline ? option : readFileSync(resolve(cwd, option), 'utf8');
+    const settings: unknown = JSON.parse(text.replace(/^\uFEFF/, ''));
+    settingsOf(settings);
+    return settings;
+  } catch (error) {
+    const source = isInline ? 'after --settings' : `in ${option}`;
+    throw new UsageError(`Cannot use the settings ${source}: ${reasonOf(error)}`, { cause: error });
+  }
+}
+
+/** Whether a configuration fails only because the project's packages are not installed. ESLint needs jiti for one in TypeScript. */
+const lacksPackage = (error: unknown): boolean =>
+  /Cannot find (?:package|module) '[^./]|'jiti' library is required/.test(reasonOf(error));
+
+const eslintrcWarnings = (cwd: string): string[] =>
+  readdirSync(cwd)
+    .filter((name) => /^\.eslintrc(?:\.(?:c?js|json|ya?ml))?$/.test(name))
+    .map(
+      (name) =>
+        `Only flat configuration is read, so the settings and ignore patterns of ${name} are not applied. Pass them with --config or --settings.`,
+    );
+
+function fileConfigOf(config: Linter.Config, ownSettings: unknown): FileConfig {
+  const { languageOptions = {}, linterOptions, plugins = {} } = config;
+  const settings = ownSettings ?? config.settings?.[SETTINGS_KEY];
+  settingsOf(settings);
+  return {
+    languageOptions: { ...languageOptions },
+    settings: settings === undefined ? {} : { [SETTINGS_KEY]: settings },
+    noInlineConfig: linterOptions?.noInlineConfig ?? false,
+    namespace: Object.keys(plugins).find((name) => plugins[name]?.meta?.name === manifest.name) ?? NAMESPACE,
+  };
+}
+
+/** @throws UsageError if ESLint is missing or too old, or `settings` are wrong. */
+export async function loadConfiguration(options: ConfigurationOptions): Promise<Configuration> {
+  const { cwd, config, findsConfig } = options;
+  const settings = options.settings === undefined ? undefined : readSettings(options.settings, cwd);
+  const { ESLint, Linter } = await installedESLint();
+  const isFound = config === undefined && findsConfig && (await new ESLint({ cwd }).findConfigFile());
+  let eslint: ESLint | undefined =
+    config !== undefined || isFound
+      ? new ESLint({ cwd, overrideConfigFile: config, baseConfig: [SCRIPTS, TYPESCRIPT] })
+      : undefined;
+  const warnings = new Set(findsConfig && !eslint ? eslintrcWarnings(cwd) : []);
+
+  async function configOf(file: string): Promise<FileConfig | undefined> {
+    try {
+      const found = eslint ? ((await eslint.calculateConfigForFile(file)) as unknown) : defaultsOf(file);
+      return found ? fileConfigOf(found, settings) : undefined;
+    } catch (error) {
+      if (!isFound || !lacksPackage(error)) throw new UsageError(reasonOf(error), { cause: error });
+      const [reason = ''] = reasonOf(error).split('\n');
+      warnings.add(`The project's ESLint configuration is not applied, because it does not load: ${reason}`);
+      eslint = undefined;
+      return configOf(file);
+    }
+  }
+  return { cwd, Linter, warnings, configOf };
+}

@@ -1,0 +1,38 @@
+/* Reads all the files that the arguments of a command name. */
+import type { Configuration } from './configuration.js';
+import { findFiles } from './find-files.js';
+import type { Progress } from './progress.js';
+import { readSourceFile, type SourceFile } from './source-file.js';
+import { UsageError } from './usage-error.js';
+
+export interface Selection {
+  /** Files, folders and globs. */
+  readonly paths: readonly string[];
+  /** Patterns to leave out, in the syntax of .gitignore. */
+  readonly excluded?: readonly string[] | undefined;
+}
+
+/**
+ * Yields each file, or a message for one that cannot be read. A file that the ESLint configuration ignores is an error only if it is named.
+ *
+ * @throws UsageError if a path matches nothing, or the configuration is wrong.
+ */
+export async function* selectedFiles(
+  { paths, excluded }: Selection,
+  configuration: Configuration,
+  progress: Progress,
+): AsyncGenerator<SourceFile | string> {
+  const { files, named, errors } = findFiles(paths, configuration.cwd, excluded);
+  yield* errors;
+  let ignored = 0;
+  for (const [index, path] of files.entries()) {
+    const file = await readSourceFile(path, configuration);
+    if (!('failure' in file)) {
+      progress.show('Reading', index, files.length, file.name);
+      yield file;
+    } else if (file.failure !== 'ignored' || named.has(path)) yield file.message;
+    else ignored++;
+  }
+  if (ignored > 0 && ignored === files.length)
+    throw new UsageError(`The ESLint configuration ignores all files matching '${paths.join("', '")}'.`);
+}

@@ -1,0 +1,166 @@
+/*
+ * Reads one file for a command. `readSourceFile` gives its text and configuration, and `parseSourceFile` what the analysis takes:
+ * `analysisOf(sourceCode, context)`. Each gives a `Failure` instead if it cannot.
+ */
+import { isUtf8 } from 'node:buffer';
+import { readFileSync } from 'node:fs';
+import { dirname, extname } from 'node:path';
+import type { TSESLint } from '@typescript-eslint/utils';
+import type { Linter, Rule } from 'eslint';
+import type { FileContext } from '../analysis/index.js';
+import { isInside } from '../modules/project-root.js';
+import { typescriptParser } from '../modules/typescript-parser.js';
+import type { Configuration, FileConfig } from './configuration.js';
+import { nameOf } from './find-files.js';
+import { reasonOf } from './usage-error.js';
+
+export interface SourceFile {
+  readonly path: string;
+  /** Relative to the working directory, with forward slashes. */
+  readonly name: string;
+  /** With its byte order mark, if it has one. */
+  readonly text: string;
+  /** Whether writing the text gives the same bytes again. */
+  readonly isUtf8: boolean;
+  readonly config: FileConfig;
+  readonly configuration: Configuration;
+}
+
+/** Why a file was not read. */
+export interface Failure {
+  /** `ignored`: by the ESLint configuration. `crashed`: a parser or a rule threw. */
+  readonly failure: 'ignored' | 'unreadable' | 'syntax' | 'crashed';
+  /** A line for the user. It starts with the file's name. */
+  readonly message: string;
+}
+
+export interface ParsedFile {
+  readonly sourceCode: Readonly<TSESLint.SourceCode>;
+  readonly context: FileContext;
+}
+
+/** Some rules of one plugin, to be run under the file's namespace. */
+export interface RuleSet {
+  readonly rules: Readonly<Record<string, Rule.RuleModule>>;
+  /** By the name of a rule, without a namespace. */
+  readonly severities: Readonly<Record<string, Linter.RuleSeverity>>;
+  readonly fix?: boolean;
+}
+
+/** With `fix`, everything here is about the fixed text. */
+export interface LintedFile extends ParsedFile {
+  readonly messages: readonly Linter.LintMessage[];
+  /** The messages that comments turn off. */
+  readonly suppressed: readonly Linter.LintMessage[];
+  /** The new text, if a fix has changed it. */
+  readonly output: string | undefined;
+}
+
+/** The namespace and name of the rule that captures the parsed file. */
+const CAPTURE = 'kafka-transactions-capture';
+
+function decoded(bytes: Buffer): string {
+  const mark = bytes.subarray(0, 2).toString('hex');
+  const encoding = mark === 'fffe' ? 'utf-16le' : mark === 'feff' ? 'utf-16be' : undefined;
+  return encoding ? new TextDecoder(encoding).decode(bytes) : bytes.toString();
+}
+
+/** @throws UsageError if the ESLint configuration is wrong. */
+export async function readSourceFile(
+  path: string,
+  configuration: Configuration,
+): Promise<SourceFile | Failure> {
+  const name = nameOf(path, configuration.cwd);
+  const config = await configuration.configOf(path);
+  if (!config)
+    return { failure: 'ignored', message: `${name}: The file is ignored by the ESLint configuration.` };
+  try {
+    const bytes = readFileSync(path);
+    return { path, name, text: decoded(bytes), isUtf8: isUtf8(bytes), config, configuration };
+  } catch (error) {
+    return { failure: 'unreadable', message: `${name}: Cannot read the file: ${reasonOf(error)}` };
+  }
+}
+
+/** The context in which the analysis sees a file. ESLint lints only what is below its working directory. */
+export const contextOf = ({ path, config, configuration: { cwd } }: SourceFile): FileContext => ({
+  filename: path,
+  cwd: isInside(cwd, path) ? cwd : dirname(path),
+  settings: config.settings,
+  languageOptions: config.languageOptions,
+});
+
+function lintWith(
+  languageOptions: Linter.LanguageOptions,
+  file: SourceFile,
+  { rules, severities, fix = false }: RuleSet,
+): LintedFile | Failure {
+  const { namespace, settings, noInlineConfig } = file.config;
+  let parsed: ParsedFile | undefined;
+  const capture: Rule.RuleModule = {
+    create(context) {
+      // ESLint and typescript-eslint declare the same object with different types.
+      parsed = { sourceCode: context.sourceCode as unknown as TSESLint.SourceCode, context };
+      return {};
+    },
+  };
+  const config: Linter.Config = {
+    files: [`**/*${extname(file.path)}`],
+    languageOptions,
+    settings,
+    linterOptions: { noInlineConfig, reportUnusedDisableDirectives: 'off' },
+    plugins: { [namespace]: { rules }, [CAPTURE]: { rules: { [CAPTURE]: capture } } },
+    rules: {
+      ...Object.fromEntries(Object.entries(severities).map(([name, one]) => [`${namespace}/${name}`, one])),
+      [`${CAPTURE}/${CAPTURE}`]: 'error',
+    },
+  };
+  // Comments can name the rules of other plugins, and turn on those of ESLint. Neither their messages nor their fixes are wanted.
+  const isOwn = ({ ruleId }: Pick<Linter.LintMessage, 'ruleId'>): boolean =>
+    ruleId?.startsWith(`${namespace}/`) ?? false;
+  const linter = new file.configuration.Linter({ configType: 'flat', cwd: contextOf(file).cwd });
+  const { messages, fixed, output } = linter.verifyAndFix(
+    file.text,
+    [{ ignores: ['!**/node_modules/'] }, config],
+    // ESLint's declarations lack the predicate that its `fix` option takes.
+    { filename: file.path, fix: (fix && isOwn) as boolean },
+  );
+  const fatal = messages.find(({ fatal, message }) => fatal && message.startsWith('Parsing error'));
+  if (fatal ?? !parsed) {
+    const { line, column, message = 'The file does not parse.' } = fatal ?? messages[0] ?? {};
+    const place = [file.name, line, column].filter((part) => part !== undefined).join(':');
+    return { failure: 'syntax', message: `${place} ${message}` };
+  }
+  const { getSuppressedMessages } = linter as unknown as {
+    getSuppressedMessages: () => Linter.LintMessage[];
+  };
+  return {
+    ...parsed,
+    messages: messages.filter(isOwn),
+    suppressed: getSuppressedMessages.call(linter).filter(isOwn),
+    output: fixed ? output : undefined,
+  };
+}
+
+/** Parses a file and runs rules on it. Nothing is written. */
+export function lintSourceFile(file: SourceFile, ruleSet: RuleSet): LintedFile | Failure {
+  const { languageOptions } = file.config;
+  try {
+    const first = lintWith(languageOptions, file, ruleSet);
+    if (!('failure' in first) || !/\.[cm]?jsx?$/.test(file.path)) return first;
+    // TypeScript's parser also takes JavaScript that is not a standard module: sloppy scripts, decorators and type annotations.
+    const second = lintWith({ parser: typescriptParser }, file, ruleSet);
+    return 'failure' in second ? first : second;
+  } catch (error) {
+    return crashOf(file, error);
+  }
+}
+
+export const parseSourceFile = (file: SourceFile): ParsedFile | Failure =>
+  lintSourceFile(file, { rules: {}, severities: {} });
+
+/** The failure for an error that was thrown while a file was parsed or analysed. ESLint appends lines of its own to the message. */
+export const crashOf = ({ name }: SourceFile, error: unknown): Failure => ({
+  failure: 'crashed',
+  message: `${name}: The analysis failed: ${reasonOf(error).split('\n')[0] ?? ''}`,
+});

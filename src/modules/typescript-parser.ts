@@ -1,0 +1,19 @@
+import { createRequire } from 'node:module';
+
+/** The part of typescript-eslint's parser that is used. */
+export interface TypeScriptParser {
+  readonly meta: { readonly name: string };
+  parseForESLint(text: string, options: object): { ast: unknown };
+}
+
+/** The build replaces the name with that of the copy in the package, which has its own TypeScript (see tsdown.config.ts). */
+const load = (): TypeScriptParser =>
+  (loaded ??= createRequire(import.meta.url)('@typescript-eslint/parser') as TypeScriptParser);
+
+let loaded: TypeScriptParser | undefined;
+
+/** A parser for TypeScript that needs nothing from the project. It is loaded when it first parses. */
+export const typescriptParser: TypeScriptParser = {
+  meta: { name: 'kafka-transactions/typescript-parser' },
+  parseForESLint: (text, options) => load().parseForESLint(text, options),
+};
