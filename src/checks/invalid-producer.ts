@@ -12,7 +12,8 @@ import { hasTestName } from '../modules/test-files.js';
 import type { Check } from './check.js';
 
 interface Problem {
-  readonly detail: 'no-id' | 'random-id' | 'random-by-default' | 'misplaced-id' | 'setting';
+  readonly detail:
+    'no-id' | 'random-id' | 'random-by-default' | 'misplaced-id' | 'setting' | 'fenced-on-restart';
   readonly at: Location | undefined;
   readonly quoted?: Readonly<Record<string, string>>;
 }
@@ -28,7 +29,13 @@ const changesAtStart = (value: Value): boolean =>
   (value.kind === 'term' && value.args.some(changesAtStart));
 
 function judge(m: Machine, { client, state, settings, path, at }: Creation): Verdict {
-  const { idKeys, refusedIdKeys = [], required, randomByDefault } = profileOf(client).transactional;
+  const {
+    idKeys,
+    refusedIdKeys = [],
+    required,
+    toReuseId = {},
+    randomByDefault,
+  } = profileOf(client).transactional;
   const read = (key: readonly string[]): Setting => firstSetting(m, state, settings, [...path, ...key]);
   const ids = idKeys.map(read);
   const isAbsent = ids.every((id) => id === 'absent');
@@ -46,6 +53,12 @@ function judge(m: Machine, { client, state, settings, path, at }: Creation): Ver
       ? [{ detail: 'random-id', at: id.written?.at ?? at }]
       : [],
   );
+  const unset = Object.entries(toReuseId).filter(([key]) => read([key]) === 'absent');
+  // A random id has never been used before.
+  if (unset.length > 0 && problems.length === 0) {
+    const quoted = { settings: unset.map(([key, value]) => `${key}: ${value}`).join(', ') };
+    problems.push({ detail: 'fenced-on-restart', at, quoted });
+  }
   const missing = required.filter(
     (setting) => setting.whenAbsent === 'fault' && read(setting.path) === 'absent',
   );
@@ -71,13 +84,25 @@ export const invalidProducer: Check = ({ m, report }) => {
   /** The verdict of each path on which a producer is made. */
   const made = new Map<Value, { readonly creation: Creation; readonly verdicts: Verdict[] }>();
   const begins = new Map<Value, Site>();
+  /** Producers whose init or begin gets options, which take the place of the settings for reusing an id. */
+  const initialisedWithOptions = new Set<Value>();
   return {
     created(creation) {
       const entry = made.get(creation.created) ?? { creation, verdicts: [] };
       entry.verdicts.push(judge(m, creation));
       made.set(creation.created, entry);
     },
-    called({ method, client, producer, invocation: { site } }) {
+    called({ method, client, producer, invocation: { site, state, args } }) {
+      const [options] = args;
+      if (
+        (method.operation === 'begin' || method.operation === 'init') &&
+        options &&
+        options.kind !== 'closure' &&
+        Object.keys(profileOf(client).transactional.toReuseId ?? {}).some(
+          (key) => settingIn(m, state, options, [key]) !== 'absent',
+        )
+      )
+        initialisedWithOptions.add(producer);
       const isStart =
         method.operation === 'begin' ||
         (method.operation === 'init' && profileOf(client).behaviour.initialisedBy === 'init');
@@ -110,6 +135,7 @@ export const invalidProducer: Check = ({ m, report }) => {
         for (const { detail, at, quoted = {} } of begin || isOffered ? (relevant[0]?.problems ?? []) : []) {
           // A test wants a new id for each run.
           if (detail === 'random-id' && hasTestName(site.at.file)) continue;
+          if (detail === 'fenced-on-restart' && initialisedWithOptions.has(producer)) continue;
           if (!relevant.every(({ problems }) => problems.some((other) => other.detail === detail))) continue;
           const isRemote = at && at.file !== m.project.linted.file && site.at.file !== m.project.linted.file;
           report({

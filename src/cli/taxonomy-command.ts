@@ -9,7 +9,6 @@ import {
   CATEGORIES,
   categoryDoc,
   categoryOf,
-  isRetriable,
   knownIssues,
   leavesProducerUsable,
   OPERATIONS,
@@ -151,10 +150,7 @@ const RECREATE = 'After a send, an abort is not enough with this client: recreat
 function needsNewProducer(row: Row, client: ClientId): boolean {
   const category = categoryOf(row.id, 'send');
   const reusable = profileOf(client).behaviour.reusableAfterFailedSend;
-  return (
-    leavesProducerUsable(category) &&
-    (reusable === 'never' || (reusable === 'if-refused' && isRetriable(category)))
-  );
+  return leavesProducerUsable(category) && reusable === 'never';
 }
 
 function rowText(row: Row, width: number, paint: Paint): string {

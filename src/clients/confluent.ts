@@ -2,7 +2,7 @@ import { onceByKey } from '../cache/memoize.js';
 import type { Operation } from '../taxonomy/index.js';
 import { TOPIC_OFFSETS, objectOf } from './argument-shapes.js';
 import { LIBRDKAFKA_CODES } from './codes/librdkafka.js';
-import { chainsOf, UNKNOWN_VARIANT, withoutDoubles } from './error-shapes.js';
+import { ANY_ERROR, chainsOf, UNKNOWN_VARIANT, withoutDoubles } from './error-shapes.js';
 import { withForks } from './forks.js';
 import type {
   ApiType,
@@ -35,6 +35,10 @@ const SUPERS = {
   KafkaJSDeleteTopicRecordsError: 'KafkaJSError',
   KafkaJSAggregateError: 'Error',
   KafkaJSNoBrokerAvailableError: 'KafkaJSError',
+  // Read in 1.11.1; 1.10.1 does not have them.
+  SerializationError: 'KafkaJSError',
+  KeySerializationError: 'SerializationError',
+  ValueSerializationError: 'SerializationError',
 } as const;
 
 type ConfluentClass = keyof typeof SUPERS;
@@ -69,8 +73,7 @@ function typeOfCode(code: number): string | number {
 }
 
 /** The flags read properties that librdkafka's errors do not have: they are false whatever happened. */
-function kafkaJSError(code: number): ErrorLayer {
-  const name = classOf(code);
+function kafkaJSError(code: number, name = classOf(code)): ErrorLayer {
   return {
     classes: CHAINS[name] ?? [name],
     fields: { name, code, type: typeOfCode(code), retriable: false, fatal: false, abortable: false },
@@ -95,6 +98,12 @@ function local(code: number): ErrorVariant {
 const STATE = local(LIBRDKAFKA_CODES.ERR__STATE);
 const ARGUMENT = local(LIBRDKAFKA_CODES.ERR__INVALID_ARG);
 
+/** lib/kafkajs/_producer.js of 1.11.1, send: a serializer has thrown the cause, before any record of the call is produced. */
+const SERIALIZATION: readonly ErrorVariant[] = [
+  kafkaJSError(LIBRDKAFKA_CODES.ERR__KEY_SERIALIZATION, 'KeySerializationError'),
+  kafkaJSError(LIBRDKAFKA_CODES.ERR__VALUE_SERIALIZATION, 'ValueSerializationError'),
+].map((error) => ({ row: 'local', layers: [error, ANY_ERROR] }));
+
 const VARIANTS: Readonly<Record<Operation, () => readonly ErrorVariant[]>> = {
   // lib/kafkajs/_kafka.js: settings in the wrong place, without a code
   create: () => [UNKNOWN_VARIANT, local(LIBRDKAFKA_CODES.ERR_UNKNOWN)],
@@ -113,7 +122,13 @@ const VARIANTS: Readonly<Record<Operation, () => readonly ErrorVariant[]>> = {
   ],
   begin: () => fromCallback('begin'),
   // send: what produce throws is passed on unchanged, delivery reports are converted.
-  send: () => [...librdkafkaVariants('send', 'sync'), ...fromCallback('send'), STATE, ARGUMENT],
+  send: () => [
+    ...librdkafkaVariants('send', 'sync'),
+    ...fromCallback('send'),
+    STATE,
+    ARGUMENT,
+    ...SERIALIZATION,
+  ],
   sendOffsets: () => [...fromCallback('sendOffsets'), STATE, ARGUMENT],
   commit: () => [...fromCallback('commit'), STATE],
   abort: () => [...fromCallback('abort'), STATE],

@@ -1,10 +1,10 @@
 /* Profiles for producers whose origin cannot be resolved. No module exports them: the methods that are called on a value select one. */
 import { onceByKey } from '../cache/memoize.js';
-import { rowsRaisedBy, supersOf, type Operation } from '../taxonomy/index.js';
+import { rowsRaisedBy, supersOf, type Operation, type RowId } from '../taxonomy/index.js';
 import { confluent } from './confluent.js';
 import { UNKNOWN_VARIANT } from './error-shapes.js';
 import { kafkajs } from './kafkajs.js';
-import type { ClientProfile, ErrorVariant, MethodMember } from './profile.js';
+import type { ClientProfile, ErrorLayer, ErrorVariant, MethodMember } from './profile.js';
 
 const method = (operation: Operation): MethodMember => ({ is: 'method', style: 'promise', operation });
 const send: MethodMember = { ...method('send'), membership: 'join' };
@@ -16,11 +16,29 @@ const UNPACKAGED = {
   transactional: { idKeys: [], required: [], randomByDefault: false, inheritsFromKafka: false },
 } as const;
 
+const javaError = (id: RowId): ErrorLayer => ({
+  classes: [id, ...supersOf(id), 'Error'],
+  fields: { name: id },
+});
+
+/*
+ * TransactionManager.maybeFailWithError: once a request has failed, these operations throw a KafkaException with that error as its
+ * cause. Only the fencing errors and IllegalStateException keep their class.
+ */
+const WRAPPING: readonly Operation[] = ['send', 'sendOffsets', 'commit'];
+const NEVER_WRAPPED: readonly string[] = [
+  'ProducerFencedException',
+  'InvalidProducerEpochException',
+  'IllegalStateException',
+];
+
 const javaVariantsOf = onceByKey((operation: Operation): readonly ErrorVariant[] => [
-  ...rowsRaisedBy(operation).map(({ id }): ErrorVariant => ({
-    row: id,
-    layers: [{ classes: [id, ...supersOf(id), 'Error'], fields: { name: id } }],
-  })),
+  ...rowsRaisedBy(operation).flatMap(({ id }): ErrorVariant[] => {
+    const plain: ErrorVariant = { row: id, layers: [javaError(id)] };
+    return WRAPPING.includes(operation) && !NEVER_WRAPPED.includes(id)
+      ? [plain, { row: id, layers: [javaError('KafkaException'), javaError(id)] }]
+      : [plain];
+  }),
   UNKNOWN_VARIANT,
 ]);
 

@@ -451,8 +451,9 @@ export const kafkajs: ClientProfile = {
     ongoingAfterFailedBegin: false,
     ongoingAfterFailedCommit: false,
     secondAbortCuresRefusedAbort: false,
-    // src/producer/sendMessages.js takes the sequence numbers back after any failure, and an abort keeps the epoch.
-    reusableAfterFailedSend: 'if-refused',
+    // src/producer/sendMessages.js takes the sequence numbers back after any failure, also those of partitions that were written, and an
+    // abort keeps the epoch.
+    reusableAfterFailedSend: 'never',
     // src/producer/index.js, transaction(): the first one sends InitProducerId.
     initialisedBy: 'begin',
     // src/producer/eosManager/index.js, commit(): waits for no send.

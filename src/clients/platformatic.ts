@@ -409,6 +409,8 @@ export const platformatic: ClientProfile = {
     idKeys: [['transactionalId']],
     // dist/clients/producer/producer.js, beginTransaction refuses others.
     required: [{ path: ['idempotent'], value: true, whenAbsent: 'fault' }],
+    // dist/clients/producer/producer.js, #initIdempotentProducer: both default to 0, which claims to be an existing producer.
+    toReuseId: { producerId: '-1n', producerEpoch: '-1' },
     // dist/clients/producer/producer.js, constructor: randomUUID
     randomByDefault: true,
     inheritsFromKafka: false,

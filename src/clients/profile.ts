@@ -188,10 +188,9 @@ export interface Behaviour {
    * match the broker's: later records are refused, or acknowledged and dropped as duplicates.
    *
    * - `always`: an abort renews the producer epoch where needed. At worst the next transaction fails with an abortable error.
-   * - `if-refused`: only if the broker wrote nothing, so not after a retriable error.
-   * - `never`: not after a retriable error in one supported version, and not after a refusal in another.
+   * - `never`: no error shows that nothing was written, because one partition can be refused while another is written.
    */
-  readonly reusableAfterFailedSend: 'always' | 'if-refused' | 'never';
+  readonly reusableAfterFailedSend: 'always' | 'never';
   /** Which call initialises the transactional producer. */
   readonly initialisedBy: 'init' | 'connect' | 'begin';
   /** Does commit wait for unawaited sends? */
@@ -229,6 +228,8 @@ export interface TransactionalConfig {
     readonly value: string | number | boolean;
     readonly whenAbsent: 'fault' | 'fine';
   }[];
+  /** Settings without which the broker refuses a transactional id that has been used before, with their values as source text. */
+  readonly toReuseId?: Readonly<Record<string, string>>;
   /** Does the client generate a random id when none is given? */
   readonly randomByDefault: boolean;
   /** Do producers inherit the settings passed to `new Kafka(...)`? */

@@ -31,8 +31,7 @@ export function finalAbortVariants(table: VariantTable): bigint {
 /** The errors of a send after which the producer's next batch can be lost or refused, even after an abort. */
 export function sequenceBreakingVariants(table: VariantTable): bigint {
   const reusable = profileOf(table.client).behaviour.reusableAfterFailedSend;
-  if (table.operation !== 'send' || reusable === 'always') return 0n;
-  return table.raised & (reusable === 'never' ? table.all : maskOf(table, 'retriable'));
+  return table.operation === 'send' && reusable === 'never' ? table.raised : 0n;
 }
 
 /** The errors with which librdkafka says that the call itself has timed out, and must be resumed. */

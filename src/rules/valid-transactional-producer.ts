@@ -3,13 +3,14 @@ import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
 
 const MESSAGES: Readonly<
-  Record<string, 'noId' | 'randomId' | 'randomByDefault' | 'misplacedId' | 'setting'>
+  Record<string, 'noId' | 'randomId' | 'randomByDefault' | 'misplacedId' | 'setting' | 'fencedOnRestart'>
 > = {
   'no-id': 'noId',
   'random-id': 'randomId',
   'random-by-default': 'randomByDefault',
   'misplaced-id': 'misplacedId',
   setting: 'setting',
+  'fenced-on-restart': 'fencedOnRestart',
 };
 
 export const validTransactionalProducer = createRule({
@@ -27,10 +28,13 @@ export const validTransactionalProducer = createRule({
       randomId:
         'This transactional id changes on every start, so an earlier instance is never fenced and its open transaction blocks consumers. Use an id that stays the same across restarts.',
       randomByDefault:
-        '{{client}} generates a random transactional id by default, so an earlier instance is never fenced. Set an id that stays the same across restarts.',
+        '{{client}} generates a random transactional id by default, so an earlier instance is never fenced. Set a stable id, with `producerId: -1n, producerEpoch: -1`.',
       misplacedId: '{{client}} does not read the transactional id from `{{setting}}`. {{advice}}',
       setting:
         '{{client}} documents `{{setting}}: {{value}}` as required for transactions. Set that in the producer options.',
+      fencedOnRestart:
+        'Once this transactional id has been used, the broker refuses every new {{client}} producer with PRODUCER_FENCED, as after a restart. Set `{{settings}}`.',
+      setAll: 'Set `{{settings}}`.',
       setRequired: 'Set `{{setting}}: {{value}}`.',
     },
   },

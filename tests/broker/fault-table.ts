@@ -63,10 +63,10 @@ function expectBehaviour(client: TestClient, { failure, steps, delivered }: Obse
   if (failure.operation === 'commit') {
     if (isTransient) expect(steps.includes('commit again')).toBe(behaviour.resumesCommit);
   } else if (
-    behaviour.reusableAfterFailedSend !== 'never' &&
+    behaviour.reusableAfterFailedSend === 'always' &&
     (isTransient || rows.includes('RecordTooLargeException'))
   ) {
-    expect(isReusable).toBe(behaviour.reusableAfterFailedSend === 'always' || !isTransient);
+    expect(isReusable).toBe(true);
   }
 }
 

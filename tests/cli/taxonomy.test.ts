@@ -31,7 +31,7 @@ describe('kafka-transactions taxonomy', () => {
 
   it.each([
     ['TimeoutException', ['kafkajs', '@platformatic/kafka']],
-    ['TopicAuthorizationException', ['@platformatic/kafka']],
+    ['TopicAuthorizationException', ['kafkajs', '@platformatic/kafka']],
     ['GroupAuthorizationException', []],
   ])('says which clients need a new producer after %s', async (row, clients) => {
     const sections = (await asked(row)).out.split(/^(?=\S)/m);

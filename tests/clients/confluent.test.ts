@@ -12,6 +12,8 @@ import { classesOf, rejectionOf, rowsOf } from './observed-error.js';
 const require = createRequire(import.meta.url);
 const NAME = '@confluentinc/kafka-javascript';
 const profile = profileOf('confluent');
+/** Classes of a later version than the installed one. */
+const LATER = ['SerializationError', 'KeySerializationError', 'ValueSerializationError'];
 
 interface Producer {
   connect: () => Promise<void>;
@@ -60,7 +62,7 @@ describe('the tables of Confluent’s package', () => {
   });
 
   it('has the exports of its KafkaJS API, and no others', () => {
-    expect(memberNames('namespace').sort()).toEqual(Object.keys(KafkaJS).sort());
+    expect(memberNames('namespace').sort()).toEqual([...Object.keys(KafkaJS), ...LATER].sort());
   });
 
   it('does not have the names that the profile calls absent', () => {
@@ -80,7 +82,11 @@ describe('the tables of Confluent’s package', () => {
         .filter((entry): entry is [string, new () => Error] => isErrorClass(entry[1]))
         .map(([name, { prototype }]) => [name, [name, ...classesOf(prototype as object)]]),
     );
-    expect(profile.errorClasses).toEqual({ ...installed, LibrdKafkaError: ['LibrdKafkaError', 'Error'] });
+    const known = Object.entries(profile.errorClasses).filter(([name]) => !LATER.includes(name));
+    expect(Object.fromEntries(known)).toEqual({
+      ...installed,
+      LibrdKafkaError: ['LibrdKafkaError', 'Error'],
+    });
   });
 
   it.each([
@@ -114,7 +120,7 @@ describe('the tables of Confluent’s package', () => {
         ? !kafkaJS.includes(name.slice('KafkaJS.'.length))
         : !rdkafka.includes(name.replace('RdKafka.', '')),
     );
-    expect(undeclared).toEqual(['KafkaJS.KafkaJSNoBrokerAvailableError']);
+    expect(undeclared).toEqual(['KafkaJSNoBrokerAvailableError', ...LATER].map((name) => `KafkaJS.${name}`));
   });
 
   it('leads to the callback API from the top and from RdKafka', () => {

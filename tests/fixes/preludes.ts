@@ -41,7 +41,7 @@ const undo = (tx) => tx.abort().catch(console.warn);`;
 /** A producer of Platformatic's client, and a guarded abort. */
 export const PLATFORMATIC = `${UNRESOLVED}
 import { Producer, ProtocolError, ResponseError } from '@platformatic/kafka';
-const producer = new Producer({ clientId: 'c', bootstrapBrokers: ['b'], idempotent: true, transactionalId: 't' });
+const producer = new Producer({ clientId: 'c', bootstrapBrokers: ['b'], idempotent: true, producerId: -1n, producerEpoch: -1, transactionalId: 't' });
 const undo = (tx) => tx.abort().catch(console.warn);`;
 
 /** A function that does some work in a transaction `tx`, which it ends correctly. */

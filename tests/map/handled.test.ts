@@ -3,8 +3,8 @@ import { mapOf } from './map-of.js';
 
 /** The verdict on an abortable error of `send`, for a handler inside the given loop. */
 function verdictOf(handler: string, loop = 'for (const messages of batches)'): string | undefined {
-  const code = `import { Kafka } from 'kafkajs';
-    const producer = new Kafka({ brokers: ['b'] }).producer({ transactionalId: 't' });
+  const code = `import { KafkaJS } from '@confluentinc/kafka-javascript';
+    const producer = new KafkaJS.Kafka({}).producer({ kafkaJS: { transactionalId: 't' } });
     export const status = {};
     export async function publish(batches, messages) {
       ${loop} {

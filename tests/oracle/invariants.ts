@@ -144,7 +144,7 @@ function leavesStaleSequence(send: OperationEvent): boolean {
     reusableAfterFailedSend === 'always'
   )
     return false;
-  return failedWith(send, ...(reusableAfterFailedSend === 'never' ? ANY_CATEGORY : RETRIABLE));
+  return failedWith(send, ...ANY_CATEGORY);
 }
 
 const isInDoubt = (commit: OperationEvent): boolean =>

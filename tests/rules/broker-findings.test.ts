@@ -26,7 +26,7 @@ await producer.connect();`;
 
 const PLATFORMATIC = `
 import { Producer } from '@platformatic/kafka';
-const producer = new Producer({ clientId: 'orders', bootstrapBrokers: ['localhost:9092'], idempotent: true, transactionalId: 'orders' });`;
+const producer = new Producer({ clientId: 'orders', bootstrapBrokers: ['localhost:9092'], idempotent: true, producerId: -1n, producerEpoch: -1, transactionalId: 'orders' });`;
 
 describe('reusableAfterFailedSend', () => {
   it('reports the next batch on a kafkajs producer whose send timed out', () => {
@@ -61,6 +61,25 @@ export async function publish(messages) {
         throw new AggregateError([error, abortError]);
       });
       if (left > 0 && error.name === 'KafkaJSNumberOfRetriesExceeded') continue;
+      throw error;
+    }
+    return transaction.commit();
+  }
+}`);
+  });
+
+  it('reports a retry on a kafkajs producer whose send was refused, perhaps for one partition only', () => {
+    expectReports(`${KAFKAJS}
+export async function publish(messages) {
+  for (let left = 3; ; left -= 1) {
+    const transaction = await producer.transaction(); // report: no-defunct-producer-reuse
+    try {
+      await transaction.send({ topic: 'orders', messages });
+    } catch (error) {
+      await transaction.abort().catch((abortError) => {
+        throw new AggregateError([error, abortError]);
+      });
+      if (left > 0 && error.type === 'INVALID_TXN_STATE') continue;
       throw error;
     }
     return transaction.commit();
@@ -206,6 +225,43 @@ export async function begin() {
     return await producer.beginTransaction();
   } catch (error) {
     if (error.findBy?.('code', 'PLT_KFK_AUTHENTICATION')) console.error('Check the credentials');
+    throw error;
+  }
+}`);
+  });
+});
+
+describe('errors that were read in the sources of a client', () => {
+  it('accepts tests for the serialization errors of Confluent', () => {
+    expectReports(`${CONFLUENT}
+export async function publish(messages) {
+  await producer.transaction();
+  try {
+    await producer.send({ topic: 'orders', messages });
+  } catch (error) {
+    await producer.abort().catch((abortError) => console.error(abortError));
+    if (error.name === 'KeySerializationError') return 'bad key';
+    if (error.code === KafkaJS.ErrorCodes.ERR__VALUE_SERIALIZATION) return 'bad value';
+    throw error;
+  }
+  await producer.commit();
+}`);
+  });
+
+  it('reports a resend after a time-out that the Java client wraps as the cause', () => {
+    expectReports(`import { TimeoutException } from './errors.js';
+export async function publish(producer, record) {
+  await producer.beginTransaction();
+  try {
+    try {
+      await producer.send(record);
+    } catch (error) {
+      if (!(error.cause instanceof TimeoutException)) throw error;
+      await producer.send(record); // report: no-transactional-send-retry
+    }
+    await producer.commitTransaction();
+  } catch (error) {
+    await producer.close();
     throw error;
   }
 }`);

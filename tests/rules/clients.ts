@@ -14,7 +14,7 @@ export const rdkafka = (code: string): string =>
   code;
 
 export const platformatic = (code: string): string =>
-  "import { Producer } from '@platformatic/kafka'; const producer = new Producer({ clientId: 'orders', bootstrapBrokers: ['kafka:9092'], idempotent: true, transactionalId: 'orders' });" +
+  "import { Producer } from '@platformatic/kafka'; const producer = new Producer({ clientId: 'orders', bootstrapBrokers: ['kafka:9092'], idempotent: true, producerId: -1n, producerEpoch: -1, transactionalId: 'orders' });" +
   code;
 
 export const nestjs = (code: string): string =>

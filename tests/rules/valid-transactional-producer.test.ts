@@ -81,8 +81,48 @@ class Bus {
 export const bus = new Bus(producer, new Kafka({}).producer());
 `),
     },
+    {
+      name: 'says at the begin that it is a new Platformatic producer',
+      code: platformatic(`
+const own = new Producer({ idempotent: true, transactionalId: 'orders' });
+export const begin = () => own.beginTransaction({ producerId: -1n, producerEpoch: -1 });
+`),
+    },
   ],
   invalid: [
+    ...(
+      [
+        [2020, 'producerId: -1n, producerEpoch: -1'],
+        [2019, 'producerId: BigInt(-1), producerEpoch: -1'],
+      ] as const
+    ).map(([ecmaVersion, settings]) => {
+      const program = (more: string): string => `import { Producer } from '@platformatic/kafka';
+const own = new Producer({ idempotent: true, transactionalId: 'orders'${more} });
+export const begin = () => own.beginTransaction();`;
+      return {
+        name: `is fenced on every restart, in ES${ecmaVersion}`,
+        code: program(''),
+        languageOptions: { ecmaVersion },
+        errors: [
+          {
+            messageId: 'fencedOnRestart' as const,
+            message:
+              'Once this transactional id has been used, the broker refuses every new @platformatic/kafka producer with PRODUCER_FENCED, as after a restart. Set `producerId: -1n, producerEpoch: -1`.',
+            line: 2,
+            column: 26,
+            endLine: 2,
+            endColumn: 73,
+            suggestions: [
+              {
+                messageId: 'setAll' as const,
+                desc: `Set \`${settings}\`.`,
+                output: program(`, ${settings}`),
+              },
+            ],
+          },
+        ],
+      };
+    }),
     {
       name: 'has no transactional id',
       code: kafkajs(`
@@ -166,7 +206,7 @@ export const begin = () => own.beginTransaction();
         {
           messageId: 'randomByDefault',
           message:
-            '@platformatic/kafka generates a random transactional id by default, so an earlier instance is never fenced. Set an id that stays the same across restarts.',
+            '@platformatic/kafka generates a random transactional id by default, so an earlier instance is never fenced. Set a stable id, with `producerId: -1n, producerEpoch: -1`.',
           line: 2,
           column: 26,
           endLine: 2,
@@ -195,7 +235,7 @@ export const begin = () => own.transaction();
     {
       name: 'is not idempotent',
       code: platformatic(`
-const own = new Producer({ clientId: 'orders', bootstrapBrokers: ['kafka:9092'], transactionalId: 'orders', idempotent: false });
+const own = new Producer({ clientId: 'orders', producerId: -1n, producerEpoch: -1, transactionalId: 'orders', idempotent: false });
 export const begin = () => own.beginTransaction();
 `),
       errors: [
@@ -204,15 +244,15 @@ export const begin = () => own.beginTransaction();
           message:
             '@platformatic/kafka documents `idempotent: true` as required for transactions. Set that in the producer options.',
           line: 2,
-          column: 109,
+          column: 111,
           endLine: 2,
-          endColumn: 126,
+          endColumn: 128,
           suggestions: [
             {
               messageId: 'setRequired',
               desc: 'Set `idempotent: true`.',
               output: platformatic(`
-const own = new Producer({ clientId: 'orders', bootstrapBrokers: ['kafka:9092'], transactionalId: 'orders', idempotent: true });
+const own = new Producer({ clientId: 'orders', producerId: -1n, producerEpoch: -1, transactionalId: 'orders', idempotent: true });
 export const begin = () => own.beginTransaction();
 `),
             },

@@ -3,11 +3,17 @@ import type { Candidate, FixContext } from '../candidate.js';
 import { replaced } from '../editing/change.js';
 import { appendedProperty } from '../editing/properties.js';
 
-type MessageIds = 'setRequired';
+type MessageIds = 'setRequired' | 'setAll';
 
 /** Sets a producer option to the value that the client requires for transactions. */
-export function requiredSetting({ finding, sourceCode }: FixContext): Candidate<MessageIds>[] {
+export function requiredSetting({ finding, sourceCode, target }: FixContext): Candidate<MessageIds>[] {
   const { node, detail, quoted } = finding;
+  const all = quoted?.['settings'];
+  if (all !== undefined && node.type === T.ObjectExpression) {
+    const settings = target.syntax >= 2020 ? all : all.replace(/(-?\d+)n\b/, 'BigInt($1)');
+    const change = [appendedProperty(sourceCode, node, settings)];
+    return [{ change, isSafe: false, messageId: 'setAll', data: { settings } }];
+  }
   const setting = quoted?.['setting'];
   const value = quoted?.['value'];
   if (detail !== 'setting' || setting === undefined || value === undefined) return [];

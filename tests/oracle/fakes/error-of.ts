@@ -29,6 +29,8 @@ function classOf(client: ClientId, name: string): ErrorClass {
   if (name === 'AssertionError') return AssertionError;
   if (name === 'LibrdKafkaError') return LibrdKafkaError;
   if (client === 'kip-1050' || client === 'kafkajs-like') throw new Error(`${client} has no fake`);
+  // The installed version predates these subclasses.
+  if (name.endsWith('SerializationError')) return classOf(client, 'KafkaJSError');
   const found = client === 'confluent' ? REAL.confluent.KafkaJS[name] : REAL[client][name];
   if (typeof found !== 'function') throw new Error(`${client} has no error class ${name}`);
   return found as ErrorClass;

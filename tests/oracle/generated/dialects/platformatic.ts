@@ -10,7 +10,7 @@ export const platformatic: Dialect = {
   head: `const { Consumer, GenericError, MultipleErrors, Producer, TimeoutError } = require('@platformatic/kafka');
 const options = { clientId: 'app', bootstrapBrokers: ['broker:9092'] };
 const consumer = new Consumer({ ...options, groupId: 'group' });
-const producer = new Producer({ ...options, transactionalId: 'orders', idempotent: true, retries: 2 });`,
+const producer = new Producer({ ...options, producerId: -1n, producerEpoch: -1, transactionalId: 'orders', idempotent: true, retries: 2 });`,
   setUp: [],
   handle: 'tx',
   begin: ['const tx = await producer.beginTransaction();'],

@@ -3,7 +3,7 @@ const producer = new Producer({
   clientId: 'c',
   bootstrapBrokers: ['b'],
   idempotent: true,
-  transactionalId: 't',
+  producerId: -1n, producerEpoch: -1, transactionalId: 't',
 });
 
 export function run(m, done) {

@@ -10,7 +10,7 @@ const makeProducer = (wall: string) =>
     bootstrapBrokers: ['botany-kafka:9092'],
     serializers: stringSerializers,
     idempotent: true,
-    transactionalId: `lichen-watch-${wall}`,
+    producerId: -1n, producerEpoch: -1, transactionalId: `lichen-watch-${wall}`,
   });
 
 export class LichenWatch {

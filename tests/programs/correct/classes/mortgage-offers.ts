@@ -26,7 +26,7 @@ export class OfferDesk {
       bootstrapBrokers: this.brokers,
       serializers: stringSerializers,
       idempotent: true,
-      transactionalId: `offer-desk-${this.branch}`,
+      producerId: -1n, producerEpoch: -1, transactionalId: `offer-desk-${this.branch}`,
     });
   }
 

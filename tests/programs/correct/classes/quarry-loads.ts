@@ -15,7 +15,7 @@ export default class LoadBook {
       bootstrapBrokers: ['quarry-kafka:9092'],
       serializers: stringSerializers,
       idempotent: true,
-      transactionalId: 'quarry-load-book',
+      producerId: -1n, producerEpoch: -1, transactionalId: 'quarry-load-book',
     }),
   ) {}
 

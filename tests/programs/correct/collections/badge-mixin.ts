@@ -44,7 +44,7 @@ export function Transactional<B extends Constructor<{ readonly producer: StringP
 export class Badges extends Transactional(Repository<{ id: string; holder: string }>) {
   static create(bootstrapBrokers: string[]): Badges {
     return new Badges(
-      new Producer({ clientId: 'badges', bootstrapBrokers, serializers: stringSerializers, idempotent: true, transactionalId: 'badges' }),
+      new Producer({ clientId: 'badges', bootstrapBrokers, serializers: stringSerializers, idempotent: true, producerId: -1n, producerEpoch: -1, transactionalId: 'badges' }),
     );
   }
 

@@ -2,7 +2,7 @@ import { Producer } from '@platformatic/kafka';
 const producer = new Producer({
   clientId: 'c',
   bootstrapBrokers: ['b'],
-  transactionalId: 't',
+  producerId: -1n, producerEpoch: -1, transactionalId: 't',
   idempotent: true,
   retries: 2,
 });

@@ -6,7 +6,7 @@ const producer = new Producer({
   bootstrapBrokers: ['kafka-0:9092'],
   serializers: stringSerializers,
   idempotent: true,
-  transactionalId: 'pharmacy-stock-0',
+  producerId: -1n, producerEpoch: -1, transactionalId: 'pharmacy-stock-0',
 });
 
 const brokerSays = (err, apiId) => MultipleErrors.isMultipleErrors(err) && err.findBy('apiId', apiId);

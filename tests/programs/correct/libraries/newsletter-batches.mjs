@@ -8,7 +8,7 @@ const producer = new Producer({
   bootstrapBrokers: ['kafka-1:9092', 'kafka-2:9092'],
   serializers: stringSerializers,
   idempotent: true,
-  transactionalId: 'newsletter-batches',
+  producerId: -1n, producerEpoch: -1, transactionalId: 'newsletter-batches',
 });
 
 // one transaction at a time per producer

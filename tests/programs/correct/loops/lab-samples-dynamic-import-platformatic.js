@@ -10,7 +10,7 @@ async function open (bootstrapBrokers, lab) {
       bootstrapBrokers,
       serializers: stringSerializers,
       idempotent: true,
-      transactionalId: `lab-samples-${lab}`
+      producerId: -1n, producerEpoch: -1, transactionalId: `lab-samples-${lab}`
     })
   }
 }

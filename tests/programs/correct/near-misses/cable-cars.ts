@@ -7,7 +7,7 @@ const producer = new Producer({
   bootstrapBrokers: ['summit:9092'],
   serializers: stringSerializers,
   idempotent: true,
-  transactionalId: 'cable-cars',
+  producerId: -1n, producerEpoch: -1, transactionalId: 'cable-cars',
 });
 
 export async function ride({ cabin, riders }: Ride): Promise<void> {

@@ -6,7 +6,7 @@ const producer = new Producer({
   clientId: 'greenhouse',
   bootstrapBrokers: ['kafka:9092'],
   idempotent: true,
-  transactionalId: 'greenhouse-climate',
+  producerId: -1n, producerEpoch: -1, transactionalId: 'greenhouse-climate',
   serializers: stringSerializers,
 });
 

@@ -10,7 +10,7 @@ const producer = new Producer<string, Loan>({
   clientId: 'museum-loans',
   bootstrapBrokers: ['archive:9092'],
   idempotent: true,
-  transactionalId: 'museum-loans',
+  producerId: -1n, producerEpoch: -1, transactionalId: 'museum-loans',
   serializers: { key: stringSerializer, value: jsonSerializer },
 });
 

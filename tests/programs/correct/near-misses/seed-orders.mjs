@@ -7,7 +7,7 @@ export class SeedOrders {
     ...base,
     serializers: stringSerializers,
     idempotent: true,
-    transactionalId: 'seed-orders',
+    producerId: -1n, producerEpoch: -1, transactionalId: 'seed-orders',
   });
   consumer = new Consumer({ ...base, groupId: 'seed-orders', deserializers: stringDeserializers });
 

@@ -5,7 +5,7 @@ const producer = new Producer({
   bootstrapBrokers: ['facility:9092'],
   serializers: stringSerializers,
   idempotent: true,
-  transactionalId: 'window-cleaning',
+  producerId: -1n, producerEpoch: -1, transactionalId: 'window-cleaning',
 });
 
 export async function cleaned(building: string, floors: number[]): Promise<void> {

@@ -8,7 +8,7 @@ const open = (bootstrapBrokers: string[], lane: number): LaneProducer =>
     bootstrapBrokers,
     serializers: stringSerializers,
     idempotent: true,
-    transactionalId: `ledger-lane-${lane}`,
+    producerId: -1n, producerEpoch: -1, transactionalId: `ledger-lane-${lane}`,
   });
 
 export class Lanes {

@@ -23,7 +23,7 @@ export const shipmentLabels: FastifyPluginAsync<{ brokers: string[] }> = async (
     bootstrapBrokers: brokers,
     serializers: stringSerializers,
     idempotent: true,
-    transactionalId: 'shipment-labels-0',
+    producerId: -1n, producerEpoch: -1, transactionalId: 'shipment-labels-0',
   });
   app.addHook('onClose', () => producer.close());
 

@@ -5,7 +5,7 @@ const producer = new Producer({
   bootstrapBrokers: ['apiary:9092'],
   serializers: stringSerializers,
   idempotent: true,
-  transactionalId: 'beehive-weights',
+  producerId: -1n, producerEpoch: -1, transactionalId: 'beehive-weights',
 });
 
 const has = (err, ...ids) => GenericError.isGenericError(err) && ids.some((id) => err.findBy('apiId', id));

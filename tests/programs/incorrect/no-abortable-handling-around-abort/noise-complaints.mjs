@@ -10,7 +10,7 @@ export class ComplaintRegister {
       clientId: `complaints-${district}`,
       bootstrapBrokers,
       idempotent: true,
-      transactionalId: `complaints-${district}`,
+      producerId: -1n, producerEpoch: -1, transactionalId: `complaints-${district}`,
       serializers: stringSerializers,
       retries: 5,
     });

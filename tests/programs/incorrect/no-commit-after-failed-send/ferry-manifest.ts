@@ -5,7 +5,7 @@ const producer = new Producer({
   ...common,
   serializers: stringSerializers,
   idempotent: true,
-  transactionalId: 'ferry-manifest',
+  producerId: -1n, producerEpoch: -1, transactionalId: 'ferry-manifest',
 });
 const consumer = new Consumer({ ...common, groupId: 'ferry-manifest', deserializers: stringDeserializers });
 

@@ -5,7 +5,7 @@ const producer = new Producer({
   bootstrapBrokers: ['kitchen-kafka:9092'],
   serializers: stringSerializers,
   idempotent: true,
-  transactionalId: 'larder-stock',
+  producerId: -1n, producerEpoch: -1, transactionalId: 'larder-stock',
 });
 
 /**

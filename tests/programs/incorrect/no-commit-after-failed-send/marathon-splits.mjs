@@ -14,7 +14,7 @@ export class SplitPublisher {
       bootstrapBrokers: brokers,
       serializers: stringSerializers,
       idempotent: true,
-      transactionalId: `marathon-${race}`,
+      producerId: -1n, producerEpoch: -1, transactionalId: `marathon-${race}`,
     });
   }
 

@@ -18,7 +18,7 @@ async function session(sheet: string, ends: End[]): Promise<void> {
     bootstrapBrokers: ['curling-kafka:9092'],
     serializers: stringSerializers,
     idempotent: true,
-    transactionalId: `curling-${sheet}`,
+    producerId: -1n, producerEpoch: -1, transactionalId: `curling-${sheet}`,
   });
   try {
     const tx = await producer.beginTransaction();

@@ -19,7 +19,7 @@ export class FlightSlots {
   }
 
   start() {
-    this.#producer = new Producer({ ...this.#options, transactionalId: `flight-slots-${this.#options.area}` });
+    this.#producer = new Producer({ ...this.#options, producerId: -1n, producerEpoch: -1, transactionalId: `flight-slots-${this.#options.area}` });
     health.up('kafka');
   }
 

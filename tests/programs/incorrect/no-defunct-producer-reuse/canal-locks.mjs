@@ -8,7 +8,7 @@ const producer = new Producer({
   bootstrapBrokers: ['waterways:9092'],
   serializers: stringSerializers,
   idempotent: true,
-  transactionalId: 'canal-locks-log',
+  producerId: -1n, producerEpoch: -1, transactionalId: 'canal-locks-log',
 });
 
 /** What a second transaction may cure. */

@@ -22,7 +22,7 @@ function borrow(): StringProducer {
     bootstrapBrokers: ['kafka:9092'],
     serializers: stringSerializers,
     idempotent: true,
-    transactionalId: `depots-${serial}`,
+    producerId: -1n, producerEpoch: -1, transactionalId: `depots-${serial}`,
   });
 }
 

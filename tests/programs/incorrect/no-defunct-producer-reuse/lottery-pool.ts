@@ -6,7 +6,7 @@ const createProducer = (slot: number) =>
     bootstrapBrokers: ['kafka:9092'],
     serializers: stringSerializers,
     idempotent: true,
-    transactionalId: `lottery-${slot}`,
+    producerId: -1n, producerEpoch: -1, transactionalId: `lottery-${slot}`,
   });
 
 type TxProducer = ReturnType<typeof createProducer>;

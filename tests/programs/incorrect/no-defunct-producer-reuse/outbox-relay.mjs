@@ -17,7 +17,7 @@ export class OutboxRelay {
       clientId: 'outbox-relay',
       bootstrapBrokers: brokers,
       idempotent: true,
-      transactionalId: `outbox-relay-${slot}`,
+      producerId: -1n, producerEpoch: -1, transactionalId: `outbox-relay-${slot}`,
       serializers: stringSerializers,
     });
   }

@@ -14,7 +14,7 @@ const producer = new Producer({
   clientId: base.clientId,
   bootstrapBrokers: [...base.bootstrapBrokers],
   idempotent: true,
-  transactionalId: `photo-tagger-${process.env.SLOT ?? 0}`,
+  producerId: -1n, producerEpoch: -1, transactionalId: `photo-tagger-${process.env.SLOT ?? 0}`,
   serializers: stringSerializers,
 });
 

@@ -8,7 +8,7 @@ const producer = new Producer({
   bootstrapBrokers: ['kafka:9092'],
   serializers: stringSerializers,
   idempotent: true,
-  transactionalId: 'price-bus-0',
+  producerId: -1n, producerEpoch: -1, transactionalId: 'price-bus-0',
 });
 
 function toMessages({ symbol, bid, ask }) {

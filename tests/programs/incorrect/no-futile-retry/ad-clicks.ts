@@ -23,7 +23,7 @@ export class ClickSink {
       clientId: 'click-sink',
       bootstrapBrokers: brokers,
       idempotent: true,
-      transactionalId: `click-sink-${region}`,
+      producerId: -1n, producerEpoch: -1, transactionalId: `click-sink-${region}`,
       serializers: stringSerializers,
     });
   }

@@ -6,7 +6,7 @@ const producer = new Producer({
   bootstrapBrokers: ['barriers:9092'],
   serializers: stringSerializers,
   idempotent: true,
-  transactionalId: 'barrier-events',
+  producerId: -1n, producerEpoch: -1, transactionalId: 'barrier-events',
 });
 
 const fenced = (err) => GenericError.isGenericError(err) && err.findBy('apiId', 'PRODUCER_FENCED') !== null;

@@ -27,7 +27,7 @@ export class EmissionPermits {
       bootstrapBrokers: brokers,
       serializers: stringSerializers,
       idempotent: true,
-      transactionalId: `emission-permits-${country}`,
+      producerId: -1n, producerEpoch: -1, transactionalId: `emission-permits-${country}`,
     });
   }
 

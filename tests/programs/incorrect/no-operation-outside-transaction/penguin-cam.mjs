@@ -5,7 +5,7 @@ const producer = new Producer({
   bootstrapBrokers: ['localhost:9092'],
   serializers: stringSerializers,
   idempotent: true,
-  transactionalId: 'penguin-cam-1'
+  producerId: -1n, producerEpoch: -1, transactionalId: 'penguin-cam-1'
 })
 
 // frames: [{ id, penguins }]

@@ -15,7 +15,7 @@ const producer = new Producer({
   clientId: 'sensors',
   bootstrapBrokers,
   idempotent: true,
-  transactionalId: 'sensors-1',
+  producerId: -1n, producerEpoch: -1, transactionalId: 'sensors-1',
   serializers: stringSerializers,
 });
 const consumer = new Consumer({

@@ -8,7 +8,7 @@ const newProducer = () =>
     clientId: 'grid-settlement',
     bootstrapBrokers: ['kafka:9092'],
     idempotent: true,
-    transactionalId: 'grid-settlement',
+    producerId: -1n, producerEpoch: -1, transactionalId: 'grid-settlement',
     serializers: { key: stringSerializer, value: jsonSerializer },
   });
 

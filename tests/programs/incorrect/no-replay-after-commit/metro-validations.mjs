@@ -6,7 +6,7 @@ const create = (line) =>
     bootstrapBrokers: ['metro:9092'],
     serializers: stringSerializers,
     idempotent: true,
-    transactionalId: `metro-${line}`,
+    producerId: -1n, producerEpoch: -1, transactionalId: `metro-${line}`,
   });
 
 export async function validate(line, validations) {

@@ -9,7 +9,7 @@ async function reportOnce(shaft: string, gas: number[]): Promise<void> {
     bootstrapBrokers,
     serializers: stringSerializers,
     idempotent: true,
-    transactionalId: `shaft-${shaft}`,
+    producerId: -1n, producerEpoch: -1, transactionalId: `shaft-${shaft}`,
   });
   try {
     const tx = await producer.beginTransaction();

@@ -18,7 +18,7 @@ const producer = new Producer({
   clientId: 'clicks',
   bootstrapBrokers,
   idempotent: true,
-  transactionalId: 'clicks-writer',
+  producerId: -1n, producerEpoch: -1, transactionalId: 'clicks-writer',
   serializers: stringSerializers,
 });
 const consumer = new Consumer({

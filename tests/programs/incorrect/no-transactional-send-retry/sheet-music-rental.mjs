@@ -6,7 +6,7 @@ const producer = new Producer({
   bootstrapBrokers: process.env.BROKERS.split(','),
   serializers: stringSerializers,
   idempotent: true,
-  transactionalId: `sheet-music-${process.env.BRANCH}`,
+  producerId: -1n, producerEpoch: -1, transactionalId: `sheet-music-${process.env.BRANCH}`,
 });
 
 /** Wraps a function so that a failed call is made again. */

@@ -10,7 +10,7 @@ const producer = new Producer({
   clientId: 'tide-gauges',
   bootstrapBrokers: ['sea-kafka:9092'],
   idempotent: true,
-  transactionalId: 'tide-gauges-writer',
+  producerId: -1n, producerEpoch: -1, transactionalId: 'tide-gauges-writer',
   serializers: stringSerializers,
 });
 

@@ -18,7 +18,7 @@ const producer = new Producer<string, Signature, string, string>({
   bootstrapBrokers: [process.env.KAFKA_BROKER ?? 'localhost:9092'],
   serializers: { key: stringSerializer, value: jsonSerializer, headerKey: stringSerializer, headerValue: stringSerializer },
   idempotent: true,
-  transactionalId: 'document-signing',
+  producerId: -1n, producerEpoch: -1, transactionalId: 'document-signing',
 });
 
 function signatureOf({ id, signer, content }: SignedDocument): Signature {

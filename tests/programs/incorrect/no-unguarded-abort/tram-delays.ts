@@ -14,7 +14,7 @@ export function delayPublisher(brokers: string[], depot: string, log: FastifyBas
     clientId: `delays-${depot}`,
     bootstrapBrokers: brokers,
     idempotent: true,
-    transactionalId: `delays-${depot}`,
+    producerId: -1n, producerEpoch: -1, transactionalId: `delays-${depot}`,
     serializers: stringSerializers,
   });
 

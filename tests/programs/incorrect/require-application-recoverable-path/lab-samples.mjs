@@ -5,7 +5,7 @@ const producer = new Producer({
   bootstrapBrokers: (process.env.KAFKA ?? 'localhost:9092').split(','),
   serializers: stringSerializers,
   idempotent: true,
-  transactionalId: 'lab-samples',
+  producerId: -1n, producerEpoch: -1, transactionalId: 'lab-samples',
 });
 
 export async function register(samples) {

@@ -12,7 +12,7 @@ export class InverterFeed {
       bootstrapBrokers,
       serializers: stringSerializers,
       idempotent: true,
-      transactionalId: `inverters-${plant}`,
+      producerId: -1n, producerEpoch: -1, transactionalId: `inverters-${plant}`,
     });
   }
 

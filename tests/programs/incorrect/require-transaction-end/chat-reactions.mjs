@@ -5,7 +5,7 @@ const producer = new Producer({
   bootstrapBrokers: (process.env.BROKERS ?? 'localhost:9092').split(','),
   serializers: stringSerializers,
   idempotent: true,
-  transactionalId: 'reactions-writer'
+  producerId: -1n, producerEpoch: -1, transactionalId: 'reactions-writer'
 })
 
 const queue = []

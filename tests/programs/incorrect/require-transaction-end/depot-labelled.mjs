@@ -14,7 +14,7 @@ export class DepotSync {
       bootstrapBrokers: this.#settings.brokers,
       serializers: stringSerializers,
       idempotent: true,
-      transactionalId: 'depot-sync',
+      producerId: -1n, producerEpoch: -1, transactionalId: 'depot-sync',
     }));
   }
 

@@ -8,7 +8,7 @@ const producer = new Producer({
   ...common,
   serializers: stringSerializers,
   idempotent: true,
-  transactionalId: 'notary-0',
+  producerId: -1n, producerEpoch: -1, transactionalId: 'notary-0',
 });
 
 const after = (deed) => [{ topic: deed.topic, partition: deed.partition, offset: deed.offset + 1n }];

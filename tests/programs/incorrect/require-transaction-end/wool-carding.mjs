@@ -7,7 +7,7 @@ const producer = new Producer({
   bootstrapBrokers: ['mill-1:9092', 'mill-2:9092'],
   serializers: stringSerializers,
   idempotent: true,
-  transactionalId: 'wool-carding-mill-1',
+  producerId: -1n, producerEpoch: -1, transactionalId: 'wool-carding-mill-1',
 });
 
 async function bales(path) {

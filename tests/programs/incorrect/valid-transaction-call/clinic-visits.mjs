@@ -9,7 +9,7 @@ const producer = new Producer({
   ...common,
   serializers: stringSerializers,
   idempotent: true,
-  transactionalId: `${GROUP}-${process.env.WARD}`,
+  producerId: -1n, producerEpoch: -1, transactionalId: `${GROUP}-${process.env.WARD}`,
 });
 
 async function encode({ topic, partition, offset, key, value }) {

@@ -5,7 +5,7 @@ const producer = new Producer({
   bootstrapBrokers: ['dock-kafka:9092'],
   serializers: stringSerializers,
   idempotent: true,
-  transactionalId: `dock-cranes-${process.env.TERMINAL}`,
+  producerId: -1n, producerEpoch: -1, transactionalId: `dock-cranes-${process.env.TERMINAL}`,
 });
 
 /** Waits for a method with a trailing callback. */

@@ -5,7 +5,7 @@ const producer = new Producer({
   bootstrapBrokers: ['rooms:9092'],
   serializers: stringSerializers,
   idempotent: true,
-  transactionalId: 'escape-rooms',
+  producerId: -1n, producerEpoch: -1, transactionalId: 'escape-rooms',
 });
 
 export async function finish(room, team, seconds) {

@@ -4,7 +4,7 @@ const options = {
   clientId: 'bottle-returns',
   bootstrapBrokers: ['shop:9092'],
   serializers: stringSerializers,
-  transactionalId: `bottle-returns-${process.env.SHOP}`,
+  producerId: -1n, producerEpoch: -1, transactionalId: `bottle-returns-${process.env.SHOP}`,
 };
 const producer = new Producer(options);
 
