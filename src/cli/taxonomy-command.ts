@@ -20,7 +20,7 @@ import {
   type Row,
   type RowId,
 } from '../taxonomy/index.js';
-import { closeNames } from './close-names.js';
+import { closeNames } from '../syntax/close-names.js';
 import { TAXONOMY_HELP } from './help.js';
 import { parsed } from './options.js';
 import { painter, wantsColor, widthOf, type Io } from './terminal-io.js';
