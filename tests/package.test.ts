@@ -47,7 +47,9 @@ describe('the built package', () => {
     const refers = (file: string): boolean =>
       readFileSync(path.join(dist, file), 'utf8').includes('@typescript-eslint/utils');
 
-    expect(readdirSync(dist).filter((file) => file !== 'vendor' && refers(file))).toEqual([]);
+    expect(readdirSync(dist).filter((file) => !['runners', 'vendor'].includes(file) && refers(file))).toEqual(
+      [],
+    );
   });
 
   it('gives the same rules and presets to import', async () => {

@@ -7,6 +7,7 @@ Checks what a program does when an operation of a transactional Kafka producer f
 Commands:
   check [paths...]    report the mistakes in a project; needs no configuration
   map <files...>      for each transaction, what happens after each error
+  runner              print a module that runs transactions and recovers from their errors
   taxonomy [error]    the errors of KIP-1050, or one of them: its category, what to do,
                       and how each client spells it
 

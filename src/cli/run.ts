@@ -4,6 +4,7 @@ import { checkCommand } from './check/command.js';
 import { HELP } from './help.js';
 import { mapCommand } from './map-command.js';
 import { parsed } from './options.js';
+import { runnerCommand } from './runner-command.js';
 import { taxonomyCommand } from './taxonomy-command.js';
 import type { Io } from './terminal-io.js';
 import { UsageError } from './usage-error.js';
@@ -11,6 +12,7 @@ import { UsageError } from './usage-error.js';
 const COMMANDS: Readonly<Record<string, (args: readonly string[], io: Io) => number | Promise<number>>> = {
   check: checkCommand,
   map: mapCommand,
+  runner: runnerCommand,
   taxonomy: taxonomyCommand,
 };
 

@@ -7,6 +7,9 @@ const FORKS = [
   { fork: 'node-rdkafka-imhoff', original: 'node-rdkafka' },
 ] as const;
 
+export const forksOf = (name: string): string[] =>
+  FORKS.filter(({ original }) => original === name).map(({ fork }) => fork);
+
 /** Returns a client's modules, plus the same modules under the name of each fork. */
 export function withForks(modules: Readonly<Record<string, ModuleShape>>): Record<string, ModuleShape> {
   const aliases = FORKS.flatMap(({ fork, original }) =>

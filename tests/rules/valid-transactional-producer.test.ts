@@ -102,7 +102,7 @@ export const begin = () => own.beginTransaction();`;
       return {
         name: `is fenced on every restart, in ES${ecmaVersion}`,
         code: program(''),
-        languageOptions: { ecmaVersion },
+        languageOptions: { ecmaVersion } as object,
         errors: [
           {
             messageId: 'fencedOnRestart' as const,

@@ -1,0 +1,73 @@
+/* Chooses the runner, and the package that it takes its types from, by `--client` and the project's package.json. */
+import { existsSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { forksOf } from '../clients/forks.js';
+import { UsageError } from './usage-error.js';
+
+const withForks = (name: string): readonly [string, ...string[]] => [name, ...forksOf(name)];
+
+/** The packages of each runner. Its source imports the first. */
+const PACKAGES = {
+  kafkajs: withForks('kafkajs'),
+  confluent: withForks('@confluentinc/kafka-javascript'),
+  rdkafka: [...withForks('node-rdkafka'), '@platformatic/rdkafka'],
+  platformatic: withForks('@platformatic/kafka'),
+} as const;
+
+type Client = keyof typeof PACKAGES;
+
+const CLIENTS = Object.keys(PACKAGES) as Client[];
+const DEPENDENCY_FIELDS = ['dependencies', 'devDependencies', 'peerDependencies', 'optionalDependencies'];
+
+export interface RunnerChoice {
+  readonly client: Client;
+  /** The package that the runner's source imports. */
+  readonly original: string;
+  /** The package that the project has in its place. */
+  readonly installed: string;
+}
+
+function dependenciesIn(file: string): readonly string[] {
+  try {
+    const manifest = JSON.parse(readFileSync(file, 'utf8').replace(/^\uFEFF/, '')) as Record<
+      string,
+      object | undefined
+    >;
+    return DEPENDENCY_FIELDS.flatMap((field) => Object.keys(manifest[field] ?? {}));
+  } catch (error) {
+    throw new UsageError(`Cannot read ${file}: ${error instanceof Error ? error.message : String(error)}`);
+  }
+}
+
+/** The clients' packages in the nearest package.json that has any. */
+function clientPackagesAt(folder: string): readonly string[] {
+  const file = path.join(folder, 'package.json');
+  const dependencies = existsSync(file) ? dependenciesIn(file) : [];
+  const found = CLIENTS.flatMap((client) => PACKAGES[client]).filter((name) => dependencies.includes(name));
+  const isTop = path.dirname(folder) === folder || existsSync(path.join(folder, '.git'));
+  return found.length > 0 || isTop ? found : clientPackagesAt(path.dirname(folder));
+}
+
+function clientOf(asked: string | undefined, packages: readonly string[]): Client {
+  const candidates = CLIENTS.filter((client) =>
+    asked === undefined ? PACKAGES[client].some((name) => packages.includes(name)) : client === asked,
+  );
+  const [only, ...others] = candidates;
+  if (only !== undefined && others.length === 0) return only;
+  const problem =
+    asked !== undefined
+      ? `Unknown client '${asked}'.`
+      : only === undefined
+        ? 'Found no Kafka client in package.json.'
+        : `package.json has several Kafka clients: ${packages.join(', ')}.`;
+  throw new UsageError(`${problem} Pass --client ${(only === undefined ? CLIENTS : candidates).join('|')}.`);
+}
+
+export function chooseRunner(asked: string | undefined, cwd: string): RunnerChoice {
+  const packages = clientPackagesAt(path.resolve(cwd));
+  const client = clientOf(asked, packages);
+  const [original] = PACKAGES[client];
+  // Confluent's package has both APIs.
+  const usable = [...PACKAGES[client], ...(client === 'rdkafka' ? PACKAGES.confluent : [])];
+  return { client, original, installed: usable.find((name) => packages.includes(name)) ?? original };
+}

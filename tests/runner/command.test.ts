@@ -1,0 +1,114 @@
+import { execFileSync } from 'node:child_process';
+import path from 'node:path';
+import ts from 'typescript';
+import { describe, expect, it } from 'vitest';
+import { invoked } from '../cli/invoked.js';
+import { project } from '../cli/project.js';
+import { printed } from './printed.js';
+import { RUNNER_CLIENTS, runnerSource } from './runners.js';
+
+const manifest = (...names: readonly string[]): string =>
+  JSON.stringify({ dependencies: Object.fromEntries(names.map((name) => [name, '*'])) });
+
+const inProject = (text: string, ...args: readonly string[]) =>
+  invoked(['runner', ...args], project({ 'package.json': text, '.git': '' }));
+
+describe('kafka-transactions runner', () => {
+  it.each([
+    ['kafkajs', 'kafkajs'],
+    ['@confluentinc/kafka-javascript', 'confluent'],
+    ['node-rdkafka', 'rdkafka'],
+    ['@platformatic/kafka', 'platformatic'],
+  ] as const)('prints the TypeScript module for %s in package.json', async (name, client) => {
+    expect(await inProject(manifest('express', name))).toEqual({
+      code: 0,
+      out: runnerSource(client),
+      err: '',
+    });
+  });
+
+  it.each([
+    ['kafkajs-fixes', []],
+    ['@platformatic/rdkafka', []],
+    ['@confluentinc/kafka-javascript', ['--client', 'rdkafka']],
+  ])('takes the types from %s', async (name, args) => {
+    const { out } = await inProject(manifest(name), ...args);
+
+    expect([...out.matchAll(/^import type .* from '(.*)';$/gm)].map(([, from]) => from)).toEqual([name]);
+  });
+
+  it('finds the client at the root of a workspace', async () => {
+    const root = project({ 'package.json': manifest('node-rdkafka'), 'orders/package.json': manifest() });
+
+    expect((await invoked(['runner'], path.join(root, 'orders'))).out).toBe(runnerSource('rdkafka'));
+  });
+
+  it.each([
+    [
+      manifest(),
+      [],
+      'Found no Kafka client in package.json. Pass --client kafkajs|confluent|rdkafka|platformatic.',
+    ],
+    [
+      manifest('kafkajs', 'node-rdkafka'),
+      [],
+      'package.json has several Kafka clients: kafkajs, node-rdkafka. Pass --client kafkajs|rdkafka.',
+    ],
+    [
+      manifest(),
+      ['--client', 'java'],
+      "Unknown client 'java'. Pass --client kafkajs|confluent|rdkafka|platformatic.",
+    ],
+    [manifest('kafkajs'), ['--js', '--cjs'], 'Choose one of --js and --cjs.'],
+    [manifest('kafkajs'), ['runner.ts'], "Unexpected argument 'runner.ts'."],
+    ['{', [], 'Cannot read '],
+  ])('refuses %s with %j', async (text, args, message) => {
+    const { code, out, err } = await inProject(text, ...args);
+
+    expect({ code, out }).toEqual({ code: 2, out: '' });
+    expect(err).toContain(`kafka-transactions: ${message}`);
+  });
+
+  it('has help', async () => {
+    expect((await invoked(['runner', '--help'], '.')).out).toContain('--client NAME');
+  });
+
+  it('prints JavaScript that Node.js loads with no package installed', async () => {
+    const files: Record<string, string> = {};
+    for (const client of RUNNER_CLIENTS) {
+      files[`${client}.mjs`] = await printed(client, 'js');
+      files[`${client}.cjs`] = await printed(client, 'cjs');
+    }
+    const script = `for (const file of process.argv.slice(1)) {
+      const { createTransactionRunner, TransactionError } = await import('./' + file);
+      console.log(createTransactionRunner.name, TransactionError.name);
+    }`;
+    const output = execFileSync(
+      process.execPath,
+      ['--input-type=module', '-e', script, ...Object.keys(files)],
+      {
+        cwd: project(files),
+        encoding: 'utf8',
+      },
+    );
+
+    expect(output).toBe('createTransactionRunner TransactionError\n'.repeat(8));
+  });
+
+  // `npm run types` checks them with this project's stricter options.
+  it('prints TypeScript that compiles under `strict` for ES2021, which has no `cause`', () => {
+    const program = ts.createProgram(
+      RUNNER_CLIENTS.map((client) => `runners/${client}/transaction-runner.ts`),
+      {
+        strict: true,
+        target: ts.ScriptTarget.ES2021,
+        lib: ['lib.es2021.d.ts'],
+        module: ts.ModuleKind.NodeNext,
+        types: ['node'],
+        skipLibCheck: true,
+      },
+    );
+
+    expect(ts.getPreEmitDiagnostics(program).map(({ messageText }) => messageText)).toEqual([]);
+  });
+});

@@ -1,0 +1,97 @@
+import path from 'node:path';
+import * as parser from '@typescript-eslint/parser';
+import { Linter } from 'eslint';
+import { describe, expect, it } from 'vitest';
+import plugin from '../../src/index.js';
+import { project } from '../cli/project.js';
+import { lint } from '../lint.js';
+import { FORMS, printed } from './printed.js';
+import { DIALECTS } from './programs.js';
+import { RUNNER_CLIENTS, type RunnerClient } from './runners.js';
+
+/** The rules of `strict` that report a program which imports the printed runner. */
+async function rulesReporting(client: RunnerClient, form: (typeof FORMS)[number], body: string) {
+  const cwd = project({ 'package.json': '{}', [`transaction-runner.${form}`]: await printed(client, form) });
+  const code = `${DIALECTS[client].head}
+    import { createTransactionRunner } from './transaction-runner.${form === 'cjs' ? 'cjs' : 'js'}';
+    const runner = createTransactionRunner(createProducer);
+    ${body}`;
+  return new Linter({ cwd })
+    .verify(
+      code,
+      [{ files: ['**/*.js'], languageOptions: { parser } }, plugin.configs.strict],
+      path.join(cwd, 'orders.js'),
+    )
+    .map(({ ruleId, message }) => ruleId?.replace('kafka-transactions/', '') ?? message);
+}
+
+const publishing = (body: string): string =>
+  `export const publish = (value) => runner.run(async (transaction) => { ${body} });`;
+
+describe.each(RUNNER_CLIENTS)('the runner for %s', (client) => {
+  const { send } = DIALECTS[client];
+
+  describe.each(FORMS)('as %s', (form) => {
+    it('is clean', async () => {
+      expect(lint(await printed(client, form), `transaction-runner.${form}`)).toEqual([]);
+    });
+
+    it('is clean in a route, whose calls overlap and repeat', async () => {
+      const route = `import express from 'express';
+        express().post('/orders', async ({ body: value }, response) => {
+          await runner.run((transaction) => ${send});
+          response.end();
+        });`;
+
+      expect(await rulesReporting(client, form, route)).toEqual([]);
+    });
+
+    it('does not hide a resend in the work', async () => {
+      const body = publishing(`try { await ${send}; } catch { await ${send}; }`);
+
+      expect(await rulesReporting(client, form, body)).toEqual(['no-transactional-send-retry']);
+    });
+  });
+
+  it('does not hide a retry of work that is in doubt', async () => {
+    const retrying = (test: string): string => `export async function publish(value) {
+      for (let attempt = 1; ; attempt += 1) {
+        try {
+          return await runner.run((transaction) => ${send});
+        } catch (error) {
+          if (attempt === 3${test}) throw error;
+        }
+      }
+    }`;
+
+    expect(await rulesReporting(client, 'ts', retrying(''))).toEqual(['no-replay-after-commit']);
+    expect(await rulesReporting(client, 'ts', retrying(` || error.outcome !== 'aborted'`))).toEqual([]);
+  });
+});
+
+describe('a mistake in the work of the kafkajs runner', () => {
+  const { send } = DIALECTS.kafkajs;
+
+  it.each([
+    ['no-floating-transaction-call', publishing(`${send};`)],
+    [
+      'no-dead-error-check',
+      publishing(
+        `try { await ${send}; } catch (error) { if (error.type === 'PRODUCER_FENCED') process.exit(1); throw error; }`,
+      ),
+    ],
+    ['valid-transaction-call', publishing(`await transaction.sendOffsets({ topics: [] });`)],
+    [
+      'require-next-offset',
+      `await kafka.consumer({ groupId: 'payments' }).run({
+        autoCommit: false,
+        eachMessage: ({ topic, partition, message }) =>
+          runner.run((transaction) =>
+            transaction.sendOffsets({ consumerGroupId: 'payments', topics: [{ topic, partitions: [{ partition, offset: message.offset }] }] }),
+          ),
+      });`,
+    ],
+  ])('is reported by %s', async (rule, body) => {
+    expect(await rulesReporting('kafkajs', 'ts', body)).toEqual([rule]);
+  });
+});

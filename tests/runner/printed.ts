@@ -1,0 +1,10 @@
+import { invoked } from '../cli/invoked.js';
+import type { RunnerClient } from './runners.js';
+
+export const FORMS = ['ts', 'js', 'cjs'] as const;
+
+/** What `kafka-transactions runner` prints. */
+export async function printed(client: RunnerClient, form: (typeof FORMS)[number]): Promise<string> {
+  const { out } = await invoked(['runner', '--client', client, ...(form === 'ts' ? [] : [`--${form}`])], '.');
+  return out;
+}
