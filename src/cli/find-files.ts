@@ -10,7 +10,7 @@ const SOURCE_FILE = /\.(?:[cm]?[jt]s|[jt]sx)$/;
 const NOT_SOURCE = /^(?:node_modules|\.git|\.yarn|\.pnp\..*)$/;
 
 export interface FoundFiles {
-  /** Absolute paths, in order. */
+  /** Absolute paths, in the order of the arguments. */
   readonly files: readonly string[];
   /** Those that an argument names itself, not by a folder or a glob. */
   readonly named: ReadonlySet<string>;
@@ -149,10 +149,10 @@ export function findFiles(
       throw new UsageError(
         `No files matching '${argument}' were found.${stats ? ' Ignored files do not count.' : ''}`,
       );
-    return files;
+    return files.sort();
   }
 
-  return { files: [...new Set(args.flatMap(filesOf))].sort(), named, errors };
+  return { files: [...new Set(args.flatMap(filesOf))], named, errors };
 }
 
 type IsWanted = (path: string, isFolder: boolean) => boolean;
