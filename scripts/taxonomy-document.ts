@@ -81,7 +81,7 @@ function spellingCells({ id }: Row): string[] {
 const SPELLING_HEAD = [
   'Error',
   'kafkajs: `type`, class',
-  'Confluent, KafkaJS API: class beside the code',
+  'Confluent, KafkaJS API: class (the code is in the next column)',
   'node-rdkafka and Confluent: `code`',
   'Platformatic: `apiId`, class',
 ];
@@ -92,9 +92,9 @@ export function taxonomyDocument(): Promise<string> {
 
 <!-- Generated from src/taxonomy and src/clients by scripts/generate-taxonomy-doc.mjs: change those. -->
 
-Every rule of this plugin asks one table what an error of a transactional producer means. The table is
-[KIP-1050](https://cwiki.apache.org/confluence/display/KAFKA/KIP-1050%3A+Consistent+error+handling+for+Transactions)'s,
-in this project's words, with the other errors that such a producer meets.
+All rules take the meaning of an error from this table. It restates
+[KIP-1050](https://cwiki.apache.org/confluence/display/KAFKA/KIP-1050%3A+Consistent+error+handling+for+Transactions), and adds the
+other errors that a transactional producer can raise. \`npx kafka-transactions taxonomy NAME\` [looks up one error](handling-map.md#looking-up-an-error).
 
 ## Categories
 
@@ -106,13 +106,16 @@ ${table(
   }),
 )}
 
-An error that the table does not name is application-recoverable. kafkajs and Platformatic fall short of the last column: after a
-failed send, [their producer has to be recreated](broker.md#what-the-broker-showed) whatever the category.
+An error that is not listed is application-recoverable.
+
+The last column is what KIP-1050 specifies. Two clients differ from it: whatever the category,
+[recreate the producer](broker.md#what-the-broker-showed) after a failed send with kafkajs or Platformatic, and after a failed commit or
+abort with kafkajs.
 
 ## The exceptions of KIP-1050
 
-The Producer API column applies to send. The Transaction API column applies to init, begin, sendOffsets, commit and abort. Where a
-column is empty, the other one applies.
+The Producer API column applies to send. The Transaction API column applies to init, begin, sendOffsets, commit and abort. If one
+of them is empty, the other applies. "Was" gives the Java client's handling before KIP-1050.
 
 ${table(
   ROW_HEAD,
@@ -121,31 +124,31 @@ ${table(
 
 ## Other errors
 
-KIP-1050 does not list these. Their category is that of their superclass in the KIP's hierarchy or, where none has one, the KIP's
-default for unknown errors. Names and codes are those of Kafka's protocol error table.
+KIP-1050 does not list these. Each takes the category of its superclass, or is application-recoverable if no superclass
+has one. Names and codes come from Kafka's protocol error table.
 
 ${table(
   ROW_HEAD,
   rows.filter(({ inKip }) => !inKip).map((row) => rowCells(row)),
 )}
 
-## How they show up in each client
+## Spellings in each client
 
-What a program can read off the error itself or off its causes. A spelling that stands nowhere here never occurs in that client.
+These are the values that a handler can test for, on the error or on its causes. A client never uses a spelling that is not listed.
 
 ${table(
   SPELLING_HEAD,
   rows.map((row) => spellingCells(row)),
 )}
 
-- kafkajs wraps what it has retried in \`KafkaJSNumberOfRetriesExceeded\`, with the error above in \`cause\`; an error that cannot be
-  retried may come in \`KafkaJSNonRetriableError\`. \`KAFKAJS_UNKNOWN_ERROR_CODE\` (-99) stands for every code that its table lacks.
+- After its own retries, kafkajs throws \`KafkaJSNumberOfRetriesExceeded\` with the listed error in \`cause\`. It can wrap an error that it
+  does not retry in \`KafkaJSNonRetriableError\`. It reports every code that it does not know as \`KAFKAJS_UNKNOWN_ERROR_CODE\` (-99).
 - kafkajs sends old request versions. The broker therefore answers \`INVALID_PRODUCER_EPOCH\` in place of \`PRODUCER_FENCED\` and
-  \`INVALID_TXN_STATE\` in place of \`TRANSACTION_ABORTABLE\`, and never checks the group membership behind \`sendOffsets\`.
+  \`INVALID_TXN_STATE\` in place of \`TRANSACTION_ABORTABLE\`, and never checks group membership for \`sendOffsets\`.
 - The KafkaJS API of Confluent's package has the codes of the node-rdkafka column. Its \`retriable\`, \`fatal\` and \`abortable\` are
   always false; its \`type\` is the name of the code, or -1 where the code has no name or several.
-- node-rdkafka's \`isFatal\`, \`isRetriable\` and \`isTxnRequiresAbort\` exist on errors of init, sendOffsets, commit and abort alone.
-- Platformatic's broker errors are a \`ResponseError\` or \`MultipleErrors\`: the row's \`ProtocolError\` is inside, where \`findBy\` finds it.
+- node-rdkafka's \`isFatal\`, \`isRetriable\` and \`isTxnRequiresAbort\` exist only on errors of init, sendOffsets, commit and abort.
+- Platformatic wraps a broker's \`ProtocolError\` in a \`ResponseError\` or \`MultipleErrors\`. Use \`findBy\` to find it.
 
 ## Known issues
 
@@ -163,12 +166,12 @@ ${table(
 
 | Fact | Checked against |
 | --- | --- |
-| Every row's superclasses, protocol name and code | The \`kafka-clients\` jar of Apache Kafka |
+| Each error's superclasses, protocol name and code | The \`kafka-clients\` jar of Apache Kafka |
 | Error classes, codes, flags and members of each client | The installed client packages |
-| Errors from fencing, time-outs, lost responses, refused records and denied access | [A real broker](broker.md) |
-| How a client presents the other rows | Injection only: the client's JavaScript runs against a stub that returns the code |
-| Which flag and code librdkafka picks for the other rows | Its C source, except for its own codes and the idempotence errors of Produce, which were read |
-| Which operations can raise a row | Read from the protocol and the clients' sources; where they leave it open, the operation is listed |
+| Errors from fencing, timeouts, lost responses, refused records and denied access | [A real broker](broker.md) |
+| How a client presents the other errors | Injection only: the client's JavaScript runs against a stub that returns the code |
+| Which flag and code librdkafka picks for the other errors | Its C source, except for its own codes and the idempotence errors of Produce, which were read |
+| Which operations can raise an error | The protocol and the clients' sources. In case of doubt, the operation is listed |
 `;
   return format(text, { parser: 'markdown', singleQuote: true, printWidth: 110 });
 }

@@ -144,13 +144,29 @@ function formText({ layers, inner }: Appearance, client: ClientId): string {
     : `${chain}, containing ${inner.map((layer) => layerText(layer, client)).join(' and ')}`;
 }
 
-const RECREATE = 'After a send, an abort is not enough with this client: recreate the producer.';
+const anyOf = (names: readonly string[]): string =>
+  new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(names);
 
-/** Does this error of a send leave the client's producer unusable although its category does not? */
-function needsNewProducer(row: Row, client: ClientId): boolean {
-  const category = categoryOf(row.id, 'send');
-  const reusable = profileOf(client).behaviour.reusableAfterFailedSend;
-  return leavesProducerUsable(category) && reusable === 'never';
+/** The operations after which an error leaves a client's producer unusable, although its category does not. */
+function operationsThatBreak(row: Row, client: ClientId): Operation[] {
+  const { reusableAfterFailedSend, stuckAfterFailedEnd } = profileOf(client).behaviour;
+  const raising = appearancesOf(row.id, client).flatMap(({ operations }) => operations);
+  const breaking: readonly Operation[] = [
+    ...(reusableAfterFailedSend === 'always' ? [] : (['send'] as const)),
+    ...(stuckAfterFailedEnd ? (['commit', 'abort'] as const) : []),
+  ];
+  return breaking.filter((one) => raising.includes(one) && leavesProducerUsable(categoryOf(row.id, one)));
+}
+
+/** Whether the producer can be used after these operations. The clients that fall short of KIP-1050 come first. */
+function producerText(row: Row, operations: readonly Operation[], otherwise: string): string {
+  const exceptions = profiles.flatMap(({ id, label }) => {
+    const breaking = operationsThatBreak(row, id).filter((one) => operations.includes(one));
+    return breaking.length > 0 ? `with ${label} after a failed ${anyOf(breaking)}` : [];
+  });
+  return exceptions.length > 0
+    ? `recreate it ${exceptions.join(', and ')}; otherwise ${otherwise}`
+    : otherwise;
 }
 
 function rowText(row: Row, width: number, paint: Paint): string {
@@ -171,7 +187,7 @@ function rowText(row: Row, width: number, paint: Paint): string {
     out.push('', paint('strong', HEADINGS[category]));
     item('after', operations.join(', '));
     item('what to do', duty);
-    item('the producer', producerAfter);
+    item('the producer', producerText(row, operations, producerAfter));
   }
   out.push('');
   for (const { id, label } of profiles) {
@@ -182,9 +198,9 @@ function rowText(row: Row, width: number, paint: Paint): string {
       out.push(...wrapped(`after ${operations.join(', ')}`, width - 2).map((l) => paint('faint', `  ${l}`)));
       for (const form of forms) out.push(...wrapped(formText(form, id), width - 6).map(hanging));
     }
-    if (appearances.some(({ operations }) => operations.includes('send')) && needsNewProducer(row, id)) {
-      out.push(...wrapped(RECREATE, width - 2).map((line) => `  ${line}`));
-    }
+    const breaking = operationsThatBreak(row, id);
+    const advice = `After a failed ${anyOf(breaking)}, recreate the producer with this client.`;
+    if (breaking.length > 0) out.push(...wrapped(advice, width - 2).map((line) => `  ${line}`));
   }
   const before = [...new Set(Object.values(row.before).filter((b) => b !== null))];
   if (before.length > 0 || row.comment !== null) out.push('');

@@ -27,31 +27,31 @@ export const CATEGORY_DOCS: Readonly<Record<Category, CategoryDoc>> = {
   'producer-retriable': {
     title: 'Producer-Retriable',
     baseException: 'RetriableException',
-    duty: 'Nothing while the producer retries by itself; once its retries are spent inside a transaction, abort the transaction.',
+    duty: 'Let the producer retry. If its retries run out inside a transaction, abort the transaction.',
     producerAfter: 'usable',
   },
   'producer-refresh-retriable': {
     title: 'Producer-Retriable (refresh metadata and retry)',
     baseException: 'RefreshRetriableException',
-    duty: 'Nothing while the producer renews its metadata and retries by itself; once that fails inside a transaction, abort the transaction.',
+    duty: 'Let the producer refresh its metadata and retry. If that fails inside a transaction, abort the transaction.',
     producerAfter: 'usable',
   },
   'producer-abortable': {
     title: 'Producer-Abortable',
     baseException: 'TransactionAbortableException',
-    duty: 'Undo what belongs to the transaction, abort it, and begin again; closing the producer is allowed, too.',
+    duty: 'Abort the transaction, roll back the state that belongs to it, and begin again. Closing the producer is also allowed.',
     producerAfter: 'usable after the abort',
   },
   'application-recoverable': {
     title: 'Application-Recoverable',
     baseException: 'ApplicationRecoverableException',
-    duty: 'Close the producer, go back to the last known good state and start anew; an abort alone does not help, since the state of the partitions is not known.',
+    duty: 'Close the producer and restart from the last known good state. An abort is not enough, because the state of the partitions is unknown.',
     producerAfter: 'unusable: close it and create another',
   },
   'invalid-configuration': {
     title: 'Invalid-Configuration',
     baseException: 'InvalidConfigurationException',
-    duty: 'Surface the error to whoever can change the configuration; no retry succeeds until then.',
+    duty: 'Report the error. No retry succeeds until the configuration is changed.',
     producerAfter: 'usable, but the same operation fails again',
   },
 };

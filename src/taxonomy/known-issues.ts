@@ -20,12 +20,12 @@ export const KNOWN_ISSUES: readonly KnownIssue[] = [
       {
         operation: 'init',
         effect:
-          'After a coordinator failover amid an epoch rotation, a retried InitProducerId is answered with PRODUCER_FENCED although nobody fenced the producer.',
+          'After a coordinator failover during an epoch rotation, a retried InitProducerId is answered with PRODUCER_FENCED although nobody fenced the producer.',
       },
       {
         operation: 'init',
         effect:
-          'After a failover while a transaction at the last epoch completes, every later InitProducerId fails with an error that clients do not know: a retry without a bound never ends.',
+          'After a failover while a transaction at the last epoch completes, every later InitProducerId fails with an error that clients do not know: an unbounded retry never ends.',
       },
     ],
     source: 'KAFKA-20310',

@@ -20,7 +20,7 @@ describe('kafka-transactions taxonomy', () => {
       'extends       RetriableException > ApiException > KafkaException > RuntimeException\n',
     );
     expect(out).toContain(
-      'what to do    Nothing while the producer retries by itself; once its retries are spent',
+      'what to do    Let the producer retry. If its retries run out inside a transaction',
     );
     expect(out).toContain(
       '  after send\n    KafkaJSNumberOfRetriesExceeded, caused by KafkaJSProtocolError { retriable: true,',
@@ -38,6 +38,14 @@ describe('kafka-transactions taxonomy', () => {
     const advising = sections.filter((section) => section.includes('recreate the producer'));
 
     expect(advising.map((section) => section.split('\n')[0])).toEqual(clients);
+  });
+
+  it('calls a producer usable only where it does not say to recreate it', async () => {
+    const { out } = await asked('TimeoutException');
+
+    expect(out.replaceAll(/\s+/g, ' ')).toContain(
+      'the producer recreate it with kafkajs after a failed send, commit or abort, and with @platformatic/kafka after a failed send; otherwise usable',
+    );
   });
 
   it('shows both categories of the row that has two', async () => {
