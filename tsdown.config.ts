@@ -28,13 +28,13 @@ const deferred = {
   core: 'src/analysis/core.ts',
 };
 
-/** The metadata of the rules as JSON. ESLint reads it before it lints any file. */
+/** The metadata of the rules as JSON. ESLint reads it before it lints any file. The links depend on where the package is installed. */
 const ruleMetadata = execFileSync(
   process.execPath,
   [
     '--import=@oxc-node/core/register',
     '--eval',
-    "import('./src/rules/load-rules.ts').then((rules) => console.log(JSON.stringify(rules.RULE_METADATA)))",
+    "import('./src/rules/load-rules.ts').then((rules) => console.log(JSON.stringify(rules.RULE_METADATA, (key, value) => key === 'url' ? undefined : value)))",
   ],
   { encoding: 'utf8' },
 );

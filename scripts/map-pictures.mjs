@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { builtPlugin, root } from './built-plugin.mjs';
 
 const TERMINAL = ['src/mistakes/place-order.ts'];
@@ -101,7 +102,8 @@ export async function mapPages() {
     symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'), 'junction');
     return {
       terminal: terminalPage(output(folder, ['--color', ...TERMINAL]).trimEnd()),
-      page: output(folder, ['--html', ...PAGE]),
+      // The page is kept in docs/images, and must not name the folder of one machine.
+      page: output(folder, ['--html', ...PAGE]).replaceAll(pathToFileURL(join(root, 'docs')).href, '..'),
     };
   } finally {
     rmSync(folder, { recursive: true });

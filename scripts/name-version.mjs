@@ -16,7 +16,7 @@ for (const folder of ['examples', 'docs']) {
     const text = readFileSync(join(root, folder, file), 'utf8');
     const named = text
       .replaceAll(new RegExp(`("${name}": ")\\^[^"]*`, 'g'), `$1^${version}`)
-      .replaceAll(new RegExp(`(/${name}\\n\\s+rev: ).*`, 'g'), (_, key) => `${key}${revision}`);
+      .replaceAll(/(repo: REPOSITORY_URL\n\s+rev: ).*/g, (_, key) => `${key}${revision}`);
     if (named !== text) {
       writeFileSync(join(root, folder, file), named);
     }

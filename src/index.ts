@@ -2,6 +2,8 @@ import type { ESLint, Linter, Rule } from 'eslint';
 import manifest from '../package.json' with { type: 'json' };
 import { isWithoutClient } from './analysis/index.js';
 import { NAMESPACE, presets, typeCheckedPresets, type PresetName } from './configs/index.js';
+import { ConfigurationError } from './configuration-error.js';
+import { documentationUrl } from './documentation-url.js';
 import { fingerprint } from './modules/fingerprint.js';
 import { SETTINGS_KEY, type KafkaTransactionsSettings } from './settings.js';
 import type { Rule as OwnRule } from './rules/create-rule.js';
@@ -21,17 +23,15 @@ interface LegacyPreset {
   readonly settings?: NonNullable<Preset['settings']>;
 }
 
-/**
- * A rule whose code is loaded when the first file needs it. It rejects options itself: a schema would make ESLint load its validator,
- * which adds a sixth to a short run.
- */
+/** A rule whose code is loaded when the first file needs it. */
 const deferredRule = (name: RuleName): Pick<OwnRule, 'name' | 'create'> & { readonly meta: object } => ({
   name,
-  meta: { ...RULE_METADATA[name], schema: false },
+  meta: { ...RULE_METADATA[name], docs: { ...RULE_METADATA[name].docs, url: documentationUrl(name) } },
   create(context) {
-    const options: readonly unknown[] = context.options;
-    if (options.length > 0)
-      throw new TypeError(`${NAMESPACE}/${name} takes no options, but was given ${JSON.stringify(options)}.`);
+    if (!(context as Partial<typeof context>).sourceCode)
+      throw new ConfigurationError(
+        `${manifest.name} needs ESLint 8.57 or later. With an older one, run \`npx kafka-transactions check\` instead.`,
+      );
     return isWithoutClient(context.sourceCode, context) ? {} : loadRules().rules[name].create(context);
   },
 });

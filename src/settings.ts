@@ -1,5 +1,6 @@
 import type { ClientId, ModuleShape } from './clients/index.js';
 import { loadClients } from './clients/load-clients.js';
+import { ConfigurationError } from './configuration-error.js';
 import { CATEGORIES, type Category } from './taxonomy/categories.js';
 
 /** The key below which a configuration's `settings` speak to this plugin. */
@@ -177,7 +178,7 @@ export function typeOfKind(client: ClientId, shape: ModuleShape, kind: ValueKind
 }
 
 function fault(at: string, value: unknown, expected: string): never {
-  throw new Error(`${at} is ${spelled(value)}, but must be ${expected}.`);
+  throw new ConfigurationError(`${at} is ${spelled(value)}, but must be ${expected}.`);
 }
 
 function spelled(value: unknown): string {
@@ -194,7 +195,7 @@ function objectAt(at: string, value: unknown, keys?: readonly string[]): Record<
   const fields = value as Record<string, unknown>;
   const stranger = keys && Object.keys(fields).find((key) => !keys.includes(key));
   if (keys && stranger !== undefined) {
-    throw new Error(`${at} has the key ${stranger}, which is not ${oneOf(keys)}.`);
+    throw new ConfigurationError(`${at} has the key ${stranger}, which is not ${oneOf(keys)}.`);
   }
   return fields;
 }

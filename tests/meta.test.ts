@@ -1,12 +1,14 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { Linter } from 'eslint';
 import { defineConfig } from 'eslint/config';
 import { describe, expect, it } from 'vitest';
 import manifest from '../package.json' with { type: 'json' };
+import { documentationUrl } from '../src/documentation-url.js';
 import plugin from '../src/index.js';
 import type { Rule } from '../src/rules/create-rule.js';
-import { rules } from '../src/rules/index.js';
+import { rules, type RuleName } from '../src/rules/index.js';
 
 const root = path.join(import.meta.dirname, '..');
 // `remote` wraps a rule's other messages, and is tested in tests/modules.
@@ -18,7 +20,9 @@ describe.each(all)('the rule %s', (name, rule) => {
   it('goes by its name', () => {
     expect(rule.name).toBe(name);
     expect(existsSync(path.join(root, 'src/rules', `${name}.ts`))).toBe(true);
-    expect(rule.meta.docs?.url).toMatch(new RegExp(`/docs/rules/${name}\\.md$`));
+    expect(plugin.rules[name as RuleName].meta?.docs?.url).toBe(
+      pathToFileURL(path.join(root, 'docs/rules', `${name}.md`)).href,
+    );
   });
 
   it('has a document and a test of its own', () => {
@@ -141,4 +145,30 @@ describe('the plugin', () => {
       settings,
     });
   });
+});
+
+describe('a mistake in the configuration', () => {
+  it('is a message if a comment gives a rule an option', () => {
+    const code = '/* eslint kafka-transactions/no-futile-retry: ["error", { max: 1 }] */';
+
+    expect(new Linter().verify(code, [plugin.configs.recommended])).toMatchObject([
+      {
+        ruleId: 'kafka-transactions/no-futile-retry',
+        message: expect.stringContaining('is invalid') as string,
+      },
+    ]);
+  });
+
+  it('has no stack trace if a setting is wrong', () => {
+    const config = [plugin.configs.recommended, { settings: { 'kafka-transactions': { crossFile: 1 } } }];
+    const stack = "settings['kafka-transactions'].crossFile is 1, but must be true or false.";
+
+    expect(() => new Linter().verify('', config)).toThrow(expect.objectContaining({ stack }));
+  });
+});
+
+it('links to the repository once package.json names one', () => {
+  expect(documentationUrl('no-futile-retry', 'git+https://example.com/acme/plugin.git')).toBe(
+    'https://example.com/acme/plugin/blob/HEAD/docs/rules/no-futile-retry.md',
+  );
 });

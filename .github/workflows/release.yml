@@ -12,7 +12,8 @@ concurrency: release
 
 jobs:
   release:
-    if: github.repository == 'eslint-plugin-kafka-transactions/eslint-plugin-kafka-transactions'
+    # A variable of the repository, so that a fork publishes nothing.
+    if: vars.PUBLISH_TO_NPM == 'true'
     runs-on: ubuntu-latest
     timeout-minutes: 30
     permissions:

@@ -4,6 +4,7 @@ import type * as ts from 'typescript';
 import { moduleShapeOf, profiles, resolveTypeName, typeOf, type ClientModule } from '../clients/index.js';
 import type { TypeExpression } from '../ir/type-expression.js';
 import { oncePer } from '../cache/memoize.js';
+import { ConfigurationError } from '../configuration-error.js';
 import { SETTINGS_KEY } from '../settings.js';
 import { memberName, staticName } from '../syntax/static-name.js';
 
@@ -40,7 +41,7 @@ const MAX_DEPTH = 5;
 export function checkedTypesOf(sourceCode: Readonly<TSESLint.SourceCode>): CheckedTypeOf | undefined {
   const given = sourceCode.parserServices as Partial<TypeServices> | undefined;
   if (!given?.program || !given.getTypeAtLocation) {
-    throw new Error(
+    throw new ConfigurationError(
       `settings['${SETTINGS_KEY}'].types is true (the preset recommended-type-checked sets it), but the parser gives no type ` +
         'information for this file. Lint it with ESLint (oxlint has none), parse it with typescript-eslint and set ' +
         'languageOptions.parserOptions.projectService to true (https://typescript-eslint.io/getting-started/typed-linting), or leave ' +

@@ -1,6 +1,7 @@
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 import { analysisOf, isWithoutClient } from '../analysis/index.js';
 import type { Finding, FindingKind } from '../analysis/result.js';
+import { documentationUrl } from '../documentation-url.js';
 import type { Candidate, FixContext } from '../fixes/candidate.js';
 import { offersFor } from '../fixes/offers.js';
 import { targetOf } from '../fixes/target.js';
@@ -13,9 +14,6 @@ export interface RuleDocs {
   /** The rule is a warning in `recommended`. In `strict` every rule is an error. */
   readonly warnsInRecommended?: true;
 }
-
-export const documentationUrl = (rule: string): string =>
-  `https://github.com/eslint-plugin-kafka-transactions/eslint-plugin-kafka-transactions/blob/main/docs/rules/${rule}.md`;
 
 /** The message of a finding whose cause is in another file. */
 const REMOTE = '{{message}} The cause is in {{file}}:{{line}}.';

@@ -1,6 +1,7 @@
 import { AST_NODE_TYPES as T } from '@typescript-eslint/utils';
 import { analysisOf, isWithoutClient } from '../analysis/index.js';
-import { documentationUrl, headOf, type Rule } from './create-rule.js';
+import { documentationUrl } from '../documentation-url.js';
+import { headOf, type Rule } from './create-rule.js';
 
 const name = 'require-complete-analysis';
 

@@ -1,6 +1,7 @@
 import { createRequire } from 'node:module';
 import { extname } from 'node:path';
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
+import { typescriptParser } from '../../modules/typescript-parser.js';
 import { childrenOf } from '../../syntax/walk.js';
 
 type Context = Readonly<TSESLint.RuleContext<string, readonly unknown[]>>;
@@ -144,11 +145,8 @@ export const hasPrivateParser = ({ languageOptions }: Context): boolean =>
 /** The file's parser or, under oxlint, the usual one for its extension. Undefined stands for ESLint's default. */
 function parserFor(extension: string, context: Context): Parser | undefined {
   if (!hasPrivateParser(context)) return (context.languageOptions as Options).parser;
-  return /^\.[cm]?tsx?$/.test(extension) ? typescriptParser() : undefined;
+  return /^\.[cm]?tsx?$/.test(extension) ? (typescriptParser as Parser) : undefined;
 }
-
-/** An optional peer dependency, so it is loaded on demand. */
-const typescriptParser = (): Parser => load('@typescript-eslint/parser') as Parser;
 
 const without = (options: object, keys: readonly string[]): object =>
   Object.fromEntries(Object.entries(options).filter(([key]) => !keys.includes(key)));
