@@ -35,7 +35,7 @@ export function remoteLocationOf(
 
 const placeOf = ({ kind, site }: Report): string => `${kind} ${userSite(site).at.start}`;
 
-const ownPlaces = perEpoch<[], WeakMap<Settings, ReadonlySet<string>>>(() => new WeakMap());
+const ownPlaces = perEpoch(() => new WeakMap<Settings, ReadonlySet<string>>());
 
 /** The places at which a dependency has findings when it is analysed alone. */
 function ownPlacesOf(module: IrModule | undefined, environment: Environment): ReadonlySet<string> {

@@ -2,8 +2,8 @@
 import type { TSESLint } from '@typescript-eslint/utils';
 import { CLIENT_PACKAGES } from '../clients/packages.js';
 import { spellsTransactionApi, spellsTransactionUse } from '../modules/api-spelling.js';
-import { hasClientDependency } from '../modules/project-root.js';
-import { importedFiles, reaches, specifiersIn } from '../modules/source-files.js';
+import { hasClientDependency } from '../modules/packages.js';
+import { importedFiles, namesClient, reaches, specifiersIn } from '../modules/source-files.js';
 import { isTestFile } from '../modules/test-files.js';
 import type { Settings } from '../settings.js';
 import { loadCore } from './load-core.js';
@@ -60,7 +60,9 @@ export function reasonToSkip(
   if (hasOwnEvidence(text, settings)) return undefined;
   if (root === undefined) return 'imports-not-followed';
   if (settings.modules.length === 0 && !hasClientDependency(file, root)) return 'no-client-dependency';
-  const imported = importedFiles(specifiersIn(text), file, root);
+  const specifiers = specifiersIn(text);
+  const imported = importedFiles(specifiers, file, root);
+  if (hasTransactionalWord(text) && namesClient(specifiers, file, root)) return undefined;
   if (spellsTransactionUse(text) && imported.some((one) => reaches(one, root, 'importsClient')))
     return undefined;
   const transacting = imported.filter((one) => reaches(one, root, 'spellsOperation'));

@@ -3,7 +3,8 @@ import { resolve } from 'node:path';
 import type { TSESLint } from '@typescript-eslint/utils';
 import { noteLint } from '../modules/epoch.js';
 import type { Parser } from '../modules/parse.js';
-import { projectRootOf, realPathOf } from '../modules/project-root.js';
+import { realPathOf } from '../modules/file-system.js';
+import { projectRootOf } from '../modules/project-root.js';
 import { SETTINGS_KEY, settingsOf, type Settings } from '../settings.js';
 import { reasonToSkip, type SkipReason } from './gate.js';
 import { loadCore } from './load-core.js';
@@ -61,7 +62,7 @@ function lintOf(sourceCode: Source, context: FileContext): Lint {
   const settings = settingsIn(context);
   let lint = lints.get(sourceCode);
   if (lint?.settings !== settings || lint.path !== context.filename) {
-    noteLint(resolve(context.cwd, context.filename), sourceCode.text);
+    noteLint();
     lint = { settings, path: context.filename, skipped: reasonToSkip(sourceCode, environmentOf(context)) };
     lints.set(sourceCode, lint);
   }

@@ -4,7 +4,7 @@ import type { Site } from '../domain/sites.js';
 import { MAX_CALL_DEPTH } from '../engine/calls.js';
 import { MAX_STATES } from '../engine/execute.js';
 import { MAX_FILES, type FileLimit } from '../modules/project.js';
-import { MAX_FILE_BYTES } from '../modules/source-files.js';
+import { MAX_FILE_BYTES } from '../modules/file-system.js';
 import { nodeOf, remoteLocationOf, type Nodes } from './findings.js';
 import { userSite } from '../checks/places.js';
 import type { ReachedLimit } from './result.js';

@@ -12,7 +12,7 @@ import type { Site } from '../domain/sites.js';
 import { maskOf, type VariantTable } from '../domain/variants.js';
 import type { Location } from '../ir/instructions.js';
 import { onceByKey } from '../cache/memoize.js';
-import { readSource } from '../modules/source-files.js';
+import { readSource } from '../modules/file-system.js';
 import { errorIdOf, nodeOf, type Nodes } from './findings.js';
 import { userSite } from '../checks/places.js';
 import { limitsOf } from './limits.js';

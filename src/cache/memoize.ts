@@ -5,7 +5,8 @@ interface Store<K, V> {
   set(key: K, value: V): unknown;
 }
 
-const cachedIn =
+/** Memoizes a function by its first argument, in a given store. */
+export const cachedIn =
   <K, Rest extends unknown[], V>(values: Store<K, V>, compute: (key: K, ...rest: Rest) => V) =>
   (key: K, ...rest: Rest): V => {
     const known = values.get(key);

@@ -63,6 +63,17 @@ export function objectOf(state: State, properties: readonly PropertyValue[]): He
 export const spreadsOf = (object: HeapObject): Value[] =>
   [...object.fields].flatMap(([name, value]) => (name.startsWith('[...') ? [value] : []));
 
+const isModule = (value: Value | undefined): boolean => value?.kind === 'term' && value.op === 'module';
+
+/** The spread that a missing field is read from. In a barrel such as `{ ...require('./a'), ...require('./b') }`, the last that exports it. */
+function spreadWith(m: Machine, state: State, spreads: readonly Value[], name: string): Value | undefined {
+  const exportsName = (module: Value): boolean => {
+    const value = m.force(state, m.values.term(`.${name}`, [module]));
+    return value.kind !== 'term' || !isModule(value.args[0]);
+  };
+  return (spreads.length > 1 ? spreads.filter(isModule).findLast(exportsName) : undefined) ?? spreads[0];
+}
+
 const instances = oncePer<Machine, [], Map<Value, Value>>(() => new Map());
 
 /** A value whose declared type is a class of the project stands for an instance made from unknown arguments. */
@@ -255,7 +266,7 @@ function loadFromObject(
     });
   }
   if (value) return m.values.typed(value, shape);
-  const [spread] = spreadsOf(object);
+  const spread = spreadWith(m, state, spreadsOf(object), name);
   if (spread?.kind === 'term') return loadFromTerm(m, state, spread, key, position);
   if (
     libraryNameOf(unknownBase)?.endsWith('Error.prototype') &&

@@ -60,13 +60,15 @@ export class KafkaHost implements Host {
   importModule(specifier: string, file: string): Value | undefined {
     const wrapper = findWrapper(this.options.settings, specifier, file, this.options.cwd);
     if (wrapper) return this.m.values.term('resource', [], { shape: wrapperShape(wrapper) });
-    const module = moduleShapeOf(specifier);
+    const module = moduleShapeOf(this.m.project.withoutAlias(specifier, file));
     return module && namespaceOf(this.m.values, module.client, module.shape);
   }
 
   importType(specifier: string, path: readonly string[], file: string): Shape | undefined {
     const wrapper = findWrapper(this.options.settings, specifier, file, this.options.cwd);
-    return wrapper ? wrapperType(wrapper, path) : importedType(specifier, path);
+    return wrapper
+      ? wrapperType(wrapper, path)
+      : importedType(this.m.project.withoutAlias(specifier, file), path);
   }
 
   member(state: State, object: Term, name: string): Value | undefined {

@@ -28,6 +28,7 @@ export function findWrapper(
   file: string,
   cwd: string,
 ): WrapperModule | undefined {
+  if (modules.length === 0) return undefined;
   const name = isRelative(specifier)
     ? normalised(resolve(file, '..', specifier))
     : withoutExtension(specifier);

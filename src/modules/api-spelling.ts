@@ -17,12 +17,16 @@ export function spellsTransactionApi(text: string): boolean {
   return BEGIN.test(text) && (SEND.test(text) || SEND_OFFSETS.test(text)) && /\btopic/.test(text);
 }
 
+/** `with-client`: the calls are worth a look only if the file imports a client. */
+export type Operations = 'none' | 'with-client' | 'some';
+
 /** Whether a text may begin or end a Kafka transaction, if it is given a producer. */
-export function spellsOperation(text: string, importsClient: boolean): boolean {
-  if (SEND_OFFSETS.test(text)) return true;
+export function operationsIn(text: string): Operations {
+  if (SEND_OFFSETS.test(text)) return 'some';
   if (BEGIN.test(text))
-    return importsClient || SEND.test(text) || /kafka|producer|\btopic|\babort/i.test(text);
-  return END.test(text) && (importsClient || /kafka/i.test(text));
+    return SEND.test(text) || /kafka|producer|\btopic|\babort/i.test(text) ? 'some' : 'with-client';
+  if (END.test(text)) return /kafka/i.test(text) ? 'some' : 'with-client';
+  return 'none';
 }
 
 /** Whether a text may configure, begin, fill or end a transaction with what it imports from another file. */

@@ -2,10 +2,10 @@
 import { readdirSync } from 'node:fs';
 import { join, relative, resolve, sep } from 'node:path';
 import { spellsTransactionUse } from './api-spelling.js';
-import { startEpoch } from './epoch.js';
-import { versionOf } from './file-version.js';
-import { projectRootOf, realPathOf } from './project-root.js';
-import { dependenciesOf, reaches, readSource } from './source-files.js';
+import { refresh } from './epoch.js';
+import { readSource, realPathOf, versionOf } from './file-system.js';
+import { projectRootOf } from './project-root.js';
+import { dependenciesOf, reaches } from './source-files.js';
 
 const LINTED_FILE = /\.(?:[cm]?[jt]sx?|vue|svelte|astro)$/;
 
@@ -26,7 +26,7 @@ function* sourcesIn(folder: string): Generator<string> {
  * @throws Error when the folder cannot be read.
  */
 export function fingerprint(folder = '.'): string {
-  startEpoch();
+  refresh();
   const start = realPathOf(resolve(folder));
   const imported = new Map<string, string>();
   for (const file of sourcesIn(start)) {

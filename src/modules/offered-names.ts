@@ -5,10 +5,11 @@
  */
 import type { IrModule } from '../ir/instructions.js';
 import { perEpoch } from './epoch.js';
+import { readSource } from './file-system.js';
 import { loadModule, type Parser } from './parse.js';
 import { relevanceOf, TRANSACTION_METHODS } from './relevance.js';
 import { resolveSpecifier } from './resolver.js';
-import { dependenciesOf, mentionedIn, reaches, readSource, scanFile } from './source-files.js';
+import { dependenciesOf, mentionedIn, reaches, spellsOperation } from './source-files.js';
 
 interface Offer {
   readonly exports: ReadonlySet<string>;
@@ -77,9 +78,8 @@ function offerOfFile(
   parser: Parser | undefined,
   offerOf: (file: string) => Offer,
 ): Offer {
-  const { spellsOperation } = scanFile(file);
   const imported = dependenciesOf(file, root).map(offerOf);
-  const names = [...(spellsOperation ? TRANSACTION_METHODS : []), ...namesIn(imported)];
+  const names = [...(spellsOperation(file, root) ? TRANSACTION_METHODS : []), ...namesIn(imported)];
   if (names.length === 0 && !imported.some(hasUnnamed)) return NOTHING;
   const text = readSource(file);
   if (text === undefined) return { ...NOTHING, exports: new Set([ALL]) };
@@ -92,11 +92,14 @@ function offerOfFile(
   };
 }
 
-const solvedIn = perEpoch<[], Map<string, Offer>>(() => new Map());
+/** What one file's parser can read must not change the results of a file with another parser. */
+const solvedIn = perEpoch(() => new WeakMap<object, Map<string, Offer>>());
+const NO_PARSER = {};
 
 /** Solves the offers of some files and of all their dependencies, and returns a look-up. */
 function solve(files: readonly string[], root: string, parser: Parser | undefined): (file: string) => Offer {
-  const solved = solvedIn(root);
+  const solved = solvedIn(root).get(parser ?? NO_PARSER) ?? new Map<string, Offer>();
+  solvedIn(root).set(parser ?? NO_PARSER, solved);
   const isOpen = (file: string): boolean => !solved.has(file) && reaches(file, root, 'spellsOperation');
   const importers = new Map(files.filter(isOpen).map((file): [string, string[]] => [file, []]));
   for (const [file] of importers)

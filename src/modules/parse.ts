@@ -4,9 +4,8 @@ import { parse } from 'acorn';
 import { oncePer } from '../cache/memoize.js';
 import type { IrModule } from '../ir/instructions.js';
 import { lowerModule } from '../ir/lower.js';
-import { versionOf } from './file-version.js';
-import { MAX_FILE_BYTES, readSource } from './source-files.js';
 import { typescriptParser } from './typescript-parser.js';
+import { MAX_FILE_BYTES, readSource, versionOf } from './file-system.js';
 
 /** The part of an ESLint parser that gives a syntax tree. */
 export interface Parser {

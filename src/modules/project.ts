@@ -2,12 +2,12 @@
 import { moduleShapeOf } from '../clients/index.js';
 import type { Import, IrFunction, IrModule, Location, Writer } from '../ir/instructions.js';
 import { oncePer } from '../cache/memoize.js';
-import { versionOf } from './file-version.js';
+import { MAX_FILE_BYTES, versionOf } from './file-system.js';
 import { offeredNames } from './offered-names.js';
 import { loadModule, type Parser } from './parse.js';
 import { CLIENT_METHODS, relevanceOf, TRANSACTION_METHODS, type Relevance } from './relevance.js';
 import { resolveByName, resolveSpecifier, type Target } from './resolver.js';
-import { filesExporting, importedFiles, MAX_FILE_BYTES, reaches, scanFile } from './source-files.js';
+import { filesExporting, importedFiles, reaches, scanFile } from './source-files.js';
 
 /** The most dependencies that the analysis of one file loads. */
 export const MAX_FILES = 500;
@@ -47,6 +47,20 @@ const specifiersOf = oncePer(({ imports, functions }: IrModule): string[] => [
   ]),
 ]);
 
+/** The imports of a module that look like the project's own, but are not followed. */
+export function unresolvedImportsOf(
+  module: IrModule,
+  root: string,
+): { specifier: string; reason: 'not-found' | 'outside-root' }[] {
+  return [...new Set([...specifiersOf(module), ...module.reexports])].flatMap((specifier) => {
+    const target = resolveSpecifier(specifier, module.file, root);
+    const isUrl = /^[a-z]+:/.test(specifier);
+    return target.kind === 'unresolved' && target.reason !== 'asset' && !isUrl
+      ? { specifier, reason: target.reason }
+      : [];
+  });
+}
+
 export class Project {
   readonly limits: FileLimit[] = [];
   /** Whether an import was passed over because it leads to no client. */
@@ -77,6 +91,12 @@ export class Project {
     return root === undefined || from.startsWith(MODEL_PREFIX)
       ? resolveByName(specifier)
       : resolveSpecifier(specifier, from, root);
+  }
+
+  /** The specifier of the package that an alias stands for; any other specifier as it is. */
+  withoutAlias(specifier: string, from: string): string {
+    const target = this.resolve(specifier, from);
+    return target.kind === 'package' && !specifier.includes(':') ? target.name : specifier;
   }
 
   load(file: string): IrModule | undefined {

@@ -1,208 +1,196 @@
-/* Resolves import specifiers to the project's source files. Installed packages are never entered. */
-import * as fs from 'node:fs';
-import { createRequire, isBuiltin } from 'node:module';
-import { dirname, extname, join, resolve, sep } from 'node:path';
-import type enhancedResolve from 'enhanced-resolve';
-import type * as GetTsconfig from 'get-tsconfig';
+/*
+ * Resolves import specifiers to the project's source files, in the order of TypeScript and Node.js. Unlike them, it needs no installed
+ * dependencies and no build, prefers code to declarations, and never enters an installed package.
+ */
+import { isBuiltin } from 'node:module';
+import { dirname, join, relative, resolve, sep } from 'node:path';
+import { onceByKey } from '../cache/memoize.js';
 import { isClientPackage } from '../clients/packages.js';
-import { perEpoch } from './epoch.js';
-import { versionOf } from './file-version.js';
-import { isInside, linkedPackages, manifestIn, realPathOf, workspacePackages } from './project-root.js';
+import { perProject } from './epoch.js';
+import { isInside } from './file-system.js';
+import { dependenciesIn, manifestIn, mappedTargets, packageFolderOf, splitSpecifier } from './manifest.js';
+import { findPackage, installedFolderOf, isOwnPath } from './packages.js';
+import { findFirst, findInPackage, findMain, findModule, findUnbuilt, preferCode } from './source-paths.js';
+import { tsconfigOf, type Tsconfig } from './tsconfig.js';
 
 export type Target =
   | { readonly kind: 'file'; readonly file: string }
+  /** `name` is the specifier, with the package's real name in the place of an alias. */
   | { readonly kind: 'package'; readonly name: string }
-  /** A module of the project that cannot be found or read. */
-  | { readonly kind: 'unresolved' };
+  /** A module of the project that is not followed. An asset is no script, such as JSON or a style sheet. */
+  | { readonly kind: 'unresolved'; readonly reason: 'not-found' | 'outside-root' | 'asset' };
 
-const UNRESOLVED: Target = { kind: 'unresolved' };
-const EXTENSIONS = ['.ts', '.tsx', '.mts', '.cts', '.js', '.jsx', '.mjs', '.cjs', '.d.ts'];
-const PACKAGES = `${sep}node_modules${sep}`;
+/** What a bare specifier's meaning depends on. Many files share one. */
+interface Scope {
+  readonly root: string;
+  /** The folder of the importing package. */
+  readonly folder: string;
+  readonly tsconfig: Tsconfig | undefined;
+  readonly mode: 'import' | 'require';
+}
+
+const NOT_FOUND: Target = { kind: 'unresolved', reason: 'not-found' };
 const SOURCE_FILE = /\.[cm]?[jt]sx?$/;
-const BUILD_FOLDER = /^(?:\.\/)?(?:dist|build|lib|out)(?:\/(?:esm|cjs|types|src))?\//;
-
-// Both libraries are loaded on first use: most runs need neither.
-const load = createRequire(import.meta.url);
-
-/** In TypeScript, an import names the compiled file. */
-const SOURCES_OF: Record<string, string[]> = {
-  '.js': ['.ts', '.tsx', '.js', '.d.ts'],
-  '.jsx': ['.tsx', '.jsx'],
-  '.mjs': ['.mts', '.mjs'],
-  '.cjs': ['.cts', '.cjs'],
-};
-
-const manifestResolver = perEpoch((root: string) => {
-  const { create, CachedInputFileSystem } = load('enhanced-resolve') as typeof enhancedResolve;
-  // The resolver looks for manifests in all folders above a file.
-  const readFileSync = (path: string): Buffer => {
-    if (isInside(root, realPathOf(path))) return fs.readFileSync(path);
-    throw Object.assign(new Error(`${path} is outside of the project.`), { code: 'ENOENT' });
-  };
-  return create.sync({
-    fileSystem: new CachedInputFileSystem({ ...fs, readFileSync } as unknown as typeof fs, Infinity),
-    extensions: EXTENSIONS,
-    extensionAlias: SOURCES_OF,
-    conditionNames: ['source', 'development', 'import', 'require', 'node'],
-    mainFields: ['source', 'module', 'main'],
-    modules: [],
-  });
-});
-
-/** Resolves a request that a manifest decides: by `imports`, `exports` or `main`. */
-function findByManifest(folder: string, request: string, root: string): string | undefined {
-  try {
-    const file = manifestResolver(root)(folder, request);
-    return file === false ? undefined : file;
-  } catch {
-    return undefined;
-  }
-}
-
-const isFile = (path: string): boolean => versionOf(path) !== undefined;
-
-/** The file that a path names. Nearly every import is of this kind, and the general resolver takes ten times as long for it. */
-const findByPath = perEpoch((path: string, root: string): string | undefined => {
-  const extension = extname(path);
-  const stem = path.slice(0, path.length - extension.length);
-  const named = SOURCES_OF[extension]?.map((source) => stem + source) ?? [path];
-  const file =
-    [...named, ...EXTENSIONS.map((one) => path + one)].find(isFile) ??
-    (isFile(join(path, 'package.json')) ? findByManifest(path, '.', root) : undefined) ??
-    EXTENSIONS.map((one) => join(path, `index${one}`)).find(isFile);
-  return file && realPathOf(file);
-});
-
-const configIn = (folder: string): string | undefined =>
-  ['tsconfig.json', 'jsconfig.json'].map((name) => join(folder, name)).find(isFile);
-
-type PathsMatcher = (specifier: string) => string[];
-
-/** The `paths` of a tsconfig, or of those that it refers to if it has no files of its own. */
-function matchersOf(file: string, root: string): PathsMatcher[] {
-  const { createPathsMatcher, parseTsconfig } = load('get-tsconfig') as typeof GetTsconfig;
-  const matcherOf = (path: string): PathsMatcher | never[] =>
-    createPathsMatcher({ path, config: parseTsconfig(path) }) ?? [];
-  try {
-    const { files, references = [] } = parseTsconfig(file);
-    const parts = (files?.length === 0 ? references : []).map(({ path }) => resolve(file, '..', path));
-    return [file, ...parts.filter((part) => isFile(part) && isInside(root, part))].flatMap(matcherOf);
-  } catch {
-    return [];
-  }
-}
-
-const pathsMatchersIn = perEpoch((folder: string, root: string): readonly PathsMatcher[] => {
-  const file = configIn(folder);
-  if (file !== undefined) return matchersOf(file, root);
-  return folder === root || dirname(folder) === folder ? [] : pathsMatchersIn(dirname(folder), root);
-});
-
-const packageFolderOf = (folder: string, root: string): string =>
-  folder === root || dirname(folder) === folder || manifestIn(folder)
-    ? folder
-    : packageFolderOf(dirname(folder), root);
-
-/** The paths in a manifest's `exports` or `imports` entry, whatever their conditions. */
-const pathsIn = (entry: unknown): string[] =>
-  typeof entry === 'string'
-    ? [entry]
-    : typeof entry === 'object' && entry !== null
-      ? Object.values(entry).flatMap(pathsIn)
-      : [];
-
-/** The paths that a manifest's `exports` or `imports` give for a key, which may match a pattern with `*`. */
-function targetsIn(table: unknown, key: string): string[] {
-  return Object.entries(table ?? {}).flatMap(([pattern, entry]) => {
-    const [before = '', after] = pattern.split('*');
-    if (after === undefined) return pattern === key ? pathsIn(entry) : [];
-    const part = key.slice(before.length, key.length - after.length);
-    return before + part + after === key ? pathsIn(entry).map((path) => path.replaceAll('*', part)) : [];
-  });
-}
-
-/** The source of the first of a package's paths that lies in the output of a build. */
-function findSource(folder: string, paths: readonly string[], root: string): string | undefined {
-  return paths
-    .filter((path) => BUILD_FOLDER.test(path))
-    .map((path) => path.replace(BUILD_FOLDER, 'src/').replace(/(?:\.d)?\.[cm]?[jt]s$/, ''))
-    .map((path) => findByPath(join(folder, path), root))
-    .find((file) => file !== undefined);
-}
-
-/** A module of a workspace package by its sources, also where the manifest names the output of a build. */
-function findInPackage(folder: string, name: string, subpath: string, root: string): string | undefined {
-  const manifest = manifestIn(folder) ?? {};
-  const { exports } = manifest as { exports?: Record<string, unknown> };
-  const named =
-    subpath === ''
-      ? [exports?.['.'] ?? exports, manifest['source'], manifest['main']]
-      : [targetsIn(exports, `.${subpath}`), subpath.slice(1)];
-  return (
-    findSource(folder, pathsIn(named), root) ??
-    (exports ? findByManifest(folder, name + subpath, root) : undefined) ??
-    findByPath(folder + subpath, root) ??
-    findByPath(join(folder, 'src', subpath), root)
-  );
-}
-
-/** A module that a package's manifest names under `imports`. */
-const findImported = (folder: string, specifier: string, root: string): string | undefined =>
-  findSource(folder, targetsIn(manifestIn(folder)?.['imports'], specifier), root) ??
-  findByManifest(folder, specifier, root);
-
-function packageNameOf(specifier: string): string | undefined {
-  return /^(?:@[\w.-]+\/)?\w[\w.-]*(?=\/|$)/.exec(specifier)?.[0];
-}
+const RELATIVE = /^\.\.?(?:\/|$)/;
+const FOLDER_SPECIFIER = /(?:^|\/)\.{0,2}$/;
+const OTHER_PLATFORM = /^(?:browser|react-native|react-server|deno|bun|worker|workerd|edge-light|electron)$/;
 
 /** What a specifier stands for when files are not followed. */
 export function resolveByName(specifier: string): Target {
   const name = specifier.replace(/^(?:node|npm):/, '');
-  return packageNameOf(name) === undefined ? UNRESOLVED : { kind: 'package', name };
+  return splitSpecifier(name) ? { kind: 'package', name } : NOT_FOUND;
 }
 
-function targetOf(file: string, specifier: string, root: string): Target {
-  if (!isInside(root, file)) return file.includes(PACKAGES) ? resolveByName(specifier) : UNRESOLVED;
-  if (file.includes(PACKAGES, root.length)) return resolveByName(specifier);
-  return SOURCE_FILE.test(file) ? { kind: 'file', file } : UNRESOLVED;
+function targetOf(file: string | undefined, specifier: string, root: string): Target {
+  if (file === undefined) return NOT_FOUND;
+  if (isOwnPath(file, root))
+    return SOURCE_FILE.test(file) ? { kind: 'file', file } : { kind: 'unresolved', reason: 'asset' };
+  const isInstalled = file.includes(`${sep}node_modules${sep}`) && splitSpecifier(specifier);
+  return isInstalled ? resolveByName(specifier) : { kind: 'unresolved', reason: 'outside-root' };
 }
 
-const resolvePath = perEpoch((_key: string, path: string, root: string): Target => {
-  const file = findByPath(path, root);
-  return file === undefined ? UNRESOLVED : targetOf(file, '.', root);
-});
-
-const resolveName = perEpoch((_key: string, specifier: string, folder: string, root: string): Target => {
-  const name = packageNameOf(specifier);
-  const own = packageFolderOf(folder, root);
-  const member =
-    name === undefined
-      ? undefined
-      : (workspacePackages(root).get(name) ?? linkedPackages(own, root).get(name));
-  let file: string | undefined;
-  for (const path of pathsMatchersIn(folder, root).flatMap((matcher) => matcher(specifier)))
-    file ??= findByPath(resolve(path), root);
-  if (specifier.startsWith('#')) file ??= findImported(own, specifier, root);
-  if (name !== undefined && member !== undefined)
-    file ??= findInPackage(member, name, specifier.slice(name.length), root);
-  if (file !== undefined) return targetOf(file, specifier, root);
-  return member === undefined ? resolveByName(specifier) : UNRESOLVED;
-});
-
-/** The nearest folder with a manifest or a tsconfig. A name resolves alike in all folders below it. */
-const scopeOf = perEpoch((folder: string, root: string): string =>
-  folder === root || dirname(folder) === folder || manifestIn(folder) || configIn(folder)
-    ? folder
-    : scopeOf(dirname(folder), root),
+/** A path into a package's output is also found before the package is built. */
+const findPath = perProject(
+  (path, root): string | undefined =>
+    findModule(path, root) ??
+    (isInside(root, path) ? findUnbuilt(path, packageFolderOf(dirname(path), root), root) : undefined),
 );
 
-/** What a specifier in a file stands for. `from` and `root` are real paths. */
-export function resolveSpecifier(specifier: string, from: string, root: string): Target {
-  if (/^\.\.?(?:\/|$)/.test(specifier)) {
-    const path = resolve(from, '..', specifier);
-    return resolvePath(`${root}\0${path}`, path, root);
+function resolveRelative(specifier: string, from: string, root: string): Target {
+  const path = resolve(from, '..', specifier);
+  const suffix = FOLDER_SPECIFIER.test(specifier) ? sep : '';
+  let file = findPath(path + suffix, root);
+  if (file === undefined) {
+    const rootDirs = tsconfigOf(from, root)?.rootDirs ?? [];
+    const [own] = rootDirs.filter((folder) => isInside(folder, path)).sort((a, b) => b.length - a.length);
+    if (own !== undefined)
+      file = findFirst(rootDirs, (other) => findPath(join(other, relative(own, path)) + suffix, root));
   }
-  if (isBuiltin(specifier) || isClientPackage(specifier)) return resolveByName(specifier);
-  const scope = scopeOf(dirname(from), root);
-  return resolveName(`${root}\0${scope}\0${specifier}`, specifier, scope, root);
+  return targetOf(file, specifier, root);
 }
+
+/** The conditions that an `exports` or `imports` map uses. */
+const conditionsIn = (map: unknown): string[] =>
+  typeof map === 'object' && map !== null
+    ? Object.entries(map).flatMap(([key, value]) => [
+        ...(/^[.#\d]/.test(key) ? [] : [key]),
+        ...conditionsIn(value),
+      ])
+    : [];
+
+/** The targets of a request, best first: TypeScript's, those of Node.js, and then those of any further condition that a tool may set. */
+function targetsOf(
+  folder: string,
+  field: 'exports' | 'imports',
+  request: string,
+  { tsconfig, mode }: Scope,
+): string[] {
+  const used = [...new Set(conditionsIn(manifestIn(folder)?.[field]))].filter(
+    (name) => !OTHER_PLATFORM.test(name),
+  );
+  const base = [
+    ...(tsconfig?.conditions ?? []),
+    ...used.filter((name) => /\bsource$/.test(name)),
+    'node',
+    mode,
+  ];
+  const choices = [[...base, 'types'], base, ...used.map((name) => [...base, name])];
+  return [...new Set(choices.flatMap((conditions) => mappedTargets(folder, field, request, conditions)))];
+}
+
+function findExported(folder: string, subpath: string, scope: Scope): string | undefined {
+  const { root } = scope;
+  const byConvention = (): string | undefined => findModule(join(folder, 'src', subpath), root);
+  if (!manifestIn(folder)?.['exports']) {
+    if (subpath === '') return findMain(folder, root);
+    const path = join(folder, subpath);
+    return preferCode([findUnbuilt(path, folder, root), findModule(path, root)]) ?? byConvention();
+  }
+  const targets = targetsOf(folder, 'exports', subpath, scope);
+  if (targets.length === 0) return undefined;
+  const source = subpath === '' ? manifestIn(folder)?.['source'] : undefined;
+  const paths = typeof source === 'string' ? [source, ...targets] : targets;
+  return preferCode([
+    ...paths.map((path) => findInPackage(join(folder, path), folder, root)),
+    byConvention(),
+  ]);
+}
+
+function resolvePackage(specifier: string, scope: Scope): Target {
+  const parts = splitSpecifier(specifier);
+  if (!parts || isBuiltin(specifier) || isClientPackage(specifier)) return resolveByName(specifier);
+  const found = findPackage(parts.name, scope.folder, scope.root);
+  if (found.kind === 'missing') return NOT_FOUND;
+  if (found.kind === 'installed')
+    return { kind: 'package', name: found.name + specifier.slice(parts.name.length) };
+  return targetOf(findExported(found.folder, parts.subpath, scope), specifier, scope.root);
+}
+
+/** Resolves a `#name`, which stands for a file of the package or for another package. */
+function resolveImported(specifier: string, scope: Scope): Target {
+  const { folder, root } = scope;
+  const targets = targetsOf(folder, 'imports', specifier, scope);
+  const bare = targets.find((target) => !RELATIVE.test(target));
+  const paths = bare === undefined ? targets : targets.slice(0, targets.indexOf(bare));
+  const file = preferCode(paths.map((path) => findInPackage(join(folder, path), folder, root)));
+  return file === undefined && bare !== undefined
+    ? resolvePackage(bare, scope)
+    : targetOf(file, specifier, root);
+}
+
+/** Whether a specifier that names no file is meant as an alias, though it has the form of a package's name. */
+function isBrokenAlias(specifier: string, { tsconfig, folder, root }: Scope): boolean {
+  const name = splitSpecifier(specifier)?.name ?? '';
+  const isAlias = tsconfig?.aliases.some((pattern) =>
+    pattern.includes('*')
+      ? pattern !== '*' && specifier.startsWith(pattern.slice(0, pattern.indexOf('*')))
+      : pattern === specifier,
+  );
+  const isDeclared = dependenciesIn(folder).has(name) || dependenciesIn(root).has(name);
+  return isAlias === true && !isDeclared && installedFolderOf(name, folder, root) === undefined;
+}
+
+function resolveBare(specifier: string, scope: Scope): Target {
+  const { tsconfig, root } = scope;
+  const aliased = tsconfig?.pathsOf(specifier) ?? [];
+  const paths =
+    aliased.length === 0 && tsconfig?.baseUrl !== undefined ? [join(tsconfig.baseUrl, specifier)] : aliased;
+  const file = findFirst(paths, (path) => findPath(path + (specifier.endsWith('/') ? sep : ''), root));
+  if (file !== undefined && isOwnPath(file, root)) return targetOf(file, specifier, root);
+  const installed = aliased[0]?.split(`${sep}node_modules${sep}`)[1]?.replaceAll(sep, '/');
+  if (installed !== undefined && isClientPackage(installed)) return resolveByName(installed);
+  if (specifier.startsWith('#')) return resolveImported(specifier, scope);
+  const target = resolvePackage(specifier, scope);
+  if (target.kind === 'file') return target;
+  if (file !== undefined) return targetOf(file, specifier, root);
+  return isBrokenAlias(specifier, scope) ? NOT_FOUND : target;
+}
+
+function scopeOf(from: string, root: string): Scope {
+  const folder = packageFolderOf(dirname(from), root);
+  const tsconfig = tsconfigOf(from, root);
+  const isCompiledToImport = /\.tsx?$/.test(from) && tsconfig?.emitsRequire !== true;
+  const isModule = /\.[cm][jt]s$/.test(from)
+    ? /\.m[jt]s$/.test(from)
+    : manifestIn(folder)?.['type'] === 'module' || isCompiledToImport;
+  return { root, folder, tsconfig, mode: isModule ? 'import' : 'require' };
+}
+
+const targetsInScope = perProject(() => new Map<string, Target>());
+
+const resolverOf = perProject((from, root): ((specifier: string) => Target) => {
+  let scope: Scope | undefined;
+  return onceByKey((specifier: string): Target => {
+    if (RELATIVE.test(specifier)) return resolveRelative(specifier, from, root);
+    if (isBuiltin(specifier) || isClientPackage(specifier)) return resolveByName(specifier);
+    scope ??= scopeOf(from, root);
+    const known = targetsInScope(`${scope.mode}\0${scope.folder}\0${scope.tsconfig?.file ?? ''}`, root);
+    const target = known.get(specifier) ?? resolveBare(specifier, scope);
+    known.set(specifier, target);
+    return target;
+  });
+});
+
+/** What a specifier in a file stands for. `from` and `root` are real paths. */
+export const resolveSpecifier = (specifier: string, from: string, root: string): Target =>
+  resolverOf(from, root)(specifier);

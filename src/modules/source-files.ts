@@ -1,27 +1,12 @@
 /* Reads dependencies from disk, and scans their text. Nothing is parsed here. */
-import { readFileSync } from 'node:fs';
 import { isClientPackage } from '../clients/packages.js';
-import { spellsOperation } from './api-spelling.js';
-import { perEpoch } from './epoch.js';
-import { versionOf } from './file-version.js';
+import { operationsIn, type Operations } from './api-spelling.js';
+import { perEpoch, perProject } from './epoch.js';
+import { readSource } from './file-system.js';
 import { resolveSpecifier } from './resolver.js';
 
-/** A dependency that is larger than this is not parsed. */
-export const MAX_FILE_BYTES = 1_000_000;
-/** One that is larger than this is not even scanned. */
+/** A dependency that is larger than this is not even scanned. */
 const MAX_SCANNED_BYTES = 20_000_000;
-const MAX_CACHED_SCANS = 20_000;
-
-/** The text of a source file; undefined if it is missing, too large or binary. */
-export function readSource(file: string, maxBytes = MAX_FILE_BYTES): string | undefined {
-  try {
-    if ((versionOf(file)?.size ?? Infinity) > maxBytes) return undefined;
-    const text = readFileSync(file, 'utf8').replace(/^\uFEFF/, '');
-    return text.includes('\0') ? undefined : text;
-  } catch {
-    return undefined;
-  }
-}
 
 export interface Scan {
   readonly specifiers: readonly string[];
@@ -29,9 +14,7 @@ export interface Scan {
   readonly exports: string;
   /** The specifiers of `export * from`. */
   readonly reexports: readonly string[];
-  readonly importsClient: boolean;
-  /** It may begin or end a Kafka transaction. */
-  readonly spellsOperation: boolean;
+  readonly operations: Operations;
 }
 
 const SPECIFIER = /\b(?:from|import|require)\s*(?:\(\s*)?['"]([^'"\n]+)['"]/g;
@@ -48,28 +31,15 @@ const capturesOf = (text: string, pattern: RegExp): string[] => [
 export const specifiersIn = (text: string): string[] => capturesOf(text, SPECIFIER);
 
 function scanText(text: string): Scan {
-  const specifiers = specifiersIn(text);
-  const importsClient = specifiers.some((specifier) => isClientPackage(specifier));
   return {
-    specifiers,
+    specifiers: specifiersIn(text),
     exports: copyOf(text.match(EXPORT)?.join(' ') ?? ''),
     reexports: capturesOf(text, REEXPORT),
-    importsClient,
-    spellsOperation: spellsOperation(text, importsClient),
+    operations: operationsIn(text),
   };
 }
 
-const scans = new Map<string, { readonly stamp: string | undefined; readonly scan: Scan }>();
-
-export const scanFile = perEpoch((file: string): Scan => {
-  const stamp = versionOf(file)?.stamp;
-  const known = scans.get(file);
-  if (known && known.stamp === stamp) return known.scan;
-  if (scans.size >= MAX_CACHED_SCANS) scans.clear();
-  const scan = scanText(readSource(file, MAX_SCANNED_BYTES) ?? '');
-  scans.set(file, { stamp, scan });
-  return scan;
-});
+export const scanFile = perEpoch((file): Scan => scanText(readSource(file, MAX_SCANNED_BYTES) ?? ''));
 
 /** The project's files that some specifiers name. */
 export function importedFiles(specifiers: readonly string[], file: string, root: string): string[] {
@@ -79,11 +49,11 @@ export function importedFiles(specifiers: readonly string[], file: string, root:
   });
 }
 
-export const dependenciesOf = perEpoch((file: string, root: string): readonly string[] =>
+export const dependenciesOf = perProject((file, root): readonly string[] =>
   importedFiles(scanFile(file).specifiers, file, root),
 );
 
-const reexportedBy = perEpoch((file: string, root: string): readonly string[] =>
+const reexportedBy = perProject((file, root): readonly string[] =>
   importedFiles(scanFile(file).reexports, file, root),
 );
 
@@ -98,16 +68,34 @@ export function filesExporting(file: string, name: string, root: string): string
   return found;
 }
 
-const verdicts = perEpoch<[], Map<string, boolean>>(() => new Map());
+/** Whether one of a file's specifiers names a client, under an alias too. */
+export const namesClient = (specifiers: readonly string[], file: string, root: string): boolean =>
+  specifiers.some((specifier) => {
+    const target = resolveSpecifier(specifier, file, root);
+    return isClientPackage(target.kind === 'package' ? target.name : specifier);
+  });
+
+const importsClient = (file: string, root: string): boolean =>
+  namesClient(scanFile(file).specifiers, file, root);
+
+/** Whether a file may begin or end a Kafka transaction. */
+export function spellsOperation(file: string, root: string): boolean {
+  const { operations } = scanFile(file);
+  return operations === 'with-client' ? importsClient(file, root) : operations === 'some';
+}
+
+const PROPERTIES = { importsClient, spellsOperation };
+
+const verdicts = perProject(() => new Map<string, boolean>());
 
 /** Whether a file, or one that it imports directly or indirectly, has a property. */
-export function reaches(file: string, root: string, property: 'importsClient' | 'spellsOperation'): boolean {
-  const known = verdicts(`${property} ${root}`);
+export function reaches(file: string, root: string, property: keyof typeof PROPERTIES): boolean {
+  const known = verdicts(property, root);
   const importers = new Map<string, string | undefined>([[file, undefined]]);
   for (const [at] of importers) {
     const verdict = known.get(at);
     if (verdict === false) continue;
-    if (verdict ?? scanFile(at)[property]) {
+    if (verdict ?? PROPERTIES[property](at, root)) {
       for (let on: string | undefined = at; on !== undefined; on = importers.get(on)) known.set(on, true);
       return true;
     }

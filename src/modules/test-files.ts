@@ -1,6 +1,7 @@
 /* Recognises test files by the default patterns of Jest, Vitest, Mocha, Jasmine, node:test, Cypress and NestJS. */
 import { basename, dirname, relative, sep } from 'node:path';
-import { isInside, projectRootOf } from './project-root.js';
+import { isInside } from './file-system.js';
+import { projectRootOf } from './project-root.js';
 
 const TEST_NAME = /(?:(?:^|[._-])(?:test|spec)|\.(?:tests|e2e|cy))\.[cm]?[jt]sx?$/;
 const TEST_FOLDER = /^(?:tests?|spec|e2e|__(?:tests?|mocks|fixtures)__)$/;

@@ -111,6 +111,19 @@ describe('an imported producer is found through', () => {
       },
     ],
     [
+      'an alias of the client',
+      from('./kafka'),
+      {
+        'package.json': json({ ...MANIFEST, imports: { '#client': 'kafkajs' } }),
+        'src/kafka.ts': KAFKA_MODULE.replace('kafkajs', '#client'),
+      },
+    ],
+    [
+      'a type of a client that is installed under another name',
+      "import type { Producer } from 'mq'; declare const producer: Producer;",
+      { 'package.json': json({ dependencies: { mq: 'npm:kafkajs@2' } }) },
+    ],
+    [
       'tsconfig paths',
       from('@/kafka'),
       {
@@ -264,4 +277,22 @@ describe('a file without a transactional word is checked if it calls a helper th
       FLOATING,
     );
   });
+});
+
+it.each([
+  "{ ...require('./other'), ...require('./recover') }",
+  "{ ...require('./recover'), ...require('./other') }",
+  "{ ...require('./recover'), ...require('./others') }",
+  "Object.assign({}, require('./other'), require('./recover'))",
+])('a helper that names no client is found in the barrel %s', (barrel) => {
+  const project = new TestProject({
+    'lib/index.js': `module.exports = ${barrel};`,
+    'lib/other.js': 'exports.one = 1;',
+    'lib/others.js': "module.exports = { ...require('./other') };",
+    'lib/recover.js': 'exports.recover = (error) => console.error(error);',
+    'orders.cjs': `${REQUIRE} const { recover } = require('./lib'); const producer = ${NEW_PRODUCER};
+      exports.close = async () => { await (await producer.transaction()).commit().catch((error) => recover(error)); };`,
+  });
+
+  expect(project.lint('orders.cjs')).toEqual(['require-application-recoverable-path']);
 });

@@ -1,0 +1,102 @@
+/* The file system as the rest of this folder sees it. Each read is an observation (see epoch.ts), and none throws. */
+import { lstatSync, readdirSync, readFileSync, realpathSync, type Stats } from 'node:fs';
+import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path';
+import { observed, perEpoch } from './epoch.js';
+
+/** A dependency that is larger than this is not parsed. */
+export const MAX_FILE_BYTES = 1_000_000;
+/** The coarsest step of a file system's clock (FAT). Within it, a second write may leave a file's times as they are. */
+const CLOCK_STEP_MS = 2000;
+
+interface FileEntry {
+  readonly kind: 'file';
+  /** Identifies the content. */
+  readonly stamp: string;
+  readonly size: number;
+}
+
+/** A folder or a symbolic link. Its stamp is its real path. */
+interface PathEntry {
+  readonly kind: 'folder' | 'link';
+  readonly stamp: string;
+}
+
+function stampOf(file: string, { mtimeMs, ctimeMs, size }: Stats): string {
+  const stamp = `${mtimeMs} ${ctimeMs} ${size}`;
+  if (Math.abs(Date.now() - ctimeMs) > CLOCK_STEP_MS || size > MAX_FILE_BYTES) return stamp;
+  // Not imported: loading it would add to every start.
+  return `${stamp} ${process.getBuiltinModule('node:zlib').crc32(readFileSync(file))}`;
+}
+
+const entryOf = observed(
+  (path): FileEntry | PathEntry | undefined => {
+    try {
+      const stats = lstatSync(path, { throwIfNoEntry: false });
+      if (stats?.isFile()) return { kind: 'file', stamp: stampOf(path, stats), size: stats.size };
+      if (stats?.isDirectory()) return { kind: 'folder', stamp: realpathSync.native(path) };
+      return stats?.isSymbolicLink() ? { kind: 'link', stamp: realpathSync.native(path) } : undefined;
+    } catch {
+      return undefined;
+    }
+  },
+  (entry) => entry && entry.kind + entry.stamp,
+);
+
+function targetOf(path: string): FileEntry | PathEntry | undefined {
+  const entry = entryOf(path);
+  return entry?.kind === 'link' ? entryOf(entry.stamp) : entry;
+}
+
+/** What identifies the content of a file. Undefined if it is not a regular file. */
+export function versionOf(file: string): FileEntry | undefined {
+  const entry = targetOf(file);
+  return entry?.kind === 'file' ? entry : undefined;
+}
+
+export const exists = (path: string): boolean => entryOf(path) !== undefined;
+export const isFile = (path: string): boolean => targetOf(path)?.kind === 'file';
+export const isFolder = (path: string): boolean => targetOf(path)?.kind === 'folder';
+
+/** A path without symbolic links. The part of it that does not exist stays as it is. */
+export const realPathOf = perEpoch((path): string => {
+  const entry = entryOf(path);
+  if (entry && entry.kind !== 'file') return entry.stamp;
+  return dirname(path) === path ? path : join(realPathOf(dirname(path)), basename(path));
+});
+
+/** The text of a file; undefined if it is missing, too large or binary. */
+export function readSource(file: string, maxBytes = MAX_FILE_BYTES): string | undefined {
+  try {
+    if ((versionOf(file)?.size ?? Infinity) > maxBytes) return undefined;
+    const text = readFileSync(file, 'utf8').replace(/^\uFEFF/, '');
+    return text.includes('\0') ? undefined : text;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The names in a folder, sorted. */
+export const namesIn = observed(
+  (folder): readonly string[] => {
+    try {
+      return readdirSync(folder).sort();
+    } catch {
+      return [];
+    }
+  },
+  (names) => names.join('/'),
+);
+
+export function isInside(folder: string, path: string): boolean {
+  if (path.startsWith(folder + sep)) return true;
+  const rest = relative(folder, path);
+  return !isAbsolute(rest) && rest.split(sep)[0] !== '..';
+}
+
+/** A folder and its ancestors, up to a root that contains it or else to the top of the file system. */
+export function* foldersUpTo(folder: string, root?: string): Generator<string> {
+  for (let at = folder; ; at = dirname(at)) {
+    yield at;
+    if (at === root || dirname(at) === at) return;
+  }
+}

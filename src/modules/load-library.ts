@@ -1,0 +1,19 @@
+/* The libraries that read a project's configuration. Each is loaded on first use, since many runs need none of them. */
+import { createRequire } from 'node:module';
+import type * as GetTsconfig from 'get-tsconfig';
+import type * as JsYaml from 'js-yaml';
+import type * as JsoncParser from 'jsonc-parser';
+import type * as ResolvePkgMaps from 'resolve-pkg-maps';
+import type * as Tinyglobby from 'tinyglobby';
+
+interface Libraries {
+  'get-tsconfig': typeof GetTsconfig;
+  'js-yaml': typeof JsYaml;
+  'jsonc-parser': typeof JsoncParser;
+  'resolve-pkg-maps': typeof ResolvePkgMaps;
+  tinyglobby: typeof Tinyglobby;
+}
+
+export const loadLibrary: <Name extends keyof Libraries>(name: Name) => Libraries[Name] = createRequire(
+  import.meta.url,
+);

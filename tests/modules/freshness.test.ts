@@ -1,0 +1,165 @@
+import { readFileSync, rmSync } from 'node:fs';
+import { rename } from 'node:fs/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { ESLint } from 'eslint';
+import { describe, expect, it } from 'vitest';
+import plugin from '../../src/index.js';
+import { observed } from '../../src/modules/epoch.js';
+import { ATOMICALLY, caller, FLOATING, KAFKA_MODULE, MANIFEST, TestProject, type Files } from './project.js';
+
+const json = JSON.stringify;
+const HELPER = `import { producer } from '../kafka.js'; export ${ATOMICALLY}`;
+const HARMLESS = 'export const atomically = (work) => work(console);'.padEnd(HELPER.length);
+
+/** Callers of one helper. Each is linted once, so that only the change itself can tell the plugin to look again. */
+const callersOf = (specifier: string, count: number): Files =>
+  Object.fromEntries(
+    Array.from({ length: count }, (_, index) => [
+      `${index}.js`,
+      caller(`import { atomically } from '${specifier}';`),
+    ]),
+  );
+
+const projectOf = (files: Files, specifier = './lib/index.js', count = 6): TestProject =>
+  new TestProject({
+    'kafka.js': KAFKA_MODULE,
+    'lib/index.js': "export * from './helper.js';",
+    'lib/helper.js': HELPER,
+    ...callersOf(specifier, count),
+    ...files,
+  });
+
+const eslintIn = ({ root }: TestProject): ESLint =>
+  new ESLint({ cwd: root, overrideConfigFile: true, overrideConfig: [plugin.configs.strict] });
+
+describe('the next lint sees', () => {
+  it.each<[string, string, Files, Files]>([
+    [
+      'a change that keeps the size of an indirect dependency',
+      './lib/index.js',
+      { 'lib/helper.js': HARMLESS },
+      { 'lib/helper.js': HELPER },
+    ],
+    ['a new file', './lib/new.js', {}, { 'lib/new.js': HELPER }],
+    [
+      'a new alias',
+      '@/helper',
+      { 'jsconfig.json': '{}' },
+      { 'jsconfig.json': json({ compilerOptions: { paths: { '@/*': ['./lib/*'] } } }) },
+    ],
+    [
+      'a new member',
+      'bus',
+      { 'package.json': json({ ...MANIFEST, workspaces: ['*'] }) },
+      { 'lib/package.json': json({ name: 'bus' }) },
+    ],
+    [
+      'a new dependency on a client',
+      './lib/index.js',
+      { 'package.json': '{}' },
+      { 'package.json': json(MANIFEST) },
+    ],
+  ])('%s', (_, specifier, before, after) => {
+    const project = projectOf(before, specifier);
+    expect(project.lint('0.js')).toEqual([]);
+    project.write(after);
+    expect(project.lint('1.js')).toEqual(FLOATING);
+  });
+
+  it('a deleted file', () => {
+    const project = projectOf({});
+    expect(project.lint('0.js')).toEqual(FLOATING);
+    rmSync(project.path('lib/helper.js'));
+    expect(project.lint('1.js')).toEqual([]);
+  });
+
+  it.each<[string, (eslint: ESLint, file: string) => Promise<ESLint.LintResult[]>]>([
+    ['lintFiles()', (eslint, file) => eslint.lintFiles(file)],
+    ['lintText()', (eslint, file) => eslint.lintText(readFileSync(file, 'utf8'), { filePath: file })],
+  ])('a change after a batch, through %s', async (_, lint) => {
+    const project = projectOf({ next: HARMLESS });
+    const eslint = eslintIn(project);
+    const count = async (file: string): Promise<unknown> =>
+      (await lint(eslint, project.path(file)))[0]?.errorCount;
+
+    await eslint.lintFiles('.');
+    project.write({ 'lib/helper.js': HARMLESS });
+    expect(await count('0.js')).toBe(0);
+    project.write({ 'lib/helper.js': HELPER });
+    expect(await count('1.js')).toBe(1);
+    await rename(project.path('next'), project.path('lib/helper.js'));
+    expect(await count('2.js')).toBe(0);
+  });
+});
+
+it('the files of a batch share the check for changes', async () => {
+  const project = projectOf({}, './lib/index.js', 100);
+  const eslint = eslintIn(project);
+  await eslint.lintFiles('.');
+  let reads = 0;
+  observed(
+    () => ++reads,
+    () => 'unchanged',
+  )('probe');
+  await eslint.lintFiles('.');
+
+  expect(reads).toBeGreaterThan(1);
+  expect(reads).toBeLessThan(50);
+});
+
+describe('results do not depend on the order of files', () => {
+  const resultsOf = (files: Files, order: readonly string[]): Record<string, string[]> => {
+    const project = new TestProject(files);
+    return Object.fromEntries(order.map((file) => [file, project.lint(file)]));
+  };
+
+  it('in an import cycle', () => {
+    const files = {
+      'kafka.js': KAFKA_MODULE,
+      'lib/a.js':
+        "import { b } from './b.js'; import { atomically } from './helper.js'; export const a = (work) => atomically(work), c = (work) => b(work);",
+      'lib/b.js': "import { a } from './a.js'; export const b = (work) => a(work);",
+      'lib/helper.js': HELPER,
+      'one.js': caller("import { b } from './lib/b.js';", 'b'),
+      'two.js': caller("import { c } from './lib/a.js';", 'c'),
+    };
+    const order = Object.keys(files);
+
+    expect(resultsOf(files, order)).toMatchObject({ 'one.js': FLOATING, 'two.js': FLOATING });
+    expect(resultsOf(files, order.toReversed())).toEqual(resultsOf(files, order));
+  });
+
+  it('with a root inside another', () => {
+    const files = {
+      'kafka.js': KAFKA_MODULE,
+      'inner/.git/HEAD': '',
+      'inner/index.js': "export * from '../lib/helper.js';",
+      'lib/helper.js': HELPER,
+      'inner/one.js': caller("import { atomically } from './index.js';"),
+      'two.js': caller("import { atomically } from './inner/index.js';"),
+    };
+    const expected = { 'inner/one.js': [], 'two.js': FLOATING };
+
+    expect(resultsOf(files, ['inner/one.js', 'two.js'])).toEqual(expected);
+    expect(resultsOf(files, ['two.js', 'inner/one.js'])).toEqual(expected);
+  });
+});
+
+it('memory stays flat while a dependency keeps changing', () => {
+  setFlagsFromString('--expose-gc');
+  const collect = runInNewContext('gc') as () => void;
+  const project = projectOf({});
+  const heapAfter = (from: number, to: number): number => {
+    for (let round = from; round < to; round++) {
+      // Each version would keep half a megabyte, in its IR and in what is known of its imports.
+      project.write({ 'lib/helper.js': `${HELPER} import 'p${round}${'x'.repeat(500_000)}';` });
+      expect(project.lint('0.js')).toEqual(FLOATING);
+    }
+    collect();
+    return process.memoryUsage().heapUsed;
+  };
+  const before = heapAfter(0, 5);
+
+  expect(heapAfter(5, 35) - before).toBeLessThan(7_000_000);
+});
