@@ -8,7 +8,7 @@ import { dirname, extname } from 'node:path';
 import type { TSESLint } from '@typescript-eslint/utils';
 import type { Linter, Rule } from 'eslint';
 import type { FileContext } from '../analysis/index.js';
-import { isInside } from '../modules/project-root.js';
+import { isInside } from '../modules/file-system.js';
 import { typescriptParser } from '../modules/typescript-parser.js';
 import type { Configuration, FileConfig } from './configuration.js';
 import { nameOf } from './find-files.js';
