@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { rules } from '../src/rules/index.js';
 import { lint } from './lint.js';
 import { blocksUnder, documentOf } from './rule-documents.js';
+import { exampleFile } from './runner/runners.js';
 
 // Code that reaches a limit is too long for a page.
 const withExamples = Object.keys(rules).filter((name) => name !== 'require-complete-analysis');
@@ -20,10 +21,10 @@ describe.each(withExamples)('the page of %s', (name) => {
   });
 
   it.each(incorrect)('has an incorrect example on line $line that the rule reports', ({ language, code }) => {
-    expect(lint(code, `example.${language}`).map(({ rule }) => rule)).toContain(name);
+    expect(lint(code, exampleFile({ code, language })).map(({ rule }) => rule)).toContain(name);
   });
 
   it.each(correct)('has a correct example on line $line that no rule reports', ({ language, code }) => {
-    expect(lint(code, `example.${language}`)).toEqual([]);
+    expect(lint(code, exampleFile({ code, language }))).toEqual([]);
   });
 });

@@ -16,6 +16,7 @@ import manifest from '../package.json' with { type: 'json' };
 import plugin from '../src/index.js';
 import { CLIENT_MODULES } from '../src/settings.js';
 import { parses } from './lint.js';
+import { exampleFile, RUNNER_SPECIFIER } from './runner/runners.js';
 
 const root = path.join(import.meta.dirname, '..');
 
@@ -131,7 +132,7 @@ const reportsOn = ({ code, language }: Block, preset: Linter.Config): string[] =
     .verify(
       code,
       [{ files: ['**/*.ts', '**/*.js'], languageOptions: { parser } }, preset],
-      `example.${language}`,
+      exampleFile({ code, language }),
     )
     .map(({ line, ruleId, message }) => `${line} ${ruleId ?? message}`);
 
@@ -186,33 +187,26 @@ describe('the code outside the rule pages', () => {
     }
   });
 
-  it('has programs for every client in the guide, which are reported once they swallow errors', () => {
-    const begins = {
-      kafkajs: '.transaction()',
-      confluent: '.transaction()',
-      'node-rdkafka': 'beginTransaction',
-      platformatic: '.beginTransaction()',
-    };
-    for (const [page, begin] of Object.entries(begins)) {
-      const codes = read(`docs/guide/${page}.md`).blocks.filter(({ code }) => code.includes(begin));
+  // A program must not be clean merely because the analysis fails to follow it.
+  it.each(['kafkajs', 'confluent', 'node-rdkafka', 'platformatic'])(
+    'has programs in docs/guide/%s.md that use the runner, and are reported once they send again',
+    (page) => {
+      const { blocks } = read(`docs/guide/${page}.md`);
 
-      expect(codes.length, page).toBeGreaterThan(1);
-      // A program must not be clean merely because the analysis fails to follow it.
-      for (const block of codes) {
-        const reports = ['console.error()', 'return console.error()', 'continue']
-          .map((silence) => ({ ...block, code: block.code.replaceAll(SURFACES, silence) }))
-          .filter(({ code, language }) => parses(code, `example.${language}`))
-          .flatMap((silent) => reportsOn(silent, plugin.configs.strict));
+      expect(blocks.length).toBeGreaterThan(1);
+      for (const block of blocks) {
+        const code = block.code.replace(SEND, '(async () => { try { await $& } catch { await $& } })()');
 
-        expect(reports, `${page}, line ${block.line}`).not.toEqual([]);
+        expect(block.code).toContain(RUNNER_SPECIFIER);
+        expect(reportsOn({ ...block, code }, plugin.configs.strict).join(), `line ${block.line}`).toContain(
+          'no-transactional-send-retry',
+        );
       }
-    }
-  });
+    },
+  );
 });
 
-/** The statements in the guide that propagate an error or close the producer. */
-const SURFACES =
-  /throw error(?=;)|await discardProducer\(\)(?=;)|process\.exit\(1\)(?=;)|(?:return )?\bdone\(\w*(?:rror|reason)\)/g;
+const SEND = /transaction\.(?:send|produce)\([^()]*\)/;
 
 const PRINT_PAGE = `
 import { editorPage } from './scripts/editor-picture.mjs';

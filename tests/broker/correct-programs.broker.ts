@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { lint } from '../lint.js';
+import { exampleFile } from '../runner/runners.js';
 import { CLIENTS, clientsOf } from './clients/index.js';
 import { CORRECT_PROGRAMS } from './correct-programs.js';
 import { ALL_FAULTS } from './harness/faults.js';
@@ -21,7 +22,7 @@ describe.concurrent('a program presented as correct', () => {
   });
 
   it.for(CORRECT_PROGRAMS)('is clean under strict: $name', ({ program }) => {
-    expect(lint(program.code, `example.${program.language}`)).toEqual([]);
+    expect(lint(program.code, exampleFile(program))).toEqual([]);
   });
 
   it.each(cases)('%s survives: %s', (_program, _fault, expectSurvives) => expectSurvives());

@@ -23,7 +23,7 @@ function programsIn(file: string): [string, Program][] {
   const text = readDocument(file);
   return [...text.matchAll(/^## (.*)/gm)].flatMap(([, heading = '']) =>
     blocksUnder(text, heading)
-      .filter(({ code }) => /\.(?:transaction|beginTransaction)\b/.test(code))
+      .filter(({ code }) => /\.(?:transaction|beginTransaction)\b|createTransactionRunner/.test(code))
       .map((block): [string, Program] => [`${file}, ${heading}`, block]),
   );
 }

@@ -27,8 +27,8 @@ function deliveredAfterAbort(client: TestClient, program: Program, fault: Fault)
     const runUntil = supervise(scenario, client, program);
     const injection = await inject(scenario, fault);
     await write('struck'.padEnd(fault.recordBytes ?? 0));
-    // Every group has reached offset -1, so this only starts the program.
-    await runUntil(-1);
+    // Every group has reached offset 0, so this only starts the program.
+    await runUntil(0);
     await waitUntil('it aborts', () => scenario.calls.some(({ operation }) => operation === 'abort'));
     await injection.end();
     await write('next');

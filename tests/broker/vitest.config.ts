@@ -7,8 +7,9 @@ export default defineConfig({
     ...shared,
     root: path.join(import.meta.dirname, '../..'),
     include: ['tests/broker/*.broker.ts'],
-    testTimeout: 400_000,
-    hookTimeout: 400_000,
+    // A last resort: the tests give up by themselves when nothing progresses.
+    testTimeout: 1_800_000,
+    hookTimeout: 1_800_000,
     // The tests mostly wait for time-outs. Those of a restart all have to run at once.
     maxWorkers: 3,
     // Each librdkafka client runs several threads.

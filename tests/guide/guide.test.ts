@@ -5,54 +5,56 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { profileOf, type ClientId } from '../../src/clients/index.js';
+import { profileOf } from '../../src/clients/index.js';
 import { fakes } from '../oracle/fakes/index.js';
 import { isPropagated, violationsOf, type Invariant } from '../oracle/invariants.js';
 import { compiledProgram } from '../oracle/program.js';
 import { run, type Driver } from '../oracle/run.js';
 import type { Fault, Trace } from '../oracle/trace.js';
 import { blocksUnder } from '../rule-documents.js';
+import { RUNNER_SPECIFIER, runnerExports, type RunnerClient } from '../runner/runners.js';
 
 const PIPELINE = 'Consume, transform, produce';
 
-/** Invariants about one call of a function. A pipeline works on after `run` has returned, and may cancel its first transaction. */
-const OF_CALLS: readonly Invariant[] = ['not-awaited', 'left-open'];
+/**
+ * Invariants about one call of a function. A pipeline works on after `run` has returned, and may send again after a commit in doubt once
+ * the committed offset shows that the commit failed. tests/broker checks that this duplicates nothing.
+ */
+const OF_CALLS: readonly Invariant[] = ['not-awaited', 'left-open', 'sent-after-commit'];
 
 const CALL_RUN = 'export const main = run;';
 const CALL_PUBLISH = `export const main = () => publish([{ key: 'key', value: 'an order' }]);`;
+const callWith = (value: string): string => `export const main = () => publish('key', ${value});`;
 const CALL_NEST = `
 import { ClientKafka as NestClient } from '@nestjs/microservices';
-const settings = { transactionalId: 'orders-0', idempotent: true, maxInFlightRequests: 1 };
-export const main = () => new Orders(new NestClient({ producer: settings, producerOnlyMode: true })).publish('key', 'an order');`;
-const CALL_WITH_CALLBACK = `
-import rdkafka from 'node-rdkafka';
-import { promisify } from 'node:util';
 export async function main() {
-  const producer = new rdkafka.Producer({ 'transactional.id': 'orders-0' });
-  await promisify(producer.connect.bind(producer))({});
-  await promisify(producer.initTransactions.bind(producer))(1000);
-  await promisify(publish)(producer, Buffer.from('an order'));
+  const orders = new Orders(new NestClient({ producerOnlyMode: true }));
+  await orders.onModuleInit();
+  await orders.publish('key', 'an order');
 }`;
 
 /** For each page: its client, and the code that calls the program under each heading. */
-const PAGES: readonly [string, ClientId, Readonly<Record<string, string>>][] = [
+const PAGES: readonly [string, RunnerClient, Readonly<Record<string, string>>][] = [
   ['kafkajs', 'kafkajs', { Publishing: CALL_PUBLISH, [PIPELINE]: CALL_RUN, NestJS: CALL_NEST }],
   ['confluent', 'confluent', { Publishing: CALL_PUBLISH, [PIPELINE]: CALL_RUN }],
-  ['node-rdkafka', 'rdkafka', { [PIPELINE]: CALL_RUN, 'Publishing with callbacks': CALL_WITH_CALLBACK }],
-  ['platformatic', 'platformatic', { Publishing: CALL_PUBLISH, [PIPELINE]: CALL_RUN }],
+  ['node-rdkafka', 'rdkafka', { Publishing: callWith(`Buffer.from('an order')`), [PIPELINE]: CALL_RUN }],
+  ['platformatic', 'platformatic', { Publishing: callWith(`'an order'`), [PIPELINE]: CALL_RUN }],
 ];
 
 const require = createRequire(import.meta.url);
 
-const driver: Driver = {
-  moduleOf: (specifier) => {
+const driverFor = (client: RunnerClient): Driver => ({
+  moduleOf: (specifier, { clock }) => {
+    if (specifier === RUNNER_SPECIFIER) return runnerExports(client);
+    if (specifier === 'node:timers/promises')
+      return { setTimeout: (delay: number) => new Promise<void>((resolve) => clock.after(delay, resolve)) };
     if (specifier === '@nestjs/common') return { Injectable: () => () => undefined };
     return specifier.startsWith('node:') ? (require(specifier) as unknown) : undefined;
   },
   drive: (exports, running) => {
     running.call('main', exports['main'] as () => unknown);
   },
-};
+});
 
 const consumed = [{ topic: 'orders', partition: 0, offset: 41, key: 'key', value: 'an order' }];
 
@@ -64,6 +66,8 @@ describe.each(PAGES)('docs/guide/%s.md', (page, client, callers) => {
   const faultsOf = (operation: Fault['operation']): Fault[] =>
     profileOf(client)
       .variantsOf(operation, client === 'rdkafka' && operation === 'send' ? 'sync' : 'promise')
+      // A client that is closed stays closed, whereas these faults pass.
+      .filter(({ layers: [{ fields }] }) => fields['closed'] !== true)
       .map((variant) => ({ operation, occurrence: 1, repeats: 'once', variant }));
 
   it('has no program that these tests leave out', () => {
@@ -73,7 +77,8 @@ describe.each(PAGES)('docs/guide/%s.md', (page, client, callers) => {
   describe.each(Object.entries(callers))('%s', (heading, caller) => {
     const [block] = blocksUnder(text, heading);
     const program = compiledProgram(`guide.${block?.language ?? ''}`, `${block?.code ?? ''}\n${caller}`);
-    const runWith = (...faults: Fault[]) => run(program, fakes, { driver, faults, consumed });
+    const runWith = (...faults: Fault[]) =>
+      run(program, fakes, { driver: driverFor(client), faults, consumed });
 
     async function expectHandled(...faults: Fault[]): Promise<void> {
       const trace = await runWith(...faults);

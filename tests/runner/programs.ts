@@ -33,7 +33,7 @@ const consumer = kafka.consumer({ kafkaJS: { groupId: 'payments', autoCommit: fa
   rdkafka: {
     head: `import kafka from 'node-rdkafka';
 const createProducer = () => new kafka.Producer({ 'metadata.broker.list': 'localhost:9092', 'transactional.id': 'orders-0' });
-const consumer = new kafka.KafkaConsumer({ 'group.id': 'payments', 'enable.auto.commit': false }, {});`,
+const consumer = new kafka.KafkaConsumer({ 'metadata.broker.list': 'localhost:9092', 'group.id': 'payments', 'enable.auto.commit': false }, {});`,
     send: `transaction.produce('orders', null, Buffer.from(value), 'key')`,
     sendOffsets: `await transaction.sendOffsets([{ ...message, offset: message.offset + 1 }], consumer);`,
   },

@@ -33,7 +33,8 @@ export function instrument<Target extends object>(
       await sleep(500, undefined, { ref: false });
       throw new Error('The application has exited');
     }
-    if (operation === 'commit' || operation === 'abort') await scenario.reach(`before ${operation}`);
+    if (operation === 'sendOffsets' || operation === 'commit' || operation === 'abort')
+      await scenario.reach(`before ${operation}`);
     let result: unknown;
     try {
       result = await call();
@@ -42,6 +43,7 @@ export function instrument<Target extends object>(
       throw error;
     }
     scenario.record({ operation, failed: false });
+    if (operation === 'sendOffsets') application.offsetsSent += 1;
     onResult?.(result as never);
     if (operation === 'begin') await scenario.reach('after begin');
     return result;

@@ -14,6 +14,7 @@ function createKafka(application: Application, config: kafkajs.KafkaConfig): kaf
   });
   const createProducer = kafka.producer.bind(kafka);
   const createConsumer = kafka.consumer.bind(kafka);
+  const createAdmin = kafka.admin.bind(kafka);
 
   kafka.producer = (options) => {
     const producer = createProducer({ ...options, transactionTimeout: scenario.transactionTimeoutMs });
@@ -33,6 +34,11 @@ function createKafka(application: Application, config: kafkajs.KafkaConfig): kaf
     const consumer = createConsumer({ ...options, maxWaitTimeInMs: 500, rebalanceTimeout: 4000 });
     application.onExit(() => consumer.disconnect());
     return consumer;
+  };
+  kafka.admin = (options) => {
+    const admin = createAdmin(options);
+    application.onExit(() => admin.disconnect());
+    return admin;
   };
   return kafka;
 }

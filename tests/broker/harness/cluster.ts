@@ -117,10 +117,15 @@ export class Cluster {
     };
   }
 
-  /** The offset that a group has committed for a topic's partition; -1 if there is none. */
+  /** The sum of the offsets that a group has committed for a topic's partitions; 0 if there are none. */
   async committedOffset(groupId: string, topic: string): Promise<number> {
     const [offsets] = await this.administer((admin) => admin.fetchOffsets({ groupId, topics: [topic] }));
-    return Number(offsets?.partitions[0]?.offset ?? -1);
+    return (offsets?.partitions ?? []).reduce((sum, { offset }) => sum + Math.max(0, Number(offset)), 0);
+  }
+
+  /** The state of a consumer group, such as `Stable` or `PreparingRebalance`. */
+  async groupState(groupId: string): Promise<string | undefined> {
+    return (await this.administer((admin) => admin.describeGroups([groupId]))).groups[0]?.state;
   }
 
   /** The values, without padding, that a `read_committed` consumer gets from a topic. Waits for open transactions to end. */

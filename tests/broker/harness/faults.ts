@@ -128,7 +128,7 @@ export const FAULTS = {
     name: 'Group denied',
     needsOffsets: true,
     arm(scenario, strike) {
-      scenario.once('after begin', async () => {
+      scenario.once('before sendOffsets', async () => {
         strike(await scenario.cluster.deny('group', scenario.name('payments')));
       });
     },

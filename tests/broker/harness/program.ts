@@ -6,6 +6,7 @@ import { createRequire } from 'node:module';
 import path from 'node:path';
 import ts from 'typescript';
 import { blocksUnder } from '../../rule-documents.js';
+import { RUNNER_SPECIFIER, runnerExports, type RunnerClient } from '../../runner/runners.js';
 import type { TestClient } from '../clients/client.js';
 import type { Application } from './scenario.js';
 
@@ -60,9 +61,12 @@ export async function loadProgram(
   const exports = {};
   await new AsyncFunction('exports', 'require', 'process', 'console', text)(
     exports,
-    (specifier: string): unknown =>
-      specifier === client.specifier ? client.moduleFor(application) : (require(specifier) as unknown),
+    (specifier: string): unknown => {
+      if (specifier === RUNNER_SPECIFIER) return runnerExports(client.profile as RunnerClient);
+      return specifier === client.specifier ? client.moduleFor(application) : (require(specifier) as unknown);
+    },
     {
+      env: { POD_NAME: application.instance },
       exit: () => {
         application.exit();
       },

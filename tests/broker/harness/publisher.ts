@@ -20,16 +20,10 @@ async function nestEntry(
   Service: unknown,
 ): Promise<[object, Entry]> {
   const { ClientKafka } = await import('@nestjs/microservices');
-  const nest = new ClientKafka({
-    producerOnlyMode: true,
-    producer: {
-      transactionalId: application.scenario.name('orders-0'),
-      idempotent: true,
-      maxInFlightRequests: 1,
-    },
-  });
+  const nest = new ClientKafka({ producerOnlyMode: true });
   Object.assign(nest, { createClient: () => kafkaFor(application, client) });
-  const service = new (Service as new (client: unknown) => { publish: Entry })(nest);
+  const service = new (Service as new (client: unknown) => { publish: Entry; onModuleInit: Entry })(nest);
+  await service.onModuleInit();
   return [service, service.publish];
 }
 
@@ -57,7 +51,7 @@ export async function startPublisher(
     const messages = values.map((value) => ({ key: 'key', value }));
     const given: Record<string, unknown> = {
       key: 'key',
-      value: Buffer.from(values.join()),
+      value: client.profile === 'rdkafka' ? Buffer.from(values.join()) : values.join(),
       messages,
       record: { topic, messages },
       records: messages.map((message) => ({ topic, messages: [message] })),

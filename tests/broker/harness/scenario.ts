@@ -19,13 +19,15 @@ export interface ScenarioOptions {
   readonly output?: 'orders' | 'payments';
   /** The number of partitions of that topic; 1 by default. */
   readonly partitions?: number;
+  /** The number of partitions of the other topic; 1 by default. */
+  readonly inputPartitions?: number;
   readonly transactionTimeoutMs?: number;
   /** The broker's port; by default that of the broker which `npm run test:broker` started. */
   readonly port?: number;
 }
 
 /** Where a fault can pause the application. */
-export type Breakpoint = 'after begin' | 'before commit' | 'before abort';
+export type Breakpoint = 'after begin' | 'before sendOffsets' | 'before commit' | 'before abort';
 
 /** The requests that change what a consumer sees. JoinGroup is one: a crashed kafkajs consumer restarts itself and would take the partition. */
 const WRITES: readonly Api[] = [
@@ -46,7 +48,14 @@ export class Application {
   hasExited = false;
   private readonly closers: (() => Promise<unknown>)[] = [];
 
-  constructor(readonly scenario: Scenario) {}
+  /** How often it has sent offsets. */
+  offsetsSent = 0;
+
+  /** @param instance - The name of the service's instance, which stays the same when it is restarted. */
+  constructor(
+    readonly scenario: Scenario,
+    readonly instance: string,
+  ) {}
 
   /** Registers how to close a client that the application has created. */
   onExit(close: () => Promise<unknown>): void {
@@ -87,7 +96,10 @@ export class Scenario {
     const scenario = new Scenario(new Cluster(options.port ?? sharedBrokerPort()), options);
     try {
       await scenario.cluster.createTopics([
-        { topic: scenario.name(options.output === 'payments' ? 'orders' : 'payments'), numPartitions: 1 },
+        {
+          topic: scenario.name(options.output === 'payments' ? 'orders' : 'payments'),
+          numPartitions: options.inputPartitions ?? 1,
+        },
         {
           topic: scenario.outputTopic,
           numPartitions: options.partitions ?? 1,
@@ -106,14 +118,20 @@ export class Scenario {
     return `${this.prefix}-${inDocs}`;
   }
 
-  async startApplication(): Promise<Application> {
-    const application = new Application(this);
+  async startApplication(instance = '0'): Promise<Application> {
+    const application = new Application(this, instance);
     application.address = await startProxy(this.cluster.port, (api, request) => {
       if (!application.hasExited) return this.intercept(api, request);
       return WRITES.includes(api) ? { kind: 'lose-request' } : undefined;
     });
     this.applications.push(application);
     return application;
+  }
+
+  /** How often the runs of an instance have sent offsets. */
+  offsetsSentBy(instance: string): number {
+    const runs = this.applications.filter((application) => application.instance === instance);
+    return runs.reduce((sum, { offsetsSent }) => sum + offsetsSent, 0);
   }
 
   /** Runs an action the next time an application reaches the breakpoint; the application waits for it. */

@@ -1,19 +1,34 @@
+import { availableParallelism, loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** Far more than anything takes on a loaded machine: only a real failure reaches it. */
-const DEADLINE_MS = 150_000;
+/** How long nothing may happen on a machine that keeps up: far more than any time-out of the tests. */
+const PATIENCE_MS = 150_000;
 
-/** Polls until the condition holds. A rejection counts as "not yet", and is the cause if the deadline passes. */
-export async function waitUntil(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
-  const deadline = Date.now() + DEADLINE_MS;
+/** How many times longer work takes now than on idle cores. */
+const slowdown = (): number => Math.max(1, (loadavg()[0] ?? 0) / availableParallelism());
+
+/**
+ * Polls until the condition holds. A rejection counts as "not yet", and is the cause if it never does.
+ *
+ * @param progress - Patience starts anew whenever its result changes. It also lasts longer on an overloaded machine.
+ */
+export async function waitUntil(
+  what: string,
+  condition: () => boolean | Promise<boolean>,
+  progress: () => unknown = () => undefined,
+): Promise<void> {
   let cause: unknown;
-  for (let pause = 50; Date.now() < deadline; pause = Math.min(pause * 1.5, 500)) {
+  let reached = progress();
+  for (let pause = 50, waited = 0; waited < PATIENCE_MS; pause = Math.min(pause * 1.5, 500)) {
+    const start = Date.now();
     try {
       if (await condition()) return;
     } catch (error) {
       cause = error;
     }
     await sleep(pause);
+    waited = progress() === reached ? waited + (Date.now() - start) / slowdown() : 0;
+    reached = progress();
   }
   throw new Error(`Gave up waiting until ${what}`, { cause });
 }

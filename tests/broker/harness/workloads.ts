@@ -1,15 +1,24 @@
 // What "correct" means for a program on the broker: the two workloads, each run through one fault.
 
 import { expect } from 'vitest';
+import { RUNNER_SPECIFIER } from '../../runner/runners.js';
 import type { TestClient } from '../clients/client.js';
 import { inject, type Fault, type Injection } from './faults.js';
 import { loadProgram, type Program } from './program.js';
 import { startPublisher, type Publish } from './publisher.js';
-import { succeeds } from './recovery.js';
-import { Scenario } from './scenario.js';
+import { Scenario, type Application } from './scenario.js';
 import { waitUntil } from './wait.js';
 
-/** Every acknowledged record is delivered exactly once, every other at most once, and publishing works again after the fault. */
+/** What a runner says of a failure. */
+interface RunnerError {
+  readonly name?: string;
+  readonly outcome?: string;
+}
+
+/**
+ * Every acknowledged record is delivered exactly once, every other at most once, and publishing works again after the fault. A program
+ * with a runner gets three calls at once, and a record that it calls aborted is not delivered.
+ */
 export async function expectPublisherSurvives(
   client: TestClient,
   program: Program,
@@ -19,57 +28,103 @@ export async function expectPublisherSurvives(
     const start = async (): Promise<Publish> =>
       startPublisher(await scenario.startApplication(), client, program);
     let publish = await start();
+    const hasRunner = program.code.includes(RUNNER_SPECIFIER);
     const acknowledged: string[] = [];
+    const rejected = new Map<string, RunnerError>();
     let count = 0;
     async function attempt(name: string, bytes = 0): Promise<boolean> {
       count += 1;
       const value = `${name}-${count}`;
-      const succeeded = await succeeds(publish(value.padEnd(bytes)));
-      if (succeeded) acknowledged.push(value);
-      else if (program.needsRestart) publish = await start();
-      return succeeded;
+      try {
+        await publish(value.padEnd(bytes));
+        acknowledged.push(value);
+        return true;
+      } catch (error) {
+        rejected.set(value, error as RunnerError);
+        if (program.needsRestart) publish = await start();
+        return false;
+      }
+    }
+    async function round(name: string, bytes?: number): Promise<boolean> {
+      const results = [attempt(name, bytes), ...(hasRunner ? [attempt(name), attempt(name)] : [])];
+      return (await Promise.all(results)).every(Boolean);
     }
     // A loaded machine causes time-outs of its own, which a program may report. One that is stuck fails every attempt.
-    const publishOne = (name: string): Promise<void> =>
-      waitUntil(`a "${name}" record is published`, () => attempt(name));
+    const publishAll = (name: string): Promise<void> =>
+      waitUntil(`the "${name}" records are published`, () => round(name));
 
-    if (!fault.strikesAtStart) await publishOne('first');
+    if (!fault.strikesAtStart) await publishAll('first');
     const injection = await inject(scenario, fault);
     await waitUntil('the fault strikes', async () => {
-      await attempt('struck', fault.recordBytes);
+      await round('struck', fault.recordBytes);
       return injection.hasStruck();
     });
     await injection.end();
-    await publishOne('next');
+    await publishAll('next');
 
     // The README's program writes JSON.
     const delivered = (await scenario.delivered()).map((value) => value.replaceAll('"', '').trim());
     expect(delivered).toEqual([...new Set(delivered)]);
     expect(delivered).toEqual(expect.arrayContaining(acknowledged));
+    for (const [value, error] of hasRunner ? rejected : []) {
+      expect(error.name, value).toBe('TransactionError');
+      if (error.outcome !== 'in-doubt') expect(delivered).not.toContain(value);
+    }
   });
 }
 
-/**
- * Runs a program that exports `run`, reads `orders` in the group `payments` and writes `payments`, until the group's committed offset
- * reaches `offset`. Like a supervisor, it restarts the program when it exits or `run` rejects.
- */
-export function supervise(scenario: Scenario, client: TestClient, program: Program) {
-  let running: { readonly hasExited: boolean } | undefined;
-  return (offset: number, injection?: Injection): Promise<void> =>
-    waitUntil(`the group has committed offset ${offset}`, async () => {
-      if (running?.hasExited !== false) {
-        if (running) await injection?.end();
-        const application = await scenario.startApplication();
-        running = application;
-        const { run } = await loadProgram(application, client, program);
-        (run as () => Promise<void>)().catch(() => {
-          application.exit();
-        });
-      }
-      return (
-        (await scenario.cluster.committedOffset(scenario.name('payments'), scenario.name('orders'))) >= offset
-      );
+/** Runs one instance of a program that exports `run`, and restarts it when it exits or `run` rejects. */
+export class Supervisor {
+  private running: Application | undefined;
+
+  constructor(
+    private readonly scenario: Scenario,
+    private readonly client: TestClient,
+    private readonly program: Program,
+    private readonly instance?: string,
+  ) {}
+
+  /** Starts the program unless it is running. A fault ends before a restart. */
+  async keepRunning(injection?: Injection): Promise<void> {
+    if (this.running?.hasExited === false) return;
+    if (this.running) await injection?.end();
+    const application = await this.scenario.startApplication(this.instance);
+    this.running = application;
+    const { run } = await loadProgram(application, this.client, this.program);
+    (run as () => Promise<void>)().catch(() => {
+      application.exit();
     });
+  }
+
+  kill(): void {
+    this.running?.exit();
+  }
+}
+
+/** Keeps the programs running until the group `payments` has committed `offset` for `orders`. */
+export function runUntilCommitted(
+  scenario: Scenario,
+  supervisors: readonly Supervisor[],
+  offset: number,
+  injection?: Injection,
+): Promise<void> {
+  let committed = 0;
+  return waitUntil(
+    `the group has committed offset ${offset}`,
+    async () => {
+      for (const supervisor of supervisors) await supervisor.keepRunning(injection);
+      committed = await scenario.cluster.committedOffset(scenario.name('payments'), scenario.name('orders'));
+      return committed >= offset;
+    },
+    () => committed,
+  );
+}
+
+/** `runUntilCommitted` for one instance. */
+export function supervise(scenario: Scenario, client: TestClient, program: Program) {
+  const supervisor = new Supervisor(scenario, client, program);
+  return (offset: number, injection?: Injection): Promise<void> =>
+    runUntilCommitted(scenario, [supervisor], offset, injection);
 }
 
 /** Every input is delivered exactly once and in order, also the backlog from before the program started. */

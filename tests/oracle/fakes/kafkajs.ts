@@ -262,7 +262,12 @@ export function fakeKafkajs(context: RunContext): object {
       return consumerOf(context);
     }
     admin() {
-      return { connect: () => Promise.resolve(), disconnect: () => Promise.resolve() };
+      const partitions = context.consumed.map(({ partition }) => ({ partition, offset: '-1' }));
+      return {
+        connect: () => Promise.resolve(),
+        disconnect: () => Promise.resolve(),
+        fetchOffsets: () => Promise.resolve([{ partitions }]),
+      };
     }
     logger() {
       return LOGGER;

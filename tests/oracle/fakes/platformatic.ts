@@ -156,6 +156,8 @@ function consumerOf(context: RunContext, { groupId }: Settings) {
   const done = () => Promise.resolve();
   return {
     groupId: group,
+    coordinatorId: NODE,
+    listCommittedOffsets: () => Promise.resolve(new Map(context.consumed.map(({ topic }) => [topic, [-1n]]))),
     consume: () => {
       const messages = context.consumed.map((record) => messageOf(context, group, record));
       const stream = {
