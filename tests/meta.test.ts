@@ -57,7 +57,7 @@ describe.each(all)('the rule %s', (name, rule) => {
   it('has whole sentences as messages', () => {
     for (const [, message] of ownMessages(rule)) {
       expect(message).toMatch(/^(?:[A-Z`]|\{\{(?:call|client|method)\}\})/);
-      expect(message).toMatch(/(?:\.|\{\{advice\}\})$/);
+      expect(message).toMatch(/(?:\.|\{\{advice\}\}|\.\{\{remaining\}\})$/);
     }
     expect(rule.meta.docs?.description).toMatch(/^(?:disallow|require) /);
   });

@@ -9,14 +9,14 @@ import type { Run } from './run-checks.js';
 export function entryPointsOf({ coverage, fates, project }: Run, nodes: Nodes): EntryPoint[] {
   const outcomes = new Map<IrFunction, ErrorOutcome[]>();
   const seen = new Set<string>();
-  for (const { entry, faults, fate } of fates) {
+  for (const { entry, faults, fate, isFailure } of fates) {
     for (const { site, call, mask } of faults) {
-      const key = `${site.id} ${fate} ${mask}`;
+      const key = `${site.id} ${fate} ${isFailure} ${mask}`;
       const node = seen.has(key) ? undefined : nodeOf(nodes, site);
       if (!node || !call) continue;
       seen.add(key);
       const { client, operation } = call.table;
-      const outcome = { call: node, client, operation, fate, rows: rowsIn(call.table, mask) };
+      const outcome = { call: node, client, operation, fate, isFailure, rows: rowsIn(call.table, mask) };
       if (!outcomes.get(entry)?.push(outcome)) outcomes.set(entry, [outcome]);
     }
   }

@@ -6,6 +6,7 @@ import type { CheckContext } from '../checks/check.js';
 import { outliving } from '../checks/exits.js';
 import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { reachable, sharedAddresses } from '../domain/reachability.js';
+import type { Site } from '../domain/sites.js';
 import { State } from '../domain/state.js';
 import { isNullish, type Value } from '../domain/values.js';
 import type { Exit } from '../engine/machine.js';
@@ -19,13 +20,14 @@ export interface FateRecord {
   readonly entry: IrFunction;
   readonly faults: readonly Fault[];
   readonly fate: Fate;
+  readonly isFailure: boolean;
 }
 
-/** Whether a value is, or was read from, an argument of an entry point. */
-const isArgument = (value: Value | undefined): boolean =>
+/** Whether a value is, or was read from, an argument of the entry point at a site. */
+const isArgument = (value: Value | undefined, entry: Site): boolean =>
   value?.kind === 'term' &&
   value.op !== 'parameter this' &&
-  (value.op === 'arguments' || isArgument(value.args[0]));
+  (value.op === 'arguments' ? value.site === entry : isArgument(value.args[0], entry));
 
 /** Whether the path has emptied a shared variable or field, as code does that creates its producer on demand. */
 const hasClearedShared = (state: State): boolean =>
@@ -40,12 +42,11 @@ function recoveryOf(state: State, error: ErrorRecord): Fate | undefined {
   return state.sessionOf(error.producer)?.isClosed && !hasClearedShared(state) ? 'closed' : 'replaced';
 }
 
-function fateAt({ state, kind, entry }: Exit, error: ErrorRecord): Fate {
+function fateAt({ state, kind, entry, site }: Exit, error: ErrorRecord): Fate {
   if (kind === 'exit' || (kind === 'throw' && entry.kind === 'module')) return 'exits';
   const recovery = recoveryOf(state, error);
   if (recovery || kind !== 'throw') return recovery ?? 'kept';
-  if (entry.kind === 'consumer' || entry.kind === 'parallel-consumer') return 'redelivered';
-  return isArgument(error.producer) ? 'returned' : 'kept';
+  return isArgument(error.producer, site) ? 'returned' : 'kept';
 }
 
 export function producerFates({ m }: CheckContext, records: FateRecord[]): Observer {
@@ -66,7 +67,7 @@ export function producerFates({ m }: CheckContext, records: FateRecord[]): Obser
       for (const error of state.errors) {
         if (!error.table || !has(error, Status.Caught)) continue;
         const fate = recoveryOf(state, error) ?? (isOnProducer(error, producer) ? 'kept' : undefined);
-        if (fate) records.push({ entry, faults: error.faults, fate });
+        if (fate) records.push({ entry, faults: error.faults, fate, isFailure: false });
       }
     },
     exit(exit) {
@@ -80,8 +81,9 @@ export function producerFates({ m }: CheckContext, records: FateRecord[]): Obser
           fate !== 'replaced' &&
           makers.get(producer) === entry &&
           !outliving(m, exit).has(producer);
-        if (isOwn) unshared.push({ entry, faults, fate, producer });
-        else records.push({ entry, faults, fate });
+        const record = { entry, faults, fate, isFailure: exit.kind !== 'return' };
+        if (isOwn) unshared.push({ ...record, producer });
+        else records.push(record);
       }
     },
     finish() {

@@ -130,8 +130,6 @@ export type Fate =
   | 'discarded'
   /** It belongs to an unknown caller, who gets the error. */
   | 'returned'
-  /** It is kept, and the error makes a consumer deliver the record again. */
-  | 'redelivered'
   | 'kept';
 
 /** One way in which the errors of an operation can end. */
@@ -142,6 +140,8 @@ export interface ErrorOutcome {
   readonly operation: Operation;
   readonly rows: ReadonlySet<RowId | 'unknown'>;
   readonly fate: Fate;
+  /** The entry point throws, or ends the process. */
+  readonly isFailure: boolean;
 }
 
 /** The module's top level, or a function that code outside of the analysis can call. */

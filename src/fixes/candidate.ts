@@ -8,6 +8,8 @@ export interface Candidate<MessageIds extends string> {
   readonly change: Change;
   /** Whether its preconditions allow it as an autofix. Verification then checks that it removes the finding and adds none. */
   readonly isSafe: boolean;
+  /** Its purpose is to make a name refer to another variable. */
+  readonly rebinds?: true;
   /** Suggested only if no earlier candidate is. */
   readonly isLastResort?: boolean;
   /** The message if it becomes a suggestion. */
@@ -18,6 +20,11 @@ export interface Candidate<MessageIds extends string> {
    * leads to a kind without a message is not suggested.
    */
   readonly followUps?: Readonly<Partial<Record<FindingKind | 'any', MessageIds>>>;
+}
+
+/** A change, and the finding that it is meant to remove. */
+export interface Proposal extends Pick<Candidate<string>, 'change' | 'rebinds'> {
+  readonly finding: Finding;
 }
 
 /** What a fix generator works from: a finding and its file. */

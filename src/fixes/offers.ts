@@ -26,6 +26,9 @@ const MAX_BATCHES = 16;
 /** The tokens that all rules may parse for single candidates in one file. Later findings get their offers once earlier ones are gone. */
 const MAX_TOKENS = 10_000;
 
+/** Fills `{{remaining}}` in the message of a suggestion after which a broken producer can stay in use. */
+const REMAINING = ' A broken producer must still be recreated.';
+
 const stateOf = oncePer<Source, [], { tokens: number; readonly sharedUnits: Set<TSESTree.Node> }>(() => ({
   tokens: 0,
   sharedUnits: new Set(),
@@ -85,7 +88,7 @@ export function offersFor<MessageIds extends string>(
       if (messages.includes(undefined)) continue;
       suggest.push({
         messageId: messages[0] ?? option.messageId,
-        ...(data && { data }),
+        data: { ...data, remaining: verdict.keepsProducer ? REMAINING : '' },
         fix: fixOf(change, sourceCode),
       });
       offers.set(finding, { suggest });

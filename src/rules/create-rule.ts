@@ -16,7 +16,7 @@ export interface RuleDocs {
 }
 
 /** The message of a finding whose cause is in another file. */
-const REMOTE = '{{message}} The cause is in {{file}}:{{line}}.';
+const REMOTE = '{{message}} (cause: {{file}}:{{line}})';
 
 const filledIn = (template: string, data: Readonly<Record<string, string>>): string =>
   template.replaceAll(/\{\{(\w+)\}\}/g, (_, word: string) => data[word] ?? '');

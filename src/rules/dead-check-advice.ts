@@ -1,11 +1,11 @@
 /* What to write instead of an error check that is never true. */
 import type { Finding } from '../analysis/result.js';
 import { neverOccurs, profileOf, type ErrorLayer, type ErrorVariant } from '../clients/index.js';
-import { rowNamed, similarTable } from '../fixes/rules/no-dead-error-check.js';
+import { nearSpelling, rowNamed, similarTable } from '../fixes/rules/no-dead-error-check.js';
 import { categoryOf, type RowId } from '../taxonomy/index.js';
 import { errorSpellingOf, type ErrorSpelling } from './error-spelling.js';
 
-const REMOVE = 'Remove the check.';
+const REMOVE = 'Check for an error that it raises, or remove the check.';
 
 /** Clients have different flags for the same question. Two that match one pattern mean the same. */
 const FLAG_MEANINGS = [/retr[iy]/i, /fatal/i, /abort/i];
@@ -57,10 +57,13 @@ export function valueAdvice(finding: Finding, property: string, value: string | 
     (isClass ? layer.classes.includes(String(value)) : layer.fields[property] === value);
   const variants = variantsOf(finding);
   // The spelling is right, but an earlier check has taken these errors.
-  if (variants.some(({ layers }) => matches(layers[0]))) return REMOVE;
+  if (variants.some(({ layers }) => matches(layers[0])))
+    return 'Move the check before the wider one, or remove it.';
   if (variants.some(({ layers }) => matches(layers[1])))
     return isClass ? "Check the error's `cause`." : `Check \`cause.${property}\`.`;
   if (variants.some(({ inner }) => inner?.some(matches))) return 'Search the nested errors with `findBy()`.';
+  const near = typeof value === 'string' && !isClass ? nearSpelling(variants, property, value) : undefined;
+  if (near !== undefined) return `Check for '${near}'.`;
   const row = rowNamed(value);
   return (row && rowAdvice(finding, row, property)) ?? REMOVE;
 }

@@ -1,7 +1,15 @@
+import type { Finding } from '../analysis/result.js';
 import { profileOf } from '../clients/index.js';
-import { commitAfterTry } from '../fixes/rules/no-abort-after-commit/index.js';
+import { breaksOnFailedEnd } from '../clients/possible-clients.js';
+import { withoutLateAbort } from '../fixes/rules/no-abort-after-commit/index.js';
 import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
+
+function messageIdOf({ detail, client }: Finding): 'done' | 'ended' | 'anyClient' | 'inDoubt' {
+  if (detail === 'done') return 'done';
+  if (profileOf(client).behaviour.stuckAfterFailedEnd) return 'ended';
+  return breaksOnFailedEnd(client) ? 'anyClient' : 'inDoubt';
+}
 
 export const noAbortAfterCommit = createRule({
   name: 'no-abort-after-commit',
@@ -16,25 +24,24 @@ export const noAbortAfterCommit = createRule({
     schema: [],
     messages: {
       inDoubt:
-        'This can abort a transaction whose commit (line {{line}}) is in doubt after {{error}}. Retry a commit that timed out, and abort only one that was refused.',
+        'This can abort while the commit on line {{line}} is in doubt after {{error}}. Retry a timed-out commit, abort a refused one, or else recreate the producer.',
+      anyClient:
+        'This can abort while the commit on line {{line}} is in doubt after {{error}}. Abort only before the commit, and recreate the producer if the commit fails.',
       ended:
-        '{{client}} cannot abort after the commit on line {{line}} fails, even with {{error}}. Abort only before the commit, and recreate the producer if the commit fails.',
+        '{{client}} cannot abort after the commit on line {{line}} fails, even with {{error}}. Abort only before it, and recreate the producer if it fails.',
       done: 'This abort can run after the commit on line {{line}} has succeeded, when there is nothing to abort. Abort only for errors before the commit.',
-      moveCommit: 'Move the commit after the `try`.',
-      moveCommitAndThrow: 'Move the commit after the `try`, and rethrow `{{name}}` in the `catch`.',
-      removeAbort: 'Remove the abort.',
-      markBefore: 'Set `{{name}}` before the commit.',
+      moveCommit: 'Move the commit after the `try`.{{remaining}}',
+      moveCommitAndThrow:
+        'Move the commit after the `try`, and rethrow `{{name}}` in the `catch`.{{remaining}}',
+      removeAbort: 'Remove the abort.{{remaining}}',
+      markBefore: 'Set `{{name}}` before the commit.{{remaining}}',
+      checkActive: 'Abort only if `{{test}}`.{{remaining}}',
     },
   },
   kinds: ['abort-after-commit'],
   message: (finding) => ({
-    messageId:
-      finding.detail === 'done'
-        ? 'done'
-        : profileOf(finding.client).behaviour.stuckAfterFailedEnd
-          ? 'ended'
-          : 'inDoubt',
+    messageId: messageIdOf(finding),
     data: wordsOf(finding),
   }),
-  candidates: commitAfterTry,
+  candidates: withoutLateAbort,
 });

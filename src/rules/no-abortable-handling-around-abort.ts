@@ -1,12 +1,18 @@
 import type { Finding } from '../analysis/result.js';
 import { profileOf } from '../clients/index.js';
+import { breaksOnFailedEnd } from '../clients/possible-clients.js';
 import { abortHandling } from '../fixes/rules/no-abortable-handling-around-abort.js';
 import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
 
-function messageIdOf({ kind, client, detail }: Finding): 'abortableTest' | 'sharedTest' | 'again' | 'ended' {
+function messageIdOf({
+  kind,
+  client,
+  detail,
+}: Finding): 'abortableTest' | 'sharedTest' | 'again' | 'anyClient' | 'ended' {
   if (kind === 'abortable-test') return detail === 'shared' ? 'sharedTest' : 'abortableTest';
-  return profileOf(client).behaviour.stuckAfterFailedEnd ? 'ended' : 'again';
+  if (profileOf(client).behaviour.stuckAfterFailedEnd) return 'ended';
+  return breaksOnFailedEnd(client) ? 'anyClient' : 'again';
 }
 
 export const noAbortableHandlingAroundAbort = createRule({
@@ -27,10 +33,12 @@ export const noAbortableHandlingAroundAbort = createRule({
         'This passes the error from {{call}} to a check for `{{spelling}}`, but KIP-1050 rules out producer-abortable errors from an abort. Recreate the producer instead.',
       again:
         'This repeats {{call}} even after {{error}}. Retry an abort only after a timeout; otherwise recreate the producer.',
+      anyClient:
+        'This repeats {{call}} even after {{error}}. Abort once, and recreate the producer if that fails.',
       ended:
         '{{client}} rejects a second abort once {{call}} has failed, even with {{error}}. Recreate the producer instead.',
       removeBranch: 'Remove the check and its branch.',
-      throwInLoop: 'Rethrow `{{name}}` instead of aborting again.',
+      throwInLoop: 'Rethrow `{{name}}` instead of aborting again.{{remaining}}',
       throwThenGuard:
         'Rethrow `{{name}}` instead of aborting again. You still need to keep it from replacing the original error.',
     },
@@ -40,7 +48,10 @@ export const noAbortableHandlingAroundAbort = createRule({
     const messageId = messageIdOf(finding);
     return {
       messageId,
-      data: wordsOf(finding, messageId === 'again' ? 'application-recoverable' : undefined),
+      data: wordsOf(
+        finding,
+        messageId === 'again' || messageId === 'anyClient' ? 'application-recoverable' : undefined,
+      ),
     };
   },
   candidates: abortHandling,

@@ -1,3 +1,4 @@
+import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { surfacedSend } from '../fixes/rules/no-commit-after-failed-send.js';
 import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
@@ -15,21 +16,26 @@ export const noCommitAfterFailedSend = createRule({
     schema: [],
     messages: {
       records:
-        'The commit on line {{line}} runs even if {{call}} fails with {{error}}, so records can be lost. Abort the transaction instead.',
+        'The commit on line {{line}} runs even if {{call}} fails with {{error}}, so records can be lost. {{advice}}',
       offsets:
         'The commit on line {{line}} runs even if {{call}} fails with {{error}}, so the input can be processed twice. Abort the transaction instead.',
-      rethrow: 'Rethrow `{{name}}`.',
-      abortAndThrow: 'Abort the transaction and rethrow `{{name}}`.',
+      rethrow: 'Rethrow `{{name}}`.{{remaining}}',
+      abortAndThrow: 'Abort the transaction and rethrow `{{name}}`.{{remaining}}',
       surfaceThenAbort:
         'Let the error propagate. You still need to abort the transaction where it is caught.',
-      removeCatch: 'Remove the handler so that the error propagates.',
-      all: 'Use `Promise.all`, which rejects if a send fails.',
+      removeCatch: 'Remove the handler so that the error propagates.{{remaining}}',
+      all: 'Use `Promise.all`, which rejects if a send fails.{{remaining}}',
     },
   },
   kinds: ['commit-after-failed-send'],
   message: (finding) => ({
     messageId: finding.detail === 'offsets' ? 'offsets' : 'records',
-    data: wordsOf(finding),
+    data: {
+      ...wordsOf(finding),
+      advice: breaksOnFailedSend(finding.client)
+        ? 'Abort instead, and recreate the producer.'
+        : 'Abort the transaction instead.',
+    },
   }),
   candidates: surfacedSend,
 });

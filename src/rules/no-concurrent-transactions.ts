@@ -11,7 +11,7 @@ export const noConcurrentTransactions = createRule({
     schema: [],
     messages: {
       requests:
-        'Concurrent requests share this producer, which allows one open transaction at a time. Queue the transactions, or take a producer from a pool.',
+        'Concurrent requests share this producer, which allows one open transaction at a time. Queue the transactions; `kafka-transactions runner` prints a module that does.',
       partitions:
         'Partitions that are consumed concurrently share this producer, which allows one open transaction at a time. Use a producer per partition, or consume one partition at a time.',
       calls:

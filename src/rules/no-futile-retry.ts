@@ -12,9 +12,9 @@ export const noFutileRetry = createRule({
     schema: [],
     messages: {
       sameWork:
-        'This retry cannot succeed on the same producer after {{error}} from {{call}}. Recreate the producer, or rethrow.',
+        'This retry cannot succeed on the same producer after {{error}} from {{call}}. Retry with a new producer, or exit.',
       endless:
-        'This retries {{call}} without a limit after {{error}}. Limit the attempts and rethrow the last error.',
+        'This retries {{call}} without a limit after {{error}}. Limit the attempts, then close the producer and rethrow.',
     },
   },
   kinds: ['futile-retry'],

@@ -12,7 +12,7 @@ export const noReplayAfterCommit = createRule({
     schema: [],
     messages: {
       inDoubt:
-        'This can duplicate records: the commit on line {{line}} may have succeeded despite {{error}}. Rethrow, or check what was committed before resending.',
+        'This can duplicate records: the commit on line {{line}} may have succeeded despite {{error}}. Recreate the producer, and resend only what was not committed.',
       done: 'This can duplicate records: it resends them after the commit on line {{line}} has succeeded. Move the code that follows the commit out of the retry.',
     },
   },

@@ -1,4 +1,4 @@
-import { profileOf } from '../clients/index.js';
+import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { singleSend } from '../fixes/rules/no-transactional-send-retry/index.js';
 import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
@@ -18,9 +18,10 @@ export const noTransactionalSendRetry = createRule({
       loop: 'This repeats {{call}} in the same transaction after {{error}}, which can duplicate records. {{advice}}',
       handler:
         'This resends the records of {{call}} in the same transaction after {{error}}, which can duplicate them. {{advice}}',
-      sendOnce: 'Send once and let the error propagate.',
-      sendOnceThenAbort: 'Send once. You still need to abort the transaction if the send fails.',
-      throwInstead: 'Rethrow `{{name}}` instead of sending again.',
+      sendOnce: 'Send once and let the error propagate.{{remaining}}',
+      sendOnceThenAbort:
+        'Send once. If the send fails, you still need to abort and to recreate a broken producer.',
+      throwInstead: 'Rethrow `{{name}}` instead of sending again.{{remaining}}',
     },
   },
   kinds: ['resend'],
@@ -28,10 +29,9 @@ export const noTransactionalSendRetry = createRule({
     messageId: finding.detail === 'loop' ? 'loop' : 'handler',
     data: {
       ...wordsOf(finding),
-      advice:
-        profileOf(finding.client).behaviour.reusableAfterFailedSend === 'always'
-          ? 'Abort, then retry in a new transaction.'
-          : 'Abort, then retry with a new producer.',
+      advice: breaksOnFailedSend(finding.client)
+        ? 'Abort, then retry with a new producer.'
+        : 'Abort, then retry in a new transaction.',
     },
   }),
   candidates: singleSend,

@@ -16,11 +16,11 @@ export const requireApplicationRecoverablePath = createRule({
     schema: [],
     messages: {
       swallowed:
-        'This handler swallows application-recoverable errors from {{call}}, which leave the producer unusable. Rethrow, or recreate the producer.',
-      rethrow: 'Rethrow `{{name}}`.',
-      removeCatch: 'Remove the handler so that the error propagates.',
+        'This handler swallows application-recoverable errors from {{call}}, which leave the producer unusable. Recreate the producer and rethrow, or exit.',
+      rethrow: 'Rethrow `{{name}}`.{{remaining}}',
+      removeCatch: 'Remove the handler so that the error propagates.{{remaining}}',
       exitCode: 'Set a non-zero exit code.',
-      callBack: 'Pass `{{name}}` to the callback.',
+      callBack: 'Pass `{{name}}` to the callback.{{remaining}}',
     },
   },
   kinds: ['swallowed'],

@@ -1,3 +1,4 @@
+import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { redelivered } from '../fixes/rules/require-rewind-after-abort.js';
 import { createRule } from './create-rule.js';
 
@@ -13,11 +14,18 @@ export const requireRewindAfterAbort = createRule({
     schema: [],
     messages: {
       skipped:
-        'This handler goes on to the next record after an abort, so the next commit skips the aborted input. Rethrow, or rewind the consumer to its committed offsets.',
-      rethrow: 'Rethrow `{{name}}`.',
+        'This handler goes on to the next record after an abort, so the next commit skips the aborted input. {{advice}}',
+      rethrow: 'Rethrow `{{name}}`.{{remaining}}',
     },
   },
   kinds: ['missing-rewind'],
-  message: () => ({ messageId: 'skipped', data: {} }),
+  message: ({ client }) => ({
+    messageId: 'skipped',
+    data: {
+      advice: breaksOnFailedSend(client)
+        ? 'Rethrow or rewind the consumer, and continue with a new producer.'
+        : 'Rethrow, or rewind the consumer to its committed offsets.',
+    },
+  }),
   candidates: redelivered,
 });

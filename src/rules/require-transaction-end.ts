@@ -24,7 +24,7 @@ export const requireTransactionEnd = createRule({
       abortBefore: 'Abort the transaction before leaving.',
       abortBeforeOnce:
         'Abort the transaction before leaving. You still need to keep the enclosing `catch` from aborting again if this abort fails.',
-      wrap: 'Abort the transaction if anything fails before the commit.',
+      wrap: 'Abort the transaction if anything fails before the commit.{{remaining}}',
       beginBefore: 'Begin the transaction before the `try`.',
       beginBeforeThenCommit:
         'Begin the transaction before the `try`. You still need to move the commit after it.',

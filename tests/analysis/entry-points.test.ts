@@ -22,6 +22,7 @@ const onFailure = (handler: string): string =>
 describe('the fate of a producer after a failed send', () => {
   it.each([
     ['kept', 'a rethrow to unknown callers', onFailure('')],
+    ['kept', 'a handler that answers', onFailure('return { error: e }')],
     ['replaced', 'a new producer', onFailure('await p.disconnect(); p = make()')],
     ['replaced', 'a cleared variable', onFailure('await p.disconnect(); p = undefined')],
     ['closed', 'a disconnect alone', onFailure('await p.disconnect()')],
@@ -35,7 +36,7 @@ describe('the fate of a producer after a failed send', () => {
       `export const run = (p: import('kafkajs').Producer, m) => write(p, m);`,
     ],
     [
-      'redelivered',
+      'kept',
       'a rethrow from eachMessage',
       `const p = make(); kafka.consumer({ groupId: 'g' }).run({ eachMessage: ({ message }) => write(p, [message]) });`,
     ],

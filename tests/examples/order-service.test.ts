@@ -5,7 +5,7 @@ import * as parser from '@typescript-eslint/parser';
 import { ESLint } from 'eslint';
 import kafkajs from 'kafkajs';
 import ts from 'typescript';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import plugin from '../../src/index.js';
 import { FakeProducer, type Failures } from './fake-kafkajs.js';
 
@@ -225,21 +225,26 @@ describe.each(['before', 'after', 'correct'] as const)('the order service, %s --
     const consumer = {
       run: ({ eachMessage }: { eachMessage: (of: typeof payload) => Promise<void> }) => eachMessage(payload),
     };
-    return outcomeOf(made(version, 'ship-order', start, producer, { consumer }));
+    const exit = vi.spyOn(process, 'exit').mockImplementation((code) => {
+      throw new Error(`exit ${String(code)}`);
+    });
+    const outcome = await outcomeOf(made(version, 'ship-order', start, producer, { consumer }));
+    exit.mockRestore();
+    return outcome;
   }
 
   it('requests a shipment once when the send times out', async () => {
     const producer = new FakeProducer({ send: [timeOut] });
 
     expect(await ship('requestShipments', producer)).toEqual(
-      isFixed ? { error: timeOut } : { value: undefined },
+      isFixed ? { error: new Error('exit 1') } : { value: undefined },
     );
     expect(producer.calls.filter((call) => call.startsWith('send'))).toHaveLength(isFixed ? 1 : 2);
   });
 
-  it('tells the consumer that a dispatch was not announced', async () => {
+  it('does not move past a dispatch that was not announced', async () => {
     const outcome = await ship('announceDispatches', new FakeProducer({ send: [fenced] }));
 
-    expect(outcome).toEqual(isFixed ? { error: fenced } : { value: undefined });
+    expect(outcome).toEqual(isFixed ? { error: new Error('exit 1') } : { value: undefined });
   });
 });

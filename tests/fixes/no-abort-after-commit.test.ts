@@ -168,7 +168,7 @@ export async function publish(messages) {
       ],
     },
     {
-      name: 'leaves a catch alone that does more than to abort',
+      name: 'keeps the commit in a try whose catch does more than abort',
       code: kafkajs(`
 export async function publish(messages, database) {
   const transaction = await producer.transaction();
@@ -186,23 +186,22 @@ export async function publish(messages, database) {
       errors: [
         {
           messageId: 'ended',
-
           suggestions: [
             {
-              messageId: 'moveCommit',
-              desc: 'Move the commit after the `try`.',
+              messageId: 'checkActive',
+              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
               output: kafkajs(`
 export async function publish(messages, database) {
   const transaction = await producer.transaction();
   try {
     await transaction.send({ topic: 'orders', messages });
+    await transaction.commit();
+    await database.commit();
   } catch (error) {
-    await transaction.abort().catch(() => {});
+    if (transaction.isActive()) await transaction.abort().catch(() => {});
     await database.rollback();
     throw error;
   }
-  await transaction.commit();
-  await database.commit();
 }
 `),
             },
@@ -211,7 +210,7 @@ export async function publish(messages, database) {
       ],
     },
     {
-      name: 'leaves the error to a catch that answers with it',
+      name: 'keeps the commit in a try whose catch returns the error',
       code: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -228,22 +227,21 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'ended',
-
           suggestions: [
             {
-              messageId: 'moveCommit',
-              desc: 'Move the commit after the `try`.',
+              messageId: 'checkActive',
+              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
     await transaction.send({ topic: 'orders', messages });
+    await transaction.commit();
+    return { ok: true };
   } catch (error) {
-    await transaction.abort().catch(() => {});
+    if (transaction.isActive()) await transaction.abort().catch(() => {});
     return { ok: false, error };
   }
-  await transaction.commit();
-  return { ok: true };
 }
 `),
             },
@@ -272,7 +270,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'moveCommit',
-              desc: 'Move the commit after the `try`.',
+              desc: 'Move the commit after the `try`. A broken producer must still be recreated.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -310,7 +308,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'moveCommitAndThrow',
-              desc: 'Move the commit after the `try`, and rethrow `error` in the `catch`.',
+              desc: 'Move the commit after the `try`, and rethrow `error` in the `catch`. A broken producer must still be recreated.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -329,7 +327,7 @@ export async function publish(messages) {
       ],
     },
     {
-      name: 'offers nothing where a variable would go out of scope',
+      name: 'does not move the commit where a variable would go out of scope',
       code: kafkajs(`
 export async function publish(orders) {
   const transaction = await producer.transaction();
@@ -344,10 +342,34 @@ export async function publish(orders) {
   }
 }
 `),
-      errors: [{ messageId: 'ended' }],
+      errors: [
+        {
+          messageId: 'ended',
+          suggestions: [
+            {
+              messageId: 'checkActive',
+              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
+              output: kafkajs(`
+export async function publish(orders) {
+  const transaction = await producer.transaction();
+  try {
+    const count = orders.length;
+    await transaction.send({ topic: 'orders', messages: orders });
+    await transaction.commit();
+    return count;
+  } catch (error) {
+    if (transaction.isActive()) await transaction.abort().catch(() => {});
+    throw error;
+  }
+}
+`),
+            },
+          ],
+        },
+      ],
     },
     {
-      name: 'only suggests where a name would be captured',
+      name: 'does not move the commit where a name would be captured',
       code: kafkajs(`
 const total = 0;
 export async function publish(orders) {
@@ -367,24 +389,23 @@ export async function publish(orders) {
       errors: [
         {
           messageId: 'ended',
-
           suggestions: [
             {
-              messageId: 'moveCommit',
-              desc: 'Move the commit after the `try`.',
+              messageId: 'checkActive',
+              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
               output: kafkajs(`
 const total = 0;
 export async function publish(orders) {
   const transaction = await producer.transaction();
   try {
     await transaction.send({ topic: 'orders', messages: orders });
+    await transaction.commit();
+    const total = orders.length;
+    console.info(total);
   } catch (error) {
-    await transaction.abort().catch(() => {});
+    if (transaction.isActive()) await transaction.abort().catch(() => {});
     throw error;
   }
-  await transaction.commit();
-  const total = orders.length;
-  console.info(total);
   return total;
 }
 `),
@@ -394,7 +415,7 @@ export async function publish(orders) {
       ],
     },
     {
-      name: 'offers nothing where a finally would then run before the commit',
+      name: 'does not move the commit where a finally would then run before it',
       code: kafkajs(`
 export async function publish(messages, lock) {
   const transaction = await producer.transaction();
@@ -409,7 +430,31 @@ export async function publish(messages, lock) {
   }
 }
 `),
-      errors: [{ messageId: 'ended' }],
+      errors: [
+        {
+          messageId: 'ended',
+          suggestions: [
+            {
+              messageId: 'checkActive',
+              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
+              output: kafkajs(`
+export async function publish(messages, lock) {
+  const transaction = await producer.transaction();
+  try {
+    await transaction.send({ topic: 'orders', messages });
+    await transaction.commit();
+  } catch (error) {
+    if (transaction.isActive()) await transaction.abort().catch(() => {});
+    throw error;
+  } finally {
+    lock.release();
+  }
+}
+`),
+            },
+          ],
+        },
+      ],
     },
     {
       name: 'removes an abort that has nothing else to abort, with the try',
@@ -486,7 +531,7 @@ export async function finish(database) {
           suggestions: [
             {
               messageId: 'removeAbort',
-              desc: 'Remove the abort.',
+              desc: 'Remove the abort. A broken producer must still be recreated.',
               output: kafkajs(`
 export async function finish(database) {
   const own = await producer.transaction();
@@ -567,7 +612,7 @@ export async function publish(messages, done) {
           suggestions: [
             {
               messageId: 'markBefore',
-              desc: 'Set `committed` before the commit.',
+              desc: 'Set `committed` before the commit. A broken producer must still be recreated.',
               output: kafkajs(`
 export async function publish(messages, done) {
   const transaction = await producer.transaction();

@@ -341,7 +341,7 @@ export async function rollBack() {
           suggestions: [
             {
               messageId: 'throwInLoop',
-              desc: 'Rethrow `error` instead of aborting again.',
+              desc: 'Rethrow `error` instead of aborting again. A broken producer must still be recreated.',
               output: kafkajs(`
 export async function rollBack() {
   const transaction = await producer.transaction();

@@ -1,13 +1,14 @@
 import { RuleTester } from '../rule-tester.js';
 import { noCommitAfterFailedSend } from '../../src/rules/no-commit-after-failed-send.js';
-import { confluent, consumed, kafkajs } from '../rules/clients.js';
+import { confluent, kafkajs } from '../rules/clients.js';
+import { supervised } from './preludes.js';
 
 new RuleTester().run('fixes of no-commit-after-failed-send', noCommitAfterFailedSend, {
   valid: [],
   invalid: [
     {
       name: 'throws what was logged, for the catch around it',
-      code: consumed(
+      code: supervised(
         kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -28,7 +29,7 @@ export async function publish(messages) {
 }
 `),
       ),
-      output: consumed(
+      output: supervised(
         kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -53,7 +54,7 @@ export async function publish(messages) {
     },
     {
       name: 'removes a handler that does nothing',
-      code: consumed(
+      code: supervised(
         kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -67,7 +68,7 @@ export async function publish(messages) {
 }
 `),
       ),
-      output: consumed(
+      output: supervised(
         kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -85,7 +86,7 @@ export async function publish(messages) {
     },
     {
       name: 'waits for all with the first error',
-      code: consumed(
+      code: supervised(
         kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -99,7 +100,7 @@ export async function publish(messages) {
 }
 `),
       ),
-      output: consumed(
+      output: supervised(
         kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -151,7 +152,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'abortAndThrow',
-              desc: 'Abort the transaction and rethrow `error`.',
+              desc: 'Abort the transaction and rethrow `error`. A broken producer must still be recreated.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -220,7 +221,7 @@ export async function publish(messages) {
       ],
     },
     {
-      name: 'only suggests where the handler collects what failed',
+      name: 'offers nothing where the handler collects what failed',
       code: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -241,38 +242,7 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
-      errors: [
-        {
-          messageId: 'records',
-          suggestions: [
-            {
-              messageId: 'rethrow',
-              desc: 'Rethrow `error`.',
-              output: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    const failed = [];
-    for (const message of messages) {
-      try {
-        await transaction.send({ topic: 'orders', messages: [message] });
-      } catch (error) {
-        failed.push(message);
-        throw error;
-      }
-    }
-    console.warn(failed.length);
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-            },
-          ],
-        },
-      ],
+      errors: [{ messageId: 'records', suggestions: [] }],
     },
     {
       name: 'only suggests where whoever has the producer can abort',
@@ -291,7 +261,7 @@ export async function publish(given, messages) {
           suggestions: [
             {
               messageId: 'removeCatch',
-              desc: 'Remove the handler so that the error propagates.',
+              desc: 'Remove the handler so that the error propagates. A broken producer must still be recreated.',
               output: confluent(`
 /** @param {import('@confluentinc/kafka-javascript').KafkaJS.Producer} given */
 export async function publish(given, messages) {
@@ -309,7 +279,7 @@ export async function publish(given, messages) {
           suggestions: [
             {
               messageId: 'all',
-              desc: 'Use `Promise.all`, which rejects if a send fails.',
+              desc: 'Use `Promise.all`, which rejects if a send fails. A broken producer must still be recreated.',
               output: confluent(`
 /** @param {import('@confluentinc/kafka-javascript').KafkaJS.Producer} given */
 export async function publish(given, messages) {

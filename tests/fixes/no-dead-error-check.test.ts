@@ -113,21 +113,6 @@ export async function finish() {
 }
 `),
             },
-            {
-              messageId: 'removeTest',
-              desc: 'Remove the check and the code that only it guards.',
-              output: kafkajs(`
-export async function finish() {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages: [] });
-  try {
-    await transaction.commit();
-  } catch (error) {
-    throw error;
-  }
-}
-`),
-            },
           ],
         },
       ],
@@ -459,7 +444,8 @@ export async function finish() {
       errors: [
         {
           messageId: 'deadValue',
-          message: "kafkajs never sets `type` to 'TRANSACTION_ABORTABLE' here. Remove the check.",
+          message:
+            "kafkajs never sets `type` to 'TRANSACTION_ABORTABLE' here. Check for an error that it raises, or remove the check.",
           suggestions: [
             {
               messageId: 'removeTest',

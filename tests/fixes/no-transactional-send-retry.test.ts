@@ -1,6 +1,7 @@
 import { RuleTester } from '../rule-tester.js';
 import { noTransactionalSendRetry } from '../../src/rules/no-transactional-send-retry.js';
-import { consumed, kafkajs } from '../rules/clients.js';
+import { kafkajs } from '../rules/clients.js';
+import { supervised } from './preludes.js';
 
 new RuleTester().run('fixes of no-transactional-send-retry', noTransactionalSendRetry, {
   valid: [],
@@ -33,7 +34,7 @@ export async function publish(batches) {
     })),
     {
       name: 'takes a loop away that counts down before it throws',
-      code: consumed(
+      code: supervised(
         kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -57,7 +58,7 @@ export async function publish(messages) {
 }
 `),
       ),
-      output: consumed(
+      output: supervised(
         kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -75,7 +76,7 @@ export async function publish(messages) {
     },
     {
       name: 'keeps what a loop did after its last try',
-      code: consumed(
+      code: supervised(
         kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -95,7 +96,7 @@ export async function publish(messages) {
 }
 `),
       ),
-      output: consumed(
+      output: supervised(
         kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -114,7 +115,7 @@ export async function publish(messages) {
     },
     {
       name: 'throws after what a loop logged',
-      code: consumed(
+      code: supervised(
         kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -138,7 +139,7 @@ export async function publish(messages) {
 }
 `),
       ),
-      output: consumed(
+      output: supervised(
         kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -163,7 +164,8 @@ export async function publish(messages) {
     },
     {
       name: 'only suggests where more is done after the second send',
-      code: kafkajs(`
+      code: supervised(
+        kafkajs(`
 export async function publish(messages, metrics) {
   const transaction = await producer.transaction();
   try {
@@ -181,6 +183,7 @@ export async function publish(messages, metrics) {
   await transaction.commit();
 }
 `),
+      ),
       errors: [
         {
           messageId: 'handler',
@@ -188,7 +191,8 @@ export async function publish(messages, metrics) {
             {
               messageId: 'throwInstead',
               desc: 'Rethrow `error` instead of sending again.',
-              output: kafkajs(`
+              output: supervised(
+                kafkajs(`
 export async function publish(messages, metrics) {
   const transaction = await producer.transaction();
   try {
@@ -205,6 +209,7 @@ export async function publish(messages, metrics) {
   await transaction.commit();
 }
 `),
+              ),
             },
           ],
         },
@@ -212,7 +217,8 @@ export async function publish(messages, metrics) {
     },
     {
       name: 'only suggests where a handler does more than send again',
-      code: kafkajs(`
+      code: supervised(
+        kafkajs(`
 export async function publish(messages, metrics) {
   const transaction = await producer.transaction();
   try {
@@ -227,6 +233,7 @@ export async function publish(messages, metrics) {
   await transaction.commit();
 }
 `),
+      ),
       errors: [
         {
           messageId: 'handler',
@@ -234,7 +241,8 @@ export async function publish(messages, metrics) {
             {
               messageId: 'sendOnce',
               desc: 'Send once and let the error propagate.',
-              output: kafkajs(`
+              output: supervised(
+                kafkajs(`
 export async function publish(messages, metrics) {
   const transaction = await producer.transaction();
   try {
@@ -246,6 +254,7 @@ export async function publish(messages, metrics) {
   await transaction.commit();
 }
 `),
+              ),
             },
           ],
         },

@@ -2,14 +2,8 @@
 
 const UNRESOLVED = `import { library, classify, policy, sleep, _ } from './elsewhere.js';`;
 
-/** A producer of kafkajs, a guarded abort, and a transaction that is handled correctly. */
-export const KAFKAJS = `${UNRESOLVED}
-import { Kafka, KafkaJSError, KafkaJSNumberOfRetriesExceeded } from 'kafkajs';
-const kafka = new Kafka({ brokers: ['b'] });
-const make = () => kafka.producer({ transactionalId: 't', idempotent: true, maxInFlightRequests: 1 });
-let producer = make();
-const undo = (tx) => tx.abort().catch(console.warn);
-async function write(messages) {
+/** A transaction that is handled correctly. It needs `producer` and `undo`. */
+export const WRITE = `async function write(messages) {
   const tx = await producer.transaction();
   try {
     await tx.send({ topic: 't', messages });
@@ -19,6 +13,15 @@ async function write(messages) {
   }
   await tx.commit();
 }`;
+
+/** A producer of kafkajs, a guarded abort, and a transaction that is handled correctly. */
+export const KAFKAJS = `${UNRESOLVED}
+import { Kafka, KafkaJSError, KafkaJSNumberOfRetriesExceeded } from 'kafkajs';
+const kafka = new Kafka({ brokers: ['b'] });
+const make = () => kafka.producer({ transactionalId: 't', idempotent: true, maxInFlightRequests: 1 });
+let producer = make();
+const undo = (tx) => tx.abort().catch(console.warn);
+${WRITE}`;
 
 /** A producer of node-rdkafka with its operations promisified. */
 export const RDKAFKA = `${UNRESOLVED}
@@ -58,6 +61,13 @@ export const inTransaction = (
   }
   await tx.commit();
 }`;
+
+/** Gives the exported async function of a program one caller, which ends the process if it rejects. */
+export const supervised = (code: string): string =>
+  code.replace(
+    /export (async function (\w+)[^]*)/,
+    '$1\nexport const start = (...args) => $2(...args).catch(() => process.exit(1));\n',
+  );
 
 /** A program with placeholders. */
 export type Template = (...parts: string[]) => string;

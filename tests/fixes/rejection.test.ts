@@ -1,11 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { KAFKAJS } from './preludes.js';
+import { CONFLUENT, WRITE } from './preludes.js';
 import { messagesOf } from '../lint.js';
 import { consumed } from '../rules/clients.js';
 
 /** What the only report of a program offers. */
 function offerIn(code: string): 'autofix' | 'suggestion' | 'nothing' {
-  const messages = messagesOf(`${KAFKAJS}\n${code}`, 'program.ts', 'recommended');
+  const messages = messagesOf(`${CONFLUENT}\n${WRITE}\n${code}`, 'program.ts', 'recommended').filter(
+    ({ severity }) => severity === 2,
+  );
   expect(messages).toHaveLength(1);
   return messages[0]?.fix ? 'autofix' : messages[0]?.suggestions ? 'suggestion' : 'nothing';
 }
@@ -64,13 +66,10 @@ describe('a swallowed error is rethrown', () => {
   });
 });
 
-describe.each([
-  ['a retry is removed', 'try { await tx.send(m); } catch { await tx.send(m); }'],
-  ['a swallowed send is rethrown', 'await tx.send(m).catch(() => {});'],
-])('%s', (_, send) => {
+describe('a swallowed send is rethrown', () => {
   const exported = `export async function run(m) {
     const tx = await producer.transaction();
-    try { ${send} } catch (e) { await undo(tx); throw e; }
+    try { await tx.send(m).catch(() => {}); } catch (e) { await undo(tx); throw e; }
     await tx.commit();
   }`;
 

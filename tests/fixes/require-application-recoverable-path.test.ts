@@ -1,13 +1,13 @@
 import { RuleTester } from '../rule-tester.js';
 import { requireApplicationRecoverablePath } from '../../src/rules/require-application-recoverable-path.js';
-import { consumed, kafkajs, platformatic, rdkafka } from '../rules/clients.js';
+import { confluent, consumed, kafkajs, platformatic, rdkafka } from '../rules/clients.js';
 
 new RuleTester().run('fixes of require-application-recoverable-path', requireApplicationRecoverablePath, {
   valid: [],
   invalid: [
     {
       name: 'throws what was logged, for the consumer to deliver again',
-      code: kafkajs(`
+      code: confluent(`
 export const start = (consumer) =>
   consumer.run({
     eachMessage: async ({ message }) => {
@@ -23,7 +23,7 @@ export const start = (consumer) =>
     },
   });
 `),
-      output: kafkajs(`
+      output: confluent(`
 export const start = (consumer) =>
   consumer.run({
     eachMessage: async ({ message }) => {
@@ -290,7 +290,7 @@ source.on('order', publish);
           suggestions: [
             {
               messageId: 'rethrow',
-              desc: 'Rethrow `error`.',
+              desc: 'Rethrow `error`. A broken producer must still be recreated.',
               output: kafkajs(`
 import source from './source.js';
 async function publish(order) {
@@ -330,7 +330,7 @@ setInterval(tick, 1000);
           suggestions: [
             {
               messageId: 'rethrow',
-              desc: 'Rethrow `error`.',
+              desc: 'Rethrow `error`. A broken producer must still be recreated.',
               output: kafkajs(`
 async function tick() {
   const transaction = await producer.transaction();
@@ -371,7 +371,7 @@ export function start() {
           suggestions: [
             {
               messageId: 'rethrow',
-              desc: 'Rethrow `error`.',
+              desc: 'Rethrow `error`. A broken producer must still be recreated.',
               output: kafkajs(`
 async function tick() {
   const transaction = await producer.transaction();
@@ -455,7 +455,7 @@ export async function finish(failures) {
           suggestions: [
             {
               messageId: 'rethrow',
-              desc: 'Rethrow `error`.',
+              desc: 'Rethrow `error`. A broken producer must still be recreated.',
               output: kafkajs(`
 export async function finish(failures) {
   const transaction = await producer.transaction();
@@ -493,7 +493,7 @@ export async function finish(consumer) {
           suggestions: [
             {
               messageId: 'rethrow',
-              desc: 'Rethrow `error`.',
+              desc: 'Rethrow `error`. A broken producer must still be recreated.',
               output: kafkajs(`
 export async function finish(consumer) {
   const transaction = await producer.transaction();
@@ -587,7 +587,7 @@ export async function begin() {
           suggestions: [
             {
               messageId: 'removeCatch',
-              desc: 'Remove the handler so that the error propagates.',
+              desc: 'Remove the handler so that the error propagates. A broken producer must still be recreated.',
               output: platformatic(`
 export async function begin() {
   const transaction = await producer.beginTransaction();
@@ -616,7 +616,7 @@ export function start(done) {
           suggestions: [
             {
               messageId: 'callBack',
-              desc: 'Pass `error` to the callback.',
+              desc: 'Pass `error` to the callback. A broken producer must still be recreated.',
               output: rdkafka(`
 export function start(done) {
   producer.initTransactions(10000, (error) => {

@@ -67,7 +67,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'wrap',
-              desc: 'Abort the transaction if anything fails before the commit.',
+              desc: 'Abort the transaction if anything fails before the commit. A broken producer must still be recreated.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();

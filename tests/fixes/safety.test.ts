@@ -4,14 +4,15 @@ import {
   KAFKAJS,
   PLATFORMATIC,
   RDKAFKA,
+  supervised,
+  WRITE,
   type Template,
   inTransaction as inExportedTransaction,
 } from './preludes.js';
 import { messagesOf } from '../lint.js';
-import { consumed } from '../rules/clients.js';
 
 const inTransaction = (work: string, parameter?: string): string =>
-  consumed(inExportedTransaction(work, parameter));
+  supervised(inExportedTransaction(work, parameter));
 
 /** Tests that a rule reports all variations of a program, and that `--fix` changes the safe ones and no others. */
 function itFixesOnly(
@@ -314,7 +315,8 @@ describe('waiting for a commit', () => {
 });
 
 describe('throwing on what a handler of a record has written down', () => {
-  const program = (work: string): string => `${KAFKAJS}
+  const program = (work: string): string => `${CONFLUENT}
+${WRITE}
     export const options = { eachMessage };
     async function eachMessage({ message }) {
       try { ${work} } catch (error) { console.error('skipped', error); }
@@ -384,7 +386,7 @@ describe('moving a commit after its try, with a result that is returned after it
 
 it('takes an empty catch out of a try that has a finally', () => {
   const [{ fix } = {}] = messagesOf(
-    `${KAFKAJS} ${consumed('export async function run(m) { try { await write(m); } catch {} finally { console.info(); } }')}`,
+    `${KAFKAJS} ${supervised('export async function run(m) { try { await write(m); } catch {} finally { console.info(); } }')}`,
     'program.ts',
   );
 
@@ -477,7 +479,7 @@ describe('throwing on where others depend on its not being thrown', () => {
     const keyOf = (m) => m.key;
     async function flush(m) { try { ${work} } catch (e) { console.error(e); } }
     let tail = Promise.resolve();
-    ${consumed(`export async function run(m) { ${use} }`)}`;
+    ${supervised(`export async function run(m) { ${use} }`)}`;
 
   itFixesOnly('require-application-recoverable-path', program, {
     safe: [['keyOf(m); await write(m);', 'await flush(m);']],

@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
-import { inTransaction, KAFKAJS } from './preludes.js';
+import { inTransaction, KAFKAJS, supervised } from './preludes.js';
 import { messagesOf } from '../lint.js';
-import { consumed } from '../rules/clients.js';
 
 it.each([
   ['const nap = (ms) => new Promise((resolve) => setTimeout(resolve, ms));', 'nap', false],
@@ -11,7 +10,10 @@ it.each([
   'removes a wait between attempts only if it calls nothing but a timer: %s',
   (declaration, name, isKept) => {
     const loop = `for (;;) { try { await tx.send(m); break; } catch (e) { await ${name}(100); } }`;
-    const [report] = messagesOf(`${KAFKAJS}\n${declaration}\n${consumed(inTransaction(loop))}`, 'program.ts');
+    const [report] = messagesOf(
+      `${KAFKAJS}\n${declaration}\n${supervised(inTransaction(loop))}`,
+      'program.ts',
+    );
 
     expect(report?.fix?.text).not.toContain('for (;;)');
     expect(report?.fix?.text.includes(`${name}(100)`)).toBe(isKept);

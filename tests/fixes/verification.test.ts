@@ -193,8 +193,8 @@ export async function publish(messages) {
   try {
     await put(transaction, messages);
   } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
+    console.error(error);
+    process.exit(1);
   }
   await transaction.commit();
 }

@@ -148,7 +148,7 @@ describe('a mistake in a helper', () => {
       messageId: 'remote',
       line: 2,
     });
-    expect(message?.message).toMatch(/^[^{]+\. The cause is in lib\/helper\.js:8\.$/);
+    expect(message?.message).toMatch(/^[^{]+\. \(cause: lib\/helper\.js:8\)$/);
     expect([message?.fix, message?.suggestions]).toEqual([undefined, undefined]);
   });
 });

@@ -133,6 +133,30 @@ export async function save(client, row) {
   ],
   invalid: [
     {
+      name: 'does not advise repeating the commit where the client may be kafkajs',
+      code: `export async function publish(producer, messages) {
+  const transaction = await producer.transaction();
+  try {
+    await transaction.send({ topic: 'orders', messages });
+    await transaction.commit();
+  } catch (error) {
+    await transaction.abort().catch(console.warn);
+    throw error;
+  }
+}`,
+      errors: [
+        {
+          messageId: 'anyClient',
+          message:
+            'This can abort while the commit on line 5 is in doubt after a producer-retriable error. Abort only before the commit, and recreate the producer if the commit fails.',
+          line: 7,
+          column: 11,
+          endLine: 7,
+          endColumn: 30,
+        },
+      ],
+    },
+    {
       name: 'commits in the try whose catch aborts, as the documentation of kafkajs does',
       code: kafkajs(`
 export async function publish(messages) {
@@ -163,7 +187,7 @@ export async function publish(messages) {
         {
           messageId: 'ended',
           message:
-            'kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit, and recreate the producer if the commit fails.',
+            'kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before it, and recreate the producer if it fails.',
           line: 8,
           column: 11,
           endLine: 8,
@@ -187,7 +211,7 @@ export function publish(messages) {
         {
           messageId: 'ended',
           message:
-            'kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit, and recreate the producer if the commit fails.',
+            'kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before it, and recreate the producer if it fails.',
           line: 7,
           column: 25,
           endLine: 7,
@@ -228,7 +252,7 @@ export async function publish(messages) {
         {
           messageId: 'ended',
           message:
-            'kafkajs cannot abort after the commit on line 7 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit, and recreate the producer if the commit fails.',
+            'kafkajs cannot abort after the commit on line 7 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before it, and recreate the producer if it fails.',
           line: 10,
           column: 22,
           endLine: 10,
@@ -252,7 +276,7 @@ export async function finish() {
         {
           messageId: 'inDoubt',
           message:
-            'This can abort a transaction whose commit (line 4) is in doubt after a producer-retriable error such as ERR__TIMED_OUT. Retry a commit that timed out, and abort only one that was refused.',
+            'This can abort while the commit on line 4 is in doubt after a producer-retriable error such as ERR__TIMED_OUT. Retry a timed-out commit, abort a refused one, or else recreate the producer.',
           line: 6,
           column: 62,
           endLine: 6,
@@ -274,7 +298,7 @@ export function finish(done) {
         {
           messageId: 'inDoubt',
           message:
-            'This can abort a transaction whose commit (line 3) is in doubt after a producer-retriable error such as ERR__TIMED_OUT. Retry a commit that timed out, and abort only one that was refused.',
+            'This can abort while the commit on line 3 is in doubt after a producer-retriable error such as ERR__TIMED_OUT. Retry a timed-out commit, abort a refused one, or else recreate the producer.',
           line: 4,
           column: 23,
           endLine: 4,
@@ -300,7 +324,7 @@ export async function publish(messages) {
         {
           messageId: 'inDoubt',
           message:
-            'This can abort a transaction whose commit (line 6) is in doubt after a producer-retriable error such as ERR__TIMED_OUT. Retry a commit that timed out, and abort only one that was refused.',
+            'This can abort while the commit on line 6 is in doubt after a producer-retriable error such as ERR__TIMED_OUT. Retry a timed-out commit, abort a refused one, or else recreate the producer.',
           line: 8,
           column: 11,
           endLine: 8,
@@ -382,7 +406,7 @@ export class Orders {
         {
           messageId: 'ended',
           message:
-            'kafkajs cannot abort after the commit on line 9 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit, and recreate the producer if the commit fails.',
+            'kafkajs cannot abort after the commit on line 9 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before it, and recreate the producer if it fails.',
           line: 11,
           column: 13,
           endLine: 11,

@@ -112,6 +112,31 @@ export async function rollBack() {
   ],
   invalid: [
     {
+      name: 'does not advise repeating the abort where the client may be kafkajs',
+      code: `export async function publish(producer, messages) {
+  const transaction = await producer.transaction();
+  await transaction.send({ topic: 'orders', messages });
+  for (;;) {
+    try {
+      return await transaction.abort();
+    } catch (error) {
+      console.warn(error);
+    }
+  }
+}`,
+      errors: [
+        {
+          messageId: 'anyClient',
+          message:
+            'This repeats `abort()` (line 6) even after an application-recoverable error. Abort once, and recreate the producer if that fails.',
+          line: 4,
+          column: 3,
+          endLine: 4,
+          endColumn: 11,
+        },
+      ],
+    },
+    {
       name: 'aborts again in a loop whatever the error',
       code: confluent(`
 export async function rollBack() {

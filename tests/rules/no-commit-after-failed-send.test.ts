@@ -153,7 +153,7 @@ export async function publish(messages) {
         {
           messageId: 'records',
           message:
-            'The commit on line 9 runs even if `send()` (line 5) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort the transaction instead.',
+            'The commit on line 9 runs even if `send()` (line 5) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort instead, and recreate the producer.',
           line: 6,
           column: 5,
           endLine: 6,
@@ -162,7 +162,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'abortAndThrow',
-              desc: 'Abort the transaction and rethrow `error`.',
+              desc: 'Abort the transaction and rethrow `error`. A broken producer must still be recreated.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -211,7 +211,7 @@ export async function publish(batches) {
           suggestions: [
             {
               messageId: 'abortAndThrow',
-              desc: 'Abort the transaction and rethrow `error`.',
+              desc: 'Abort the transaction and rethrow `error`. A broken producer must still be recreated.',
               output: confluent(`
 export async function publish(batches) {
   await producer.transaction();
@@ -247,7 +247,7 @@ export async function publish(batches) {
         {
           messageId: 'records',
           message:
-            'The commit on line 5 runs even if `send()` (line 4) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort the transaction instead.',
+            'The commit on line 5 runs even if `send()` (line 4) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort instead, and recreate the producer.',
           line: 4,
           column: 9,
           endLine: 4,
@@ -285,7 +285,7 @@ export async function publish(messages) {
         {
           messageId: 'records',
           message:
-            'The commit on line 7 runs even if `send()` (line 5) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort the transaction instead.',
+            'The commit on line 7 runs even if `send()` (line 5) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort instead, and recreate the producer.',
           line: 6,
           column: 13,
           endLine: 8,
@@ -316,7 +316,7 @@ export async function publish(messages, offsets) {
           suggestions: [
             {
               messageId: 'rethrow',
-              desc: 'Rethrow `error`.',
+              desc: 'Rethrow `error`. A broken producer must still be recreated.',
               output: kafkajs(`
 export async function publish(messages, offsets) {
   const transaction = await producer.transaction();
@@ -398,7 +398,7 @@ export class Orders {
         {
           messageId: 'records',
           message:
-            'The commit on line 8 runs even if `send()` (line 7) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort the transaction instead.',
+            'The commit on line 8 runs even if `send()` (line 7) fails with a producer-retriable error such as REQUEST_TIMED_OUT, so records can be lost. Abort instead, and recreate the producer.',
           line: 7,
           column: 65,
           endLine: 7,

@@ -6,7 +6,7 @@ import { confluent, kafkajs, platformatic, rdkafka } from './clients.js';
 
 const MESSAGES = {
   requests:
-    'Concurrent requests share this producer, which allows one open transaction at a time. Queue the transactions, or take a producer from a pool.',
+    'Concurrent requests share this producer, which allows one open transaction at a time. Queue the transactions; `kafka-transactions runner` prints a module that does.',
   partitions:
     'Partitions that are consumed concurrently share this producer, which allows one open transaction at a time. Use a producer per partition, or consume one partition at a time.',
   calls:
@@ -105,7 +105,7 @@ it('reports at the route when the transaction is in another file', () => {
   });
 
   expect(project.messages('routes.js')).toMatchObject([
-    { line: 2, message: `${MESSAGES.requests} The cause is in kafka.js:4.` },
+    { line: 2, message: `${MESSAGES.requests} (cause: kafka.js:4)` },
   ]);
   expect(project.lint('kafka.js')).toEqual([]);
 });
@@ -117,6 +117,6 @@ it('reports at the route when its handler is imported', () => {
   });
 
   expect(project.messages('routes.js')).toMatchObject([
-    { line: 3, message: `${MESSAGES.requests} The cause is in controller.js:4.` },
+    { line: 3, message: `${MESSAGES.requests} (cause: controller.js:4)` },
   ]);
 });

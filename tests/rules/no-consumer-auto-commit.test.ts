@@ -171,6 +171,6 @@ export ${CHARGE.replace("consumerGroupId: 'payments'", 'consumer')}`,
   });
 
   expect(project.messages('charge.js')).toMatchObject([
-    { line: 4, message: `${message(ADVICE.confluent)} The cause is in kafka.js:2.` },
+    { line: 4, message: `${message(ADVICE.confluent)} (cause: kafka.js:2)` },
   ]);
 });

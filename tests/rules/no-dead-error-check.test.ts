@@ -170,21 +170,6 @@ export async function publish(messages) {
 }
 `),
             },
-            {
-              messageId: 'removeTest',
-              desc: 'Remove the check and the code that only it guards.',
-              output: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-            },
           ],
         },
       ],
@@ -241,24 +226,7 @@ export async function publish(messages) {
           column: 9,
           endLine: 7,
           endColumn: 20,
-          suggestions: [
-            {
-              messageId: 'removeTest',
-              desc: 'Remove the check and the code that only it guards.',
-              output: confluent(`
-export async function publish(messages) {
-  await producer.transaction();
-  try {
-    await producer.send({ topic: 'orders', messages });
-  } catch (error) {
-    await producer.abort();
-    throw error;
-  }
-  await producer.commit();
-}
-`),
-            },
-          ],
+          suggestions: [],
         },
       ],
     },
@@ -281,30 +249,13 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'deadClass',
-          message: 'kafkajs never throws `KafkaJSNumberOfRetriesExceeded` here. Remove the check.',
+          message:
+            'kafkajs never throws `KafkaJSNumberOfRetriesExceeded` here. Move the check before the wider one, or remove it.',
           line: 9,
           column: 14,
           endLine: 9,
           endColumn: 61,
-          suggestions: [
-            {
-              messageId: 'removeTest',
-              desc: 'Remove the check and the code that only it guards.',
-              output: kafkajs(`
-import { KafkaJSError, KafkaJSNumberOfRetriesExceeded } from 'kafkajs';
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    if (error instanceof KafkaJSError) await producer.disconnect();
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-            },
-          ],
+          suggestions: [],
         },
       ],
     },
@@ -329,21 +280,7 @@ export async function finish() {
           column: 9,
           endLine: 6,
           endColumn: 68,
-          suggestions: [
-            {
-              messageId: 'removeTest',
-              desc: 'Remove the check and the code that only it guards.',
-              output: rdkafka(`
-export async function finish() {
-  try {
-    await commit();
-  } catch (error) {
-    throw error;
-  }
-}
-`),
-            },
-          ],
+          suggestions: [],
         },
       ],
     },
@@ -396,7 +333,8 @@ export async function finish() {
       errors: [
         {
           messageId: 'deadValue',
-          message: "node-rdkafka never sets `name` to 'LibrdKafkaError' here. Remove the check.",
+          message:
+            "node-rdkafka never sets `name` to 'LibrdKafkaError' here. Check for an error that it raises, or remove the check.",
           line: 6,
           column: 9,
           endLine: 6,
@@ -437,28 +375,12 @@ export async function publish(messages) {
         {
           messageId: 'deadValue',
           message:
-            "@platformatic/kafka never sets `code` to 'PLT_KFK_PRODUCER_ERROR' here. Remove the check.",
+            "@platformatic/kafka never sets `code` to 'PLT_KFK_PRODUCER_ERROR' here. Check for an error that it raises, or remove the check.",
           line: 7,
           column: 9,
           endLine: 7,
           endColumn: 48,
-          suggestions: [
-            {
-              messageId: 'removeTest',
-              desc: 'Remove the check and the code that only it guards.',
-              output: platformatic(`
-export async function publish(messages) {
-  const transaction = await producer.beginTransaction();
-  try {
-    await transaction.send({ messages });
-  } catch (error) {
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-            },
-          ],
+          suggestions: [],
         },
       ],
     },

@@ -169,7 +169,7 @@ export async function publish(messages) {
         {
           messageId: 'endless',
           message:
-            'This retries `send()` (line 7) without a limit after an invalid-configuration error such as TOPIC_AUTHORIZATION_FAILED. Limit the attempts and rethrow the last error.',
+            'This retries `send()` (line 7) without a limit after an invalid-configuration error such as TOPIC_AUTHORIZATION_FAILED. Limit the attempts, then close the producer and rethrow.',
           line: 5,
           column: 5,
           endLine: 5,
@@ -194,7 +194,7 @@ export async function open() {
         {
           messageId: 'sameWork',
           message:
-            'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `transaction()` (line 5). Recreate the producer, or rethrow.',
+            'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `transaction()` (line 5). Retry with a new producer, or exit.',
           line: 3,
           column: 3,
           endLine: 3,
@@ -216,7 +216,7 @@ export function start(done) {
         {
           messageId: 'endless',
           message:
-            'This retries `initTransactions()` (line 3) without a limit after a producer-retriable error such as ERR__TIMED_OUT. Limit the attempts and rethrow the last error.',
+            'This retries `initTransactions()` (line 3) without a limit after a producer-retriable error such as ERR__TIMED_OUT. Limit the attempts, then close the producer and rethrow.',
           line: 4,
           column: 23,
           endLine: 4,
@@ -242,7 +242,7 @@ export async function start() {
         {
           messageId: 'endless',
           message:
-            'This retries `initTransactions()` (line 6) without a limit after a producer-retriable error such as ERR__TIMED_OUT. Limit the attempts and rethrow the last error.',
+            'This retries `initTransactions()` (line 6) without a limit after a producer-retriable error such as ERR__TIMED_OUT. Limit the attempts, then close the producer and rethrow.',
           line: 4,
           column: 3,
           endLine: 4,
@@ -270,7 +270,7 @@ export const publish = (messages) =>
         {
           messageId: 'sameWork',
           message:
-            'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `transaction()` (line 5). Recreate the producer, or rethrow.',
+            'This retry cannot succeed on the same producer after an application-recoverable error such as INVALID_PRODUCER_EPOCH from `transaction()` (line 5). Retry with a new producer, or exit.',
           line: 4,
           column: 3,
           endLine: 13,
@@ -299,7 +299,7 @@ export async function publish(messages) {
         {
           messageId: 'sameWork',
           message:
-            'This retry cannot succeed on the same producer after an application-recoverable error such as ERR__FENCED from `send()` (line 6). Recreate the producer, or rethrow.',
+            'This retry cannot succeed on the same producer after an application-recoverable error such as ERR__FENCED from `send()` (line 6). Retry with a new producer, or exit.',
           line: 3,
           column: 3,
           endLine: 3,
@@ -328,7 +328,7 @@ export const publish = async (messages) => {
         {
           messageId: 'endless',
           message:
-            'This retries `beginTransaction()` (line 4) without a limit after a producer-retriable error such as REQUEST_TIMED_OUT. Limit the attempts and rethrow the last error.',
+            'This retries `beginTransaction()` (line 4) without a limit after a producer-retriable error such as REQUEST_TIMED_OUT. Limit the attempts, then close the producer and rethrow.',
           line: 7,
           column: 12,
           endLine: 7,
@@ -357,7 +357,7 @@ export class Orders {
         {
           messageId: 'endless',
           message:
-            'This retries `transaction()` (line 8) without a limit after a producer-retriable error such as REQUEST_TIMED_OUT. Limit the attempts and rethrow the last error.',
+            'This retries `transaction()` (line 8) without a limit after a producer-retriable error such as REQUEST_TIMED_OUT. Limit the attempts, then close the producer and rethrow.',
           line: 6,
           column: 5,
           endLine: 6,

@@ -1,6 +1,7 @@
 import { RuleTester } from '../rule-tester.js';
 import { noTransactionalSendRetry } from '../../src/rules/no-transactional-send-retry.js';
-import { confluent, consumed, kafkajs, nestjs, platformatic, rdkafka } from './clients.js';
+import { supervised } from '../fixes/preludes.js';
+import { confluent, kafkajs, nestjs, platformatic, rdkafka } from './clients.js';
 
 const ruleTester = new RuleTester();
 
@@ -122,7 +123,7 @@ export async function publish(message) {
   invalid: [
     {
       name: 'sends again in a for loop after spent retries',
-      code: consumed(
+      code: supervised(
         kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -138,7 +139,7 @@ export async function publish(messages) {
 }
 `),
       ),
-      output: consumed(
+      output: supervised(
         kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -161,7 +162,7 @@ export async function publish(messages) {
     },
     {
       name: 'sends again in the handler',
-      code: consumed(
+      code: supervised(
         kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -174,7 +175,7 @@ export async function publish(messages) {
 }
 `),
       ),
-      output: consumed(
+      output: supervised(
         kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -205,7 +206,7 @@ async function send(transaction, messages) {
     await send(transaction, messages);
   }
 }
-export async function publish(messages) {
+export async function publish(messages, producer: import('kafkajs').Producer) {
   const transaction = await producer.transaction();
   await send(transaction, messages);
   await transaction.commit();
@@ -224,12 +225,12 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendOnceThenAbort',
-              desc: 'Send once. You still need to abort the transaction if the send fails.',
+              desc: 'Send once. If the send fails, you still need to abort and to recreate a broken producer.',
               output: kafkajs(`
 async function send(transaction, messages) {
   await transaction.send({ topic: 'orders', messages });
 }
-export async function publish(messages) {
+export async function publish(messages, producer: import('kafkajs').Producer) {
   const transaction = await producer.transaction();
   await send(transaction, messages);
   await transaction.commit();
@@ -242,7 +243,7 @@ export async function publish(messages) {
     },
     {
       name: 'repeats the send alone with p-retry',
-      code: consumed(
+      code: supervised(
         kafkajs(`
 import pRetry from 'p-retry';
 export async function publish(messages) {
@@ -252,7 +253,7 @@ export async function publish(messages) {
 }
 `),
       ),
-      output: consumed(
+      output: supervised(
         kafkajs(`
 import pRetry from 'p-retry';
 export async function publish(messages) {
@@ -306,7 +307,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendOnce',
-              desc: 'Send once and let the error propagate.',
+              desc: 'Send once and let the error propagate. A broken producer must still be recreated.',
               output: confluent(`
 export async function publish(messages) {
   await producer.transaction();
@@ -326,7 +327,7 @@ export async function publish(messages) {
     },
     {
       name: 'sends again in a rejection handler',
-      code: consumed(
+      code: supervised(
         platformatic(`
 export async function publish(messages) {
   const transaction = await producer.beginTransaction();
@@ -335,7 +336,7 @@ export async function publish(messages) {
 }
 `),
       ),
-      output: consumed(
+      output: supervised(
         platformatic(`
 export async function publish(messages) {
   const transaction = await producer.beginTransaction();
@@ -415,24 +416,7 @@ export class Orders {
           column: 5,
           endLine: 7,
           endColumn: 13,
-
-          suggestions: [
-            {
-              messageId: 'sendOnceThenAbort',
-              desc: 'Send once. You still need to abort the transaction if the send fails.',
-              output: nestjs(`
-export class Orders {
-  constructor(private readonly client: ClientKafka) {}
-  async publish(messages: { value: string }[]) {
-    const producer: Producer = await this.client.connect();
-    const transaction: Transaction = await producer.transaction();
-    await transaction.send({ topic: 'orders', messages });
-    await transaction.commit();
-  }
-}
-`),
-            },
-          ],
+          suggestions: [],
         },
       ],
     },

@@ -147,7 +147,7 @@ export async function publish(messages) {
         {
           messageId: 'swallowed',
           message:
-            'This handler swallows application-recoverable errors from `commit()` (line 6), which leave the producer unusable. Rethrow, or recreate the producer.',
+            'This handler swallows application-recoverable errors from `commit()` (line 6), which leave the producer unusable. Recreate the producer and rethrow, or exit.',
           line: 7,
           column: 5,
           endLine: 7,
@@ -191,7 +191,7 @@ export async function publish(messages) {
         {
           messageId: 'swallowed',
           message:
-            'This handler swallows application-recoverable errors from `send()` (line 5), which leave the producer unusable. Rethrow, or recreate the producer.',
+            'This handler swallows application-recoverable errors from `send()` (line 5), which leave the producer unusable. Recreate the producer and rethrow, or exit.',
           line: 6,
           column: 5,
           endLine: 6,
@@ -234,7 +234,7 @@ export async function publish(messages) {
         {
           messageId: 'swallowed',
           message:
-            'This handler swallows application-recoverable errors from `send()` (line 5), which leave the producer unusable. Rethrow, or recreate the producer.',
+            'This handler swallows application-recoverable errors from `send()` (line 5), which leave the producer unusable. Recreate the producer and rethrow, or exit.',
           line: 7,
           column: 5,
           endLine: 7,
@@ -256,7 +256,7 @@ export function finish(done) {
         {
           messageId: 'swallowed',
           message:
-            'This handler swallows application-recoverable errors from `commitTransaction()` (line 3), which leave the producer unusable. Rethrow, or recreate the producer.',
+            'This handler swallows application-recoverable errors from `commitTransaction()` (line 3), which leave the producer unusable. Recreate the producer and rethrow, or exit.',
           line: 3,
           column: 37,
           endLine: 3,
@@ -265,7 +265,7 @@ export function finish(done) {
           suggestions: [
             {
               messageId: 'callBack',
-              desc: 'Pass `error` to the callback.',
+              desc: 'Pass `error` to the callback. A broken producer must still be recreated.',
               output: rdkafka(`
 export function finish(done) {
   producer.commitTransaction(10000, (error) => {
@@ -294,7 +294,7 @@ export async function start() {
         {
           messageId: 'swallowed',
           message:
-            'This handler swallows application-recoverable errors from `connect()` (line 4), which leave the producer unusable. Rethrow, or recreate the producer.',
+            'This handler swallows application-recoverable errors from `connect()` (line 4), which leave the producer unusable. Recreate the producer and rethrow, or exit.',
           line: 5,
           column: 5,
           endLine: 5,
@@ -302,7 +302,7 @@ export async function start() {
           suggestions: [
             {
               messageId: 'rethrow',
-              desc: 'Rethrow `error`.',
+              desc: 'Rethrow `error`. A broken producer must still be recreated.',
               output: confluent(`
 export async function start() {
   try {
@@ -334,7 +334,7 @@ export async function publish(messages) {
         {
           messageId: 'swallowed',
           message:
-            'This handler swallows application-recoverable errors from `commit()` (line 6), which leave the producer unusable. Rethrow, or recreate the producer.',
+            'This handler swallows application-recoverable errors from `commit()` (line 6), which leave the producer unusable. Recreate the producer and rethrow, or exit.',
           line: 6,
           column: 36,
           endLine: 6,
@@ -343,7 +343,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'rethrow',
-              desc: 'Rethrow `error`.',
+              desc: 'Rethrow `error`. A broken producer must still be recreated.',
               output: platformatic(`
 const failures = { count: 0 };
 export async function publish(messages) {
@@ -378,7 +378,7 @@ export const rollBack = () => producer.abort();
         {
           messageId: 'swallowed',
           message:
-            'This handler swallows application-recoverable errors from `send()` (line 5), which leave the producer unusable. Rethrow, or recreate the producer.',
+            'This handler swallows application-recoverable errors from `send()` (line 5), which leave the producer unusable. Recreate the producer and rethrow, or exit.',
           line: 7,
           column: 13,
           endLine: 9,
@@ -407,7 +407,7 @@ export class Orders {
         {
           messageId: 'swallowed',
           message:
-            'This handler swallows application-recoverable errors from `transaction()` (line 7), which leave the producer unusable. Rethrow, or recreate the producer.',
+            'This handler swallows application-recoverable errors from `transaction()` (line 7), which leave the producer unusable. Recreate the producer and rethrow, or exit.',
           line: 10,
           column: 7,
           endLine: 10,
@@ -415,7 +415,7 @@ export class Orders {
           suggestions: [
             {
               messageId: 'rethrow',
-              desc: 'Rethrow `error`.',
+              desc: 'Rethrow `error`. A broken producer must still be recreated.',
               output: nestjs(`
 export class Orders {
   constructor(private readonly client: ClientKafka) {}

@@ -4,9 +4,10 @@ import { lint } from '../lint.js';
 import { KAFKA_MODULE, TestProject } from '../modules/project.js';
 import { RuleTester } from '../rule-tester.js';
 import { confluent, kafkajs, platformatic, rdkafka } from './clients.js';
-
-const MESSAGE =
-  'This handler goes on to the next record after an abort, so the next commit skips the aborted input. Rethrow, or rewind the consumer to its committed offsets.';
+const SKIPS =
+  'This handler goes on to the next record after an abort, so the next commit skips the aborted input.';
+const REWIND = `${SKIPS} Rethrow, or rewind the consumer to its committed offsets.`;
+const MESSAGE = `${SKIPS} Rethrow or rewind the consumer, and continue with a new producer.`;
 
 const NEXT = 'topics: [{ topic, partitions: [{ partition, offset: String(BigInt(message.offset) + 1n) }] }]';
 const SEND = "await tx.send({ topic: 'payments', messages: [message] });";
@@ -79,16 +80,28 @@ export async function run() { restart: for (;;) for await (const message of awai
   await tx.commit();
 } }`);
 
-const reported = (name: string, program: (reaction: string) => string, reaction: string, fixed: string) => ({
+const reported = (
+  name: string,
+  program: (reaction: string) => string,
+  reaction: string,
+  fixed: string,
+  message = MESSAGE,
+) => ({
   name,
   code: program(reaction),
   errors: [
     {
       messageId: 'skipped',
-      message: MESSAGE,
+      message,
       line: 7,
       column: 5,
-      suggestions: [{ messageId: 'rethrow', desc: 'Rethrow `error`.', output: program(fixed) }],
+      suggestions: [
+        {
+          messageId: 'rethrow',
+          desc: 'Rethrow `error`. A broken producer must still be recreated.',
+          output: program(fixed),
+        },
+      ],
     },
   ],
 });
@@ -130,12 +143,13 @@ new RuleTester().run('require-rewind-after-abort', requireRewindAfterAbort, {
   ],
   invalid: [
     reported('returns from a kafkajs handler', withKafkajs, 'return;', 'throw error;'),
-    reported('returns from a Confluent handler', withConfluent, 'return;', 'throw error;'),
+    reported('returns from a Confluent handler', withConfluent, 'return;', 'throw error;', REWIND),
     reported(
       'polls again with node-rdkafka',
       withRdkafka,
       'console.warn(error);',
       'console.warn(error);\n    throw error;',
+      REWIND,
     ),
     reported('continues a Platformatic stream', withPlatformatic, 'continue;', 'throw error;'),
   ],
@@ -156,7 +170,7 @@ await new Kafka({}).consumer({ groupId: 'payments' }).run({ autoCommit: false, e
   });
 
   expect(project.messages('main.js')).toMatchObject([
-    { line: 3, message: `${MESSAGE} The cause is in charge.js:7.` },
+    { line: 3, message: `${MESSAGE} (cause: charge.js:7)` },
   ]);
   expect(project.lint('charge.js')).toEqual([]);
 });

@@ -64,6 +64,7 @@ it('keeps every message within two sentences and about 200 characters', () => {
     error: 'a producer-retriable error such as REQUEST_TIMED_OUT',
     advice: 'Abort, then retry in a new transaction.',
     line: '120',
+    remaining: ' A broken producer must still be recreated.',
   };
   const tooLong = Object.values(rules)
     .flatMap(({ meta }) => Object.entries(meta.messages))

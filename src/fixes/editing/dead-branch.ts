@@ -8,6 +8,7 @@ import { removed, replaced, type Change, type Piece } from './change.js';
 import { indentAt, reindented } from './layout.js';
 import {
   declaresNames,
+  endOfLineComments,
   hasComment,
   hasCommentOutside,
   listOf,
@@ -34,6 +35,8 @@ export function maySeeOtherErrors(context: FixContext): boolean {
 interface Removal {
   readonly change: Change;
   readonly losesComment: boolean;
+  /** The code that only the test leads to. */
+  readonly dropped?: readonly TSESTree.Node[];
 }
 
 /**
@@ -71,7 +74,7 @@ function decided(context: FixContext, node: TSESTree.Node, truth: boolean): Remo
       return withoutOperand(sourceCode, parent, other);
     }
     case T.IfStatement:
-      return parent.test === node ? withoutIf(sourceCode, parent, truth) : undefined;
+      return parent.test === node ? withoutBranch(sourceCode, parent, truth) : undefined;
     case T.ConditionalExpression: {
       if (parent.test !== node) return undefined;
       const kept = truth ? parent.consequent : parent.alternate;
@@ -79,6 +82,7 @@ function decided(context: FixContext, node: TSESTree.Node, truth: boolean): Remo
       return {
         change: [replaced(parent.range, range)],
         losesComment: hasCommentOutside(sourceCode, parent.range, [range]),
+        dropped: [truth ? parent.alternate : parent.consequent],
       };
     }
     default:
@@ -154,6 +158,27 @@ const isSimple = (node: TSESTree.Node): boolean =>
   node.type === T.CallExpression ||
   node.type === T.BinaryExpression;
 
+/** Replaces an `if` with the branch that it always takes. If that branch leaves, the statements after the `if` go too. */
+function withoutBranch(source: Source, node: TSESTree.IfStatement, truth: boolean): Removal | undefined {
+  const removal = withoutIf(source, node, truth);
+  if (!removal) return undefined;
+  const [kept, other] = truth ? [node.consequent, node.alternate] : [node.alternate, node.consequent];
+  const list = listOf(node) ?? [];
+  const following = kept && alwaysLeaves(kept) ? list.slice(list.indexOf(node) + 1) : [];
+  const dropped = [...(other ? [other] : []), ...following];
+  const last = following.at(-1);
+  if (!last) return { ...removal, dropped };
+  const range: TSESTree.Range = [
+    endOfLineComments(source, node.range[1]),
+    endOfLineComments(source, last.range[1]),
+  ];
+  return {
+    change: [...removal.change, removed(range)],
+    losesComment: removal.losesComment || hasComment(source, range),
+    dropped,
+  };
+}
+
 function withoutIf(source: Source, node: TSESTree.IfStatement, truth: boolean): Removal | undefined {
   const kept = truth ? node.consequent : node.alternate;
   const isElse = node.parent.type === T.IfStatement && node.parent.alternate === node;
@@ -220,6 +245,7 @@ function withoutCase(source: Source, node: TSESTree.SwitchCase): Removal | undef
     change: [removedWithLine(source, range)],
     losesComment:
       hasComment(source, [leading, range[1]]) || hasComment(source, rangeWithComments(source, node)),
+    dropped: isLabelAlone ? [] : node.consequent,
   };
 }
 

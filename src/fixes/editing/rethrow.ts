@@ -14,6 +14,7 @@ import {
   isInert,
   skipsCleanup,
 } from '../preconditions/effects.js';
+import { recoversByItself } from '../preconditions/handlers.js';
 import { isRejectionHandled, isThrowHandled } from '../preconditions/rejection.js';
 import { abortGuard } from './abort-guard.js';
 import { inserted, replaced, type Change, type Edit } from './change.js';
@@ -42,10 +43,16 @@ export function rethrown(
   handler: TSESTree.Node,
   isSend = false,
 ): Candidate<MessageIds>[] {
-  if (handler.type === T.CatchClause) return fromCatch(context, handler, isSend);
+  if (handler.type === T.CatchClause)
+    return recoversByItself(context, handler, handler.parent.block)
+      ? []
+      : fromCatch(context, handler, isSend);
   const call = handler.parent;
   const isChained = call?.type === T.CallExpression && rejectionHandlerOf(call) === handler;
-  return isChained && isFunction(handler) && !discardOf(chainEnd(call))
+  return isChained &&
+    isFunction(handler) &&
+    !discardOf(chainEnd(call)) &&
+    !recoversByItself(context, handler, call.callee)
     ? fromRejectionHandler(context, handler, call, isSend)
     : [];
 }

@@ -68,7 +68,7 @@ function isHarmless({ analysis, sourceCode }: FixContext, call: TSESTree.CallExp
 }
 
 /** Whether some node of a piece of code, or of the functions of this file that it calls, passes a test. */
-function reaches(
+export function reaches(
   context: FixContext,
   code: TSESTree.Node,
   test: (node: TSESTree.Node, root: TSESTree.Node) => boolean,
@@ -89,7 +89,7 @@ function reaches(
 }
 
 /** Whether a node calls code that may do anything. A call of a parameter of `root` is accounted for where the argument is written. */
-function isUnknownCall(context: FixContext, node: TSESTree.Node, root: TSESTree.Node): boolean {
+export function isUnknownCall(context: FixContext, node: TSESTree.Node, root: TSESTree.Node): boolean {
   if (node.type === T.TaggedTemplateExpression || node.type === T.ImportExpression) return true;
   if (node.type !== T.CallExpression) return false;
   const [definition] = variableOf(context.sourceCode, node.callee)?.defs ?? [];

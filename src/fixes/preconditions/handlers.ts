@@ -1,9 +1,16 @@
 /* What a handler does with its error, as far as a fix must preserve it. */
-import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { exitsOf } from '../../syntax/exits.js';
-import { lastNameOf } from '../../syntax/static-name.js';
+import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
+import { contains, enclosingCatch, enclosingFunction, isInLoop } from '../../syntax/enclosing.js';
+import { exitsOf, isProcessExit } from '../../syntax/exits.js';
+import type { FunctionNode } from '../../syntax/node-kinds.js';
+import { calledMethod, lastNameOf } from '../../syntax/static-name.js';
+import { variableOf } from '../../syntax/variables.js';
+import { someNode } from '../../syntax/walk.js';
 import type { FixContext } from '../candidate.js';
-import { isInert } from './effects.js';
+import { isInert, isUnknownCall, localCallee, reaches } from './effects.js';
+import { isConsumerCallback } from './rejection.js';
+
+type Handler = TSESTree.CatchClause | FunctionNode;
 
 /** Whether a handler only aborts, logs and rethrows, so that an error takes the same path without it. */
 export function isPlainHandler(context: FixContext, handler: TSESTree.CatchClause): boolean {
@@ -19,3 +26,60 @@ export function throwsOnly(argument: TSESTree.Expression | null, name: string): 
   if (argument?.type === T.Identifier && argument.name === name) return true;
   return argument?.type === T.NewExpression && lastNameOf(argument.callee) === 'AggregateError';
 }
+
+/**
+ * Whether a throw at the end of a handler would undo what the handler achieves. It has passed the failed work on, as a dead-letter send
+ * or a response does, or it skips input that can never be processed.
+ *
+ * @param attempt - The code whose errors the handler receives.
+ */
+export const recoversByItself = (context: FixContext, handler: Handler, attempt: TSESTree.Node): boolean =>
+  passesWorkOn(context, handler) || (isRepeated(context, handler) && refusesInput(context, attempt));
+
+/** Whether a handler gives data other than its error to unknown code or to a send, or calls a method of a parameter. */
+function passesWorkOn(context: FixContext, handler: Handler): boolean {
+  const { sourceCode } = context;
+  const definitionOf = (node: TSESTree.Node): TSESLint.Scope.Definition | undefined =>
+    node.type === T.Identifier ? variableOf(sourceCode, node)?.defs[0] : undefined;
+  const isWork = (node: TSESTree.Node): boolean => {
+    const name = definitionOf(node)?.name;
+    return name !== undefined && !contains(handler, name) && enclosingFunction(name) !== undefined;
+  };
+  const isParameter = (node: TSESTree.Node): boolean =>
+    isWork(node) && String(definitionOf(node)?.type) === 'Parameter';
+  return someNode(handler.body, sourceCode.visitorKeys, (call) => {
+    if (call.type !== T.CallExpression) return false;
+    const operations = context.analysis.operationsAt(call);
+    if (operations.size > 0) return operations.has('send');
+    const takesWork =
+      call.arguments.some((argument) => someNode(argument, sourceCode.visitorKeys, isWork)) ||
+      someNode(call.callee, sourceCode.visitorKeys, isParameter);
+    const callee = localCallee(context, call);
+    const isUnknown = callee
+      ? reaches(context, callee, (node, root) => isUnknownCall(context, node, root))
+      : isUnknownCall(context, call, handler);
+    return takesWork && isUnknown && !isProcessExit(call);
+  });
+}
+
+/** Whether a handler runs for one item after another: in a loop, or for the records of a consumer. */
+function isRepeated({ analysis, sourceCode }: FixContext, handler: Handler): boolean {
+  const fn = enclosingFunction(handler);
+  return (
+    isInLoop(handler.parent) ||
+    analysis.entryPoints.some(
+      ({ node, calls }) => fn !== undefined && calls.has(fn) && isConsumerCallback(sourceCode, node),
+    )
+  );
+}
+
+/** Whether code parses or validates its input, and so fails each time for a malformed item. */
+const refusesInput = (context: FixContext, code: TSESTree.Node): boolean =>
+  reaches(context, code, (node) =>
+    node.type === T.ThrowStatement
+      ? enclosingCatch(node) === undefined && isConditional(node)
+      : node.type === T.CallExpression && calledMethod(node)?.name === 'parse',
+  );
+
+const isConditional = ({ parent }: TSESTree.ThrowStatement): boolean =>
+  (parent.type === T.BlockStatement ? parent.parent : parent).type === T.IfStatement;

@@ -6,7 +6,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { enclosingFunction, enclosingTry, isInLoop } from '../../syntax/enclosing.js';
 import { declaredFunction, referencesTo } from '../../syntax/function-references.js';
-import type { FunctionNode } from '../../syntax/node-kinds.js';
+import { isFunction, type FunctionNode } from '../../syntax/node-kinds.js';
 import { parametersOf } from '../../syntax/parameters.js';
 import { isChainCall, nextInChain, rejectionHandlerOf } from '../../syntax/promise-chain.js';
 import { calledMethod, staticName } from '../../syntax/static-name.js';
@@ -21,6 +21,23 @@ type Callers = ReadonlySet<FunctionNode>;
 
 /** The consumers of kafkajs and of Confluent's client deliver a record again when these callbacks throw. */
 const CONSUMER_CALLBACKS: ReadonlySet<string> = new Set(['eachMessage', 'eachBatch']);
+
+/** Whether a function is given to a consumer as `eachMessage` or `eachBatch`. */
+export function isConsumerCallback(source: FixContext['sourceCode'], fn: TSESTree.Node | undefined): boolean {
+  const isGiven = (reference: TSESTree.Node): boolean => {
+    const { parent } = wrapped(reference);
+    if (parent?.type === T.Property)
+      return CONSUMER_CALLBACKS.has(staticName(parent.key, parent.computed) ?? '');
+    return (
+      parent?.type === T.MemberExpression &&
+      calledMethod(parent.parent)?.name === 'bind' &&
+      isGiven(parent.parent)
+    );
+  };
+  return (
+    fn !== undefined && isFunction(fn) && (isGiven(fn) || (referencesTo(source, fn)?.some(isGiven) ?? false))
+  );
+}
 
 /** Whether an exception thrown at a node is known to be handled. */
 export function isThrowHandled(

@@ -12,6 +12,7 @@ import { errorNameOf } from '../editing/names.js';
 import { rethrown } from '../editing/rethrow.js';
 import { appended, declaresNames, hasComment, innerIndent } from '../editing/statements.js';
 import { hasOtherFailures } from '../preconditions/effects.js';
+import { recoversByItself } from '../preconditions/handlers.js';
 import { isRejectionHandled } from '../preconditions/rejection.js';
 
 type MessageIds = 'rethrow' | 'removeCatch' | 'all' | 'abortAndThrow' | 'surfaceThenAbort';
@@ -44,6 +45,7 @@ function abortedSend(context: FixContext, handler: TSESTree.CatchClause): Candid
   const named = errorNameOf(sourceCode, handler);
   if (!named || call.type !== T.CallExpression || !hasAbortMethod(client) || alwaysLeaves(handler.body))
     return [];
+  if (recoversByItself(context, handler, handler.parent.block)) return [];
   const fn = enclosingFunction(handler);
   const callee = unwrapped(call.callee);
   if (!fn?.async || enclosingFunction(call) !== fn || callee.type !== T.MemberExpression) return [];

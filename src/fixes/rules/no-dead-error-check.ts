@@ -2,11 +2,13 @@ import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { oncePer } from '../../cache/memoize.js';
 import { profileOf, type ErrorVariant } from '../../clients/index.js';
 import { variantsIn, variantTable, type VariantTable } from '../../domain/variants.js';
+import { closeNames } from '../../syntax/close-names.js';
 import { contains, enclosingCatch, enclosingFunction } from '../../syntax/enclosing.js';
-import { alwaysLeaves, exitsOf } from '../../syntax/exits.js';
+import { alwaysLeaves, exitsOf, isProcessExit } from '../../syntax/exits.js';
 import { referencesTo } from '../../syntax/function-references.js';
 import { lastNameOf, memberName, staticName } from '../../syntax/static-name.js';
 import { variableOf } from '../../syntax/variables.js';
+import { someNode } from '../../syntax/walk.js';
 import {
   categoryOf,
   isRowId,
@@ -19,6 +21,7 @@ import type { Candidate, FixContext } from '../candidate.js';
 import { inserted, replaced } from '../editing/change.js';
 import { maySeeOtherErrors, withoutTest } from '../editing/dead-branch.js';
 import { hasCommentOutside } from '../editing/statements.js';
+import { isInert, NO_OPERATIONS } from '../preconditions/effects.js';
 import { isThrowHandled } from '../preconditions/rejection.js';
 
 type MessageIds = 'spell' | 'askCause' | 'find' | 'table' | 'removeTest';
@@ -27,7 +30,7 @@ type MessageIds = 'spell' | 'askCause' | 'find' | 'table' | 'removeTest';
 export function liveTest(context: FixContext): Candidate<MessageIds>[] {
   const { finding } = context;
   if (finding.quoted?.['property'] === 'throws') return table(context);
-  const live = [...respelled(context), ...testsNestedError(context)];
+  const live = [...respelled(context), ...withoutTypo(context), ...testsNestedError(context)];
   const needsReview =
     live.length > 0 &&
     (maySeeOtherErrors(context) || rethrowsOthers(finding.node) || mayAddRejection(context, finding.node));
@@ -62,10 +65,12 @@ const rethrowsOthers = (test: TSESTree.Node): boolean =>
   test.parent.type === T.IfStatement &&
   alwaysLeaves(test.parent.consequent);
 
+/** Removes a dead test. One that guards a recovery is worth repairing instead: without it, no report would recall the missing recovery. */
 function removal(context: FixContext): Candidate<MessageIds>[] {
   const removed = withoutTest(context, context.finding.node);
-  // The test is dead, but the author may still want its branch.
-  return removed && !removed.losesComment
+  const recovers = (code: TSESTree.Node): boolean =>
+    !isInert(context, code, NO_OPERATIONS) || someNode(code, context.sourceCode.visitorKeys, isProcessExit);
+  return removed && !removed.losesComment && !removed.dropped?.some(recovers)
     ? [{ change: removed.change, isSafe: false, messageId: 'removeTest' }]
     : [];
 }
@@ -125,6 +130,44 @@ function respelled(context: FixContext): Candidate<MessageIds>[] {
       data: { spelling: String(value) },
     },
   ];
+}
+
+/** Replaces a string that names no error with the closest one that reaches the test. That is a guess, so it is only suggested. */
+function withoutTypo(context: FixContext): Candidate<MessageIds>[] {
+  const node = expectedIn(context.finding.node);
+  const property = context.finding.quoted?.['property'];
+  if (node.type !== T.Literal || typeof node.value !== 'string' || property === undefined) return [];
+  const spelling = nearSpelling(
+    arrivalsAt(context).map(({ variant }) => variant),
+    property,
+    node.value,
+  );
+  if (spelling === undefined || isListed(node.parent, spelling)) return [];
+  const quote = node.raw.charAt(0);
+  return [
+    {
+      change: [replaced(node.range, `${quote}${spelling}${quote}`)],
+      isSafe: false,
+      messageId: 'spell',
+      data: { spelling },
+    },
+  ];
+}
+
+/** The value of a property of some errors that a string may be a misspelling of. The name of a real error is no misspelling. */
+export function nearSpelling(
+  variants: readonly ErrorVariant[],
+  property: string,
+  text: string,
+): string | undefined {
+  if (rowNamed(text)) return undefined;
+  const values = new Set(variants.map(({ layers: [{ fields }] }) => fields[property]));
+  return values.has(text)
+    ? undefined
+    : closeNames(
+        text,
+        [...values].filter((value) => typeof value === 'string'),
+      )[0];
 }
 
 /** Whether an array literal already contains a value. */

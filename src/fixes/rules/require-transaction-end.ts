@@ -79,6 +79,7 @@ function assigned(context: FixContext, { statement, handle }: Beginning): Candid
       {
         change: [replaced([statement.range[0], handle.range[0]], '')],
         isSafe: false,
+        rebinds: true,
         messageId: 'assign',
         data: { name: handle.name },
         followUps: { 'abort-after-commit': 'assignThenCommit' },
@@ -107,6 +108,7 @@ function beganBefore({ sourceCode }: FixContext, { statement, handle }: Beginnin
         removedWithLine(sourceCode, range),
       ],
       isSafe: false,
+      rebinds: true,
       messageId: 'beginBefore',
       followUps: { 'abort-after-commit': 'beginBeforeThenCommit' },
     },

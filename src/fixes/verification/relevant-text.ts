@@ -1,5 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
 import type { Analysis } from '../../analysis/result.js';
+import { isFunction } from '../../syntax/node-kinds.js';
 import { isAddedTo } from '../../syntax/usage.js';
 import { ChangedText, replaced, type Change } from '../editing/change.js';
 
@@ -9,9 +10,16 @@ type Statement = TSESTree.ProgramStatement;
 /**
  * The changed text without the top-level statements that cannot affect the result, so that verification parses less. A statement stays if
  * it is changed, performs an operation, uses one that does, or is used by one that stays.
+ *
+ * @param idle - The offsets of functions that will not run. Their definitions stay only if they are used.
  */
-export function relevantText(source: Source, analysis: Analysis, change: Change): ChangedText {
-  const kept = analysis.complete ? relevantStatements(source, analysis, change) : undefined;
+export function relevantText(
+  source: Source,
+  analysis: Analysis,
+  change: Change,
+  idle: ReadonlySet<number> = new Set(),
+): ChangedText {
+  const kept = analysis.complete ? relevantStatements(source, analysis, change, idle) : undefined;
   const omitted = kept ? source.ast.body.filter((statement) => !kept.has(statement)) : [];
   // A line break separates neighbours that have no semicolons.
   return new ChangedText(source.text, [...change, ...omitted.map(({ range }) => replaced(range, '\n'))]);
@@ -33,7 +41,12 @@ const isRemovable = (statement: Statement): boolean =>
     statement.declaration !== null &&
     REMOVABLE.has(statement.declaration.type));
 
-function relevantStatements(source: Source, analysis: Analysis, change: Change): ReadonlySet<Statement> {
+function relevantStatements(
+  source: Source,
+  analysis: Analysis,
+  change: Change,
+  idle: ReadonlySet<number>,
+): ReadonlySet<Statement> {
   const { body } = source.ast;
   const seeds = [...analysis.sources, ...analysis.allFindings].map(({ node }) => topLevelOf(node));
   for (const { range } of change)
@@ -67,7 +80,20 @@ function relevantStatements(source: Source, analysis: Analysis, change: Change):
       if (reference.isWrite() || isAddedTo(reference.identifier)) uses.add(to, from);
     }
   }
-  return uses.reachableFrom([...kept, ...users.reachableFrom(seeds)]);
+  const involved = [...users.reachableFrom(seeds)].filter(
+    (statement) => !idle.has(definitionIn(statement)?.range[0] ?? -1),
+  );
+  return uses.reachableFrom([...kept, ...involved]);
+}
+
+/** The function that a statement defines, if it does nothing else. */
+function definitionIn(statement: Statement): TSESTree.Node | undefined {
+  const declaration = statement.type === T.ExportNamedDeclaration ? statement.declaration : statement;
+  const value =
+    declaration?.type === T.VariableDeclaration && declaration.declarations.length === 1
+      ? declaration.declarations[0].init
+      : declaration;
+  return value && isFunction(value) ? value : undefined;
 }
 
 function topLevelOf(node: TSESTree.Node): Statement {

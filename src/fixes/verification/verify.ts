@@ -1,141 +1,149 @@
 /*
  * Checks changes by applying them, analysing the new text and comparing the findings. Several changes can be checked with one analysis.
  */
-import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
+import type { TSESLint } from '@typescript-eslint/utils';
 import { analyse, usesTypes } from '../../analysis/index.js';
-import type { Analysis, Finding, FindingKind } from '../../analysis/result.js';
+import type { Analysis, FindingKind } from '../../analysis/result.js';
 import { oncePer } from '../../cache/memoize.js';
-import { isConsistent, type Change, type ChangedText } from '../editing/change.js';
+import { enclosingFunction } from '../../syntax/enclosing.js';
+import type { Proposal } from '../candidate.js';
+import { isConsistent } from '../editing/change.js';
+import { compareFindings } from './compare-findings.js';
+import {
+  breakagesOf,
+  keepsBrokenProducer,
+  losesRecovery,
+  riskyRedeliveries,
+  safetyOfAbort,
+} from './recovery.js';
 import { relevantText } from './relevant-text.js';
 import { hasPrivateParser, reparsed } from './reparsed.js';
+import { scopeOf, wholeFile, type Scope } from './scope.js';
+import { addsUnreachableCode, keepsBindings } from './syntax-checks.js';
 
 type Context = Readonly<TSESLint.RuleContext<string, readonly unknown[]>>;
 type Source = Readonly<TSESLint.SourceCode>;
-
-/** A change, and the finding that it is meant to remove. */
-export interface Proposal {
-  readonly finding: Finding;
-  readonly change: Change;
-}
 
 /** The result of checking some proposals together. */
 export interface Verdict {
   readonly status:
     /** The findings are gone and none is new. */
     | 'verified'
-    /** The findings are gone but something else changed, or the new text could not be analysed. */
+    /** The findings are gone but something else changed, or the linter's parser cannot be called. */
     | 'unverified'
-    /** A finding remains, or the new text does not parse. */
+    /** A finding remains, or the program is broken or recovers from less. */
     | 'rejected';
   /** The kinds of the findings that are newly reported. */
   readonly newKinds: ReadonlySet<FindingKind>;
+  /** Whether an error of the changed code can still leave a broken producer in use. */
+  readonly keepsProducer: boolean;
   /** The number of tokens that were parsed. */
   readonly cost: number;
 }
 
+const bare = (status: Verdict['status'], cost = 0): Verdict => ({
+  status,
+  newKinds: new Set(),
+  keepsProducer: false,
+  cost,
+});
+
 /**
- * Applies proposals together and compares the findings before and after.
+ * Applies proposals together and compares the program before and after.
  *
  * @param analysis - The analysis of the linted text.
  */
 export function verify(proposals: readonly Proposal[], analysis: Analysis, context: Context): Verdict {
+  if (!isConsistent(proposals.flatMap(({ change }) => change))) return bare('rejected');
+  const baseline = baselineOf(analysis, context);
+  if (!baseline) return withoutAnalysis(proposals);
+  const scope = scopeOf(proposals, baseline.analysis);
+  const verdict = verifyIn(scope, proposals, baseline, analysis, context);
+  // A finding can be new only because the entry point that excuses it was skipped.
+  if (verdict.newKinds.size === 0 || scope.skipped.size === 0) return verdict;
+  const thorough = verifyIn(wholeFile(baseline.analysis), proposals, baseline, analysis, context);
+  return { ...thorough, cost: verdict.cost + thorough.cost };
+}
+
+/** The verdict where no changed text can be parsed. */
+const withoutAnalysis = (proposals: readonly Proposal[], cost = 0): Verdict =>
+  bare(
+    proposals.every(({ finding }) => safetyOfAbort(finding, []) === 'safe') ? 'unverified' : 'rejected',
+    cost,
+  );
+
+function verifyIn(
+  scope: Scope,
+  proposals: readonly Proposal[],
+  baseline: Baseline,
+  analysis: Analysis,
+  context: Context,
+): Verdict {
   const { sourceCode } = context;
   const change = proposals.flatMap((proposal) => proposal.change);
-  const early = (status: Verdict['status'], cost = 0): Verdict => ({ status, newKinds: new Set(), cost });
-  if (!isConsistent(change)) return early('rejected');
-  const baseline = baselineOf(analysis, context);
-  if (!baseline) return early('unverified');
-  const changed = relevantText(sourceCode, analysis, change);
+  const changed = relevantText(sourceCode, analysis, change, scope.idle);
   const source = reparsed(changed.text, context);
+  const cost = (source ?? sourceCode).ast.tokens.length;
   if (!source)
-    return early(canReparse(sourceCode, context) ? 'rejected' : 'unverified', sourceCode.ast.tokens.length);
-  const after = analyse(source, context);
-  const old = findingsByKey(baseline.analysis, (offset) => offset);
-  const now = findingsByKey(after, (offset) => changed.oldPosition(offset));
-  const isNew = (key: string): boolean => (old.get(key)?.nodes.size ?? 0) < (now.get(key)?.nodes.size ?? 0);
-  const newKinds = new Set(
-    after.findings
-      .filter((one) => isNew(keyOf(one, (offset) => changed.oldPosition(offset))))
-      .map(({ kind }) => kind),
-  );
-  const verdict = (status: Verdict['status']): Verdict => ({
-    status,
-    newKinds,
-    cost: source.ast.tokens.length,
-  });
+    return canReparse(sourceCode, context) ? bare('rejected', cost) : withoutAnalysis(proposals, cost);
+  const capturesName =
+    !proposals.every(({ rebinds }) => rebinds) && !keepsBindings(baseline.source, source, changed);
+  if (capturesName || addsUnreachableCode(baseline.source, source, changed)) return bare('rejected', cost);
 
-  const targets = proposals.map(({ finding }) => keyOf(finding, (offset) => offset));
-  if (targets.some((key) => now.has(key))) return verdict('rejected');
-  const isWorse = [...now].some(
-    ([key, { kind, rows }]) =>
-      isNew(key) ||
-      // An outer handler that swallows already may now swallow the errors that an inner one rethrows.
-      (kind !== 'swallowed' && [...rows].some((row) => !old.get(key)?.rows.has(row))),
+  const after = analyse(source, context, {
+    skips: (offset) => scope.skipped.has(changed.oldOffset(offset) ?? -1),
+  });
+  // Findings that a limit hides are not gone.
+  if (
+    !after.complete &&
+    (baseline.analysis.complete || after.limits.length > baseline.analysis.limits.length)
+  )
+    return bare('rejected', cost);
+  const { isResolved, isWorse, wasSeen, newKinds } = compareFindings(
+    proposals,
+    baseline.analysis,
+    after,
+    changed,
   );
+  const toOld = (offset: number): number | undefined => changed.oldOffset(offset);
+  const was = breakagesOf(scope.entryPoints, (offset) => offset);
+  const now = breakagesOf(after.entryPoints, toOld);
+  const aborts = proposals.map(({ finding }) => safetyOfAbort(finding, now));
+  if (!isResolved || losesRecovery(was, now) || aborts.includes('unsafe')) return bare('rejected', cost);
+
+  const redelivered = riskyRedeliveries(scope.entryPoints, baseline.source, (offset) => offset);
   const isVerified =
     !isWorse &&
+    wasSeen &&
     baseline.analysis.complete &&
-    after.complete &&
-    targets.every((key) => old.has(key)) &&
-    keepsBindings(baseline.source, source, changed);
-  return verdict(isVerified ? 'verified' : 'unverified');
+    !aborts.includes('up-to-caller') &&
+    riskyRedeliveries(after.entryPoints, source, toOld).every((call) => redelivered.includes(call));
+  return {
+    status: isVerified ? 'verified' : 'unverified',
+    newKinds,
+    keepsProducer: keepsBrokenProducer(now.filter(({ at }) => proposals.some((one) => concerns(one, at)))),
+    cost,
+  };
+}
+
+/** Whether the call at an offset is that of a proposal's finding, or is in the same function. */
+function concerns({ finding: { call } }: Proposal, offset = -1): boolean {
+  const [start, end] = (enclosingFunction(call) ?? call).range;
+  return start <= offset && offset < end;
+}
+
+interface Baseline {
+  readonly source: Source;
+  readonly analysis: Analysis;
 }
 
 /** The analysis to compare with. Like that of a changed text, it is made without type information and with the same parser. */
-const baselineOf = oncePer(
-  (analysis: Analysis, context: Context): { source: Source; analysis: Analysis } | undefined => {
-    const { sourceCode } = context;
-    if (!usesTypes(context) && !hasPrivateParser(context)) return { source: sourceCode, analysis };
-    const source = hasPrivateParser(context) ? reparsed(sourceCode.text, context) : sourceCode;
-    return source && { source, analysis: analyse(source, context) };
-  },
-);
+const baselineOf = oncePer((analysis: Analysis, context: Context): Baseline | undefined => {
+  const { sourceCode } = context;
+  if (!usesTypes(context) && !hasPrivateParser(context)) return { source: sourceCode, analysis };
+  const source = hasPrivateParser(context) ? reparsed(sourceCode.text, context) : sourceCode;
+  return source && { source, analysis: analyse(source, context) };
+});
 
 /** Whether the unchanged text can be parsed again. */
 const canReparse = oncePer(({ text }: Source, context: Context) => reparsed(text, context) !== undefined);
-
-/** The findings of one kind at one position of the old text. */
-interface Group {
-  readonly kind: FindingKind;
-  readonly nodes: Set<TSESTree.Node>;
-  readonly rows: Set<string>;
-}
-
-type ToOldPosition = (offset: number) => number | undefined;
-
-/** All findings, including the superseded ones: to uncover one of these is no new mistake. */
-function findingsByKey({ allFindings }: Analysis, toOld: ToOldPosition): ReadonlyMap<string, Group> {
-  const groups = new Map<string, Group>();
-  for (const finding of allFindings) {
-    const key = keyOf(finding, toOld);
-    let group = groups.get(key);
-    if (!group) groups.set(key, (group = { kind: finding.kind, nodes: new Set(), rows: new Set() }));
-    group.nodes.add(finding.node);
-    for (const row of finding.rows) group.rows.add(row);
-  }
-  return groups;
-}
-
-const keyOf = ({ kind, node }: Finding, toOld: ToOldPosition): string =>
-  `${kind} ${toOld(node.range[0]) ?? 'new'}`;
-
-/** Whether every identifier that the change keeps still refers to the same variable. */
-function keepsBindings(before: Source, after: Source, changed: ChangedText): boolean {
-  const declarations = declarationsIn(before);
-  for (const [identifier, declaration] of declarationsIn(after)) {
-    const old = changed.oldOffset(identifier);
-    if (old === undefined) continue;
-    const expected = declaration === undefined ? undefined : changed.oldPosition(declaration);
-    if (declarations.has(old) && declarations.get(old) !== expected) return false;
-  }
-  return true;
-}
-
-/** Maps the offset of each reference to the offset of its declaration. */
-const declarationsIn = oncePer((source: Source): ReadonlyMap<number, number | undefined> => {
-  const declarations = new Map<number, number | undefined>();
-  for (const scope of source.scopeManager?.scopes ?? [])
-    for (const { identifier, resolved } of scope.references)
-      declarations.set(identifier.range[0], (resolved?.identifiers[0] ?? resolved?.defs[0]?.name)?.range[0]);
-  return declarations;
-});

@@ -16,35 +16,47 @@ async function rollBack(transaction: Transaction, log: Log): Promise<void> {
   }
 }
 
-/** Sends once. A failure crashes the consumer, on which the service exits; its next run reads the record again. */
+/** kafkajs would deliver the record again to the same producer. The service exits instead, and its next run has a new one. */
+async function orExit(log: Log, work: () => Promise<void>): Promise<void> {
+  try {
+    await work();
+  } catch (error) {
+    log.error('the record was not processed', error);
+    process.exit(1);
+  }
+}
+
+/** Sends once. After a failure, the next run of the service reads the record again. */
 export function requestShipments({ producer, consumer, log }: Deps): Promise<void> {
   return consumer.run({
-    eachMessage: async ({ message: { key, value } }) => {
-      const transaction = await producer.transaction();
-      try {
-        await transaction.send({ topic: 'shipments.requested', messages: [{ key, value }] });
-      } catch (error) {
-        await rollBack(transaction, log);
-        throw error;
-      }
-      await transaction.commit();
-    },
+    eachMessage: ({ message: { key, value } }) =>
+      orExit(log, async () => {
+        const transaction = await producer.transaction();
+        try {
+          await transaction.send({ topic: 'shipments.requested', messages: [{ key, value }] });
+        } catch (error) {
+          await rollBack(transaction, log);
+          throw error;
+        }
+        await transaction.commit();
+      }),
   });
 }
 
 /** Rethrows, so that the consumer does not move past the record. */
 export function announceDispatches({ producer, consumer, log }: Deps): Promise<void> {
   return consumer.run({
-    eachMessage: async ({ message: { key, value } }) => {
-      const transaction = await producer.transaction();
-      try {
-        await transaction.send({ topic: 'orders.dispatched', messages: [{ key, value }] });
-      } catch (error) {
-        log.error('the dispatch was not announced', error);
-        await rollBack(transaction, log);
-        throw error;
-      }
-      await transaction.commit();
-    },
+    eachMessage: ({ message: { key, value } }) =>
+      orExit(log, async () => {
+        const transaction = await producer.transaction();
+        try {
+          await transaction.send({ topic: 'orders.dispatched', messages: [{ key, value }] });
+        } catch (error) {
+          log.error('the dispatch was not announced', error);
+          await rollBack(transaction, log);
+          throw error;
+        }
+        await transaction.commit();
+      }),
   });
 }

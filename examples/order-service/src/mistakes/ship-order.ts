@@ -19,42 +19,54 @@ async function rollBack(transaction: Transaction, log: Log): Promise<void> {
   }
 }
 
+/** kafkajs would deliver the record again to the same producer. The service exits instead, and its next run has a new one. */
+async function orExit(log: Log, work: () => Promise<void>): Promise<void> {
+  try {
+    await work();
+  } catch (error) {
+    log.error('the record was not processed', error);
+    process.exit(1);
+  }
+}
+
 /** The send is repeated although its first copy may have arrived: the parcel can be requested twice. */
 export function requestShipments({ producer, consumer, log }: Deps): Promise<void> {
   return consumer.run({
-    eachMessage: async ({ message: { key, value } }) => {
-      const transaction = await producer.transaction();
-      try {
-        for (let attempt = 1; ; attempt += 1) {
-          try {
-            await transaction.send({ topic: 'shipments.requested', messages: [{ key, value }] });
-            break;
-          } catch (error) {
-            if (attempt === 3) throw error;
+    eachMessage: ({ message: { key, value } }) =>
+      orExit(log, async () => {
+        const transaction = await producer.transaction();
+        try {
+          for (let attempt = 1; ; attempt += 1) {
+            try {
+              await transaction.send({ topic: 'shipments.requested', messages: [{ key, value }] });
+              break;
+            } catch (error) {
+              if (attempt === 3) throw error;
+            }
           }
+        } catch (error) {
+          await rollBack(transaction, log);
+          throw error;
         }
-      } catch (error) {
-        await rollBack(transaction, log);
-        throw error;
-      }
-      await transaction.commit();
-    },
+        await transaction.commit();
+      }),
   });
 }
 
 /** The error is only logged, so the consumer moves on to the next record with a producer that may be fenced. */
 export function announceDispatches({ producer, consumer, log }: Deps): Promise<void> {
   return consumer.run({
-    eachMessage: async ({ message: { key, value } }) => {
-      const transaction = await producer.transaction();
-      try {
-        await transaction.send({ topic: 'orders.dispatched', messages: [{ key, value }] });
-      } catch (error) {
-        log.error('the dispatch was not announced', error);
-        await rollBack(transaction, log);
-        return;
-      }
-      await transaction.commit();
-    },
+    eachMessage: ({ message: { key, value } }) =>
+      orExit(log, async () => {
+        const transaction = await producer.transaction();
+        try {
+          await transaction.send({ topic: 'orders.dispatched', messages: [{ key, value }] });
+        } catch (error) {
+          log.error('the dispatch was not announced', error);
+          await rollBack(transaction, log);
+          return;
+        }
+        await transaction.commit();
+      }),
   });
 }

@@ -23,17 +23,23 @@ import {
 } from '../../editing/statements.js';
 import { isRethrow, unwrappedTry } from '../../editing/unwrapped-try.js';
 import { ENDS, isInert } from '../../preconditions/effects.js';
-import { isPlainHandler, throwsOnly } from '../../preconditions/handlers.js';
+import { isPlainHandler, recoversByItself, throwsOnly } from '../../preconditions/handlers.js';
+import { activeCheck, runsAfterFailedCommit } from './active-check.js';
 import { declaredBefore } from './declared-before.js';
 
 type Source = Readonly<TSESLint.SourceCode>;
 type MessageIds = 'moveCommit' | 'moveCommitAndThrow' | 'removeAbort' | 'markBefore';
 
-/** Moves the commit, and what follows it, out of the `try` whose `catch` aborts. The `catch` must not fall through to it. */
-export function commitAfterTry(context: FixContext): Candidate<MessageIds>[] {
-  const { finding, sourceCode } = context;
+/** Keeps the abort away from the errors of the commit. */
+export const withoutLateAbort = (context: FixContext): Candidate<MessageIds | 'checkActive'>[] =>
   // With any other client the abort may be what frees the producer after a refused commit.
-  if (!profileOf(finding.client).behaviour.stuckAfterFailedEnd) return [];
+  profileOf(context.finding.client).behaviour.stuckAfterFailedEnd
+    ? [...commitAfterTry(context), ...activeCheck(context)]
+    : [];
+
+/** Moves the commit, and what follows it, out of the `try` whose `catch` aborts. The `catch` must not fall through to it. */
+function commitAfterTry(context: FixContext): Candidate<MessageIds>[] {
+  const { finding, sourceCode } = context;
   const commit = finding.related ?? finding.call;
   const chained = withoutHandler(context, commit);
   if (chained.length > 0) return chained;
@@ -49,6 +55,7 @@ export function commitAfterTry(context: FixContext): Candidate<MessageIds>[] {
   if (index < 0 || !listOf(attempt)) return [];
   if (needsAbort(context, commit, moved)) return [];
   if (kept.length === 0) return removeAbort(context, handler, attempt);
+  if (handlesFailedCommit(context, handler)) return [];
   if (kept.some((s) => s.type === T.VariableDeclaration && s.kind.includes('using'))) return [];
   const declared = declaredBefore(context, attempt, variablesUsedIn(sourceCode, kept, moved));
   if (!declared) return [];
@@ -63,7 +70,7 @@ export function commitAfterTry(context: FixContext): Candidate<MessageIds>[] {
     ];
   }
   const param = handler.param;
-  if (param && param.type !== T.Identifier) return [];
+  if ((param && param.type !== T.Identifier) || recoversByItself(context, handler, attempt.block)) return [];
   const name = param ? param.name : freeErrorName(sourceCode, handler);
   const binding: Change = param
     ? []
@@ -76,6 +83,15 @@ export function commitAfterTry(context: FixContext): Candidate<MessageIds>[] {
       data: { name },
     },
   ];
+}
+
+/** Whether a handler does more for an error of the commit than log it and pass it on. Moving the commit away would lose that. */
+function handlesFailedCommit(context: FixContext, handler: TSESTree.CatchClause): boolean {
+  const code = runsAfterFailedCommit(context, handler);
+  return (
+    code.some((statement) => !isInert(context, statement)) ||
+    exitsOf(code).some((exit) => exit.type === T.ReturnStatement && exit.argument !== null)
+  );
 }
 
 /** Whether the moved statements can fail before the commit, or on a path that skips it. */
@@ -219,17 +235,14 @@ function withoutHandler(context: FixContext, commit: TSESTree.Node): Candidate<M
   const [param] = handler.params;
   if (body.type !== T.BlockStatement || param?.type !== T.Identifier || !alwaysLeaves(body)) return [];
   const range: TSESTree.Range = [commit.range[1], call.range[1]];
+  if (!isInert(context, body)) return [];
   const throwsOn = exitsOf(body.body).every(
     (exit) => exit.type === T.ThrowStatement && throwsOnly(exit.argument, param.name),
   );
   return [
     {
       change: [removed(range)],
-      isSafe:
-        throwsOn &&
-        isInert(context, body) &&
-        !endsProcess(sourceCode, body) &&
-        !hasComment(sourceCode, range),
+      isSafe: throwsOn && !endsProcess(sourceCode, body) && !hasComment(sourceCode, range),
       messageId: 'removeAbort',
     },
   ];

@@ -43,7 +43,7 @@ const SEND: ReadonlySet<Operation> = new Set(['send']);
 
 /** Removes the retry of a transactional send, so that the first error propagates to the code that aborts. */
 export const singleSend = (context: FixContext): Candidate<MessageIds>[] =>
-  sendOnceCandidates(context).map((candidate) => ({
+  (waitsForQueue(context) ? [] : sendOnceCandidates(context)).map((candidate) => ({
     ...candidate,
     isSafe: candidate.isSafe && !mayWaitForQueue(context),
     followUps: { 'left-open': 'sendOnceThenAbort' },
@@ -64,6 +64,23 @@ const mayWaitForQueue = ({ analysis, finding }: FixContext): boolean =>
       profileOf(client)
         .variantsOf(operation, style)
         .some(({ beforeSend }) => beforeSend),
+  );
+
+/** Whether a handler of the send tests for a full queue. Without the retry it would no longer recover from one. */
+const waitsForQueue = ({ analysis, finding }: FixContext): boolean =>
+  [...analysis.errorTests.values()].some(
+    ({ sources, property, expected }) =>
+      expected !== undefined &&
+      sources.some(
+        ({ id, client, operation, style }) =>
+          id === finding.error &&
+          profileOf(client)
+            .variantsOf(operation, style)
+            .some(
+              ({ beforeSend, layers }) =>
+                beforeSend && property === 'code' && layers[0].fields['code'] === expected,
+            ),
+      ),
   );
 
 /** Removes `.catch(() => send(records))`. */

@@ -1,0 +1,68 @@
+/* Compares the findings before and after a change. */
+import type { TSESTree } from '@typescript-eslint/utils';
+import type { Analysis, Finding, FindingKind } from '../../analysis/result.js';
+import type { Proposal } from '../candidate.js';
+import type { ChangedText } from '../editing/change.js';
+
+interface Comparison {
+  /** The proposals' findings are gone. */
+  readonly isResolved: boolean;
+  /** They were there before, which one that needs type information was not. */
+  readonly wasSeen: boolean;
+  /** A finding is new, or holds for more errors. */
+  readonly isWorse: boolean;
+  readonly newKinds: ReadonlySet<FindingKind>;
+}
+
+export function compareFindings(
+  proposals: readonly Proposal[],
+  before: Analysis,
+  after: Analysis,
+  changed: ChangedText,
+): Comparison {
+  const toOld: ToOldPosition = (offset) => changed.oldPosition(offset);
+  const old = findingsByKey(before, (offset) => offset);
+  const now = findingsByKey(after, toOld);
+  // A producer that was kept all along is reported once its error is no longer swallowed or retried. Only a branch that becomes reachable
+  // can add a reuse, and `losesRecovery` finds a producer that is newly kept.
+  const mayUncoverReuse = proposals.every(({ finding }) => finding.kind !== 'dead-test');
+  for (const [key, { kind }] of now) if (mayUncoverReuse && kind === 'defunct-reuse') now.delete(key);
+  const isNew = (key: string): boolean => (old.get(key)?.nodes.size ?? 0) < (now.get(key)?.nodes.size ?? 0);
+  const targets = proposals.map(({ finding }) => keyOf(finding, (offset) => offset));
+  return {
+    isResolved: !targets.some((key) => now.has(key)),
+    wasSeen: targets.every((key) => old.has(key)),
+    isWorse: [...now].some(
+      ([key, { kind, rows }]) =>
+        isNew(key) ||
+        // An outer handler that swallows already may now swallow the errors that an inner one rethrows.
+        (kind !== 'swallowed' && [...rows].some((row) => !old.get(key)?.rows.has(row))),
+    ),
+    newKinds: new Set(after.findings.filter((one) => isNew(keyOf(one, toOld))).map(({ kind }) => kind)),
+  };
+}
+
+/** The findings of one kind at one position of the old text. */
+interface Group {
+  readonly kind: FindingKind;
+  readonly nodes: Set<TSESTree.Node>;
+  readonly rows: Set<string>;
+}
+
+type ToOldPosition = (offset: number) => number | undefined;
+
+/** All findings, including the superseded ones: to uncover one of these is no new mistake. */
+function findingsByKey({ allFindings }: Analysis, toOld: ToOldPosition): Map<string, Group> {
+  const groups = new Map<string, Group>();
+  for (const finding of allFindings) {
+    const key = keyOf(finding, toOld);
+    let group = groups.get(key);
+    if (!group) groups.set(key, (group = { kind: finding.kind, nodes: new Set(), rows: new Set() }));
+    group.nodes.add(finding.node);
+    for (const row of finding.rows) group.rows.add(row);
+  }
+  return groups;
+}
+
+const keyOf = ({ kind, node }: Finding, toOld: ToOldPosition): string =>
+  `${kind} ${toOld(node.range[0]) ?? 'new'}`;

@@ -1,0 +1,69 @@
+/*
+ * Selects the entry points that a change concerns: those that execute the changed code, those that they register, and those that register
+ * them. The others would give the same results again.
+ */
+import type { TSESTree } from '@typescript-eslint/utils';
+import type { Analysis, EntryPoint, FindingKind } from '../../analysis/result.js';
+import type { Proposal } from '../candidate.js';
+
+/** The part of a file that is analysed again. */
+export interface Scope {
+  readonly entryPoints: readonly EntryPoint[];
+  /** The offsets of the functions that are not run as entry points. */
+  readonly skipped: ReadonlySet<number>;
+  /** The offsets of the functions that only other entry points execute. */
+  readonly idle: ReadonlySet<number>;
+}
+
+/** These findings combine what several entry points do. */
+const WHOLE_FILE: ReadonlySet<FindingKind> = new Set(['auto-commit', 'invalid-producer']);
+
+export const wholeFile = ({ entryPoints }: Analysis): Scope => ({
+  entryPoints,
+  skipped: new Set(),
+  idle: new Set(),
+});
+
+/** The innermost of some functions that contains a range. */
+function innermost(
+  functions: Iterable<TSESTree.Node>,
+  [start, end]: TSESTree.Range,
+): TSESTree.Node | undefined {
+  let found: TSESTree.Node | undefined;
+  for (const fn of functions)
+    if (fn.range[0] < start && end < fn.range[1] && (!found || fn.range[0] > found.range[0])) found = fn;
+  return found;
+}
+
+/** Adds to a set of entry points all that a relation leads to. */
+function extend(
+  found: Set<EntryPoint>,
+  all: readonly EntryPoint[],
+  isRelated: (member: EntryPoint, other: EntryPoint) => boolean,
+): void {
+  // Iterating a set also visits what is added meanwhile.
+  for (const member of found) for (const other of all) if (isRelated(member, other)) found.add(other);
+}
+
+const registers = (parent: EntryPoint, { node }: EntryPoint): boolean =>
+  node !== undefined && parent.registers.has(node);
+
+export function scopeOf(proposals: readonly Proposal[], analysis: Analysis): Scope {
+  const { entryPoints: all, complete } = analysis;
+  if (!complete || proposals.some(({ finding }) => WHOLE_FILE.has(finding.kind))) return wholeFile(analysis);
+  const executed = new Set(all.flatMap(({ calls }) => [...calls]));
+  const changed = proposals
+    .flatMap(({ finding, change }) => [finding.node, ...change])
+    .map(({ range }) => innermost(executed, range));
+  const selected = new Set(all.filter(({ calls }) => changed.some((fn) => fn && calls.has(fn))));
+  // What the top level does can matter to every entry point.
+  if (changed.includes(undefined) || [...selected].some(({ node }) => !node)) return wholeFile(analysis);
+  extend(selected, all, registers);
+  extend(selected, all, (member, other) => !other.node || registers(other, member));
+
+  const needed = new Set([...selected].flatMap(({ calls }) => [...calls]));
+  const idle = [...executed].filter((fn) => !needed.has(fn)).map(({ range }) => range[0]);
+  const others = all.flatMap((entry) => (selected.has(entry) ? [] : (entry.node?.range[0] ?? [])));
+  // Without its callers, an idle function would become an entry point.
+  return { entryPoints: [...selected], skipped: new Set([...others, ...idle]), idle: new Set(idle) };
+}

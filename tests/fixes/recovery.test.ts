@@ -1,0 +1,220 @@
+import { describe, expect, it } from 'vitest';
+import { messagesOf } from '../lint.js';
+import { consumed } from '../rules/clients.js';
+import { CONFLUENT, inTransaction, KAFKAJS, PLATFORMATIC, supervised, WRITE } from './preludes.js';
+
+/** What the only report of a rule offers: the program after its autofix, or the texts of its suggestions. */
+function offerOf(rule: string, code: string): string | string[] {
+  const [report, ...others] = messagesOf(code, 'program.ts').filter(({ ruleId }) =>
+    ruleId?.endsWith(`/${rule}`),
+  );
+  expect(report).toBeDefined();
+  expect(others).toEqual([]);
+  const { fix, suggestions = [] } = report ?? {};
+  return fix
+    ? code.slice(0, fix.range[0]) + fix.text + code.slice(fix.range[1])
+    : suggestions.map(({ desc }) => desc);
+}
+
+const REMAINING = 'A broken producer must still be recreated.';
+
+describe('a resend becomes an abort', () => {
+  const RETRY = 'try { await tx.send(m); } catch { await tx.send(m); }';
+  const run = inTransaction(RETRY);
+  const calledWith = (handler: string): string =>
+    `${run.replace('export ', '')}
+    export async function call(m) { try { await run(m); } catch (error) { ${handler}; return { error }; } }`;
+  const offer = (code: string): string | string[] => offerOf('no-transactional-send-retry', code);
+
+  it.each([
+    ['the process ends', `${KAFKAJS}\n${supervised(run)}`],
+    [
+      'the producer is replaced',
+      `${KAFKAJS}\n${calledWith('await producer.disconnect(); producer = make()')}`,
+    ],
+    [
+      'each call makes a producer',
+      `${KAFKAJS}\n${calledWith('').replace('producer.transaction', 'make().transaction')}`,
+    ],
+    [
+      'the process ends, with Platformatic',
+      `${PLATFORMATIC}\n${supervised(run).replace('.transaction(', '.beginTransaction(')}`,
+    ],
+  ])('automatically where %s', (_, code) => {
+    expect(offer(code)).toBe(code.replace(RETRY, 'await tx.send(m);'));
+  });
+
+  it.each([
+    ['a caller carries on with the producer', `${KAFKAJS}\n${calledWith('')}`],
+    ['the producer is only disconnected', `${KAFKAJS}\n${calledWith('await producer.disconnect()')}`],
+    ['only some errors replace it', `${KAFKAJS}\n${calledWith('if (library.isBad(m)) producer = make()')}`],
+    ['a consumer delivers the record again', `${KAFKAJS}\n${consumed(run)}`],
+    ['unknown callers cannot replace it', `${KAFKAJS}\n${run}`],
+    [
+      'Platformatic keeps it',
+      `${PLATFORMATIC}\n${calledWith('').replace('.transaction(', '.beginTransaction(')}`,
+    ],
+    [
+      'a producer of unknown origin is kept',
+      `declare const producer, undo;\n${calledWith('').replaceAll('send(m)', "send({ topic: 't', messages: m })")}`,
+    ],
+  ])('not at all where %s', (_, code) => {
+    expect(offer(code)).toEqual([]);
+  });
+
+  it("by a suggestion where the producer is the caller's", () => {
+    const code = `${KAFKAJS}\n${inTransaction(RETRY, "producer: import('kafkajs').Producer, m")}`;
+
+    expect(offer(code)).toEqual([`Rethrow \`error\` instead of sending again. ${REMAINING}`]);
+  });
+
+  it('not at all where the retry also waits for a full queue', () => {
+    const retry = (code: string): string =>
+      `${CONFLUENT}\n${inTransaction(`for (;;) { try { await tx.send(m); break; } catch (e) { if (e.code !== ErrorCodes.${code} && e.code !== ErrorCodes.ERR__MSG_TIMED_OUT) throw e; } }`)}`;
+
+    expect(offer(retry('ERR__QUEUE_FULL'))).toEqual([]);
+    expect(offer(retry('ERR__TIMED_OUT'))).toHaveLength(1);
+  });
+});
+
+describe('a swallowed error in eachMessage is rethrown', () => {
+  const run = (work = 'await write(m);'): string =>
+    `export async function run(m) { try { ${work} } catch (e) { console.error(e); } }`;
+  const replacing = (work: string): string => `${KAFKAJS}\n${run(work).replace('export ', '')}
+    library.consumer.run({ async eachMessage(m) { try { await run(m); } catch (e) { producer = make(); throw e; } } });`;
+  const offer = (code: string): string | string[] => offerOf('require-application-recoverable-path', code);
+
+  it('automatically where an abort leaves the sequence numbers right', () => {
+    expect(offer(`${CONFLUENT}\n${WRITE}\n${consumed(run())}`)).toContain('console.error(e); throw e;');
+  });
+
+  it('automatically where kafkajs gets a new producer and the transaction carries the offsets', () => {
+    const code = replacing(`const tx = await producer.transaction();
+      try { await tx.send(m); await tx.sendOffsets(m); } catch (e) { await undo(tx); throw e; }
+      await tx.commit();`);
+
+    expect(offer(code)).toContain('console.error(e); throw e;');
+  });
+
+  it('by a suggestion where kafkajs would drop the redelivered record', () => {
+    expect(offer(`${KAFKAJS}\n${consumed(run())}`)).toEqual([`Rethrow \`e\`. ${REMAINING}`]);
+  });
+
+  it('by a suggestion where a new producer would repeat a commit that may have succeeded', () => {
+    expect(offer(replacing('await write(m);'))).toEqual(['Rethrow `e`.']);
+  });
+
+  it.each([
+    ['does not parse', 'await write(JSON.parse(m.value));'],
+    ['is invalid', "if (!m.key) throw new Error('no key'); await write(m);"],
+  ])('not at all where the handler skips a record that %s', (_, work) => {
+    expect(offer(`${KAFKAJS}\n${consumed(run(work))}`)).toEqual([]);
+  });
+});
+
+describe('a handler that passes the work on gets no rethrow', () => {
+  it('after a dead-letter send', () => {
+    const code = `${KAFKAJS}
+    const plain = kafka.producer();
+    export async function run(m) {
+      try { await write(JSON.parse(m.value)); } catch (e) { await plain.send({ topic: 'dead', messages: [m] }); }
+    }`;
+
+    expect(offerOf('require-application-recoverable-path', code)).toEqual([]);
+  });
+
+  const offer = (handler: string): string | string[] =>
+    offerOf(
+      'no-commit-after-failed-send',
+      `${KAFKAJS}
+      const park = (m) => library.store(m);
+      ${inTransaction(`try { await tx.send(m); } catch (e) { ${handler} }`)}`,
+    );
+
+  it.each(['await park(m);', 'o.sendStatus(503);'])('after %s', (handler) => {
+    expect(offer(handler)).toEqual([]);
+  });
+
+  it('unlike one that only cleans up', () => {
+    expect(offer('library.lock.release();')).toEqual([`Rethrow \`e\`. ${REMAINING}`]);
+  });
+});
+
+describe('a commit stays in its try', () => {
+  const program = (abort: string, rest: string): string => `${KAFKAJS}
+    export async function run(m) {
+      const tx = await producer.transaction();
+      try { await tx.send(m); await tx.commit(); } catch (e) { ${abort}; ${rest} }
+    }`;
+  const GUARDED = 'await tx.abort().catch(() => {})';
+  const offer = (code: string): string | string[] => offerOf('no-abort-after-commit', code);
+
+  it('where the handler closes a fenced producer', () => {
+    const rest = "if (e.type === 'INVALID_PRODUCER_EPOCH') { await producer.disconnect(); return; } throw e;";
+
+    expect(offer(program(GUARDED, rest))).toEqual([`Abort only if \`tx.isActive()\`. ${REMAINING}`]);
+  });
+
+  it('where the handler ends the process', () => {
+    expect(offer(program(GUARDED, 'console.error(e); process.exit(1);'))).toEqual([
+      `Abort only if \`tx.isActive()\`. ${REMAINING}`,
+    ]);
+  });
+
+  it("and the abort stays where only its failure keeps the commit's error from being swallowed", () => {
+    expect(offer(program('await tx.abort()', 'await library.park(m);'))).toEqual([]);
+  });
+});
+
+describe('a dead check', () => {
+  const program = (handler: string): string => `${KAFKAJS}
+    export async function run(m) { try { await write(m); } catch (e) { ${handler} throw e; } }`;
+  const offer = (handler: string): string | string[] => offerOf('no-dead-error-check', program(handler));
+
+  it('gets the spelling that it nearly has', () => {
+    const handler = "if (e.type === 'INVALID_PRODUCER_EPOC') producer = make();";
+
+    expect(offer(handler)).toEqual(['Replace with INVALID_PRODUCER_EPOCH.']);
+    expect(messagesOf(program(handler), 'program.ts').map(({ message }) => message)).toEqual([
+      "kafkajs never sets `type` to 'INVALID_PRODUCER_EPOC' here. Check for 'INVALID_PRODUCER_EPOCH'.",
+    ]);
+  });
+
+  it.each([
+    'if (e.isFatal) producer = make();',
+    'if (e.isFatal) process.exit(1);',
+    'if (!e.isFatal) throw e; await producer.disconnect();',
+  ])('is not removed with the recovery that it guards: %s', (handler) => {
+    expect(offer(handler)).toEqual([]);
+  });
+
+  it('is removed with its log line', () => {
+    expect(offer("if (e.isFatal) console.warn('fatal');")).toEqual([
+      'Remove the check and the code that only it guards.',
+    ]);
+  });
+});
+
+describe('a check for abortable errors from an abort', () => {
+  const program = (handler: string): string => `${CONFLUENT}
+export async function run(m) {
+  const tx = await producer.transaction();
+  try {
+    await tx.abort();
+  } catch (e) {
+    ${handler}
+  }
+}`;
+  const offer = (handler: string): string | string[] =>
+    offerOf('no-abortable-handling-around-abort', program(handler));
+
+  it('is removed with the code that only it leads to', () => {
+    expect(offer("if (!e.abortable) throw e;\n    console.warn('again');\n    await tx.abort();")).toBe(
+      program('throw e;'),
+    );
+  });
+
+  it('stays where code further out would become unreachable', () => {
+    expect(offer("{ if (!e.abortable) throw e; }\n    console.warn('again');")).toEqual([]);
+  });
+});

@@ -1,0 +1,48 @@
+import { expect, it } from 'vitest';
+import { analyse } from '../../src/analysis/index.js';
+import { inserted } from '../../src/fixes/editing/change.js';
+import { scopeOf } from '../../src/fixes/verification/scope.js';
+import { sourceOf } from '../source-of.js';
+import { KAFKAJS } from './preludes.js';
+
+const SWALLOWS = 'try { await write(m); } catch { /* here */ }';
+
+/** The names of the entry points that are analysed again for a change in the handler that swallows. */
+function selectedIn(code: string): (string | undefined)[] {
+  const text = `${KAFKAJS}\n${code}\nexport async function unrelated(m) { await write(m); }`;
+  const analysis = analyse(sourceOf(text));
+  const proposals = analysis.findings
+    .filter(({ kind }) => kind === 'swallowed')
+    .map((finding) => ({ finding, change: [inserted(text.indexOf('/* here */'), 'throw 1;')] }));
+  expect(proposals).not.toEqual([]);
+  return scopeOf(proposals, analysis)
+    .entryPoints.flatMap(({ node }) => (node ? [/function (\w+)/.exec(text.slice(...node.range))?.[1]] : []))
+    .sort();
+}
+
+it('selects every caller of a changed helper', () => {
+  expect(
+    selectedIn(`async function helper(m) { ${SWALLOWS} }
+    export async function first(m) { await helper(m); }
+    export async function second(m) { await helper(m); }`),
+  ).toEqual(['first', 'second']);
+});
+
+it('selects the entry point that registers a changed callback', () => {
+  expect(
+    selectedIn(`async function handle(m) { ${SWALLOWS} }
+    export async function start() { await kafka.consumer({ groupId: 'g' }).run({ eachMessage: handle }); }`),
+  ).toEqual(['handle', 'start']);
+});
+
+it('selects the callbacks that a changed function registers', () => {
+  expect(
+    selectedIn(
+      `export async function start(m) { setInterval(function tick() { return write(m); }, 1); ${SWALLOWS} }`,
+    ),
+  ).toEqual(['start', 'tick']);
+});
+
+it('selects all entry points where the top level runs the change', () => {
+  expect(selectedIn(`async function helper(m) { ${SWALLOWS} }\nawait helper([]);`)).toContain('unrelated');
+});
