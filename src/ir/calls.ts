@@ -5,7 +5,7 @@ import { UNDEFINED, type Builder } from './builder.js';
 import { BASE_CLASS } from './classes.js';
 import type { Block, Item, Operand } from './instructions.js';
 import { pathOf, withoutWrappers } from './names.js';
-import { typeExpressionOf } from './type-expression.js';
+import { typeArgumentsOf } from './type-expression.js';
 
 /** What surrounds a link of a chain. `skip` is where an optional link goes if its object is nullish. */
 interface Chain {
@@ -97,9 +97,9 @@ function lowerCall(
     at: b.at(node),
   });
   if (form === 'super') b.initialise?.(b);
-  const typeArguments = form === 'new' ? node.typeArguments?.params : undefined;
+  const typeArguments = form === 'new' ? typeArgumentsOf(node) : undefined;
   return typeArguments
-    ? b.typed(result, { is: 'name', path: pathOf(target), args: typeArguments.map(typeExpressionOf) }, node)
+    ? b.typed(result, { is: 'name', path: pathOf(target), args: typeArguments }, node)
     : result;
 }
 

@@ -6,7 +6,7 @@ import { requiredSpecifier } from './calls.js';
 import { annotationOf, lowerFunction } from './functions.js';
 import type { Property } from './instructions.js';
 import { declarationOf, hoistedNames, keyName, lexicalNames, pathOf } from './names.js';
-import { fieldsOf, typeExpressionOf, type TypeExpression } from './type-expression.js';
+import { fieldsOf, typeArgumentsOf, typeExpressionOf, type TypeExpression } from './type-expression.js';
 
 /** The hidden variable that holds `export default …`. */
 export const DEFAULT_EXPORT = 'default';
@@ -44,11 +44,14 @@ function recordExport({ module }: Builder, node: TSESTree.ExportNamedDeclaration
 }
 
 function interfaceType(node: TSESTree.TSInterfaceDeclaration): TypeExpression {
-  const bases = node.extends.map(({ expression, typeArguments }): TypeExpression => ({
-    is: 'name',
-    path: pathOf(expression),
-    args: typeArguments?.params.map(typeExpressionOf) ?? [],
-  }));
+  // Version 5 of the parser leaves out empty lists.
+  const bases = ((node.extends as TSESTree.TSInterfaceHeritage[] | undefined) ?? []).map(
+    (base): TypeExpression => ({
+      is: 'name',
+      path: pathOf(base.expression),
+      args: typeArgumentsOf(base) ?? [],
+    }),
+  );
   return { is: 'union', parts: [...bases, { is: 'object', fields: fieldsOf(node.body.body) }] };
 }
 
@@ -145,8 +148,9 @@ export function lowerEnum(b: Builder, node: TSESTree.TSEnumDeclaration): void {
 /** A TypeScript namespace is an object of the values that it exports. */
 export function lowerNamespace(b: Builder, node: TSESTree.TSModuleDeclaration): void {
   if (node.declare || node.id.type !== T.Identifier) return;
-  // `module name;` has no body.
-  const body = (node.body as TSESTree.TSModuleBlock | undefined)?.body ?? [];
+  // `module name;` has no body. In version 5 of the parser, that of `namespace A.B` is another declaration.
+  const block = node.body as TSESTree.Node | undefined;
+  const body = block?.type === T.TSModuleBlock ? block.body : [];
   const at = b.at(node);
   let object = UNDEFINED;
   b.inScope(() => {

@@ -33,7 +33,17 @@ export const OTHER_TYPE: TypeExpression = { is: 'other' };
 interface ImportType {
   readonly source?: TSESTree.Literal;
   readonly argument?: { readonly literal?: TSESTree.Literal };
+  readonly parameter?: { readonly literal?: TSESTree.Literal };
 }
+
+interface Instantiation {
+  readonly typeArguments?: TSESTree.TSTypeParameterInstantiation | undefined;
+  readonly typeParameters?: TSESTree.TSTypeParameterInstantiation | undefined;
+}
+
+/** Version 5 of typescript-eslint's parser calls them `typeParameters`. Later ones print a warning when that is read. */
+export const typeArgumentsOf = (node: Instantiation): TypeExpression[] | undefined =>
+  ('typeArguments' in node ? node.typeArguments : node.typeParameters)?.params.map(typeExpressionOf);
 
 const pathOf = (name: TSESTree.EntityName | TSESTree.TSImportType): string[] | undefined => {
   switch (name.type) {
@@ -68,12 +78,13 @@ export function typeExpressionOf(node: TSESTree.TypeNode | undefined): TypeExpre
       return {
         is: 'name',
         path,
-        args: node.typeArguments?.params.map(typeExpressionOf) ?? [],
+        args: typeArgumentsOf(node) ?? [],
       };
     }
     case T.TSImportType: {
-      // Older parsers have the specifier in `argument`. Newer ones print a warning when that is read.
-      const source = (node as ImportType).source ?? (node as ImportType).argument?.literal;
+      // Older parsers have the specifier in `argument` or `parameter`. Newer ones print a warning when that is read.
+      const given = node as ImportType;
+      const source = given.source ?? (given.argument ?? given.parameter)?.literal;
       const path = node.qualifier ? pathOf(node.qualifier) : [];
       return source && typeof source.value === 'string' && path
         ? { is: 'import', module: source.value, path }

@@ -43,7 +43,7 @@ export function checkedTypesOf(sourceCode: Readonly<TSESLint.SourceCode>): Check
   if (!given?.program || !given.getTypeAtLocation) {
     throw new ConfigurationError(
       `settings['${SETTINGS_KEY}'].types is true (the preset recommended-type-checked sets it), but the parser gives no type ` +
-        'information for this file. Lint it with ESLint (oxlint has none), parse it with typescript-eslint and set ' +
+        'information for this file. Lint it with ESLint (oxlint has none), parse it with typescript-eslint 6 or later and set ' +
         'languageOptions.parserOptions.projectService to true (https://typescript-eslint.io/getting-started/typed-linting), or leave ' +
         'the file to the preset recommended.',
     );
