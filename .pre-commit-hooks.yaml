@@ -1,17 +1,17 @@
-# Hooks for https://pre-commit.com. ./pre-commit is this repository's folder: see pre-commit/run-eslint.js.
+# Hooks for https://pre-commit.com. They run in one process, because the files share their imports.
 
 - id: kafka-transactions
   name: Kafka transactions
   description: Checks the error handling of Kafka transactions with the recommended preset
-  entry: kafka-transactions-hook recommended
+  entry: kafka-transactions check --preset recommended
   language: node
-  types_or: [javascript, jsx, ts, tsx]
-  additional_dependencies: [./pre-commit, '@typescript-eslint/parser@8.72.0']
+  files: \.([cm]?[jt]s|[jt]sx)$
+  require_serial: true
 
 - id: kafka-transactions-strict
   name: Kafka transactions (strict)
   description: Checks the error handling of Kafka transactions with the strict preset
-  entry: kafka-transactions-hook strict
+  entry: kafka-transactions check --preset strict
   language: node
-  types_or: [javascript, jsx, ts, tsx]
-  additional_dependencies: [./pre-commit, '@typescript-eslint/parser@8.72.0']
+  files: \.([cm]?[jt]s|[jt]sx)$
+  require_serial: true

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { defineConfig, type Rolldown, type UserConfig } from 'tsdown';
 
 /**
@@ -57,19 +57,26 @@ const deferredLoading = (extension: string): Rolldown.Plugin => ({
   },
 });
 
-const PARSER = 'typescript-parser';
+/**
+ * The packages of which `dist/vendor` has a copy, by the module of src/modules that loads them. As dependencies they would have to agree
+ * with the project's ESLint, parser and TypeScript, and a package manager would add those to projects that have none.
+ */
+const vendored = { linter: 'eslint/universal', 'typescript-parser': '@typescript-eslint/parser' };
 
-/** Makes src/modules/typescript-parser.ts load the bundled parser. */
-const bundledParser: Rolldown.Plugin = {
-  name: 'bundled-parser',
+const vendoredLoading: Rolldown.Plugin = {
+  name: 'vendored-loading',
   transform: {
-    filter: { id: /[\\/]modules[\\/]typescript-parser\.ts$/ },
-    handler: (code) => code.replace(/["']@typescript-eslint\/parser["']/, `'./vendor/${PARSER}.cjs'`),
+    filter: { id: /[\\/]modules[\\/](?:linter|typescript-parser)\.ts$/ },
+    handler: (code) =>
+      Object.entries(vendored).reduce(
+        (text, [file, name]) => text.replace(new RegExp(`["']${name}["']`), `'./vendor/${file}.cjs'`),
+        code,
+      ),
   },
 };
 
 /** Writes the licences of the packages in a bundle beside it. */
-const licences: Rolldown.Plugin = {
+const licences = (bundle: string): Rolldown.Plugin => ({
   name: 'licences',
   generateBundle() {
     const folders = [...this.getModuleIds()].flatMap(
@@ -77,14 +84,18 @@ const licences: Rolldown.Plugin = {
     );
     const texts = [...new Set(folders)].sort().flatMap((folder) => {
       const read = (file: string): string => readFileSync(join(folder, file), 'utf8');
-      const { name, version } = JSON.parse(read('package.json')) as { name: string; version: string };
+      const { name, version, license } = JSON.parse(read('package.json')) as Record<string, string>;
       const files = readdirSync(folder).filter((file) => /^(?:licen[cs]e|thirdpartynotice)/i.test(file));
-      if (files.length === 0) this.error(`${name} is bundled, but has no licence file.`);
-      return [`===== ${name} ${version} =====`, ...files.map(read)];
+      // Some packages have their licence only in the README.
+      const readmes = readdirSync(folder).filter((file) => /^readme/i.test(file));
+      return [
+        `===== ${[name, version, license].join(' ')} =====`,
+        ...(files.length > 0 ? files : readmes).map(read),
+      ];
     });
-    this.emitFile({ type: 'asset', fileName: 'LICENSES.txt', source: texts.join('\n\n') });
+    this.emitFile({ type: 'asset', fileName: `${bundle}.LICENSES.txt`, source: texts.join('\n\n') });
   },
-};
+});
 
 const shared = {
   platform: 'node',
@@ -101,7 +112,7 @@ export default defineConfig([
     ...shared,
     entry: { ...modules, 'kafka-transactions': 'src/cli/kafka-transactions.ts' },
     format: 'esm',
-    plugins: [inlineNodeTypes, deferredLoading('.js'), bundledParser],
+    plugins: [inlineNodeTypes, deferredLoading('.js'), vendoredLoading],
     dts,
     clean: true,
   },
@@ -109,24 +120,22 @@ export default defineConfig([
     ...shared,
     entry: modules,
     format: 'cjs',
-    plugins: [inlineNodeTypes, deferredLoading('.cjs'), bundledParser],
+    plugins: [inlineNodeTypes, deferredLoading('.cjs'), vendoredLoading],
     dts,
     clean: false,
   },
-  // typescript-eslint's parser with its own TypeScript. As dependencies, the two would have to agree with the project's versions, and a
-  // package manager would add TypeScript to projects that have none.
-  {
-    entry: { [PARSER]: fileURLToPath(import.meta.resolve('@typescript-eslint/parser')) },
+  ...Object.entries(vendored).map(([file, name]): UserConfig => ({
+    entry: { [file]: createRequire(import.meta.url).resolve(name) },
     outDir: 'dist/vendor',
     platform: 'node',
     target: 'es2022',
     format: 'cjs',
     deps: { alwaysBundle: [/./], onlyBundle: false },
     outputOptions: { codeSplitting: false },
-    plugins: [licences],
+    plugins: [licences(file)],
     minify: true,
     dts: false,
     report: false,
     clean: false,
-  },
+  })),
 ]);

@@ -4,7 +4,7 @@ import { execSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 
-const { npm_command: command, npm_config_user_agent: agent, INIT_CWD, _PACOTE_NO_PREPARE_ } = process.env;
+const { npm_command: command, INIT_CWD, _PACOTE_NO_PREPARE_ } = process.env;
 
 /** @param {string} line */
 const run = (line) => execSync(line, { stdio: ['ignore', process.stderr, process.stderr] });
@@ -16,12 +16,14 @@ const isFirstOfTwoRuns = _PACOTE_NO_PREPARE_ !== undefined && isStartedHere;
 const isUnwanted = command === 'pack' && process.env['npm_config_ignore_scripts'] === 'true';
 
 if (!isFirstOfTwoRuns && !isUnwanted) {
-  // `npm pack` in a fresh clone. The flags undo what `npm pack --dry-run` and NODE_ENV=production pass down.
+  // `npm pack` in a fresh clone, or a global install from git, as by pre-commit 4. The flags undo what such a command passes down.
   if (!existsSync('node_modules/tsdown'))
-    run('npm ci --ignore-scripts --include=dev --no-dry-run --no-audit --no-fund');
-  run('npm run build');
+    run(
+      'npm ci --no-global --location=project --prefix . --ignore-scripts --include=dev --no-dry-run --no-audit --no-fund',
+    );
+  run('npm run build --no-global');
 
-  const isDevelopment =
-    (command === 'ci' || command === 'install') && agent?.startsWith('npm/') === true && isStartedHere;
-  if (isDevelopment) run('npm run native-packages');
+  // pnpm, Yarn and pre-commit 3 run `npm install` in their clone, so that command only restores the links that it has removed.
+  const isDevelopment = command === 'ci' || (command === 'install' && existsSync('dev/node_modules'));
+  if (isStartedHere && isDevelopment) run('npm run dev-packages');
 }

@@ -1,6 +1,6 @@
 import manifest from '../package.json' with { type: 'json' };
 
-const { repository } = manifest as { repository?: { url: string } };
+const repository = (manifest as { repository?: { url: string } }).repository;
 
 /**
  * The address of a rule's page: in the repository if package.json names one, and otherwise in the installed package. This file is as deep

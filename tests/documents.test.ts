@@ -12,6 +12,7 @@ import { toString } from 'mdast-util-to-string';
 import { visit } from 'unist-util-visit';
 import { describe, expect, it } from 'vitest';
 import { parse as parseYaml } from 'yaml';
+import devManifest from '../dev/package.json' with { type: 'json' };
 import manifest from '../package.json' with { type: 'json' };
 import plugin from '../src/index.js';
 import { CLIENT_MODULES } from '../src/settings.js';
@@ -280,12 +281,28 @@ describe('README.md', () => {
 
     expect(manifest.engines.node).toBe('^20.19.0 || ^22.13.0 || >=24.0.0');
     expect(row('Node.js')).toBe('20.19 and later 20, 22.13 and later 22, 24 and later');
-    expect(manifest.peerDependencies.eslint).toBe('^8.57.0 || ^9.0.0 || ^10.0.0');
     expect(row('ESLint')).toMatch(/^8\.57, 9 and 10;/);
-    expect(manifest.peerDependencies['@typescript-eslint/parser']).toBe('^8.0.0');
-    expect(row('typescript-eslint')).toMatch(/^8\.0 and later;/);
-    expect(manifest.devDependencies.oxlint).toBe('~1.94.0');
+    expect(devManifest.devDependencies.oxlint).toBe('~1.94.0');
     expect(row('oxlint')).toMatch(/^1\.94,/);
+  });
+});
+
+describe('the documented ESLint configurations', () => {
+  const configurations = documents.flatMap((file) =>
+    read(file).blocks.flatMap(({ code, line }) =>
+      code.includes('kafkaTransactions.configs') ? [{ place: `${file}:${line}`, code }] : [],
+    ),
+  );
+  const placesOf = (isWrong: (code: string) => boolean): string[] =>
+    configurations.filter(({ code }) => isWrong(code)).map(({ place }) => place);
+
+  it('spread no preset into an object, where `rules` would replace its rules', () => {
+    expect(configurations.length).toBeGreaterThan(5);
+    expect(placesOf((code) => code.includes('...kafkaTransactions.configs'))).toEqual([]);
+  });
+
+  it('select TypeScript files only together with a parser', () => {
+    expect(placesOf((code) => /files: \[.*\bts\b/.test(code) && !code.includes('parser:'))).toEqual([]);
   });
 });
 

@@ -45,7 +45,9 @@ describe('the built package', () => {
   it('does not refer to @typescript-eslint/utils, which is only a development dependency', () => {
     const dist = path.join(import.meta.dirname, '../dist');
     const refers = (file: string): boolean =>
-      readFileSync(path.join(dist, file), 'utf8').includes('@typescript-eslint/utils');
+      /(?:from |import ?\(?|require\()["']@typescript-eslint\/utils/.test(
+        readFileSync(path.join(dist, file), 'utf8'),
+      );
 
     expect(readdirSync(dist).filter((file) => !['runners', 'vendor'].includes(file) && refers(file))).toEqual(
       [],
@@ -62,12 +64,30 @@ describe('the built package', () => {
   });
 });
 
-// An install from git would run them. Such packages belong in scripts/install-native-packages.mjs.
-it('has no development dependency with an install script', () => {
-  const { packages } = require('../package-lock.json') as {
-    packages: Record<string, { hasInstallScript?: true; optional?: true }>;
-  };
-  const scripted = Object.entries(packages).filter(([, entry]) => entry.hasInstallScript && !entry.optional);
+describe('an install from git', () => {
+  it('fetches only the tools of the build (the others belong in dev/package.json)', () => {
+    const { devDependencies } = require('../package.json') as { devDependencies: object };
 
-  expect(scripted.map(([location]) => location)).toEqual([]);
+    expect(Object.keys(devDependencies)).toEqual([
+      '@oxc-node/core',
+      '@types/node',
+      '@typescript-eslint/parser',
+      '@typescript-eslint/utils',
+      'eslint',
+      'prettier',
+      'tsdown',
+      'typescript',
+    ]);
+  });
+
+  it('runs no install script', () => {
+    const { packages } = require('../package-lock.json') as {
+      packages: Record<string, { hasInstallScript?: true; optional?: true }>;
+    };
+    const scripted = Object.entries(packages).filter(
+      ([, entry]) => entry.hasInstallScript && !entry.optional,
+    );
+
+    expect(scripted.map(([location]) => location)).toEqual([]);
+  });
 });

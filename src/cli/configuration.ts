@@ -1,12 +1,12 @@
 /* Decides with which parser and settings a command reads each file. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import type { ESLint, Linter } from 'eslint';
 import manifest from '../../package.json' with { type: 'json' };
 import { NAMESPACE } from '../configs/index.js';
+import { installedESLint, linterClasses } from '../modules/linter.js';
 import { typescriptParser } from '../modules/typescript-parser.js';
 import { SETTINGS_KEY, settingsOf } from '../settings.js';
-import { installedESLint } from './installed-eslint.js';
 import { reasonOf, UsageError } from './usage-error.js';
 
 /** The options of every command that reads source files. */
@@ -75,13 +75,36 @@ function readSettings(option: string, cwd: string): unknown {
 const lacksPackage = (error: unknown): boolean =>
   /Cannot find (?:package|module) '[^./]|'jiti' library is required/.test(reasonOf(error));
 
-const eslintrcWarnings = (cwd: string): string[] =>
-  readdirSync(cwd)
-    .filter((name) => /^\.eslintrc(?:\.(?:c?js|json|ya?ml))?$/.test(name))
-    .map(
-      (name) =>
-        `Only flat configuration is read, so the settings and ignore patterns of ${name} are not applied. Pass them with --config or --settings.`,
-    );
+/** Says why the configuration files in a folder are not used. */
+const unusedConfigWarnings = (cwd: string): string[] =>
+  readdirSync(cwd).flatMap((name) => {
+    if (/^eslint\.config\.[cm]?[jt]s$/.test(name))
+      return `${name} is not applied, because ESLint 8.57 or later is not installed.`;
+    return /^\.eslintrc(?:\.(?:c?js|json|ya?ml))?$/.test(name)
+      ? `Only flat configuration is read, so the settings and ignore patterns of ${name} are not applied. Pass them with --config or --settings.`
+      : [];
+  });
+
+/** The project's own ESLint, set up for the configuration that applies; undefined if none does. Its parsers may need that version. */
+async function projectESLint({
+  cwd,
+  config,
+  findsConfig,
+}: ConfigurationOptions): Promise<{ eslint: ESLint; Linter: typeof Linter } | undefined> {
+  if (config === undefined && !findsConfig) return undefined;
+  const installed = installedESLint(join(cwd, 'package.json')) ?? installedESLint();
+  if (!installed && config !== undefined)
+    throw new UsageError('--config needs ESLint 8.57 or later in the project. --settings does not.');
+  if (!installed) return undefined;
+  // Before version 10, ESLint also has a class for .eslintrc.
+  const loadESLint: (options: { useFlatConfig: true }) => ReturnType<typeof installed.loadESLint> =
+    installed.loadESLint;
+  const ESLint = await loadESLint({ useFlatConfig: true });
+  const eslint = new ESLint({ cwd, overrideConfigFile: config, baseConfig: [SCRIPTS, TYPESCRIPT] });
+  return config !== undefined || (await eslint.findConfigFile())
+    ? { eslint, Linter: installed.Linter }
+    : undefined;
+}
 
 function fileConfigOf(config: Linter.Config, ownSettings: unknown): FileConfig {
   const { languageOptions = {}, linterOptions, plugins = {} } = config;
@@ -95,24 +118,22 @@ function fileConfigOf(config: Linter.Config, ownSettings: unknown): FileConfig {
   };
 }
 
-/** @throws UsageError if ESLint is missing or too old, or `settings` are wrong. */
+/** @throws UsageError if `settings` are wrong, or there is no ESLint to read `config`. */
 export async function loadConfiguration(options: ConfigurationOptions): Promise<Configuration> {
   const { cwd, config, findsConfig } = options;
   const settings = options.settings === undefined ? undefined : readSettings(options.settings, cwd);
-  const { ESLint, Linter } = await installedESLint();
-  const isFound = config === undefined && findsConfig && (await new ESLint({ cwd }).findConfigFile());
-  let eslint: ESLint | undefined =
-    config !== undefined || isFound
-      ? new ESLint({ cwd, overrideConfigFile: config, baseConfig: [SCRIPTS, TYPESCRIPT] })
-      : undefined;
-  const warnings = new Set(findsConfig && !eslint ? eslintrcWarnings(cwd) : []);
+  const project = await projectESLint(options);
+  const { Linter } = project ?? linterClasses();
+  let eslint = project?.eslint;
+  const warnings = new Set(findsConfig && !eslint ? unusedConfigWarnings(cwd) : []);
 
   async function configOf(file: string): Promise<FileConfig | undefined> {
     try {
       const found = eslint ? ((await eslint.calculateConfigForFile(file)) as unknown) : defaultsOf(file);
       return found ? fileConfigOf(found, settings) : undefined;
     } catch (error) {
-      if (!isFound || !lacksPackage(error)) throw new UsageError(reasonOf(error), { cause: error });
+      if (config !== undefined || !lacksPackage(error))
+        throw new UsageError(reasonOf(error), { cause: error });
       const [reason = ''] = reasonOf(error).split('\n');
       warnings.add(`The project's ESLint configuration is not applied, because it does not load: ${reason}`);
       eslint = undefined;

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { Ajv2020 } from 'ajv/dist/2020.js';
+import { Ajv2020 } from 'ajv8/dist/2020.js';
 import { expect } from 'vitest';
 import type { HandlingMap } from '../../src/map/handling-map.js';
 import { invoked } from './invoked.js';

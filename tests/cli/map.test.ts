@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { Ajv2020 } from 'ajv/dist/2020.js';
+import { Ajv2020 } from 'ajv8/dist/2020.js';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { invoked, plain } from './invoked.js';
 import { project } from './project.js';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { Ajv2020 } from 'ajv/dist/2020.js';
+import { Ajv2020 } from 'ajv8/dist/2020.js';
 import { describe, expect, it } from 'vitest';
 import { invoked } from './invoked.js';
 import { project } from './project.js';

@@ -93,87 +93,99 @@ it('names a revision for pre-commit that is in the history and has the hooks', a
   );
 });
 
-describe('the pre-commit framework', () => {
-  let folder = '';
-  let repository = '';
-  let revision = '';
-  let env: Record<string, string> = {};
-  const commit = (): ReturnType<typeof run> => run('git add -A && git commit -m change', folder, env);
+// The newest release installs a hook from git. Version 3 packs it first.
+describe.each(IS_EXHAUSTIVE ? ['pre-commit', 'pre-commit<4'] : ['pre-commit'])(
+  'the newest %s',
+  (requirement) => {
+    let folder = '';
+    let repository = '';
+    let revision = '';
+    let env: Record<string, string> = {};
+    const commit = (): ReturnType<typeof run> => run('git add -A && git commit -m change', folder, env);
 
-  beforeAll(async () => {
-    folder = await realpath(await mkdtemp(path.join(tmpdir(), 'hooks-')));
-    env = { PRE_COMMIT_HOME: `${folder}-home`, npm_config_prefer_offline: 'true', npm_config_audit: 'false' };
-    await succeeds('pre-commit --version', root);
-    ({ folder: repository, revision } = await committedRepository(tmpdir()));
-    await cp(path.join(setups, 'pre-commit'), folder, { recursive: true });
-    const config = path.join(folder, '.pre-commit-config.yaml');
-    const text = await readFile(config, 'utf8');
-    await writeFile(
-      config,
-      text.replace(/repo: .*/, `repo: ${repository}`).replace(/rev: .*/, `rev: ${revision}`),
-    );
-    await succeeds(`git init -q && ${IDENTITY} && pre-commit install --install-hooks`, folder, env);
-    await succeeds('git add -A && git commit -m first', folder, env);
-  }, SLOW);
-  afterAll(async () => {
-    for (const place of [folder, repository, `${folder}-home`])
-      await rm(place, { recursive: true, force: true });
-  }, SLOW);
-
-  it(
-    'lets a good commit pass',
-    async () => {
-      expect(await commits(folder)).toBe(1);
-      expect(await committed(folder, 'src/publish.js')).toContain(FIXED);
-    },
-    SLOW,
-  );
-
-  it(
-    'fixes what can be fixed, and lets it be looked at before it is committed',
-    async () => {
-      await writeFile(path.join(folder, 'src/fixable.ts'), await fixable());
-      const { status, stderr, stdout } = await commit();
-
-      expect(status).toBe(1);
-      expect(stdout + stderr).toContain('files were modified by this hook');
-      expect(await commit()).toMatchObject({ status: 0 });
-      expect(await committed(folder, 'src/fixable.ts')).toContain('  }\n  await transaction.commit();\n}\n');
-    },
-    SLOW,
-  );
-
-  it(
-    'blocks a bad commit, and says why',
-    async () => {
-      await writeFile(path.join(folder, 'src/bad.ts'), BAD);
-      const { status, stderr, stdout } = await commit();
-
-      expect(status).toBe(1);
-      expect(stdout + stderr).toContain('kafka-transactions/require-transaction-end');
-      expect(await commits(folder)).toBe(2);
-    },
-    SLOW,
-  );
-
-  // try-repo installs everything once more; run uses the environment that is there.
-  it.each(IS_EXHAUSTIVE ? ['run', 'try-repo'] : ['run'])(
-    'offers both presets to pre-commit %s',
-    async (command) => {
-      const hooks = [{ id: 'kafka-transactions' }, { id: 'kafka-transactions-strict' }];
+    beforeAll(async () => {
+      folder = await realpath(await mkdtemp(path.join(tmpdir(), 'hooks-')));
+      const venv = `${folder}-home/venv`;
+      env = {
+        PATH: `${venv}/bin${path.delimiter}${process.env['PATH'] ?? ''}`,
+        PRE_COMMIT_HOME: `${folder}-home`,
+        npm_config_prefer_offline: 'true',
+        npm_config_audit: 'false',
+      };
+      await succeeds(`python3 -m venv ${venv} && ${venv}/bin/pip install --quiet '${requirement}'`, root);
+      ({ folder: repository, revision } = await committedRepository(tmpdir()));
+      await cp(path.join(setups, 'pre-commit'), folder, { recursive: true });
+      const config = path.join(folder, '.pre-commit-config.yaml');
+      const text = await readFile(config, 'utf8');
       await writeFile(
-        path.join(folder, 'both.yaml'),
-        JSON.stringify({ repos: [{ repo: repository, rev: revision, hooks }] }),
+        config,
+        text.replace(/repo: .*/, `repo: ${repository}`).replace(/rev: .*/, `rev: ${revision}`),
       );
-      const from = command === 'run' ? '--config both.yaml' : repository;
-      const good = await readFile(path.join(folder, 'src/publish.js'), 'utf8');
-      await writeFile(path.join(folder, 'src/unsafe.js'), good.replace(', idempotent: true', ''));
-      const { stdout } = await run(`pre-commit ${command} ${from} --files src/unsafe.js`, folder, env);
+      await succeeds(`git init -q && ${IDENTITY} && pre-commit install --install-hooks`, folder, env);
+      await succeeds('git add -A && git commit -m first', folder, env);
+    }, SLOW);
+    afterAll(async () => {
+      for (const place of [folder, repository, `${folder}-home`])
+        await rm(place, { recursive: true, force: true });
+    }, SLOW);
 
-      expect(stdout).toMatch(/^Kafka transactions\.+Passed$/m);
-      expect(stdout).toMatch(/^Kafka transactions \(strict\)\.+Failed$/m);
-      expect(stdout).toContain('kafka-transactions/valid-transactional-producer');
-    },
-    SLOW,
-  );
-});
+    it(
+      'lets a good commit pass',
+      async () => {
+        expect(await commits(folder)).toBe(1);
+        expect(await committed(folder, 'src/publish.js')).toContain(FIXED);
+      },
+      SLOW,
+    );
+
+    it(
+      'fixes what can be fixed, and lets it be looked at before it is committed',
+      async () => {
+        await writeFile(path.join(folder, 'src/fixable.ts'), await fixable());
+        const { status, stderr, stdout } = await commit();
+
+        expect(status).toBe(1);
+        expect(stdout + stderr).toContain('files were modified by this hook');
+        expect(await commit()).toMatchObject({ status: 0 });
+        expect(await committed(folder, 'src/fixable.ts')).toContain(
+          '  }\n  await transaction.commit();\n}\n',
+        );
+      },
+      SLOW,
+    );
+
+    it(
+      'blocks a bad commit, and says why',
+      async () => {
+        await writeFile(path.join(folder, 'src/bad.ts'), BAD);
+        const { status, stderr, stdout } = await commit();
+
+        expect(status).toBe(1);
+        expect(stdout + stderr).toContain('kafka-transactions/require-transaction-end');
+        expect(await commits(folder)).toBe(2);
+      },
+      SLOW,
+    );
+
+    // try-repo installs everything once more; run uses the environment that is there.
+    it.each(IS_EXHAUSTIVE ? ['run', 'try-repo'] : ['run'])(
+      'offers both presets to pre-commit %s',
+      async (command) => {
+        const hooks = [{ id: 'kafka-transactions' }, { id: 'kafka-transactions-strict' }];
+        await writeFile(
+          path.join(folder, 'both.yaml'),
+          JSON.stringify({ repos: [{ repo: repository, rev: revision, hooks }] }),
+        );
+        const from = command === 'run' ? '--config both.yaml' : repository;
+        const good = await readFile(path.join(folder, 'src/publish.js'), 'utf8');
+        await writeFile(path.join(folder, 'src/unsafe.js'), good.replace(', idempotent: true', ''));
+        const { stdout } = await run(`pre-commit ${command} ${from} --files src/unsafe.js`, folder, env);
+
+        expect(stdout).toMatch(/^Kafka transactions\.+Passed$/m);
+        expect(stdout).toMatch(/^Kafka transactions \(strict\)\.+Failed$/m);
+        expect(stdout).toContain('kafka-transactions/valid-transactional-producer');
+      },
+      SLOW,
+    );
+  },
+);

@@ -1,12 +1,18 @@
-import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { IS_EXHAUSTIVE } from '../thoroughness.js';
 import { INSTALL, run, succeeds } from './fresh-project.js';
 import { committedRepository } from './repository.js';
 
-const example = path.join(import.meta.dirname, '../../examples/setups/esm');
-const PNPM = 'npx --yes --prefer-offline pnpm@10 add --prefer-offline';
+const setups = path.join(import.meta.dirname, '../../examples/setups');
+const NAME = 'eslint-plugin-kafka-transactions';
+const PNPM = 'npx --yes --prefer-offline pnpm@10';
+const YARN_1 = 'npx --yes --prefer-offline yarn@1';
+const YARN_4 = 'npx --yes --prefer-offline --package @yarnpkg/cli-dist@4 yarn';
+/** Yarn 1 refuses the newest ESLint on Node.js 20, because of the `engines` of its dependencies. */
+const ESLINT = 'eslint@9';
 
 let scratch: string;
 let repository: Awaited<ReturnType<typeof committedRepository>>;
@@ -17,35 +23,88 @@ beforeAll(async () => {
 });
 afterAll(() => rm(scratch, { recursive: true, force: true }));
 
-/** Runs an install command in an empty project, and expects the plugin and its command to find the example's mistake. */
-async function expectWorkingInstall(command: string): Promise<void> {
+/** A project with a mistake in JavaScript and one in TypeScript, in the package `packages/orders`. */
+async function newProject(files: Readonly<Record<string, string>> = {}): Promise<string> {
   const folder = await mkdtemp(path.join(scratch, 'project-'));
-  await writeFile(path.join(folder, 'package.json'), '{ "private": true, "type": "module" }');
-  await succeeds(command, folder);
-  for (const name of ['eslint.config.js', 'src'])
-    await cp(path.join(example, name), path.join(folder, name), { recursive: true });
-
-  for (const tool of ['eslint', 'kafka-transactions map']) {
-    expect(await run(`node_modules/.bin/${tool} src`, folder)).toMatchObject({
-      status: 1,
-      stdout: expect.stringContaining('no-abort-after-commit') as string,
+  for (const example of ['esm', 'typescript'])
+    await cp(path.join(setups, example, 'src'), path.join(folder, 'packages/orders/src'), {
+      recursive: true,
     });
-  }
-  await succeeds('node_modules/.bin/eslint --fix src', folder);
+  await cp(path.join(setups, 'esm/eslint.config.js'), path.join(folder, 'eslint.config.js'));
+  for (const [name, text] of Object.entries({
+    'package.json': '{ "private": true, "type": "module" }',
+    'packages/orders/package.json': '{ "name": "orders", "type": "module" }',
+    ...files,
+  }))
+    await writeFile(path.join(folder, name), text);
+  return folder;
 }
 
-describe('an install from a git URL', () => {
-  it('works with npm', async () => {
-    await expectWorkingInstall(`${INSTALL} --save-dev eslint git+file://${repository.folder}`);
+const reporting = (text: string): object => ({ status: 1, stdout: expect.stringContaining(text) as string });
+
+/** Installs the plugin, and expects ESLint and the commands to find the mistakes and to fix them. `exec` runs an installed command. */
+async function expectWorkingInstall(
+  install: string,
+  exec: string,
+  files?: Readonly<Record<string, string>>,
+): Promise<void> {
+  const folder = await newProject(files);
+  await succeeds(install, folder);
+
+  for (const tool of ['eslint', 'kafka-transactions map'])
+    expect(await run(`${exec}${tool} packages`, folder)).toMatchObject(reporting('no-abort-after-commit'));
+  expect(await run(`${exec}kafka-transactions check packages`, folder)).toMatchObject(
+    reporting('Checked 2 transactions in 2 of 2 source files'),
+  );
+  await succeeds(`${exec}eslint --fix packages`, folder);
+}
+
+const BIN = 'node_modules/.bin/';
+const PNPM_WORKSPACE = { 'pnpm-workspace.yaml': 'packages: [packages/*]' };
+const PNPM_ADD = `${PNPM} add --prefer-offline --save-dev --workspace-root`;
+const YARN_4_PROJECT = {
+  'yarn.lock': '',
+  '.yarnrc.yml': "enableTelemetry: false\nenableImmutableInstalls: false\napprovedGitRepositories: ['**']",
+};
+
+describe('from a git URL', () => {
+  it('npx checks a project that has nothing installed, and leaves nothing in it', async () => {
+    const folder = await newProject({ '.npmrc': 'legacy-peer-deps=true' });
+    const before = await readdir(folder, { recursive: true });
+    const npx = `npx --yes --prefer-offline git+file://${repository.folder}`;
+    const { stdout, status } = await run(`${npx} check`, folder);
+
+    expect(status).toBe(1);
+    expect(stdout).toContain('publish.ts:12:11 error kafka-transactions/no-abort-after-commit (fixable)');
+    expect(stdout).toContain('Checked 2 transactions in 2 of 3 source files, with kafkajs.');
+    expect(await readdir(folder, { recursive: true })).toEqual(before);
   });
 
-  it('works with pnpm', async () => {
+  it('pnpm installs it in a workspace', async () => {
     const url = `git+file://${repository.folder}#${repository.revision}`;
 
     await expectWorkingInstall(
-      `${PNPM} --save-dev --allow-build="eslint-plugin-kafka-transactions@${url}" eslint "${url}"`,
+      `${PNPM_ADD} --allow-build="${NAME}@${url}" eslint "${url}"`,
+      BIN,
+      PNPM_WORKSPACE,
     );
   });
+
+  // Each of these builds the package once more.
+  if (IS_EXHAUSTIVE) {
+    it('npm installs it', () =>
+      expectWorkingInstall(`${INSTALL} --save-dev eslint git+file://${repository.folder}`, BIN));
+
+    it('Yarn 1 installs it', () =>
+      expectWorkingInstall(`${YARN_1} add --dev ${ESLINT} git+file://${repository.folder}`, BIN));
+
+    it('Yarn 4 installs it', () =>
+      expectWorkingInstall(
+        `${YARN_4} add --dev ${ESLINT} ${NAME}@git+file://localhost${repository.folder}`,
+        `${YARN_4} `,
+        YARN_4_PROJECT,
+      ));
+  }
 });
 
 describe('the tarball from `npm pack` in a fresh clone', () => {
@@ -58,9 +117,11 @@ describe('the tarball from `npm pack` in a fresh clone', () => {
   });
 
   it.each([
-    ['npm', INSTALL],
-    ['pnpm', PNPM],
-  ])('works with %s', async (_, install) => {
-    await expectWorkingInstall(`${install} --save-dev eslint ${tarball}`);
+    ['npm', `${INSTALL} --save-dev eslint`, BIN, {}],
+    ['pnpm', `${PNPM_ADD} eslint`, BIN, PNPM_WORKSPACE],
+    ['Yarn 1', `${YARN_1} add --dev --prefer-offline ${ESLINT}`, BIN, {}],
+    ["Yarn 4 and Plug'n'Play", `${YARN_4} add --dev ${ESLINT}`, `${YARN_4} `, YARN_4_PROJECT],
+  ])('works with %s', async (_, install, exec, files) => {
+    await expectWorkingInstall(`${install} ${tarball}`, exec, files);
   });
 });

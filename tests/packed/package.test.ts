@@ -111,31 +111,25 @@ describe('the package', () => {
   });
 
   it(
-    'is of the size that the README states, and brings neither TypeScript nor typescript-eslint',
+    'is of the size that the README states, and brings neither TypeScript, typescript-eslint nor ESLint',
     async () => {
       const [, size = ''] = /takes less than ([\d.]+) MB on disk/.exec(await readme()) ?? [];
       const { unpackedSize } = await packed();
       const { folder, remove } = await copied('setups/esm');
       onTestFinished(remove);
-      const packages = async (): Promise<string[]> => {
-        await succeeds('rm -f package-lock.json && npm install --package-lock-only --prefer-offline', folder);
-        const lock = JSON.parse(await readFile(path.join(folder, 'package-lock.json'), 'utf8')) as {
-          packages: Record<string, unknown>;
-        };
-        return Object.keys(lock.packages);
+      await succeeds(
+        'npm pkg delete devDependencies.eslint && npm install --package-lock-only --prefer-offline',
+        folder,
+      );
+      const { packages } = JSON.parse(await readFile(path.join(folder, 'package-lock.json'), 'utf8')) as {
+        packages: Record<string, unknown>;
       };
-      const all = await packages();
-      const manifest = path.join(folder, 'package.json');
-      const without = JSON.parse(await readFile(manifest, 'utf8')) as {
-        devDependencies: Record<string, string>;
-      };
-      delete without.devDependencies['eslint-plugin-kafka-transactions'];
-      await writeFile(manifest, JSON.stringify(without));
-      const before = new Set(await packages());
 
       expect(unpackedSize).toBeLessThan(Number(size) * 1e6);
       expect(unpackedSize).toBeGreaterThan(Number(size) * 0.7e6);
-      expect(all.filter((name) => !before.has(name) && name.includes('typescript'))).toEqual([]);
+      expect(Object.keys(packages).filter((name) => /typescript|eslint/.test(name))).toEqual([
+        'node_modules/eslint-plugin-kafka-transactions',
+      ]);
     },
     SLOW,
   );

@@ -3,7 +3,7 @@ import path from 'node:path';
 import type { ESLint } from 'eslint';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { IS_EXHAUSTIVE } from '../thoroughness.js';
-import { copied, INSTALL, run, succeeds, type Project } from './fresh-project.js';
+import { copied, INSTALL, packed, run, succeeds, type Project } from './fresh-project.js';
 
 const root = path.join(import.meta.dirname, '../..');
 
@@ -121,18 +121,41 @@ it('gives the same reports and fixes, and runs map, with ESLint 9.0.0', async ()
   await expectWorkingMap(project);
 });
 
-it('says why map cannot run with an older ESLint, or without one', async () => {
-  const { folder, remove } = await copied('setups/esm');
-  onTestFinished(remove);
-  await succeeds(`${INSTALL} --legacy-peer-deps --save-dev eslint@8.56.0`, folder);
-  const failure = (text: string): object => ({ status: 2, stderr: expect.stringContaining(text) as string });
+it.each([['5.62.0', '4.9.5'], ...(IS_EXHAUSTIVE ? [['6.0.0', '5.1.6']] : []), ['7.18.0', '5.4.5']])(
+  'gives the same reports and fixes with parser %s and TypeScript %s',
+  async (parser, typescript) => {
+    const project = await projectWith(
+      `eslint@8.57.0 @typescript-eslint/parser@${parser} typescript@${typescript}`,
+    );
+    onTestFinished(project.remove);
 
-  expect(await run('npx kafka-transactions map src', folder)).toMatchObject(
-    failure('map needs ESLint 8.57 or later, but 8.56.0 is installed.'),
+    expect(await reportsOf(`${ESLINTRC} mistakes`, project)).toEqual(expected);
+  },
+);
+
+it('installs beside ESLint 7 without changing it, says what it needs there, and runs the commands', async () => {
+  const project = await copied('setups/eslintrc');
+  const { folder } = project;
+  onTestFinished(project.remove);
+  const versions = async (): Promise<string> =>
+    succeeds(
+      'grep \'"version"\' node_modules/{eslint,typescript,@typescript-eslint/parser}/package.json',
+      folder,
+    );
+  await writeFile(path.join(folder, 'package.json'), '{ "private": true }');
+  await succeeds(
+    `${INSTALL} --save-dev eslint@7.27.0 @typescript-eslint/parser@5.0.0 typescript@4.3.2`,
+    folder,
   );
-  await rm(path.join(folder, 'node_modules/eslint'), { recursive: true });
-  expect(await run('npx kafka-transactions map src', folder)).toMatchObject(
-    failure('map needs ESLint to find and parse files'),
+  const before = await versions();
+  await succeeds(`${INSTALL} --save-dev ${(await packed()).tarball}`, folder);
+
+  expect(await versions()).toBe(before);
+  expect((await run('npx eslint src --ext .ts', folder)).stderr).toContain('needs ESLint 8.57 or later');
+  expect((await run('npx kafka-transactions map -c eslint.config.js src', folder)).stderr).toContain(
+    '--config needs ESLint 8.57 or later',
   );
-  await succeeds('npx kafka-transactions taxonomy', folder);
+  await rm(path.join(folder, '.eslintrc.json'));
+  await expectWorkingMap(project);
+  expect(await succeeds('npx kafka-transactions check --fix src', folder)).toContain('Fixed 1 file.');
 });

@@ -1,6 +1,6 @@
-import { createRequire } from 'node:module';
 import { extname } from 'node:path';
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
+import { linterClasses } from '../../modules/linter.js';
 import { typescriptParser } from '../../modules/typescript-parser.js';
 import { childrenOf } from '../../syntax/walk.js';
 
@@ -21,12 +21,9 @@ const WITHOUT_TYPES = { lib: [], jsDocParsingMode: 'none', preserveNodeMaps: fal
 
 const NAME = 'captured';
 
-const load = createRequire(import.meta.url);
+/** Loaded lazily: most runs verify no fix. ESLint and typescript-eslint declare the same classes with different types. */
+const eslint = (): typeof TSESLint => linterClasses() as unknown as typeof TSESLint;
 
-/** ESLint's classes, loaded lazily: most runs verify no fix. */
-const eslint = (): typeof TSESLint => (classes ??= load('eslint') as typeof TSESLint);
-
-let classes: typeof TSESLint | undefined;
 let linter: TSESLint.Linter | undefined;
 
 /**
