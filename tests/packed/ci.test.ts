@@ -86,6 +86,14 @@ describe('the stages for continuous integration', () => {
     SLOW,
   );
 
+  it('GitHub Actions: check prints annotations', async () => {
+    const { jobs } = parse(await text('github-actions-check.yml')) as GitHubWorkflow;
+    const { status, stdout } = await run(jobs['check']?.steps.at(-1)?.run ?? '', project.folder);
+
+    expect(status).toBe(1);
+    expect(stdout).toContain(`::error title=${RULE},file=${EXAMPLE},line=12,`);
+  });
+
   it(
     'GitLab: the report of code quality',
     async () => {

@@ -1,3 +1,3 @@
 import kafkaTransactions from 'eslint-plugin-kafka-transactions';
 
-export default [{ ...kafkaTransactions.configs.recommended, files: ['src/**/*.js'] }];
+export default [kafkaTransactions.configs.recommended];

@@ -1,9 +1,3 @@
 import kafkaTransactions from 'eslint-plugin-kafka-transactions';
-import { defineConfig } from 'eslint/config';
 
-export default defineConfig([
-  {
-    files: ['src/**/*.js'],
-    extends: [kafkaTransactions.configs.recommended],
-  },
-]);
+export default [kafkaTransactions.configs.recommended];
