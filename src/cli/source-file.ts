@@ -8,11 +8,12 @@ import { dirname, extname } from 'node:path';
 import type { TSESLint } from '@typescript-eslint/utils';
 import type { Linter, Rule } from 'eslint';
 import type { FileContext } from '../analysis/index.js';
+import { ConfigurationError } from '../configuration-error.js';
 import { isInside } from '../modules/file-system.js';
 import { typescriptParser } from '../modules/typescript-parser.js';
 import type { Configuration, FileConfig } from './configuration.js';
 import { nameOf } from './find-files.js';
-import { reasonOf } from './usage-error.js';
+import { reasonOf, UsageError } from './usage-error.js';
 
 export interface SourceFile {
   readonly path: string;
@@ -159,8 +160,14 @@ export function lintSourceFile(file: SourceFile, ruleSet: RuleSet): LintedFile |
 export const parseSourceFile = (file: SourceFile): ParsedFile | Failure =>
   lintSourceFile(file, { rules: {}, severities: {} });
 
-/** The failure for an error that was thrown while a file was parsed or analysed. ESLint appends lines of its own to the message. */
-export const crashOf = ({ name }: SourceFile, error: unknown): Failure => ({
-  failure: 'crashed',
-  message: `${name}: The analysis failed: ${reasonOf(error).split('\n')[0] ?? ''}`,
-});
+/**
+ * The failure for an error that was thrown while a file was parsed or analysed.
+ *
+ * @throws UsageError if the cause is in the configuration, so that it would recur for every file.
+ */
+export function crashOf({ name }: SourceFile, error: unknown): Failure {
+  // ESLint adds lines of its own to the message.
+  const [reason = ''] = reasonOf(error).split('\n');
+  if (error instanceof ConfigurationError) throw new UsageError(`${name}: ${reason}`, { cause: error });
+  return { failure: 'crashed', message: `${name}: The analysis failed: ${reason}` };
+}

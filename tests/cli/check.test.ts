@@ -177,6 +177,7 @@ describe('kafka-transactions check', () => {
     [['--settings', 'none.json'], 'Cannot use the settings in none.json: ENOENT'],
     [['--settings', 'a.json'], "Cannot use the settings in a.json: settings['kafka-transactions'].log is 1"],
     [['--settings', '{log'], 'Cannot use the settings after --settings: '],
+    [['--settings', '{ "types": true }'], 'but the parser gives no type information'],
     [['--config', 'none.mjs'], 'none.mjs'],
     [['--config', 'all.mjs'], "The ESLint configuration ignores all files matching '.'."],
     [['--output', 'none/out.txt'], 'Cannot write'],

@@ -8,7 +8,7 @@ import plugin from '../../index.js';
 import type { Configuration } from '../configuration.js';
 import type { Progress } from '../progress.js';
 import { selectedFiles, type Selection } from '../selected-files.js';
-import { contextOf, lintSourceFile, type LintedFile, type SourceFile } from '../source-file.js';
+import { contextOf, crashOf, lintSourceFile, type LintedFile, type SourceFile } from '../source-file.js';
 import { reasonOf } from '../usage-error.js';
 import { coverageOf } from './coverage.js';
 import type { CheckResult, FileCoverage, Report } from './result.js';
@@ -60,9 +60,13 @@ export async function checkFiles(
       errors.push(file);
       continue;
     }
-    const reason = reasonNotToParse(file);
-    if (reason) count(reason);
-    else relevant.push(file);
+    try {
+      const reason = reasonNotToParse(file);
+      if (reason) count(reason);
+      else relevant.push(file);
+    } catch (error) {
+      errors.push(crashOf(file, error).message);
+    }
   }
 
   const severities = Object.fromEntries(
