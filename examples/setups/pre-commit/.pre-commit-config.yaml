@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 744b779ddf1cbcaf41ba1300fbe71431aa44d7c9
+    rev: 014730c9a9041b124d039285db1f088bdc743c5b
     hooks:
       - id: kafka-transactions
         args: [--fix]
