@@ -3,7 +3,8 @@ import type { TSESLint } from '@typescript-eslint/utils';
 import { CLIENT_PACKAGES } from '../clients/packages.js';
 import { spellsTransactionApi, spellsTransactionUse } from '../modules/api-spelling.js';
 import { hasClientDependency } from '../modules/packages.js';
-import { importedFiles, namesClient, reaches, specifiersIn } from '../modules/source-files.js';
+import { codeOf, importsIn } from '../modules/scan.js';
+import { namesClient, providersOf, reaches } from '../modules/source-files.js';
 import { isTestFile } from '../modules/test-files.js';
 import type { Settings } from '../settings.js';
 import { loadCore } from './load-core.js';
@@ -57,15 +58,16 @@ export function reasonToSkip(
   const { text } = sourceCode;
   if (!settings.testFiles && isTestFile(file, cwd)) return 'test-file';
   if (settings.types && loadCore().checkedTypesOf(sourceCode) && hasTransactionalWord(text)) return undefined;
-  if (hasOwnEvidence(text, settings)) return undefined;
+  if (hasOwnEvidence(text, settings) && hasOwnEvidence(codeOf(text), settings)) return undefined;
   if (root === undefined) return 'imports-not-followed';
   if (settings.modules.length === 0 && !hasClientDependency(file, root)) return 'no-client-dependency';
-  const specifiers = specifiersIn(text);
-  const imported = importedFiles(specifiers, file, root);
-  if (hasTransactionalWord(text) && namesClient(specifiers, file, root)) return undefined;
-  if (spellsTransactionUse(text) && imported.some((one) => reaches(one, root, 'importsClient')))
+  const code = codeOf(text);
+  const imports = importsIn(code);
+  if (hasTransactionalWord(code) && namesClient(imports, file, root)) return undefined;
+  const imported = providersOf(imports, file, root);
+  if (spellsTransactionUse(code) && imported.some((one) => reaches(one, root, 'importsClient')))
     return undefined;
   const transacting = imported.filter((one) => reaches(one, root, 'spellsOperation'));
   if (transacting.length === 0) return 'no-transaction';
-  return loadCore().usesOfferedName(text, transacting, root, parser) ? undefined : 'transaction-not-used';
+  return loadCore().usesOfferedName(code, transacting, root, parser) ? undefined : 'transaction-not-used';
 }

@@ -5,7 +5,7 @@ import { spellsTransactionUse } from './api-spelling.js';
 import { refresh } from './epoch.js';
 import { readSource, realPathOf, versionOf } from './file-system.js';
 import { projectRootOf } from './project-root.js';
-import { dependenciesOf, reaches } from './source-files.js';
+import { importedFiles, reaches } from './source-files.js';
 
 const LINTED_FILE = /\.(?:[cm]?[jt]sx?|vue|svelte|astro)$/;
 
@@ -32,11 +32,10 @@ export function fingerprint(folder = '.'): string {
   for (const file of sourcesIn(start)) {
     const root = projectRootOf(file, start);
     if (spellsTransactionUse(readSource(file) ?? '') || reaches(file, root, 'spellsOperation'))
-      for (const next of dependenciesOf(file, root)) imported.set(next, root);
+      for (const next of importedFiles(file, root)) imported.set(next, root);
   }
   // A map's iterator also visits what is added meanwhile.
-  for (const [file, root] of imported)
-    for (const next of dependenciesOf(file, root)) imported.set(next, root);
+  for (const [file, root] of imported) for (const next of importedFiles(file, root)) imported.set(next, root);
 
   const nameOf = (file: string): string => relative(start, file).split(sep).join('/');
   // Not imported: loading it would add to every start.
@@ -46,7 +45,7 @@ export function fingerprint(folder = '.'): string {
       JSON.stringify([
         nameOf(file),
         readSource(file) ?? versionOf(file)?.size,
-        dependenciesOf(file, root).map(nameOf),
+        importedFiles(file, root).map(nameOf),
       ]),
     );
   return hash.digest('hex');

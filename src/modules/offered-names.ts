@@ -8,8 +8,8 @@ import { perEpoch } from './epoch.js';
 import { readSource } from './file-system.js';
 import { loadModule, type Parser } from './parse.js';
 import { relevanceOf, TRANSACTION_METHODS } from './relevance.js';
-import { resolveSpecifier } from './resolver.js';
-import { dependenciesOf, mentionedIn, reaches, spellsOperation } from './source-files.js';
+import { codeOf, mayCall, mentions } from './scan.js';
+import { dependenciesOf, providersOf, reaches, spellsOperation } from './source-files.js';
 
 interface Offer {
   readonly exports: ReadonlySet<string>;
@@ -33,6 +33,8 @@ function union(sets: readonly ReadonlySet<string>[]): ReadonlySet<string> {
   return added.length === 0 ? largest : new Set([...largest, ...added]);
 }
 
+const sizeOf = ({ exports, methods }: Offer): number => exports.size + methods.size;
+
 const hasUnnamed = ({ exports }: Offer): boolean => exports.has(DEFAULT) || exports.has(ALL);
 
 const namesIn = (offers: readonly Offer[]): string[] =>
@@ -40,13 +42,19 @@ const namesIn = (offers: readonly Offer[]): string[] =>
     (name) => name !== DEFAULT && name !== ALL,
   );
 
+/** The offered names that a text uses. */
+function namesUsedIn(code: string, offers: readonly Offer[]): string[] {
+  const exported = union(offers.map(({ exports }) => exports));
+  return namesIn(offers).filter((name) => (exported.has(name) ? mentions(code, name) : mayCall(code, name)));
+}
+
 /** The names that a module gives to offered exports that have none of their own. */
 function localNames(module: IrModule, root: string, offerOf: (file: string) => Offer): string[] {
   return [...module.imports, ...module.exports].flatMap(([local, binding]) => {
     if (typeof binding === 'string') return [];
-    const target = resolveSpecifier(binding.specifier, module.file, root);
-    const { exports } = target.kind === 'file' ? offerOf(target.file) : NOTHING;
-    return exports.has(ALL) || exports.has(binding.name ?? DEFAULT) ? local : [];
+    const { specifier, name = DEFAULT } = binding;
+    const offers = providersOf([{ specifier, names: [name] }], module.file, root).map(offerOf);
+    return offers.some(({ exports }) => exports.has(ALL) || exports.has(name)) ? local : [];
   });
 }
 
@@ -79,11 +87,12 @@ function offerOfFile(
   offerOf: (file: string) => Offer,
 ): Offer {
   const imported = dependenciesOf(file, root).map(offerOf);
-  const names = [...(spellsOperation(file, root) ? TRANSACTION_METHODS : []), ...namesIn(imported)];
-  if (names.length === 0 && !imported.some(hasUnnamed)) return NOTHING;
+  const methods = spellsOperation(file, root) ? TRANSACTION_METHODS : [];
+  if (methods.length === 0 && imported.every((offer) => sizeOf(offer) === 0)) return NOTHING;
   const text = readSource(file);
   if (text === undefined) return { ...NOTHING, exports: new Set([ALL]) };
-  const seeds = mentionedIn(text, names);
+  const code = codeOf(text);
+  const seeds = [...methods.filter((name) => mentions(code, name)), ...namesUsedIn(code, imported)];
   const module = seeds.length > 0 || imported.some(hasUnnamed) ? loadModule(file, parser) : undefined;
   const own = module ? offerOfModule(module, [...seeds, ...localNames(module, root, offerOf)]) : NOTHING;
   return {
@@ -106,7 +115,6 @@ function solve(files: readonly string[], root: string, parser: Parser | undefine
     for (const next of dependenciesOf(file, root).filter(isOpen))
       if (!importers.get(next)?.push(file)) importers.set(next, [file]);
   const offerOf = (file: string): Offer => solved.get(file) ?? NOTHING;
-  const sizeOf = ({ exports, methods }: Offer): number => exports.size + methods.size;
   // A set's iterator also visits what is added meanwhile.
   const work = new Set([...importers.keys()].reverse());
   for (const file of work) {
@@ -121,13 +129,13 @@ function solve(files: readonly string[], root: string, parser: Parser | undefine
 
 /** Whether a text may use a function that one of its imported files offers. */
 export function usesOfferedName(
-  text: string,
+  code: string,
   files: readonly string[],
   root: string,
   parser: Parser | undefined,
 ): boolean {
   const offers = files.map(solve(files, root, parser));
-  return offers.some(hasUnnamed) || mentionedIn(text, namesIn(offers)).length > 0;
+  return offers.some(hasUnnamed) || namesUsedIn(code, offers).length > 0;
 }
 
 /** The names by which a module can use the functions that its imported files offer. */

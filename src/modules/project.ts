@@ -7,7 +7,8 @@ import { offeredNames } from './offered-names.js';
 import { loadModule, type Parser } from './parse.js';
 import { CLIENT_METHODS, relevanceOf, TRANSACTION_METHODS, type Relevance } from './relevance.js';
 import { resolveByName, resolveSpecifier, type Target } from './resolver.js';
-import { filesExporting, importedFiles, reaches, scanFile } from './source-files.js';
+import type { ScannedImport } from './scan.js';
+import { filesExporting, providersOf, reaches, scanFile } from './source-files.js';
 
 /** The most dependencies that the analysis of one file loads. */
 export const MAX_FILES = 500;
@@ -36,29 +37,30 @@ interface Export {
 }
 
 /** Also those of `import()`, and of `require` inside an expression. */
-const specifiersOf = oncePer(({ imports, functions }: IrModule): string[] => [
-  ...new Set([
-    ...Array.from(imports.values(), ({ specifier }) => specifier),
-    ...functions.flatMap(({ blocks }) =>
-      blocks.flatMap(({ instructions }) =>
-        instructions.flatMap((one) => (one.op === 'import' ? one.specifier : [])),
-      ),
-    ),
-  ]),
-]);
+const importsOf = oncePer(({ imports, functions }: IrModule): ScannedImport[] => {
+  const inCode = functions.flatMap(({ blocks }) =>
+    blocks.flatMap(({ instructions }) => instructions.filter((one) => one.op === 'import')),
+  );
+  return [...imports.values(), ...inCode].map(({ specifier, name }) => ({
+    specifier,
+    names: name === undefined ? undefined : [name],
+  }));
+});
 
 /** The imports of a module that look like the project's own, but are not followed. */
 export function unresolvedImportsOf(
   module: IrModule,
   root: string,
 ): { specifier: string; reason: 'not-found' | 'outside-root' }[] {
-  return [...new Set([...specifiersOf(module), ...module.reexports])].flatMap((specifier) => {
-    const target = resolveSpecifier(specifier, module.file, root);
-    const isUrl = /^[a-z]+:/.test(specifier);
-    return target.kind === 'unresolved' && target.reason !== 'asset' && !isUrl
-      ? { specifier, reason: target.reason }
-      : [];
-  });
+  return [...new Set([...importsOf(module).map(({ specifier }) => specifier), ...module.reexports])].flatMap(
+    (specifier) => {
+      const target = resolveSpecifier(specifier, module.file, root);
+      const isUrl = /^[a-z]+:/.test(specifier);
+      return target.kind === 'unresolved' && target.reason !== 'asset' && !isUrl
+        ? { specifier, reason: target.reason }
+        : [];
+    },
+  );
 }
 
 export class Project {
@@ -67,7 +69,6 @@ export class Project {
   hasSkipped = false;
   readonly #modules = new Map<string, IrModule | undefined>();
   readonly #relevance = new Map<string, Relevance>();
-  readonly #exporters = new Map<string, readonly string[]>();
   #transacting: Relevance | undefined;
 
   constructor(
@@ -115,14 +116,7 @@ export class Project {
 
   #filesExporting(file: string, name: string): readonly string[] {
     const { root } = this.options;
-    const key = `${name} ${file}`;
-    let files = this.#exporters.get(key);
-    if (!files)
-      this.#exporters.set(
-        key,
-        (files = root === undefined || name === 'default' ? [] : filesExporting(file, name, root)),
-      );
-    return files;
+    return root === undefined ? [] : filesExporting(file, name, root);
   }
 
   /** Whether an export of a file, or any of them, may be a client's value or a function that performs an operation. */
@@ -158,7 +152,7 @@ export class Project {
     const visited = new Set([file]);
     const found: [string, string][] = [];
     for (const at of root === undefined ? [] : visited) {
-      for (const specifier of scanFile(at).reexports) {
+      for (const specifier of scanFile(at).exports.stars) {
         const target = this.resolve(specifier, at);
         if (target.kind === 'file') visited.add(target.file);
         else if (target.kind === 'package') found.push([at, specifier]);
@@ -177,7 +171,7 @@ export class Project {
   #seedsOf(module: IrModule): string[] {
     const { root, parser, seeds } = this.options;
     if (root === undefined) return [...seeds];
-    const files = importedFiles(specifiersOf(module), module.file, root);
+    const files = providersOf(importsOf(module), module.file, root);
     return [...seeds, ...offeredNames(module, files, root, parser)];
   }
 

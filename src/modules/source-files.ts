@@ -1,82 +1,92 @@
-/* Reads dependencies from disk, and scans their text. Nothing is parsed here. */
+/* The import graph of a project, from the text of its files. Nothing is parsed here. */
+import { onceByKey } from '../cache/memoize.js';
 import { isClientPackage } from '../clients/packages.js';
 import { operationsIn, type Operations } from './api-spelling.js';
 import { perEpoch, perProject } from './epoch.js';
 import { readSource } from './file-system.js';
 import { resolveSpecifier } from './resolver.js';
+import { codeOf, exportsIn, importsIn, mentions, type ScannedExports, type ScannedImport } from './scan.js';
 
 /** A dependency that is larger than this is not even scanned. */
 const MAX_SCANNED_BYTES = 20_000_000;
 
-export interface Scan {
-  readonly specifiers: readonly string[];
-  /** The beginnings of its `export` statements, which have the exported names. */
-  readonly exports: string;
-  /** The specifiers of `export * from`. */
-  readonly reexports: readonly string[];
+interface Scan {
+  readonly imports: readonly ScannedImport[];
+  readonly exports: ScannedExports;
   readonly operations: Operations;
 }
 
-const SPECIFIER = /\b(?:from|import|require)\s*(?:\(\s*)?['"]([^'"\n]+)['"]/g;
-const EXPORT = /\bexport\s*(?:(?:type|const|let|var)\s*)?\{[^{}]*\}|\bexport\s[^\n(;'"]{1,200}/g;
-const REEXPORT = /\bexport\s*(?:type\s*)?\*\s*from\s*['"]([^'"\n]+)['"]/g;
-
-/** A substring would keep the whole text in memory. */
-const copyOf = (part: string): string => Buffer.from(part).toString();
-
-const capturesOf = (text: string, pattern: RegExp): string[] => [
-  ...new Set(Array.from(text.matchAll(pattern), ([, captured = '']) => copyOf(captured))),
-];
-
-export const specifiersIn = (text: string): string[] => capturesOf(text, SPECIFIER);
-
-function scanText(text: string): Scan {
-  return {
-    specifiers: specifiersIn(text),
-    exports: copyOf(text.match(EXPORT)?.join(' ') ?? ''),
-    reexports: capturesOf(text, REEXPORT),
-    operations: operationsIn(text),
-  };
-}
-
-export const scanFile = perEpoch((file): Scan => scanText(readSource(file, MAX_SCANNED_BYTES) ?? ''));
+export const scanFile = perEpoch((file): Scan => {
+  const code = codeOf(readSource(file, MAX_SCANNED_BYTES) ?? '');
+  return { imports: importsIn(code), exports: exportsIn(code), operations: operationsIn(code) };
+});
 
 /** The project's files that some specifiers name. */
-export function importedFiles(specifiers: readonly string[], file: string, root: string): string[] {
+function filesNamedBy(specifiers: readonly string[], file: string, root: string): string[] {
   return specifiers.flatMap((specifier) => {
     const target = resolveSpecifier(specifier, file, root);
     return target.kind === 'file' ? [target.file] : [];
   });
 }
 
-export const dependenciesOf = perProject((file, root): readonly string[] =>
-  importedFiles(scanFile(file).specifiers, file, root),
+/** Every file that a file imports. */
+export const importedFiles = (file: string, root: string): string[] =>
+  filesNamedBy([...new Set(scanFile(file).imports.map(({ specifier }) => specifier))], file, root);
+
+const exportersIn = perProject((file, root) =>
+  onceByKey((name: string): readonly string[] => {
+    const visited = new Set([file]);
+    const found: string[] = [];
+    // A set's iterator also visits what is added meanwhile.
+    for (const at of visited) {
+      const { declared, stars, forwarded } = scanFile(at).exports;
+      const specifier = forwarded.get(name);
+      const next = filesNamedBy(specifier === undefined ? stars : [specifier], at, root);
+      // A name that is forwarded to CommonJS, or to a package, has no declaration that a scan can find.
+      const isLast = specifier !== undefined && !next.some((one) => isEsModule(scanFile(one).exports));
+      if (isLast || mentions(declared, name)) found.push(at);
+      for (const one of next) visited.add(one);
+    }
+    return found;
+  }),
 );
 
-const reexportedBy = perProject((file, root): readonly string[] =>
-  importedFiles(scanFile(file).reexports, file, root),
-);
+const isEsModule = ({ declared, stars, forwarded }: ScannedExports): boolean =>
+  declared !== '' || stars.length + forwarded.size > 0;
 
-/** The files whose own `export` statements may declare an export of a file, through `export *` too. */
-export function filesExporting(file: string, name: string, root: string): string[] {
-  const visited = new Set([file]);
-  const found: string[] = [];
-  for (const at of visited) {
-    if (mentionedIn(scanFile(at).exports, [name]).length > 0) found.push(at);
-    for (const next of reexportedBy(at, root)) visited.add(next);
+/** The files whose own `export` statements may declare an export of a file, through barrels too. */
+export const filesExporting = (file: string, name: string, root: string): readonly string[] =>
+  name === 'default' ? [] : exportersIn(file, root)(name);
+
+/** The files that provide what some imports take. One name from a barrel does not bring in all that the barrel exports. */
+export function providersOf(imports: Iterable<ScannedImport>, file: string, root: string): string[] {
+  const providers = new Set<string>();
+  for (const { specifier, names } of imports) {
+    const target = resolveSpecifier(specifier, file, root);
+    if (target.kind !== 'file') continue;
+    const { stars, forwarded } = scanFile(target.file).exports;
+    const isBarrel = stars.length + forwarded.size > 0;
+    for (const found of isBarrel && names
+      ? names.map((name) => filesExporting(target.file, name, root))
+      : [[]])
+      for (const provider of found.length > 0 ? found : [target.file]) providers.add(provider);
   }
-  return found;
+  return [...providers];
 }
 
-/** Whether one of a file's specifiers names a client, under an alias too. */
-export const namesClient = (specifiers: readonly string[], file: string, root: string): boolean =>
-  specifiers.some((specifier) => {
+export const dependenciesOf = perProject((file, root): readonly string[] =>
+  providersOf(scanFile(file).imports, file, root),
+);
+
+/** Whether one of a file's imports names a client, under an alias too. */
+export const namesClient = (imports: readonly ScannedImport[], file: string, root: string): boolean =>
+  imports.some(({ specifier }) => {
     const target = resolveSpecifier(specifier, file, root);
     return isClientPackage(target.kind === 'package' ? target.name : specifier);
   });
 
 const importsClient = (file: string, root: string): boolean =>
-  namesClient(scanFile(file).specifiers, file, root);
+  namesClient(scanFile(file).imports, file, root);
 
 /** Whether a file may begin or end a Kafka transaction. */
 export function spellsOperation(file: string, root: string): boolean {
@@ -88,9 +98,11 @@ const PROPERTIES = { importsClient, spellsOperation };
 
 const verdicts = perProject(() => new Map<string, boolean>());
 
-/** Whether a file, or one that it imports directly or indirectly, has a property. */
+/** Whether a file, or one that it depends on directly or indirectly, has a property. */
 export function reaches(file: string, root: string, property: keyof typeof PROPERTIES): boolean {
   const known = verdicts(property, root);
+  const cached = known.get(file);
+  if (cached !== undefined) return cached;
   const importers = new Map<string, string | undefined>([[file, undefined]]);
   for (const [at] of importers) {
     const verdict = known.get(at);
@@ -103,13 +115,4 @@ export function reaches(file: string, root: string, property: keyof typeof PROPE
   }
   for (const [at] of importers) known.set(at, false);
   return false;
-}
-
-/** Those of the names that a text has as words. */
-export function mentionedIn(text: string, names: Iterable<string>): string[] {
-  return [...names].filter((name) => {
-    for (let at = text.indexOf(name); at >= 0 && name !== ''; at = text.indexOf(name, at + name.length))
-      if (!/[\w$]/.test(text.charAt(at - 1) + text.charAt(at + name.length))) return true;
-    return false;
-  });
 }

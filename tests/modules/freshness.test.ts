@@ -21,12 +21,12 @@ const callersOf = (specifier: string, count: number): Files =>
     ]),
   );
 
-const projectOf = (files: Files, specifier = './lib/index.js', count = 6): TestProject =>
+const projectOf = (files: Files, specifier = './lib/index.js'): TestProject =>
   new TestProject({
     'kafka.js': KAFKA_MODULE,
     'lib/index.js': "export * from './helper.js';",
     'lib/helper.js': HELPER,
-    ...callersOf(specifier, count),
+    ...callersOf(specifier, 6),
     ...files,
   });
 
@@ -94,7 +94,9 @@ describe('the next lint sees', () => {
 });
 
 it('the files of a batch share the check for changes', async () => {
-  const project = projectOf({}, './lib/index.js', 100);
+  const project = new TestProject(
+    Object.fromEntries(Array.from({ length: 100 }, (_, index) => [`${index}.js`, ''])),
+  );
   const eslint = eslintIn(project);
   await eslint.lintFiles('.');
   let reads = 0;
@@ -159,7 +161,7 @@ it('memory stays flat while a dependency keeps changing', () => {
     collect();
     return process.memoryUsage().heapUsed;
   };
-  const before = heapAfter(0, 5);
+  const before = heapAfter(0, 2);
 
-  expect(heapAfter(5, 35) - before).toBeLessThan(7_000_000);
+  expect(heapAfter(2, 18) - before).toBeLessThan(4_000_000);
 });

@@ -100,3 +100,48 @@ it('the gate says why a file is not analysed', () => {
     reasonFor(project, 'topic.js'),
   ]).toEqual(Object.keys(SKIP_REASONS));
 });
+
+describe('a file that imports its way to a transaction', () => {
+  const reasonWith = (text: string): string | undefined =>
+    reasonFor(
+      new TestProject({
+        'kafka.js': `${KAFKA_MODULE} export const bus = { start: ${ATOMICALLY.replace(' atomically', '')} };`,
+        'topics.js': "export const TOPIC = 'orders';",
+        'limits.js': 'export const LIMIT = 1;',
+        'all.js':
+          "export { bus } from './kafka.js'; export { TOPIC } from './topics.js'; export * from './limits.js';",
+        'config.js': "import './kafka.js'; export const config = globalThis.services;",
+        'orders.js': text,
+      }),
+      'orders.js',
+    );
+  const CONFIG = "import { config } from './config.js';";
+
+  it.each([
+    ['takes other names from a barrel', "import { TOPIC, LIMIT } from './all.js'; job.start();"],
+    ['has the import only in a comment', "// import { bus } from './all.js';\njob.start();"],
+    ['has the method only in a comment', `${CONFIG}\n/**\n * config.bus.start()\n */`],
+    [
+      'reads data under the name of the method',
+      `${CONFIG} const at = node.start; log(at.line, range.start + 1);`,
+    ],
+  ])('is not analysed if it %s', (_, text) => {
+    expect(reasonWith(text)).toMatch(/^(?:no-transaction|transaction-not-used)$/);
+  });
+
+  it.each([
+    ['calls the method', `${CONFIG} config.bus.start();`],
+    ['takes it from a barrel', "import { TOPIC, bus as mq } from './all.js'; mq.start();"],
+    ['has a comment among its imports', "import { TOPIC, /* , */ bus } from './all.js'; bus.start();"],
+    ['passes the method on', `${CONFIG} app.post('/', config.bus.start);`],
+    ['binds it', `${CONFIG} const run = config.bus.start.bind(config.bus);`],
+    ['calls it under another name', `${CONFIG} const run = config.bus.start; run();`],
+    ['exports it under another name', `${CONFIG} export const run = config.bus.start;`],
+    [
+      'imports it as a JSDoc type',
+      "/** @param {import('./kafka.js').bus} bus */\nconst run = (bus) => bus.start();",
+    ],
+  ])('is analysed if it %s', (_, text) => {
+    expect(reasonWith(text)).toBeUndefined();
+  });
+});
