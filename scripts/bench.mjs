@@ -1,15 +1,16 @@
 // Measures what the plugin costs, as ratios of CPU time. Every measurement runs in a process of its own.
 //
-//   npm run bench -- [peers] [startup] [no-kafka] [growth] [--project FOLDER] [--rounds 3]
+//   npm run bench -- [peers] [startup] [no-kafka] [growth] [--project FOLDER]... [--rounds 3]
 //
 // Without arguments it runs the four parts. --project lints a repository, or each checkout in a folder that is not a repository itself;
-// it writes nothing there and runs none of its code. The exit code is 1 if a larger program loses findings.
+// it writes nothing there and runs none of its code. The exit code is 1 if a larger program loses findings or takes over a minute.
 
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { ESLint } from 'eslint';
 import { benchGrowth } from './bench/growth.mjs';
-import { benchNoKafka, benchPeers, benchProject, benchStartup } from './bench/projects.mjs';
+import { benchNoKafka, benchPeers, benchStartup } from './bench/projects.mjs';
+import { benchRepositories, checkoutsIn } from './bench/repositories.mjs';
 import { builtPlugin } from './built-plugin.mjs';
 
 /** @type {Readonly<Record<string, (rounds: number) => string>>} */
@@ -17,7 +18,7 @@ const PARTS = { peers: benchPeers, startup: benchStartup, 'no-kafka': benchNoKaf
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { project: { type: 'string' }, rounds: { type: 'string', default: '3' } },
+  options: { project: { type: 'string', multiple: true }, rounds: { type: 'string', default: '3' } },
 });
 const unknown = positionals.find((name) => !Object.hasOwn(PARTS, name));
 if (unknown !== undefined)
@@ -25,12 +26,13 @@ if (unknown !== undefined)
 const rounds = Number(values.rounds);
 if (!Number.isSafeInteger(rounds) || rounds < 1)
   throw new RangeError(`--rounds must be a positive integer: ${values.rounds}`);
+const checkouts = values.project?.flatMap(checkoutsIn);
 
 await builtPlugin();
 process.stdout.write(
   `CPU time, least of ${rounds} runs. ${availableParallelism()} cores, Node.js ${process.versions.node}, ESLint ${ESLint.version}.\n`,
 );
-const isAll = positionals.length === 0 && values.project === undefined;
+const isAll = positionals.length === 0 && !checkouts;
 for (const [name, part] of Object.entries(PARTS))
   if (isAll || positionals.includes(name)) process.stdout.write(`\n${part(rounds)}`);
-if (values.project !== undefined) process.stdout.write(`\n${benchProject(values.project, rounds)}`);
+if (checkouts) process.stdout.write(`\n${benchRepositories(checkouts, rounds)}`);

@@ -4,6 +4,7 @@ import { measure } from './measure.mjs';
 import { table } from './table.mjs';
 
 const FACTOR = 10;
+const TIME_LIMIT_MS = 60_000;
 
 const HEAD = `import { Kafka } from 'kafkajs';
 const producer = new Kafka({ brokers: [] }).producer({ transactionalId: 'orders', idempotent: true, maxInFlightRequests: 1 });
@@ -12,22 +13,25 @@ const producer = new Kafka({ brokers: [] }).producer({ transactionalId: 'orders'
 /** @type {(count: number, piece: (index: number) => string) => string} */
 const repeat = (count, piece) => Array.from({ length: count }, (_, index) => piece(index)).join('\n');
 
-const send = (/** @type {number} */ index) =>
-  `await tx.send({ topic: 'topic${index}', messages: [{ value: order.id }] });`;
+const sending = (/** @type {number} */ index) =>
+  `tx.send({ topic: 'topic${index}', messages: [{ value: order.id }] })`;
+
+const send = (/** @type {number} */ index) => `await ${sending(index)};`;
 
 const ABORT = 'await tx.abort().catch((abortError) => console.error(abortError));';
 
 /**
  * A function with one mistake, after its steps: it aborts when the commit fails.
  *
- * @type {(name: string, steps: string) => string}
+ * @type {(name: string, steps: string, handling?: string) => string}
  */
-const transaction = (name, steps) => `export async function ${name}(order) {
+const transaction = (name, steps, handling = '') => `export async function ${name}(order) {
   const tx = await producer.transaction();
   try {
     ${steps}
     await tx.commit();
   } catch (error) {
+    ${handling}
     ${ABORT}
     throw error;
   }
@@ -72,9 +76,50 @@ const SHAPES = [
         ),
       ),
   },
+  {
+    name: "tests of the error's text in a handler",
+    size: 20,
+    text: (size) =>
+      transaction(
+        'publish',
+        send(0),
+        repeat(
+          size,
+          (index) => `if (error.message.includes('cause ${index}')) console.warn('hint ${index}');`,
+        ),
+      ),
+  },
+  {
+    name: 'branches with an unknown call in a handler',
+    size: 20,
+    text: (size) =>
+      transaction(
+        'publish',
+        send(0),
+        repeat(size, (index) => `if (order.wants${index}) order.notify${index}();`),
+      ),
+  },
+  {
+    name: 'sends in a promise chain',
+    size: 20,
+    text: (size) =>
+      transaction(
+        'publish',
+        `await Promise.resolve()${repeat(size, (index) => `.then(() => ${sending(index)})`)};`,
+      ),
+  },
+  {
+    name: 'sends in a promise chain, with a handler each',
+    size: 20,
+    text: (size) =>
+      transaction(
+        'publish',
+        `await Promise.resolve()${repeat(size, (index) => `.then(() => ${sending(index)}).catch((error) => { if (order.wants${index}) order.notify${index}(); throw error; })`)};`,
+      ),
+  },
 ];
 
-/** Sets the exit code if a program's mistakes are not all reported. */
+/** Sets the exit code if a program's mistakes are not all reported, or its lint does not finish. */
 export function benchGrowth(/** @type {number} */ rounds) {
   const rows = SHAPES.map(({ name, size, text, mistakes = () => 1 }) => {
     const sizes = [size, size * FACTOR];
@@ -83,8 +128,12 @@ export function benchGrowth(/** @type {number} */ rounds) {
       text: HEAD + text(count),
       rule: 'no-abort-after-commit',
     }));
-    const [small, large] = measure('growth-process.mjs', jobs, rounds);
-    if (!small || !large) throw new Error(`No measurement of ${name}.`);
+    const title = `${sizes.join(' / ')} ${name}`;
+    const [small, large] = measure('growth-process.mjs', jobs, rounds, TIME_LIMIT_MS);
+    if (!small || !large) {
+      process.exitCode = 1;
+      return [title, `over ${TIME_LIMIT_MS}`, '', '', '', 'WRONG'];
+    }
     const isComplete = small.reports === mistakes(size) && large.reports === mistakes(size * FACTOR);
     if (!isComplete) process.exitCode = 1;
     const growth = (/** @type {'time' | 'memory'} */ key) => [
@@ -92,7 +141,7 @@ export function benchGrowth(/** @type {number} */ rounds) {
       (large[key] / small[key]).toFixed(1),
     ];
     return [
-      `${sizes.join(' / ')} ${name}`,
+      title,
       ...growth('time'),
       ...growth('memory'),
       `${small.reports} / ${large.reports}${isComplete ? '' : ' WRONG'}`,

@@ -53,7 +53,6 @@ const SETUPS = {
   ],
   'no-floating-promises': () =>
     typed(({ configs }) => [configs.base, { rules: { '@typescript-eslint/no-floating-promises': 'error' } }]),
-  'recommended-type-checked': () => typed(({ configs }) => configs.recommendedTypeChecked),
 };
 
 const hasTypeScript = job.files.some((file) => /\.[cm]?tsx?$/.test(file));

@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 
 /**
@@ -7,6 +7,9 @@ import { join } from 'node:path';
  * @property {number} memory Peak memory in MiB.
  * @property {number} reports
  * @property {number} unparsed The number of files with a syntax error.
+ * @property {number} [files]
+ * @property {number} [limits] The reports that say that the analysis has reached a limit.
+ * @property {{ file: string, time: number } | undefined} [slowest] The file in which the plugin's rules took longest.
  */
 
 /**
@@ -16,19 +19,24 @@ import { join } from 'node:path';
  * @param {string} script Reads a job as JSON from its standard input and prints a {@link Usage}.
  * @param {readonly object[]} jobs
  * @param {number} rounds
- * @returns {Usage[]}
+ * @param {number} [timeout] For one process, in milliseconds.
+ * @returns {Usage[]} Empty if a process has run out of time.
  */
-export function measure(script, jobs, rounds) {
+export function measure(script, jobs, rounds, timeout) {
   /** @type {Usage[]} */
   const least = [];
   for (let round = 0; round < rounds; round++) {
     for (const [index, job] of jobs.entries()) {
-      const output = execFileSync(process.execPath, [join(import.meta.dirname, script)], {
+      const { stdout, status, error } = spawnSync(process.execPath, [join(import.meta.dirname, script)], {
         input: JSON.stringify(job),
         encoding: 'utf8',
+        stdio: ['pipe', 'pipe', 'inherit'],
+        timeout,
       });
+      if (error && 'code' in error && error.code === 'ETIMEDOUT') return [];
+      if (status !== 0) throw new Error(`${script} failed.`, { cause: error });
       /** @type {Usage} */
-      const usage = JSON.parse(output);
+      const usage = JSON.parse(stdout);
       const { time, memory } = least[index] ?? usage;
       least[index] = { ...usage, time: Math.min(time, usage.time), memory: Math.min(memory, usage.memory) };
     }

@@ -1,8 +1,8 @@
 // The cost of linting files on disk, as a ratio to linting them without rules.
 
-import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { root } from '../built-plugin.mjs';
 import { measure } from './measure.mjs';
 import { table } from './table.mjs';
@@ -110,19 +110,3 @@ export const benchNoKafka = (/** @type {number} */ rounds) =>
       cpSync(join(root, 'node_modules', 'eslint', name), join(folder, name), { recursive: true });
     return compare('A project without Kafka', folder, ['empty rules', 'this plugin'], { rounds });
   });
-
-/** @type {(path: string, rounds: number) => string} */
-export function benchProject(path, rounds) {
-  const folder = resolve(path);
-  if (!existsSync(folder)) throw new Error(`--project: ${folder} does not exist.`);
-  const isRepository = ['package.json', '.git'].some((name) => existsSync(join(folder, name)));
-  const checkouts = isRepository
-    ? [folder]
-    : readdirSync(folder, { withFileTypes: true })
-        .filter((entry) => entry.isDirectory())
-        .map(({ name }) => join(folder, name));
-  if (checkouts.length === 0) throw new Error(`--project: ${folder} is no repository and contains none.`);
-  return checkouts
-    .map((cwd) => compare(basename(cwd), cwd, ['this plugin', 'recommended-type-checked'], { rounds }))
-    .join('\n');
-}
