@@ -56,7 +56,7 @@ export function createTransactionRunner(createProducer: () => Producer): Transac
 
   function enqueue<T>(task: () => Promise<T>): Promise<T> {
     const result = queue.then(task);
-    queue = result.catch(() => undefined);
+    queue = Promise.allSettled([result]);
     return result;
   }
 

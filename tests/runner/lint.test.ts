@@ -53,6 +53,12 @@ describe.each(RUNNER_CLIENTS)('the runner for %s', (client) => {
     });
   });
 
+  it('is clean under calls that all start at once', async () => {
+    const body = `export const publish = (values) => Promise.all(values.map((value) => runner.run((transaction) => ${send})));`;
+
+    expect(await rulesReporting(client, 'ts', body)).toEqual([]);
+  });
+
   it('does not hide a retry of work that is in doubt', async () => {
     const retrying = (test: string): string => `export async function publish(value) {
       for (let attempt = 1; ; attempt += 1) {
