@@ -56,7 +56,7 @@ export function createTransactionRunner(createProducer: () => Producer): Transac
 
   function enqueue<T>(task: () => Promise<T>): Promise<T> {
     const result = queue.then(task);
-    queue = Promise.allSettled([result]);
+    queue = result.catch(() => undefined);
     return result;
   }
 

@@ -62,7 +62,7 @@ export function createTransactionRunner<K, V, HK, HV>(
 
   function enqueue<T>(task: () => Promise<T>): Promise<T> {
     const result = queue.then(task);
-    queue = Promise.allSettled([result]);
+    queue = result.catch(() => undefined);
     return result;
   }
 

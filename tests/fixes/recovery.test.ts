@@ -88,12 +88,15 @@ describe('a swallowed error in eachMessage is rethrown', () => {
     expect(offer(`${CONFLUENT}\n${WRITE}\n${consumed(run())}`)).toContain('console.error(e); throw e;');
   });
 
-  it('automatically where kafkajs gets a new producer and the transaction carries the offsets', () => {
+  it('automatically where the transaction carries the offsets only if the process ends', () => {
     const code = replacing(`const tx = await producer.transaction();
       try { await tx.send(m); await tx.sendOffsets(m); } catch (e) { await undo(tx); throw e; }
       await tx.commit();`);
 
-    expect(offer(code)).toContain('console.error(e); throw e;');
+    expect(offer(code)).toEqual(['Rethrow `e`.']);
+    expect(offer(code.replace('producer = make(); throw e;', 'process.exit(1);'))).toContain(
+      'console.error(e); throw e;',
+    );
   });
 
   it('by a suggestion where kafkajs would drop the redelivered record', () => {

@@ -46,7 +46,8 @@ export function losesRecovery(before: readonly Breakage[], after: readonly Break
 
 /**
  * The calls after whose failure a consumer delivers a record again that can then be lost or doubled. It is lost if it goes to a producer
- * that drops it as a duplicate. It is doubled if another producer repeats a commit that succeeded without the consumer's offsets.
+ * that drops it as a duplicate. It is doubled if another producer repeats a commit that succeeded. Offsets in the transaction prevent
+ * that only after a restart: a running consumer delivers again from its own position.
  */
 export function riskyRedeliveries(
   entryPoints: readonly EntryPoint[],
@@ -59,7 +60,7 @@ export function riskyRedeliveries(
       ({ client, operation, fate, isFailure }) =>
         isFailure &&
         (NEVER_REUSED.includes(fate)
-          ? operation === 'commit' && !sendsOffsets
+          ? operation === 'commit' && !(sendsOffsets && fate === 'exits')
           : operation === 'send' && breaksOnFailedSend(client)),
     );
     return risky.length > 0 && isConsumerCallback(source, node)

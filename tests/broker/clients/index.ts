@@ -26,11 +26,16 @@ function extraClients(): TestClient[] {
   ];
 }
 
+export const IS_EXTRA = process.env['KAFKA_TEST_CLIENTS'] === 'extra';
+
+/** The clients that `npm ci` provides. */
+export const STANDARD_CLIENTS: readonly TestClient[] = [
+  kafkajsClient,
+  platformaticClient('Platformatic 1', platformatic1),
+];
+
 /** The clients of this run. */
-export const CLIENTS: readonly TestClient[] =
-  process.env['KAFKA_TEST_CLIENTS'] === 'extra'
-    ? extraClients()
-    : [kafkajsClient, platformaticClient('Platformatic 1', platformatic1)];
+export const CLIENTS: readonly TestClient[] = IS_EXTRA ? extraClients() : STANDARD_CLIENTS;
 
 /** The clients of this run that have one of these profiles. */
 export const clientsOf = (...profiles: readonly TestClient['profile'][]): TestClient[] =>

@@ -13,9 +13,10 @@ import type { Application } from './scenario.js';
 export interface Program {
   readonly language: string;
   readonly code: string;
-  /** It only reports errors, and relies on being restarted after one. */
-  readonly needsRestart?: true;
 }
+
+/** A pipeline exports `run`, and any other program publishes. */
+export const isPipeline = ({ code }: Program): boolean => code.includes('function run(');
 
 export const readDocument = (file: string): string =>
   readFileSync(path.join(import.meta.dirname, '../../..', file), 'utf8');

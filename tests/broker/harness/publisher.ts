@@ -8,7 +8,7 @@ import type { Application } from './scenario.js';
 type Entry = (...args: unknown[]) => unknown;
 
 /** Publishes each value as one record. */
-export type Publish = (...values: string[]) => Promise<void>;
+type Publish = (...values: string[]) => Promise<void>;
 
 const kafkaFor = (application: Application, client: TestClient): kafkajs.Kafka =>
   new (client.moduleFor(application) as typeof kafkajs).Kafka({ brokers: [application.address] });
@@ -32,7 +32,7 @@ const parametersOf = (entry: Entry): string[] =>
 
 /**
  * Loads a program that exports `publish`, `finish`, `rollBack` or the NestJS service `Orders`. The last two functions get a
- * transaction in which the records have been sent. A program that takes its producer from the caller gets a new one after each error.
+ * transaction in which the records have been sent.
  */
 export async function startPublisher(
   application: Application,
@@ -80,9 +80,5 @@ export async function startPublisher(
     });
   }
 
-  return (...values) =>
-    call(values).catch((error: unknown) => {
-      producer = undefined;
-      throw error;
-    });
+  return (...values) => call(values);
 }

@@ -1,11 +1,10 @@
 // What "correct" means for a program on the broker: the two workloads, each run through one fault.
 
 import { expect } from 'vitest';
-import { RUNNER_SPECIFIER } from '../../runner/runners.js';
 import type { TestClient } from '../clients/client.js';
 import { inject, type Fault, type Injection } from './faults.js';
 import { loadProgram, type Program } from './program.js';
-import { startPublisher, type Publish } from './publisher.js';
+import { startPublisher } from './publisher.js';
 import { Scenario, type Application } from './scenario.js';
 import { waitUntil } from './wait.js';
 
@@ -16,8 +15,8 @@ interface RunnerError {
 }
 
 /**
- * Every acknowledged record is delivered exactly once, every other at most once, and publishing works again after the fault. A program
- * with a runner gets three calls at once, and a record that it calls aborted is not delivered.
+ * Every acknowledged record is delivered exactly once, every other at most once, and publishing works again after the fault. The program
+ * gets three calls at once, and a record that its runner calls aborted is not delivered.
  */
 export async function expectPublisherSurvives(
   client: TestClient,
@@ -25,10 +24,7 @@ export async function expectPublisherSurvives(
   fault: Fault,
 ): Promise<void> {
   await Scenario.run({ ...fault.options }, async (scenario) => {
-    const start = async (): Promise<Publish> =>
-      startPublisher(await scenario.startApplication(), client, program);
-    let publish = await start();
-    const hasRunner = program.code.includes(RUNNER_SPECIFIER);
+    const publish = await startPublisher(await scenario.startApplication(), client, program);
     const acknowledged: string[] = [];
     const rejected = new Map<string, RunnerError>();
     let count = 0;
@@ -41,12 +37,11 @@ export async function expectPublisherSurvives(
         return true;
       } catch (error) {
         rejected.set(value, error as RunnerError);
-        if (program.needsRestart) publish = await start();
         return false;
       }
     }
     async function round(name: string, bytes?: number): Promise<boolean> {
-      const results = [attempt(name, bytes), ...(hasRunner ? [attempt(name), attempt(name)] : [])];
+      const results = [attempt(name, bytes), attempt(name), attempt(name)];
       return (await Promise.all(results)).every(Boolean);
     }
     // A loaded machine causes time-outs of its own, which a program may report. One that is stuck fails every attempt.
@@ -66,7 +61,7 @@ export async function expectPublisherSurvives(
     const delivered = (await scenario.delivered()).map((value) => value.replaceAll('"', '').trim());
     expect(delivered).toEqual([...new Set(delivered)]);
     expect(delivered).toEqual(expect.arrayContaining(acknowledged));
-    for (const [value, error] of hasRunner ? rejected : []) {
+    for (const [value, error] of rejected) {
       expect(error.name, value).toBe('TransactionError');
       if (error.outcome !== 'in-doubt') expect(delivered).not.toContain(value);
     }

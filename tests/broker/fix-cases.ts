@@ -1,0 +1,183 @@
+// Services with the mistakes for which the rules about retries, aborts and swallowed errors offer a change.
+
+import type { ClientId } from '../../src/clients/index.js';
+import { DIALECTS } from '../runner/programs.js';
+
+export interface FixCase {
+  readonly rule: string;
+  readonly name: string;
+  readonly profile: ClientId;
+  readonly code: string;
+  /** Adds the code that calls it from outside, which is not linted. */
+  readonly withCaller?: (code: string) => string;
+}
+
+/** How a client connects, begins and closes. */
+const CALLS = {
+  kafkajs: { connect: 'await producer.connect();', begin: 'transaction', close: 'disconnect' },
+  confluent: { connect: 'await producer.connect();', begin: 'transaction', close: 'disconnect' },
+  platformatic: { connect: '', begin: 'beginTransaction', close: 'close' },
+} as const;
+
+const ABORT = 'await transaction.abort().catch((abortError) => console.error(abortError));';
+const COMMIT = 'await transaction.commit();';
+
+function dialectOf(profile: keyof typeof CALLS) {
+  const { connect, begin, close } = CALLS[profile];
+  const send = `await ${DIALECTS[profile].send};`;
+  const head = `${DIALECTS[profile].head.replace(/^const consumer = .*$/m, '')}\nlet producer = createProducer();\n${connect}`;
+  const replace = `await producer.${close}().catch((closeError) => console.error(closeError));\nproducer = createProducer();\n${connect}`;
+  const start = `const transaction = await producer.${begin}();`;
+  /** A service whose `publish` calls `write(value)`, and handles its error. */
+  const service = (write: string, handler: string): string => `${head}
+async function write(value) {
+${write}
+}
+export async function publish(value) {
+  try {
+    await write(value);
+  } catch (error) {
+    ${handler}
+    return { error };
+  }
+}`;
+  return {
+    send,
+    head,
+    replace,
+    start,
+    /** A transaction that aborts and rethrows if `body` fails. */
+    transaction: (body: string): string =>
+      `${start}\ntry {\n${body}\n} catch (error) {\n${ABORT}\nthrow error;\n}\n${COMMIT}`,
+    retryLoop: `for (let left = 2; ; left -= 1) {\ntry {\n${send}\nbreak;\n} catch (error) {\nif (left === 0) throw error;\n}\n}`,
+    resend: `try {\n${send}\n} catch (error) {\n${send}\n}`,
+    swallowing: `${start}\ntry {\n${send}\n} catch (error) {\nconsole.error(error);\nawait transaction.abort();\nreturn;\n}\n${COMMIT}`,
+    keeping: (write: string): string => service(write, ''),
+    replacing: (write: string): string => service(write, replace),
+    exiting: (write: string): string => service(write, 'process.exit(1);'),
+    /** A service whose callers are unknown, and keep the producer. */
+    exporting: (write: string): string => `${head}\nexport async function publish(value) {\n${write}\n}`,
+  };
+}
+
+const kafkajs = dialectOf('kafkajs');
+const confluent = dialectOf('confluent');
+const platformatic = dialectOf('platformatic');
+
+/** A module that gets its producer from a caller, who does what the suggestion asks: replace it after an error. */
+const borrowing = (write: string): Pick<FixCase, 'code' | 'withCaller'> => ({
+  code: `/** @param {import('kafkajs').Producer} producer */\nexport async function write(producer, value) {\n${write}\n}`,
+  withCaller: (code) =>
+    `${kafkajs.replacing('await write(producer, value);').replaceAll('write(value)', 'call(value)')}\n${code}`,
+});
+
+/** A kafkajs pipeline whose `charge` swallows errors. `handler` gets those that leave it. */
+const pipeline = (handler: string): string => `${kafkajs.head}
+async function forward({ topic, partition, message }) {
+  ${kafkajs.transaction(`await transaction.send({ topic: 'payments', messages: [{ key: message.key, value: message.value }] });
+  await transaction.sendOffsets({
+    consumerGroupId: 'payments',
+    topics: [{ topic, partitions: [{ partition, offset: (BigInt(message.offset) + 1n).toString() }] }],
+  });`)}
+}
+async function charge(payload) {
+  try {
+    await forward(payload);
+  } catch (error) {
+    console.error(error);
+  }
+}
+export async function run() {
+  const consumer = kafka.consumer({ groupId: 'payments' });
+  await consumer.connect();
+  await consumer.subscribe({ topics: ['orders'], fromBeginning: true });
+  consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || process.exit(1));
+  await consumer.run({
+    autoCommit: false,
+    async eachMessage(payload) {
+      try {
+        await charge(payload);
+      } catch (error) {
+        ${handler}
+        throw error;
+      }
+    },
+  });
+}`;
+
+type Cases = readonly (readonly [
+  name: string,
+  profile: ClientId,
+  code: string | Pick<FixCase, 'code' | 'withCaller'>,
+])[];
+
+const casesOf = (rule: string, cases: Cases): FixCase[] =>
+  cases.map(([name, profile, code]) => ({
+    rule,
+    name,
+    profile,
+    ...(typeof code === 'string' ? { code } : code),
+  }));
+
+const abortLoop = `for (let left = 3; left > 0; left -= 1) {\ntry {\nawait transaction.abort();\nbreak;\n} catch (abortError) {\nconsole.error(abortError);\n}\n}`;
+const abortableCheck = (test: string): string =>
+  `try {\nawait transaction.abort();\n} catch (abortError) {\nif (${test}) console.error('Abort again');\nconsole.error(abortError);\n}`;
+const aborting = ({ start, send }: typeof kafkajs, abort: string): string =>
+  `${start}\ntry {\n${send}\n} catch (error) {\n${abort}\nthrow error;\n}\n${COMMIT}`;
+const commitInTry = (handler: string): string =>
+  `${kafkajs.start}\ntry {\n${kafkajs.send}\n${COMMIT}\n} catch (error) {\n${handler}\n}`;
+
+// prettier-ignore
+export const FIX_CASES: readonly FixCase[] = [
+  ...casesOf('no-transactional-send-retry', [
+    ['a loop, and a new producer', 'kafkajs', kafkajs.replacing(kafkajs.transaction(kafkajs.retryLoop))],
+    ['a resend, and an exit', 'platformatic', platformatic.exiting(platformatic.transaction(platformatic.resend))],
+    ['a loop', 'confluent', confluent.keeping(confluent.transaction(confluent.retryLoop))],
+    ["a loop on the caller's producer", 'kafkajs', borrowing(kafkajs.transaction(kafkajs.retryLoop))],
+    ["a resend on the caller's producer", 'kafkajs', borrowing(kafkajs.transaction(kafkajs.resend))],
+    ["recursion without an abort on the caller's producer", 'kafkajs', borrowing(`async function send(transaction) {\ntry {\n${kafkajs.send}\n} catch (error) {\nawait send(transaction);\n}\n}\n${kafkajs.start}\nawait send(transaction);\n${COMMIT}`)],
+  ]),
+  ...casesOf('no-abortable-handling-around-abort', [
+    ['a check', 'platformatic', platformatic.replacing(aborting(platformatic, abortableCheck("abortError.findBy('apiId', 'TRANSACTION_ABORTABLE')")))],
+    ['a check with a comment', 'confluent', confluent.keeping(aborting(confluent, abortableCheck('abortError.abortable /* KIP-890 */')))],
+    ['a loop in a handler', 'kafkajs', kafkajs.keeping(aborting(kafkajs, abortLoop))],
+    ['a loop in a function', 'kafkajs', `${kafkajs.keeping(aborting(kafkajs, 'await rollBack(transaction).catch((abortError) => console.error(abortError));'))}\nasync function rollBack(transaction) {\n${abortLoop}\n}`],
+  ]),
+  ...casesOf('require-application-recoverable-path', [
+    ['a handler that logs', 'kafkajs', kafkajs.keeping(kafkajs.swallowing)],
+    ['a handler that logs', 'confluent', confluent.keeping(confluent.swallowing)],
+    ['an empty handler', 'platformatic', platformatic.keeping(`${platformatic.transaction(platformatic.send).replace(COMMIT, 'await transaction.commit().catch(() => {});')}`)],
+    ['a handler that logs, for unknown callers', 'kafkajs', kafkajs.exporting(kafkajs.swallowing)],
+    ['an empty handler, for unknown callers', 'kafkajs', kafkajs.exporting(kafkajs.transaction(kafkajs.send).replace(COMMIT, 'await transaction.commit().catch(() => {});'))],
+    ['eachMessage', 'kafkajs', pipeline('')],
+    ['eachMessage, and a new producer', 'kafkajs', pipeline(kafkajs.replace)],
+    ['eachMessage, and an exit', 'kafkajs', pipeline('process.exit(1);')],
+    ['a function with a callback', 'platformatic', {
+      code: `${platformatic.head}\nexport async function save(value, done) {\n${platformatic.transaction(platformatic.send).replace(COMMIT, 'transaction.commit((error) => {\nif (error) console.error(error);\ndone(null);\n});')}\n}`,
+      withCaller: (code) => `${code}\nexport const publish = (value) => new Promise((resolve, reject) => save(value, (error) => resolve({ error })).catch(reject));`,
+    }],
+    ['a script', 'kafkajs', {
+      code: `${kafkajs.head.replace(CALLS.kafkajs.connect, '')}\nasync function main() {\n${CALLS.kafkajs.connect}\nconst value = process.argv[2];\n${kafkajs.transaction(kafkajs.send)}\n}\nmain().catch((error) => {\nconsole.error(error);\n});`,
+      // Each record is a run of the script, after its import.
+      withCaller: (code) => `${code.replace('\nmain(', '\nawait main(').replace('\n', '\nexport async function publish(value) {\nconst process = { argv: [0, 1, value] };\n')}\nreturn { error: process.exitCode };\n}`,
+    }],
+  ]),
+  ...casesOf('no-abort-after-commit', [
+    ['a commit in the try', 'kafkajs', kafkajs.keeping(commitInTry('await transaction.abort();\nthrow error;'))],
+    ['a commit in a try of its own', 'kafkajs', kafkajs.keeping(kafkajs.transaction(kafkajs.send).replace(COMMIT, `try {\n${COMMIT}\n} catch (error) {\nawait transaction.abort();\nconsole.error(error);\nthrow error;\n}`))],
+    ['a flag', 'kafkajs', kafkajs.keeping(`${kafkajs.start}\nlet isDone = false;\ntry {\n${kafkajs.send}\n${COMMIT}\nisDone = true;\n} finally {\nif (!isDone) await transaction.abort();\n}`)],
+    ['a handler that falls through', 'kafkajs', kafkajs.exporting(commitInTry('await transaction.abort().catch(() => {});'))],
+    ['a handler that closes a fenced producer', 'kafkajs', kafkajs.exporting(commitInTry(`${ABORT}\nif ((error.cause ?? error).type === 'INVALID_PRODUCER_EPOCH') {\n${kafkajs.replace}\n}\nthrow error;`))],
+  ]),
+];
+
+/** The change that must not be offered. */
+export const RETRY_ON_KEPT_PRODUCER = {
+  withRetry: {
+    rule: 'no-transactional-send-retry',
+    name: 'a loop',
+    profile: 'kafkajs',
+    code: kafkajs.keeping(kafkajs.transaction(kafkajs.retryLoop)),
+  },
+  withoutRetry: kafkajs.keeping(kafkajs.transaction(kafkajs.send)),
+} as const;

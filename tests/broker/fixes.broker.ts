@@ -1,0 +1,104 @@
+// The policy of docs/fixes.md on a real broker: each change that the plugin offers for a case, before and after, under each fault.
+// `npm run test:broker` runs the autofixes for its clients, and `test:broker:extra` everything else.
+
+import { describe, expect, it } from 'vitest';
+import { rules } from '../../src/rules/index.js';
+import { messagesOf } from '../lint.js';
+import type { TestClient } from './clients/client.js';
+import { CLIENTS, IS_EXTRA, STANDARD_CLIENTS } from './clients/index.js';
+import { FIX_CASES, RETRY_ON_KEPT_PRODUCER, type FixCase } from './fix-cases.js';
+import { damageUnder } from './harness/damage.js';
+import { ALL_FAULTS, FAULTS } from './harness/faults.js';
+import { isPipeline, type Program } from './harness/program.js';
+
+interface Offer {
+  /** `autofix`, or the message id of a suggestion. */
+  readonly kind: string;
+  readonly before: Program;
+  readonly after: Program;
+}
+
+const programOf = (code: string): Program => ({ language: 'js', code });
+
+function offersFor({ rule, code, withCaller = (text) => text }: FixCase): Offer[] {
+  return messagesOf(code, 'service.js')
+    .filter(({ ruleId }) => ruleId === `kafka-transactions/${rule}`)
+    .flatMap(({ fix, suggestions = [] }) => [...(fix ? [{ fix, messageId: 'autofix' }] : []), ...suggestions])
+    .map(({ fix: { range, text }, messageId = '' }) => ({
+      kind: messageId,
+      before: programOf(withCaller(code)),
+      after: programOf(withCaller(code.slice(0, range[0]) + text + code.slice(range[1]))),
+    }));
+}
+
+const OFFERS = FIX_CASES.flatMap((one) => offersFor(one).map((offer) => ({ ...one, ...offer })));
+
+const clientsFor = ({ kind }: Offer): readonly TestClient[] =>
+  kind === 'autofix' ? CLIENTS : IS_EXTRA ? [...STANDARD_CLIENTS, ...CLIENTS] : [];
+
+const RUNS = OFFERS.flatMap((offer) =>
+  clientsFor(offer)
+    .filter(({ profile }) => profile === offer.profile)
+    .flatMap((client) =>
+      ALL_FAULTS.filter(({ needsOffsets }) => isPipeline(offer.before) || !needsOffsets).map(
+        (fault) =>
+          [
+            `${offer.rule}, ${offer.name}, ${offer.kind}: ${client.name}, ${fault.name}`,
+            offer,
+            client,
+            fault,
+          ] as const,
+      ),
+    ),
+);
+
+/** Suggestions that make the same edit as the autofix of a case. */
+const RUN_AS_AUTOFIX = ['moveCommit', 'removeAbort', 'markBefore'];
+
+describe('the cases', () => {
+  it.for(FIX_CASES)('get an offer: $rule, $name', (one) => {
+    expect(OFFERS.filter(({ code }) => code === one.code)).not.toEqual([]);
+  });
+
+  it.each([...new Set(FIX_CASES.map(({ rule }) => rule))])(
+    'cover the autofix and every suggestion of %s',
+    (rule) => {
+      const { messages } = rules[rule as keyof typeof rules].meta;
+      // A report describes the code, and a suggestion is an imperative.
+      const suggestions = Object.entries<string>(messages).filter(([, text]) => !/^(?:This|\{\{)/.test(text));
+      const kinds = OFFERS.filter((offer) => offer.rule === rule).map(({ kind }) => kind);
+
+      expect([...kinds, ...RUN_AS_AUTOFIX]).toEqual(
+        expect.arrayContaining(['autofix', ...suggestions.map(([id]) => id)]),
+      );
+    },
+  );
+});
+
+// A stall of the machine adds a time-out to the injected fault; a harmful change fails every attempt.
+describe.concurrent('on a real broker', { retry: 2 }, () => {
+  it.for(CLIENTS.filter(({ profile }) => profile === 'kafkajs'))(
+    '$name loses a record once a retry is removed and the producer is kept, so that change is not offered',
+    async (client) => {
+      const { withRetry, withoutRetry } = RETRY_ON_KEPT_PRODUCER;
+      const damages = [withRetry.code, withoutRetry].map((code) =>
+        damageUnder(client, programOf(code), FAULTS.produceLost),
+      );
+
+      expect(await Promise.all(damages)).toEqual([[], ['loses']]);
+      expect(offersFor(withRetry)).toEqual([]);
+    },
+  );
+
+  it.each(RUNS)('%s', async (_, { kind, before, after }, client, fault) => {
+    const [was, is] = await Promise.all([
+      damageUnder(client, before, fault),
+      damageUnder(client, after, fault),
+    ]);
+
+    // An autofix adds no kind of damage. A suggestion recovers wherever the original did.
+    if (kind === 'autofix' || was.length === 0)
+      expect(is.filter((damage) => !was.includes(damage))).toEqual([]);
+    else expect(is.includes('stuck') && !was.includes('stuck')).toBe(false);
+  });
+});
