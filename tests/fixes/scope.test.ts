@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { analyse } from '../../src/analysis/index.js';
 import { inserted } from '../../src/fixes/editing/change.js';
 import { scopeOf } from '../../src/fixes/verification/scope.js';
+import { messagesOf } from '../lint.js';
 import { sourceOf } from '../source-of.js';
 import { KAFKAJS } from './preludes.js';
 
@@ -45,4 +46,27 @@ it('selects the callbacks that a changed function registers', () => {
 
 it('selects all entry points where the top level runs the change', () => {
   expect(selectedIn(`async function helper(m) { ${SWALLOWS} }\nawait helper([]);`)).toContain('unrelated');
+});
+
+it('selects the entry points that share an error test with the changed code', () => {
+  expect(
+    selectedIn(`const isFenced = (e) => e.type === 'INVALID_PRODUCER_EPOCH';
+    export async function first(m) { try { await write(m); } catch (e) { console.warn(isFenced(e)); /* here */ } }
+    export async function second(m) { try { await write(m); } catch (e) { console.warn(isFenced(e)); throw e; } }`),
+  ).toEqual(['first', 'second']);
+});
+
+it('fixes a CommonJS module that also exports a function which is left out', () => {
+  const code = `const { Kafka } = require('kafkajs');
+  const producer = new Kafka({ brokers: ['b'] }).producer({ transactionalId: 't' });
+  async function publish(m) {
+    const tx = await producer.transaction();
+    try { await tx.send(m); } catch (e) { await tx.abort(); throw e; }
+    await tx.commit();
+  }
+  async function stop() { await producer.disconnect(); }
+  module.exports = { publish, stop };`;
+  const report = messagesOf(code, 'program.js').find(({ ruleId }) => ruleId?.endsWith('/no-unguarded-abort'));
+
+  expect(report?.fix?.text).toContain('AggregateError');
 });

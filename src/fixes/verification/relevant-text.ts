@@ -96,7 +96,7 @@ function definitionIn(statement: Statement): TSESTree.Node | undefined {
   return value && isFunction(value) ? value : undefined;
 }
 
-function topLevelOf(node: TSESTree.Node): Statement {
+export function topLevelOf(node: TSESTree.Node): Statement {
   let at = node;
   while (at.parent?.parent) at = at.parent;
   return at as Statement;
@@ -119,7 +119,7 @@ class Graph {
 }
 
 /** `module.exports = ...` or `exports.x = ...`. */
-const isCommonJsExport = (source: Source, statement: Statement): boolean =>
+export const isCommonJsExport = (source: Source, statement: Statement): boolean =>
   statement.type === T.ExpressionStatement &&
   statement.expression.type === T.AssignmentExpression &&
   /^(module\.exports|exports\.)/.test(source.getText(statement.expression.left));

@@ -142,7 +142,7 @@ export const hasPrivateParser = ({ languageOptions }: Context): boolean =>
 /** The file's parser or, under oxlint, the usual one for its extension. Undefined stands for ESLint's default. */
 function parserFor(extension: string, context: Context): Parser | undefined {
   if (!hasPrivateParser(context)) return (context.languageOptions as Options).parser;
-  return /^\.[cm]?tsx?$/.test(extension) ? (typescriptParser as Parser) : undefined;
+  return /^\.[cm]?tsx?$/.test(extension) ? typescriptParser : undefined;
 }
 
 const without = (options: object, keys: readonly string[]): object =>

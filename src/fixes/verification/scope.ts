@@ -1,6 +1,6 @@
 /*
  * Selects the entry points that a change concerns: those that execute the changed code, those that they register, and those that register
- * them. The others would give the same results again.
+ * them or share an error test with them. The others would give the same results again.
  */
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { Analysis, EntryPoint, FindingKind } from '../../analysis/result.js';
@@ -17,6 +17,13 @@ export interface Scope {
 
 /** These findings combine what several entry points do. */
 const WHOLE_FILE: ReadonlySet<FindingKind> = new Set(['auto-commit', 'invalid-producer']);
+
+/** These findings are dropped if another entry point makes the test true, handles the error or ends the transaction. */
+const EXCUSABLE: readonly FindingKind[] = ['dead-test', 'abortable-test', 'swallowed', 'left-open'];
+
+/** Whether some findings may be new only because the entry point that excuses them was skipped. */
+export const mayExcuse = ({ skipped }: Scope, newKinds: ReadonlySet<FindingKind>): boolean =>
+  skipped.size > 0 && EXCUSABLE.some((kind) => newKinds.has(kind));
 
 export const wholeFile = ({ entryPoints }: Analysis): Scope => ({
   entryPoints,
@@ -59,6 +66,11 @@ export function scopeOf(proposals: readonly Proposal[], analysis: Analysis): Sco
   // What the top level does can matter to every entry point.
   if (changed.includes(undefined) || [...selected].some(({ node }) => !node)) return wholeFile(analysis);
   extend(selected, all, registers);
+  // An error test in a shared function may be alive only because of the changed code.
+  const testing = [...analysis.errorTests.keys()]
+    .flatMap(({ range }) => innermost(executed, [range[0] + 1, range[1] - 1]) ?? [])
+    .filter((fn) => [...selected].some(({ calls }) => calls.has(fn)));
+  for (const entry of all) if (testing.some((fn) => entry.calls.has(fn))) selected.add(entry);
   extend(selected, all, (member, other) => !other.node || registers(other, member));
 
   const needed = new Set([...selected].flatMap(({ calls }) => [...calls]));

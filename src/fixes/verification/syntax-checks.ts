@@ -4,6 +4,7 @@ import { oncePer } from '../../cache/memoize.js';
 import { alwaysLeaves } from '../../syntax/exits.js';
 import { walk } from '../../syntax/walk.js';
 import type { ChangedText } from '../editing/change.js';
+import { isCommonJsExport, topLevelOf } from './relevant-text.js';
 
 type Source = Readonly<TSESLint.SourceCode>;
 
@@ -41,6 +42,11 @@ const declarationsIn = oncePer((source: Source): ReadonlyMap<number, number | un
   const declarations = new Map<number, number | undefined>();
   for (const scope of source.scopeManager?.scopes ?? [])
     for (const { identifier, resolved } of scope.references)
-      declarations.set(identifier.range[0], (resolved?.identifiers[0] ?? resolved?.defs[0]?.name)?.range[0]);
+      // `module.exports = { a, b }` is kept in a text that leaves `b` out.
+      if (scope.block.type !== T.Program || !isCommonJsExport(source, topLevelOf(identifier)))
+        declarations.set(
+          identifier.range[0],
+          (resolved?.identifiers[0] ?? resolved?.defs[0]?.name)?.range[0],
+        );
   return declarations;
 });

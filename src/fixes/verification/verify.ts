@@ -18,7 +18,7 @@ import {
 } from './recovery.js';
 import { relevantText } from './relevant-text.js';
 import { hasPrivateParser, reparsed } from './reparsed.js';
-import { scopeOf, wholeFile, type Scope } from './scope.js';
+import { mayExcuse, scopeOf, wholeFile, type Scope } from './scope.js';
 import { addsUnreachableCode, keepsBindings } from './syntax-checks.js';
 
 type Context = Readonly<TSESLint.RuleContext<string, readonly unknown[]>>;
@@ -59,8 +59,7 @@ export function verify(proposals: readonly Proposal[], analysis: Analysis, conte
   if (!baseline) return withoutAnalysis(proposals);
   const scope = scopeOf(proposals, baseline.analysis);
   const verdict = verifyIn(scope, proposals, baseline, analysis, context);
-  // A finding can be new only because the entry point that excuses it was skipped.
-  if (verdict.newKinds.size === 0 || scope.skipped.size === 0) return verdict;
+  if (!mayExcuse(scope, verdict.newKinds)) return verdict;
   const thorough = verifyIn(wholeFile(baseline.analysis), proposals, baseline, analysis, context);
   return { ...thorough, cost: verdict.cost + thorough.cost };
 }
