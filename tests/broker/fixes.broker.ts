@@ -36,11 +36,16 @@ const OFFERS = FIX_CASES.flatMap((one) => offersFor(one).map((offer) => ({ ...on
 const clientsFor = ({ kind }: Offer): readonly TestClient[] =>
   kind === 'autofix' ? CLIENTS : IS_EXTRA ? [...STANDARD_CLIENTS, ...CLIENTS] : [];
 
+const faultsFor = ({ kind, before }: Offer) =>
+  ALL_FAULTS.filter(({ needsOffsets }) => isPipeline(before) || !needsOffsets)
+    // The original of this case resends without a bound, so once it is fenced there is no result to compare.
+    .filter((fault) => kind !== 'sendOnceThenAbort' || fault !== FAULTS.fencedBeforeSend);
+
 const RUNS = OFFERS.flatMap((offer) =>
   clientsFor(offer)
     .filter(({ profile }) => profile === offer.profile)
     .flatMap((client) =>
-      ALL_FAULTS.filter(({ needsOffsets }) => isPipeline(offer.before) || !needsOffsets).map(
+      faultsFor(offer).map(
         (fault) =>
           [
             `${offer.rule}, ${offer.name}, ${offer.kind}: ${client.name}, ${fault.name}`,
