@@ -83,6 +83,7 @@ export function findingsOf({ reports, project }: Run, nodes: Nodes, environment:
             rows,
             quoted,
             error,
+            producer: report.producer,
             remote: remoteLocationOf(linted, at),
           },
     );

@@ -1,6 +1,6 @@
 /* Places the limits that an analysis has reached in the linted file. */
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import type { Site } from '../domain/sites.js';
+import { rootOf, type Site } from '../domain/sites.js';
 import { MAX_CALL_DEPTH } from '../engine/calls.js';
 import { MAX_STATES } from '../engine/execute.js';
 import { MAX_FILES, type FileLimit } from '../modules/project.js';
@@ -18,22 +18,20 @@ const MAXIMA = {
   size: MAX_FILE_BYTES,
 };
 
-const entryOf = (site: Site): Site => (site.caller ? entryOf(site.caller) : site);
-
 export function limitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): ReachedLimit[] {
   const { project } = run;
   const { file: linted, functions } = project.linted;
   const transactional = [...run.operations.values()].filter(
     ({ table }) => table.operation !== 'create' && table.operation !== 'close',
   );
-  const entries = new Set(transactional.map(({ site }) => entryOf(site).at));
+  const entries = new Set(transactional.map(({ site }) => rootOf(site).at));
   /** The limit may have stopped the entry point before its first operation. */
   const isInvolved = ({ at }: Site): boolean =>
     entries.has(at) || functions.some((fn) => fn.at === at && project.mayTransact(fn));
   const found = new Map<string, ReachedLimit>();
   const seen = new Set<string>();
   for (const { kind, site } of run.limits) {
-    const entry = entryOf(site);
+    const entry = rootOf(site);
     const key = `${kind} ${entry.at.file} ${entry.at.start}`;
     if (seen.has(key)) continue;
     seen.add(key);

@@ -9,6 +9,7 @@ import { reachable, sharedAddresses } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
 import { State } from '../domain/state.js';
 import { isNullish, type Value } from '../domain/values.js';
+import { isArgument } from '../engine/invoke.js';
 import type { Exit } from '../engine/machine.js';
 import type { IrFunction } from '../ir/instructions.js';
 import type { Observer } from '../kafka/events.js';
@@ -22,12 +23,6 @@ export interface FateRecord {
   readonly fate: Fate;
   readonly isFailure: boolean;
 }
-
-/** Whether a value is, or was read from, an argument of the entry point at a site. */
-const isArgument = (value: Value | undefined, entry: Site): boolean =>
-  value?.kind === 'term' &&
-  value.op !== 'parameter this' &&
-  (value.op === 'arguments' ? value.site === entry : isArgument(value.args[0], entry));
 
 /** Whether the path has emptied a shared variable or field, as code does that creates its producer on demand. */
 const hasClearedShared = (state: State): boolean =>

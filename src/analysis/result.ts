@@ -58,6 +58,8 @@ export interface Finding {
   readonly quoted?: Readonly<Record<string, string>> | undefined;
   /** The {@link ErrorSource.id} of the error that leads here, if an error does. */
   readonly error: string | undefined;
+  /** Identifies the producer, for a mistake that is reported once for each. */
+  readonly producer?: string | undefined;
   /** Another place that the message names: the commit, the begin, the exit. */
   readonly related: TSESTree.Node | undefined;
   /** The catch clause or function that handles the error. */

@@ -6,13 +6,15 @@ import type { OperationCall } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import { Values, type Value } from '../domain/values.js';
 import { Coverage } from '../engine/coverage.js';
-import type { Limit, Machine } from '../engine/machine.js';
+import type { Limit } from '../engine/machine.js';
 import { runEngine } from '../engine/run.js';
 import type { IrModule, Location } from '../ir/instructions.js';
+import { broadcast } from '../kafka/broadcast.js';
 import { ErrorTests } from '../kafka/error-tests.js';
 import type { Observer } from '../kafka/events.js';
 import { KafkaHost } from '../kafka/host.js';
 import type { Assumptions } from '../kafka/inference.js';
+import { requeues } from '../kafka/records.js';
 import type { Settings } from '../settings.js';
 import { modelsFor } from '../models/index.js';
 import type { Parser } from '../modules/parse.js';
@@ -45,34 +47,6 @@ export interface Run {
   readonly resolutions: ReadonlyMap<Location, readonly Resolution[]>;
   readonly coverage: Coverage;
   readonly fates: readonly FateRecord[];
-}
-
-/** One observer that passes each event on to all of `observers`. Only creations are passed on while the machine is muted. */
-function broadcast(m: Machine, observers: readonly Observer[]): Required<Observer> {
-  const to = <Name extends keyof Observer>(name: Name): Required<Observer>[Name] => {
-    const listeners = observers.flatMap(
-      (observer) => (observer[name] as ((...args: unknown[]) => void) | undefined) ?? [],
-    );
-    return (...args: unknown[]): void => {
-      if (!m.isMuted || name === 'created' || name === 'createdConsumer')
-        for (const listener of listeners) listener(...args);
-    };
-  };
-  return {
-    created: to('created'),
-    createdConsumer: to('createdConsumer'),
-    called: to('called'),
-    calledForeign: to('calledForeign'),
-    operation: to('operation'),
-    abandoned: to('abandoned'),
-    tested: to('tested'),
-    retained: to('retained'),
-    outOfScope: to('outOfScope'),
-    raised: to('raised'),
-    step: to('step'),
-    exit: to('exit'),
-    finish: to('finish'),
-  };
 }
 
 function runOnce(
@@ -121,6 +95,7 @@ function runOnce(
       const checks = [
         ...startChecks(context, tests),
         producerFates(context, fates),
+        requeues,
         ...(further ? [further(context)] : []),
       ];
       observer = broadcast(m, [...checks, { operation: ({ site, call }) => operations.set(site, call) }]);

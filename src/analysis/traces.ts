@@ -87,7 +87,11 @@ const tracedErrors = ({ errors }: Pick<State, 'errors'>): readonly ErrorRecord[]
   errors.some(isAbortError) ? errors.filter(isAbortError) : errors;
 
 const isOpen = (session: Session | undefined): session is Session & { readonly begin: Site } =>
-  session?.begin !== undefined && session.phase === 'open' && !session.isClosed && !session.isEscaped;
+  session?.begin !== undefined &&
+  session.phase === 'open' &&
+  !session.isClosed &&
+  !session.isEscaped &&
+  !session.doubt;
 
 const handlerOf = (fault: Fault): Site => fault.handler ?? fault.site;
 
@@ -206,7 +210,7 @@ export class TraceRecorder {
       }
       // An error that goes straight to unknown code, as in `.catch(next)`, is passed on whatever that code does.
       const isPassedOn = trace.kind === 'hands-on' && trace.steps.length === 1;
-      if (fault.guesses === '' || isPassedOn) trace.certain |= fault.mask;
+      if (!fault.doubt || isPassedOn) trace.certain |= fault.mask;
       else {
         trace.guessed |= fault.mask;
         trace.handler = handlerOf(fault);

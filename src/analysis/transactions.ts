@@ -8,7 +8,7 @@ import type { TSESLint } from '@typescript-eslint/utils';
 import type { Report } from '../checks/check.js';
 import { isSameMistake, supersedes } from '../checks/precedence.js';
 import type { OperationCall } from '../domain/errors.js';
-import type { Site } from '../domain/sites.js';
+import { rootOf, type Site } from '../domain/sites.js';
 import { maskOf, type VariantTable } from '../domain/variants.js';
 import type { Location } from '../ir/instructions.js';
 import { onceByKey } from '../cache/memoize.js';
@@ -36,7 +36,6 @@ const LINE_BREAK = /[\n\r\u2028\u2029]/;
 
 const locationKey = ({ file, start, end }: Location): string => `${file}:${start}-${end}`;
 const siteKey = (site: Site): string => `${site.caller ? siteKey(site.caller) : ''} ${locationKey(site.at)}`;
-const entryOf = (site: Site): Site => (site.caller ? entryOf(site.caller) : site);
 
 const nodesUnder = (node: TraceNode): TraceNode[] => [node, ...node.children.flatMap(nodesUnder)];
 
@@ -112,9 +111,9 @@ class Transactions {
 
   /** A helper in another file begins a transaction of its own for each call in the analysed file. */
   #group(kind: Group['kind'], client: Group['client'], begin: Site | undefined, inside: Site): Group {
-    const anchor = begin ? userSite(begin) : entryOf(inside);
+    const anchor = begin ? userSite(begin) : rootOf(inside);
     const node = nodeOf(this.nodes, anchor);
-    const key = `${kind} ${client} ${locationKey(anchor.at)} ${node?.range.join() ?? siteKey(entryOf(anchor))}`;
+    const key = `${kind} ${client} ${locationKey(anchor.at)} ${node?.range.join() ?? siteKey(rootOf(anchor))}`;
     const group = this.#groups.get(key) ?? {
       kind,
       client,

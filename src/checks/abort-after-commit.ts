@@ -1,12 +1,23 @@
-/* An abort follows a commit that has succeeded or is in doubt. It is excused if every path then surfaces the error and gives up the producer. */
+/* An abort follows a commit that has succeeded or is in doubt. It is excused if every path then rethrows the error and gives up the producer. */
 import { profileOf } from '../clients/index.js';
-import { has, Status, variantsOf } from '../domain/errors.js';
+import { has, Status, variantsOf, type ErrorRecord } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import { inDoubtVariants, timeOuts } from '../kafka/effects.js';
 import { relationOf } from '../kafka/transitions.js';
 import { certainFaults, reportFault, type Check } from './check.js';
 import { callFrom } from './places.js';
 import { surfacedAtExit } from './exits.js';
+
+/** A client whose errors do not say that they are abortable needs the abort after any error of a commit but a time-out. */
+function needsAbort(error: ErrorRecord): boolean {
+  if (!error.table) return false;
+  const { alwaysFalse, ongoingAfterFailedCommit } = profileOf(error.table.client).behaviour;
+  return (
+    ongoingAfterFailedCommit &&
+    alwaysFalse.includes('abortable') &&
+    !(variantsOf(error) & timeOuts(error.table))
+  );
+}
 
 export const abortAfterCommit: Check = (context) => {
   const reports: { readonly abort: Site; readonly report: () => void }[] = [];
@@ -26,7 +37,18 @@ export const abortAfterCommit: Check = (context) => {
         session.phase === 'committed' &&
         state.errors.every((error) => certainFaults(error).length > 0 && error.table?.operation !== 'begin')
       )
-        context.report({ ...parts, detail: 'done', client, operation: 'commit', call: session.end ?? site });
+        reports.push({
+          abort: site,
+          report: () => {
+            context.report({
+              ...parts,
+              detail: 'done',
+              client,
+              operation: 'commit',
+              call: session.end ?? site,
+            });
+          },
+        });
       for (const error of session.phase === 'committing' ? state.errors : []) {
         if (error.table?.operation !== 'commit' || relationOf(error, event) !== 'continuation') continue;
         for (const fault of certainFaults(error, inDoubtVariants(error.table)))
@@ -41,14 +63,14 @@ export const abortAfterCommit: Check = (context) => {
     exit(exit) {
       const surfaced = surfacedAtExit(context.m, exit);
       for (const error of exit.state.errors) {
-        if (error.table?.operation !== 'commit' || !error.abort) continue;
-        // A client whose errors do not say that they are abortable needs the abort after any error but a time-out.
-        const { alwaysFalse, ongoingAfterFailedCommit } = profileOf(error.table.client).behaviour;
-        const isNeeded =
-          ongoingAfterFailedCommit &&
-          alwaysFalse.includes('abortable') &&
-          !(variantsOf(error) & timeOuts(error.table));
-        const isHandled = (surfaced & error.bit) !== 0 && (isNeeded || has(error, Status.Recovered));
+        const isAfterCommit = error.table
+          ? error.table.operation === 'commit'
+          : error.faults.some(({ commit }) => commit);
+        if (!isAfterCommit || !error.abort) continue;
+        const isRecovered = has(error, Status.Recovered);
+        // What the callers then do with the error does not matter for a producer that is gone.
+        const isHandled =
+          surfaced & error.bit ? isRecovered || needsAbort(error) : isRecovered && error.sink !== undefined;
         isExcused.set(error.abort, isHandled && isExcused.get(error.abort) !== false);
       }
     },

@@ -21,6 +21,8 @@ export interface Report {
   readonly related?: Site | undefined;
   /** The error that leads here, with the variants that do. */
   readonly fault?: Fault | undefined;
+  /** Identifies the producer, for a mistake that is reported once for each. */
+  readonly producer?: string;
   readonly quoted?: Readonly<Record<string, string>>;
 }
 
@@ -32,10 +34,10 @@ export interface CheckContext {
 
 export type Check = (context: CheckContext) => Observer;
 
-/** The faults of an error that are certain, narrowed to the variants in `mask`. */
-export function certainFaults(error: ErrorRecord, mask = -1n): Fault[] {
+/** The faults of an error that have no doubt but for the `harmless` reasons, narrowed to the variants in `mask`. */
+export function certainFaults(error: ErrorRecord, mask = -1n, harmless = 0): Fault[] {
   return error.faults
-    .filter((fault) => fault.guesses === '' && (fault.mask & mask) !== 0n)
+    .filter((fault) => ((fault.doubt?.reasons ?? 0) & ~harmless) === 0 && (fault.mask & mask) !== 0n)
     .map((fault) => ({ ...fault, mask: fault.mask & mask }));
 }
 
@@ -43,7 +45,7 @@ export function certainFaults(error: ErrorRecord, mask = -1n): Fault[] {
 export function reportFault(
   { report }: CheckContext,
   fault: Fault,
-  parts: Pick<Report, 'kind' | 'detail' | 'site' | 'offender' | 'related'>,
+  parts: Pick<Report, 'kind' | 'detail' | 'site' | 'offender' | 'related' | 'producer'>,
 ): void {
   if (fault.call)
     report({

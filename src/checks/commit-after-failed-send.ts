@@ -1,36 +1,53 @@
 /* A transaction is committed although one of its sends, or its offsets, failed. */
-import { has, Status } from '../domain/errors.js';
+import { Reason } from '../domain/doubts.js';
+import { has, Status, type Fault } from '../domain/errors.js';
+import type { Site } from '../domain/sites.js';
 import { maskOf } from '../domain/variants.js';
 import { relationOf } from '../kafka/transitions.js';
 import { certainFaults, reportFault, type Check } from './check.js';
 
-export const commitAfterFailedSend: Check = (context) => ({
-  operation(event) {
-    const { state, site, operation } = event;
-    if (operation !== 'commit') return;
-    for (const error of state.errors) {
-      const { table } = error;
-      if (
-        (table?.operation !== 'send' && table?.operation !== 'sendOffsets') ||
-        relationOf(error, event) !== 'continuation'
-      )
-        continue;
-      // After an abort the commit only fails, with an error that hides the first one.
-      const mask =
-        table.raised & (error.abort ? maskOf(table, 'recoverable') : ~maskOf(table, 'before-send'));
-      const detail = table.operation === 'send' ? 'send' : 'offsets';
-      for (const fault of certainFaults(error, mask)) {
-        if (error.abort && (has(error, Status.Surfaced) || fault.signals.length > 0)) continue;
-        if (error.abort) reportFault(context, fault, { kind: 'swallowed', site: fault.handler ?? site });
-        else
+export const commitAfterFailedSend: Check = (context) => {
+  const suspects: { readonly fault: Fault; readonly commit: Site }[] = [];
+  /** Whether a test that could not be evaluated may select only errors after which a commit is right: a full queue, or one of the application's own. */
+  const mayBeRight = ({ doubt, call, handler }: Fault): boolean =>
+    doubt !== undefined &&
+    ((call !== undefined && maskOf(call.table, 'before-send') !== 0n) ||
+      (handler !== undefined && context.m.ownErrorHandlers.has(handler)));
+  return {
+    operation(event) {
+      const { state, site, operation } = event;
+      if (operation !== 'commit') return;
+      for (const error of state.errors) {
+        const { table } = error;
+        if (
+          (table?.operation !== 'send' && table?.operation !== 'sendOffsets') ||
+          relationOf(error, event) !== 'continuation'
+        )
+          continue;
+        if (!error.abort)
+          for (const fault of certainFaults(
+            error,
+            table.raised & ~maskOf(table, 'before-send'),
+            Reason.ErrorTest,
+          ))
+            suspects.push({ fault, commit: site });
+        // After an abort the commit only fails, with an error that hides the first one.
+        else if (!has(error, Status.Surfaced))
+          for (const fault of certainFaults(error, table.raised & maskOf(table, 'recoverable')))
+            if (fault.reactions.length === 0)
+              reportFault(context, fault, { kind: 'swallowed', site: fault.handler ?? site });
+      }
+    },
+    finish() {
+      for (const { fault, commit } of suspects)
+        if (!mayBeRight(fault))
           reportFault(context, fault, {
             kind: 'commit-after-failed-send',
-            detail,
-            site: fault.handler ?? site,
-            offender: site,
-            related: site,
+            detail: fault.call?.table.operation === 'send' ? 'send' : 'offsets',
+            site: fault.handler ?? commit,
+            offender: commit,
+            related: commit,
           });
-      }
-    }
-  },
-});
+    },
+  };
+};

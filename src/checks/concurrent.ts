@@ -1,13 +1,13 @@
 /*
- * A transaction begins on a producer that overlapping invocations share: requests, partitions consumed in parallel, or calls whose promises
+ * A transaction begins on a producer that overlapping invocations share: requests, ticks, partitions consumed in parallel, or calls whose promises
  * are not awaited in turn. Silent if the path has passed anything that may serialise them.
  */
-import { isWithin, type Site } from '../domain/sites.js';
+import { isWithin, rootOf, type Site } from '../domain/sites.js';
 import type { Value } from '../domain/values.js';
+import { traitsOf } from '../engine/entry-kinds.js';
 import { isLibraryModel } from '../models/index.js';
 import type { Check, Report } from './check.js';
-
-const rootOf = (site: Site): Site => (site.caller ? rootOf(site.caller) : site);
+import { GUARDED, Guards } from './guards.js';
 
 /** Whether a producer is made by, or chosen for, the invocation that starts at `root`. */
 function isPerInvocation(value: Value, root: Site): boolean {
@@ -31,10 +31,12 @@ export const concurrent: Check = ({ m, report }) => {
       ({ kind, items, fields }) =>
         (kind === 'list' || kind === 'map') && [...items, ...fields.values()].includes(producer),
     );
+  const guards = new Guards();
   return {
+    ...guards.observer,
     operation({ operation, state, site, producer, client }) {
       if (operation !== 'begin' || state.errors.length > 0) return;
-      if (state.isGuarded || site.chain.some(({ at }) => isLibraryModel(at))) guarded.add(site);
+      if (state.marks & GUARDED || site.chain.some(({ at }) => isLibraryModel(at))) guarded.add(site);
       const isOwn =
         producer.kind === 'term' &&
         (producer.roots.length > 0 ||
@@ -50,15 +52,14 @@ export const concurrent: Check = ({ m, report }) => {
             caller !== call.site &&
             isWithin(call.begin, caller),
         );
-      const kind = m.entry?.kind;
-      const isParallel =
-        (kind === 'request' || kind === 'parallel-consumer') && !isPerInvocation(producer, rootOf(site));
+      const { overlap } = traitsOf(m.entry);
+      const isParallel = overlap !== undefined && !isPerInvocation(producer, rootOf(site));
       if (!isUnderWay && !isParallel) return;
       if (isPooled(producer, site)) guarded.add(site);
       producers.set(site, producer);
       found.set(site, {
         kind: 'concurrent',
-        detail: isUnderWay ? 'calls' : kind === 'request' ? 'requests' : 'partitions',
+        detail: isUnderWay || !overlap ? 'calls' : overlap,
         site,
         client,
         operation,
@@ -66,7 +67,7 @@ export const concurrent: Check = ({ m, report }) => {
       });
     },
     finish() {
-      for (const [site, one] of found) if (!guarded.has(site)) report(one);
+      for (const [site, one] of found) if (!guarded.has(site) && !guards.hasLock(rootOf(site))) report(one);
     },
   };
 };

@@ -2,6 +2,7 @@
 import { isFlag, neverOccurs } from '../clients/index.js';
 import { variantsOf, type Fault } from '../domain/errors.js';
 import { contains, type Site } from '../domain/sites.js';
+import type { Fact } from '../domain/state.js';
 import { fieldNameOf, isErrorPath, shapeOf, type Term, type Value } from '../domain/values.js';
 import type { Entry, Machine } from '../engine/machine.js';
 import type { Location } from '../ir/instructions.js';
@@ -167,8 +168,13 @@ export function errorChecks(
       record.seesOtherErrors ||=
         !error?.table || !first?.handler || (!contains(first.handler.at, site.at) && isCalledUnseen(m, site));
       if (!error?.table || !first) return;
-      // A flag that the operation's errors have is often tested once more than needed.
-      const variants = isFlagTest ? error.table.all : variantsOf(error);
+      // A flag is often tested once more than needed, and an error is often identified by two of its fields.
+      const { yes } = tests.answers(test, error);
+      const isSynonym = ({ term }: Fact): boolean =>
+        yes !== 0n &&
+        questionOf(term)?.property !== question.property &&
+        tests.answers(term, error).yes === yes;
+      const variants = isFlagTest || state.facts.some(isSynonym) ? error.table.all : variantsOf(error);
       record.canBeTrue ||= question.names !== 'missing' && (variants & ~tests.answers(test, error).no) !== 0n;
       record.entries.add(m.entry);
       for (const fault of error.faults) record.faults.set(fault.site, fault);

@@ -3,6 +3,7 @@ import { profileOf } from '../clients/index.js';
 import { has, Status } from '../domain/errors.js';
 import { isWithin, type Site } from '../domain/sites.js';
 import type { Pending } from '../domain/state.js';
+import { traitsOf } from '../engine/entry-kinds.js';
 import { errorsIn } from '../engine/error-flow.js';
 import { certainFaults, type Check } from './check.js';
 import { outliving } from './exits.js';
@@ -42,7 +43,7 @@ export const floating: Check = ({ m, report }) => {
     },
     exit(exit) {
       const { state, kind, entry, value } = exit;
-      if (kind === 'throw' && entry.kind === 'detached') {
+      if (kind === 'throw' && traitsOf(entry).isDetached) {
         const leaving = errorsIn(m, state, [value]);
         for (const error of state.errors)
           for (const { call } of leaving & error.bit &&

@@ -13,8 +13,10 @@ import { futileRetry } from './futile-retry.js';
 import { invalidCall } from './invalid-call.js';
 import { invalidOrder } from './invalid-order.js';
 import { invalidProducer } from './invalid-producer.js';
+import { keptProducer } from './kept-producer.js';
 import { leftOpen } from './left-open.js';
 import { missingRewind } from './missing-rewind.js';
+import { neverBegins } from './never-begins.js';
 import { outside } from './outside.js';
 import { rawOffset } from './raw-offset.js';
 import { replay } from './replay.js';
@@ -32,6 +34,7 @@ const CHECKS: readonly Check[] = [
   leftOpen,
   futileRetry,
   defunctReuse,
+  keptProducer,
   floating,
   outside,
   unguardedAbort,
@@ -41,6 +44,7 @@ const CHECKS: readonly Check[] = [
   missingRewind,
   concurrent,
   invalidOrder,
+  neverBegins,
   autoCommit,
 ];
 

@@ -2,14 +2,18 @@
 import { profileOf } from '../clients/index.js';
 import type { Site } from '../domain/sites.js';
 import type { OperationEvent } from '../kafka/events.js';
-import type { Check, Report } from './check.js';
+import { relationOf } from '../kafka/transitions.js';
+import { certainFaults, type Check, type Report } from './check.js';
 
-type Refusal = 'not-connected' | 'not-initialised' | 'second-init' | 'no-transaction' | 'ended';
+type Refusal = 'not-connected' | 'not-initialised' | 'second-init' | 'not-begun' | 'no-transaction' | 'ended';
 
 function refusalOf({ operation, session, state, client, producer }: OperationEvent): Refusal | undefined {
   const { phase, setup, isEscaped, isClosed } = session;
   const { initialisedBy, operationsOn } = profileOf(client).behaviour;
   if (isEscaped || isClosed || operation === 'close') return undefined;
+  const unfinished = state.unfinished?.producer === producer ? state.unfinished.step : undefined;
+  if (unfinished === 'connect') return 'not-connected';
+  if (unfinished === 'begin' && operation !== 'begin') return 'not-begun';
   if (operation === 'init')
     return setup === 'initialised'
       ? 'second-init'
@@ -18,8 +22,7 @@ function refusalOf({ operation, session, state, client, producer }: OperationEve
         : undefined;
   if (operation === 'begin') {
     if (initialisedBy === 'connect') return setup === 'new' ? 'not-connected' : undefined;
-    return initialisedBy === 'init' &&
-      (setup === 'new' || setup === 'connected' || state.unfinished?.producer === producer)
+    return initialisedBy === 'init' && (setup === 'new' || setup === 'connected' || unfinished === 'init')
       ? 'not-initialised'
       : undefined;
   }
@@ -33,25 +36,31 @@ function refusalOf({ operation, session, state, client, producer }: OperationEve
     : undefined;
 }
 
+/** Whether a failed commit is tried again although its handler has aborted the transaction. */
+const isCommitAfterAbort = (event: OperationEvent): boolean =>
+  event.operation === 'commit' &&
+  event.session.phase === 'aborted' &&
+  !event.session.isEscaped &&
+  event.state.errors.some((error) => relationOf(error, event) === 'retry' && certainFaults(error).length > 0);
+
 export const invalidOrder: Check = ({ report }) => {
   const verdicts = new Map<Site, Report | undefined>();
   return {
     operation(event) {
       const { state, site, client, operation, session } = event;
+      const parts = {
+        kind: 'invalid-order',
+        site,
+        client,
+        operation,
+        call: site,
+        related: session.end,
+      } as const;
+      if (isCommitAfterAbort(event))
+        report({ ...parts, detail: session.handle === event.producer ? 'no-transaction' : 'ended' });
       if (state.errors.length > 0 || (verdicts.has(site) && !verdicts.get(site))) return;
       const detail = refusalOf(event);
-      verdicts.set(
-        site,
-        detail && {
-          kind: 'invalid-order',
-          detail,
-          site,
-          client,
-          operation,
-          call: site,
-          related: session.end,
-        },
-      );
+      verdicts.set(site, detail && { ...parts, detail });
     },
     finish() {
       for (const verdict of verdicts.values()) if (verdict) report(verdict);

@@ -29,7 +29,11 @@ export const leftOpen: Check = ({ m, report: publish }) => {
     [];
   const endedElsewhere = new Map<Value, Set<string>>();
   const isOpen = (state: State, session: Session): boolean =>
-    session.phase === 'open' && !session.isClosed && !session.isEscaped && state.errors.every(needsAbort);
+    session.phase === 'open' &&
+    !session.isClosed &&
+    !session.isEscaped &&
+    !session.doubt &&
+    state.errors.every(needsAbort);
   const describe = ({ client, begin }: Session, detail: string, related?: Site): Report[] =>
     begin
       ? [{ kind: 'left-open', detail, site: begin, client, operation: 'begin', call: begin, related }]

@@ -72,9 +72,11 @@ export function supersedes(other: Finding, finding: Finding): boolean {
 /** Whether two findings of one kind are the same mistake. */
 export function isSameMistake(a: Finding, b: Finding): boolean {
   if (a.kind !== b.kind) return false;
+  if (a.producer !== undefined && a.producer === b.producer) return true;
   if (a.node === b.node) return a.kind !== 'invalid-producer' || a.detail === b.detail;
   return (
-    (a.kind === 'resend' && a.error === b.error) || (a.kind === 'defunct-reuse' && a.offender === b.offender)
+    (a.kind === 'resend' && a.error === b.error) ||
+    (a.kind === 'defunct-reuse' && a.offender !== undefined && a.offender === b.offender)
   );
 }
 
@@ -86,10 +88,15 @@ const isPreferred = ({ detail }: Finding): boolean =>
 export function reportedAmong(findings: readonly Finding[]): Finding[] {
   // Findings that supersede each other share an error, a call or a node, except for a floating promise and a handler inside of it.
   const related = new Map<unknown, Finding[]>();
-  const keysOf = ({ error, node, call, offender, related: place, kind }: Finding): unknown[] =>
-    [error, node, call, offender, kind === 'floating' ? kind : kind === 'outside' ? place : undefined].filter(
-      (key) => key !== undefined,
-    );
+  const keysOf = ({ error, node, call, offender, producer, related: place, kind }: Finding): unknown[] =>
+    [
+      error,
+      node,
+      call,
+      offender,
+      producer,
+      kind === 'floating' ? kind : kind === 'outside' ? place : undefined,
+    ].filter((key) => key !== undefined);
   for (const finding of findings)
     for (const key of keysOf(finding)) if (!related.get(key)?.push(finding)) related.set(key, [finding]);
   const othersOf = (finding: Finding): Finding[] =>

@@ -1,4 +1,5 @@
 /* The errors that a path has met, and what has become of each. */
+import { areOpposite, subsumes, type Doubt } from './doubts.js';
 import type { Site } from './sites.js';
 import { union, type Term, type Value } from './values.js';
 import type { VariantTable } from './variants.js';
@@ -6,7 +7,7 @@ import type { VariantTable } from './variants.js';
 export const Status = {
   /** A handler has it. Otherwise it is propagating, or in a rejected promise. */
   Caught: 1,
-  /** It was passed to unknown code, or its path has told somebody in another manner. */
+  /** It was passed to unknown code or otherwise reported. */
   Surfaced: 2,
   /** It was added to a collection or assigned to a field. */
   Stored: 4,
@@ -18,17 +19,20 @@ export const Status = {
   Counted: 32,
   /** Its producer has been used again. */
   Reused: 64,
-  /** The consumer was rewound, or passed to unknown code. */
-  Rewound: 128,
+
   /** A user's function has turned it into a return value. */
-  Returned: 256,
+  Returned: 128,
   /** Another transaction has begun. */
-  Restarted: 512,
-  /** Its handler has added to a list from which the work is taken. */
-  Requeued: 1024,
+  Restarted: 256,
+
   /** The client has been told to forget the transaction. */
-  Cancelled: 2048,
+  Cancelled: 512,
 } as const;
+
+let lastStatus: number = Math.max(...Object.values(Status));
+
+/** A status for one check's own use. Call it once, at the top level of a module. */
+export const newStatus = (): number => (lastStatus *= 2);
 
 /** A call of a client's operation. */
 export interface OperationCall {
@@ -46,6 +50,15 @@ export interface TraceStep {
   readonly previous: TraceStep | undefined;
 }
 
+/** An effect that others can see: an unknown call, an assignment to shared state, a returned value. Interned by `key`. */
+export interface Reaction {
+  readonly kind: 'call' | 'store' | 'result';
+  readonly site: Site;
+  /** Equal for effects that look the same from outside. */
+  readonly key: string;
+  readonly callee: Value | undefined;
+}
+
 /** One origin of an error. States that differ only in origins are joined, so that an error has many. */
 export interface Fault {
   readonly site: Site;
@@ -61,13 +74,10 @@ export interface Fault {
   readonly commit?: Site | undefined;
   /** The last handler that has caught it. */
   readonly handler: Site | undefined;
-  /**
-   * The sides that this path took of conditions that depend on the error and could not be decided, such as `12+ 15- `. Nothing is reported
-   * for a fault with guesses. When both sides of a condition meet again, its guess is dropped.
-   */
-  readonly guesses: string;
-  /** The effects of its path that may be a reaction to it. */
-  readonly signals: readonly string[];
+  /** What the path could not decide since the error was raised. */
+  readonly doubt: Doubt | undefined;
+  /** The effects of its paths that may be a reaction to it. Each of the joined paths has had at least one, or none has. */
+  readonly reactions: readonly Reaction[];
   readonly trace: TraceStep | undefined;
 }
 
@@ -103,7 +113,7 @@ export function newError(
   producer: Value,
   fault: Pick<Fault, 'site' | 'call' | 'begin' | 'mask' | 'payloads' | 'commit'>,
 ): ErrorRecord {
-  const faults = [{ ...fault, handler: undefined, guesses: '', signals: [], trace: undefined }];
+  const faults = [{ ...fault, handler: undefined, doubt: undefined, reactions: [], trace: undefined }];
   return {
     bit,
     table: fault.call?.table,
@@ -125,42 +135,52 @@ export const hasAged = ({ aged }: ErrorRecord, root: Term): boolean =>
 export const variantsOf = ({ faults }: ErrorRecord): bigint =>
   faults.reduce((mask, fault) => mask | fault.mask, 0n);
 
-/** Notes that the path has taken one side of a condition that could not be decided. */
-export function withGuess(fault: Fault, condition: Site, side: boolean): Fault {
-  if (fault.guesses.includes(` ${condition.id}+`) || fault.guesses.includes(` ${condition.id}-`))
-    return fault;
-  return { ...fault, guesses: `${fault.guesses} ${condition.id}${side ? '+' : '-'}` };
-}
-
 const MAX_PAYLOADS = 12;
 
 export const joinPayloads = (a: readonly Term[], b: readonly Term[]): readonly Term[] =>
   a.length >= MAX_PAYLOADS ? a : union(a, b);
 
+/** A fault with this many reactions is taken to have been reacted to. */
+export const MAX_REACTIONS = 4;
+
+export const joinReactions = (a: readonly Reaction[], b: readonly Reaction[]): readonly Reaction[] =>
+  a.length >= MAX_REACTIONS ? a : union(a, b);
+
+/** Whether two faults differ at most in their variants, their doubts and the details of their payloads and reactions. */
+const isSameCourse = (a: Fault, b: Fault): boolean =>
+  a.site === b.site &&
+  a.handler === b.handler &&
+  a.trace === b.trace &&
+  (a.reactions.length === 0) === (b.reactions.length === 0);
+
+/** Adds a fault. Of those with one course, each variant is kept only under its weakest doubts. Gives `faults` itself if nothing is new. */
 function addFault(faults: readonly Fault[], fault: Fault): readonly Fault[] {
-  const isSame = (other: Fault, guesses: string): boolean =>
-    other.site === fault.site &&
-    other.handler === fault.handler &&
-    other.trace === fault.trace &&
-    other.signals.join() === fault.signals.join() &&
-    other.guesses === guesses;
-  const known = faults.find((other) => isSame(other, fault.guesses));
-  const mask = fault.mask | (known?.mask ?? 0n);
+  const { doubt } = fault;
+  const alike = faults.filter((other) => isSameCourse(other, fault));
+  const added = alike.reduce(
+    (mask, other) => (subsumes(other.doubt, doubt) ? mask & ~other.mask : mask),
+    fault.mask,
+  );
+  const known = alike.find((other) => other.doubt === doubt);
   const payloads = known ? joinPayloads(known.payloads, fault.payloads) : fault.payloads;
-  if (known?.mask === mask && known.payloads === payloads) return faults;
-  const joined = known
-    ? faults.map((other) => (other === known ? { ...known, mask, payloads } : other))
-    : [...faults, fault];
-  if (fault.guesses === '') return joined;
-  const opposite = fault.guesses.slice(0, -1) + (fault.guesses.endsWith('+') ? '-' : '+');
-  const common = mask & (faults.find((other) => isSame(other, opposite))?.mask ?? 0n);
-  return common === 0n
-    ? joined
-    : addFault(joined, {
-        ...fault,
-        mask: common,
-        guesses: fault.guesses.slice(0, fault.guesses.lastIndexOf(' ')),
-      });
+  const reactions = known ? joinReactions(known.reactions, fault.reactions) : fault.reactions;
+  if (added === 0n && (!known || (known.payloads === payloads && known.reactions === reactions)))
+    return faults;
+  const joined = { ...(known ?? fault), mask: added | (known?.mask ?? 0n), payloads, reactions };
+  const result = (known ? faults : [...faults, joined]).flatMap((other) => {
+    if (other === known || other === joined) return joined;
+    if (!alike.includes(other) || !subsumes(doubt, other.doubt)) return other;
+    return other.mask & ~added ? { ...other, mask: other.mask & ~added } : [];
+  });
+  const opposite = alike.find((other) => areOpposite(other.doubt, doubt));
+  const onBothSides = added & (opposite?.mask ?? 0n);
+  if (!opposite || onBothSides === 0n) return result;
+  return addFault(result, {
+    ...joined,
+    mask: onBothSides,
+    doubt: doubt?.outer,
+    reactions: joinReactions(reactions, opposite.reactions),
+  });
 }
 
 /** Joins two records with the same {@link errorKey}. Gives `a` itself if `b` adds nothing. */

@@ -18,6 +18,8 @@ export interface HeapObject {
   readonly isNonEmpty: boolean;
   /** Elements have been taken out of it one by one. */
   readonly isQueue: boolean;
+  /** It is a collection that was written after a transaction had begun, and so may record how far the work came. */
+  readonly isProgress: boolean;
   readonly prototype: Value | undefined;
   /** The declared type of a collection. */
   readonly shape: Shape | undefined;
@@ -45,6 +47,7 @@ export function heapObject(kind: HeapObject['kind'], parts: Partial<HeapObject> 
     isOpen: parts.isOpen ?? false,
     isNonEmpty: parts.isNonEmpty ?? items.length > 0,
     isQueue: false,
+    isProgress: false,
     prototype: parts.prototype,
     shape: parts.shape,
     types: parts.types,

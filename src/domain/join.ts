@@ -2,6 +2,7 @@
  * Joins the states that meet at a program point (property simulation). States with different typestates or error statuses are never joined.
  * Others are joined precisely where they differ only in unknown values. If too many remain, differing constants are given up too.
  */
+import { joinDoubts } from './doubts.js';
 import { joinErrors, joinPayloads } from './errors.js';
 import type { HeapObject } from './heap.js';
 import { digest, isTracked, reachable } from './reachability.js';
@@ -93,7 +94,7 @@ class Join {
       const items = union(a.items, b.items);
       const isNonEmpty = a.isNonEmpty && b.isNonEmpty;
       this.isChanged ||= a.isExact || items !== a.items || isNonEmpty !== a.isNonEmpty;
-      return { ...joined, items, isExact: false, isNonEmpty };
+      return { ...joined, items, isExact: false, isNonEmpty, isProgress: a.isProgress || b.isProgress };
     }
     const item = a.items[0] && b.items[0] && this.#value(a.items[0], b.items[0], address.id);
     return item && { ...joined, items: [item] };
@@ -158,7 +159,10 @@ class Join {
         session.payloads,
         joinPayloads(session.payloads, b.sessions[at]?.payloads ?? []),
       );
-      return payloads === session.payloads ? session : { ...session, payloads };
+      const doubt = this.#keep(session.doubt, joinDoubts(session.doubt, b.sessions[at]?.doubt));
+      return payloads === session.payloads && doubt === session.doubt
+        ? session
+        : { ...session, payloads, doubt };
     });
     if (a.pending !== b.pending) {
       const known = new Set(a.pending.map(({ promise }) => promise));
@@ -166,9 +170,10 @@ class Join {
       this.#keep(a.pending.length, state.pending.length);
     }
     state.last = a.last ?? b.last;
-    state.isGuarded ||= b.isGuarded;
+    state.marks |= b.marks;
     state.hasCaught &&= b.hasCaught;
-    if (a.unfinished !== b.unfinished) state.unfinished = undefined;
+    if (a.unfinished?.step !== b.unfinished?.step || a.unfinished?.producer !== b.unfinished?.producer)
+      state.unfinished = undefined;
     state.isEnteringLoop = this.#keep(a.isEnteringLoop, a.isEnteringLoop && b.isEnteringLoop);
     return state;
   }

@@ -108,9 +108,14 @@ export function collectGarbage(values: Values, state: State, roots: readonly Val
 
 const DIGEST_DEPTH = 6;
 
-/** A value with the contents of its objects spelled out, so that equal data gives the same value wherever it was allocated. */
+/** A value with the contents of its objects and closures spelled out, so that equal data gives the same value wherever it was allocated. */
 export function digest(values: Values, state: State, value: Value, depth = DIGEST_DEPTH): Value {
   if (value.kind === 'promise') return digest(values, state, value.value, depth);
+  if (value.kind === 'closure' && value.fn.depth > 1 && depth > 0) {
+    const inputs = capturedCells(values, value).flatMap((address) => state.heap.get(address)?.items ?? []);
+    const parts = inputs.filter(({ kind }) => kind === 'term' || kind === 'constant');
+    return values.term(`function ${value.fn.at.file}:${value.fn.at.start}`, parts);
+  }
   const object = value.kind === 'object' && depth > 0 ? state.get(value) : undefined;
   if (!object || object.prototype) return value;
   // The elements of an open collection are those of no other.

@@ -1,5 +1,6 @@
 /* The typestate of a producer and of its current transaction. A producer without a session is in an unknown state. */
 import type { ClientId } from '../clients/index.js';
+import type { Doubt } from './doubts.js';
 import type { Site } from './sites.js';
 import type { Term, Value } from './values.js';
 
@@ -19,6 +20,8 @@ export interface Session {
   readonly payloads: readonly Term[];
   /** Unknown code has received the handle and may have ended the transaction. */
   readonly isEscaped: boolean;
+  /** A branch on the progress of the open transaction could not be decided, so that this path may not be a real one. */
+  readonly doubt: Doubt | undefined;
   readonly isClosed: boolean;
   /** How far a producer that was made on this path has come before its first transaction; undefined if that is not known. */
   readonly setup: 'new' | 'connected' | 'initialised' | undefined;
@@ -33,6 +36,7 @@ export const newSession = (client: ClientId, producer: Value, handle: Value): Se
   end: undefined,
   payloads: [],
   isEscaped: false,
+  doubt: undefined,
   isClosed: false,
   setup: undefined,
 });

@@ -22,6 +22,16 @@ export interface Pending {
   readonly call: OperationCall;
 }
 
+export interface Unfinished {
+  readonly producer: Value;
+  readonly step: 'connect' | 'init' | 'begin';
+}
+
+let lastMark = 0;
+
+/** A bit of {@link State.marks} for one check's own use. Call it once, at the top level of a module. */
+export const newMark = (): number => 1 << lastMark++;
+
 export type Heap = ReadonlyMap<Value, HeapObject>;
 
 /** The abstract state of one path. The evaluator changes it in place and forks it where the path splits. */
@@ -35,10 +45,10 @@ export class State {
   last: OperationCall | undefined;
   /** The last `return` statement of the user's that the path has executed. */
   lastReturn: Site | undefined;
-  /** The path has waited for something, or tested shared state, that may keep invocations from overlapping. */
-  isGuarded = false;
-  /** A callback of this operation has been run ahead of time, and the path has awaited nothing since. */
-  unfinished: OperationCall | undefined;
+  /** The {@link newMark} bits that this path, or one that was joined with it, has set. */
+  marks = 0;
+  /** A call that completes later has been run ahead of time, and the path has awaited nothing since. */
+  unfinished: Unfinished | undefined;
   /** The path has entered a loop and has not taken its back edge yet. */
   isEnteringLoop = false;
   /** The path has caught an exception, even if it is one that is not tracked. */
@@ -60,7 +70,7 @@ export class State {
     state.pending = this.pending;
     state.last = this.last;
     state.lastReturn = this.lastReturn;
-    state.isGuarded = this.isGuarded;
+    state.marks = this.marks;
     state.unfinished = this.unfinished;
     state.isEnteringLoop = this.isEnteringLoop;
     state.hasCaught = this.hasCaught;
@@ -94,7 +104,9 @@ export class State {
 
   set(address: Value, object: HeapObject): void {
     if (!this.#ownsHeap) this.replaceHeap(new Map(this.#heap));
-    this.#heap.set(address, object);
+    const isProgress =
+      (object.kind === 'list' || object.kind === 'map') && !object.isProgress && this.#hasBegun;
+    this.#heap.set(address, isProgress ? { ...object, isProgress } : object);
   }
 
   remove(addresses: readonly Value[]): void {
@@ -122,6 +134,10 @@ export class State {
   /** Whether a transaction is under way or an error is being handled. */
   get isBusy(): boolean {
     return this.errors.length > 0 || this.sessions.some(isActive);
+  }
+
+  get #hasBegun(): boolean {
+    return this.errors.length > 0 || this.sessions.some(({ phase }) => phase !== 'unknown');
   }
 
   /** Whether nothing has failed on this path. */

@@ -19,6 +19,9 @@ export const Flag = {
   Countdown: 32,
 } as const;
 
+/** The flags of the values that may record how far the work has come. */
+export const PROGRESS = Flag.Counter | Flag.Local;
+
 interface Base {
   readonly id: number;
   /** The errors that the value depends on, as a set of {@link ErrorRecord.bit}. */
@@ -126,6 +129,7 @@ export const union = <T>(a: readonly T[], b: readonly T[]): readonly T[] => {
   return added.length === 0 ? a : [...a, ...added];
 };
 
+export const hasFlag = ({ flags }: Value, flag: number): boolean => (flags & flag) !== 0;
 export const rootsOf = (value: Value): readonly Term[] => (value.kind === 'term' ? value.roots : NO_ROOTS);
 export const shapeOf = (value: Value | undefined): Shape | undefined =>
   value?.kind === 'term' ? value.shape : undefined;

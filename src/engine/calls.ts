@@ -11,14 +11,24 @@ import {
   type Term,
   type Value,
 } from '../domain/values.js';
+import { onlyReaches } from '../ir/uses.js';
 import { isModelCode } from '../modules/project.js';
 import { allocate } from './collections.js';
 import { caughtErrors, errorsIn, setHandler, surface } from './error-flow.js';
 import { execute } from './execute.js';
 import type { Frame, Invocation, Machine, Model } from './machine.js';
 import { load, nameOf, outcomesOf, resolveObject } from './objects.js';
-import { LOCK_PACKAGES, runAsync } from './promises.js';
-import { callUnknown, isRelevant, uninterpreted, wrapsOperation } from './unknown-calls.js';
+import { runAsync } from './promises.js';
+import {
+  callThrough,
+  callUnknown,
+  isRelevant,
+  isTransparent,
+  LOGGER,
+  uninterpreted,
+  wasSkipped,
+  wrapsOperation,
+} from './unknown-calls.js';
 
 export const MAX_CALL_DEPTH = 64;
 /** A function that has nothing to do with transactions is entered for the values that it makes, if it is this small and this shallow. */
@@ -44,13 +54,24 @@ const writtenPath = ({ code, site }: Invocation): readonly string[] | undefined 
 function applySurfaceSetting(m: Machine, { state, site }: Invocation, path: readonly string[]): void {
   if (!m.models.isSurfacing(path)) return;
   surface(state, caughtErrors(state), site);
-  m.host.step(state, caughtErrors(state), 'hands-on', site);
+  m.events.step(state, caughtErrors(state), 'hands-on', site);
 }
 
 function callLogger(m: Machine, callee: Value, call: Invocation): Outcome[] {
   m.host.resolved(call.site, callee, 'logger');
-  const shape = { is: 'library', name: 'console()' } as const;
-  return [returning(call.state, uninterpreted(m, callee, { ...call, args: [] }, 'logged', shape))];
+
+  return [returning(call.state, uninterpreted(m, callee, { ...call, args: [] }, 'logged', LOGGER))];
+}
+
+/** Whether a call only prepares the arguments of a logger, as a function that colours or formats a message does. */
+function isFormatting(m: Machine, call: Invocation): boolean {
+  const { code, frame } = call;
+  return (
+    code !== undefined &&
+    frame !== undefined &&
+    !wrapsOperation(m, call) &&
+    onlyReaches(code, frame.closure.fn, ({ path }) => m.models.isLogger(path, undefined))
+  );
 }
 
 function callClosure(m: Machine, closure: Closure, call: Invocation): Outcome[] {
@@ -78,8 +99,9 @@ function callClosure(m: Machine, closure: Closure, call: Invocation): Outcome[] 
       return callLogger(m, closure, call);
   }
   if (!isModel) m.host.resolved(site, closure, 'function');
+  if (!isNeeded && wasSkipped(m, closure, call)) return callUnknown(m, closure, call, false);
   if (fn.isGenerator && frame) {
-    m.expose(state, m.values.bound(closure, call.receiver, call.args), 'exported');
+    m.expose(state, m.values.bound(closure, call.receiver, call.args), { kind: 'exported' });
     return callUnknown(m, closure, call, false);
   }
   if (
@@ -95,7 +117,7 @@ function callClosure(m: Machine, closure: Closure, call: Invocation): Outcome[] 
     m.limits.push({ kind: 'depth', site });
     return callUnknown(m, closure, call, true);
   }
-  if (!m.isMuted) m.entered.add(fn);
+  if (!m.isMuted && !m.previous) m.entered.add(fn);
   m.coverage.called(fn, m.isMuted);
   // A function that a library calls with an error is its handler.
   if (!isModel && isModelCode(site.at))
@@ -145,19 +167,26 @@ function callTerm(m: Machine, callee: Term, call: Invocation): Outcome[] {
   const path = writtenPath(call) ?? pathOfTerm(callee);
   applySurfaceSetting(m, call, path);
   const model = library === undefined ? undefined : m.models.find(library);
+  const isLogger = !model && m.models.isLogger(path, library);
   // A span or a timer that wraps an operation does more than record.
-  if (!model && m.models.isLogger(path, library) && !wrapsOperation(m, call))
-    return callLogger(m, callee, call);
+  if (isLogger && !wrapsOperation(m, call)) return callLogger(m, callee, call);
   const isFailing = state.errors.length > 0;
   const resolved =
-    !model && (isFailing || [...reachable(m.values, state, call.args, 'local')].some(isTracked))
+    !model &&
+    ((isFailing && !wasSkipped(m, callee, call)) ||
+      [...reachable(m.values, state, call.args, 'local')].some(isTracked))
       ? m.force(state, callee)
       : callee;
   if (resolved !== callee)
     return callValue(m, resolved, { ...call, receiver: m.force(state, call.receiver) });
+  if (!model && errorsIn(m, state, call.args) !== 0 && isFormatting(m, call))
+    return callLogger(m, callee, call);
   m.host.resolved(site, callee, library === undefined ? 'unknown' : 'library');
-  state.isGuarded ||= model !== undefined && LOCK_PACKAGES.test(library ?? '');
-  return model ? callModel(m, model, call) : callUnknown(m, callee, call, library === undefined);
+
+  if (model) return callModel(m, model, call);
+  return isTransparent(m, call, isLogger)
+    ? callThrough(m, callee, call, isLogger)
+    : callUnknown(m, callee, call, library === undefined);
 }
 
 /** The names that spell a function that is passed as a value, as far as its term has them. */

@@ -118,13 +118,14 @@ export function allocate(m: Machine, state: State, site: Site, object: HeapObjec
 export function sizeOf(m: Machine, state: State, address: Value, list: HeapObject): Value {
   const count = list.kind === 'map' ? list.fields.size : list.items.length;
   if (list.isExact || (count === 0 && !list.isOpen)) return m.values.constant(count);
+  const site = address.kind === 'object' ? address.site : undefined;
+  // The size of the input says nothing of the work's progress.
+  const isInput = !list.isProgress && !state.shared.has(address);
   // A counter's first argument is its minimum.
   if (list.isNonEmpty)
-    return m.values.term('counter', [m.values.constant(1)], {
-      site: address.kind === 'object' ? address.site : undefined,
-      flags: Flag.Local,
-    });
-  return m.values.term('size', [digest(m.values, state, address)]);
+    return m.values.term('counter', [m.values.constant(1)], { site, flags: isInput ? 0 : Flag.Local });
+  const contents = digest(m.values, state, address);
+  return isInput ? m.values.summary('size', rootsOf(contents), { site }) : m.values.term('size', [contents]);
 }
 
 /** One step of an iteration: the element and the iterator after it, or the end. */
@@ -148,11 +149,10 @@ export function advance(m: Machine, state: State, iterator: Value, site: Site): 
   };
   markBounded(state);
 
-  if (index === 0 && source.kind === 'term')
-    state.facts = [
-      ...state.facts.slice(-MAX_FACTS),
-      { term: m.values.term('.length', [source]), holds: true, site },
-    ];
+  const list = state.get(source);
+  const size = list ? sizeOf(m, state, source, list) : m.values.term('.length', [source]);
+  if (index === 0 && size.kind === 'term')
+    state.facts = [...state.facts.slice(-MAX_FACTS), { term: size, holds: true, site }];
   if (index < items.length) return at(state, index);
   if (isExact || items.length === 0) return [{ state }];
   const again = state.fork();

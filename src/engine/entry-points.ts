@@ -6,10 +6,13 @@ import { capturedCells, isTracked, reachable } from '../domain/reachability.js';
 import { Site } from '../domain/sites.js';
 import { State, type Outcome } from '../domain/state.js';
 import type { Closure, Value } from '../domain/values.js';
-import type { IrFunction, IrModule, Location } from '../ir/instructions.js';
+import type { IrFunction, IrModule } from '../ir/instructions.js';
+import { traitsOf, type EntryKind } from './entry-kinds.js';
 import { exportedValue, runModule, scopeOf } from './imports.js';
-import type { Entry, EntryKind, Machine } from './machine.js';
-import { awaitValue } from './promises.js';
+import { invoke, type Result } from './invoke.js';
+import type { Entry, Machine, Registration } from './machine.js';
+import { initialState } from './middleware.js';
+import { callAgain } from './second-call.js';
 import { publish } from './shared-state.js';
 import { isRelevant } from './unknown-calls.js';
 import { closureIn } from './variables.js';
@@ -18,40 +21,9 @@ import { closureIn } from './variables.js';
 export const FUEL = { base: 200_000, perInstruction: 200 };
 /** How often one function is entered with different captured values. */
 const MAX_ACTIVATIONS = 3;
-/** The kinds of entry point that say more of a function than its own file knows. */
-const CALLED_AS_KNOWN: ReadonlySet<EntryKind> = new Set(['request', 'consumer', 'parallel-consumer']);
 
 const closureOf = (value: Value): Closure | undefined =>
   value.kind === 'bound' ? closureOf(value.target) : value.kind === 'closure' ? value : undefined;
-
-/** Calls a function with unknown arguments, and awaits its result. */
-export function invoke(
-  m: Machine,
-  { callee, receiver, shapes = [] }: Omit<Entry, 'kind'>,
-  site: Site,
-  isNew = false,
-): Outcome[] {
-  const { values } = m;
-  const position = { site, frame: undefined, isInTry: false, isInLoop: false };
-  const rest = values.term('arguments', [], { site });
-  const args = shapes.map((shape, index) => values.term(`parameter ${index}`, [rest], { shape }));
-  const outcomes = m.call(callee, {
-    ...position,
-    state: new State(m.shared),
-    receiver: receiver ?? values.term('parameter this', [rest]),
-    args,
-    rest,
-    isNew,
-  });
-  return outcomes.flatMap((outcome) =>
-    outcome.isThrow || outcome.value.kind === 'term'
-      ? [outcome]
-      : awaitValue(m, outcome.state, outcome.value, position).map((settled) => ({
-          ...settled,
-          isRejection: true,
-        })),
-  );
-}
 
 export class EntryPoints {
   readonly #queue: Entry[] = [];
@@ -95,14 +67,16 @@ export class EntryPoints {
     );
   }
 
-  /** Whether a method's decorators make it an HTTP route, and none of them is the project's own, which may serialise it. */
-  #isRoute({ decorators }: IrFunction): boolean {
-    return (
-      decorators.some(({ specifier, name = '' }) => this.m.models.isRoute(`${specifier}:${name}`)) &&
-      decorators.every(
-        ({ specifier, name }) => specifier.startsWith('@nestjs/') && name !== 'UseInterceptors',
-      )
+  /** A method as a framework calls it, if its decorators say so. One of the project's own, or an interceptor, may do anything before. */
+  #decorated(entry: Entry, { decorators, at }: IrFunction): Entry | undefined {
+    const { models, values } = this.m;
+    const [kind] = decorators.flatMap(
+      ({ specifier, name = '' }) => models.entryKindOf(`${specifier}:${name}`, at.file) ?? [],
     );
+    const isWrapped = decorators.some(
+      ({ specifier, name = '' }) => !models.isPlainMiddleware(`${specifier}:${name}`),
+    );
+    return kind && { ...entry, kind, middleware: isWrapped ? [values.term('decorator')] : [] };
   }
 
   #add(entry: Entry): void {
@@ -110,8 +84,9 @@ export class EntryPoints {
     const key = entry.receiver ? this.m.values.bound(entry.callee, entry.receiver) : entry.callee;
     if (fn) this.m.coverage.registered(fn);
     if (!fn || (this.#kinds.has(key) && entry.kind === 'exported')) return;
-    if (entry.kind === 'exported' && this.#isRoute(fn)) {
-      this.#add({ ...entry, kind: 'request' });
+    const decorated = entry.kind === 'exported' && this.#decorated(entry, fn);
+    if (decorated) {
+      this.#add(decorated);
       return;
     }
     if (this.#kinds.get(key) === entry.kind) return;
@@ -127,18 +102,18 @@ export class EntryPoints {
   }
 
   /** Queues the functions that a value holds, each with the object that holds it as its receiver. */
-  expose(state: State, value: Value, kind: EntryKind, shapes?: Entry['shapes'], at?: Location): void {
+  expose(state: State, value: Value, { at, ...registration }: Registration): void {
     const { m } = this;
-    if (m.isMuted || value.kind === 'constant' || value.kind === 'term') return;
+    if (m.isMuted || m.previous || value.kind === 'constant' || value.kind === 'term') return;
     // How a handler is called is known only here, so one from another file is entered too.
     if (
       at?.file === this.module.file &&
-      CALLED_AS_KNOWN.has(kind) &&
+      traitsOf(registration).repeats &&
       !this.#isOwn(state, value) &&
       isRelevant(m, value)
     ) {
       publish(m, state, [value]);
-      this.#add({ callee: value, receiver: undefined, kind, at, ...(shapes && { shapes }) });
+      this.#add({ callee: value, receiver: undefined, at, ...registration });
       return;
     }
     const found = reachable(m.values, state, [value], 'data');
@@ -151,8 +126,7 @@ export class EntryPoints {
         this.#add({
           callee: part,
           receiver: part.kind === 'closure' && part.fn.kind !== 'arrow' ? receiver : undefined,
-          kind,
-          ...(shapes && { shapes }),
+          ...registration,
         });
       if (visited.has(part)) return;
       visited.add(part);
@@ -189,17 +163,18 @@ export class EntryPoints {
     const isNew = this.#isClass(new State(m.shared), entry.callee);
     m.entry = entry;
     m.fuel = this.#fuel;
-    const outcomes = invoke(m, entry, site, isNew);
+    const outcomes = invoke(m, entry, site, { isNew, state: initialState(m, entry, site) });
     this.#finish(entry, site, isNew ? outcomes.filter(({ isThrow }) => !isThrow) : outcomes);
+    callAgain(m, entry, site, outcomes);
   }
 
-  #finish(entry: Entry, site: Site, outcomes: readonly (Outcome & { isRejection?: boolean })[]): void {
+  #finish(entry: Entry, site: Site, outcomes: readonly Result[]): void {
     const { m } = this;
     if (m.fuel <= 0) m.limits.push({ kind: 'steps', site });
     // Of the paths that return one closure, the first decides what it has captured: that with the most clients, if they differ.
     const weigh = ({ state, value }: Outcome): number =>
       state.errors.length > 0 ? 0 : [...reachable(m.values, state, [value], 'all')].filter(isTracked).length;
-    for (const { state, value, isThrow, isRejection = false } of outcomes.length > 1
+    for (const { state, value, isThrow, isSettlement = false } of outcomes.length > 1
       ? outcomes.toSorted((a, b) => weigh(b) - weigh(a))
       : outcomes) {
       m.host.exit({
@@ -208,12 +183,12 @@ export class EntryPoints {
         value,
         entry,
         site,
-        isRejection: isThrow && isRejection,
+        isRejection: isThrow && isSettlement,
       });
       for (const part of isThrow ? [] : reachable(m.values, state, [value], 'data'))
         if (!state.get(value)?.prototype) m.returned.add(part);
       if (!isThrow && state.errors.length === 0 && entry.kind !== 'module')
-        this.expose(state, value, 'exported');
+        this.expose(state, value, { kind: 'exported' });
     }
   }
 
@@ -233,7 +208,7 @@ export class EntryPoints {
     for (const name of module.exports.size > 0 ? module.exports.keys() : [undefined]) {
       const isLocal = name === undefined || typeof module.exports.get(name) === 'string';
       const value = isLocal ? exportedValue(m, state, module.file, name) : undefined;
-      if (value) this.expose(state, value, 'exported');
+      if (value) this.expose(state, value, { kind: 'exported' });
       if (value) m.exported.push(value);
     }
     this.#drain();
@@ -262,7 +237,7 @@ export class EntryPoints {
 
   /** The methods of an object that is not exported are entered only if nothing has called them. */
   #exposeUnused(state: State, value: Value): void {
-    this.expose(state, value, 'exported');
+    this.expose(state, value, { kind: 'exported' });
     for (let entry = this.#queue.shift(); entry; entry = this.#queue.shift()) {
       const fn = closureOf(entry.callee)?.fn;
       if (fn && (fn.kind === 'constructor' || !this.m.entered.has(fn))) this.#enter(entry);

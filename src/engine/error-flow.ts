@@ -1,15 +1,15 @@
 /* Keeps the error records of a state up to date as errors are thrown, caught and passed on. */
+import { withDoubt, type Reason } from '../domain/doubts.js';
 import {
   has,
   newError,
   OWN_ERROR,
   Status,
-  withGuess,
   withStatus,
   type ErrorRecord,
   type Fault,
 } from '../domain/errors.js';
-import { digest, reachable, taintOf, type Extent } from '../domain/reachability.js';
+import { reachable, taintOf, type Extent } from '../domain/reachability.js';
 import { isActive } from '../domain/sessions.js';
 import { isWithin, type Site } from '../domain/sites.js';
 import { throwing, type Outcome, type State } from '../domain/state.js';
@@ -24,8 +24,12 @@ export const errorsIn = (
   extent: Extent = 'data',
 ): number => (state.errors.length === 0 ? 0 : taintOf(state, reachable(m.values, state, values, extent)));
 
+/** The bits of the errors that pass a test. */
+export const errorsWhere = ({ errors }: State, test: (error: ErrorRecord) => boolean): number =>
+  errors.reduce((bits, error) => (test(error) ? bits | error.bit : bits), 0);
+
 export const caughtErrors = (state: State): number =>
-  state.errors.reduce((bits, error) => (has(error, Status.Caught) ? bits | error.bit : bits), 0);
+  errorsWhere(state, (error) => has(error, Status.Caught));
 
 export function mark(state: State, taint: number, status: number): void {
   if (taint !== 0) state.updateErrors((error) => (error.bit & taint ? withStatus(error, status) : error));
@@ -38,13 +42,11 @@ export function markBounded(state: State, status: number = Status.Bounded): void
   );
 }
 
-/** Nothing is reported any more for these errors, unless the other side of the condition joins this path. */
-export function guess(state: State, taint: number, condition: Site, side: boolean): void {
-  state.updateErrors((error) =>
-    error.bit & taint
-      ? { ...error, faults: error.faults.map((fault) => withGuess(fault, condition, side)) }
-      : error,
-  );
+/** Notes that the fate of these errors depends on something that the analysis cannot decide. `side` is given for a branch. */
+export function doubt(state: State, taint: number, site: Site, reason: Reason, side?: boolean): void {
+  const add = (fault: Fault): Fault => ({ ...fault, doubt: withDoubt(fault.doubt, site, reason, side) });
+  if (taint !== 0)
+    state.updateErrors((error) => (error.bit & taint ? { ...error, faults: error.faults.map(add) } : error));
 }
 
 const withSink = (error: ErrorRecord, sink: Site): ErrorRecord =>
@@ -93,7 +95,7 @@ export function onThrow(m: Machine, state: State, value: Value, site: Site): voi
   state.updateErrors((error) =>
     error.bit & taint ? { ...error, status: error.status & ~(Status.Caught | Status.Returned) } : error,
   );
-  m.host.step(state, taint, 'throws', site);
+  m.events.step(state, taint, 'throws', site);
 }
 
 export function setHandler(state: State, taint: number, handler: Site): void {
@@ -110,46 +112,6 @@ export function onCatch(m: Machine, state: State, value: Value, handler: Site, i
   setHandler(state, taint, handler);
   mark(state, taint, Status.Caught);
   if (!isFinally) state.updateErrors((error) => (error.bit & taint ? withSink(error, handler) : error));
-}
-
-/**
- * Notes an effect that others can see: an unknown call, an assignment to shared state, a returned value. One that only paths with an error
- * have may be the recovery, or may tell somebody of the failure.
- */
-export function signal(
-  m: Machine,
-  state: State,
-  site: Site,
-  parts: readonly Value[],
-  kind: 'hands-on' | 'stores' | 'returns',
-  subject: Site | Value = site,
-): void {
-  const key = `${'kind' in subject ? 'value' : 'site'} ${subject.id}:${parts.map((part) => literalsOf(digest(m.values, state, part, 2), 2)).join()}`;
-  if (state.isRoutine) m.routine.add(key);
-  if (state.errors.length === 0 || m.routine.has(key)) return;
-  // Paths without an error may still come to the same effect, so that the verdict has to wait.
-  const add = (fault: Fault): Fault =>
-    fault.signals.includes(key) || fault.signals.length >= MAX_SIGNALS
-      ? fault
-      : { ...fault, signals: [...fault.signals, key] };
-  state.updateErrors((error) =>
-    has(error, Status.Caught) ? { ...error, faults: error.faults.map(add) } : error,
-  );
-  m.host.step(state, caughtErrors(state), kind === 'hands-on' ? 'unseen' : kind, site);
-}
-
-const MAX_SIGNALS = 4;
-
-/** Whether the path of a fault has had an effect that no path without an error has. Final once all entry points have run. */
-export const hasSignalled = ({ routine }: Machine, { signals }: Fault): boolean =>
-  signals.length >= MAX_SIGNALS || signals.some((key) => !routine.has(key));
-
-/** The constants in a value, as text. */
-function literalsOf(value: Value, depth: number): string {
-  if (value.kind === 'constant') return String(value.value);
-  return value.kind === 'term' && value.op.startsWith('{') && depth > 0
-    ? `(${value.args.map((arg) => literalsOf(arg, depth - 1)).join()})`
-    : '';
 }
 
 /** A root takes a new value: what the state knows of the old one no longer applies. A loop passes a `mark` of its own, to take it back. */

@@ -19,10 +19,12 @@ import {
 } from '../ir/instructions.js';
 import { liveRegisters } from '../ir/liveness.js';
 import { isModelCode } from '../modules/project.js';
+import { branch } from './branches.js';
 import { advance, allocate, listOf } from './collections.js';
-import { branch } from './conditions.js';
-import { caughtErrors, errorsIn, mark, onBackEdge, onThrow, setHandler, signal } from './error-flow.js';
+
+import { caughtErrors, errorsIn, mark, onBackEdge, onThrow, setHandler } from './error-flow.js';
 import type { Frame, Invocation, Machine, Position } from './machine.js';
+import { noteEffect } from './reactions.js';
 import { transfer, valueOf } from './transfer.js';
 
 /** The most states that one block keeps apart. */
@@ -193,7 +195,7 @@ class Execution {
         ~held & handledHere((handler) => handler.caller === frame.site && isWithin(site, handler)),
         Status.Returned,
       );
-    if (!frame.parent) signal(m, state, frame.site, [value], 'returns');
+    if (!frame.parent) noteEffect(m, state, 'result', frame.site, [value]);
   }
 
   #terminate(block: Block, code: Terminator, state: State): void {

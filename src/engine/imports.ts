@@ -7,6 +7,7 @@ import { State, type Outcome } from '../domain/state.js';
 import { fieldNameOf, isNullish, type Term, type Value } from '../domain/values.js';
 import type { Import, IrModule } from '../ir/instructions.js';
 import { oncePer } from '../cache/memoize.js';
+import { muted } from './invoke.js';
 import type { Machine } from './machine.js';
 import { load, outcomesOf } from './objects.js';
 import { publish } from './shared-state.js';
@@ -32,20 +33,16 @@ export function runModule(m: Machine, module: IrModule): { site: Site; outcomes:
     args: [],
   });
   const rank = ({ state: { errors }, isThrow }: Outcome): number => errors.length + (isThrow ? 2 : 0);
-  const [best] = outcomes.toSorted((a, b) => rank(a) - rank(b) || b.state.heap.size - a.state.heap.size);
-  for (const final of [best?.state, m.moduleStates.get(site)])
-    if (final) publish(m, final, final.heap.keys());
+  const ranked = outcomes.toSorted((a, b) => rank(a) - rank(b) || b.state.heap.size - a.state.heap.size);
+  const finals = ranked
+    .filter((outcome, index) => index === 0 || rank(outcome) === 0)
+    .map((one) => one.state);
+  for (const final of [...finals, m.moduleStates.get(site)]) if (final) publish(m, final, final.heap.keys());
   return { site, outcomes };
 }
 
 export function scopeOf(m: Machine, module: IrModule): Site {
-  const known = scopes(m).get(module);
-  if (known) return known;
-  const { isMuted } = m;
-  m.isMuted = true;
-  const { site } = runModule(m, module);
-  m.isMuted = isMuted;
-  return site;
+  return scopes(m).get(module) ?? muted(m, () => runModule(m, module).site);
 }
 
 /** The first value of a result that is not nullish. */

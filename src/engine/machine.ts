@@ -1,12 +1,13 @@
 /* The interfaces between the parts of the engine, and between the engine and its host. The engine knows no Kafka and no rule. */
-import type { OperationCall } from '../domain/errors.js';
+import { type ErrorRecord, type OperationCall } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import type { Heap, Outcome, State } from '../domain/state.js';
 import type { HeapObject } from '../domain/heap.js';
 import type { Closure, Shape, Term, Value, Values } from '../domain/values.js';
-import type { Call, IrFunction, IrModule, Location } from '../ir/instructions.js';
+import { type Branch, type Call, type IrFunction, type IrModule, type Location } from '../ir/instructions.js';
 import type { Project } from '../modules/project.js';
 import type { Coverage } from './coverage.js';
+import type { EntryKind } from './entry-kinds.js';
 
 /** One activation of a function. */
 export interface Frame {
@@ -53,13 +54,6 @@ export type Native = (machine: Machine, call: Invocation) => Outcome[];
 /** A native, or a top-level variable of a module that is written in JavaScript and analysed like the user's code. */
 export type Model = Native | { readonly module: IrModule; readonly name: string };
 
-/**
- * How code outside of the analysis calls an entry point. `detached`: nobody takes its result (timers, listeners). `request`: an HTTP route
- * handler. `consumer`: a client goes on to the next record when it resolves. Calls of a `request` or a `parallel-consumer` can overlap.
- */
-export type EntryKind =
-  'module' | 'exported' | 'callback' | 'detached' | 'request' | 'consumer' | 'parallel-consumer';
-
 export interface Entry {
   readonly callee: Value;
   readonly receiver: Value | undefined;
@@ -68,7 +62,12 @@ export interface Entry {
   readonly shapes?: readonly (Shape | undefined)[];
   /** Where a function of another file is registered. */
   readonly at?: Location;
+  /** The middleware that runs before it. An unknown value stands for code that cannot be seen. */
+  readonly middleware?: readonly Value[];
 }
+
+/** How a function is registered. */
+export type Registration = Omit<Entry, 'callee' | 'receiver'>;
 
 /** The end of a path. `exit` ends the process; `side` ends a listener that was run in the middle of another path. */
 export interface Exit {
@@ -86,8 +85,36 @@ export interface Limit {
   readonly site: Site;
 }
 
+/** What the engine tells the checks. They may set their own marks and statuses on the state, and change nothing else. */
+export interface EngineEvents {
+  /** A test of an error is computed, or decides a branch. */
+  tested(state: State, test: Term, site: Site, isBranch: boolean): void;
+  branched(state: State, test: Value, code: Branch): void;
+  awaited(state: State, value: Value): void;
+  /** Unknown code is called. `isWrapper` if it is taken to run its callback. */
+  calledUnknown(callee: Value, call: Invocation, isWrapper: boolean): void;
+  /** Unknown code has received these values. */
+  escaped(state: State, values: ReadonlySet<Value>, site: Site): void;
+  /** A location that other entry points assign is read. */
+  readShared(value: Value): void;
+  /** A location that other entry points read is assigned. */
+  storedShared(state: State, value: Value): void;
+  /** A value was added to a collection or assigned to a field. */
+  retained(state: State, value: Value, target: Value, site: Site): void;
+  /** A name was read that only the preceding `try` block declares. */
+  outOfScope(state: State, site: Site): void;
+  /** Something has happened to the errors in `taint`. */
+  step(
+    state: State,
+    taint: number,
+    kind: 'throws' | 'returns' | 'hands-on' | 'unseen' | 'stores',
+    site: Site,
+  ): void;
+}
+
 /** What the engine asks of, and tells, the layer that knows the clients. */
 export interface Host {
+  readonly events: EngineEvents;
   /** A module that the host knows. */
   importModule(specifier: string, file: string): Value | undefined;
   /** A type that such a module exports. */
@@ -101,23 +128,13 @@ export interface Host {
   call(callee: Term, call: Invocation): Outcome[] | undefined;
   /** The states in which a condition on an error is true and false. */
   split(state: State, condition: Term, site: Site): readonly [State | undefined, State | undefined];
-  /** A test of an error has been computed. */
-  tested(state: State, test: Term, site: Site): void;
+
   /** A call has been resolved. */
   resolved(site: Site, callee: Value, kind: 'function' | 'library' | 'logger' | 'unknown'): void;
-  /** Something has happened to the errors in `taint`. */
-  step(
-    state: State,
-    taint: number,
-    kind: 'throws' | 'returns' | 'hands-on' | 'unseen' | 'stores',
-    site: Site,
-  ): void;
   /** A value was removed from, or overwritten in, a shared location. */
   released(state: State, value: Value, site: Site): void;
-  /** A value was added to a collection or assigned to a field. */
-  retained(state: State, value: Value, target: Value, site: Site): void;
-  /** A name was read that only the preceding `try` block declares. */
-  outOfScope(state: State, site: Site): void;
+  /** Whether an error that a path has at its end may affect the next call. */
+  outlastsCall(state: State, error: ErrorRecord): boolean;
   exit(exit: Exit): void;
 }
 
@@ -125,8 +142,10 @@ export interface Host {
 export interface Models {
   /** The implementation of a library function, or of a built-in method: `list.push`, `map.get`, `unknown.then`. */
   find(name: string): Model | undefined;
-  /** Whether a library's function or decorator registers an HTTP route. */
-  isRoute(name: string): boolean;
+  /** How a framework calls the functions that one of its functions or decorators registers; undefined for any other. */
+  entryKindOf(name: string, file: string): EntryKind | undefined;
+  /** Whether a library's function is middleware that never makes a request wait for another. */
+  isPlainMiddleware(name: string): boolean;
   /** Whether an undeclared name is a built-in. */
   isGlobal(name: string): boolean;
   isLogger(path: readonly string[], library: string | undefined): boolean;
@@ -141,6 +160,7 @@ export interface Machine {
   readonly values: Values;
   readonly project: Project;
   readonly host: Host;
+  readonly events: EngineEvents;
   readonly models: Models;
   readonly shared: Map<Value, HeapObject>;
   /** What paths without an error have done. The same on a path with an error is not a reaction to it. */
@@ -166,6 +186,8 @@ export interface Machine {
   fuel: number;
   /** True while code runs only for the values that it leaves. */
   isMuted: boolean;
+  /** While an entry point runs for the second time: the errors that its first call has left behind. Nothing fails then. */
+  previous: readonly ErrorRecord[] | undefined;
   call(callee: Value, call: Invocation): Outcome[];
   callMethod(key: Value, call: Invocation): Outcome[];
   /** The value of an import. One of the project stays unresolved unless its module reaches a client. */
@@ -179,5 +201,5 @@ export interface Machine {
   /** Runs a function on unknown arguments without findings, and gives the states at its end. */
   probe(callee: Value, receiver: Value | undefined, isNew?: boolean): Outcome[];
   /** Queues the functions in a value as entry points. */
-  expose(state: State, value: Value, kind: EntryKind, shapes?: Entry['shapes'], at?: Location): void;
+  expose(state: State, value: Value, registration: Registration): void;
 }

@@ -88,9 +88,9 @@ function instantiate(m: Machine, state: State, value: Term): Value {
   const constructor = module && m.variable(state, module, shape.name);
   if (constructor?.kind !== 'closure') return value;
   publish(m, state, [constructor]);
-  const made = m.probe(constructor, undefined, true).find(({ isThrow }) => !isThrow);
-  if (made) publish(m, made.state, [made.value]);
-  known.set(value, (instance = made?.value ?? value));
+  const made = m.probe(constructor, undefined, true).filter(({ isThrow }) => !isThrow);
+  for (const one of made) publish(m, one.state, [one.value]);
+  known.set(value, (instance = made[0]?.value ?? value));
   return instance;
 }
 
@@ -255,7 +255,7 @@ function loadFromObject(
     if (inherited) return inherited;
   }
   if (isShared && (writers.length > 0 || shape) && (value?.kind !== 'closure' || value.fn.kind === 'arrow')) {
-    state.isGuarded ||= value?.kind === 'promise' && writers.length > 0;
+    if (value && writers.length > 0) m.events.readShared(value);
     const closureOf = (fn: IrFunction): Value | undefined => methodAround(m, state, address, fn);
     const values = initialValues(m, { address, field: name, initial: value, writers, shape, closureOf }).map(
       (one) => m.values.typed(one, shape),
@@ -353,5 +353,5 @@ export function store(
     patch(state, address, name, value);
   }
   mark(state, object?.prototype ? 0 : errorsIn(m, state, [value]), Status.Stored);
-  m.host.retained(state, value, address, site);
+  m.events.retained(state, value, address, site);
 }

@@ -136,6 +136,14 @@ function concatenate(m: Machine, operator: string, args: readonly Value[]): Valu
   return text !== undefined && text.length < 80 ? m.values.constant(text) : m.values.term(operator, args);
 }
 
+/** Masks are folded: unlike sums they cannot grow without end. */
+function bitwise(m: Machine, operator: '&' | '|', a: Value, b: Value): Value {
+  const [left, right] = [numberOf(a), numberOf(b)];
+  if (left === undefined || right === undefined)
+    return m.values.term(operator, [a, b], { flags: Flag.Local });
+  return m.values.constant(operator === '&' ? left & right : left | right);
+}
+
 /** An imported constant is resolved only if it is compared with an error. */
 const forced = (m: Machine, state: State, value: Value, other: Value): Value =>
   other.taint === 0 ? value : m.force(state, value);
@@ -149,7 +157,7 @@ function compare(m: Machine, state: State, operator: string, left: Value, right:
       : isLoose
         ? isNullishTest(m, isNullish(a) ? b : a)
         : equals(m, a, b);
-  if (test.kind === 'term' && isErrorPath(test.args[0])) m.host.tested(state, test, site);
+  if (test.kind === 'term' && isErrorPath(test.args[0])) m.events.tested(state, test, site, false);
   return operator.startsWith('!') ? negate(m, test) : test;
 }
 
@@ -200,13 +208,17 @@ export function evaluate(
     case 'unknown':
     case 'yield':
       return values.term('unknown', [], { site });
+    case '&':
+    case '|':
+      return bitwise(m, operator, a, b);
     default:
-      return values.term(operator, args, { flags: operator === '&' || operator === '|' ? Flag.Local : 0 });
+      return values.term(operator, args);
   }
 }
 
 /** The next value of a counter. A step that undoes the first one gives the initial value back. */
 export function step(m: Machine, state: State, from: Value, operator: string, by: Value, site: Site): Value {
+  if (operator === '&' || operator === '|') return bitwise(m, operator, from, by);
   const { values } = m;
   const amount = numberOf(by);
   const initial = from.kind === 'term' && from.op === 'counter' ? from.args[1] : undefined;

@@ -1,10 +1,11 @@
 /* Promises. An asynchronous call runs at once and gives a settled promise; `await` unwraps it. Interleavings are not modelled. */
+import { Reason } from '../domain/doubts.js';
 import type { OperationCall } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import { returning, throwing, type Outcome, type State } from '../domain/state.js';
-import { libraryNameOf, shapeOf, type Term, type Value } from '../domain/values.js';
+import { shapeOf, type Term, type Value } from '../domain/values.js';
 import { isModelCode } from '../modules/project.js';
-import { age, caughtErrors, guess, throwOwnError } from './error-flow.js';
+import { age, caughtErrors, doubt, throwOwnError } from './error-flow.js';
 import type { Machine, Position } from './machine.js';
 import { awaitedShape } from './shapes.js';
 
@@ -51,8 +52,9 @@ export function runAsync(m: Machine, state: State, site: Site, run: () => Outcom
 }
 
 /** Whether an exception of unknown code is worth following. Only one failure is followed on a path. */
-export function mayThrow(state: State, { isInTry, isInLoop }: Position): boolean {
+export function mayThrow(m: Machine, state: State, { isInTry, isInLoop }: Position): boolean {
   return (
+    !m.previous &&
     state.errors.length === 0 &&
     (isInTry || state.isBusy || (isInLoop && state.sessions.some(({ phase }) => phase === 'committed')))
   );
@@ -70,7 +72,7 @@ function awaitUnknown(
   canReject = true,
 ): Outcome[] {
   const { site } = position;
-  const failure = canReject && mayThrow(state, position) ? [throwOwnError(m, state.fork(), site)] : [];
+  const failure = canReject && mayThrow(m, state, position) ? [throwOwnError(m, state.fork(), site)] : [];
   const value = m.values.term('await', [], {
     site,
     shape: awaitedShape(shapeOf(promise)),
@@ -82,38 +84,27 @@ function awaitUnknown(
   return [returning(state, value), ...failure];
 }
 
-export const LOCK_PACKAGES = /lock|mutex|sema|queue|limit|bottleneck|redis/;
-
-/** Whether waiting for a value may be waiting for a lock: it is unsettled, shared, or comes from unknown code or a package for locking. */
-function mayBeLock(state: State, value: Value): boolean {
-  if (value.kind !== 'term') return state.get(value)?.kind === 'deferred';
-  const library = libraryNameOf(value);
-  return library === undefined
-    ? shapeOf(value)?.is !== 'promise' && value.op !== 'resource'
-    : LOCK_PACKAGES.test(library);
+/** Once the user's code has waited for an operation's promise, the chains on it that are fulfilled no longer count as pending. */
+export function settleChains(m: Machine, state: State, promise: Value): void {
+  const call = m.operationOf.get(promise);
+  if (call)
+    state.pending = state.pending.filter(
+      (one) => one.call.site !== call.site || (one.promise.kind === 'promise' && one.promise.isRejected),
+    );
 }
 
 export function awaitValue(m: Machine, state: State, value: Value, position: Position): Outcome[] {
   state.last = observe(state, value) ?? state.last;
   state.unfinished = undefined;
-  state.isGuarded ||= mayBeLock(state, value);
-  // Once an operation's promise is awaited, the chains on it no longer count as pending. Of the models, only the combinators
-  // such as `Promise.all`, whose parameter is `promises`, await for the user; `then` only makes another chain.
-  const { frame } = position;
-  const isChaining =
-    frame && isModelCode(position.site.at) && !frame.closure.fn.parameterNames.includes('promises');
-  const call = frame && !isChaining ? m.operationOf.get(value) : undefined;
-  if (call)
-    state.pending = state.pending.filter(
-      (one) => one.call.site !== call.site || (one.promise.kind === 'promise' && one.promise.isRejected),
-    );
+  m.events.awaited(state, value);
+  if (position.frame && !isModelCode(position.site.at)) settleChains(m, state, value);
   if (value.kind === 'promise')
     return value.isRejected ? [throwing(state, value.value)] : awaitValue(m, state, value.value, position);
   const object = value.kind === 'object' ? state.get(value) : undefined;
   if (object?.kind === 'deferred') {
     if (object.items[0]) return awaitValue(m, state, object.items[0], position);
     // It may never settle, if the error was what should have settled it.
-    if (object.isOpen) guess(state, caughtErrors(state), position.site, true);
+    if (object.isOpen) doubt(state, caughtErrors(state), position.site, Reason.Unsettled);
     return awaitUnknown(m, state, value, position, !object.isExact);
   }
   // A model's thenable has the promise that it stands for in this field.

@@ -5,8 +5,9 @@ import type { IrModule } from '../ir/instructions.js';
 import type { Project } from '../modules/project.js';
 import { callMethod, callValue } from './calls.js';
 import type { Coverage } from './coverage.js';
-import { EntryPoints, invoke } from './entry-points.js';
+import { EntryPoints } from './entry-points.js';
 import { force, importValue, isEager, moduleVariable } from './imports.js';
+import { invoke, muted } from './invoke.js';
 import type { Host, Machine, Models } from './machine.js';
 
 export interface Setup {
@@ -27,6 +28,9 @@ export function runEngine({ module, values, project, models, coverage, createHos
     get host() {
       return host;
     },
+    get events() {
+      return host.events;
+    },
     shared: new Map(),
     routine: new Set(),
     ownErrorHandlers: new Set(),
@@ -41,26 +45,19 @@ export function runEngine({ module, values, project, models, coverage, createHos
     entry: undefined,
     fuel: 0,
     isMuted: false,
+    previous: undefined,
     call: (callee, call) => callValue(m, callee, call),
     callMethod: (key, call) => callMethod(m, key, call),
     import: (state, specifier, name, file) => importValue(m, state, specifier, name, file),
     force: (state, value) => force(m, state, value),
     isEager: (value) => isEager(m, value),
     variable: (state, owner, name) => moduleVariable(m, state, owner, name),
-    probe(callee, receiver, isNew) {
-      const { isMuted } = m;
-      m.isMuted = true;
-      const outcomes = invoke(
-        m,
-        { callee, receiver },
-        new Site(callee.kind === 'closure' ? callee.fn.at : module.main.at),
-        isNew,
-      );
-      m.isMuted = isMuted;
-      return outcomes;
+    probe(callee, receiver, isNew = false) {
+      const site = new Site(callee.kind === 'closure' ? callee.fn.at : module.main.at);
+      return muted(m, () => invoke(m, { callee, receiver }, site, { isNew }));
     },
-    expose: (state, value, kind, shapes, at) => {
-      entryPoints.expose(state, value, kind, shapes, at);
+    expose: (state, value, registration) => {
+      entryPoints.expose(state, value, registration);
     },
   };
   const host: Host = createHost(m);

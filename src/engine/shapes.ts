@@ -84,14 +84,14 @@ export const awaitedShape = (shape: Shape | undefined): Shape | undefined =>
 export const itemShape = (m: Machine, shape: Shape | undefined): Shape | undefined =>
   shape?.is === 'list' ? shape.item() : shape?.is === 'client' ? m.host.itemShape(shape) : undefined;
 
-/** Of the parts of a union or an intersection, a client's type counts; two different ones tell nothing. */
+/** Of the parts of a union or an intersection, a client's type counts, and of a producer and its transaction the latter. Other mixtures tell nothing. */
 function combine(parts: readonly Shape[]): Shape | undefined {
   const clients = parts.filter((part) => part.is === 'client');
-  const [client] = clients;
-  if (client)
-    return clients.every((other) => other.client === client.client && other.type === client.type)
-      ? client
-      : undefined;
+  const client = clients.find(({ isInTransaction }) => isInTransaction) ?? clients[0];
+  const isCovered = (other: (typeof clients)[number]): boolean =>
+    other.client === client?.client &&
+    (other.type === client.type || (client.isInTransaction === true && other.type === 'producer'));
+  if (client) return clients.every(isCovered) ? client : undefined;
   const objects = parts.filter((part) => part.is === 'object');
   return objects.length > 1
     ? { is: 'object', fields: new Map(objects.flatMap(({ fields }) => [...fields])) }

@@ -2,22 +2,66 @@
  * State that outlives an entry point. Module top levels and constructors leave it in the shared heap. A location that other functions
  * assign starts unknown if it holds a primitive; if it starts empty, those functions are run to learn what it can hold.
  */
-import { opened, type HeapObject } from '../domain/heap.js';
+import { cell, opened, type HeapObject } from '../domain/heap.js';
 import { capturedCells, isTracked, reachable } from '../domain/reachability.js';
 import type { State } from '../domain/state.js';
 import { Flag, isNullish, type Shape, type Value } from '../domain/values.js';
 import type { IrFunction, Writer } from '../ir/instructions.js';
 import { oncePer } from '../cache/memoize.js';
-import type { Machine } from './machine.js';
+import { type Entry, type Machine } from './machine.js';
+
+/** The entry point that has published each object. */
+const publishers = oncePer<Machine, [], Map<Value, Entry | undefined>>(() => new Map());
+
+/** The content of a location that two paths leave. A conditional producer is a producer. Undefined if both paths leave one of their own. */
+function either(
+  m: Machine,
+  state: State,
+  address: Value,
+  name: string,
+  a: Value,
+  b: Value,
+): Value | undefined {
+  if (a === b) return a;
+  const [isLeftKnown, isRightKnown] = [a, b].map((value) => isInformative(m, state, value));
+  if (isLeftKnown || isRightKnown) return isLeftKnown && isRightKnown ? undefined : isLeftKnown ? a : b;
+  if (a.kind !== 'constant' && b.kind !== 'constant') return a;
+  if (a.kind === 'object' || b.kind === 'object') return a.kind === 'object' ? a : b;
+  return m.values.term('either', [address, m.values.constant(name)]);
+}
+
+/** An object as two paths of one entry point leave it. It stays as the first has left it if they have made different producers. */
+function joinPublished(m: Machine, state: State, address: Value, a: HeapObject, b: HeapObject): HeapObject {
+  const { undefined: absent } = m.values;
+  if (a.kind === 'cell') {
+    const item = either(m, state, address, '', a.items[0] ?? absent, b.items[0] ?? absent);
+    return item ? cell(item) : a;
+  }
+  if (a.kind !== 'record' || !a.prototype || a.fields === b.fields) return a;
+  const fields = new Map<string, Value>();
+  for (const name of new Set([...a.fields.keys(), ...b.fields.keys()])) {
+    const value = either(m, state, address, name, a.fields.get(name) ?? absent, b.fields.get(name) ?? absent);
+    if (!value) return a;
+    fields.set(name, value);
+  }
+  return { ...a, fields };
+}
 
 /** Moves the objects that a path has allocated into the shared heap. Other code may add to an empty collection. */
 export function publish(m: Machine, state: State, roots: Iterable<Value>): void {
   for (const address of reachable(m.values, state, roots, 'local')) {
     const object = state.heap.get(address);
-    if (!object || object.kind === 'patch' || m.shared.has(address)) continue;
+    const known = m.shared.get(address);
+    if (!object || object.kind === 'patch' || known === object) continue;
+    if (known) {
+      if (publishers(m).get(address) === m.entry && state.errors.length === 0)
+        m.shared.set(address, joinPublished(m, state, address, known, object));
+      continue;
+    }
     const isEmptyCollection =
       object.kind !== 'deferred' && !object.prototype && object.items.length + object.fields.size === 0;
     m.shared.set(address, isEmptyCollection ? opened(object) : object);
+    publishers(m).set(address, m.entry);
   }
 }
 
@@ -68,12 +112,11 @@ export function initialValues(m: Machine, location: SharedLocation): readonly Va
   if (writers.length === 0 && location.initial && !(isNullish(initial) && shape)) return [initial];
   // A function that others replace is a default for a hook.
   const isHook = initial.kind === 'closure' && !m.project.isRelevant(initial.fn);
-  if (
-    !isHook &&
-    initial.kind !== 'constant' &&
-    (initial.kind !== 'object' || m.shared.get(initial)?.kind !== 'list')
-  )
-    return [initial];
+  const isReplaceable =
+    initial.kind === 'constant' ||
+    (initial.kind === 'term' && initial.op === 'either') ||
+    (initial.kind === 'object' && m.shared.get(initial)?.kind === 'list');
+  if (!isHook && !isReplaceable) return [initial];
   const unknown = m.values.term(`shared ${field ?? ''}`, [address], { flags: Flag.Shared });
   if (!isNullish(initial)) return [m.values.typed(unknown, shape)];
   const known = candidates(m);

@@ -141,7 +141,7 @@ export function transfer(
       return values.token(code.index);
     case 'read':
       return code.variable.isCaptured
-        ? readVariable(m, state, frame.scopes, code.variable, frame)
+        ? readVariable(m, state, frame.scopes, code.variable)
         : valueOf(m, state, code.variable.register);
     case 'write':
       if (code.isAssignment && !isModelCode(code.at))
@@ -152,7 +152,7 @@ export function transfer(
       return undefined;
     case 'global':
       if (code.isOutOfScope && state.isBusy) {
-        m.host.outOfScope(state, at().site);
+        m.events.outOfScope(state, at().site);
         return [];
       }
       return isModelCode(code.at) || m.models.isGlobal(code.name)

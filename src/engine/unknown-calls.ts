@@ -2,18 +2,25 @@
  * The one policy for code that the analysis cannot see: a finding must hold whatever that code does with what it can reach. Errors that it
  * receives are surfaced, promises are observed, and transactions may have ended. A function that it receives runs at most once.
  */
-import { has, Status } from '../domain/errors.js';
+import { oncePer } from '../cache/memoize.js';
+import { Reason } from '../domain/doubts.js';
 import { opened } from '../domain/heap.js';
 import { digest, reachable, taintOf } from '../domain/reachability.js';
 import { isWithin, type Site } from '../domain/sites.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
 import { isFunction, isNullish, libraryNameOf, shapeOf, type Shape, type Value } from '../domain/values.js';
+import { isPassedOn } from '../ir/uses.js';
 import { isModelCode } from '../modules/project.js';
-import { age, caughtErrors, guess, mark, signal, surface, throwOwnError } from './error-flow.js';
-import type { Invocation, Machine } from './machine.js';
+import { age, caughtErrors, doubt, surface, throwOwnError } from './error-flow.js';
+import { type Invocation, type Machine, type Registration } from './machine.js';
 import { awaitValue, mayThrow, observe } from './promises.js';
+import { noteEffect } from './reactions.js';
+import { STOPPED } from './second-call.js';
 import { resultShape } from './shapes.js';
-import { forgetAssignedFlags } from './shared-state.js';
+import { forgetAssignedFlags, publish } from './shared-state.js';
+
+/** The shape of what a logger gives. */
+export const LOGGER: Shape = { is: 'library', name: 'console()' };
 
 /** Marks everything that the values hold as escaped, and gives the errors among it. */
 export function escape(m: Machine, state: State, values: readonly Value[], site: Site): number {
@@ -30,13 +37,13 @@ export function escape(m: Machine, state: State, values: readonly Value[], site:
   for (const session of state.sessions) {
     const isGiven = found.has(session.handle);
     if (isGiven && !session.isEscaped) state.putSession({ ...session, isEscaped: true });
-    if (isGiven || found.has(session.producer)) guess(state, errorsOf(state, session.producer), site, true);
+    if (isGiven || found.has(session.producer))
+      doubt(state, errorsOf(state, session.producer), site, Reason.Escape);
   }
-  if ([...found].some((value) => shapeOf(value)?.is === 'client'))
-    mark(state, caughtErrors(state), Status.Rewound);
+  m.events.escaped(state, found, site);
   const taint = taintOf(state, found);
   surface(state, taint, site);
-  m.host.step(state, taint, 'hands-on', site);
+  m.events.step(state, taint, 'hands-on', site);
   return taint;
 }
 
@@ -55,6 +62,17 @@ export function uninterpreted(
   return m.values.term(op, parts, { shape });
 }
 
+/** The results of the calls that paths without an error have not followed. */
+const skippedCalls = oncePer<Machine, [], Set<Value>>(() => new Set());
+
+/** Whether a path with an error repeats a computation that was not followed before. Following it now would give the same data another identity. */
+export const wasSkipped = (m: Machine, callee: Value, call: Invocation): boolean =>
+  call.state.errors.length > 0 &&
+  call.code?.isDiscarded === false &&
+  skippedCalls(m).has(
+    uninterpreted(m, callee, call, call.isNew ? 'new' : 'call', resultShape(m, shapeOf(callee))),
+  );
+
 /** Whether a function may perform an operation, or call one that does. */
 export function isRelevant(m: Machine, value: Value): boolean {
   if (value.kind === 'bound')
@@ -66,12 +84,70 @@ export function isRelevant(m: Machine, value: Value): boolean {
 export const wrapsOperation = (m: Machine, { state, args }: Invocation): boolean =>
   args.some((arg) => isRelevant(m, arg) || state.pending.some(({ promise }) => promise === arg));
 
-/** Whether a call registers an HTTP route with one handler. A middleware before it may serialise the requests. */
-const isRoute = (m: Machine, callee: Value, { args }: Invocation): boolean =>
-  args.length === 2 && args[0]?.kind === 'constant' && m.models.isRoute(libraryNameOf(callee) ?? '');
+/** How the last function that a call gets is called, if the callee is a framework's. The arguments between the path and it are middleware. */
+function registrationOf(
+  m: Machine,
+  callee: Value,
+  { state, site, args }: Invocation,
+): Registration | undefined {
+  const kind = m.models.entryKindOf(libraryNameOf(callee) ?? '', site.at.file);
+  const middleware = args
+    .slice(0, args.findLastIndex(isFunction))
+    .flatMap((arg, index) =>
+      index === 0 && !isFunction(arg) ? [] : [...reachable(m.values, state, [arg], 'data')],
+    )
+    .filter((part) => isFunction(part) || part.kind === 'term');
+  return kind && { kind, at: site.at, middleware };
+}
+
+/** The methods with which libraries stop a server, a job or a subscription. */
+const STOPPING = /\.(?:close|stop|destroy|pause|cancel|unsubscribe|off|remove(?:All)?Listeners?)$/;
+
+const callbackInvocation = (m: Machine, callback: Value, call: Invocation, shape?: Shape): Invocation => ({
+  ...call,
+  site: call.site.child(callback, call.site.at),
+  code: undefined,
+  isNew: false,
+  receiver: m.values.undefined,
+  args: shape ? [m.values.term('unknown', [], { shape })] : [],
+  rest: m.values.term('unknown', [], { site: call.site }),
+});
+
+/**
+ * Whether unknown code is taken to run its one callback once and pass the outcome on, as a tracer's span does. A caller that keeps the result
+ * may expect a failure there, and a callback with parameters outside of a transaction may be a listener.
+ */
+export function isTransparent(
+  m: Machine,
+  { state, args, code, frame, isNew }: Invocation,
+  isTracer: boolean,
+): boolean {
+  const [callback, other] = args.filter(isFunction);
+  if (!callback || other || !isRelevant(m, callback) || !code || !frame || isNew) return false;
+  const isOutcome = isPassedOn(code, frame.closure.fn);
+  if (isTracer) return isOutcome || code.isAwaited || state.isBusy;
+  const takesNothing = callback.kind === 'closure' && callback.fn.parameters.length === 0;
+  return isOutcome && (state.isBusy || (code.isAwaited && takesNothing));
+}
+
+/** Calls such a function. A tracer passes its span, which only records. */
+export function callThrough(m: Machine, callee: Value, call: Invocation, isTracer: boolean): Outcome[] {
+  const { state, args, site } = call;
+  const callback = args.find(isFunction) ?? m.values.undefined;
+  if (!isTracer) {
+    escape(
+      m,
+      state,
+      args.filter((arg) => arg !== callback),
+      site,
+    );
+    m.events.calledUnknown(callee, call, true);
+  }
+  return m.call(callback, callbackInvocation(m, callback, call, isTracer ? LOGGER : undefined));
+}
 
 /** Runs the functions that unknown code receives, if they can affect what is under way. The others become entry points. */
-function runCallbacks(m: Machine, call: Invocation, isRoute: boolean): Outcome[] {
+function runCallbacks(m: Machine, call: Invocation, registration: Registration | undefined): Outcome[] {
   const { state, site } = call;
   let outcomes = [returning(state, m.values.undefined)];
   const isFailing = state.errors.length > 0;
@@ -79,18 +155,12 @@ function runCallbacks(m: Machine, call: Invocation, isRoute: boolean): Outcome[]
   for (const arg of call.args) {
     if (!isFunction(arg) || !(isFailing || (isBusy && isRelevant(m, arg)))) {
       forgetAssignedFlags(m, state, arg);
-      m.expose(state, arg, isRoute ? 'request' : 'callback', undefined, site.at);
+      const isHandler = registration && arg === call.args.findLast(isFunction);
+      if (isHandler && !m.isMuted && !m.previous) publish(m, state, registration.middleware ?? []);
+      m.expose(state, arg, isHandler ? registration : { kind: 'callback' });
       continue;
     }
-    const inner = {
-      ...call,
-      site: site.child(arg, site.at),
-      code: undefined,
-      isNew: false,
-      receiver: m.values.undefined,
-      args: [],
-      rest: m.values.term('unknown', [], { site }),
-    };
+    const inner = callbackInvocation(m, arg, call);
     outcomes = outcomes.flatMap((before) => {
       if (before.isThrow) return [before];
       const known = before.state.errors.reduce((bits, { bit }) => bits | bit, 0);
@@ -99,7 +169,7 @@ function runCallbacks(m: Machine, call: Invocation, isRoute: boolean): Outcome[]
         .flatMap((after) => (after.isThrow ? [after] : awaitValue(m, after.state, after.value, inner)));
       // What the unknown code makes of a failure inside of the function is not known.
       for (const after of results) {
-        guess(after.state, ~known, site, true);
+        doubt(after.state, ~known, site, Reason.UnknownHandler);
         // It may also keep the function for later, or never call it.
         for (const session of after.state.sessions)
           if (session.end && isWithin(session.end, inner.site))
@@ -121,14 +191,18 @@ export function callUnknown(m: Machine, callee: Value, call: Invocation, isOpaqu
   const isFresh = !call.isNew && args.every(({ kind }) => kind === 'constant');
   const runsOperations = call.state.isBusy && wrapsOperation(m, call);
   const computed = uninterpreted(m, callee, call, call.isNew ? 'new' : 'call', shape);
-  return runCallbacks(m, call, isRoute(m, callee, call)).flatMap(({ state, value, isThrow }) => {
+  if (call.state.errors.length === 0) skippedCalls(m).add(computed);
+  m.events.calledUnknown(callee, call, false);
+  if (call.state.errors.length > 0 && STOPPING.test(libraryNameOf(callee) ?? '')) call.state.marks |= STOPPED;
+  return runCallbacks(m, call, registrationOf(m, callee, call)).flatMap(({ state, value, isThrow }) => {
     const given = [...args, ...(call.rest ? [call.rest] : []), ...(isOpaque ? [receiver] : []), value];
     const taint = escape(m, state, given, site);
     // A rejection handler may well throw again.
-    if (isOpaque && isModelCode(site.at) && args[0]?.taint) guess(state, args[0].taint, site, true);
+    if (isOpaque && isModelCode(site.at) && args[0]?.taint)
+      doubt(state, args[0].taint, site, Reason.UnknownHandler);
     // A callback is told of a failure by its first argument.
     if (isOpaque && !code?.isOperand)
-      signal(m, state, site, args[0] && isNullish(args[0]) ? [] : args, 'hands-on', callee);
+      noteEffect(m, state, 'call', site, args[0] && isNullish(args[0]) ? [] : args, callee);
     // It may pass on a failure of what it was given, or keep it.
     const failure = isThrow
       ? value
@@ -136,12 +210,7 @@ export function callUnknown(m: Machine, callee: Value, call: Invocation, isOpaqu
           (part) => part.kind === 'promise' && part.isRejected,
         );
     if (failure) {
-      guess(
-        state,
-        state.errors.reduce((bits, error) => (has(error, Status.Caught) ? bits : bits | error.bit), 0),
-        site,
-        true,
-      );
+      doubt(state, ~caughtErrors(state), site, Reason.UnknownHandler);
       return [returning(state, failure.kind === 'promise' ? failure : m.values.settled(site, true, failure))];
     }
     // The failures of the function that it has run stand for its own.
@@ -151,7 +220,7 @@ export function callUnknown(m: Machine, callee: Value, call: Invocation, isOpaqu
         ? m.values.term(call.isNew ? 'new' : 'call', [computed], { site, shape, taint, isRoot: isFresh })
         : computed;
     if (isFresh && result.kind === 'term') age(state, result);
-    const throwsNow = code && !code.isAwaited && call.isInTry && mayThrow(state, call);
+    const throwsNow = code && !code.isAwaited && call.isInTry && mayThrow(m, state, call);
     return [returning(state, result), ...(throwsNow ? [throwOwnError(m, state.fork(), site)] : [])];
   });
 }

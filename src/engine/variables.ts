@@ -2,10 +2,11 @@
 import { cell } from '../domain/heap.js';
 import type { Site } from '../domain/sites.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
-import { Flag, type Value } from '../domain/values.js';
+import { Flag, shapeOf, type Value } from '../domain/values.js';
 import type { IrFunction, Variable } from '../ir/instructions.js';
-import { errorsIn, signal, surface } from './error-flow.js';
+import { errorsIn, surface } from './error-flow.js';
 import type { Frame, Machine } from './machine.js';
+import { noteEffect } from './reactions.js';
 import { resolveType } from './shapes.js';
 import { initialValues } from './shared-state.js';
 
@@ -38,17 +39,15 @@ export function readVariable(
   state: State,
   scopes: readonly Site[],
   variable: Variable,
-  reader?: Frame,
 ): Value | Outcome[] {
   const scope = scopes[variable.depth];
   if (!scope) return m.values.undefined;
   const address = cellOf(m, scope, variable);
   const own = state.heap.get(address)?.items[0];
-  if (own && !isStaleFlag(own, variable, reader)) return own;
-  const initial = own ?? state.shared.get(address)?.items[0];
+  if (own) return own;
+  const initial = state.shared.get(address)?.items[0];
   if (initial && initial.kind !== 'constant' && variable.writers.length === 0) return initial;
-  // A shared promise that is replaced is the tail of a queue.
-  state.isGuarded ||= initial?.kind === 'promise';
+  if (initial) m.events.readShared(initial);
   const module = m.project.moduleOf(scope.at.file);
   const shape = variable.type && module && resolveType(m, module, variable.type);
   const closureOf = (fn: IrFunction): Value | undefined =>
@@ -67,23 +66,6 @@ export function readVariable(
   });
 }
 
-/** Whether the top level has set a flag that only functions off the current stack change, such as a signal handler. */
-function isStaleFlag(value: Value, { depth, writers }: Variable, reader: Frame | undefined): boolean {
-  if (depth > 0 || writers.length === 0 || value.kind !== 'constant' || typeof value.value !== 'boolean')
-    return false;
-  let root = reader;
-  for (let frame = reader; frame; frame = frame.parent) {
-    root = frame;
-    const { at } = frame.closure.fn;
-    if (
-      frame.closure.fn.kind !== 'module' &&
-      writers.some(({ fn }) => fn.at.start >= at.start && fn.at.end <= at.end)
-    )
-      return false;
-  }
-  return root?.closure.fn.kind === 'module' && !(value.flags & Flag.Shared);
-}
-
 /** An assignment to a location that other entry points read. */
 export function onSharedStore(
   m: Machine,
@@ -92,18 +74,15 @@ export function onSharedStore(
   value: Value,
   site: Site,
 ): void {
-  // A flag, a counter or a promise that is shared may be a lock.
-  state.isGuarded ||=
-    value.kind === 'promise' ||
-    (value.kind === 'constant' && value.value === true) ||
-    (value.flags & Flag.Counter) !== 0 ||
-    state.get(value)?.kind === 'deferred';
+  m.events.storedShared(state, value);
   if (before && before !== value) m.host.released(state, before, site);
   if (value.flags & Flag.Counter) return;
   const taint = errorsIn(m, state, [value]);
   surface(state, taint, site);
-  m.host.step(state, taint, 'stores', site);
-  if (!(value.flags & Flag.Volatile)) signal(m, state, site, [value], 'stores');
+  m.events.step(state, taint, 'stores', site);
+  // What becomes of a client's value is followed, and the time tells nothing.
+  if (!(value.flags & Flag.Volatile) && shapeOf(value)?.is !== 'client')
+    noteEffect(m, state, 'store', site, [value]);
 }
 
 export function writeVariable(
@@ -120,7 +99,5 @@ export function writeVariable(
   const isForeign = scope !== frame.site;
   if (isForeign && (variable.depth === 0 || state.shared.has(address)))
     onSharedStore(m, state, state.get(address)?.items[0], value, site);
-  // The flag marks a boolean that a function has assigned on this path, as opposed to its initial value.
-  const isFlag = isForeign && value.kind === 'constant' && typeof value.value === 'boolean';
-  state.set(address, cell(isFlag ? m.values.constant(value.value, Flag.Shared) : value));
+  state.set(address, cell(value));
 }

@@ -43,6 +43,7 @@ export interface ModuleContext {
   readonly types: Map<string, TypeExpression>;
   readonly propertyWriters: Map<string, Writer[]>;
   readonly aliases: Map<string, Set<string>>;
+  readonly privateFields: Set<string>;
   /** The names that the expression being lowered is assigned to. */
   readonly targets: string[];
   locate(node: TSESTree.Node): Location;

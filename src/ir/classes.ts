@@ -35,6 +35,8 @@ const typeOfField = (b: Builder, field: TSESTree.Node): TypeExpression | undefin
 
 /** Stores a field's initial value. A field without one may be filled by a decorator, as `@Client()` of NestJS does. */
 function initialiseField(b: Builder, target: Operand, field: TSESTree.PropertyDefinition): void {
+  const { name, isPrivate } = optionsOf(b, field);
+  if (isPrivate && name !== undefined) b.module.privateFields.add(name);
   const decorator = (field.decorators as TSESTree.Decorator[] | undefined)?.[0]?.expression;
   const value = field.value
     ? b.typed(b.expression(field.value, optionsOf(b, field)), typeOfField(b, field), field)

@@ -222,4 +222,6 @@ export interface IrModule {
   readonly aliases: ReadonlyMap<string, ReadonlySet<string>>;
   /** The assignments to properties outside of constructors and the top level, by property name. */
   readonly propertyWriters: ReadonlyMap<string, readonly Writer[]>;
+  /** The names of the fields that its classes declare as private. */
+  readonly privateFields: ReadonlySet<string>;
 }

@@ -10,7 +10,7 @@ import {
   type Terminator,
 } from './instructions.js';
 
-function operandsOf(code: Instruction | Terminator): readonly (Operand | undefined)[] {
+export function operandsOf(code: Instruction | Terminator): readonly (Operand | undefined)[] {
   switch (code.op) {
     case 'move':
     case 'write':
@@ -52,7 +52,7 @@ function operandsOf(code: Instruction | Terminator): readonly (Operand | undefin
   }
 }
 
-function targetOf(code: Instruction | Terminator): Register | undefined {
+export function targetOf(code: Instruction | Terminator): Register | undefined {
   if (code.op === 'write') return code.variable.isCaptured ? undefined : code.variable.register;
   return 'to' in code ? code.to : undefined;
 }

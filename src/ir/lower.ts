@@ -39,6 +39,7 @@ export function lowerModule({ file, text, ast, checkedTypeOf, nodes }: Source): 
     reexports: [],
     types: new Map(),
     propertyWriters: new Map(),
+    privateFields: new Set(),
     aliases: new Map(),
     targets: [],
     locate(node) {
@@ -72,7 +73,7 @@ export function lowerModule({ file, text, ast, checkedTypeOf, nodes }: Source): 
   b.end({ op: 'return', value: module, at });
   // Exports and `typeof` types read top-level variables after the top level has run.
   for (const variable of b.scope.variables.values()) variable.isCaptured = true;
-  const { functions, imports, reexports, types, aliases, propertyWriters } = context;
+  const { functions, imports, reexports, types, aliases, propertyWriters, privateFields } = context;
   return {
     file,
     main: b.fn,
@@ -84,5 +85,6 @@ export function lowerModule({ file, text, ast, checkedTypeOf, nodes }: Source): 
     types,
     aliases,
     propertyWriters,
+    privateFields,
   };
 }

@@ -8,13 +8,22 @@ import { isFunction, type Shape, type Value } from '../domain/values.js';
 import { variantTable, type VariantTable } from '../domain/variants.js';
 import { age, caughtErrors, mark, onCatch } from '../engine/error-flow.js';
 import type { Machine } from '../engine/machine.js';
-import { observe, toPromise } from '../engine/promises.js';
-import { callDetached, register } from '../models/promises.js';
+import { toPromise } from '../engine/promises.js';
+import { STOPPED } from '../engine/second-call.js';
+import { isModelCode } from '../modules/project.js';
+
 import type { Operation } from '../taxonomy/index.js';
 import { clientShape, kindOf, partOf, RECORD, RECORDS } from './api.js';
 import type { ClientCall, Observer, OperationEvent } from './events.js';
-import { consumerKind } from './consumers.js';
 import type { Creations } from './creations.js';
+import {
+  awaitReady,
+  callBack,
+  emitReady,
+  listenerOf,
+  registerHandlers,
+  reportFailedDelivery,
+} from './listeners.js';
 import { payloadOf } from './records.js';
 import { advanceErrors, transition } from './transitions.js';
 
@@ -37,14 +46,8 @@ export function callbackOf({ method, invocation: { args } }: ClientCall): Value 
     : undefined;
 }
 
-const READ_ONLY: ReadonlySet<string> = new Set([
-  'position',
-  'assignments',
-  'assignment',
-  'committed',
-  'isConnected',
-  'logger',
-]);
+/** The methods with which a consumer is told to deliver no more records. */
+const STOPPING: ReadonlySet<string> = new Set(['disconnect', 'close', 'stop', 'pause', 'unsubscribe']);
 
 export class ClientCalls {
   readonly #bits = new Map<VariantTable, number>();
@@ -158,6 +161,7 @@ export class ClientCalls {
     if (payload) this.#sends.add(site);
     const full: OperationEvent = {
       ...event,
+      m,
       operation,
       state,
       site,
@@ -166,6 +170,11 @@ export class ClientCalls {
       payload,
       sends: this.#sends,
     };
+    if (m.previous) {
+      if (operation === 'begin') this.observer.nextCall(full, m.previous);
+      const outcomes = transition(m.values, full, this.#resultOf(event), this.#bitOf(table));
+      return { call, outcomes: outcomes.filter(({ isThrow }) => !isThrow && operation !== 'begin') };
+    }
     this.observer.operation(full);
     const key = `operation ${site.id}`;
     if (state.errors.length === 0) m.routine.add(key);
@@ -198,13 +207,7 @@ export class ClientCalls {
           invocation.site.child(callback, callback.kind === 'closure' ? callback.fn.at : invocation.site.at),
         );
       const args = isThrow ? [value] : [m.values.constant(null), value];
-      return callDetached(m, callback, { ...invocation, state }, args).flatMap((after) => {
-        const isRejected = after.value.kind === 'promise' && after.value.isRejected;
-        observe(after.state, after.value);
-        if (isRejected && m.entry)
-          m.host.exit({ ...after, kind: 'throw', entry: m.entry, site: invocation.site });
-        return isRejected ? [] : [returning(after.state, result)];
-      });
+      return callBack(m, callback, { ...invocation, state }, args, result);
     });
   }
 
@@ -218,28 +221,24 @@ export class ClientCalls {
     );
   }
 
-  /** The functions that a method gets become entry points, with the records or payloads that the client calls them with. */
-  #registerHandlers({ client, type, method, name, invocation }: ClientCall): void {
-    const { m } = this;
-    const { state, args } = invocation;
-    const [first, second] = args;
-    if (method.handlers && first) {
-      for (const [key, handler] of state.get(first)?.fields ?? []) {
-        const payload = method.handlers[key];
-        m.expose(
-          state,
-          handler,
-          consumerKind(m, state, first, key),
-          payload === undefined ? [] : [clientShape(client, payload)],
-          invocation.site.at,
-        );
-      }
-    } else if (first?.kind === 'constant' && second && first.value === typeOf(client, type).recordEvent)
-      m.expose(state, second, 'detached', [RECORD]);
-    else if (method.record === 'counted' && args.length === 1 && isFunction(first))
-      m.expose(state, first, 'detached', [undefined, RECORD]);
-    else if (name === 'on' || name === 'once' || name === 'addListener')
-      register(m, second ?? m.values.undefined, invocation);
+  /** Connects a producer. With kafkajs, that does not make a closed one new. */
+  #connect(event: ClientCall, session: Session, callback: Value | undefined): Outcome[] {
+    const { client, producer, invocation } = event;
+    const { state } = invocation;
+    const { initialisedBy, operationsOn } = profileOf(client).behaviour;
+    if (session.isClosed && operationsOn === 'handle') {
+      state.putSession({ ...session, isClosed: false });
+      state.updateErrors((error) =>
+        error.producer === producer ? { ...error, status: error.status & ~Status.Recovered } : error,
+      );
+    }
+    if (session.setup !== 'new') return this.#callOther(event, callback);
+    state.putSession({ ...session, setup: initialisedBy === 'init' ? 'connected' : undefined });
+    const outcomes = emitReady(this.m, event).flatMap((ready) =>
+      this.#callOther({ ...event, invocation: { ...invocation, state: ready.state } }, callback),
+    );
+    for (const outcome of outcomes) outcome.state.unfinished = { producer, step: 'connect' };
+    return outcomes;
   }
 
   #callOther(event: ClientCall, callback: Value | undefined): Outcome[] {
@@ -252,15 +251,17 @@ export class ClientCalls {
     if (method.role === 'local-end' && session) state.putSession({ ...session, phase: 'aborted' });
     const result = this.#resultOf(event);
     this.creations.noteResult(event, result);
-    if (event.name === 'connect' && session?.setup === 'new')
-      state.putSession({
-        ...session,
-        setup: profileOf(event.client).behaviour.initialisedBy === 'init' ? 'connected' : undefined,
-      });
-    // Whatever a handler does to the consumer but read on may be the rewind: a seek, a pause, a new assignment or stream.
-    if (kindOf(event.receiver) === 'consumer' && method.record === undefined && !READ_ONLY.has(event.name))
-      mark(state, caughtErrors(state), Status.Rewound);
-    this.#registerHandlers(event);
+    if (kindOf(event.receiver) === 'consumer' && STOPPING.has(event.name)) state.marks |= STOPPED;
+    const onDelivery = listenerOf(event, 'delivery-report');
+    if (
+      onDelivery &&
+      state.errors.length === 0 &&
+      (this.creations.hasId(producer) ?? m.project.mayTransact(m.project.linted.main))
+    )
+      reportFailedDelivery(m, event, onDelivery, (table) => this.#bitOf(table));
+    const waiting = awaitReady(m, event);
+    if (waiting) return waiting;
+    registerHandlers(m, event);
     const isFlowing = method.record === 'counted' && args.length === 1;
     if (result.kind === 'term' && result.roots.includes(result)) age(state, result);
     if (callback && !isFlowing) return this.#callBack(callback, [returning(state, result)], event);
@@ -284,6 +285,8 @@ export class ClientCalls {
     this.observer.called(event);
     const callback = callbackOf(event);
     const { operation } = method;
+    const session = event.name === 'connect' ? state.sessionOf(event.producer) : undefined;
+    if (session && operation === undefined) return this.#connect(event, session, callback);
     if (operation === undefined || operation === 'create' || !this.#isTransactional(event))
       return this.#callOther(event, callback);
     // A call that the client understands otherwise than it is meant is reported as such; what follows from it is not.
@@ -306,7 +309,9 @@ export class ClientCalls {
     const { call, outcomes } = this.#operate(event, operation, style);
     if (callback) {
       const after = this.#callBack(callback, outcomes, event);
-      for (const outcome of operation === 'init' ? after : []) outcome.state.unfinished = call;
+      // A begin that a library has promisified is pending instead.
+      if (operation === 'init' || (operation === 'begin' && !isModelCode(site.at)))
+        for (const outcome of after) outcome.state.unfinished = { producer: event.producer, step: operation };
       return after;
     }
     if (style === 'sync') return outcomes;

@@ -2,7 +2,8 @@
 import type { ClientId } from '../clients/index.js';
 import type { State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
-import type { EntryKind, Machine } from '../engine/machine.js';
+import type { EntryKind } from '../engine/entry-kinds.js';
+import type { Machine } from '../engine/machine.js';
 import { firstSetting, settingIn, type Setting } from './settings-reader.js';
 
 const constantOf = (setting: Setting): unknown =>
@@ -11,13 +12,13 @@ const constantOf = (setting: Setting): unknown =>
 /** How a consumer calls the handler of that name in the options of `run()`. */
 export function consumerKind(m: Machine, state: State, options: Value, name: string): EntryKind {
   const read = (key: string): unknown => constantOf(settingIn(m, state, options, [key]));
+  if (name !== 'eachMessage' && name !== 'eachBatch') return 'callback';
   // Without automatic resolution, a batch whose offsets were not resolved is fetched again.
   const advances =
-    name === 'eachMessage' ||
-    (name === 'eachBatch' && ['absent', true].includes(read('eachBatchAutoResolve') as string));
+    name === 'eachMessage' || ['absent', true].includes(read('eachBatchAutoResolve') as string);
   const partitions = read('partitionsConsumedConcurrently');
   return !advances
-    ? 'callback'
+    ? 'job'
     : typeof partitions === 'number' && partitions > 1
       ? 'parallel-consumer'
       : 'consumer';

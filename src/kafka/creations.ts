@@ -44,12 +44,6 @@ export class Creations {
     this.observer.created({ ...creation, created: producer });
   }
 
-  /** A new consumer starts from the committed offsets. */
-  #createConsumer(creation: Creation): void {
-    mark(creation.state, caughtErrors(creation.state), Status.Rewound);
-    this.observer.createdConsumer(creation);
-  }
-
   construct(
     client: ClientCall['client'],
     member: ClassMember,
@@ -61,7 +55,7 @@ export class Creations {
     const settings = args[0] ?? values.undefined;
     this.#inherited.set(created, settings);
     if (shape.is === 'client' && kindOf(created) === 'consumer')
-      this.#createConsumer({
+      this.observer.createdConsumer({
         client: shape.client,
         state,
         site,
@@ -101,6 +95,6 @@ export class Creations {
     const settings = [args[0] ?? rest ?? this.m.values.undefined, ...inherited];
     const creation = { client, state, site, created, settings, path: [], at: code?.args[0]?.at ?? site.at };
     if (isProducer) this.#create(creation, created);
-    else this.#createConsumer(creation);
+    else this.observer.createdConsumer(creation);
   }
 }

@@ -3,6 +3,14 @@ import { LIBRDKAFKA_CODES } from '../clients/codes/librdkafka.js';
 import { profileOf } from '../clients/index.js';
 import { maskOf, type VariantTable } from '../domain/variants.js';
 
+/** The retriable errors, and those of the client's own state that it flags as retriable. */
+export const retriableVariants = (table: VariantTable): bigint =>
+  table.variants.reduce(
+    (mask, { row, layers: [{ fields }] }, index) =>
+      row === 'local' && fields['retriable'] === true ? mask | (1n << BigInt(index)) : mask,
+    maskOf(table, 'retriable') & table.raised,
+  );
+
 /** The errors after which the producer is unusable. */
 export function defunctVariants(table: VariantTable): bigint {
   const isEnd = table.operation === 'commit' || table.operation === 'abort';
@@ -33,6 +41,12 @@ export function sequenceBreakingVariants(table: VariantTable): bigint {
   const reusable = profileOf(table.client).behaviour.reusableAfterFailedSend;
   return table.operation === 'send' && reusable === 'never' ? table.raised : 0n;
 }
+
+/** The errors of an open transaction that leave the producer unusable for the next one. A failed abort is the lesser error. */
+export const lastingVariants = (table: VariantTable): bigint =>
+  ['send', 'sendOffsets', 'commit'].includes(table.operation)
+    ? defunctVariants(table) | sequenceBreakingVariants(table)
+    : 0n;
 
 /** The errors with which librdkafka says that the call itself has timed out, and must be resumed. */
 export const timeOuts = ({ variants }: VariantTable): bigint =>

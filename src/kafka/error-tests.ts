@@ -1,9 +1,10 @@
 /* Evaluates a condition on an error for each variant that the error can be, and so splits its set of variants. */
 import { profileOf, type ErrorLayer, type ErrorVariant } from '../clients/index.js';
-import { withGuess, type ErrorRecord } from '../domain/errors.js';
+import { Reason, withDoubt } from '../domain/doubts.js';
+import type { ErrorRecord } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
-import { fieldNameOf, libraryNameOf, shapeOf, type Term, type Value } from '../domain/values.js';
+import { fieldNameOf, isErrorPath, libraryNameOf, shapeOf, type Term, type Value } from '../domain/values.js';
 import { categoryOfVariant, type VariantTable } from '../domain/variants.js';
 import type { Split } from '../engine/conditions.js';
 import type { Primitive } from '../ir/instructions.js';
@@ -11,11 +12,15 @@ import { categoryOfClass, categoryOfCode, type Settings } from '../settings.js';
 import { isCanonicalName, supersOf, type Category } from '../taxonomy/index.js';
 import { memberOf } from './api.js';
 
-/** The value of a term for one variant: a primitive, an error of the `cause` chain, or undecided. */
+/** The message of an error, or a text that is made from it. Its words are not known. */
+const TEXT = { isText: true } as const;
+
+/** The value of a term for one variant: a primitive, an error of the `cause` chain, a text that describes it, or undecided. */
 type Concrete =
   | { readonly value: Primitive }
   | { readonly layer: ErrorLayer; readonly depth: number }
   | { readonly constructorOf: ErrorLayer }
+  | typeof TEXT
   | undefined;
 
 const known = (value: Primitive): Concrete => ({ value });
@@ -45,6 +50,31 @@ const isOwnClassTest = ({ op, args: [, constructor] }: Term): boolean =>
   !isCanonicalName(classNameOf(constructor) ?? '') &&
   classNameOf(constructor) !== 'Error';
 
+/** An error of the application's own is none of a client's: it passes no test that a client's error of no known kind fails. */
+const OWN_VARIANT: ErrorVariant = { row: 'unknown', layers: [{ classes: ['Error'], fields: {} }] };
+
+/** What each search gives for a text that does not have the part. */
+const NOT_FOUND: Readonly<Record<string, Primitive>> = {
+  'includes()': false,
+  'startsWith()': false,
+  'endsWith()': false,
+  'indexOf()': -1,
+  'search()': -1,
+  'match()': null,
+  'test()': false,
+  'exec()': null,
+};
+
+/** The operators that make a text of their operands. */
+const TO_TEXT: ReadonlySet<string> = new Set([
+  'template',
+  '+',
+  'toString()',
+  'toLowerCase()',
+  'toUpperCase()',
+  'trim()',
+]);
+
 class Evaluation {
   constructor(
     private readonly variant: ErrorVariant,
@@ -53,6 +83,11 @@ class Evaluation {
     private readonly settings: Settings,
   ) {}
 
+  /** The answer to a test for a specific text, name or code whose subject is not known. The unknown error of a client fails every such test. */
+  #undecided(failure: Primitive = false): Concrete {
+    return this.variant.row === 'unknown' && this.variant !== OWN_VARIANT ? known(failure) : undefined;
+  }
+
   #isDeclaredAs(category: string | undefined): boolean {
     const { variant, table } = this;
     if (category === undefined || javaNamesOf(variant).length === 0 || variant.beforeSend) return false;
@@ -60,7 +95,7 @@ class Evaluation {
   }
 
   #field(object: Concrete, name: string): Concrete {
-    if (!object || 'value' in object) return undefined;
+    if (!object || 'value' in object || 'isText' in object) return undefined;
     if ('constructorOf' in object)
       return name === 'name' ? known(object.constructorOf.classes[0]) : undefined;
     const { layer, depth } = object;
@@ -70,17 +105,20 @@ class Evaluation {
       return cause ? { layer: cause, depth: depth + 1 } : known(undefined);
     }
     if (Object.hasOwn(layer.fields, name)) return known(layer.fields[name]);
-    return name === 'message' ||
-      name === 'stack' ||
-      this.table.client === 'kip-1050' ||
-      this.variant.open?.includes(name)
+    if (name === 'message' || name === 'stack') return TEXT;
+    return this.table.client === 'kip-1050' || this.variant.open?.includes(name)
       ? undefined
       : known(undefined);
   }
 
   #equals(subject: Value | undefined, other: Value | undefined): Concrete {
     const [left, right] = [this.of(subject), this.of(other)];
-    if (!left || !right) return undefined;
+    if (!left || !right || left === TEXT) {
+      const isSpecific = isErrorPath(subject) || left === TEXT;
+      return isSpecific && ['string', 'number'].includes(typeof primitiveOf(right))
+        ? this.#undecided()
+        : undefined;
+    }
     if ('constructorOf' in left) return known(left.constructorOf.classes[0] === classNameOf(other));
     if (!('value' in left && 'value' in right))
       return 'value' in left || 'value' in right ? known(false) : undefined;
@@ -118,26 +156,32 @@ class Evaluation {
   }
 
   #textTest(op: string, [subject, argument]: readonly Value[]): Concrete {
+    const [searched, pattern] =
+      op === 'test()' || op === 'exec()' ? [argument, subject] : [subject, argument];
+    if (this.of(searched) === TEXT && pattern?.taint === 0) return this.#undecided(NOT_FOUND[op]);
     const [text, part] = [this.of(subject), this.of(argument)].map(primitiveOf);
     if (op === 'test()') {
-      const [pattern, flags] =
+      const [source, flags] =
         subject?.kind === 'term' && subject.op === 'regexp'
           ? subject.args.map((arg) => String(primitiveOf(this.of(arg))))
           : [];
       const input = this.of(argument);
       // Only alternatives of plain words are run: any other pattern of the user's might not terminate.
-      return pattern !== undefined && /^[\w^$|()?: ]*$/.test(pattern) && input && 'value' in input
-        ? known(new RegExp(pattern, flags).test(String(part)))
+      return source !== undefined && /^[\w^$|()?: ]*$/.test(source) && input && 'value' in input
+        ? known(new RegExp(source, flags).test(String(part)))
         : undefined;
     }
     if (typeof text !== 'string' || typeof part !== 'string') return undefined;
-    return known(
-      op === 'includes()'
-        ? text.includes(part)
-        : op === 'startsWith()'
-          ? text.startsWith(part)
-          : text.endsWith(part),
-    );
+    if (op === 'includes()') return known(text.includes(part));
+    if (op === 'startsWith()') return known(text.startsWith(part));
+    return op === 'endsWith()' ? known(text.endsWith(part)) : undefined;
+  }
+
+  /** A text that is made from the error itself, or from its message. */
+  #textOf(parts: readonly (Value | undefined)[]): Concrete {
+    const isDescription = (part: Concrete): boolean =>
+      part !== undefined && ('isText' in part || 'layer' in part);
+    return parts.some((part) => isDescription(this.of(part))) ? TEXT : undefined;
   }
 
   of(term: Value | undefined): Concrete {
@@ -146,6 +190,8 @@ class Evaluation {
     const { op, args } = term;
     const [first, second] = args;
     if (op.startsWith('.')) return this.#field(this.of(first), op.slice(1));
+    if (Object.hasOwn(NOT_FOUND, op)) return this.#textTest(op, args);
+    if (TO_TEXT.has(op)) return this.#textOf(args);
     switch (op) {
       case 'error':
         return term.taint === this.bit ? { layer: this.variant.layers[0], depth: 0 } : undefined;
@@ -158,14 +204,13 @@ class Evaluation {
       }
       case 'nullish': {
         const operand = this.of(first);
-        const isText = first && (fieldNameOf(first) === 'message' || fieldNameOf(first) === 'stack');
-        return isText
-          ? known(false)
-          : operand && known('value' in operand && (operand.value ?? null) === null);
+        return operand && known('value' in operand && (operand.value ?? null) === null);
       }
       case 'typeof': {
         const operand = this.of(first);
-        return operand && known('value' in operand ? typeof operand.value : 'object');
+        return (
+          operand && known('value' in operand ? typeof operand.value : operand === TEXT ? 'string' : 'object')
+        );
       }
       case '===':
         return this.#equals(first, second);
@@ -195,13 +240,8 @@ class Evaluation {
         return this.#findBy(args.map((arg) => this.of(arg)));
       case 'String': {
         const operand = this.of(second);
-        return operand && 'value' in operand ? known(String(operand.value)) : undefined;
+        return operand && 'value' in operand ? known(String(operand.value)) : this.#textOf([second]);
       }
-      case 'includes()':
-      case 'startsWith()':
-      case 'endsWith()':
-      case 'test()':
-        return this.#textTest(op, args);
       default:
         return undefined;
     }
@@ -239,15 +279,14 @@ export class ErrorTests {
     return answers;
   }
 
-  /** An error of the application's own is none of a client's: it passes no test that a client's error of no known kind fails. */
   #answersOf(condition: Term, error: ErrorRecord, reference: VariantTable | undefined): Answers {
     if (error.table || !reference) return this.answers(condition, error);
-    const plain: ErrorVariant = { row: 'unknown', layers: [{ classes: ['Error'], fields: {} }] };
-    const answer = isTruthy(new Evaluation(plain, reference, error.bit, this.settings).of(condition));
+
+    const answer = isTruthy(new Evaluation(OWN_VARIANT, reference, error.bit, this.settings).of(condition));
     return { yes: answer === true ? 1n : 0n, no: answer === false ? 1n : 0n };
   }
 
-  /** The states in which a condition is true and false. Variants for which it is undecided take both sides, as a guess. */
+  /** The states in which a condition is true and false. Variants for which it is undecided take both sides, with a doubt. */
   split(state: State, condition: Term, site: Site, reference: VariantTable | undefined): Split {
     const side = (path: State, holds: boolean): State | undefined => {
       path.updateErrors((error) => {
@@ -257,7 +296,9 @@ export class ErrorTests {
           const [certain, undecided] = [fault.mask & (holds ? yes : no), fault.mask & ~(yes | no)];
           return [
             ...(certain ? [certain === fault.mask ? fault : { ...fault, mask: certain }] : []),
-            ...(undecided ? [withGuess({ ...fault, mask: undecided }, site, holds)] : []),
+            ...(undecided
+              ? [{ ...fault, mask: undecided, doubt: withDoubt(fault.doubt, site, Reason.ErrorTest, holds) }]
+              : []),
           ];
         });
         return { ...error, faults };

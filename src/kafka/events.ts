@@ -1,11 +1,11 @@
-/* What the checks subscribe to. They read the state and cannot change it. */
+/* What the checks subscribe to. They may set their own marks and statuses on a state, and change nothing else. */
 import type { ClientId, MethodMember } from '../clients/index.js';
 import type { ErrorRecord, OperationCall } from '../domain/errors.js';
 import type { Session } from '../domain/sessions.js';
 import type { Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import type { Term, Value } from '../domain/values.js';
-import type { Exit, Host, Invocation } from '../engine/machine.js';
+import type { EngineEvents, Exit, Invocation, Machine } from '../engine/machine.js';
 import type { Location } from '../ir/instructions.js';
 import type { Operation } from '../taxonomy/index.js';
 
@@ -24,6 +24,7 @@ export interface ClientCall {
 
 /** An operation that is about to run in, or for, a transaction. */
 export interface OperationEvent extends ClientCall {
+  readonly m: Machine;
   readonly operation: Operation;
   readonly state: State;
   readonly site: Site;
@@ -47,7 +48,7 @@ export interface Creation {
   readonly at: Location;
 }
 
-export interface Observer {
+export interface Observer extends Partial<EngineEvents> {
   /** A producer is made. Also raised while code runs without findings. */
   created?(event: Creation): void;
   /** A consumer is made. Also raised while code runs without findings. */
@@ -58,14 +59,11 @@ export interface Observer {
   operation?(event: OperationEvent): void;
   /** The path has gone on to other work, and the error is no longer tracked. */
   abandoned?(state: State, error: ErrorRecord, all: readonly ErrorRecord[]): void;
-  /** A test of an error is computed, or decides a branch. */
-  tested?(state: State, test: Term, site: Site, isBranch: boolean): void;
-  retained?(state: State, value: Value, target: Value, site: Site): void;
-  outOfScope?(state: State, site: Site): void;
+  /** The next call of an entry point begins a transaction. `errors` are those that the call before has left behind. */
+  nextCall?(event: OperationEvent, errors: readonly ErrorRecord[]): void;
   /** An operation has failed, and the state has its error. */
   raised?(state: State, error: ErrorRecord): void;
-  /** Something has happened to the errors in `taint`. */
-  step?: Host['step'];
+
   exit?(exit: Exit): void;
   /** All entry points have run. */
   finish?(): void;

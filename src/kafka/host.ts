@@ -1,12 +1,12 @@
 /* Connects the engine with the clients' profiles and with the checks. */
 import { foreignOperationOf, moduleShapeOf, profileOf, typeOf } from '../clients/index.js';
-import { Status, withStatus } from '../domain/errors.js';
+import { has, Status, withStatus, type ErrorRecord } from '../domain/errors.js';
 import { reachable } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
 import { fieldNameOf, isFunction, shapeOf, type Shape, type Term, type Value } from '../domain/values.js';
 import type { Split } from '../engine/conditions.js';
-import type { Exit, Host, Invocation, Machine } from '../engine/machine.js';
+import { type EngineEvents, type Exit, type Host, type Invocation, type Machine } from '../engine/machine.js';
 import { awaitedShape } from '../engine/shapes.js';
 import { callUnknown } from '../engine/unknown-calls.js';
 import type { Settings } from '../settings.js';
@@ -22,9 +22,11 @@ import {
 } from './api.js';
 import { ClientCalls } from './client-calls.js';
 import { Creations } from './creations.js';
+import { lastingVariants } from './effects.js';
 import type { ErrorTests } from './error-tests.js';
 import type { Observer } from './events.js';
 import { Inference, type Assumptions } from './inference.js';
+import { exposeWaitingListeners } from './listeners.js';
 import { findWrapper, wrapperShape, wrapperType } from './wrappers.js';
 
 export interface HostOptions {
@@ -41,6 +43,7 @@ export class KafkaHost implements Host {
   readonly #calls: ClientCalls;
   readonly inference: Inference;
   readonly resolved: Host['resolved'];
+  readonly events: EngineEvents;
 
   constructor(
     private readonly m: Machine,
@@ -55,6 +58,7 @@ export class KafkaHost implements Host {
     );
     this.inference = new Inference(m);
     this.resolved = options.resolved;
+    this.events = options.observer;
   }
 
   importModule(specifier: string, file: string): Value | undefined {
@@ -132,7 +136,7 @@ export class KafkaHost implements Host {
     if (given?.is !== 'client') return undefined;
     if (shape.role === 'passes') {
       const callback = call.args.find(isFunction);
-      if (callback) m.expose(call.state, callback, 'callback', [given]);
+      if (callback) m.expose(call.state, callback, { kind: 'callback', shapes: [given] });
       return callUnknown(
         m,
         m.values.term('wrapper'),
@@ -233,14 +237,6 @@ export class KafkaHost implements Host {
     return this.options.tests.split(state, condition, site, this.#calls.lastTable);
   }
 
-  tested(state: State, test: Term, site: Site): void {
-    this.options.observer.tested(state, test, site, false);
-  }
-
-  step(...event: Parameters<Host['step']>): void {
-    this.options.observer.step(...event);
-  }
-
   /** A producer that is taken out of its variable or its cache is given up. */
   released(state: State, value: Value): void {
     if (state.errors.length === 0) return;
@@ -248,15 +244,14 @@ export class KafkaHost implements Host {
     state.updateErrors((error) => (held.has(error.producer) ? withStatus(error, Status.Recovered) : error));
   }
 
-  retained(state: State, value: Value, target: Value, site: Site): void {
-    this.options.observer.retained(state, value, target, site);
-  }
-
-  outOfScope(state: State, site: Site): void {
-    this.options.observer.outOfScope(state, site);
+  outlastsCall(state: State, error: ErrorRecord): boolean {
+    // A producer that is only closed may be connected again.
+    const isKept = !has(error, Status.Recovered) || state.sessionOf(error.producer)?.isClosed === true;
+    return isKept && error.table !== undefined && lastingVariants(error.table) !== 0n;
   }
 
   exit(exit: Exit): void {
+    exposeWaitingListeners(this.m, exit.state);
     this.options.observer.exit(exit);
   }
 }

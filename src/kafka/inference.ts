@@ -3,10 +3,13 @@
  * evidence of a client, the module is run again with that client's shape on the receivers of those calls.
  */
 import type { ClientId } from '../clients/index.js';
+import { digest } from '../domain/reachability.js';
 import { fieldNameOf, isFunction, type Shape, type Term, type Value } from '../domain/values.js';
 import type { Invocation, Machine } from '../engine/machine.js';
+import { awaitedShape, resultShape } from '../engine/shapes.js';
 import type { Location } from '../ir/instructions.js';
 import { isCanonicalName } from '../taxonomy/index.js';
+import { inputsOf } from './records.js';
 
 /** The shape that the receiver of each call is taken to have. */
 export type Assumptions = ReadonlyMap<Location, Shape>;
@@ -37,6 +40,20 @@ interface Usage {
   hasCallback: boolean;
   namesException: boolean;
   hasKafkajsTransaction: boolean;
+}
+
+/** Whether the digest of a value is an object with these fields, or the result of a call that was given one. */
+function hasFields(value: Value, names: readonly string[]): boolean {
+  if (value.kind !== 'term') return false;
+  if (value.op === 'call' || value.op === 'typed') return value.args.some((arg) => hasFields(arg, names));
+  const fields = value.op.startsWith('{') ? value.op.slice(1, -1).split(',') : [];
+  return names.every((name) => fields.includes(name));
+}
+
+/** Whether the declared result of a function has `sendOffsets`, which no database's transaction has. */
+function declaresOffsets(m: Machine, { shape }: Term): boolean {
+  const result = awaitedShape(resultShape(m, shape));
+  return result?.is === 'object' && result.fields.has('sendOffsets');
 }
 
 export class Inference {
@@ -86,11 +103,10 @@ export class Inference {
       usage.hasCallback ||= isFunction(args.at(-1));
       usage.namesException ||= [...(frame?.closure.fn.names ?? [])].some(isCanonicalName);
     }
-    const fields = args[0] && state.get(args[0])?.fields;
-    const producer =
-      fields && KAFKAJS_ARGUMENTS[name]?.every((field) => fields.has(field))
-        ? this.#producerOf(receiver)
-        : undefined;
+    const wanted = KAFKAJS_ARGUMENTS[name];
+    const argument = wanted && args[0] && inputsOf(this.m, digest(this.m.values, state, args[0]));
+    const isEvidence = argument ? hasFields(argument, wanted) : declaresOffsets(this.m, callee);
+    const producer = isEvidence ? this.#producerOf(argument ? receiver : callee) : undefined;
     const owner = producer && this.#usages.get(producer);
     if (owner && !this.#hasOtherOrigin(producer)) owner.hasKafkajsTransaction = true;
   }

@@ -1,10 +1,16 @@
 /* The identity of what is sent. Two sends carry the same records if their identities are equal and no root of it has changed in between. */
-import { has, hasAged, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
+import { oncePer } from '../cache/memoize.js';
+import { has, hasAged, newStatus, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { digest } from '../domain/reachability.js';
-import { isRecursion, isWithin, type Site } from '../domain/sites.js';
+import { isRecursion, isWithin } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
-import { Flag, type Term, type Value, type Values } from '../domain/values.js';
+import { Flag, hasFlag, rootsOf, union, type Term, type Value, type Values } from '../domain/values.js';
+import { caughtErrors, mark } from '../engine/error-flow.js';
+import type { Machine } from '../engine/machine.js';
 import { isModelCode } from '../modules/project.js';
+import { type Observer, type OperationEvent } from './events.js';
+
+type Send = Pick<OperationEvent, 'm' | 'payload' | 'site'>;
 
 /** How a record is delivered is not part of what it is. */
 const IGNORED_FIELDS: ReadonlySet<string> = new Set([
@@ -33,25 +39,72 @@ function contentOf(values: Values, state: State, value: Value, depth: number): V
     : values.term('content', parts);
 }
 
+/** Whether a value derives from anything but constants, the time and random numbers. */
+const hasData = oncePer(
+  (value: Value): boolean =>
+    value.kind !== 'constant' &&
+    (value.kind !== 'term' || (value.args.length === 0 ? value.op !== 'volatile' : value.args.some(hasData))),
+);
+
+/** The readings of the clock and the random numbers in a value. */
+const readingsIn = oncePer((value: Value): readonly Term[] => {
+  if (value.kind !== 'term' || !hasFlag(value, Flag.Volatile)) return [];
+  return value.op === 'volatile' ? [value] : value.args.map(readingsIn).reduce(union, []);
+});
+
+/** A value without the places at which it has read the clock: a record with another timestamp is the same record. */
+const timeless = oncePer((value: Value, values: Values): Value => {
+  if (value.kind !== 'term' || readingsIn(value).length === 0 || value.roots.includes(value)) return value;
+  return values.term(
+    value.op,
+    value.args.map((arg) => timeless(arg, values)),
+  );
+});
+
 export function payloadOf(values: Values, state: State, args: readonly Value[], isPositional: boolean): Term {
   const parts = isPositional ? POSITIONAL.flatMap((index) => args[index] ?? []) : args.slice(0, 1);
+  const contents = parts.map((part) => contentOf(values, state, part, 5));
   return values.term(
     'payload',
-    parts.map((part) => contentOf(values, state, part, 5)),
+    contents.some(hasData) ? contents.map((part) => timeless(part, values)) : contents,
   );
 }
 
-/** Whether a value derives from anything but constants, the time and random numbers. */
-const hasData = (value: Value): boolean =>
-  value.kind !== 'constant' &&
-  (value.kind !== 'term' || (value.args.length === 0 ? value.op !== 'volatile' : value.args.some(hasData)));
+/** A value in which the result of each awaited call stands for the call itself, unless that has no inputs and so fetches its data. */
+export function inputsOf(m: Machine, value: Value, known = new Map<Value, Value>()): Value {
+  if (value.kind !== 'term' || !value.roots.some(({ op }) => op === 'await')) return value;
+  let inputs = known.get(value);
+  if (inputs) return inputs;
+  known.set(value, value);
+  const promise = m.awaited.get(value);
+  if (promise?.kind === 'term' && !promise.roots.includes(promise)) inputs = inputsOf(m, promise, known);
+  else if (value.roots.includes(value)) inputs = value;
+  else
+    inputs = m.values.term(
+      value.op,
+      value.args.map((arg) => inputsOf(m, arg, known)),
+    );
+  known.set(value, inputs);
+  return inputs;
+}
+
+/** The error's handler has added to a list from which the work is taken. */
+const REQUEUED = newStatus();
+
+export const requeues: Observer = {
+  retained(state, _value, target) {
+    if (state.get(target)?.isQueue) mark(state, caughtErrors(state), REQUEUED);
+  },
+};
 
 /** What a retry library awaits again is taken to be the same, and so is what a handler has put back into its queue. */
 function isAged(payload: Term, error: ErrorRecord): boolean {
-  if (payload.flags & Flag.Volatile && !hasData(payload)) return true;
+  // A record that holds nothing but the time is another one once the clock is read again.
+  if (!hasData(payload) && readingsIn(payload).some((reading) => !reading.site || hasAged(error, reading)))
+    return true;
   const isLibraryRetry = error.loop && isModelCode(error.loop.at) && has(error, Status.Counted);
   return (
-    !has(error, Status.Requeued) &&
+    !has(error, REQUEUED) &&
     payload.roots.some((root) => hasAged(error, root) && !(isLibraryRetry && root.op === 'await'))
   );
 }
@@ -69,12 +122,16 @@ export const isSamePayload = (payload: Term | undefined, error: ErrorRecord, fau
   (error.table?.operation === 'send' ? fault.payloads[0] === payload : fault.payloads.includes(payload)) &&
   !isAged(payload, error);
 
+/** Whether the path has taken another element of a collection, or another record, since the error. */
+export const hasAdvanced = ({ aged }: ErrorRecord): boolean =>
+  aged.some(({ op }) => op === 'advanced' || op === 'consumed');
+
 /** Whether a new transaction does what the failed one was to do, judging by its first send. */
 export function isSameWork(payload: Term | undefined, error: ErrorRecord, fault: Fault): boolean {
   if (fault.payloads.some((sent) => isAged(sent, error)) || (payload && isAged(payload, error))) return false;
-  return fault.payloads.length === 0 || payload === undefined
-    ? error.loop !== undefined
-    : fault.payloads.includes(payload);
+  if (payload && fault.payloads.length > 0) return fault.payloads.includes(payload);
+  // A transaction that carries only offsets is for the record that its loop has come to.
+  return error.loop !== undefined && (payload !== undefined || !hasAdvanced(error));
 }
 
 const leavesOf = (value: Value): readonly Value[] =>
@@ -92,9 +149,24 @@ function isPartOf(value: Value | undefined, leaves: readonly Value[]): boolean {
   );
 }
 
+/** Whether another attempt, or a send in the handler, has computed its records again from the same inputs, as with an awaited encoder. */
+function isRecomputed({ m, payload, site }: Send, error: ErrorRecord, fault: Fault): boolean {
+  const [failed] = fault.payloads;
+  const isAttempt =
+    has(error, Status.Counted) || (fault.handler !== undefined && isWithin(site, fault.handler));
+  if (!payload || !failed || !isAttempt) return false;
+  const inputs = inputsOf(m, payload);
+  return (
+    inputs !== payload &&
+    inputs === inputsOf(m, failed) &&
+    !rootsOf(inputs).some((root) => hasAged(error, root))
+  );
+}
+
 /** Whether a send repeats a failed one: with the same records, or in its handler with some of them. */
-export function isResent(payload: Term | undefined, site: Site, error: ErrorRecord, fault: Fault): boolean {
-  if (isSamePayload(payload, error, fault)) return true;
+export function isResent(send: Send, error: ErrorRecord, fault: Fault): boolean {
+  const { payload, site } = send;
+  if (isSamePayload(payload, error, fault) || isRecomputed(send, error, fault)) return true;
   const [failed] = fault.payloads;
   if (
     !payload ||

@@ -56,10 +56,8 @@ const isBeginRepeated = (error: ErrorRecord, site: Site, sends: ReadonlySet<Site
         : isRecursion(fault.site, site) && error.aged.every(({ op }) => op === 'await'),
     ));
 
-export function relationOf(
-  error: ErrorRecord,
-  { operation, producer, payload, site, session, sends }: OperationEvent,
-): Relation {
+export function relationOf(error: ErrorRecord, event: OperationEvent): Relation {
+  const { operation, producer, payload, site, session, sends } = event;
   if (!has(error, Status.Caught)) return 'unrelated';
   const isOwn = isOnProducer(error, producer);
   const failed = error.table?.operation;
@@ -69,6 +67,12 @@ export function relationOf(
     (operation === 'init' || (operation === 'begin' && isBeginRepeated(error, site, sends)))
   )
     return 'retry';
+  const isResend =
+    isOwn &&
+    failed === 'send' &&
+    operation === 'send' &&
+    error.faults.some((fault) => isResent(event, error, fault));
+  if (isResend && !has(error, Status.Restarted)) return 'retry';
   if (isRefetched(payload, error)) return 'undecided';
   if (has(error, Status.Restarted)) {
     // The first send tells what a transaction is for.
@@ -80,10 +84,7 @@ export function relationOf(
     return error.faults.some((fault) => isSameWork(payload, error, fault)) ? 'same-work' : 'other-work';
   }
   if (!isOwn || operation === 'begin' || operation === 'init' || operation === 'close') return 'unrelated';
-  if (failed !== operation) return 'continuation';
-  return operation !== 'send' || error.faults.some((fault) => isResent(payload, site, error, fault))
-    ? 'retry'
-    : 'continuation';
+  return failed === operation && operation !== 'send' ? 'retry' : 'continuation';
 }
 
 /** Gives up the errors that an operation supersedes, and notes it in the others. Gives those that the path has left behind for other work. */
@@ -94,7 +95,9 @@ export function advanceErrors(event: OperationEvent, isRoutine: boolean): ErrorR
     const relation = relationOf(error, event);
     if (relation === 'retry' || relation === 'same-work' || relation === 'undecided') return undefined;
     if (relation === 'other-work') {
-      if (!error.loop && !isRoutine) return withStatus(error, Status.Reused);
+      const isNextRound =
+        error.loop !== undefined || error.faults.some((fault) => isRecursion(fault.site, site));
+      if (!isNextRound && !isRoutine) return withStatus(error, Status.Reused);
       abandoned.push(error);
       return undefined;
     }
@@ -140,10 +143,11 @@ function nextSession(
           end: undefined,
           payloads: [],
           isEscaped: false,
+          doubt: undefined,
           isClosed: false,
         }
       : session;
-  if (phase) return { ...session, phase, end: site, isEscaped: false };
+  if (phase) return { ...session, phase, end: site, isEscaped: false, doubt: undefined };
   return operation === 'send' && payload
     ? { ...session, payloads: joinPayloads(session.payloads, [payload]) }
     : session;

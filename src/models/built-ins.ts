@@ -3,7 +3,7 @@ import { heapObject, opened, type HeapObject } from '../domain/heap.js';
 import { returning } from '../domain/state.js';
 import { Flag, isErrorPath, libraryNameOf, type Value } from '../domain/values.js';
 import { allocate, elementsOf, entriesOf, listOf } from '../engine/collections.js';
-import { throwOwnError } from '../engine/error-flow.js';
+import { age, throwOwnError } from '../engine/error-flow.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
 import { nameOf, store } from '../engine/objects.js';
 import { negate } from '../engine/operators.js';
@@ -24,7 +24,11 @@ const VOLATILE =
 export const isGlobal = (name: string): boolean =>
   ERROR_CLASSES.includes(name) || OTHER_GLOBALS.test(name) || PURE.exec(name)?.[0] === name;
 
-const volatile = computing((m) => m.values.term('volatile', [], { flags: Flag.Volatile }));
+const volatile = computing((m, { state, site }) => {
+  const value = m.values.term('volatile', [], { site, flags: Flag.Volatile });
+  age(state, value);
+  return value;
+});
 const identity = computing((m, { state }, value) => m.force(state, value));
 const pureFunction = (name: string): Native =>
   computing((m, call) =>
@@ -114,7 +118,7 @@ const objectEntries = computing((m, call, source) => {
 
 const parse: Native = (m, call) => [
   returning(call.state, uninterpreted(m, m.values.undefined, call, 'JSON.parse')),
-  ...(mayThrow(call.state, call) ? [throwOwnError(m, call.state.fork(), call.site)] : []),
+  ...(mayThrow(m, call.state, call) ? [throwOwnError(m, call.state.fork(), call.site)] : []),
 ];
 
 const exit: Native = (m, { state, site }) => {

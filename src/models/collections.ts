@@ -5,7 +5,7 @@ import { digest } from '../domain/reachability.js';
 import { returning, type Outcome } from '../domain/state.js';
 import { isErrorPath, shapeOf, type Value } from '../domain/values.js';
 import { allocate, append, elementOf, elementsOf, listOf } from '../engine/collections.js';
-import { age, caughtErrors, errorsIn, mark } from '../engine/error-flow.js';
+import { age, errorsIn, mark } from '../engine/error-flow.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
 import { hasConstantKeys, lookUpByError, nameOf } from '../engine/objects.js';
 import { equals } from '../engine/operators.js';
@@ -28,14 +28,14 @@ export const pure: Native = (m, call) => {
   const { state, receiver, args, method: name = '' } = call;
   const resolved = { ...call, args: args.map((arg) => (receiver.taint === 0 ? arg : m.force(state, arg))) };
   const result = uninterpreted(m, receiver, resolved, `${name}()`);
-  if (result.kind === 'term' && isErrorPath(receiver)) m.host.tested(state, result, call.site);
+  if (result.kind === 'term' && isErrorPath(receiver)) m.events.tested(state, result, call.site, false);
   return [returning(state, result)];
 };
 
 function noteAdded(m: Machine, { state, receiver, site }: Invocation, value: Value): void {
   if (state.shared.has(receiver)) onSharedStore(m, state, undefined, value, site);
   mark(state, errorsIn(m, state, [value]), Status.Stored);
-  m.host.retained(state, value, receiver, site);
+  m.events.retained(state, value, receiver, site);
 }
 
 const add = method((m, call, list) => {
@@ -47,7 +47,7 @@ const add = method((m, call, list) => {
     rest ? { ...grown, isExact: false, isNonEmpty: list.isNonEmpty || args.length > 0 } : grown,
   );
   for (const value of added) noteAdded(m, call, value);
-  if (list.isQueue) mark(state, caughtErrors(state), Status.Requeued);
+
   return call.method === 'add' ? receiver : m.values.term('unknown', [], { site: call.site });
 });
 
@@ -152,7 +152,7 @@ const includes = method((m, call, list) => {
   const tests = list.items.map((item) => equals(m, value, value.taint === 0 ? item : m.force(state, item)));
   for (const [index, test] of tests.entries())
     if (test.kind === 'term' && isErrorPath(value))
-      m.host.tested(state, test, call.site.beside(list.written?.get(String(index))?.at));
+      m.events.tested(state, test, call.site.beside(list.written?.get(String(index))?.at), false);
   return m.values.term('any', tests);
 });
 
@@ -253,7 +253,7 @@ const takeUnknown: Native = (m, { state, site, receiver, method: name }) => {
 
 /** Adding to an unknown collection passes the value on. */
 const addToUnknown: Native = (m, call) => {
-  for (const value of call.args) m.host.retained(call.state, value, call.receiver, call.site);
+  for (const value of call.args) m.events.retained(call.state, value, call.receiver, call.site);
   return callUnknown(m, digest(m.values, call.state, call.receiver), call, true);
 };
 

@@ -9,6 +9,8 @@ import { MODEL_PREFIX } from '../modules/project.js';
 import { ARRAY_MODELS, ARRAY_SOURCE } from './arrays.js';
 import { findBuiltIn, isGlobal } from './built-ins.js';
 import { COLLECTION_METHODS } from './collections.js';
+import { EVENT_NATIVES } from './events.js';
+import { entryKindOf, isPlainMiddleware } from './frameworks.js';
 import { INTRINSICS } from './intrinsics.js';
 import { isLogger } from './loggers.js';
 import { LIBRARIES } from './libraries/index.js';
@@ -40,16 +42,20 @@ const WRITTEN = new Map(
 function find(key: string): Model | undefined {
   const written = WRITTEN.get(key);
   if (written) return { module: moduleOf(written.library), name: written.name };
-  return COLLECTION_METHODS.get(key) ?? PROMISE_NATIVES.get(key) ?? INTRINSICS.get(key) ?? findBuiltIn(key);
+  return (
+    COLLECTION_METHODS.get(key) ??
+    PROMISE_NATIVES.get(key) ??
+    EVENT_NATIVES.get(key) ??
+    INTRINSICS.get(key) ??
+    findBuiltIn(key)
+  );
 }
-
-const ROUTES =
-  /^(?:(?:express|fastify|@koa\/router|koa-router|hono):\w*\(\)\.|@nestjs\/common:)(?:get|post|put|patch|delete|all)$/i;
 
 export const modelsFor = (settings: Settings): Models => ({
   find,
   isGlobal,
-  isRoute: (name) => ROUTES.test(name),
+  entryKindOf,
+  isPlainMiddleware,
   isLogger: (path, library) => isLogger(path, library, settings),
   isDeclaredLogger: (path) => isNamed(path, settings.log),
   isSurfacing: (path) => isNamed(path, settings.surface),

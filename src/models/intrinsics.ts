@@ -1,4 +1,5 @@
 /* The functions that models written in JavaScript call for what JavaScript cannot say. */
+import { cell } from '../domain/heap.js';
 import { digest, isTracked, reachable } from '../domain/reachability.js';
 import { returning } from '../domain/state.js';
 import { Flag, isNullish, rootsOf, type Value } from '../domain/values.js';
@@ -28,6 +29,14 @@ export const INTRINSICS: ReadonlyMap<string, Native> = new Map<string, Native>([
   ],
   // Whether an optional argument is there. An unknown value is.
   ['isGiven', computing((m, _, value) => m.values.constant(!isNullish(value)))],
+  // Sets the cell that is its receiver.
+  [
+    'setFlag',
+    computing((m, { state, receiver }) => {
+      state.set(receiver, cell(m.values.constant(true)));
+      return m.values.undefined;
+    }),
+  ],
   // A call of unknown code with these arguments.
   ['unknown', (m, call) => callUnknown(m, m.values.term('unknown'), call, true)],
   // Whether a value comes from code that the analysis cannot see.
@@ -83,7 +92,7 @@ export const INTRINSICS: ReadonlyMap<string, Native> = new Map<string, Native>([
           items.taint === 0 &&
           callback.kind === 'closure' &&
           !isModelCode(callback.fn.at) &&
-          !callback.fn.names.has('offset') &&
+          !m.project.sendsOffsets(callback.fn) &&
           !m.project.isRelevant(callback.fn),
       ),
     ),

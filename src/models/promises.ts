@@ -1,14 +1,12 @@
-/* Promises and timers. */
+/* Promises. */
 import { heapObject } from '../domain/heap.js';
-import { reachable } from '../domain/reachability.js';
-import { returning, throwing, type Outcome } from '../domain/state.js';
-import { isFunction, type Value } from '../domain/values.js';
+import { returning, throwing } from '../domain/state.js';
 import { allocate } from '../engine/collections.js';
-import { caughtErrors, onThrow } from '../engine/error-flow.js';
-import type { Invocation, Machine, Native } from '../engine/machine.js';
-import { awaitValue, observe, toPromise } from '../engine/promises.js';
-import { forgetAssignedFlags } from '../engine/shared-state.js';
-import { callUnknown, escape, isRelevant } from '../engine/unknown-calls.js';
+import { onThrow } from '../engine/error-flow.js';
+import type { Native } from '../engine/machine.js';
+import { awaitValue, observe, settleChains, toPromise } from '../engine/promises.js';
+import { escape } from '../engine/unknown-calls.js';
+import { computing } from './intrinsics.js';
 
 export const PROMISE_SOURCE = `
 async function then(onFulfilled, onRejected) {
@@ -36,7 +34,7 @@ async function all(promises) {
   let failure;
   for (const promise of promises) {
     try {
-      values.push(await promise);
+      values.push(await waitedFor(promise));
     } catch (reason) {
       failure ??= { reason };
     }
@@ -48,7 +46,7 @@ async function allSettled(promises) {
   const results = [];
   for (const promise of promises) {
     try {
-      append(results, { status: 'fulfilled', value: await promise });
+      append(results, { status: 'fulfilled', value: await waitedFor(promise) });
     } catch (reason) {
       append(results, { status: 'rejected', reason });
     }
@@ -58,7 +56,7 @@ async function allSettled(promises) {
 async function race(promises) {
   let first;
   for (const promise of promises) {
-    observe(promise);
+    observe(waitedFor(promise));
     if (!first || choose()) first = { promise };
   }
   return await first.promise;
@@ -165,89 +163,22 @@ const settled =
     ];
   };
 
-/** Calls a function whose result nobody takes. A path on which it throws ends the process. */
-export function callDetached(
-  m: Machine,
-  callback: Value,
-  call: Invocation,
-  args: readonly Value[],
-  rest?: Value,
-): Outcome[] {
-  const site = call.site.child(callback, callback.kind === 'closure' ? callback.fn.at : call.site.at);
-  const inner = {
-    ...call,
-    site,
-    code: undefined,
-    isNew: false,
-    isInTry: false,
-    receiver: m.values.undefined,
-    args,
-    rest,
-  };
-  call.state.unfinished = undefined;
-  return m.call(callback, inner).filter(({ state, value, isThrow }) => {
-    if (isThrow && m.entry) m.host.exit({ state, kind: 'throw', value, entry: m.entry, site });
-    return !isThrow;
-  });
-}
-
-/** Registers a function that an event or a timer calls later. In the middle of a transaction it also runs on a side path. */
-export function register(m: Machine, callback: Value, call: Invocation): void {
-  const { state, site } = call;
-  forgetAssignedFlags(m, state, callback);
-  if (!state.isBusy || !isFunction(callback) || !isRelevant(m, callback)) {
-    m.expose(state, callback, 'detached');
-    return;
-  }
-  const side = state.fork();
-  side.pending = [];
-  for (const { state: after, value } of callDetached(
-    m,
-    callback,
-    { ...call, state: side },
-    [],
-    m.values.term('arguments', [], { site, isRoot: true }),
-  ))
-    if (m.entry) m.host.exit({ state: after, kind: 'side', value, entry: m.entry, site });
-  const held = reachable(m.values, state, [callback], 'all');
-  for (const session of state.sessions)
-    if (held.has(session.handle) || session.handle === session.producer)
-      state.putSession({ ...session, isEscaped: true });
-}
-
-/** A timer that is set after an error calls its function at once, so that a retry by timer is recursion. */
-const timer: Native = (m, call) => {
-  const [callback = m.values.undefined, ...args] = call.args;
-  const handle = m.values.library('timers:Timeout()');
-  if (caughtErrors(call.state) !== 0)
-    return callDetached(
-      m,
-      callback,
-      call,
-      call.code?.path.at(-1) === 'setTimeout' ? args.slice(1) : args,
-    ).map(({ state }) => returning(state, handle));
-  register(m, callback, call);
-  return [returning(call.state, handle)];
-};
-
-/** The listeners of an event are unknown code. */
-const emit: Native = (m, call) =>
-  callUnknown(m, m.values.term('listeners'), { ...call, receiver: m.values.undefined }, true);
-
-const listen: Native = (m, call) => {
-  for (const arg of call.args) if (isFunction(arg)) register(m, arg, call);
-  return [returning(call.state, call.receiver)];
-};
-
 export const PROMISE_NATIVES: ReadonlyMap<string, Native> = new Map([
   ['Promise', construct],
-  ['unknown.emit', emit],
-  ['inherited.emit', emit],
+
   ['bluebird:', construct],
   ['deferred.resolve', settle(false)],
   ['deferred.reject', settle(true)],
   ['Promise.resolve', settled(false)],
   ['Promise.reject', settled(true)],
+  // A combinator waits for a promise on the user's behalf, while `then` only makes another chain.
+  [
+    'waitedFor',
+    computing((m, { state }, promise) => {
+      settleChains(m, state, promise);
+      return promise;
+    }),
+  ],
   [
     'observe',
     (m, call) =>
@@ -255,18 +186,4 @@ export const PROMISE_NATIVES: ReadonlyMap<string, Native> = new Map([
         .slice(0, 1)
         .map(({ state }) => returning(state, m.values.undefined)),
   ],
-  ...[
-    'setTimeout',
-    'setInterval',
-    'setImmediate',
-    'timers:setTimeout',
-    'timers:setInterval',
-    'timers:setImmediate',
-    'queueMicrotask',
-    'process.nextTick',
-  ].map((name) => [name, timer] as const),
-  ...['on', 'once', 'addListener', 'addEventListener'].flatMap((name) => [
-    [`unknown.${name}`, listen] as const,
-    [`inherited.${name}`, listen] as const,
-  ]),
 ]);

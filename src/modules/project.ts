@@ -5,7 +5,13 @@ import { oncePer } from '../cache/memoize.js';
 import { MAX_FILE_BYTES, versionOf } from './file-system.js';
 import { offeredNames } from './offered-names.js';
 import { loadModule, type Parser } from './parse.js';
-import { CLIENT_METHODS, relevanceOf, TRANSACTION_METHODS, type Relevance } from './relevance.js';
+import {
+  CLIENT_METHODS,
+  OFFSET_METHODS,
+  relevanceOf,
+  TRANSACTION_METHODS,
+  type Relevance,
+} from './relevance.js';
 import { resolveByName, resolveSpecifier, type Target } from './resolver.js';
 import type { ScannedImport } from './scan.js';
 import { filesExporting, providersOf, reaches, scanFile } from './source-files.js';
@@ -179,6 +185,13 @@ export class Project {
   mayTransact(fn: IrFunction): boolean {
     this.#transacting ??= relevanceOf(this.linted, [...TRANSACTION_METHODS, ...this.#seedsOf(this.linted)]);
     return this.#transacting.functions.has(fn);
+  }
+
+  /** Whether the file of a function, or the linted one, may send offsets. */
+  sendsOffsets({ at }: IrFunction): boolean {
+    return [this.linted, this.#modules.get(at.file)].some((module) =>
+      OFFSET_METHODS.some((name) => module?.main.names.has(name)),
+    );
   }
 
   /** Whether a function may lead to an operation. */

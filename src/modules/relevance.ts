@@ -16,6 +16,8 @@ function methodNames(operations: readonly Operation[]): string[] {
   );
 }
 
+export const OFFSET_METHODS: readonly string[] = methodNames(['sendOffsets']);
+
 /** The methods that only transactions have. */
 export const TRANSACTION_METHODS: readonly string[] = methodNames([
   'begin',

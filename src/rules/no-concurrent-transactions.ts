@@ -14,13 +14,15 @@ export const noConcurrentTransactions = createRule({
         'Concurrent requests share this producer, which allows one open transaction at a time. Queue the transactions; `kafka-transactions runner` prints a module that does.',
       partitions:
         'Partitions that are consumed concurrently share this producer, which allows one open transaction at a time. Use a producer per partition, or consume one partition at a time.',
+      ticks:
+        'A tick can start while the last one still has a transaction open on this producer. Skip or queue the tick, or schedule the next one when this one ends.',
       calls:
         'Concurrent calls share this producer, which allows one open transaction at a time. Await each transaction before the next, or send all records in one.',
     },
   },
   kinds: ['concurrent'],
   message: ({ detail }) => ({
-    messageId: detail === 'requests' || detail === 'partitions' ? detail : 'calls',
+    messageId: detail === 'requests' || detail === 'partitions' || detail === 'ticks' ? detail : 'calls',
     data: {},
   }),
 });

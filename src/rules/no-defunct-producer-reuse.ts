@@ -7,19 +7,23 @@ export const noDefunctProducerReuse = createRule({
     type: 'problem',
     docs: {
       description: 'disallow reusing a producer that an error has made unusable',
-      preset: 'strict',
+      preset: 'recommended',
+      warnsInRecommended: true,
     },
     schema: [],
     messages: {
       reused:
         'This reuses a producer left unusable by {{error}} from {{call}}. Recreate the producer; an abort is not enough.',
+      nextCall:
+        'The next call gets this producer even after {{error}} from {{call}} has made it unusable. Replace the producer after a failure, as `kafka-transactions runner` does.',
       pooled:
         'This keeps a producer for reuse after {{error}} from {{call}} has made it unusable. Close it and keep a new one.',
     },
   },
   kinds: ['defunct-reuse'],
   message: (finding) => ({
-    messageId: finding.detail === 'pooled' ? 'pooled' : 'reused',
+    messageId:
+      finding.detail === 'pooled' ? 'pooled' : finding.detail === 'next-call' ? 'nextCall' : 'reused',
     data: wordsOf(finding, 'application-recoverable'),
   }),
 });

@@ -1,9 +1,12 @@
 import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
 
-const MESSAGES: Readonly<Record<string, 'notConnected' | 'notInitialised' | 'secondInit' | 'ended'>> = {
+const MESSAGES: Readonly<
+  Record<string, 'notConnected' | 'notInitialised' | 'notBegun' | 'secondInit' | 'ended'>
+> = {
   'not-connected': 'notConnected',
   'not-initialised': 'notInitialised',
+  'not-begun': 'notBegun',
   'second-init': 'secondInit',
   ended: 'ended',
 };
@@ -21,6 +24,8 @@ export const validOperationOrder = createRule({
       notConnected: '{{method}} is called before the producer is connected. Wait for `connect()` first.',
       notInitialised:
         '{{method}} is called before transactions are initialised. Wait for `initTransactions()` first.',
+      notBegun:
+        '{{method}} is called before the transaction has begun. Call it in the callback of `beginTransaction()`.',
       secondInit: 'Transactions are already initialised on this producer. Call {{method}} only once.',
       noTransaction:
         '{{method}} is called on a transactional producer that has no open transaction. Begin one first.',

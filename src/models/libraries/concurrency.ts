@@ -28,9 +28,6 @@ async function pMap(items, mapper, { stopOnError = true } = {}) {
   if (errors.length > 0) throw new AggregateError(errors);
   return sizedLike(results, items);
 }
-async function acquire() {
-  return () => {};
-}
 `,
   exports: {
     'p-limit:()': 'limit',
@@ -38,7 +35,7 @@ async function acquire() {
     'p-queue:().add': 'run',
     'p-queue:().addAll': 'runAll',
     'p-map:': 'pMap',
-    'async-mutex:Mutex().acquire': 'acquire',
+
     ...Object.fromEntries(LOCKS.map((name) => [`async-mutex:${name}().runExclusive`, 'run'])),
   },
 };

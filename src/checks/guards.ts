@@ -1,0 +1,69 @@
+/* Recognises what may keep invocations from overlapping: a busy flag, a promise queue, a lock, or an unknown wrapper. */
+import { rootOf, type Site } from '../domain/sites.js';
+import { newMark, type State } from '../domain/state.js';
+import { Flag, hasFlag, libraryNameOf, shapeOf, type Value } from '../domain/values.js';
+import type { Observer } from '../kafka/events.js';
+
+/** The path has passed something that may serialise invocations. */
+export const GUARDED = newMark();
+
+/** Whether a value is a promise that is unsettled, or comes from unknown code of the project. */
+const isUnknownWait = (state: State, value: Value): boolean =>
+  value.kind === 'term'
+    ? libraryNameOf(value) === undefined && shapeOf(value)?.is !== 'promise' && value.op !== 'resource'
+    : state.get(value)?.kind === 'deferred';
+
+/** Whether a value that is shared may be a lock: a flag, a counter or a promise. */
+const isLockLike = (state: State, value: Value): boolean =>
+  value.kind === 'promise' ||
+  (value.kind === 'constant' && value.value === true) ||
+  hasFlag(value, Flag.Counter) ||
+  state.get(value)?.kind === 'deferred';
+
+/** The library's object that has a function, `async-sema:Sema()` for `async-sema:Sema().acquire`; for an export, its package. */
+const ownerOf = (name: string): string => name.replace(/[^.:]*$/, '');
+
+/** Whether a call may undo an earlier one: it is a call on that one's result, or of another function of the same object. */
+const mayRelease = (later: string, earlier: string): boolean =>
+  later.startsWith(`${earlier}()`) || (later !== earlier && ownerOf(later) === ownerOf(earlier));
+
+export class Guards {
+  /** The values of shared locations that are assigned again. A promise among them is the tail of a queue. */
+  readonly #replaced = new Set<Value>();
+  /** The library functions that each entry point calls before a transaction, and after it. */
+  readonly #calls = new Map<Site, Record<'before' | 'after', Set<string>>>();
+  readonly #awaited = new Set<string | undefined>();
+
+  readonly observer: Observer = {
+    branched(state, test, { loopExit }) {
+      if (hasFlag(test, Flag.Shared | Flag.Local) && !loopExit) state.marks |= GUARDED;
+    },
+    readShared: (value) => {
+      if (value.kind !== 'constant') this.#replaced.add(value);
+    },
+    storedShared(state, value) {
+      if (isLockLike(state, value)) state.marks |= GUARDED;
+    },
+    awaited: (state, value) => {
+      if (this.#replaced.has(value) || isUnknownWait(state, value)) state.marks |= GUARDED;
+      this.#awaited.add(libraryNameOf(value));
+    },
+    calledUnknown: (callee, { state, site }, isWrapper) => {
+      if (isWrapper) state.marks |= GUARDED;
+      const name = libraryNameOf(callee);
+      if (name === undefined) return;
+      const calls = this.#calls.get(rootOf(site)) ?? { before: new Set(), after: new Set() };
+      this.#calls.set(rootOf(site), calls);
+      calls[state.sessions.some(({ end }) => end) ? 'after' : 'before'].add(name);
+    },
+  };
+
+  /** Whether an entry point waits for a library's function before its transaction, and may release what it got afterwards. */
+  hasLock(entry: Site): boolean {
+    const { before = [], after = [] } = this.#calls.get(entry) ?? {};
+    return [...before].some(
+      (earlier) =>
+        this.#awaited.has(`${earlier}()`) && [...after].some((later) => mayRelease(later, earlier)),
+    );
+  }
+}

@@ -1,0 +1,43 @@
+/*
+ * An entry point that runs again keeps a producer that an error has made unusable, so that the next request, message or tick gets it.
+ * Silent if the handler calls unknown code of the project, which may end the process. Misses a failed begin.
+ */
+import type { Fault } from '../domain/errors.js';
+import type { Site } from '../domain/sites.js';
+import type { Value } from '../domain/values.js';
+import { isArgument } from '../engine/invoke.js';
+import { reactionsTo } from '../engine/reactions.js';
+import { lastingVariants } from '../kafka/effects.js';
+import { certainFaults, reportFault, type Check } from './check.js';
+
+/** Equal for the producers that one place in the code makes. */
+const originOf = (producer: Value): string =>
+  producer.kind === 'term' && producer.site
+    ? `${producer.site.at.file}:${producer.site.at.start}`
+    : String(producer.id);
+
+export const keptProducer: Check = (context) => {
+  const suspects: { readonly fault: Fault; readonly begin: Site; readonly producer: Value }[] = [];
+  /** An answer to the request, such as `response.sendStatus(503)` or `next(error)`, does not stop the server. */
+  const mayEndProcess = (fault: Fault): boolean =>
+    reactionsTo(context.m, fault).some(({ kind, callee }) => kind === 'call' && !isArgument(callee));
+  return {
+    nextCall({ producer, session, site }, errors) {
+      for (const error of session.isClosed ? [] : errors)
+        if (error.table && error.producer === producer)
+          for (const fault of certainFaults(error, lastingVariants(error.table)))
+            suspects.push({ fault, begin: site, producer });
+    },
+    finish() {
+      for (const { fault, begin, producer } of suspects)
+        if (!mayEndProcess(fault))
+          reportFault(context, fault, {
+            kind: 'defunct-reuse',
+            detail: 'next-call',
+            site: begin,
+            related: fault.site,
+            producer: originOf(producer),
+          });
+    },
+  };
+};

@@ -1,0 +1,70 @@
+/* Executes a branch, and notes what taking it means for the errors being handled: a bound on a retry, or a doubt. */
+import { Reason, withDoubt } from '../domain/doubts.js';
+import { has, hasAged, Status, type ErrorRecord } from '../domain/errors.js';
+import { isWithin, type Site } from '../domain/sites.js';
+import type { State } from '../domain/state.js';
+import { Flag, hasFlag, PROGRESS, rootsOf, type Value } from '../domain/values.js';
+import type { Branch } from '../ir/instructions.js';
+import { assume, type Split } from './conditions.js';
+import { caughtErrors, doubt, errorsWhere, markBounded } from './error-flow.js';
+import type { Machine, Position } from './machine.js';
+
+const isNumeric = (test: Value): boolean =>
+  hasFlag(test, Flag.Counter | Flag.Numeric) || (test.kind === 'constant' && typeof test.value === 'number');
+
+/** The test of a loop that could not be decided. */
+function atLoopTest(code: Branch, test: Value, [yes, no]: readonly [State, State]): Split {
+  const staying = code.no === code.loopExit ? yes : code.yes === code.loopExit ? no : undefined;
+  if (!staying) return [yes, no];
+  // A loop is taken to run at least once. A handler that compares the counter is taken to recognise the last attempt.
+  const isLastAttemptHandled =
+    hasFlag(test, Flag.Counter) && staying.errors.some((error) => has(error, Status.Counted));
+  if (!staying.isEnteringLoop && !isLastAttemptHandled) return [yes, no];
+  return staying === yes ? [yes, undefined] : [undefined, no];
+}
+
+/** Whether a test reads a counter that has changed since the error: it counts attempts, not progress. */
+function countsAttempts(error: ErrorRecord, test: Value, site: Site): boolean {
+  // After the handler of a send, with the transaction still open, a count of failures decides between commit and abort.
+  const mayDecideTheEnd =
+    error.table?.operation === 'send' &&
+    !error.abort &&
+    !error.faults.some(({ handler }) => handler && isWithin(site, handler));
+  return !mayDecideTheEnd && rootsOf(test).some((root) => root.op === 'counter' && hasAged(error, root));
+}
+
+/** A test of the program's own state may tell whether something has failed, so that only one side is real after an error. */
+function doubtErrors(state: State, test: Value, side: boolean, { site, isInLoop }: Position): void {
+  if (hasFlag(test, Flag.Countdown)) doubt(state, caughtErrors(state), site, Reason.Progress, side);
+  // Inside of a loop, each side is taken in some iteration.
+  else if (!isInLoop && hasFlag(test, PROGRESS | Flag.Shared)) {
+    const errors = caughtErrors(state) & ~errorsWhere(state, (error) => countsAttempts(error, test, site));
+    doubt(state, errors, site, hasFlag(test, PROGRESS) ? Reason.Progress : Reason.SharedFlag, side);
+  }
+}
+
+/** A counter may also tell which callback is the last one, and ends the transaction. */
+function doubtTransactions(state: State, test: Value, side: boolean, site: Site): void {
+  const countsWork = hasFlag(test, Flag.Counter) && caughtErrors(state) === 0;
+  if (!countsWork && !hasFlag(test, Flag.Countdown)) return;
+  for (const session of state.sessions)
+    if (session.phase === 'open')
+      state.putSession({ ...session, doubt: withDoubt(session.doubt, site, Reason.Progress, side) });
+}
+
+export function branch(m: Machine, state: State, code: Branch, test: Value, position: Position): Split {
+  m.events.branched(state, test, code);
+  const isOnError = test.taint !== 0;
+  if (isNumeric(test) && !isOnError)
+    markBounded(state, code.loopExit ? Status.Bounded : Status.Bounded | Status.Counted);
+  const [yes, no] = assume(m, state, test, position.site);
+  // The host has noted the doubts of a test on an error.
+  if (!yes || !no || isOnError) return [yes, no];
+  for (const path of [yes, no]) {
+    markBounded(path);
+    if (code.loopExit) continue;
+    doubtErrors(path, test, path === yes, position);
+    doubtTransactions(path, test, path === yes, position.site);
+  }
+  return code.loopExit ? atLoopTest(code, test, [yes, no]) : [yes, no];
+}

@@ -1,0 +1,35 @@
+/* How code outside of the analysis calls an entry point. */
+
+interface Traits {
+  /** Nobody takes its result. */
+  readonly isDetached?: true;
+  /** When it is known to be called again. After a call that throws, nothing is called unless a framework catches the error. */
+  readonly repeats?: 'after-return' | 'always';
+  /** What makes its calls overlap. */
+  readonly overlap?: 'requests' | 'partitions' | 'ticks';
+  /** A client goes on to the next record when it resolves. */
+  readonly consumes?: true;
+}
+
+const KINDS = {
+  module: {},
+  exported: {},
+  /** A function that unknown code has received. */
+  callback: {},
+  /** A time-out, or the listener of an event that comes once. */
+  detached: { isDetached: true },
+  listener: { isDetached: true, repeats: 'after-return' },
+  interval: { isDetached: true, repeats: 'after-return', overlap: 'ticks' },
+  request: { repeats: 'always', overlap: 'requests' },
+  /** The handler of a server that does not catch rejections. */
+  'bare-request': { repeats: 'after-return', overlap: 'requests' },
+  /** A scheduled job or a message handler whose errors a framework catches. */
+  job: { repeats: 'always' },
+  consumer: { repeats: 'always', consumes: true },
+  'parallel-consumer': { repeats: 'always', consumes: true, overlap: 'partitions' },
+} as const satisfies Record<string, Traits>;
+
+export type EntryKind = keyof typeof KINDS;
+
+export const traitsOf = (entry: { readonly kind: EntryKind } | undefined): Traits =>
+  entry ? KINDS[entry.kind] : {};

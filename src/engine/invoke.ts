@@ -1,0 +1,50 @@
+/* Calls a function as code outside of the analysis does: with unknown arguments. */
+import type { Site } from '../domain/sites.js';
+import { State, type Outcome } from '../domain/state.js';
+import type { Value } from '../domain/values.js';
+import type { Entry, Machine } from './machine.js';
+import { awaitValue } from './promises.js';
+
+export interface Result extends Outcome {
+  /** The function has returned a promise, and this is how it has settled. */
+  readonly isSettlement?: boolean;
+}
+
+/** Whether a value is, or was read or computed from, an argument of an entry point: any, or the one at a site. */
+export const isArgument = (value: Value | undefined, entry?: Site): boolean =>
+  value?.kind === 'term' &&
+  value.op !== 'parameter this' &&
+  (value.op === 'arguments' ? !entry || value.site === entry : isArgument(value.args[0], entry));
+
+/** Calls a function with unknown arguments, and awaits its result. */
+export function invoke(
+  m: Machine,
+  { callee, receiver, shapes = [] }: Omit<Entry, 'kind'>,
+  site: Site,
+  { isNew = false, state = new State(m.shared) } = {},
+): Result[] {
+  const { values } = m;
+  const position = { site, frame: undefined, isInTry: false, isInLoop: false };
+  const rest = values.term('arguments', [], { site });
+  const args = shapes.map((shape, index) => values.term(`parameter ${index}`, [rest], { shape }));
+  const self = receiver ?? values.term('parameter this', [rest]);
+  return m
+    .call(callee, { ...position, state, receiver: self, args, rest, isNew })
+    .flatMap((outcome) =>
+      outcome.isThrow || outcome.value.kind === 'term'
+        ? [outcome]
+        : awaitValue(m, outcome.state, outcome.value, position).map((one) => ({
+            ...one,
+            isSettlement: true,
+          })),
+    );
+}
+
+/** Runs code only for the values that it leaves. */
+export function muted<T>(m: Machine, run: () => T): T {
+  const { isMuted, previous } = m;
+  [m.isMuted, m.previous] = [true, undefined];
+  const result = run();
+  [m.isMuted, m.previous] = [isMuted, previous];
+  return result;
+}

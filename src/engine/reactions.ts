@@ -1,0 +1,51 @@
+/*
+ * Effects that others can see: an unknown call, an assignment to shared state, a returned value. One that only paths with an error have may
+ * be the recovery, or may report the failure.
+ */
+import { oncePer } from '../cache/memoize.js';
+import { has, joinReactions, MAX_REACTIONS, Status, type Fault, type Reaction } from '../domain/errors.js';
+import { digest } from '../domain/reachability.js';
+import type { Site } from '../domain/sites.js';
+import type { State } from '../domain/state.js';
+import type { Value } from '../domain/values.js';
+import { caughtErrors } from './error-flow.js';
+import type { Machine } from './machine.js';
+
+const STEPS = { call: 'unseen', store: 'stores', result: 'returns' } as const;
+
+const interned = oncePer<Machine, [], Map<string, Reaction>>(() => new Map());
+
+/** The constants in a value, as text. */
+function literalsOf(value: Value, depth: number): string {
+  if (value.kind === 'constant') return String(value.value);
+  return value.kind === 'term' && value.op.startsWith('{') && depth > 0
+    ? `(${value.args.map((arg) => literalsOf(arg, depth - 1)).join()})`
+    : '';
+}
+
+/** Notes an effect. Effects look the same if they have the same callee, or else the same site, and the same constants in `parts`. */
+export function noteEffect(
+  m: Machine,
+  state: State,
+  kind: Reaction['kind'],
+  site: Site,
+  parts: readonly Value[],
+  callee?: Value,
+): void {
+  const subject = callee ? `value ${callee.id}` : `site ${site.id}`;
+  const key = `${subject}:${parts.map((part) => literalsOf(digest(m.values, state, part, 2), 2)).join()}`;
+  if (state.isRoutine) m.routine.add(key);
+  if (state.errors.length === 0 || m.routine.has(key)) return;
+  // Paths without an error may still come to the same effect, so that the verdict has to wait.
+  const reaction = interned(m).get(key) ?? { kind, site, key, callee };
+  interned(m).set(key, reaction);
+  const add = (fault: Fault): Fault => ({ ...fault, reactions: joinReactions(fault.reactions, [reaction]) });
+  state.updateErrors((error) =>
+    has(error, Status.Caught) ? { ...error, faults: error.faults.map(add) } : error,
+  );
+  m.events.step(state, caughtErrors(state), STEPS[kind], site);
+}
+
+/** The effects on the path of a fault that no path without an error has. Final once all entry points have run. */
+export const reactionsTo = ({ routine }: Machine, { reactions }: Fault): readonly Reaction[] =>
+  reactions.length >= MAX_REACTIONS ? reactions : reactions.filter(({ key }) => !routine.has(key));

@@ -1,0 +1,47 @@
+/*
+ * An entry point that is known to be called again runs once more from each shared state that a failure has left behind, with no further
+ * failure. The host ends each path at its first begin, and so learns which producer the next request, message or tick gets.
+ */
+import type { ErrorRecord } from '../domain/errors.js';
+import { sharedAddresses } from '../domain/reachability.js';
+import { Site } from '../domain/sites.js';
+import { newMark, State, type Outcome } from '../domain/state.js';
+import { traitsOf } from './entry-kinds.js';
+import { invoke } from './invoke.js';
+import type { Entry, Machine } from './machine.js';
+
+/** The path has stopped a timer, a server or a consumer, so that there may be no further call. */
+export const STOPPED = newMark();
+
+/** The most states from which one entry point runs again. */
+const MAX_STATES = 6;
+
+/** Equal for states that the next call cannot tell apart. */
+function sharedKey(state: State): string {
+  const objects = sharedAddresses(state).map((address) => {
+    const { fields = [], items = [] } = state.heap.get(address) ?? {};
+    return `${address.id}:${[...fields].map(([name, { id }]) => `${name}=${id}`).join()}:${items.map(({ id }) => id).join()}`;
+  });
+  const closed = state.sessions.filter(({ isClosed }) => isClosed).map(({ producer }) => producer.id);
+  return [...objects.sort(), ...closed].join(' ');
+}
+
+export function callAgain(m: Machine, entry: Entry, first: Site, outcomes: readonly Outcome[]): void {
+  const { repeats } = traitsOf(entry);
+  const starts = new Map<string, { readonly state: State; readonly errors: ErrorRecord[] }>();
+  for (const { state, isThrow } of repeats ? outcomes : []) {
+    const errors = state.errors.filter((error) => m.host.outlastsCall(state, error));
+    if (errors.length === 0 || state.marks & STOPPED || (isThrow && repeats !== 'always')) continue;
+    const key = sharedKey(state);
+    if (!starts.get(key)?.errors.push(...errors)) starts.set(key, { state, errors });
+  }
+  const site = first.caller ? new Site(first.caller.at).child(first, first.at) : new Site(first.at);
+  for (const { state: before, errors } of [...starts.values()].slice(0, MAX_STATES)) {
+    const state = new State(m.shared);
+    state.replaceHeap(new Map(before.heap));
+    state.sessions = before.sessions.filter(({ isClosed }) => isClosed);
+    m.previous = errors;
+    invoke(m, entry, site, { state });
+    m.previous = undefined;
+  }
+}

@@ -1,0 +1,142 @@
+/* The functions that a client calls back: the handlers of a consumer, and the listeners of its events. */
+import { typeOf } from '../clients/index.js';
+import { newError, Status } from '../domain/errors.js';
+import { heapObject, withField } from '../domain/heap.js';
+import { newSession } from '../domain/sessions.js';
+import { returning, type Outcome, type State } from '../domain/state.js';
+import { isFunction, textOf, type Value } from '../domain/values.js';
+import { variantTable, type VariantTable } from '../domain/variants.js';
+import { mark, onCatch } from '../engine/error-flow.js';
+import type { Invocation, Machine } from '../engine/machine.js';
+import { observe } from '../engine/promises.js';
+import { callDetached, register } from '../models/events.js';
+import { clientShape, kindOf, RECORD } from './api.js';
+import { consumerKind } from './consumers.js';
+import type { ClientCall } from './events.js';
+
+/** The field of a producer that holds its listener for `ready` until it connects. */
+const ON_READY = '[on ready]';
+
+const isListening = ({ name }: ClientCall): boolean =>
+  name === 'on' || name === 'once' || name === 'addListener';
+
+/** The listener that a call registers for an event of a librdkafka producer. */
+export function listenerOf(event: ClientCall, name: string): Value | undefined {
+  const [first, listener] = event.invocation.args;
+  const isProducer = event.client === 'rdkafka' && kindOf(event.receiver) === 'producer';
+  return isProducer && isListening(event) && textOf(first) === name && isFunction(listener)
+    ? listener
+    : undefined;
+}
+
+/** Calls a function at once on the client's behalf, which then gives `result`. A path on which it throws or rejects ends the process. */
+export function callBack(
+  m: Machine,
+  callback: Value,
+  call: Invocation,
+  args: readonly Value[],
+  result: Value,
+): Outcome[] {
+  return callDetached(m, callback, call, args).flatMap((after) => {
+    const isRejected = after.value.kind === 'promise' && after.value.isRejected;
+    observe(after.state, after.value);
+    if (isRejected && m.entry) m.host.exit({ ...after, kind: 'throw', entry: m.entry, site: call.site });
+    return isRejected ? [] : [returning(after.state, result)];
+  });
+}
+
+function takeReadyListener(state: State, producer: Value): Value | undefined {
+  const patch = state.heap.get(producer);
+  const listener = patch?.fields.get(ON_READY);
+  if (patch && listener)
+    state.set(producer, {
+      ...patch,
+      fields: new Map([...patch.fields].filter(([name]) => name !== ON_READY)),
+    });
+  return listener;
+}
+
+/** Runs the listener that waits for a producer to connect, in the same flow. */
+export function emitReady(m: Machine, { producer, receiver, invocation }: ClientCall): Outcome[] {
+  const listener = takeReadyListener(invocation.state, producer);
+  const info = m.values.term('unknown', [], { site: invocation.site });
+  return listener
+    ? callBack(m, listener, invocation, [info, info], receiver)
+    : [returning(invocation.state, receiver)];
+}
+
+/** The listeners of the producers that a path has not connected become entry points. */
+export function exposeWaitingListeners(m: Machine, state: State): void {
+  for (const { producer } of state.sessions) {
+    const listener = takeReadyListener(state, producer);
+    if (listener) m.expose(state, listener, { kind: 'detached' });
+  }
+}
+
+/** Keeps the listener for `ready` of a producer that this path has made and not seen connected. Undefined for any other call. */
+export function awaitReady(m: Machine, event: ClientCall): Outcome[] | undefined {
+  const {
+    producer,
+    receiver,
+    invocation: { state },
+  } = event;
+  const listener = listenerOf(event, 'ready');
+  const isConnecting = state.unfinished?.producer === producer && state.unfinished.step === 'connect';
+  const patch = state.heap.get(producer) ?? heapObject('patch');
+  if (
+    !listener ||
+    patch.fields.has(ON_READY) ||
+    (state.sessionOf(producer)?.setup !== 'new' && !isConnecting)
+  )
+    return undefined;
+  state.set(producer, withField(patch, ON_READY, listener));
+  return isConnecting ? emitReady(m, event) : [returning(state, receiver)];
+}
+
+/** Calls the listener of delivery reports with a failed send, on a side path. The client fails the commit too, so the listener need not surface the error. */
+export function reportFailedDelivery(
+  m: Machine,
+  { client, producer, invocation }: ClientCall,
+  listener: Value,
+  bitOf: (table: VariantTable) => number,
+): void {
+  const { site } = invocation;
+  const state = invocation.state.fork();
+  const table = variantTable(client, 'send', 'callback');
+  const bit = bitOf(table);
+  const report = m.values.term('report', [], { site });
+  const error = m.values.term('error', [], { taint: bit });
+  const call = { site, table, producer, begin: undefined };
+  const payloads = [m.values.term('payload', [report])];
+  state.putSession({ ...newSession(client, producer, producer), phase: 'open' });
+  state.putError(newError(bit, producer, { site, call, begin: undefined, mask: table.all, payloads }));
+  onCatch(m, state, error, site.child(listener, listener.kind === 'closure' ? listener.fn.at : site.at));
+  mark(state, bit, Status.Surfaced);
+  callDetached(m, listener, { ...invocation, state }, [error, report]);
+}
+
+/** The functions that a method gets become entry points, with the records or payloads that the client calls them with. */
+export function registerHandlers(m: Machine, event: ClientCall): void {
+  const { client, type, method, invocation } = event;
+  const {
+    state,
+    args,
+    site: { at },
+  } = invocation;
+  const [first, second] = args;
+  if (method.handlers && first) {
+    for (const [key, handler] of state.get(first)?.fields ?? []) {
+      const payload = method.handlers[key];
+      const kind = consumerKind(m, state, first, key);
+      m.expose(state, m.force(state, handler), {
+        kind,
+        at,
+        shapes: payload === undefined ? [] : [clientShape(client, payload)],
+      });
+    }
+  } else if (first?.kind === 'constant' && second && first.value === typeOf(client, type).recordEvent)
+    m.expose(state, second, { kind: 'listener', at, shapes: [RECORD] });
+  else if (method.record === 'counted' && args.length === 1 && isFunction(first))
+    m.expose(state, first, { kind: 'listener', at, shapes: [undefined, RECORD] });
+  else if (isListening(event) && second) register(m, second, invocation, 'detached');
+}

@@ -1,0 +1,144 @@
+/* Timers and event emitters. */
+import { reachable } from '../domain/reachability.js';
+import { returning, type Outcome, type State } from '../domain/state.js';
+import { isFunction, libraryNameOf, textOf, type Value } from '../domain/values.js';
+import type { EntryKind } from '../engine/entry-kinds.js';
+import { caughtErrors } from '../engine/error-flow.js';
+import type { Invocation, Machine, Native } from '../engine/machine.js';
+import { STOPPED } from '../engine/second-call.js';
+import { forgetAssignedFlags } from '../engine/shared-state.js';
+import { callUnknown, isRelevant } from '../engine/unknown-calls.js';
+
+/** Calls a function whose result nobody takes. A path on which it throws ends the process. */
+export function callDetached(
+  m: Machine,
+  callback: Value,
+  call: Invocation,
+  args: readonly Value[],
+  rest?: Value,
+): Outcome[] {
+  const site = call.site.child(callback, callback.kind === 'closure' ? callback.fn.at : call.site.at);
+  const inner = {
+    ...call,
+    site,
+    code: undefined,
+    isNew: false,
+    isInTry: false,
+    receiver: m.values.undefined,
+    args,
+    rest,
+  };
+  call.state.unfinished = undefined;
+  return m.call(callback, inner).filter(({ state, value, isThrow }) => {
+    if (isThrow && m.entry) m.host.exit({ state, kind: 'throw', value, entry: m.entry, site });
+    return !isThrow;
+  });
+}
+
+/** Runs a function on a side path, and gives the states at its end. */
+function runAside(m: Machine, callback: Value, call: Invocation): State[] {
+  const { site } = call;
+  const state = call.state.fork();
+  state.pending = [];
+  const rest = m.values.term('arguments', [], { site, isRoot: true });
+  return callDetached(m, callback, { ...call, state }, [], rest).map(({ state: after, value }) => {
+    if (m.entry) m.host.exit({ state: after, kind: 'side', value, entry: m.entry, site });
+    return after;
+  });
+}
+
+/** Registers a function that an event or a timer calls later. In the middle of a transaction it runs on a side path, an interval twice. */
+export function register(m: Machine, callback: Value, call: Invocation, kind: EntryKind): void {
+  const { state, site } = call;
+  forgetAssignedFlags(m, state, callback);
+  if (!state.isBusy || !isFunction(callback) || !isRelevant(m, callback)) {
+    m.expose(state, callback, { kind, at: site.at });
+    return;
+  }
+  const ends = runAside(m, callback, call);
+  const next = ends.find(({ errors }) => errors.length === 0);
+  if (kind === 'interval' && next && !ends.some(({ marks }) => marks & STOPPED))
+    runAside(m, callback, { ...call, state: next, site: site.child(register, site.at) });
+  const held = reachable(m.values, state, [callback], 'all');
+  for (const session of state.sessions)
+    if (held.has(session.handle) || session.handle === session.producer)
+      state.putSession({ ...session, isEscaped: true });
+}
+
+/** The default of `transaction.timeout.ms`. A transaction does not last until the next tick of a longer interval. */
+const LONGEST_TRANSACTION = 60_000;
+
+/** A number or a product of numbers, as in `5 * 60 * 1000`; otherwise NaN. */
+function durationOf(value: Value | undefined): number {
+  if (value?.kind === 'constant') return Number(value.value);
+  return value?.kind === 'term' && value.op === '*'
+    ? durationOf(value.args[0]) * durationOf(value.args[1])
+    : NaN;
+}
+
+/** A timer that is set after an error calls its function at once, so that a retry by timer is recursion. */
+const timer =
+  (name: string): Native =>
+  (m, call) => {
+    const [callback = m.values.undefined, ...rest] = call.args;
+    const handle = m.values.library('timers:Timeout()');
+    const isInterval = name.endsWith('setInterval');
+    if (caughtErrors(call.state) !== 0) {
+      const args = isInterval || name.endsWith('setTimeout') ? rest.slice(1) : rest;
+      return callDetached(m, callback, call, args).map(({ state }) => returning(state, handle));
+    }
+    const repeating = durationOf(rest[0]) >= LONGEST_TRANSACTION ? 'listener' : 'interval';
+    register(m, callback, call, isInterval ? repeating : 'detached');
+    return [returning(call.state, handle)];
+  };
+
+const clearInterval: Native = (m, { state }) => {
+  state.marks |= STOPPED;
+  return [returning(state, m.values.undefined)];
+};
+
+/** The listeners of an event are unknown code. */
+const emit: Native = (m, call) =>
+  callUnknown(m, m.values.term('listeners'), { ...call, receiver: m.values.undefined }, true);
+
+/** The events that the streams, sockets and servers of Node.js emit once. */
+const SINGLE_EVENTS: ReadonlySet<string | undefined> = new Set([
+  'open',
+  'connect',
+  'ready',
+  'listening',
+  'end',
+  'finish',
+  'close',
+  'error',
+]);
+
+/** How an emitter calls the listener that a call registers. */
+function listenerKind({ receiver, args: [event] }: Invocation, method: string | undefined): EntryKind {
+  const emitter = libraryNameOf(receiver) ?? '';
+  if (textOf(event) === 'request' && /^http[s2]?:/.test(emitter)) return 'bare-request';
+  return method === 'once' || SINGLE_EVENTS.has(textOf(event)) || /^process:?$/.test(emitter)
+    ? 'detached'
+    : 'listener';
+}
+
+const listen =
+  (method: string): Native =>
+  (m, call) => {
+    for (const arg of call.args) if (isFunction(arg)) register(m, arg, call, listenerKind(call, method));
+    return [returning(call.state, call.receiver)];
+  };
+
+const TIMERS = ['setTimeout', 'setInterval', 'setImmediate'].flatMap((name) => [name, `timers:${name}`]);
+
+export const EVENT_NATIVES: ReadonlyMap<string, Native> = new Map([
+  ...[...TIMERS, 'queueMicrotask', 'process.nextTick'].map((name) => [name, timer(name)] as const),
+  ['clearInterval', clearInterval],
+  ['timers:clearInterval', clearInterval],
+  ...['unknown', 'inherited'].flatMap((owner) => [
+    [`${owner}.emit`, emit] as const,
+    ...['on', 'once', 'addListener', 'addEventListener'].map(
+      (name) => [`${owner}.${name}`, listen(name)] as const,
+    ),
+  ]),
+]);

@@ -1,0 +1,34 @@
+/* The functions and decorators with which servers and schedulers register handlers. */
+import type { EntryKind } from '../engine/entry-kinds.js';
+import { declaredMajorVersion } from '../modules/project-root.js';
+
+const VERB = '(?:get|post|put|patch|delete|all)';
+
+const REGISTRATIONS: readonly (readonly [RegExp, EntryKind])[] = [
+  [
+    new RegExp(
+      `^(?:express|fastify|@koa/router|koa-router|hono):\\w*\\(\\)\\.(?:route\\(\\)\\.)?(?:${VERB}\\(\\)\\.)*${VERB}$`,
+    ),
+    'request',
+  ],
+  [new RegExp(`^@nestjs/common:${VERB}$`, 'i'), 'request'],
+  [/^(?:https?:createServer|http2:create(?:Secure)?Server)$/, 'bare-request'],
+  [
+    /^@nestjs\/(?:microservices:(?:Event|Message)Pattern|schedule:(?:Cron|Interval)|event-emitter:OnEvent)$/,
+    'job',
+  ],
+  [/^node-cron:schedule$/, 'job'],
+];
+
+/** How the functions that a call or a decorator in `file` registers are called. */
+export function entryKindOf(name: string, file: string): EntryKind | undefined {
+  const kind = REGISTRATIONS.find(([pattern]) => pattern.test(name))?.[1];
+  // Express catches a handler's rejection since version 5.
+  const isBare = kind && name.startsWith('express:') && (declaredMajorVersion(file, 'express') ?? 5) < 5;
+  return isBare ? 'bare-request' : kind;
+}
+
+/** Whether a library's middleware or decorator never makes a request wait for another. */
+export const isPlainMiddleware = (name: string): boolean =>
+  /^(?:express|body-parser|cors|helmet|multer|express-validator|passport|@nestjs\/[^:]+):/.test(name) &&
+  name !== '@nestjs/common:UseInterceptors';
