@@ -11,6 +11,7 @@ import {
 } from '@typescript-eslint/rule-tester';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { Rule } from '../src/rules/create-rule.js';
+import { rules } from '../src/rules/index.js';
 
 BaseRuleTester.afterAll = afterAll;
 BaseRuleTester.describe = describe;
@@ -70,6 +71,15 @@ export class RuleTester {
   }
 
   run(name: string, rule: Rule, tests: Tests): void {
-    this.#tester.run(name, rule, { ...tests, invalid: tests.invalid.map((test) => withData(rule, test)) });
+    // The other rules are created too, as under `strict`, so that the more specific one speaks.
+    const create: Rule['create'] = (context) => {
+      for (const other of Object.values(rules)) other.create(context);
+      return rule.create(context);
+    };
+    this.#tester.run(
+      name,
+      { ...rule, create },
+      { ...tests, invalid: tests.invalid.map((test) => withData(rule, test)) },
+    );
   }
 }

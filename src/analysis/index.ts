@@ -8,7 +8,7 @@ import { projectRootOf } from '../modules/project-root.js';
 import { SETTINGS_KEY, settingsOf, type Settings } from '../settings.js';
 import { reasonToSkip, type SkipReason } from './gate.js';
 import { loadCore } from './load-core.js';
-import type { Analysis } from './result.js';
+import { type Analysis, type Finding, type FindingKind } from './result.js';
 import type { Environment } from './run-checks.js';
 
 type Source = Readonly<TSESLint.SourceCode>;
@@ -53,7 +53,10 @@ interface Lint {
   readonly settings: Settings;
   readonly path: string;
   readonly skipped: SkipReason | undefined;
+  /** The kinds of findings whose rules are switched on. */
+  readonly kinds: Set<FindingKind>;
   analysis?: Analysis;
+  findings?: readonly Finding[];
 }
 
 const lints = new WeakMap<Source, Lint>();
@@ -63,7 +66,12 @@ function lintOf(sourceCode: Source, context: FileContext): Lint {
   let lint = lints.get(sourceCode);
   if (lint?.settings !== settings || lint.path !== context.filename) {
     noteLint();
-    lint = { settings, path: context.filename, skipped: reasonToSkip(sourceCode, environmentOf(context)) };
+    lint = {
+      settings,
+      path: context.filename,
+      kinds: new Set(),
+      skipped: reasonToSkip(sourceCode, environmentOf(context)),
+    };
     lints.set(sourceCode, lint);
   }
   return lint;
@@ -90,6 +98,20 @@ export function analysisOf(sourceCode: Source, context: FileContext = STANDALONE
   const lint = lintOf(sourceCode, context);
   if (!lint.skipped) lint.analysis ??= analyse(sourceCode, context, { types: lint.settings.types });
   return lint.analysis;
+}
+
+/** Notes that the rule for these kinds is switched on. ESLint creates all rules of a file before it runs any. */
+export function switchOn(kinds: readonly FindingKind[], sourceCode: Source, context: FileContext): void {
+  const lint = lintOf(sourceCode, context);
+  for (const kind of kinds) lint.kinds.add(kind);
+  delete lint.findings;
+}
+
+/** What the rules that are switched on report: one finding for each mistake. A rule that is off silences no other. */
+export function reportedFindings(sourceCode: Source, context: FileContext): readonly Finding[] {
+  const lint = lintOf(sourceCode, context);
+  const all = analysisOf(sourceCode, context)?.allFindings ?? [];
+  return (lint.findings ??= loadCore().reportedAmong(all.filter(({ kind }) => lint.kinds.has(kind))));
 }
 
 export interface AnalyseOptions {

@@ -111,9 +111,10 @@ export const withStatus = (error: ErrorRecord, status: number): ErrorRecord =>
 export function newError(
   bit: number,
   producer: Value,
-  fault: Pick<Fault, 'site' | 'call' | 'begin' | 'mask' | 'payloads' | 'commit'>,
+  fault: Pick<Fault, 'site' | 'call' | 'begin' | 'mask' | 'payloads' | 'commit'> &
+    Partial<Pick<Fault, 'doubt'>>,
 ): ErrorRecord {
-  const faults = [{ ...fault, handler: undefined, doubt: undefined, reactions: [], trace: undefined }];
+  const faults = [{ doubt: undefined, ...fault, handler: undefined, reactions: [], trace: undefined }];
   return {
     bit,
     table: fault.call?.table,

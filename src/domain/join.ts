@@ -13,6 +13,9 @@ import { Flag, rootsOf, union, type Value, type Values } from './values.js';
 /** How many states with one key are kept apart by their constants: during a transaction or a failure, and otherwise. */
 const PRECISE_STATES = { busy: 8, idle: 2 };
 
+/** Whether a value stands for the different values of joined states. */
+export const isJoined = (value: Value): boolean => value.kind === 'term' && value.op.startsWith('join ');
+
 /** Joins two states. Its methods give undefined where the join would lose something. */
 class Join {
   /** Whether the second state adds anything to the first. */
@@ -185,6 +188,8 @@ export class StateSet {
   /** The states that were added or have grown since the last {@link take}. */
   readonly #fresh = new Set<State>();
   size = 0;
+  /** The pairs of states and of faults that have been compared. */
+  work = 0;
 
   constructor(
     private readonly values: Values,
@@ -207,7 +212,9 @@ export class StateSet {
     for (const [index, known] of group.entries()) {
       const join = new Join(this.values, this.site, isPrecise, known, state);
       const joined = join.states(this.live);
+      this.work++;
       if (!joined) continue;
+      for (const { faults } of state.errors) this.work += faults.length;
       group[index] = joined;
       if (this.#fresh.delete(known) || join.isChanged) this.#fresh.add(joined);
       return true;

@@ -20,7 +20,7 @@ export interface Session {
   readonly payloads: readonly Term[];
   /** Unknown code has received the handle and may have ended the transaction. */
   readonly isEscaped: boolean;
-  /** A branch on the progress of the open transaction could not be decided, so that this path may not be a real one. */
+  /** A branch on the progress of the work could not be decided, so that this path may not be a real one. */
   readonly doubt: Doubt | undefined;
   readonly isClosed: boolean;
   /** How far a producer that was made on this path has come before its first transaction; undefined if that is not known. */

@@ -105,7 +105,7 @@ export class State {
   set(address: Value, object: HeapObject): void {
     if (!this.#ownsHeap) this.replaceHeap(new Map(this.#heap));
     const isProgress =
-      (object.kind === 'list' || object.kind === 'map') && !object.isProgress && this.#hasBegun;
+      (object.kind === 'list' || object.kind === 'map') && !object.isProgress && this.sessions.some(isActive);
     this.#heap.set(address, isProgress ? { ...object, isProgress } : object);
   }
 
@@ -134,10 +134,6 @@ export class State {
   /** Whether a transaction is under way or an error is being handled. */
   get isBusy(): boolean {
     return this.errors.length > 0 || this.sessions.some(isActive);
-  }
-
-  get #hasBegun(): boolean {
-    return this.errors.length > 0 || this.sessions.some(({ phase }) => phase !== 'unknown');
   }
 
   /** Whether nothing has failed on this path. */

@@ -1,6 +1,7 @@
 /* Executes a branch, and notes what taking it means for the errors being handled: a bound on a retry, or a doubt. */
 import { Reason, withDoubt } from '../domain/doubts.js';
 import { has, hasAged, Status, type ErrorRecord } from '../domain/errors.js';
+import { isJoined } from '../domain/join.js';
 import { isWithin, type Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import { Flag, hasFlag, PROGRESS, rootsOf, type Value } from '../domain/values.js';
@@ -12,10 +13,26 @@ import type { Machine, Position } from './machine.js';
 const isNumeric = (test: Value): boolean =>
   hasFlag(test, Flag.Counter | Flag.Numeric) || (test.kind === 'constant' && typeof test.value === 'number');
 
+/** Whether a test compares with a constant that a join has given up, as in `flag ? 1 : n`. On this path the loop may run only once. */
+function hasForgottenBound(test: Value | undefined): boolean {
+  if (test?.kind !== 'term') return false;
+  if (test.op === '!') return hasForgottenBound(test.args[0]);
+  return (
+    test.op === '<' &&
+    test.args.some((arg) => isJoined(arg) && hasFlag(arg, Flag.Local) && !hasFlag(arg, Flag.Counter))
+  );
+}
+
 /** The test of a loop that could not be decided. */
-function atLoopTest(code: Branch, test: Value, [yes, no]: readonly [State, State]): Split {
+function atLoopTest(code: Branch, test: Value, [yes, no]: readonly [State, State], site: Site): Split {
   const staying = code.no === code.loopExit ? yes : code.yes === code.loopExit ? no : undefined;
   if (!staying) return [yes, no];
+  if (hasForgottenBound(test)) {
+    doubt(staying, caughtErrors(staying), site, Reason.Progress);
+    for (const session of staying.sessions)
+      if (session.phase === 'committed')
+        staying.putSession({ ...session, doubt: withDoubt(session.doubt, site, Reason.Progress) });
+  }
   // A loop is taken to run at least once. A handler that compares the counter is taken to recognise the last attempt.
   const isLastAttemptHandled =
     hasFlag(test, Flag.Counter) && staying.errors.some((error) => has(error, Status.Counted));
@@ -66,5 +83,5 @@ export function branch(m: Machine, state: State, code: Branch, test: Value, posi
     doubtErrors(path, test, path === yes, position);
     doubtTransactions(path, test, path === yes, position.site);
   }
-  return code.loopExit ? atLoopTest(code, test, [yes, no]) : [yes, no];
+  return code.loopExit ? atLoopTest(code, test, [yes, no], position.site) : [yes, no];
 }

@@ -73,6 +73,7 @@ function trackOwnError(state: State, site: Site, carrier: Value | undefined): vo
       mask: 1n,
       payloads,
       commit: session.end,
+      doubt: session.phase === 'committed' ? session.doubt : undefined,
     }),
     carrier,
   });

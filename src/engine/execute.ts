@@ -84,6 +84,8 @@ class Execution {
       if (set.size < MAX_STATES) set.add(state);
       else this.m.limits.push({ kind: 'states', site });
     }
+    this.m.fuel -= set.work;
+    set.work = 0;
     const fresh = set.take().sort(byErrorCount);
     return block.isLoopHeader ? fresh.map((state) => state.fork()) : fresh;
   }
@@ -95,6 +97,7 @@ class Execution {
     if (states.length > 1) {
       const set = new StateSet(this.m.values, this.frame.site, RESULT);
       for (const state of states) set.add(state);
+      this.m.fuel -= set.work;
       joined = set.take().sort(byErrorCount);
     }
     return joined.map((state) => ({ state, value: valueOf(this.m, state, EXCEPTION), isThrow }));

@@ -67,7 +67,7 @@ export class Inference {
     if (fieldNameOf(value) === 'transaction') return value.args[0];
     return value.op === 'await'
       ? this.#producerOf(this.m.awaited.get(value))
-      : value.op === 'call' || value.op === 'typed'
+      : ['call', 'typed', 'resolved'].includes(value.op)
         ? this.#producerOf(value.args[0])
         : undefined;
   }

@@ -33,6 +33,10 @@ export const pure: Native = (m, call) => {
 };
 
 function noteAdded(m: Machine, { state, receiver, site }: Invocation, value: Value): void {
+  const collection = state.get(receiver);
+  // It may record the failures, or the transactions that have ended.
+  if (collection && (state.errors.length > 0 || state.sessions.some(({ end }) => end)))
+    state.set(receiver, { ...collection, isProgress: true });
   if (state.shared.has(receiver)) onSharedStore(m, state, undefined, value, site);
   mark(state, errorsIn(m, state, [value]), Status.Stored);
   m.events.retained(state, value, receiver, site);

@@ -1,5 +1,5 @@
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
-import { analysisOf, isWithoutClient } from '../analysis/index.js';
+import { analysisOf, isWithoutClient, reportedFindings, switchOn } from '../analysis/index.js';
 import type { Finding, FindingKind } from '../analysis/result.js';
 import { documentationUrl } from '../documentation-url.js';
 import type { Candidate, FixContext } from '../fixes/candidate.js';
@@ -76,36 +76,37 @@ export function createRule<MessageIds extends string>({
       messages: { ...meta.messages, remote: REMOTE },
       docs: { ...meta.docs, url: documentationUrl(name) },
     },
-    create: (context) =>
-      isWithoutClient(context.sourceCode, context)
-        ? {}
-        : {
-            'Program:exit'() {
-              const { sourceCode, filename, languageOptions } = context;
-              const analysis = analysisOf(sourceCode, context);
-              const findings = analysis?.findings.filter(({ kind }) => kinds.includes(kind)) ?? [];
-              if (!analysis || findings.length === 0) return;
-              const target = targetOf(filename, languageOptions.ecmaVersion);
-              // A finding whose cause is in another file has no fix.
-              const candidatesFor = (finding: Finding): readonly Candidate<MessageIds>[] =>
-                candidates && !finding.remote
-                  ? candidates({ finding, analysis, sourceCode, filename, target })
-                  : [];
-              const offers = offersFor(
-                new Map(findings.map((finding) => [finding, candidatesFor(finding)])),
-                analysis,
-                context,
-              );
-              for (const finding of findings) {
-                const data = remoteData(finding);
-                context.report({
-                  loc: headOf(finding.node, sourceCode),
-                  ...(data ? { messageId: 'remote', data } : message(finding)),
-                  ...offers.get(finding),
-                });
-              }
-            },
-          },
+    create(context) {
+      if (isWithoutClient(context.sourceCode, context)) return {};
+      switchOn(kinds, context.sourceCode, context);
+      return {
+        'Program:exit'() {
+          const { sourceCode, filename, languageOptions } = context;
+          const analysis = analysisOf(sourceCode, context);
+          const findings = reportedFindings(sourceCode, context).filter(({ kind }) => kinds.includes(kind));
+          if (!analysis || findings.length === 0) return;
+          const target = targetOf(filename, languageOptions.ecmaVersion);
+          // A finding has no fix if its cause is in another file, or if it stands in for that of a rule that is off.
+          const candidatesFor = (finding: Finding): readonly Candidate<MessageIds>[] =>
+            candidates && !finding.remote && analysis.findings.includes(finding)
+              ? candidates({ finding, analysis, sourceCode, filename, target })
+              : [];
+          const offers = offersFor(
+            new Map(findings.map((finding) => [finding, candidatesFor(finding)])),
+            analysis,
+            context,
+          );
+          for (const finding of findings) {
+            const data = remoteData(finding);
+            context.report({
+              loc: headOf(finding.node, sourceCode),
+              ...(data ? { messageId: 'remote', data } : message(finding)),
+              ...offers.get(finding),
+            });
+          }
+        },
+      };
+    },
     kinds,
     text: (finding: Finding) => {
       const data = remoteData(finding);
