@@ -3,3 +3,4 @@ export { reportedAmong } from '../checks/precedence.js';
 export { usesOfferedName } from '../modules/offered-names.js';
 export { checkedTypesOf } from '../modules/type-checker.js';
 export { analyseSource } from './analyse.js';
+export { explainSource } from './explain.js';

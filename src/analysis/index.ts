@@ -6,6 +6,7 @@ import type { Parser } from '../modules/parse.js';
 import { realPathOf } from '../modules/file-system.js';
 import { projectRootOf } from '../modules/project-root.js';
 import { SETTINGS_KEY, settingsOf, type Settings } from '../settings.js';
+import type { Explanation } from './explanation.js';
 import { reasonToSkip, type SkipReason } from './gate.js';
 import { loadCore } from './load-core.js';
 import { type Analysis, type Finding, type FindingKind } from './result.js';
@@ -137,6 +138,14 @@ export function analyse(
     { ...environment, ...options, isSkipped: skips && ((at) => at.file === file && skips(at.start)) },
     types ? checkedTypesOf(sourceCode) : undefined,
   );
+}
+
+/** How the transactions of a file were recognised, and where the analysis stopped following them. This takes another run. */
+export function explanationOf(sourceCode: Source, context: FileContext): Explanation {
+  const { explainSource, checkedTypesOf } = loadCore();
+  const analysis = analysisOf(sourceCode, context);
+  const types = analysis && usesTypes(context) ? checkedTypesOf(sourceCode) : undefined;
+  return explainSource(sourceCode, analysis, environmentOf(context), types);
 }
 
 /** Whether the settings ask for type information. */

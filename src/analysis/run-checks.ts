@@ -47,6 +47,8 @@ export interface Run {
   readonly resolutions: ReadonlyMap<Location, readonly Resolution[]>;
   readonly coverage: Coverage;
   readonly fates: readonly FateRecord[];
+  /** The calls whose client was inferred by an earlier run. */
+  readonly assumptions: Assumptions;
 }
 
 function runOnce(
@@ -112,6 +114,7 @@ function runOnce(
     resolutions,
     coverage,
     fates,
+    assumptions,
     inferred: host?.inference.assumptions ?? new Map(),
   };
 }

@@ -26,7 +26,7 @@ export type StepKind =
   | 'returns'
   /** Passes the error to unknown code. */
   | 'hands-on'
-  /** Calls unknown code or writes shared state without passing on the error. That may be the recovery. */
+  /** Does something that may be the recovery, or that the analysis cannot decide. */
   | 'unseen'
   /** Stores the error where other code can read it. */
   | 'stores'
@@ -44,6 +44,22 @@ export type StepKind =
   /** The transaction is still open when the path ends. */
   | 'left-open';
 
+/** Why the outcome of an `unseen` step is not known. */
+export type UnseenReason =
+  | 'unknown-code'
+  /** A test of the error cannot be evaluated. */
+  | 'error-test'
+  /** A test of a flag, a counter or a collection of the program cannot be evaluated. */
+  | 'state-test'
+  /** A flag that other entry points assign is tested. */
+  | 'shared-test'
+  /** State that other entry points read is written. */
+  | 'shared-write'
+  /** The path waits for a promise that the error may have left unsettled. */
+  | 'unsettled'
+  /** The records that are sent may be those that have failed. */
+  | 'same-records';
+
 /** Lines and columns start at 1. */
 export interface Position {
   /** The absolute path of a file other than the analysed one. */
@@ -54,6 +70,8 @@ export interface Position {
 
 export interface Step {
   readonly kind: StepKind;
+  /** Set for an `unseen` step, unless the reason is unknown code. */
+  readonly reason?: UnseenReason | undefined;
   readonly at: Position;
 }
 
@@ -64,8 +82,8 @@ export interface Trace {
   readonly mask: bigint;
   /** Those of them for which it depends on a condition that the analysis could not decide. */
   readonly uncertain: bigint;
-  /** The handler of those. */
-  readonly handler: Position | undefined;
+  /** That condition, as an `unseen` step. */
+  readonly doubt: Step | undefined;
 }
 
 /** A mistake, and the variants of an error that lead to it. */

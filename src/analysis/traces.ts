@@ -6,6 +6,7 @@
  */
 import type { Check } from '../checks/check.js';
 import type { ClientId } from '../clients/index.js';
+import type { Doubt } from '../domain/doubts.js';
 import { has, Status, type ErrorRecord, type Fault, type TraceStep } from '../domain/errors.js';
 import type { Session } from '../domain/sessions.js';
 import type { Site } from '../domain/sites.js';
@@ -19,11 +20,11 @@ import { isOnProducer, relationOf } from '../kafka/transitions.js';
 import { isModelCode } from '../modules/project.js';
 import type { Operation } from '../taxonomy/index.js';
 import { userSite } from '../checks/places.js';
-import type { StepKind } from './trace-result.js';
+import type { StepKind, UnseenReason } from './trace-result.js';
 
 /** `throws` only gives a later `surfaces` its place. */
 type Kind = StepKind | 'throws';
-type Steps = readonly (readonly [Kind, Site])[];
+type Steps = readonly (readonly [Kind, Site, (UnseenReason | undefined)?])[];
 
 /** A trace's steps form a tree: equal traces are the same object. */
 export class TraceNode implements TraceStep {
@@ -34,15 +35,16 @@ export class TraceNode implements TraceStep {
   /** The variants whose path ends here, without and with a guess. */
   certain = 0n;
   guessed = 0n;
-  /** The last handler on a path with a guess. */
-  handler: Site | undefined;
+  /** What was not decided on a path with a guess. */
+  doubt: Doubt | undefined;
 
   constructor(
     readonly kind: Kind | 'raised',
     readonly site: Site,
     readonly previous: TraceNode | undefined,
+    reason?: UnseenReason,
   ) {
-    this.steps = previous && kind !== 'raised' ? [...previous.steps, [kind, site]] : [];
+    this.steps = previous && kind !== 'raised' ? [...previous.steps, [kind, site, reason]] : [];
   }
 
   get children(): TraceNode[] {
@@ -50,11 +52,11 @@ export class TraceNode implements TraceStep {
   }
 
   /** The trace with one more step. */
-  after(kind: Kind, site: Site): TraceNode {
+  after(kind: Kind, site: Site, reason?: UnseenReason): TraceNode {
     // A throw is forgotten at the next step.
-    if (this.kind === 'throws' && this.previous) return this.previous.after(kind, site);
+    if (this.kind === 'throws' && this.previous) return this.previous.after(kind, site, reason);
     const key = `${kind} ${site.at.file} ${site.at.start}`;
-    const next = this.#next.get(key) ?? new TraceNode(kind, site, this);
+    const next = this.#next.get(key) ?? new TraceNode(kind, site, this, reason);
     this.#next.set(key, next);
     return next;
   }
@@ -122,11 +124,16 @@ export class TraceRecorder {
     },
     step: (state, taint, kind, site) => {
       if (kind === 'throws' && isModelCode(site.at)) return;
-      this.#step(state, site, (error) => {
-        if (!(error.bit & taint)) return undefined;
-        // A write of something else than the error matters only if other code reacts to it.
-        return kind === 'stores' && !has(error, Status.Surfaced) ? 'unseen' : kind;
-      });
+      this.#step(
+        state,
+        site,
+        (error) => {
+          if (!(error.bit & taint)) return undefined;
+          // A write of something else than the error matters only if other code reacts to it.
+          return kind === 'stores' && !has(error, Status.Surfaced) ? 'unseen' : kind;
+        },
+        kind === 'stores' ? 'shared-write' : undefined,
+      );
     },
     created: ({ state, site }) => {
       if (!m.isMuted)
@@ -178,7 +185,12 @@ export class TraceRecorder {
   }
 
   /** Adds a step to the errors for which `kindOf` gives one. A trace has each kind of step once, which keeps their number small. */
-  #step(state: State, site: Site, kindOf: (error: ErrorRecord) => Kind | undefined): void {
+  #step(
+    state: State,
+    site: Site,
+    kindOf: (error: ErrorRecord) => Kind | undefined,
+    reason?: UnseenReason,
+  ): void {
     const traced = tracedErrors(state);
     state.updateErrors((error) => {
       const kind = traced.includes(error) ? kindOf(error) : undefined;
@@ -190,7 +202,9 @@ export class TraceRecorder {
         const before = this.#traceOf(state, error, fault);
         // The result of an entry point has no place of its own.
         const place = userSite(site.caller ? site : handlerOf(fault));
-        const trace = before.steps.some(isRedundant) ? before : before.after(kind, place);
+        const trace = before.steps.some(isRedundant)
+          ? before
+          : before.after(kind, place, kind === 'unseen' ? reason : undefined);
         trace.reached |= fault.mask;
         return { ...fault, trace };
       });
@@ -204,8 +218,8 @@ export class TraceRecorder {
     for (const fault of error.faults) {
       const last = this.#traceOf(state, error, fault);
       let trace = last.kind === 'throws' ? (last.previous ?? last) : last;
-      for (const [kind, site] of stepsOf(fault, last)) {
-        trace = trace.after(kind, userSite(site));
+      for (const [kind, site, reason] of stepsOf(fault, last)) {
+        trace = trace.after(kind, userSite(site), reason);
         trace.reached |= fault.mask;
       }
       // An error that goes straight to unknown code, as in `.catch(next)`, is passed on whatever that code does.
@@ -213,7 +227,7 @@ export class TraceRecorder {
       if (!fault.doubt || isPassedOn) trace.certain |= fault.mask;
       else {
         trace.guessed |= fault.mask;
-        trace.handler = handlerOf(fault);
+        trace.doubt = fault.doubt;
       }
     }
   }
@@ -240,7 +254,7 @@ export class TraceRecorder {
             : step;
       if (relation === 'retry') this.#end(state, error, (fault) => [[repeated(fault), site]]);
       else if (relation === 'same-work') this.#end(state, error, () => [['replays', site]]);
-      else if (relation === 'undecided') this.#end(state, error, () => [['unseen', site]]);
+      else if (relation === 'undecided') this.#end(state, error, () => [['unseen', site, 'same-records']]);
       else if (relation === 'continuation' && !error.table && operation !== 'abort')
         this.#end(state, error, () => [[step, site]]);
     }

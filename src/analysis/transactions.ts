@@ -13,6 +13,7 @@ import { maskOf, type VariantTable } from '../domain/variants.js';
 import type { Location } from '../ir/instructions.js';
 import { onceByKey } from '../cache/memoize.js';
 import { readSource } from '../modules/file-system.js';
+import { DOUBT_REASONS } from './doubt-reasons.js';
 import { errorIdOf, nodeOf, type Nodes } from './findings.js';
 import { userSite } from '../checks/places.js';
 import { limitsOf } from './limits.js';
@@ -57,14 +58,25 @@ function tracesUnder(roots: readonly TraceNode[], positionOf: (site: Site) => Po
     );
   }
   return nodes.flatMap((node): Trace[] => {
-    const { certain, guessed, reached, handler } = node;
+    const { certain, guessed, reached, doubt } = node;
     const mask = certain | guessed | (reached & ~(followed.get(keyOf(node)) ?? 0n));
-    const steps = node.steps.flatMap(([kind, site]): Step[] =>
-      kind === 'throws' ? [] : [{ kind, at: positionOf(site) }],
+    const steps = node.steps.flatMap(([kind, site, reason]): Step[] =>
+      kind === 'throws' ? [] : [{ kind, reason, at: positionOf(site) }],
     );
     return mask === 0n
       ? []
-      : [{ steps, mask, uncertain: guessed & ~certain, handler: handler && positionOf(handler) }];
+      : [
+          {
+            steps,
+            mask,
+            uncertain: guessed & ~certain,
+            doubt: doubt && {
+              kind: 'unseen',
+              reason: DOUBT_REASONS[doubt.reason],
+              at: positionOf(doubt.site),
+            },
+          },
+        ];
   });
 }
 
@@ -188,7 +200,7 @@ class Transactions {
 }
 
 /** The finding that is reported for a check's report: its own, or one that supersedes it. */
-function reportedFor(
+export function reportedFor(
   { kind, site, fault }: Report,
   nodes: Nodes,
   { findings, allFindings }: Pick<Analysis, 'findings' | 'allFindings'>,

@@ -6,6 +6,7 @@ Checks what a program does when an operation of a transactional Kafka producer f
 
 Commands:
   check [paths...]    report the mistakes in a project; needs no configuration
+  explain <file>      why there is no report: what the analysis saw, and where it stopped
   map <files...>      for each transaction, what happens after each error
   runner              print a module that runs transactions and recovers from their errors
   taxonomy [error]    the errors of KIP-1050, or one of them: its category, what to do,
@@ -46,6 +47,26 @@ Exit codes:
   0  no error is reported
   1  a rule reports an error
   2  invalid usage, or a file could not be read, parsed or written
+`;
+
+export const EXPLAIN_HELP = `Usage: ${NAME} explain [options] <file>[:line]
+
+Says why there is no report. For each transaction, or for those that concern the line, it
+prints the client and how that was decided, the reports, and each place where the analysis
+stopped following an error or the transaction. If the file is not analysed, it says why.
+
+The file is parsed and configured as by map.
+
+Options:
+      --ir            also print the functions as the analysis executes them
+  -c, --config FILE   the ESLint configuration to use instead of the project's
+      --settings JSON the plugin's settings: a JSON file, or a JSON object
+  -h, --help          show this help
+
+Exit codes:
+  0  no report is shown, or only suppressed ones
+  1  a report is shown
+  2  invalid usage, or the file could not be read or parsed
 `;
 
 export const MAP_HELP = `Usage: ${NAME} map [options] <files, folders or globs...>

@@ -1,6 +1,7 @@
 import manifest from '../../package.json' with { type: 'json' };
 import { withVisibleControls } from '../map/control-characters.js';
 import { checkCommand } from './check/command.js';
+import { explainCommand } from './explain-command.js';
 import { HELP } from './help.js';
 import { mapCommand } from './map-command.js';
 import { parsed } from './options.js';
@@ -11,6 +12,7 @@ import { UsageError } from './usage-error.js';
 
 const COMMANDS: Readonly<Record<string, (args: readonly string[], io: Io) => number | Promise<number>>> = {
   check: checkCommand,
+  explain: explainCommand,
   map: mapCommand,
   runner: runnerCommand,
   taxonomy: taxonomyCommand,

@@ -1,26 +1,17 @@
-import { dirname, relative, resolve, sep } from 'node:path';
+import { relative, resolve, sep } from 'node:path';
 import type { TSESLint } from '@typescript-eslint/utils';
 import { analyse, isWithoutClient, usesTypes, type FileContext } from '../analysis/index.js';
-import type { ReachedLimit } from '../analysis/result.js';
 import type { Position } from '../analysis/trace-result.js';
 import { realPathOf } from '../modules/file-system.js';
 import { hasClientDependency } from '../modules/packages.js';
 import { projectRootOf } from '../modules/project-root.js';
-import type { HandlingMap, MapLimit, Place } from './handling-map.js';
+import type { HandlingMap, Place } from './handling-map.js';
 import { hasLostPath } from './layout.js';
-import { lineOf, placeOf } from './places.js';
+import { mapLimitOf } from './limits.js';
+import { lineOf } from './places.js';
 import { hasRule, reportOf } from './reports.js';
 import { findingsIn, tableOf } from './table.js';
 import { unresolvedCalls } from './unresolved-calls.js';
-
-const LIMITS: Readonly<Record<ReachedLimit['kind'], string>> = {
-  states: 'the number of states at one point',
-  depth: 'the depth of calls',
-  steps: 'the number of steps in one entry point',
-  nesting: 'the nesting of code',
-  files: 'the number of imported files',
-  size: 'the bytes in an imported file',
-};
 
 /** The map of a file: for each transaction, what the program does after each operation's errors. */
 export function handlingMapOf(sourceCode: Readonly<TSESLint.SourceCode>, context: FileContext): HandlingMap {
@@ -29,19 +20,14 @@ export function handlingMapOf(sourceCode: Readonly<TSESLint.SourceCode>, context
   const nameOf = (file: string, from = realCwd): string => relative(from, file).split(sep).join('/');
   const placeAt = ({ file, line, column }: Position): Place =>
     file === undefined ? { line, column } : { file: nameOf(file), line, column };
-  const limitOf = ({ kind, maximum, node, remote }: ReachedLimit): MapLimit => {
-    const limit =
-      maximum === undefined ? LIMITS[kind] : `${LIMITS[kind]} (${maximum.toLocaleString('en-US')})`;
-    const where = remote ? ` in ${nameOf(resolve(dirname(realFile), remote.file))}:${remote.line}` : '';
-    const message = `The analysis reached its limit on ${limit}${where}. Paths and reports may be missing.`;
-    return { kind, place: placeOf(node), message };
-  };
 
   const analysis = isWithoutClient(sourceCode, context)
     ? undefined
     : analyse(sourceCode, context, { types: usesTypes(context), traces: true });
   const { transactions = [], limits: whileTracing = [] } = analysis?.traces ?? {};
-  const reached = [...(analysis?.limits ?? []), ...whileTracing].map(limitOf);
+  const reached = [...(analysis?.limits ?? []), ...whileTracing].map((limit) =>
+    mapLimitOf(limit, realFile, nameOf),
+  );
   const limits = [...new Map(reached.map((limit) => [JSON.stringify(limit), limit])).values()];
   const tables = transactions.map((transaction) =>
     tableOf(transaction, { isComplete: limits.length === 0, placeAt }),

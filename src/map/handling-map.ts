@@ -1,6 +1,6 @@
 /* The data of a handling map. `map --json` writes it almost as it is, so field names and enumerated values belong to the schema. */
 import type { ReachedLimit } from '../analysis/result.js';
-import type { StepKind } from '../analysis/trace-result.js';
+import type { StepKind, UnseenReason } from '../analysis/trace-result.js';
 import type { ClientId } from '../clients/index.js';
 import type { RuleName } from '../rules/index.js';
 import type { Category, Operation, RowId } from '../taxonomy/index.js';
@@ -28,6 +28,8 @@ export type Verdict = 'right' | 'wrong' | 'suppressed' | 'open' | 'impossible';
 export interface MapStep {
   /** `left-to-holder`: the transaction stays open, but no rule reports it. `tests`: a test for errors that cannot occur. */
   readonly kind: StepKind | 'left-to-holder' | 'tests';
+  /** Present on an `unseen` step. */
+  readonly reason?: UnseenReason;
   readonly words: string;
   readonly place: Place;
 }

@@ -3,7 +3,7 @@ import type { Position, Step, Trace } from '../analysis/trace-result.js';
 import { isHandled, type Failure } from './handled.js';
 import type { MapStep, Path, Place } from './handling-map.js';
 import { placeKey } from './places.js';
-import { stepWords } from './words.js';
+import { stepWords, UNSEEN_WORDS } from './words.js';
 
 export interface PathOptions {
   readonly failure: Failure;
@@ -26,10 +26,13 @@ function relevantSteps(steps: readonly Step[], failure: Failure): readonly Step[
 
 function pathOf(trace: Trace, variants: bigint, { failure, isLeftOpen, placeAt }: PathOptions): Path {
   const steps = relevantSteps(trace.steps, failure);
-  const { uncertain, handler } = trace;
+  const { uncertain, doubt } = trace;
   const isUncertain = (uncertain & variants) !== 0n && !steps.some(({ kind }) => kind === 'unseen');
-  const guess: Step[] = handler && isUncertain ? [{ kind: 'unseen', at: handler }] : [];
+  const guess: Step[] = doubt && isUncertain ? [doubt] : [];
   return [...guess, ...steps].map((step): MapStep => {
+    const { reason = 'unknown-code' } = step;
+    if (step.kind === 'unseen')
+      return { kind: 'unseen', reason, words: UNSEEN_WORDS[reason], place: placeAt(step.at) };
     const kind = step.kind === 'left-open' && !isLeftOpen ? 'left-to-holder' : step.kind;
     return { kind, words: stepWords(kind, failure.operation), place: placeAt(step.at) };
   });

@@ -1,4 +1,5 @@
 /* The words and marks of a map. */
+import type { UnseenReason } from '../analysis/trace-result.js';
 import type { Category, Operation } from '../taxonomy/index.js';
 import type { MapStep, OwnLine, Verdict } from './handling-map.js';
 
@@ -11,6 +12,16 @@ const AGAIN: Readonly<Partial<Record<Operation | 'own', string>>> = {
   sendOffsets: 'sends again',
   commit: 'commits again',
   abort: 'aborts again',
+};
+
+export const UNSEEN_WORDS: Readonly<Record<UnseenReason, string>> = {
+  'unknown-code': 'depends on unknown code',
+  'error-test': 'depends on a test of the error',
+  'state-test': 'depends on a flag or counter',
+  'shared-test': 'depends on shared state',
+  'shared-write': 'writes shared state',
+  unsettled: 'awaits a promise that may not settle',
+  'same-records': 'may send the same records',
 };
 
 const WORDS: Readonly<Record<Kind, string>> = {
@@ -34,7 +45,7 @@ const WORDS: Readonly<Record<Kind, string>> = {
   yields: 'first error propagates',
   swallowed: 'swallowed',
   unheard: 'not awaited',
-  unseen: 'depends on unknown code',
+  unseen: UNSEEN_WORDS['unknown-code'],
   'left-open': 'left open',
   'left-to-holder': 'stays open',
   tests: 'is tested for',

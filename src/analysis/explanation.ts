@@ -1,0 +1,70 @@
+/* What the `explain` command prints, as read-only data. */
+import type { TSESTree } from '@typescript-eslint/utils';
+import type { ClientId } from '../clients/index.js';
+import type { Operation } from '../taxonomy/index.js';
+import type { Finding } from './result.js';
+import type { UnseenReason } from './trace-result.js';
+
+/** A line of any file of the project. The path is absolute. */
+export interface FileLine {
+  readonly file: string;
+  readonly line: number;
+}
+
+export type StopReason =
+  | UnseenReason
+  /** It is passed to unknown code. */
+  | 'passed'
+  /** It is passed to a function that counts as reporting it. */
+  | 'reported'
+  /** The transaction is yielded, or resolves a promise that other code holds. */
+  | 'handed-over'
+  /** Unknown code receives the producer. */
+  | 'producer-passed'
+  /** The entry point returns a value that only paths with an error return. */
+  | 'result'
+  /** A callback or a listener may end the transaction. */
+  | 'held'
+  /** The entry point ends without an error, and the transaction is still open. */
+  | 'outlives';
+
+/** The transaction, the error of an operation, or an error of the application's own. */
+export type StopSubject = 'transaction' | Operation | 'own';
+
+/** A place where the analysis stopped following errors or a transaction. */
+export interface Stop {
+  readonly at: FileLine;
+  readonly reason: StopReason;
+  readonly subjects: ReadonlySet<StopSubject>;
+  /** The source text of the function that is called there. */
+  readonly callee: string | undefined;
+}
+
+/** How the client was decided. `declared-or-setting`: the `modules` setting describes this client, and may have given the type. */
+export type ClientEvidence =
+  | { readonly kind: 'created'; readonly at: FileLine }
+  | { readonly kind: 'setting'; readonly key: string }
+  | { readonly kind: 'declared' | 'declared-or-setting' | 'inferred' };
+
+export interface ExplainedTransaction {
+  readonly client: ClientId;
+  readonly evidence: ClientEvidence;
+  /** Undefined for a transaction that an entry point receives. */
+  readonly begin: FileLine | undefined;
+  /** The begin, the call that leads to it, or else the first operation. */
+  readonly node: TSESTree.Node;
+  /** The operations in the analysed file, and the calls that lead to operations. */
+  readonly calls: readonly TSESTree.Node[];
+  readonly findings: readonly Finding[];
+  readonly stops: readonly Stop[];
+}
+
+export interface Explanation {
+  readonly transactions: readonly ExplainedTransaction[];
+  readonly unresolvedImports: readonly {
+    readonly specifier: string;
+    readonly reason: 'not-found' | 'outside-root';
+  }[];
+  /** The lowered functions, as text. */
+  ir(): string;
+}

@@ -1,0 +1,52 @@
+import { existsSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { withVisibleControls } from '../map/control-characters.js';
+import { CONFIGURATION_OPTIONS, loadConfiguration } from './configuration.js';
+import { explainedFile } from './explain-file.js';
+import { explanationLines } from './explain-text.js';
+import { EXPLAIN_HELP } from './help.js';
+import { parsed } from './options.js';
+import { writeMessages } from './output.js';
+import { readSourceFile } from './source-file.js';
+import type { Io } from './terminal-io.js';
+import { UsageError } from './usage-error.js';
+
+const OPTIONS = {
+  ir: { type: 'boolean' },
+  ...CONFIGURATION_OPTIONS,
+  help: { type: 'boolean', short: 'h' },
+} as const;
+
+/** Splits `FILE:LINE`. A column is allowed, so that the place of a report can be pasted. */
+function targetOf(argument: string, cwd: string): { path: string; line: number | undefined } {
+  const match = existsSync(resolve(cwd, argument)) ? null : /^(.+?):(\d+)(?::\d+)?$/s.exec(argument);
+  const name = match?.[1] ?? argument;
+  const path = resolve(cwd, name);
+  if (!existsSync(path)) throw new UsageError(`There is no file '${name}'.`);
+  if (!statSync(path).isFile()) throw new UsageError(`'${name}' is not a file.`);
+  return { path, line: match ? Number(match[2]) : undefined };
+}
+
+/** `kafka-transactions explain`: returns the exit code. */
+export async function explainCommand(args: readonly string[], io: Io): Promise<number> {
+  const { values, positionals } = parsed(args, OPTIONS);
+  if (values.help) {
+    io.stdout.write(EXPLAIN_HELP);
+    return 0;
+  }
+  const [argument] = positionals;
+  if (argument === undefined || positionals.length > 1)
+    throw new UsageError('Name one file, as FILE or FILE:LINE.');
+  const { path, line } = targetOf(argument, io.cwd);
+  const configuration = await loadConfiguration({ ...values, cwd: io.cwd, findsConfig: true });
+  const file = await readSourceFile(path, configuration);
+  const explained = 'failure' in file ? file : explainedFile(file, line, values.ir ?? false);
+  writeMessages(configuration.warnings, io);
+  if ('failure' in explained) {
+    writeMessages([explained.message], io);
+    return 2;
+  }
+  io.stdout.write(`${explanationLines(explained).map(withVisibleControls).join('\n')}\n`);
+  const reports = [...explained.transactions.flatMap((one) => one.reports), ...explained.others];
+  return reports.some(({ suppressed }) => !suppressed) ? 1 : 0;
+}
