@@ -6,7 +6,6 @@ import type { CheckContext } from '../checks/check.js';
 import { outliving } from '../checks/exits.js';
 import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { reachable, sharedAddresses } from '../domain/reachability.js';
-import type { Site } from '../domain/sites.js';
 import { State } from '../domain/state.js';
 import { isNullish, type Value } from '../domain/values.js';
 import { isArgument } from '../engine/invoke.js';
