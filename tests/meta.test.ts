@@ -35,7 +35,9 @@ describe.each(all)('the rule %s', (name, rule) => {
 
     expect(plugin.configs.strict.rules).toHaveProperty([id], 'error');
     if (rule.meta.docs?.preset === 'recommended') {
-      const severity = name === 'require-complete-analysis' ? 'warn' : 'error';
+      const severity = ['require-complete-analysis', 'no-defunct-producer-reuse'].includes(name)
+        ? 'warn'
+        : 'error';
       expect(plugin.configs.recommended.rules).toHaveProperty([id], severity);
       expect(plugin.configs['recommended-type-checked'].rules).toHaveProperty([id], severity);
     } else {
@@ -97,7 +99,6 @@ describe('the plugin', () => {
     const strictOnly = [
       'no-concurrent-transactions',
       'no-consumer-auto-commit',
-      'no-defunct-producer-reuse',
       'no-replay-after-commit',
       'no-unguarded-abort',
       'require-rewind-after-abort',

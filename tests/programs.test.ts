@@ -18,7 +18,9 @@ const mismatches = (labels: readonly Label[], reports: readonly Report[]): Recor
   unexpected: reports
     .filter((report) => !labels.some((label) => covers(label, report)))
     .map(({ rule, line, message }) => `${rule} on line ${line}: ${message}`),
+  // A begin may both overlap with another and get a broken producer.
   duplicated: reports
+    .filter(({ message }) => !message.startsWith('The next call gets'))
     .map(({ line, column }) => `${line}:${column}`)
     .filter((position, index, positions) => positions.indexOf(position) < index),
 });

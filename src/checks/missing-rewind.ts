@@ -3,7 +3,7 @@
  * aborted input. Silent if the handler touches the consumer, sends anything, or calls unknown code.
  */
 import { has, newStatus, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
-import type { Site } from '../domain/sites.js';
+import { isWithin, type Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import { shapeOf } from '../domain/values.js';
 import { traitsOf } from '../engine/entry-kinds.js';
@@ -35,12 +35,10 @@ export const missingRewind: Check = ({ m, report }) => {
   const sending = new Set<Site | undefined>();
   /** The variants of each origin after which some path rewinds. A path that does not may have found nothing to rewind. */
   const rewound = new Map<Site, bigint>();
-  const rewind = (state: State): void => {
+  const rewind = (state: State, at: Site): void => {
     mark(state, caughtErrors(state), REWOUND);
-    for (const { site, mask } of state.errors.flatMap((error) =>
-      has(error, Status.Caught) ? error.faults : [],
-    ))
-      rewound.set(site, (rewound.get(site) ?? 0n) | mask);
+    for (const { site, mask, handler } of state.errors.flatMap(({ faults }) => faults))
+      if (handler && isWithin(at, handler)) rewound.set(site, (rewound.get(site) ?? 0n) | mask);
   };
   const judge = (state: State, error: ErrorRecord): void => {
     const { abort } = error;
@@ -60,17 +58,17 @@ export const missingRewind: Check = ({ m, report }) => {
       if (event.operation === 'sendOffsets' && event.session.begin) offsets.set(event.session.begin, event);
     },
     // A new consumer starts from the committed offsets.
-    createdConsumer({ state }) {
-      rewind(state);
+    createdConsumer({ state, site }) {
+      rewind(state, site);
     },
-    escaped(state, values) {
+    escaped(state, values, site) {
       if (state.errors.length > 0 && [...values].some((value) => shapeOf(value)?.is === 'client'))
-        rewind(state);
+        rewind(state, site);
     },
-    called({ method, name, receiver, invocation: { state } }) {
+    called({ method, name, receiver, invocation: { state, site } }) {
       // Whatever a handler does to the consumer but read on may be the rewind: a seek, a pause, a new assignment or stream.
       if (kindOf(receiver) === 'consumer' && method.record === undefined && !READ_ONLY.has(name))
-        rewind(state);
+        rewind(state, site);
       if (method.operation !== 'send' && method.role !== 'outside-send') return;
       for (const { loop, faults } of state.errors)
         for (const { handler } of loop ? [] : faults) sending.add(handler);

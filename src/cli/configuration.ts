@@ -97,10 +97,9 @@ async function projectESLint({
     throw new UsageError('--config needs ESLint 8.57 or later in the project. --settings does not.');
   if (!installed) return undefined;
   // Before version 10, ESLint also has a class for .eslintrc.
-  const loadESLint: (options: { useFlatConfig: true }) => ReturnType<typeof installed.loadESLint> =
-    installed.loadESLint;
-  const ESLint = await loadESLint({ useFlatConfig: true });
-  const eslint = new ESLint({ cwd, overrideConfigFile: config, baseConfig: [SCRIPTS, TYPESCRIPT] });
+  const loadESLint: (options: { useFlatConfig: true }) => Promise<typeof ESLint> = installed.loadESLint;
+  const FlatESLint = await loadESLint({ useFlatConfig: true });
+  const eslint = new FlatESLint({ cwd, overrideConfigFile: config, baseConfig: [SCRIPTS, TYPESCRIPT] });
   return config !== undefined || (await eslint.findConfigFile())
     ? { eslint, Linter: installed.Linter }
     : undefined;

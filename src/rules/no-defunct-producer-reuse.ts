@@ -15,7 +15,7 @@ export const noDefunctProducerReuse = createRule({
       reused:
         'This reuses a producer left unusable by {{error}} from {{call}}. Recreate the producer; an abort is not enough.',
       nextCall:
-        'The next call gets this producer even after {{error}} from {{call}} has made it unusable. Replace the producer after a failure, as `kafka-transactions runner` does.',
+        'The next call gets this producer, left unusable by {{error}} from {{call}}. Replace it, as `kafka-transactions runner` does.',
       pooled:
         'This keeps a producer for reuse after {{error}} from {{call}} has made it unusable. Close it and keep a new one.',
     },

@@ -9,6 +9,8 @@ const MESSAGES = {
     'Concurrent requests share this producer, which allows one open transaction at a time. Queue the transactions; `kafka-transactions runner` prints a module that does.',
   partitions:
     'Partitions that are consumed concurrently share this producer, which allows one open transaction at a time. Use a producer per partition, or consume one partition at a time.',
+  ticks:
+    'A tick can start while the last one still has a transaction open on this producer. Skip or queue the tick, or schedule the next one when this one ends.',
   calls:
     'Concurrent calls share this producer, which allows one open transaction at a time. Await each transaction before the next, or send all records in one.',
 };
@@ -98,6 +100,18 @@ new RuleTester().run('no-concurrent-transactions', noConcurrentTransactions, {
   ],
 });
 
+new RuleTester().run('no-concurrent-transactions in an interval', noConcurrentTransactions, {
+  valid: [
+    {
+      name: 'ticks less often than a transaction can last',
+      code: `${PUBLISHERS.kafkajs} setInterval(() => publish({}), 5 * 60 * 1000);`,
+    },
+  ],
+  invalid: [
+    reported('ticks every second', `${PUBLISHERS.kafkajs} setInterval(() => publish({}), 1000);`, 'ticks'),
+  ],
+});
+
 it('reports at the route when the transaction is in another file', () => {
   const project = new TestProject({
     'kafka.js': `${KAFKA_MODULE}\nexport ${ATOMICALLY}`,
@@ -106,6 +120,7 @@ it('reports at the route when the transaction is in another file', () => {
 
   expect(project.messages('routes.js')).toMatchObject([
     { line: 2, message: `${MESSAGES.requests} (cause: kafka.js:4)` },
+    { line: 2, ruleId: 'kafka-transactions/no-defunct-producer-reuse' },
   ]);
   expect(project.lint('kafka.js')).toEqual([]);
 });
@@ -118,5 +133,6 @@ it('reports at the route when its handler is imported', () => {
 
   expect(project.messages('routes.js')).toMatchObject([
     { line: 3, message: `${MESSAGES.requests} (cause: controller.js:4)` },
+    { line: 3, ruleId: 'kafka-transactions/no-defunct-producer-reuse' },
   ]);
 });

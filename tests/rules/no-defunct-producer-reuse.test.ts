@@ -1,3 +1,5 @@
+import { expect, it } from 'vitest';
+import { lint } from '../lint.js';
 import { RuleTester } from '../rule-tester.js';
 import { noDefunctProducerReuse } from '../../src/rules/no-defunct-producer-reuse.js';
 import { confluent, kafkajs, nestjs, platformatic, rdkafka } from './clients.js';
@@ -374,4 +376,42 @@ export async function publish(batches, failed) {
       ],
     },
   ],
+});
+
+const inEachMessage = (onFailure: string): string =>
+  kafkajs(`
+async function publish(message) {
+  const transaction = await producer.transaction();
+  await transaction.send({ topic: 'orders', messages: [message] });
+  await transaction.commit();
+}
+await new Kafka({}).consumer({ groupId: 'g' }).run({ eachMessage: ({ message }) => publish(message)${onFailure} });
+`);
+
+ruleTester.run('no-defunct-producer-reuse in the next call', noDefunctProducerReuse, {
+  valid: [{ name: 'ends the process', code: inEachMessage('.catch(() => process.exit(1))') }],
+  invalid: [
+    {
+      name: 'rethrows to the consumer',
+      code: inEachMessage(''),
+      errors: [
+        {
+          messageId: 'nextCall',
+          message:
+            'The next call gets this producer, left unusable by an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 4). Replace it, as `kafka-transactions runner` does.',
+          line: 3,
+        },
+      ],
+    },
+  ],
+});
+
+it('speaks when the more specific rule is switched off', () => {
+  const rulesFor = (comment: string): string[] =>
+    lint(`${comment}${inEachMessage('.catch(console.error)')}`, 'orders.js').map(({ rule }) => rule);
+
+  expect(rulesFor('')).not.toContain('no-defunct-producer-reuse');
+  expect(rulesFor('/* eslint kafka-transactions/require-application-recoverable-path: off */')).toContain(
+    'no-defunct-producer-reuse',
+  );
 });

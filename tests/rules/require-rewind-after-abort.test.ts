@@ -158,7 +158,11 @@ new RuleTester().run('require-rewind-after-abort', requireRewindAfterAbort, {
 it('leaves a handler that swallows every error to require-application-recoverable-path', () => {
   const code = withKafkajs('return;').replace(/if \(error\.name.*/, '');
 
-  expect(lint(code, 'charge.js').map(({ rule }) => rule)).toEqual(['require-application-recoverable-path']);
+  // The error of the commit is rethrown, and the producer is kept.
+  expect(lint(code, 'charge.js').map(({ rule }) => rule)).toEqual([
+    'no-defunct-producer-reuse',
+    'require-application-recoverable-path',
+  ]);
 });
 
 it('reports at the consumer when the handler is in another file', () => {
@@ -171,6 +175,7 @@ await new Kafka({}).consumer({ groupId: 'payments' }).run({ autoCommit: false, e
 
   expect(project.messages('main.js')).toMatchObject([
     { line: 3, message: `${MESSAGE} (cause: charge.js:7)` },
+    { line: 3, ruleId: 'kafka-transactions/no-defunct-producer-reuse' },
   ]);
   expect(project.lint('charge.js')).toEqual([]);
 });

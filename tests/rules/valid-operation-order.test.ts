@@ -185,3 +185,20 @@ export async function place(record) {
 
   expect(project.messages('orders.js')).toMatchObject([{ line: 5, ...ended('send', 4) }]);
 });
+
+new RuleTester().run('valid-operation-order with callbacks', validOperationOrder, {
+  valid: [program('rdkafka', [...READY, `own.beginTransaction(() => { ${PRODUCE} });`])],
+  invalid: [
+    {
+      code: program('rdkafka', [...READY, 'own.beginTransaction(() => {});', PRODUCE]),
+      errors: [
+        {
+          messageId: 'notBegun',
+          message:
+            '`produce()` is called before the transaction has begun. Call it in the callback of `beginTransaction()`.',
+          line: 6,
+        },
+      ],
+    },
+  ],
+});
