@@ -1,7 +1,7 @@
 /* Decides whether a file needs the engine, and says why not. Most files are turned away by their text alone. */
 import type { TSESLint } from '@typescript-eslint/utils';
 import { CLIENT_PACKAGES } from '../clients/packages.js';
-import { spellsTransactionApi, spellsTransactionUse } from '../modules/api-spelling.js';
+import { spellsSend, spellsTransactionApi, spellsTransactionUse } from '../modules/api-spelling.js';
 import { hasClientDependency } from '../modules/packages.js';
 import { codeOf, importsIn } from '../modules/scan.js';
 import { namesClient, providersOf, reaches } from '../modules/source-files.js';
@@ -69,5 +69,7 @@ export function reasonToSkip(
     return undefined;
   const transacting = imported.filter((one) => reaches(one, root, 'spellsOperation'));
   if (transacting.length === 0) return 'no-transaction';
+  // It may send on a transaction whose type it imports.
+  if (spellsSend(code)) return undefined;
   return loadCore().usesOfferedName(code, transacting, root, parser) ? undefined : 'transaction-not-used';
 }

@@ -36,3 +36,6 @@ export const spellsTransactionUse = (text: string): boolean =>
   SEND_OFFSETS.test(text) ||
   /transactional\W?id/i.test(text) ||
   (SEND.test(text) && /transaction/i.test(text));
+
+/** Whether a text may send records. */
+export const spellsSend = (text: string): boolean => SEND.test(text) && /\btopic|\.produce\b/.test(text);

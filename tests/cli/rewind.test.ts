@@ -2,18 +2,19 @@ import { expect, it } from 'vitest';
 import { mapJson } from './map-json.js';
 import { project } from './project.js';
 
-const program = (afterAbort: string): string => `import { Kafka } from 'kafkajs';
-const kafka = new Kafka({ brokers: ['b'] });
-const producer = kafka.producer({ transactionalId: 't' });
-const consumer = kafka.consumer({ groupId: 'g' });
+// With Confluent's client the producer is usable after an abortable error.
+const program = (afterAbort: string): string => `import { KafkaJS } from '@confluentinc/kafka-javascript';
+const kafka = new KafkaJS.Kafka({});
+const producer = kafka.producer({ kafkaJS: { transactionalId: 't' } });
+const consumer = kafka.consumer({ kafkaJS: { groupId: 'g', autoCommit: false } });
 await consumer.run({
-  autoCommit: false,
+  partitionsConsumedConcurrently: 1,
   async eachMessage({ topic, partition, message }) {
     const tx = await producer.transaction();
     try {
       await tx.send({ topic: 'out', messages: [message] });
       const partitions = [{ partition, offset: String(Number(message.offset) + 1) }];
-      await tx.sendOffsets({ consumerGroupId: 'g', topics: [{ topic, partitions }] });
+      await tx.sendOffsets({ consumer, topics: [{ topic, partitions }] });
     } catch (error) {
       await tx.abort();
       ${afterAbort}
