@@ -174,8 +174,8 @@ await new Kafka({}).consumer({ groupId: 'payments' }).run({ autoCommit: false, e
   });
 
   expect(project.messages('main.js')).toMatchObject([
-    { line: 3, message: `${MESSAGE} (cause: charge.js:7)` },
     { line: 3, ruleId: 'kafka-transactions/no-defunct-producer-reuse' },
+    { line: 3, message: `${MESSAGE} (cause: charge.js:7)` },
   ]);
   expect(project.lint('charge.js')).toEqual([]);
 });
