@@ -4,7 +4,7 @@ import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { IS_EXHAUSTIVE } from '../thoroughness.js';
 import { INSTALL, run, succeeds } from './fresh-project.js';
-import { committedRepository } from './repository.js';
+import { committedRepository, served } from './repository.js';
 
 const setups = path.join(import.meta.dirname, '../../examples/setups');
 const NAME = 'eslint-plugin-kafka-transactions';
@@ -64,7 +64,7 @@ const PNPM_WORKSPACE = { 'pnpm-workspace.yaml': 'packages: [packages/*]' };
 const PNPM_ADD = `${PNPM} add --prefer-offline --save-dev --workspace-root`;
 const YARN_4_PROJECT = {
   'yarn.lock': '',
-  '.yarnrc.yml': "enableTelemetry: false\nenableImmutableInstalls: false\napprovedGitRepositories: ['**']",
+  '.yarnrc.yml': 'enableTelemetry: false\nenableImmutableInstalls: false',
 };
 
 describe('from a git URL', () => {
@@ -98,12 +98,17 @@ describe('from a git URL', () => {
     it('Yarn 1 installs it', () =>
       expectWorkingInstall(`${YARN_1} add --dev ${ESLINT} git+file://${repository.folder}`, BIN));
 
-    it('Yarn 4 installs it', () =>
-      expectWorkingInstall(
-        `${YARN_4} add --dev ${ESLINT} ${NAME}@git+file://localhost${repository.folder}`,
+    // Yarn 4 takes no `file:` URL for a repository.
+    it('Yarn 4 installs it', async () => {
+      const url = await served(repository.folder);
+      const approve = `${YARN_4} config set approvedGitRepositories --json '["${url}"]'`;
+
+      await expectWorkingInstall(
+        `${approve} && ${YARN_4} add --dev ${ESLINT} ${NAME}@git+${url}`,
         `${YARN_4} `,
         YARN_4_PROJECT,
-      ));
+      );
+    });
   }
 });
 
