@@ -58,6 +58,22 @@ const deferredLoading = (extension: string): Rolldown.Plugin => ({
 });
 
 /**
+ * Loads the dependencies of the deferred parts with `require`. Yarn's Plug'n'Play does not resolve the imports of an ES module that is
+ * itself required. For the same reason package.json has `preferUnplugged`: the package's own files must be on disk.
+ */
+const requiredDependencies: Rolldown.Plugin = {
+  name: 'required-dependencies',
+  transform: {
+    filter: { id: /(?<!\.d)\.ts$/ },
+    handler: (code) =>
+      code.replace(
+        /^import (\{[\w, ]+\}) from (["'](?:acorn|get-tsconfig)["']);$/m,
+        "import { createRequire } from 'node:module'; const $1 = createRequire(import.meta.url)($2);",
+      ),
+  },
+};
+
+/**
  * The packages of which `dist/vendor` has a copy, by the module of src/modules that loads them. As dependencies they would have to agree
  * with the project's ESLint, parser and TypeScript, and a package manager would add those to projects that have none.
  */
@@ -112,7 +128,7 @@ export default defineConfig([
     ...shared,
     entry: { ...modules, 'kafka-transactions': 'src/cli/kafka-transactions.ts' },
     format: 'esm',
-    plugins: [inlineNodeTypes, deferredLoading('.js'), vendoredLoading],
+    plugins: [inlineNodeTypes, deferredLoading('.js'), requiredDependencies, vendoredLoading],
     dts,
     clean: true,
   },
