@@ -1,0 +1,105 @@
+import { describe, expect, it } from 'vitest';
+import { Reason, withDoubt } from '../../src/domain/doubts.js';
+import { heapObject } from '../../src/domain/heap.js';
+import { StateSet } from '../../src/domain/join.js';
+import { newSession, type Session } from '../../src/domain/sessions.js';
+import { State } from '../../src/domain/state.js';
+import { Values, type Value } from '../../src/domain/values.js';
+import { newSite } from './new-site.js';
+
+const values = new Values();
+const site = newSite();
+const producer = values.term('producer');
+
+function stateWith(registers: Value[], session?: Partial<Session>): State {
+  const state = new State(new Map());
+  state.registers = registers;
+  if (session) state.putSession({ ...newSession('kafkajs', producer, producer), ...session });
+  return state;
+}
+
+/** A set in which only register 0 is live. */
+function setOf(...states: State[]): StateSet {
+  const set = new StateSet(values, site, [0]);
+  for (const state of states) set.add(state);
+  return set;
+}
+
+const numbered = (count: number, session?: Partial<Session>): State[] =>
+  Array.from({ length: count }, (_, n) => stateWith([values.constant(n)], session));
+
+describe('StateSet', () => {
+  it('joins states that differ in unknown values or dead registers', () => {
+    expect(setOf(stateWith([values.term('a')]), stateWith([values.term('b')])).size).toBe(1);
+    expect(setOf(...[1, 2].map((n) => stateWith([producer, values.constant(n)]))).size).toBe(1);
+  });
+
+  it('never joins different phases of a transaction', () => {
+    expect(setOf(stateWith([], { phase: 'open' }), stateWith([], { phase: 'aborted' })).size).toBe(2);
+  });
+
+  it('keeps constants apart up to a bound, which is higher in a transaction', () => {
+    expect(setOf(...numbered(20)).size).toBe(2);
+    expect(setOf(...numbered(20, { phase: 'open' })).size).toBe(8);
+  });
+
+  it('never gives up a value that depends on an error', () => {
+    const states = ['a', 'b', 'c', 'd'].map((name) => stateWith([values.term(name, [], { taint: 1 })]));
+
+    expect(setOf(...states).size).toBe(4);
+  });
+
+  it('hands a state out again only if it has grown', () => {
+    const set = setOf(stateWith([values.term('a')]));
+    const countAfter = (name: string): number => {
+      set.add(stateWith([values.term(name)]));
+      return set.take().length;
+    };
+
+    expect(['a', 'a', 'b', 'c'].map(countAfter)).toEqual([1, 0, 1, 0]);
+  });
+
+  it('keeps the facts of both states and the marks of either', () => {
+    const states = [true, false].map((holds) =>
+      Object.assign(stateWith([]), {
+        facts: [
+          { term: values.term('both'), holds: true, site },
+          { term: values.term('one'), holds, site },
+        ],
+        marks: holds ? 0b01 : 0b10,
+      }),
+    );
+    const [joined] = setOf(...states).take();
+
+    expect(joined?.facts.map(({ term }) => term.op)).toEqual(['both']);
+    expect(joined?.marks).toBe(0b11);
+  });
+
+  it("drops a transaction's doubt where the sides of its branch meet", () => {
+    const states = [true, false].map((side) =>
+      stateWith([], { phase: 'open', doubt: withDoubt(undefined, site, Reason.Progress, side) }),
+    );
+
+    expect(
+      setOf(...states)
+        .take()
+        .map(({ sessions }) => sessions.map(({ doubt }) => doubt)),
+    ).toEqual([[undefined]]);
+  });
+
+  it('joins two lists into one that may have the elements of either', () => {
+    const address = values.ref(site);
+    const items = [values.term('a'), values.term('b')];
+    const states = items.map((item) => {
+      const state = stateWith([address]);
+      state.set(address, heapObject('list', { items: [item] }));
+      return state;
+    });
+
+    expect(
+      setOf(...states)
+        .take()
+        .map((state) => state.get(address)),
+    ).toMatchObject([{ items, isExact: false, isNonEmpty: true }]);
+  });
+});
