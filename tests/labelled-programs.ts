@@ -8,6 +8,8 @@ export interface Label {
   readonly lines: readonly [number, number];
   /** The report is allowed but not required. */
   readonly optional?: boolean;
+  /** Why the mistake is not reported. The test fails when it is, so that the mark gets removed. */
+  readonly knownMiss?: string;
   readonly why: string;
 }
 

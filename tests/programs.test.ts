@@ -10,11 +10,15 @@ import { lintedAndMapped } from './map/map-of.js';
 const covers = ({ rule, lines: [first, last] }: Label, report: Report): boolean =>
   rule === report.rule && first <= report.line && report.line <= last;
 
-/** The labels without a report, the reports without a label, and the positions with several reports. */
+/** The labels without a report, the known misses with one, the reports without a label, and the positions with several reports. */
 const mismatches = (labels: readonly Label[], reports: readonly Report[]): Record<string, string[]> => ({
   missed: labels
-    .filter((label) => label.optional !== true && !reports.some((report) => covers(label, report)))
+    .filter((label) => label.optional !== true && label.knownMiss === undefined)
+    .filter((label) => !reports.some((report) => covers(label, report)))
     .map(({ rule, lines, why }) => `${rule} on lines ${lines.join(' to ')}: ${why}`),
+  noLongerMissed: labels
+    .filter((label) => label.knownMiss !== undefined && reports.some((report) => covers(label, report)))
+    .map(({ rule, lines }) => `${rule} on lines ${lines.join(' to ')}: remove knownMiss`),
   unexpected: reports
     .filter((report) => !labels.some((label) => covers(label, report)))
     .map(({ rule, line, message }) => `${rule} on line ${line}: ${message}`),
@@ -31,7 +35,12 @@ describe('the reports match the labels, and the handling map matches the reports
       const file = path.basename(name);
       const { reports, map } = lintedAndMapped(text, file);
 
-      expect(mismatches(labels, reports)).toEqual({ missed: [], unexpected: [], duplicated: [] });
+      expect(mismatches(labels, reports)).toEqual({
+        missed: [],
+        noLongerMissed: [],
+        unexpected: [],
+        duplicated: [],
+      });
       expectConsistent(file, map, reports);
     });
   }
@@ -50,7 +59,9 @@ describe('the labelled programs', () => {
     const misplaced = labelledPrograms.filter(({ name, labels }) =>
       name.startsWith('incorrect/')
         ? !labels.some(({ rule }) => name.startsWith(`incorrect/${rule}/`))
-        : labels.length > 0,
+        : name.startsWith('known-misses/')
+          ? labels.every(({ knownMiss }) => knownMiss === undefined)
+          : labels.length > 0,
     );
 
     expect(misplaced.map(({ name }) => name)).toEqual([]);
