@@ -1,5 +1,6 @@
 /* A retriable error of a send leads to the same records being sent again in the same transaction. Misses resends of a failed subset. */
 import { Reason } from '../domain/doubts.js';
+import { variantsOf } from '../domain/errors.js';
 import { maskOf } from '../domain/variants.js';
 import { retriableVariants } from '../kafka/effects.js';
 import { isResent } from '../kafka/records.js';
@@ -16,7 +17,9 @@ export const resend: Check = (context) => ({
       const { table } = error;
       // Whatever a test selects, a resend is wrong, unless it may select a full queue.
       const harmless =
-        Reason.SharedFlag | Reason.Progress | (maskOf(table, 'before-send') ? 0 : Reason.ErrorTest);
+        Reason.SharedFlag |
+        Reason.Progress |
+        (variantsOf(error) & maskOf(table, 'before-send') ? 0 : Reason.ErrorTest);
       for (const fault of certainFaults(error, retriableVariants(table), harmless)) {
         if (!isResent(event, error, fault)) continue;
         const detail = fault.site.at === site.at ? 'loop' : 'handler';

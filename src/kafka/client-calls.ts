@@ -285,10 +285,10 @@ export class ClientCalls {
     this.observer.called(event);
     const callback = callbackOf(event);
     const { operation } = method;
-    const session = event.name === 'connect' ? state.sessionOf(event.producer) : undefined;
-    if (session && operation === undefined) return this.#connect(event, session, callback);
-    if (operation === undefined || operation === 'create' || !this.#isTransactional(event))
-      return this.#callOther(event, callback);
+    if (operation === undefined || operation === 'create' || !this.#isTransactional(event)) {
+      const session = event.name === 'connect' ? state.sessionOf(event.producer) : undefined;
+      return session ? this.#connect(event, session, callback) : this.#callOther(event, callback);
+    }
     // A call that the client understands otherwise than it is meant is reported as such; what follows from it is not.
     if (
       (method.style === 'promise' && args.some(isFunction)) ||

@@ -15,6 +15,9 @@ import { memberOf } from './api.js';
 /** The message of an error, or a text that is made from it. Its words are not known. */
 const TEXT = { isText: true } as const;
 
+/** The message of librdkafka's back-pressure: librdkafka/src/rdkafka.c, rd_kafka_err_descs. */
+const QUEUE_FULL = 'Local: Queue full';
+
 /** The value of a term for one variant: a primitive, an error of the `cause` chain, a text that describes it, or undecided. */
 type Concrete =
   | { readonly value: Primitive }
@@ -105,6 +108,7 @@ class Evaluation {
       return cause ? { layer: cause, depth: depth + 1 } : known(undefined);
     }
     if (Object.hasOwn(layer.fields, name)) return known(layer.fields[name]);
+    if (name === 'message' && this.variant.beforeSend) return known(QUEUE_FULL);
     if (name === 'message' || name === 'stack') return TEXT;
     return this.table.client === 'kip-1050' || this.variant.open?.includes(name)
       ? undefined

@@ -1,3 +1,5 @@
+import { expect, it } from 'vitest';
+import { lint } from '../lint.js';
 import { RuleTester } from '../rule-tester.js';
 import { noTransactionalSendRetry } from '../../src/rules/no-transactional-send-retry.js';
 import { supervised } from '../fixes/preludes.js';
@@ -421,4 +423,26 @@ export class Orders {
       ],
     },
   ],
+});
+
+const retriedOn = (text: string): string =>
+  confluent(`
+export async function publish(record) {
+  await producer.transaction();
+  try {
+    await producer.send(record);
+  } catch (error) {
+    if (!error.message.includes('${text}')) throw error;
+    await producer.send(record);
+  }
+  await producer.commit();
+}`);
+
+it.each([
+  ['timed out', true],
+  ['Queue full', false],
+])('reports a resend on the text "%s", which may select a full queue or not: %s', (text, isReported) => {
+  const rules = lint(retriedOn(text), 'orders.js').map(({ rule }) => rule);
+
+  expect(rules.includes('no-transactional-send-retry')).toBe(isReported);
 });

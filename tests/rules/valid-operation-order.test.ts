@@ -187,7 +187,11 @@ export async function place(record) {
 });
 
 new RuleTester().run('valid-operation-order with callbacks', validOperationOrder, {
-  valid: [program('rdkafka', [...READY, `own.beginTransaction(() => { ${PRODUCE} });`])],
+  valid: [
+    program('rdkafka', [...READY, `own.beginTransaction(() => { ${PRODUCE} });`]),
+    // A missing id is another rule's matter.
+    program('confluent', [CONNECT, BEGIN]).replaceAll(/transactionalId: 'orders'/g, ''),
+  ],
   invalid: [
     {
       code: program('rdkafka', [...READY, 'own.beginTransaction(() => {});', PRODUCE]),
