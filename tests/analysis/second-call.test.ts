@@ -81,10 +81,10 @@ describe('a producer that is kept for the next call', () => {
   it('is explained with the error and the call', () => {
     expect(lint(program(consumer('throw e;')), 'program.ts').map(({ message }) => message))
       .toMatchInlineSnapshot(`
-      [
-        "The next call gets this producer even after an application-recoverable error such as INVALID_PRODUCER_EPOCH from \`send()\` (line 10) has made it unusable. Replace the producer after a failure, as \`kafka-transactions runner\` does.",
-      ]
-    `);
+        [
+          "The next call gets this producer, left unusable by an application-recoverable error such as INVALID_PRODUCER_EPOCH from \`send()\` (line 10). Replace it, as \`kafka-transactions runner\` does.",
+        ]
+      `);
   });
 
   it.each([
