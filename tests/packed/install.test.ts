@@ -80,20 +80,20 @@ describe('from a git URL', () => {
     expect(await readdir(folder, { recursive: true })).toEqual(before);
   });
 
-  it('pnpm installs it in a workspace', async () => {
-    const url = `git+file://${repository.folder}#${repository.revision}`;
-
-    await expectWorkingInstall(
-      `${PNPM_ADD} --allow-build="${NAME}@${url}" eslint "${url}"`,
-      BIN,
-      PNPM_WORKSPACE,
-    );
-  });
-
   // Each of these builds the package once more.
   if (IS_EXHAUSTIVE) {
     it('npm installs it', () =>
       expectWorkingInstall(`${INSTALL} --save-dev eslint git+file://${repository.folder}`, BIN));
+
+    it('pnpm installs it in a workspace', async () => {
+      const url = `git+file://${repository.folder}#${repository.revision}`;
+
+      await expectWorkingInstall(
+        `${PNPM_ADD} --allow-build="${NAME}@${url}" eslint "${url}"`,
+        BIN,
+        PNPM_WORKSPACE,
+      );
+    });
 
     it('Yarn 1 installs it', () =>
       expectWorkingInstall(`${YARN_1} add --dev ${ESLINT} git+file://${repository.folder}`, BIN));
