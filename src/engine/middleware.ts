@@ -4,13 +4,26 @@ import { State } from '../domain/state.js';
 import { isFunction, libraryNameOf, type Value } from '../domain/values.js';
 import { cell } from '../domain/heap.js';
 import type { Entry, Machine } from './machine.js';
+import { publish } from './shared-state.js';
+
+/** The function that a value stands for. Middleware is often made by a call of an imported factory, which was not followed when it ran. */
+function resolved(m: Machine, state: State, value: Value): Value {
+  if (value.kind !== 'term' || value.op !== 'call' || !value.args[0]) return m.force(state, value);
+  const factory = resolved(m, state, value.args[0]);
+  // A call with constant arguments is wrapped in a second term.
+  if (value.site) return factory;
+  const made =
+    factory.kind === 'closure' ? m.probe(factory, undefined).find((one) => isFunction(one.value)) : undefined;
+  if (made) publish(m, made.state, [made.value]);
+  return made?.value ?? value;
+}
 
 /** The state in which a middleware calls `next`; undefined if it is not seen to. */
 function stateAtNext(m: Machine, middleware: Value, site: Site): State | undefined {
   const { values } = m;
   const state = new State(m.shared);
-  const callee = m.force(state, middleware);
-  if (m.models.isPlainMiddleware(libraryNameOf(callee) ?? '')) return state;
+  if (m.models.isPlainMiddleware(libraryNameOf(middleware) ?? '')) return state;
+  const callee = resolved(m, state, middleware);
   if (!isFunction(callee)) return undefined;
   const called = values.ref(site);
   const next = values.bound(values.library('setFlag'), called);

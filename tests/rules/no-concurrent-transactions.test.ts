@@ -125,6 +125,20 @@ it('reports at the route when the transaction is in another file', () => {
   expect(project.lint('kafka.js')).toEqual([]);
 });
 
+it.each([
+  ['only validates', '(request, response, next) => { validate(request.body).then(() => next()); }', true],
+  ['waits for its turn', '(request, response, next) => { turn = turn.then(() => next()); }', false],
+])('follows middleware from an imported factory that %s', (_, middleware, isReported) => {
+  const project = new TestProject({
+    'middleware.js': `import { validate } from 'class-validator';\nlet turn = Promise.resolve();\nexport const before = (options) => ${middleware};`,
+    'routes.js': `import express from 'express';\nimport { before } from './middleware.js';\n${PUBLISHERS.kafkajs}
+express().post('/orders', before(process.env), (request) => publish(request.body));`,
+  });
+
+  const rules = project.messages('routes.js').map(({ ruleId }) => ruleId);
+  expect(rules.includes('kafka-transactions/no-concurrent-transactions')).toBe(isReported);
+});
+
 it('reports at the route when its handler is imported', () => {
   const project = new TestProject({
     'controller.js': `${KAFKA_MODULE}\n${ATOMICALLY}\nexport const create = (request) => atomically((tx) => tx.send(request.body));`,

@@ -44,6 +44,8 @@ export async function startPublisher(
     ? await nestEntry(application, client, exports['Orders'])
     : [undefined, (exports['publish'] ?? exports['finish'] ?? exports['rollBack']) as Entry];
   const parameters = parametersOf(entry);
+  // The producers that the harness makes have no serializers.
+  const takesBytes = client.profile === 'rdkafka' || parameters.includes('producer');
   const topic = application.scenario.outputTopic;
   let producer: TestProducer | undefined;
 
@@ -51,7 +53,7 @@ export async function startPublisher(
     const messages = values.map((value) => ({ key: 'key', value }));
     const given: Record<string, unknown> = {
       key: 'key',
-      value: client.profile === 'rdkafka' ? Buffer.from(values.join()) : values.join(),
+      value: takesBytes ? Buffer.from(values.join()) : values.join(),
       messages,
       record: { topic, messages },
       records: messages.map((message) => ({ topic, messages: [message] })),
