@@ -3,6 +3,7 @@ import { Site } from '../domain/sites.js';
 import { State } from '../domain/state.js';
 import { isFunction, libraryNameOf, type Value } from '../domain/values.js';
 import { cell } from '../domain/heap.js';
+import type { IrFunction } from '../ir/instructions.js';
 import type { Entry, Machine } from './machine.js';
 import { publish } from './shared-state.js';
 
@@ -18,18 +19,23 @@ function resolved(m: Machine, state: State, value: Value): Value {
   return made?.value ?? value;
 }
 
+/** Whether a middleware may learn when the request ends, as one must that holds a lock: it listens to an event, or has a `finally` block. */
+const mayWaitForEnd = ({ names, blocks }: IrFunction): boolean =>
+  ['on', 'once', 'addListener', 'finally'].some((name) => names.has(name)) ||
+  blocks.some(({ terminator }) => terminator.op === 'resume');
+
 /** The state in which a middleware calls `next`; undefined if it is not seen to. */
 function stateAtNext(m: Machine, middleware: Value, site: Site): State | undefined {
   const { values } = m;
   const state = new State(m.shared);
   if (m.models.isPlainMiddleware(libraryNameOf(middleware) ?? '')) return state;
   const callee = resolved(m, state, middleware);
-  if (!isFunction(callee)) return undefined;
+  if (callee.kind !== 'closure' || mayWaitForEnd(callee.fn)) return undefined;
   const called = values.ref(site);
   const next = values.bound(values.library('setFlag'), called);
   const request = values.term('arguments', [], { site });
   // Koa and Hono pass one context where Express passes a request and a response.
-  const isContextual = callee.kind === 'closure' && callee.fn.parameters.length === 2;
+  const isContextual = callee.fn.parameters.length === 2;
   const args = isContextual ? [request, next] : [request, values.term('parameter 1', [request]), next];
   state.set(called, cell(values.constant(false)));
   const outcomes = m.call(callee, {

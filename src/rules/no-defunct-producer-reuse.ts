@@ -21,9 +21,11 @@ export const noDefunctProducerReuse = createRule({
     },
   },
   kinds: ['defunct-reuse'],
-  message: (finding) => ({
-    messageId:
-      finding.detail === 'pooled' ? 'pooled' : finding.detail === 'next-call' ? 'nextCall' : 'reused',
-    data: wordsOf(finding, 'application-recoverable'),
-  }),
+  message(finding) {
+    const words = wordsOf(finding, 'application-recoverable');
+    if (finding.detail !== 'next-call')
+      return { messageId: finding.detail === 'pooled' ? 'pooled' : 'reused', data: words };
+    // For a call in another file, the line would be that of the route.
+    return { messageId: 'nextCall', data: finding.remote ? { ...words, call: words.method } : words };
+  },
 });

@@ -135,7 +135,6 @@ ${entry}`;
       (middleware) => program(`express().put('/a', (req, res, next) => { ${middleware} }, () => ${WRITE});`),
       'next();',
       "mutex.acquire().then((release) => { res.on('close', release); next(); });",
-      'correct',
     ),
     twins(
       'a route that awaits a package with "lock" in its name',
