@@ -147,6 +147,8 @@ it('installs beside ESLint 7 without changing it, says what it needs there, and 
     `${INSTALL} --save-dev eslint@7.27.0 @typescript-eslint/parser@5.0.0 typescript@4.3.2`,
     folder,
   );
+  // TypeScript 4.3 cannot parse `type` before an imported name.
+  await succeeds("sed -i 's/type Message/Message/' src/publish.ts", folder);
   const before = await versions();
   await succeeds(`${INSTALL} --save-dev ${(await packed()).tarball}`, folder);
 
