@@ -22,7 +22,18 @@ export function relevantText(
   const kept = analysis.complete ? relevantStatements(source, analysis, change, idle) : undefined;
   const omitted = kept ? source.ast.body.filter((statement) => !kept.has(statement)) : [];
   // A line break separates neighbours that have no semicolons.
-  return new ChangedText(source.text, [...change, ...omitted.map(({ range }) => replaced(range, '\n'))]);
+  return new ChangedText(source.text, [...change, ...omitted.map((one) => replaced(extentOf(one), '\n'))]);
+}
+
+/** The range of a statement with the decorators that stand before its `export`, which the parser leaves out of it. */
+function extentOf(statement: Statement): TSESTree.Range {
+  const declaration = statement.type === T.ExportNamedDeclaration ? statement.declaration : statement;
+  // Only typescript-eslint's parser always gives the list.
+  const decorators =
+    declaration?.type === T.ClassDeclaration
+      ? (declaration.decorators as TSESTree.Decorator[] | undefined)
+      : undefined;
+  return [Math.min(statement.range[0], decorators?.[0]?.range[0] ?? Infinity), statement.range[1]];
 }
 
 const REMOVABLE: ReadonlySet<string> = new Set([

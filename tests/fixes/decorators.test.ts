@@ -1,0 +1,20 @@
+import { expect, it } from 'vitest';
+import { messagesOf } from '../lint.js';
+
+it('offers a fix in a file whose unrelated class has a decorator before its export', () => {
+  const code = `import { Injectable } from '@nestjs/common';
+import type { Transaction } from 'kafkajs';
+@Injectable()
+export class Clock {}
+export async function acknowledge(transaction: Transaction, message: import('kafkajs').KafkaMessage) {
+  const partitions = [{ partition: 0, offset: message.offset }];
+  await transaction.sendOffsets({ consumerGroupId: 'g', topics: [{ topic: 't', partitions }] });
+}`;
+
+  expect(messagesOf(code, 'acknowledge.ts')).toMatchObject([
+    {
+      ruleId: 'kafka-transactions/require-next-offset',
+      fix: { text: expect.stringContaining('+ 1n') as string },
+    },
+  ]);
+});
