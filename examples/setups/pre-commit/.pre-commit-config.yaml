@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 014730c9a9041b124d039285db1f088bdc743c5b
+    rev: 4e07b6fb419edd2a936e1f1c27862d1445fdff71
     hooks:
       - id: kafka-transactions
         args: [--fix]
