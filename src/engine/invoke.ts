@@ -28,16 +28,14 @@ export function invoke(
   const rest = values.term('arguments', [], { site });
   const args = shapes.map((shape, index) => values.term(`parameter ${index}`, [rest], { shape }));
   const self = receiver ?? values.term('parameter this', [rest]);
-  return m
-    .call(callee, { ...position, state, receiver: self, args, rest, isNew })
-    .flatMap((outcome) =>
-      outcome.isThrow || outcome.value.kind === 'term'
-        ? [outcome]
-        : awaitValue(m, outcome.state, outcome.value, position).map((one) => ({
-            ...one,
-            isSettlement: true,
-          })),
-    );
+  return m.call(callee, { ...position, state, receiver: self, args, rest, isNew }).flatMap((outcome) =>
+    outcome.isThrow || outcome.value.kind === 'term'
+      ? [outcome]
+      : awaitValue(m, outcome.state, outcome.value, position).map((one) => ({
+          ...one,
+          isSettlement: true,
+        })),
+  );
 }
 
 /** Runs code only for the values that it leaves. */
