@@ -25,7 +25,7 @@ async function eslintReports(ESLint: typeof ESLint10): Promise<Reports> {
   const eslint = new ESLint({
     cwd: programs,
     overrideConfigFile: true,
-    overrideConfig: [{ files: ['**/*.{js,mjs,ts}'], languageOptions: { parser } }, plugin.configs.strict],
+    overrideConfig: [{ files: ['**/*.{js,mjs,ts,mts}'], languageOptions: { parser } }, plugin.configs.strict],
   });
   const results = await eslint.lintFiles(folders);
   return results
