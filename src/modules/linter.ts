@@ -15,7 +15,7 @@ export function installedESLint(from: string = import.meta.url): ESLintModule | 
     return undefined;
   }
   const found = load('eslint') as Partial<ESLintModule>;
-  return found.loadESLint && (found as ESLintModule);
+  return found.loadESLint && found;
 }
 
 /** The build replaces the name with that of the copy in the package (see tsdown.config.ts). It exports only `Linter`. */

@@ -146,7 +146,7 @@ export const FIX_CASES: readonly FixCase[] = [
   ...casesOf('require-application-recoverable-path', [
     ['a handler that logs', 'kafkajs', kafkajs.keeping(kafkajs.swallowing)],
     ['a handler that logs', 'confluent', confluent.keeping(confluent.swallowing)],
-    ['an empty handler', 'platformatic', platformatic.keeping(`${platformatic.transaction(platformatic.send).replace(COMMIT, 'await transaction.commit().catch(() => {});')}`)],
+    ['an empty handler', 'platformatic', platformatic.keeping(platformatic.transaction(platformatic.send).replace(COMMIT, 'await transaction.commit().catch(() => {});'))],
     ['a handler that logs, for unknown callers', 'kafkajs', kafkajs.exporting(kafkajs.swallowing)],
     ['an empty handler, for unknown callers', 'kafkajs', kafkajs.exporting(kafkajs.transaction(kafkajs.send).replace(COMMIT, 'await transaction.commit().catch(() => {});'))],
     ['eachMessage', 'kafkajs', pipeline('')],

@@ -2,6 +2,9 @@ import { RuleTester } from '../rule-tester.js';
 import { validTransactionalProducer } from '../../src/rules/valid-transactional-producer.js';
 import { confluent, kafkajs, nestjs, platformatic, rdkafka } from './clients.js';
 
+/** The tester's type of the language options lacks `ecmaVersion`. */
+const forVersion = (ecmaVersion: number): object => ({ ecmaVersion });
+
 const ruleTester = new RuleTester();
 
 ruleTester.run('valid-transactional-producer', validTransactionalProducer, {
@@ -102,7 +105,7 @@ export const begin = () => own.beginTransaction();`;
       return {
         name: `is fenced on every restart, in ES${ecmaVersion}`,
         code: program(''),
-        languageOptions: { ecmaVersion } as object,
+        languageOptions: forVersion(ecmaVersion),
         errors: [
           {
             messageId: 'fencedOnRestart' as const,
