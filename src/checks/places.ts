@@ -41,7 +41,9 @@ export function outsideHelper(m: Machine, step: Site, site: Site): Site {
     const around = functionAround(m, at);
     return around && !contains(around, step.at) && below.some((inner) => contains(around, inner.at));
   });
-  return caller ?? step;
+  // An imported function that calls the linted file's code, and wraps what it gives it, is not where that code is changed.
+  const { file } = m.project.linted;
+  return caller && (caller.at.file === file || step.at.file !== file) ? caller : step;
 }
 
 /** What makes an operation run again after a fault: a loop, a call that leads back, or the second call itself. */
