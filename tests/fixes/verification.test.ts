@@ -265,3 +265,22 @@ describe('one pass of --fix', () => {
     expect(parses).toBeLessThan(16);
   });
 });
+
+it('keeps the top-level statement that connects the producer', () => {
+  const text = `import { promisify } from 'node:util';
+import { Producer } from 'node-rdkafka';
+const producer = new Producer({ 'metadata.broker.list': 'localhost:9092', 'transactional.id': 'orders' });
+await promisify(producer.connect.bind(producer))({});
+await promisify(producer.initTransactions.bind(producer))();
+export async function publish() {
+  await promisify(producer.beginTransaction.bind(producer))();
+  try {
+    await promisify(producer.commitTransaction.bind(producer))();
+  } catch (error) {
+    console.error(error);
+  }
+}`;
+  const [message] = lint(text, {}, { 'kafka-transactions/require-application-recoverable-path': 'error' });
+
+  expect((message?.fix ?? message?.suggestions?.[0]?.fix)?.text).toContain('throw error');
+});

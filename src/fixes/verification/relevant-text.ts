@@ -88,7 +88,8 @@ function relevantStatements(
       users.add(to, from);
       // `module.exports = { a, b }` stays for `a` without keeping `b`.
       if (scope.block.type !== T.Program || !isCommonJsExport(source, from)) uses.add(from, to);
-      if (reference.isWrite() || isAddedTo(reference.identifier)) uses.add(to, from);
+      const { identifier } = reference;
+      if (reference.isWrite() || isAddedTo(identifier) || isConnected(identifier)) uses.add(to, from);
     }
   }
   const involved = [...users.reachableFrom(seeds)].filter(
@@ -96,6 +97,12 @@ function relevantStatements(
   );
   return uses.reachableFrom([...kept, ...involved]);
 }
+
+/** Whether a name is the object of `connect`. That is no operation, but the operations depend on it. */
+const isConnected = ({ parent }: TSESTree.Node): boolean =>
+  parent?.type === T.MemberExpression &&
+  parent.property.type === T.Identifier &&
+  parent.property.name === 'connect';
 
 /** The function that a statement defines, if it does nothing else. */
 function definitionIn(statement: Statement): TSESTree.Node | undefined {
