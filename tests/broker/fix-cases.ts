@@ -64,6 +64,29 @@ const kafkajs = dialectOf('kafkajs');
 const confluent = dialectOf('confluent');
 const platformatic = dialectOf('platformatic');
 
+const rdkafkaCall = (method: string, args = ''): string =>
+  `await promisify(producer.${method}.bind(producer))(${args});`;
+const RDKAFKA_SEND = `${DIALECTS.rdkafka.send.replace('transaction', 'producer')};`;
+
+/** A node-rdkafka service that exits after an error. `work` runs in a transaction. */
+const rdkafka = (work: string): string => `import { promisify } from 'node:util';
+${DIALECTS.rdkafka.head.replace(/^const consumer = .*$/m, '')}
+const producer = createProducer();
+${rdkafkaCall('connect', '{}')}
+${rdkafkaCall('initTransactions')}
+async function write(value) {
+${rdkafkaCall('beginTransaction')}
+${work}
+}
+export async function publish(value) {
+  try {
+    await write(value);
+  } catch (error) {
+    process.exit(1);
+    return { error };
+  }
+}`;
+
 /** A module that gets its producer from a caller, who does what the suggestion asks: replace it after an error. */
 const borrowing = (write: string): Pick<FixCase, 'code' | 'withCaller'> => ({
   code: `/** @param {import('kafkajs').Producer} producer */\nexport async function write(producer, value) {\n${write}\n}`,
@@ -140,12 +163,14 @@ export const FIX_CASES: readonly FixCase[] = [
   ...casesOf('no-abortable-handling-around-abort', [
     ['a check', 'platformatic', platformatic.replacing(aborting(platformatic, abortableCheck("abortError.findBy('apiId', 'TRANSACTION_ABORTABLE')")))],
     ['a check with a comment', 'confluent', confluent.keeping(aborting(confluent, abortableCheck('abortError.abortable /* KIP-890 */')))],
+    ['a check', 'rdkafka', rdkafka(`try {\n${RDKAFKA_SEND}\n${rdkafkaCall('commitTransaction')}\n} catch (error) {\nif (!error.isTxnRequiresAbort) throw error;\n${abortableCheck('abortError.abortable').replace('await transaction.abort();', rdkafkaCall('abortTransaction'))}\nthrow error;\n}`)],
     ['a loop in a handler', 'kafkajs', kafkajs.keeping(aborting(kafkajs, abortLoop))],
     ['a loop in a function', 'kafkajs', `${kafkajs.keeping(aborting(kafkajs, 'await rollBack(transaction).catch((abortError) => console.error(abortError));'))}\nasync function rollBack(transaction) {\n${abortLoop}\n}`],
   ]),
   ...casesOf('require-application-recoverable-path', [
     ['a handler that logs', 'kafkajs', kafkajs.keeping(kafkajs.swallowing)],
     ['a handler that logs', 'confluent', confluent.keeping(confluent.swallowing)],
+    ['a handler that logs', 'rdkafka', rdkafka(`${RDKAFKA_SEND}\ntry {\n${rdkafkaCall('commitTransaction')}\n} catch (error) {\nconsole.error(error);\n}`)],
     ['an empty handler', 'platformatic', platformatic.keeping(platformatic.transaction(platformatic.send).replace(COMMIT, 'await transaction.commit().catch(() => {});'))],
     ['a handler that logs, for unknown callers', 'kafkajs', kafkajs.exporting(kafkajs.swallowing)],
     ['an empty handler, for unknown callers', 'kafkajs', kafkajs.exporting(kafkajs.transaction(kafkajs.send).replace(COMMIT, 'await transaction.commit().catch(() => {});'))],
@@ -166,6 +191,9 @@ export const FIX_CASES: readonly FixCase[] = [
     ['a commit in the try', 'kafkajs', kafkajs.keeping(commitInTry('await transaction.abort();\nthrow error;'))],
     ['a commit in a try of its own', 'kafkajs', kafkajs.keeping(kafkajs.transaction(kafkajs.send).replace(COMMIT, `try {\n${COMMIT}\n} catch (error) {\nawait transaction.abort();\nconsole.error(error);\nthrow error;\n}`))],
     ['a flag', 'kafkajs', kafkajs.keeping(`${kafkajs.start}\nlet isDone = false;\ntry {\n${kafkajs.send}\n${COMMIT}\nisDone = true;\n} finally {\nif (!isDone) await transaction.abort();\n}`)],
+    ['a commit in the try, and another error', 'kafkajs', kafkajs.keeping(commitInTry(`${ABORT}\nthrow new Error('Not published', { cause: error });`))],
+    ['a commit in a try of its own, and a status', 'kafkajs', kafkajs.exporting(kafkajs.transaction(kafkajs.send).replace(COMMIT, `try {\n${COMMIT}\n} catch (error) {\n${ABORT}\nreturn { error };\n}`))],
+    ['a flag that is read later', 'kafkajs', kafkajs.keeping(`${kafkajs.start}\nlet isDone = false;\ntry {\n${kafkajs.send}\n${COMMIT}\nisDone = true;\n} finally {\nif (!isDone) await transaction.abort();\n}\nconsole.info(isDone);`)],
     ['a handler that falls through', 'kafkajs', kafkajs.exporting(commitInTry('await transaction.abort().catch(() => {});'))],
     ['a handler that closes a fenced producer', 'kafkajs', kafkajs.exporting(commitInTry(`${ABORT}\nif ((error.cause ?? error).type === 'INVALID_PRODUCER_EPOCH') {\n${kafkajs.replace}\n}\nthrow error;`))],
   ]),

@@ -57,9 +57,6 @@ const RUNS = OFFERS.flatMap((offer) =>
     ),
 );
 
-/** Suggestions that make the same edit as the autofix of a case. */
-const RUN_AS_AUTOFIX = ['moveCommit', 'removeAbort', 'markBefore'];
-
 describe('the cases', () => {
   it.for(FIX_CASES)('get an offer: $rule, $name', (one) => {
     expect(OFFERS.filter(({ code }) => code === one.code)).not.toEqual([]);
@@ -73,9 +70,7 @@ describe('the cases', () => {
       const suggestions = Object.entries<string>(messages).filter(([, text]) => !/^(?:This|\{\{)/.test(text));
       const kinds = OFFERS.filter((offer) => offer.rule === rule).map(({ kind }) => kind);
 
-      expect([...kinds, ...RUN_AS_AUTOFIX]).toEqual(
-        expect.arrayContaining(['autofix', ...suggestions.map(([id]) => id)]),
-      );
+      expect(kinds).toEqual(expect.arrayContaining(['autofix', ...suggestions.map(([id]) => id)]));
     },
   );
 });

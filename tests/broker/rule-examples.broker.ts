@@ -56,7 +56,7 @@ describe.concurrent('the examples of', { retry: 2 }, () => {
     });
   });
 
-  describe('no-commit-after-failed-send', () => {
+  describe.runIf(clientsOf('kafkajs').length > 0)('no-commit-after-failed-send', () => {
     it.for(clientsOf('kafkajs'))(
       '$name: rounds commit the failed record twice and lose the next',
       async (client) => {
