@@ -10,7 +10,8 @@ import { entryPointsOf } from './entry-points.js';
 import { errorIdOf, findingsOf, nodeOf, type Nodes } from './findings.js';
 import { limitsOf } from './limits.js';
 import type { Analysis, Callee, ErrorSource, ErrorTest } from './result.js';
-import { runChecks, type Environment, type Resolution, type Run } from './run-checks.js';
+import { keepReports, runInProject } from './dependencies.js';
+import type { Environment, Resolution, Run } from './run-checks.js';
 import { tracesOf } from './transactions.js';
 
 function sourceOf(nodes: Nodes, { site, table: { client, operation, style } }: OperationCall): ErrorSource[] {
@@ -73,7 +74,8 @@ function analyseTree(
   const nodes = new Map<Location, TSESTree.Node>();
   const { text, ast } = sourceCode;
   const module = lowerModule({ file, text, ast, nodes, checkedTypeOf });
-  const run = runChecks(module, environment);
+  const run = runInProject(module, environment);
+  if (!checkedTypeOf) keepReports(file, text, run.reports, environment);
   const allFindings = findingsOf(run, nodes, environment);
   const operations = operationsByCall(run, nodes);
   const callees = new Map([...run.resolutions].map(([at, resolutions]) => [nodes.get(at), resolutions]));
@@ -85,6 +87,7 @@ function analyseTree(
       ? tracesOf(run, sourceCode, nodes, { findings, allFindings }, environment)
       : undefined,
     complete: run.limits.length + run.project.limits.length === 0,
+    budget: run.budget,
     limits: limitsOf(run, nodes, ast),
     sources: distinct([...run.operations.values()].flatMap((call) => sourceOf(nodes, call))),
     errorTests: errorTestsOf(run, nodes),
@@ -104,6 +107,7 @@ export const analyseSource: typeof analyseTree = (sourceCode, ...rest) => {
       findings: [],
       allFindings: [],
       complete: false,
+      budget: { spent: 0, left: 0 },
       limits: [{ kind: 'nesting', node: sourceCode.ast, remote: undefined }],
       sources: [],
       errorTests: new Map(),

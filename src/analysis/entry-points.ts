@@ -22,10 +22,11 @@ export function entryPointsOf({ coverage, fates, project }: Run, nodes: Nodes): 
   }
   const nodesOf = (functions: Iterable<IrFunction>): Set<TSESTree.Node> =>
     new Set([...functions].flatMap(({ at }) => nodes.get(at) ?? []));
-  return [...coverage.entries].map(([fn, { calls, registers }]) => ({
+  return [...coverage.entries].map(([fn, { calls, registers, steps }]) => ({
     node: fn === project.linted.main ? undefined : nodes.get(fn.at),
     calls: nodesOf(calls),
     registers: nodesOf(registers),
+    steps,
     outcomes: outcomes.get(fn) ?? [],
   }));
 }

@@ -11,7 +11,8 @@ import { clientEvidenceOf } from './client-evidence.js';
 import type { ExplainedTransaction, Explanation, Stop } from './explanation.js';
 import { nodeOf, type Nodes } from './findings.js';
 import type { Analysis } from './result.js';
-import { runChecks, type Environment } from './run-checks.js';
+import { runInProject } from './dependencies.js';
+import type { Environment } from './run-checks.js';
 import { newRecording, recordStops, type RecordedStop } from './stops.js';
 import { reportedFor } from './transactions.js';
 
@@ -45,7 +46,9 @@ function transactionsOf(
 ): ExplainedTransaction[] {
   let recording = newRecording();
   // The module may be run more than once. The last run counts.
-  const run = runChecks(module, environment, (context) => recordStops(context, (recording = newRecording())));
+  const run = runInProject(module, environment, (context) =>
+    recordStops(context, (recording = newRecording())),
+  );
   const operations = [...recording.operations.values()].filter(
     ({ table }) => !['create', 'init', 'close'].includes(table.operation),
   );

@@ -1,6 +1,6 @@
 /*
  * Turns the checks' reports into findings of the linted file. A report inside a library model is placed at the user's call. One in another
- * file belongs to that file if it also arises there alone; otherwise it is placed at the last call in the linted file.
+ * file belongs to a dependency if it also arises there alone; otherwise it is placed at the last call in the linted file.
  */
 import { dirname, relative, sep } from 'node:path';
 import type { TSESTree } from '@typescript-eslint/utils';
@@ -8,11 +8,11 @@ import type { Report } from '../checks/check.js';
 import { userSite } from '../checks/places.js';
 import type { Site } from '../domain/sites.js';
 import { rowsIn } from '../domain/variants.js';
-import type { IrModule, Location } from '../ir/instructions.js';
-import { perEpoch } from '../modules/epoch.js';
-import type { Settings } from '../settings.js';
+import type { Location } from '../ir/instructions.js';
+import type { Project } from '../modules/project.js';
+import { arisesIn } from './dependencies.js';
 import type { Finding, RemoteLocation } from './result.js';
-import { runChecks, type Environment, type Run } from './run-checks.js';
+import type { Environment, Run } from './run-checks.js';
 
 export type Nodes = ReadonlyMap<Location, TSESTree.Node>;
 
@@ -33,21 +33,14 @@ export function remoteLocationOf(
   return file === linted ? undefined : { file: relative(dirname(linted), file).split(sep).join('/'), line };
 }
 
-const placeOf = ({ kind, site }: Report): string => `${kind} ${userSite(site).at.start}`;
-
-const ownPlaces = perEpoch(() => new WeakMap<Settings, ReadonlySet<string>>());
-
-/** The places at which a dependency has findings when it is analysed alone. */
-function ownPlacesOf(module: IrModule | undefined, environment: Environment): ReadonlySet<string> {
-  if (!module) return new Set();
-  const known = ownPlaces(`${environment.root ?? ''} ${module.file}`);
-  let places = known.get(environment.settings);
-  if (!places) {
-    const { reports } = runChecks(module, { ...environment, isSkipped: undefined });
-    places = new Set(reports.filter(({ site }) => userSite(site).at.file === module.file).map(placeOf));
-    known.set(environment.settings, places);
-  }
-  return places;
+/** Whether a report in another file also arises there alone, or in a file through which the calls lead there. */
+function belongsToDependency(report: Report, project: Project, environment: Environment): boolean {
+  const files = userSite(report.site).chain.map(({ at }) => at.file);
+  const after = files.slice(files.lastIndexOf(project.linted.file) + 1);
+  return [...new Set([userSite(report.site).at.file, ...after.reverse()])].some((file) => {
+    const module = project.moduleOf(file);
+    return module !== undefined && module !== project.linted && arisesIn(module, report, environment);
+  });
 }
 
 export function findingsOf({ reports, project }: Run, nodes: Nodes, environment: Environment): Finding[] {
@@ -57,11 +50,7 @@ export function findingsOf({ reports, project }: Run, nodes: Nodes, environment:
     const { kind, detail = '', site, client, operation, fault, quoted } = report;
     const { at } = userSite(site);
     const node = nodeOf(nodes, site);
-    if (
-      !node ||
-      (at.file !== linted && ownPlacesOf(project.moduleOf(at.file), environment).has(placeOf(report)))
-    )
-      continue;
+    if (!node || belongsToDependency(report, project, environment)) continue;
     const error = fault?.call && errorIdOf(nodes, fault.site, fault.call.table.operation);
     const rows = fault?.call ? rowsIn(fault.call.table, fault.mask) : new Set<never>();
     const key = `${kind} ${detail} ${node.range.join()} ${error ?? ''}`;

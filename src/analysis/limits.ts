@@ -1,8 +1,7 @@
 /* Places the limits that an analysis has reached in the linted file. */
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { rootOf, type Site } from '../domain/sites.js';
-import { MAX_CALL_DEPTH } from '../engine/calls.js';
-import { MAX_STATES } from '../engine/execute.js';
+import { rootOf } from '../domain/sites.js';
+import { MAX_CALL_DEPTH, MAX_STATES } from '../engine/limits.js';
 import { MAX_FILES, type FileLimit } from '../modules/project.js';
 import { MAX_FILE_BYTES } from '../modules/file-system.js';
 import { nodeOf, remoteLocationOf, type Nodes } from './findings.js';
@@ -20,29 +19,19 @@ const MAXIMA = {
 
 export function limitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): ReachedLimit[] {
   const { project } = run;
-  const { file: linted, functions } = project.linted;
+  const { file: linted } = project.linted;
   const transactional = [...run.operations.values()].filter(
     ({ table }) => table.operation !== 'create' && table.operation !== 'close',
   );
-  const entries = new Set(transactional.map(({ site }) => rootOf(site).at));
-  /** The limit may have stopped the entry point before its first operation. */
-  const isInvolved = ({ at }: Site): boolean =>
-    entries.has(at) || functions.some((fn) => fn.at === at && project.mayTransact(fn));
   const found = new Map<string, ReachedLimit>();
-  const seen = new Set<string>();
-  for (const { kind, site } of run.limits) {
+  for (const { kind, site, mayHideMistake } of run.limits) {
     const entry = rootOf(site);
     const key = `${kind} ${entry.at.file} ${entry.at.start}`;
-    if (seen.has(key)) continue;
-    seen.add(key);
-    if (!isInvolved(entry)) continue;
-    const node = nodeOf(nodes, site) ?? ast;
-    found.set(key, {
-      kind,
-      maximum: MAXIMA[kind],
-      node,
-      remote: remoteLocationOf(linted, userSite(site).at),
-    });
+    if (found.has(key) || !mayHideMistake) continue;
+    const remote = remoteLocationOf(linted, userSite(site).at);
+    // Steps run out at no particular place, so only the call of another file is named.
+    const node = nodeOf(nodes, kind === 'steps' && !remote ? entry : site) ?? ast;
+    found.set(key, { kind, maximum: MAXIMA[kind], node, remote });
   }
   const importOf = ({ file }: FileLimit): TSESTree.Node | undefined =>
     [...ast.body, ...nodes.values()].find((node) => {
@@ -58,7 +47,7 @@ export function limitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): Reached
   for (const limit of project.limits) {
     const { kind, file } = limit;
     const key = kind === 'files' ? kind : file;
-    if (found.has(key) || (entries.size === 0 && !project.mayTransact(project.linted.main))) continue;
+    if (found.has(key) || (transactional.length === 0 && !project.mayTransact(project.linted.main))) continue;
     const node = importOf(limit) ?? nodeOf(nodes, transactional[0]?.site) ?? ast;
     found.set(key, {
       kind,

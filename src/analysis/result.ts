@@ -154,6 +154,8 @@ export interface EntryPoint {
   readonly calls: ReadonlySet<TSESTree.Node>;
   /** The functions that it makes entry points. */
   readonly registers: ReadonlySet<TSESTree.Node>;
+  /** The work that it has taken. */
+  readonly steps: number;
   readonly outcomes: readonly ErrorOutcome[];
 }
 
@@ -165,6 +167,8 @@ export interface Analysis {
   readonly allFindings: readonly Finding[];
   /** False if a limit was reached, so that findings may be missing. */
   readonly complete: boolean;
+  /** The steps that it has taken, and those that are left of the file's budget for verifying fixes. */
+  readonly budget: { readonly spent: number; readonly left: number };
   /** The limits that were reached where a transaction is involved. */
   readonly limits: readonly ReachedLimit[];
   /** What the program does after each error. Present if it was asked for. */

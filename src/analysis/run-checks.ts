@@ -5,10 +5,11 @@ import { startChecks } from '../checks/index.js';
 import type { OperationCall } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import { Values, type Value } from '../domain/values.js';
+import { Budget } from '../engine/budget.js';
 import { Coverage } from '../engine/coverage.js';
 import type { Limit } from '../engine/machine.js';
 import { runEngine } from '../engine/run.js';
-import type { IrModule, Location } from '../ir/instructions.js';
+import type { IrFunction, IrModule, Location } from '../ir/instructions.js';
 import { broadcast } from '../kafka/broadcast.js';
 import { ErrorTests } from '../kafka/error-tests.js';
 import type { Observer } from '../kafka/events.js';
@@ -28,6 +29,8 @@ export interface Environment {
   readonly root: string | undefined;
   readonly parser: Parser | undefined;
   readonly traces?: boolean;
+  /** Whether a function of a dependency need not be executed if it gets only plain data. */
+  readonly isInert?: (module: IrModule, fn: IrFunction) => boolean;
   /** Whether to leave out the entry point of the function at a location. */
   readonly isSkipped?: ((at: Location) => boolean) | undefined;
 }
@@ -46,6 +49,7 @@ export interface Run {
   readonly tests: ReadonlyMap<Location, TestRecord>;
   readonly resolutions: ReadonlyMap<Location, readonly Resolution[]>;
   readonly coverage: Coverage;
+  readonly budget: Budget;
   readonly fates: readonly FateRecord[];
   /** The calls whose client was inferred by an earlier run. */
   readonly assumptions: Assumptions;
@@ -53,17 +57,11 @@ export interface Run {
 
 function runOnce(
   module: IrModule,
-  {
-    settings,
-    cwd,
-    root,
-    parser,
-    isSkipped,
-    followsAll = false,
-  }: Environment & { readonly followsAll?: boolean },
+  environment: Environment & { readonly budget: Budget; readonly followsAll?: boolean },
   further: Check | undefined,
   assumptions: Assumptions,
 ): Run & { readonly inferred: Assumptions } {
+  const { settings, cwd, root, parser, isSkipped, isInert, budget, followsAll = false } = environment;
   const seeds = settings.modules.flatMap(({ exports }) =>
     [...exports].flatMap(([name, setting]) => [
       name,
@@ -81,7 +79,9 @@ function runOnce(
     if (known.length < 8 && !known.some((one) => one.callee === callee))
       resolutions.set(at, [...known, { callee, kind }]);
   };
-  const coverage = new Coverage(module.main, isSkipped);
+  /** A run that has passed over imports is repeated with them if it infers a client. */
+  const isSuperseded = (): boolean => project.hasSkipped && (host?.inference.assumptions.size ?? 0) > 0;
+  const coverage = new Coverage(module.main, (at) => isSkipped?.(at) === true || isSuperseded());
   const fates: FateRecord[] = [];
   let host: KafkaHost | undefined;
   let observer: Required<Observer> | undefined;
@@ -91,6 +91,11 @@ function runOnce(
     values: new Values(),
     models: modelsFor(settings),
     coverage,
+    budget,
+    isInert(fn) {
+      const owner = project.moduleOf(fn.at.file);
+      return owner !== undefined && owner !== module && isInert?.(owner, fn) === true;
+    },
     createHost(m) {
       const errorTests = new ErrorTests(settings);
       const context: CheckContext = { m, tests: errorTests, report: (report) => reports.push(report) };
@@ -113,6 +118,7 @@ function runOnce(
     tests,
     resolutions,
     coverage,
+    budget,
     fates,
     assumptions,
     inferred: host?.inference.assumptions ?? new Map(),
@@ -128,10 +134,11 @@ const NEED_EXACT_CLIENT: ReadonlySet<Report['kind']> = new Set([
 ]);
 
 export function runChecks(module: IrModule, environment: Environment, further?: Check): Run {
-  const quick = runOnce(module, environment, further, new Map());
+  const budget = new Budget(module);
+  const quick = runOnce(module, { ...environment, budget }, further, new Map());
   if (quick.inferred.size === 0) return quick;
   // An origin is unknown only if no import tells it, including those that lead to no client.
-  const thorough = { ...environment, followsAll: true };
+  const thorough = { ...environment, budget, followsAll: true };
   const first = quick.project.hasSkipped ? runOnce(module, thorough, further, new Map()) : quick;
   if (first.inferred.size === 0) return first;
   const second = runOnce(module, thorough, further, first.inferred);

@@ -18,7 +18,8 @@ import { errorIdOf, nodeOf, type Nodes } from './findings.js';
 import { userSite } from '../checks/places.js';
 import { limitsOf } from './limits.js';
 import type { Analysis, Finding, ReachedLimit } from './result.js';
-import { runChecks, type Environment, type Run } from './run-checks.js';
+import { runInProject } from './dependencies.js';
+import type { Environment, Run } from './run-checks.js';
 import type { Coverage, Position, Step, Trace, TracedTransaction, Traces } from './trace-result.js';
 import { TraceRecorder, type TraceNode } from './traces.js';
 
@@ -229,7 +230,7 @@ export function tracesOf(
 ): Traces<Finding, ReachedLimit> {
   const { linted } = run.project;
   const recorder = new TraceRecorder();
-  const traced = runChecks(linted, environment, recorder.observe);
+  const traced = runInProject(linted, environment, recorder.observe);
   const transactions = new Transactions({ file: linted.file, text }, nodes, recorder);
   for (const report of run.reports) transactions.cover(report, reportedFor(report, nodes, analysis));
   return { transactions: transactions.all, limits: limitsOf(traced, nodes, ast) };

@@ -5,13 +5,20 @@
 import { joinDoubts } from './doubts.js';
 import { joinErrors, joinPayloads } from './errors.js';
 import type { HeapObject } from './heap.js';
-import { digest, isTracked, reachable } from './reachability.js';
+import { digest, isTracked, isTrackedIn, reachable } from './reachability.js';
 import type { Site } from './sites.js';
 import type { State } from './state.js';
-import { Flag, rootsOf, union, type Value, type Values } from './values.js';
+import { Flag, rootsOf, union, type Completion, type Value, type Values } from './values.js';
 
 /** How many states with one key are kept apart by their constants: during a transaction or a failure, and otherwise. */
 const PRECISE_STATES = { busy: 8, idle: 2 };
+
+/** How many states with one key are kept apart by the exceptions that no transaction has seen, and by the exits of a `finally` block. */
+const CROWDED_STATES = 4;
+
+/** What a join may give up. Each includes those before it. */
+const Loss = { Unknowns: 0, Constants: 1, Control: 2 } as const;
+type Loss = (typeof Loss)[keyof typeof Loss];
 
 /** Whether a value stands for the different values of joined states. */
 export const isJoined = (value: Value): boolean => value.kind === 'term' && value.op.startsWith('join ');
@@ -24,20 +31,36 @@ class Join {
   constructor(
     private readonly values: Values,
     private readonly site: Site,
-    private readonly isPrecise: boolean,
+    private readonly loss: Loss,
     private readonly a: State,
     private readonly b: State,
   ) {}
 
+  get #isPrecise(): boolean {
+    return this.loss === Loss.Unknowns;
+  }
+
   #canForget(value: Value, state: State): boolean {
-    if (this.isPrecise) return value.kind === 'term' && !isTracked(value) && value.shape === undefined;
-    return value.kind === 'object'
-      ? ![...reachable(this.values, state, [value], 'data')].some(isTracked)
-      : !isTracked(value);
+    if (this.#isPrecise) return value.kind === 'term' && !isTracked(value) && value.shape === undefined;
+    const parts = value.kind === 'object' ? [...reachable(this.values, state, [value], 'data')] : [value];
+    return !parts.some((part) => (this.loss === Loss.Control ? isTrackedIn(state, part) : isTracked(part)));
+  }
+
+  /** Paths that leave a `finally` block by different exits are joined if nothing is at stake, or if all of them return. */
+  #completions(a: Completion, b: Completion): Value | undefined {
+    const isReturn = a.isReturn && b.isReturn;
+    if (this.loss !== Loss.Control || (this.a.isBusy && !isReturn)) return undefined;
+    return this.#keep(a, this.values.completion(a.exits | b.exits, isReturn));
   }
 
   #value(a: Value, b: Value, slot: string | number): Value | undefined {
     if (a === b) return a;
+    if (a.kind === 'completion' && b.kind === 'completion') return this.#completions(a, b);
+    if (a.kind === 'cursor' && b.kind === 'cursor') {
+      const source =
+        a.index === b.index && !this.#isPrecise ? this.#value(a.source, b.source, slot) : undefined;
+      return source && this.values.cursor(a.index, source);
+    }
     // The values that one step gives a counter keep their common minimum.
     if (
       a.kind === 'term' &&
@@ -65,16 +88,19 @@ class Join {
   }
 
   #fields(a: HeapObject, b: HeapObject, address: Value): HeapObject | undefined {
-    const fields = new Map<string, Value>();
-    for (const name of new Set([...a.fields.keys(), ...b.fields.keys()])) {
-      const [left, right] = [a.fields.get(name), b.fields.get(name)];
-      const absent =
-        a.kind === 'patch' || a.kind === 'map' ? this.values.term('unread') : this.values.undefined;
-      const value = this.#value(left ?? absent, right ?? absent, `${address.id}.${name}`);
-      if (!value) return undefined;
-      fields.set(name, value);
-    }
-    return { ...a, fields };
+    const absent =
+      a.kind === 'patch' || a.kind === 'map' ? this.values.term('unread') : this.values.undefined;
+    let fields: Map<string, Value> | undefined;
+    for (const names of [a.fields, b.fields])
+      for (const name of names.keys()) {
+        const left = a.fields.get(name);
+        const right = b.fields.get(name);
+        if (left === right || (left && names !== a.fields)) continue;
+        const value = this.#value(left ?? absent, right ?? absent, `${address.id}.${name}`);
+        if (!value) return undefined;
+        if (value !== left) (fields ??= new Map(a.fields)).set(name, value);
+      }
+    return fields ? { ...a, fields } : a;
   }
 
   #object(a: HeapObject, b: HeapObject, address: Value): HeapObject | undefined {
@@ -93,7 +119,7 @@ class Join {
     )
       return joined;
     if (a.kind === 'list' || a.kind === 'map') {
-      if (this.isPrecise && a.isNonEmpty !== b.isNonEmpty) return undefined;
+      if (this.#isPrecise && a.isNonEmpty !== b.isNonEmpty) return undefined;
       const items = union(a.items, b.items);
       const isNonEmpty = a.isNonEmpty && b.isNonEmpty;
       this.isChanged ||= a.isExact || items !== a.items || isNonEmpty !== a.isNonEmpty;
@@ -110,21 +136,30 @@ class Join {
     return shared?.kind === 'cell' ? { ...shared, items: [this.values.term('unread')] } : shared;
   }
 
-  #heap(): Map<Value, HeapObject> | undefined {
-    const heap = new Map(this.a.heap);
-    for (const [address, right] of this.b.heap) {
-      const left = heap.get(address) ?? this.#unchanged(right, address);
-      const joined = !left || left === right ? right : this.#object(left, right, address);
-      if (!joined) return undefined;
-      heap.set(address, joined);
-    }
-    for (const [address, left] of this.a.heap) {
-      const right = this.b.heap.has(address) ? undefined : this.#unchanged(left, address);
-      const joined = right && this.#object(left, right, address);
-      if (right && !joined) return undefined;
-      if (joined) heap.set(address, joined);
-    }
-    return heap;
+  /** The objects of the joined heap that are not as in the first state. */
+  #heapChanges(): [Value, HeapObject][] | undefined {
+    const { heap: first } = this.a;
+    const { heap: second } = this.b;
+    const changes: [Value, HeapObject][] = [];
+    for (const heap of first === second ? [] : [second, first])
+      for (const address of heap.keys()) {
+        const own = first.get(address);
+        const other = second.get(address);
+        if (own === other || (other && heap === first)) continue;
+        const left = own ?? (other && this.#unchanged(other, address));
+        const right = other ?? (own && this.#unchanged(own, address));
+        const joined = left && right ? this.#object(left, right, address) : (left ?? right);
+        if (!joined) return undefined;
+        if (joined !== own) changes.push([address, joined]);
+      }
+    return changes;
+  }
+
+  /** Whether two values rule a join out, as far as their kinds show. */
+  #conflict(a: Value | undefined, b: Value | undefined): boolean {
+    if (a === b || !a || !b) return false;
+    if (a.kind === 'cursor' && b.kind === 'cursor') return a.index !== b.index;
+    return a.kind === 'closure' || (this.#isPrecise && (a.kind !== 'term' || b.kind !== 'term'));
   }
 
   #keep<T>(before: T, after: T): T {
@@ -134,6 +169,8 @@ class Join {
 
   states(live: readonly number[]): State | undefined {
     const { a, b } = this;
+    if (live.some((register) => this.#conflict(a.registers[register], b.registers[register])))
+      return undefined;
     const registers: Value[] = [];
     for (const register of live) {
       const value = this.#value(
@@ -144,11 +181,14 @@ class Join {
       if (!value) return undefined;
       registers[register] = value;
     }
-    const heap = a.heap === b.heap ? undefined : this.#heap();
-    if (!heap && a.heap !== b.heap) return undefined;
+    const changes = this.#heapChanges();
+    if (!changes) return undefined;
     const state = a.fork();
     state.registers = registers;
-    if (heap) state.replaceHeap(heap);
+    if (changes.length > 0)
+      state.replaceHeap(
+        changes.reduce((heap, [address, object]) => heap.set(address, object), new Map(a.heap)),
+      );
     state.facts =
       a.facts === b.facts
         ? a.facts
@@ -195,22 +235,32 @@ export class StateSet {
     private readonly values: Values,
     private readonly site: Site,
     private readonly live: readonly number[],
+    /** Whether states in which nothing is at stake are joined at once. */
+    private readonly joinsIdle = false,
   ) {}
 
   add(state: State): void {
     const { key } = state;
     let group = this.#groups.get(key);
     if (!group) this.#groups.set(key, (group = []));
-    const isCrowded = group.length >= PRECISE_STATES[state.isBusy ? 'busy' : 'idle'];
-    if (this.#joinInto(group, state, true) || (isCrowded && this.#joinInto(group, state, false))) return;
+    const loss = this.#lossFor(state, group.length);
+    if (this.#joinInto(group, state, Loss.Unknowns)) return;
+    if (loss !== Loss.Unknowns && this.#joinInto(group, state, loss)) return;
     group.push(state);
     this.#fresh.add(state);
     this.size++;
   }
 
-  #joinInto(group: State[], state: State, isPrecise: boolean): boolean {
+  /** What may be given up to keep a state from being added to `count` others with its key. */
+  #lossFor({ isBusy }: State, count: number): Loss {
+    if (!isBusy && this.joinsIdle) return Loss.Control;
+    if (count < PRECISE_STATES[isBusy ? 'busy' : 'idle']) return Loss.Unknowns;
+    return count < CROWDED_STATES ? Loss.Constants : Loss.Control;
+  }
+
+  #joinInto(group: State[], state: State, loss: Loss): boolean {
     for (const [index, known] of group.entries()) {
-      const join = new Join(this.values, this.site, isPrecise, known, state);
+      const join = new Join(this.values, this.site, loss, known, state);
       const joined = join.states(this.live);
       this.work++;
       if (!joined) continue;

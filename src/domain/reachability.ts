@@ -1,5 +1,7 @@
 /* Walks over the values that other values hold. */
+import { OWN_ERROR } from './errors.js';
 import type { HeapObject } from './heap.js';
+import type { Site } from './sites.js';
 import type { Heap, State } from './state.js';
 import { Flag, shapeOf, type Closure, type Value, type Values } from './values.js';
 
@@ -45,7 +47,7 @@ function addReachable(
     if (value.kind === 'promise') found.add(value.value);
     else if (value.kind === 'bound')
       for (const part of [value.target, value.receiver, ...value.args]) found.add(part);
-    else if (value.kind === 'token') found.add(value.source ?? value);
+    else if (value.kind === 'cursor') found.add(value.source);
     else if (value.kind !== 'constant') {
       const object = heap.get(value);
       if (object && object !== unchanged?.get(value)) addContents(object, found);
@@ -79,26 +81,44 @@ export function isTracked(value: Value): boolean {
   return value.taint !== 0 || kind === 'client' || kind === 'member';
 }
 
+/** Like {@link isTracked}, but an exception that was thrown while nothing was at stake is ordinary data. */
+export const isTrackedIn = (state: State, value: Value): boolean =>
+  value.taint === OWN_ERROR ? state.errors.some(({ bit }) => bit === OWN_ERROR) : isTracked(value);
+
+/** Whether a tracked value is reachable from `roots`. */
+export function holdsTracked(values: Values, state: State, roots: readonly Value[], extent: Extent): boolean {
+  for (const value of reachable(values, state, roots, extent)) if (isTrackedIn(state, value)) return true;
+  return false;
+}
+
 /** The addresses of this path's heap that other entry points can reach. */
 export const sharedAddresses = (state: State): Value[] =>
   [...state.heap]
     .filter(([address, { kind }]) => kind === 'patch' || state.shared.has(address))
     .map(([address]) => address);
 
-/** Removes the objects that neither `roots` nor the callers, whose heap was `inherited`, can reach. */
-export function collectGarbage(values: Values, state: State, roots: readonly Value[], inherited: Heap): void {
+/** Removes the objects that neither `roots` nor the callers, whose heap was `inherited`, can reach. The variables of `scope` stay. */
+export function collectGarbage(
+  values: Values,
+  state: State,
+  roots: readonly Value[],
+  inherited: Heap,
+  scope?: Site,
+): void {
   const { heap } = state;
   state.liveSize = heap.size;
   if (heap === inherited) return;
   const found = new Set(roots);
   const young: Value[] = [];
   // An object that is as the callers left it cannot refer to a younger one.
-  for (const [address, object] of heap) {
+  heap.forEach((object, address) => {
     const before = inherited.get(address);
-    if (before === object) continue;
-    if (before || object.kind === 'patch' || state.shared.has(address)) found.add(address);
+    if (before === object) return;
+    const isOwnCell =
+      scope && object.kind === 'cell' && address.kind === 'object' && address.site.caller === scope;
+    if (before || isOwnCell || object.kind === 'patch' || state.shared.has(address)) found.add(address);
     else young.push(address);
-  }
+  });
   if (young.length === 0) return;
   addReachable(values, state, found, 'local', inherited);
   const dead = young.filter((address) => !found.has(address));

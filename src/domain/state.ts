@@ -115,7 +115,10 @@ export class State {
   }
 
   updateErrors(change: (error: ErrorRecord) => ErrorRecord | undefined): void {
-    if (this.errors.length > 0) this.errors = this.errors.map(change).filter((error) => error !== undefined);
+    if (this.errors.length === 0) return;
+    const changed = this.errors.map(change);
+    if (changed.some((error, index) => error !== this.errors[index]))
+      this.errors = changed.filter((error) => error !== undefined);
   }
 
   putError(error: ErrorRecord): void {

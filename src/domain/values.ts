@@ -98,14 +98,23 @@ export interface Settled extends Base {
   readonly value: Value;
 }
 
-/** The position of an iterator in `source`, or the content of a completion register. */
-export interface Token extends Base {
-  readonly kind: 'token';
+/** The position of an iterator in `source`. */
+export interface Cursor extends Base {
+  readonly kind: 'cursor';
   readonly index: number;
-  readonly source: Value | undefined;
+  readonly source: Value;
 }
 
-export type Value = Constant | Term | Ref | Closure | Bound | Settled | Token;
+/** Where control may go after a `finally` block. */
+export interface Completion extends Base {
+  readonly kind: 'completion';
+  /** A bit for each of the block's exits. */
+  readonly exits: bigint;
+  /** All of them return. */
+  readonly isReturn: boolean;
+}
+
+export type Value = Constant | Term | Ref | Closure | Bound | Settled | Cursor | Completion;
 
 export interface TermOptions {
   /** Tells the term apart from the same term made elsewhere. */
@@ -304,14 +313,25 @@ export class Values {
     }));
   }
 
-  token(index: number, source?: Value): Token {
-    return this.#intern(`token ${index} ${source?.id ?? ''}`, (id) => ({
-      kind: 'token',
+  cursor(index: number, source: Value): Cursor {
+    return this.#intern(`cursor ${index} ${source.id}`, (id) => ({
+      kind: 'cursor',
       id,
       taint: 0,
       flags: 0,
       index,
       source,
+    }));
+  }
+
+  completion(exits: bigint, isReturn: boolean): Completion {
+    return this.#intern(`completion ${exits} ${isReturn}`, (id) => ({
+      kind: 'completion',
+      id,
+      taint: 0,
+      flags: 0,
+      exits,
+      isReturn,
     }));
   }
 }

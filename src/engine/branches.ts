@@ -7,7 +7,7 @@ import type { State } from '../domain/state.js';
 import { Flag, hasFlag, PROGRESS, rootsOf, type Value } from '../domain/values.js';
 import type { Branch } from '../ir/instructions.js';
 import { assume, type Split } from './conditions.js';
-import { caughtErrors, doubt, errorsWhere, markBounded } from './error-flow.js';
+import { caughtErrors, doubt, errorsWhere, hasFailedAlone, markBounded } from './error-flow.js';
 import type { Machine, Position } from './machine.js';
 
 const isNumeric = (test: Value): boolean =>
@@ -36,6 +36,8 @@ function atLoopTest(code: Branch, test: Value, [yes, no]: readonly [State, State
   // A loop is taken to run at least once. A handler that compares the counter is taken to recognise the last attempt.
   const isLastAttemptHandled =
     hasFlag(test, Flag.Counter) && staying.errors.some((error) => has(error, Status.Counted));
+  if (!staying.isEnteringLoop && hasFailedAlone(staying, site))
+    return staying === yes ? [undefined, no] : [yes, undefined];
   if (!staying.isEnteringLoop && !isLastAttemptHandled) return [yes, no];
   return staying === yes ? [yes, undefined] : [undefined, no];
 }

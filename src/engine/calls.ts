@@ -1,6 +1,6 @@
 /* Resolves a call: to a client, to the settings, to the project's source, to a library model, to a logger, or to unknown code. */
 import { heapObject } from '../domain/heap.js';
-import { isTracked, reachable } from '../domain/reachability.js';
+import { holdsTracked } from '../domain/reachability.js';
 import { returning, type Outcome } from '../domain/state.js';
 import {
   fieldNameOf,
@@ -15,10 +15,12 @@ import { onlyReaches } from '../ir/uses.js';
 import { isModelCode } from '../modules/project.js';
 import { allocate } from './collections.js';
 import { caughtErrors, errorsIn, setHandler, surface } from './error-flow.js';
-import { execute } from './execute.js';
+import { execute, LONG_FUNCTION } from './execute.js';
 import type { Frame, Invocation, Machine, Model } from './machine.js';
 import { load, nameOf, outcomesOf, resolveObject } from './objects.js';
 import { runAsync } from './promises.js';
+import { MAX_CALL_DEPTH, noteLimit } from './limits.js';
+import { summarised } from './summaries.js';
 import {
   callThrough,
   callUnknown,
@@ -30,7 +32,6 @@ import {
   wrapsOperation,
 } from './unknown-calls.js';
 
-export const MAX_CALL_DEPTH = 64;
 /** A function that has nothing to do with transactions is entered for the values that it makes, if it is this small and this shallow. */
 const PLAIN = { size: 120, depth: 2, depthInHandler: 4 };
 
@@ -74,6 +75,16 @@ function isFormatting(m: Machine, call: Invocation): boolean {
   );
 }
 
+/** Whether a long function of another file need not be executed: nothing is at stake, and analysed alone it has reached no client. */
+const isInertImport = (m: Machine, { fn }: Closure, { state, frame, receiver, args }: Invocation): boolean =>
+  fn.instructionCount > LONG_FUNCTION &&
+  fn.depth === 1 &&
+  frame !== undefined &&
+  isNullish(receiver) &&
+  !state.isBusy &&
+  !holdsTracked(m.values, state, args, 'data') &&
+  m.isInert(fn);
+
 function callClosure(m: Machine, closure: Closure, call: Invocation): Outcome[] {
   const { fn } = closure;
   const { state, site, frame } = call;
@@ -83,7 +94,7 @@ function callClosure(m: Machine, closure: Closure, call: Invocation): Outcome[] 
     !frame ||
     fn.kind === 'constructor' ||
     m.project.isRelevant(fn) ||
-    [...reachable(m.values, state, call.args, 'local')].some(isTracked);
+    holdsTracked(m.values, state, call.args, 'local');
   const plainDepth = isNeeded ? (isModel ? (frame?.plainDepth ?? 0) : 0) : frame.plainDepth + 1;
   const isFailing = state.errors.length > 0;
   if (frame && !isModel) {
@@ -111,10 +122,11 @@ function callClosure(m: Machine, closure: Closure, call: Invocation): Outcome[] 
       : plainDepth > PLAIN.depth || fn.instructionCount > PLAIN.size || (fn.isAsync && !state.isBusy))
   )
     return callUnknown(m, closure, call, isFailing);
+  if (isInertImport(m, closure, call)) return callUnknown(m, closure, call, false);
   if (!isModel && isRecursive(closure, call))
     return m.project.isRelevant(fn) ? [] : callUnknown(m, closure, call, false);
   if ((frame?.depth ?? 0) >= MAX_CALL_DEPTH) {
-    m.limits.push({ kind: 'depth', site });
+    noteLimit(m, 'depth', site, state, fn);
     return callUnknown(m, closure, call, true);
   }
   if (!m.isMuted && !m.previous) m.entered.add(fn);
@@ -130,7 +142,7 @@ function callClosure(m: Machine, closure: Closure, call: Invocation): Outcome[] 
       ) & caughtErrors(state),
       site.child(fn.blocks, fn.at),
     );
-  const run = (): Outcome[] => execute(m, closure, call, plainDepth);
+  const run = (): Outcome[] => summarised(m, closure, call, () => execute(m, closure, call, plainDepth));
   if (fn.isAsync) return runAsync(m, state, site, run);
   const outcomes = run();
   for (const { state: after, value } of outcomes)
@@ -173,8 +185,7 @@ function callTerm(m: Machine, callee: Term, call: Invocation): Outcome[] {
   const isFailing = state.errors.length > 0;
   const resolved =
     !model &&
-    ((isFailing && !wasSkipped(m, callee, call)) ||
-      [...reachable(m.values, state, call.args, 'local')].some(isTracked))
+    ((isFailing && !wasSkipped(m, callee, call)) || holdsTracked(m.values, state, call.args, 'local'))
       ? m.force(state, callee)
       : callee;
   if (resolved !== callee)

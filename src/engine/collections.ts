@@ -6,7 +6,8 @@ import type { Site } from '../domain/sites.js';
 import { MAX_FACTS, type State } from '../domain/state.js';
 import { Flag, rootsOf, shapeOf, union, type Ref, type Term, type Value } from '../domain/values.js';
 import type { Location } from '../ir/instructions.js';
-import { age, markBounded, rejuvenate } from './error-flow.js';
+import { isModelCode } from '../modules/project.js';
+import { age, hasFailedAlone, markBounded, rejuvenate } from './error-flow.js';
 import type { Machine } from './machine.js';
 import { itemShape } from './shapes.js';
 
@@ -136,7 +137,7 @@ export interface Step {
 
 /** Advances an iterator. A collection of unknown size is taken to have an element. */
 export function advance(m: Machine, state: State, iterator: Value, site: Site): Step[] {
-  if (iterator.kind !== 'token' || !iterator.source) return [{ state }];
+  if (iterator.kind !== 'cursor') return [{ state }];
   const { index, source } = iterator;
   const all = elementsOf(m, state, source);
   // A long table is not gone through entry by entry.
@@ -145,7 +146,7 @@ export function advance(m: Machine, state: State, iterator: Value, site: Site): 
   const { items, isExact, roots } = element ? { items: [element], isExact: false, roots: [element] } : all;
   const at = (path: State, position: number): Step[] => {
     const item = items[position];
-    return item ? [{ state: path, next: { item, iterator: m.values.token(position + 1, source) } }] : [];
+    return item ? [{ state: path, next: { item, iterator: m.values.cursor(position + 1, source) } }] : [];
   };
   markBounded(state);
 
@@ -154,7 +155,7 @@ export function advance(m: Machine, state: State, iterator: Value, site: Site): 
   if (index === 0 && size.kind === 'term')
     state.facts = [...state.facts.slice(-MAX_FACTS), { term: size, holds: true, site }];
   if (index < items.length) return at(state, index);
-  if (isExact || items.length === 0) return [{ state }];
+  if (isExact || items.length === 0 || hasFailedAlone(state, site, isModelCode(site.at))) return [{ state }];
   const again = state.fork();
   const aging = roots.map((root) => m.values.term('advanced', [root], { site }));
   for (const [index, root] of roots.entries()) age(again, root, aging[index]);

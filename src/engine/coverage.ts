@@ -7,6 +7,7 @@ export interface Reach {
   readonly calls: Set<IrFunction>;
   /** The entry points that it queues. */
   readonly registers: Set<IrFunction>;
+  steps: number;
 }
 
 export class Coverage {
@@ -43,9 +44,13 @@ export class Coverage {
     this.#reachOf(this.#current).registers.add(fn);
   }
 
+  spent(steps: number): void {
+    this.#reachOf(this.#current).steps += steps;
+  }
+
   #reachOf(fn: IrFunction): Reach {
     let reach = this.entries.get(fn);
-    if (!reach) this.entries.set(fn, (reach = { calls: new Set(), registers: new Set() }));
+    if (!reach) this.entries.set(fn, (reach = { calls: new Set(), registers: new Set(), steps: 0 }));
     return reach;
   }
 }

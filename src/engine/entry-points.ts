@@ -7,6 +7,7 @@ import { Site } from '../domain/sites.js';
 import { State, type Outcome } from '../domain/state.js';
 import type { Closure, Value } from '../domain/values.js';
 import type { IrFunction, IrModule } from '../ir/instructions.js';
+import type { Budget } from './budget.js';
 import { traitsOf, type EntryKind } from './entry-kinds.js';
 import { exportedValue, runModule, scopeOf } from './imports.js';
 import { invoke, type Result } from './invoke.js';
@@ -17,8 +18,6 @@ import { publish } from './shared-state.js';
 import { isRelevant } from './unknown-calls.js';
 import { closureIn } from './variables.js';
 
-/** The instructions that one entry point may execute: a base, and a share for each instruction of the module. */
-export const FUEL = { base: 200_000, perInstruction: 200 };
 /** How often one function is entered with different captured values. */
 const MAX_ACTIVATIONS = 3;
 
@@ -32,14 +31,22 @@ export class EntryPoints {
   readonly #activations = new Map<IrFunction, number>();
   /** The methods that are entered only if nothing calls them. */
   readonly #reserve: Entry[] = [];
-  readonly #fuel: number;
 
   constructor(
     private readonly m: Machine,
     private readonly module: IrModule,
-  ) {
-    this.#fuel =
-      FUEL.base + FUEL.perInstruction * module.functions.reduce((sum, fn) => sum + fn.instructionCount, 0);
+    private readonly budget: Budget,
+  ) {}
+
+  /** Runs code on its share of the budget. */
+  #withFuel(run: () => void): void {
+    const { m, budget } = this;
+    const { grant } = budget;
+    m.fuel = grant;
+    run();
+    budget.spent += grant - m.fuel;
+    m.coverage.spent(grant - m.fuel);
+    m.fuel = budget.grant;
   }
 
   /** Whether a function is this module's and may perform an operation, or wraps one that is. */
@@ -162,15 +169,15 @@ export class EntryPoints {
     const site = entry.at ? new Site(entry.at).child(closure, closure.fn.at) : new Site(closure.fn.at);
     const isNew = this.#isClass(new State(m.shared), entry.callee);
     m.entry = entry;
-    m.fuel = this.#fuel;
-    const outcomes = invoke(m, entry, site, { isNew, state: initialState(m, entry, site) });
-    this.#finish(entry, site, isNew ? outcomes.filter(({ isThrow }) => !isThrow) : outcomes);
-    callAgain(m, entry, site, outcomes);
+    this.#withFuel(() => {
+      const outcomes = invoke(m, entry, site, { isNew, state: initialState(m, entry, site) });
+      this.#finish(entry, site, isNew ? outcomes.filter(({ isThrow }) => !isThrow) : outcomes);
+      callAgain(m, entry, site, outcomes);
+    });
   }
 
   #finish(entry: Entry, site: Site, outcomes: readonly Result[]): void {
     const { m } = this;
-    if (m.fuel <= 0) m.limits.push({ kind: 'steps', site });
     // Of the paths that return one closure, the first decides what it has captured: that with the most clients, if they differ.
     const weigh = ({ state, value }: Outcome): number =>
       state.errors.length > 0 ? 0 : [...reachable(m.values, state, [value], 'all')].filter(isTracked).length;
@@ -200,10 +207,11 @@ export class EntryPoints {
     const { m, module } = this;
     const entry: Entry = { callee: m.values.undefined, receiver: undefined, kind: 'module' };
     m.entry = entry;
-    m.fuel = this.#fuel;
-    const { site, outcomes } = runModule(m, module);
-    this.#finish(entry, site, outcomes);
-    m.fuel = this.#fuel;
+    this.#withFuel(() => {
+      const { site, outcomes } = runModule(m, module);
+      this.#finish(entry, site, outcomes);
+    });
+    const site = scopeOf(m, module);
     const state = new State(m.shared);
     for (const name of module.exports.size > 0 ? module.exports.keys() : [undefined]) {
       const isLocal = name === undefined || typeof module.exports.get(name) === 'string';

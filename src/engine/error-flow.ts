@@ -136,6 +136,23 @@ export function rejuvenate(state: State, roots: readonly Term[]): void {
   );
 }
 
+/** Whether an error is that of a whole transaction, or of a producer's set-up, in an earlier iteration of the loop at a site. */
+function isFromIteration({ loop, table, faults }: ErrorRecord, site: Site): boolean {
+  if (!loop || loop.caller !== site.caller || !isWithin(site, loop)) return false;
+  return table?.operation === 'init' || faults.every(({ begin }) => begin && isWithin(begin, loop));
+}
+
+/**
+ * Whether an iteration has failed in a way that cannot affect the later ones, which would only repeat what the paths without an error show.
+ * That is so if nobody has awaited the failure yet, or if an array's callback has replaced the producer.
+ */
+export const hasFailedAlone = ({ errors }: State, site: Site, isOverCallbacks = false): boolean =>
+  errors.some(
+    (error) =>
+      (!has(error, Status.Caught) || (has(error, Status.Recovered) && isOverCallbacks)) &&
+      isFromIteration(error, site),
+  );
+
 export function onBackEdge(state: State, loop: Site): void {
   state.isEnteringLoop = false;
   if (state.facts.some(({ site }) => isWithin(site, loop)))

@@ -23,12 +23,13 @@ import { branch } from './branches.js';
 import { advance, allocate, listOf } from './collections.js';
 
 import { caughtErrors, errorsIn, mark, onBackEdge, onThrow, setHandler } from './error-flow.js';
+import { MAX_STATES, noteLimit } from './limits.js';
 import type { Frame, Invocation, Machine, Position } from './machine.js';
 import { noteEffect } from './reactions.js';
 import { transfer, valueOf } from './transfer.js';
 
-/** The most states that one block keeps apart. */
-export const MAX_STATES = 256;
+/** In a function with more instructions, paths on which nothing is at stake are joined at once. */
+export const LONG_FUNCTION = 150;
 const RESULT = [EXCEPTION];
 
 /** Paths without an error run first: what they do is the routine that the others are compared with. */
@@ -57,16 +58,21 @@ class Execution {
       this.#waiting[index] = undefined;
       for (const joined of this.#join(block, states)) this.#runFrom(block, 0, joined);
     }
+    if (this.m.fuel <= 0)
+      for (const waiting of this.#waiting.flatMap((states) => states ?? []))
+        noteLimit(this.m, 'steps', this.frame.site, waiting, this.frame.closure.fn);
     return [...this.#finish(this.#returns, false), ...this.#finish(this.#throws, true)];
   }
 
   #collect(state: State, live: readonly number[], keepsCells: boolean): void {
     const { site, inherited } = this.frame;
-    const roots = live.flatMap((register) => state.registers[register] ?? []);
-    if (keepsCells)
-      for (const [address, { kind }] of state.heap)
-        if (kind === 'cell' && address.kind === 'object' && address.site.caller === site) roots.push(address);
-    collectGarbage(this.m.values, state, roots, inherited);
+    const roots = live.map((register) => valueOf(this.m, state, register));
+    collectGarbage(this.m.values, state, roots, inherited, keepsCells ? site : undefined);
+  }
+
+  #newSet(site: Site, live: readonly number[]): StateSet {
+    const { m, frame } = this;
+    return new StateSet(m.values, site, live, frame.closure.fn.instructionCount > LONG_FUNCTION);
   }
 
   #join(block: Block, states: State[]): State[] {
@@ -76,13 +82,13 @@ class Execution {
     const { fn } = this.frame.closure;
     const live = liveRegisters(block, fn);
     const site = this.frame.site.child(block, fn.at);
-    const set = this.#headers.get(block) ?? new StateSet(this.m.values, site, live);
+    const set = this.#headers.get(block) ?? this.#newSet(site, live);
     if (block.isLoopHeader) this.#headers.set(block, set);
     for (const state of states) {
       if (block.isLoopHeader || state.heap !== first?.heap || state === first)
         this.#collect(state, live, true);
       if (set.size < MAX_STATES) set.add(state);
-      else this.m.limits.push({ kind: 'states', site });
+      else noteLimit(this.m, 'states', site, state, fn);
     }
     this.m.fuel -= set.work;
     set.work = 0;
@@ -95,7 +101,7 @@ class Execution {
     if (this.frame.closure.fn.kind !== 'module')
       for (const state of states) this.#collect(state, RESULT, false);
     if (states.length > 1) {
-      const set = new StateSet(this.m.values, this.frame.site, RESULT);
+      const set = this.#newSet(this.frame.site, RESULT);
       for (const state of states) set.add(state);
       this.m.fuel -= set.work;
       joined = set.take().sort(byErrorCount);
@@ -235,8 +241,9 @@ class Execution {
         break;
       case 'resume': {
         const token = valueOf(m, state, code.token);
-        const target = token.kind === 'token' ? code.targets[token.index] : undefined;
-        if (target) this.#goTo(target, state);
+        const exits = token.kind === 'completion' ? token.exits : 0n;
+        for (const [index, target] of code.targets.entries())
+          if ((exits >> BigInt(index)) & 1n) this.#goTo(target, state.fork());
         break;
       }
       case 'return': {

@@ -83,6 +83,8 @@ export interface Exit {
 export interface Limit {
   readonly kind: 'states' | 'depth' | 'steps';
   readonly site: Site;
+  /** A path was given up during a transaction or a failure, or in a function of the linted file that has a transaction's calls. */
+  readonly mayHideMistake: boolean;
 }
 
 /** What the engine tells the checks. They may set their own marks and statuses on the state, and change nothing else. */
@@ -115,6 +117,8 @@ export interface EngineEvents {
 /** What the engine asks of, and tells, the layer that knows the clients. */
 export interface Host {
   readonly events: EngineEvents;
+  /** Grows whenever a client is called or a path ends. */
+  uses: number;
   /** A module that the host knows. */
   importModule(specifier: string, file: string): Value | undefined;
   /** A type that such a module exports. */
@@ -182,12 +186,14 @@ export interface Machine {
   readonly limits: Limit[];
   /** The entry point that is running. */
   entry: Entry | undefined;
-  /** The instructions that it may still execute. */
+  /** The steps that it may still take. */
   fuel: number;
   /** True while code runs only for the values that it leaves. */
   isMuted: boolean;
   /** While an entry point runs for the second time: the errors that its first call has left behind. Nothing fails then. */
   previous: readonly ErrorRecord[] | undefined;
+  /** Whether a function of another file is known to have nothing to do with clients, if it gets only plain data. */
+  readonly isInert: (fn: IrFunction) => boolean;
   call(callee: Value, call: Invocation): Outcome[];
   callMethod(key: Value, call: Invocation): Outcome[];
   /** The value of an import. One of the project stays unresolved unless its module reaches a client. */

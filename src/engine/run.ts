@@ -3,6 +3,7 @@ import { Site } from '../domain/sites.js';
 import type { Values } from '../domain/values.js';
 import type { IrModule } from '../ir/instructions.js';
 import type { Project } from '../modules/project.js';
+import type { Budget } from './budget.js';
 import { callMethod, callValue } from './calls.js';
 import type { Coverage } from './coverage.js';
 import { EntryPoints } from './entry-points.js';
@@ -16,11 +17,22 @@ export interface Setup {
   readonly project: Project;
   readonly models: Models;
   readonly coverage: Coverage;
+  readonly budget: Budget;
+  readonly isInert: Machine['isInert'];
   readonly createHost: (machine: Machine) => Host;
 }
 
 /** Executes a module and all its entry points. The host learns what happens; the result says how far the analysis came. */
-export function runEngine({ module, values, project, models, coverage, createHost }: Setup): Machine {
+export function runEngine({
+  module,
+  values,
+  project,
+  models,
+  coverage,
+  budget,
+  isInert,
+  createHost,
+}: Setup): Machine {
   const m: Machine = {
     values,
     project,
@@ -41,6 +53,7 @@ export function runEngine({ module, values, project, models, coverage, createHos
     returned: new Set(),
     entered: new Set(),
     coverage,
+    isInert,
     limits: [],
     entry: undefined,
     fuel: 0,
@@ -61,7 +74,7 @@ export function runEngine({ module, values, project, models, coverage, createHos
     },
   };
   const host: Host = createHost(m);
-  const entryPoints = new EntryPoints(m, module);
+  const entryPoints = new EntryPoints(m, module, budget);
   entryPoints.run();
   return m;
 }

@@ -4,7 +4,7 @@
  */
 import { cell, opened, type HeapObject } from '../domain/heap.js';
 import { capturedCells, isTracked, reachable } from '../domain/reachability.js';
-import type { State } from '../domain/state.js';
+import type { Outcome, State } from '../domain/state.js';
 import { Flag, isNullish, type Shape, type Value } from '../domain/values.js';
 import type { IrFunction, Writer } from '../ir/instructions.js';
 import { oncePer } from '../cache/memoize.js';
@@ -87,6 +87,16 @@ const isInformative = (m: Machine, state: State, value: Value): boolean =>
   value.taint === 0 &&
   [...reachable(m.values, state, [value], 'data')].some((part) => part.kind !== 'promise' && isTracked(part));
 
+const probed = oncePer<Machine, [], Map<Value, readonly Outcome[]>>(() => new Map());
+
+/** A function that assigns several locations runs once for all of them. */
+function outcomesOfWriter(m: Machine, writer: Value, receiver: Value | undefined): readonly Outcome[] {
+  const key = receiver ? m.values.bound(writer, receiver) : writer;
+  const outcomes = probed(m).get(key) ?? m.probe(writer, receiver);
+  probed(m).set(key, outcomes);
+  return outcomes;
+}
+
 function assignedValues(m: Machine, { address, field, writers, closureOf }: SharedLocation): Value[] {
   const found = new Set<Value>();
   const functions = new Set(
@@ -94,7 +104,7 @@ function assignedValues(m: Machine, { address, field, writers, closureOf }: Shar
   );
   for (const writer of [...functions].slice(0, MAX_WRITERS)) {
     if (found.size > 0) break;
-    for (const { state } of m.probe(writer, field === undefined ? undefined : address)) {
+    for (const { state } of outcomesOfWriter(m, writer, field === undefined ? undefined : address)) {
       const value = contentOf(state.heap.get(address), field);
       if (!value || state.errors.length > 0 || !isInformative(m, state, value)) continue;
       publish(m, state, [value]);

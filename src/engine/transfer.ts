@@ -138,7 +138,7 @@ export function transfer(
     case 'move':
       return valueOf(m, state, code.from);
     case 'token':
-      return values.token(code.index);
+      return values.completion(1n << BigInt(code.index), code.isReturn);
     case 'read':
       return code.variable.isCaptured
         ? readVariable(m, state, frame.scopes, code.variable)
@@ -233,7 +233,7 @@ export function transfer(
       return withType(m, state, valueOf(m, state, code.from), code);
     case 'iterate': {
       const source = valueOf(m, state, code.from);
-      return isNullish(source) ? [] : values.token(0, source);
+      return isNullish(source) ? [] : values.cursor(0, source);
     }
     case 'catch': {
       const exception = valueOf(m, state, EXCEPTION);

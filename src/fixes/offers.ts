@@ -9,7 +9,7 @@ import { oncePer } from '../cache/memoize.js';
 import type { Candidate } from './candidate.js';
 import { inOrder, inserted, newText, type Change } from './editing/change.js';
 import { namedFunction } from './editing/statements.js';
-import { verify, type Verdict } from './verification/verify.js';
+import { expectedCost, verify, type Verdict } from './verification/verify.js';
 
 type Source = Readonly<TSESLint.SourceCode>;
 type Context = Readonly<TSESLint.RuleContext<string, readonly unknown[]>>;
@@ -23,14 +23,19 @@ type Option<MessageIds extends string> = Candidate<MessageIds> & { readonly find
 /** The analyses that one rule may spend on batches in one file: enough to isolate a failing change among a hundred. */
 const MAX_BATCHES = 16;
 
-/** The tokens that all rules may parse for single candidates in one file. Later findings get their offers once earlier ones are gone. */
-const MAX_TOKENS = 10_000;
+/** The part of a file's budget that all rules may spend on single candidates. Later findings get their offers once earlier ones are gone. */
+const MAX_SINGLE_STEPS = 30_000;
 
 /** Fills `{{remaining}}` in the message of a suggestion after which a broken producer can stay in use. */
 const REMAINING = ' A broken producer must still be recreated.';
 
-const stateOf = oncePer<Source, [], { tokens: number; readonly sharedUnits: Set<TSESTree.Node> }>(() => ({
-  tokens: 0,
+const stateOf = oncePer<
+  Source,
+  [],
+  { steps: number; singleSteps: number; readonly sharedUnits: Set<TSESTree.Node> }
+>(() => ({
+  steps: 0,
+  singleSteps: 0,
   sharedUnits: new Set(),
 }));
 
@@ -51,13 +56,23 @@ export function offersFor<MessageIds extends string>(
   const verdicts = new Map<Option<MessageIds>, Verdict>();
   const offers = new Map<Finding, Offer<MessageIds>>();
 
+  /** Undefined if it would take more steps than `allowed`, or than the file has left. */
+  function verifyWithin(allowed: number, batch: readonly Option<MessageIds>[]): Verdict | undefined {
+    const left = Math.min(allowed, analysis.budget.left - state.steps);
+    if (left <= 0 || expectedCost(batch, analysis) > left) return undefined;
+    const verdict = verify(batch, analysis, context);
+    state.steps += verdict.cost;
+    return verdict;
+  }
+
   const pending = disjointBatches(options.flatMap((all) => all.find(({ isSafe }) => isSafe) ?? []));
   for (
     let count = 0, batch = pending.shift();
     batch && count < MAX_BATCHES;
     count++, batch = pending.shift()
   ) {
-    const verdict = verify(batch, analysis, context);
+    const verdict = verifyWithin(Infinity, batch);
+    if (!verdict) continue;
     const half = Math.ceil(batch.length / 2);
     if (verdict.status === 'verified')
       for (const [finding, fix] of autofixes(batch, sourceCode)) offers.set(finding, { fix });
@@ -66,9 +81,9 @@ export function offersFor<MessageIds extends string>(
   }
 
   function verdictOn(option: Option<MessageIds>): Verdict | undefined {
-    if (verdicts.has(option) || state.tokens > MAX_TOKENS) return verdicts.get(option);
-    const verdict = verify([option], analysis, context);
-    state.tokens += verdict.cost;
+    if (verdicts.has(option)) return verdicts.get(option);
+    const verdict = verifyWithin(MAX_SINGLE_STEPS - state.singleSteps, [option]);
+    state.singleSteps += verdict?.cost ?? 0;
     return verdict;
   }
 

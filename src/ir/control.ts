@@ -11,13 +11,14 @@ function runFinally(
   value: Operand,
   at: Location,
   then: (value: Operand) => void,
+  isReturn = false,
 ): void {
   b.emit({ op: 'move', to: enclosure.value, from: value, at });
-  b.emit({ op: 'token', to: enclosure.token, index: enclosure.exits.push(then) - 1, at });
+  b.emit({ op: 'token', to: enclosure.token, index: enclosure.exits.push(then) - 1, isReturn, at });
   b.end({ op: 'jump', target: enclosure.body });
 }
 
-/** Leaves all enclosures above `depth`, then calls `finish` to emit the transfer itself. */
+/** Leaves all enclosures above `depth`, which is 0 only for a return, then calls `finish` to emit the transfer itself. */
 function leave(
   b: Builder,
   depth: number,
@@ -27,9 +28,16 @@ function leave(
 ): void {
   const enclosure = b.enclosures.slice(depth).findLast((one): one is Finally => one.kind === 'finally');
   if (enclosure)
-    runFinally(b, enclosure, value, at, (saved) => {
-      leave(b, depth, saved, at, finish);
-    });
+    runFinally(
+      b,
+      enclosure,
+      value,
+      at,
+      (saved) => {
+        leave(b, depth, saved, at, finish);
+      },
+      depth === 0,
+    );
   else finish(value);
 }
 

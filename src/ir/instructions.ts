@@ -74,7 +74,7 @@ export interface Call {
 export type Instruction = { readonly at: Location } & (
   | { readonly op: 'move'; readonly to: Register; readonly from: Operand }
   /** Sets a completion register: it tells a shared `finally` block where control goes next. */
-  | { readonly op: 'token'; readonly to: Register; readonly index: number }
+  | { readonly op: 'token'; readonly to: Register; readonly index: number; readonly isReturn: boolean }
   | { readonly op: 'read'; readonly to: Register; readonly variable: Variable }
   | {
       readonly op: 'write';

@@ -44,6 +44,7 @@ export class KafkaHost implements Host {
   readonly inference: Inference;
   readonly resolved: Host['resolved'];
   readonly events: EngineEvents;
+  uses = 0;
 
   constructor(
     private readonly m: Machine,
@@ -197,6 +198,12 @@ export class KafkaHost implements Host {
   }
 
   call(callee: Term, invocation: Invocation): Outcome[] | undefined {
+    const outcomes = this.#call(callee, invocation);
+    if (outcomes) this.uses++;
+    return outcomes;
+  }
+
+  #call(callee: Term, invocation: Invocation): Outcome[] | undefined {
     const { values } = this.m;
     const {
       shape,
@@ -251,6 +258,7 @@ export class KafkaHost implements Host {
   }
 
   exit(exit: Exit): void {
+    this.uses++;
     exposeWaitingListeners(this.m, exit.state);
     this.options.observer.exit(exit);
   }

@@ -187,6 +187,11 @@ export class Project {
     return this.#transacting.functions.has(fn);
   }
 
+  /** Whether a function of the linted module itself names a method of transactions. */
+  hasTransactionCall({ at, names }: IrFunction): boolean {
+    return at.file === this.linted.file && TRANSACTION_METHODS.some((name) => names.has(name));
+  }
+
   /** Whether the file of a function, or the linted one, may send offsets. */
   sendsOffsets({ at }: IrFunction): boolean {
     return [this.linted, this.#modules.get(at.file)].some((module) =>

@@ -1,9 +1,18 @@
 import { AST_NODE_TYPES as T } from '@typescript-eslint/utils';
 import { analysisOf, isWithoutClient } from '../analysis/index.js';
+import type { ReachedLimit } from '../analysis/result.js';
 import { documentationUrl } from '../documentation-url.js';
 import { headOf, type Rule } from './create-rule.js';
 
 const name = 'require-complete-analysis';
+
+/** What helps against a limit that the linted file's own code reaches. */
+const ADVICE: Partial<Record<ReachedLimit['kind'], string>> = {
+  states: 'Give each producer a function of its own.',
+  depth: 'Shorten the chain of helpers.',
+  steps: 'Move the work that needs no transaction out of it, or split the file.',
+};
+const REMOTE_ADVICE = 'Describe the imported wrapper in the `modules` setting.';
 
 export const requireCompleteAnalysis: Rule = {
   name,
@@ -18,11 +27,11 @@ export const requireCompleteAnalysis: Rule = {
     schema: [],
     messages: {
       states:
-        'More than {{maximum}} distinct states meet {{place}}, so mistakes in this transaction may go unreported. Split the function.',
+        'More than {{maximum}} distinct states meet {{place}}, so mistakes in this transaction may go unreported. {{advice}}',
       depth:
-        'Calls nest more than {{maximum}} deep {{place}}, so mistakes in this transaction may go unreported. Shorten the chain of helpers.',
+        'Calls nest more than {{maximum}} deep {{place}}, so mistakes in this transaction may go unreported. {{advice}}',
       steps:
-        'The analysis reached its limit of steps {{place}}, so mistakes in this transaction may go unreported. Split the function.',
+        'The analysis reached its limit of steps {{place}}, so mistakes in this transaction may go unreported. {{advice}}',
       nesting:
         'The code nests deeper than the stack of the analysis allows, so this file was not checked. Move the deeply nested code to another file.',
       files:
@@ -44,6 +53,7 @@ export const requireCompleteAnalysis: Rule = {
                   maximum: maximum?.toLocaleString('en-US'),
                   place: remote ? `in ${remote.file}:${remote.line}` : 'here',
                   file: remote?.file,
+                  advice: remote ? REMOTE_ADVICE : ADVICE[kind],
                 },
               });
           },

@@ -128,7 +128,7 @@ it.fails('the work grows about linearly with independent branches that call unkn
   expectLinear(['if (options.flag#) policy.notify#(e);'], (pieces) => handler(pieces.join('\n')));
 });
 
-it.fails('the work grows about linearly with the returns that pass one finally', () => {
+it('the work grows about linearly with the returns that pass one finally', () => {
   expectLinear(
     ["if (options.flag# || e.message.startsWith('text#')) return false;"],
     (pieces) => `try { ${handler(pieces.join('\n'))} } finally { console.info(hint); }`,

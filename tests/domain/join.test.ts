@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Reason, withDoubt } from '../../src/domain/doubts.js';
+import { OWN_ERROR } from '../../src/domain/errors.js';
 import { heapObject } from '../../src/domain/heap.js';
 import { StateSet } from '../../src/domain/join.js';
 import { newSession, type Session } from '../../src/domain/sessions.js';
@@ -44,9 +45,23 @@ describe('StateSet', () => {
   });
 
   it('never gives up a value that depends on an error', () => {
-    const states = ['a', 'b', 'c', 'd'].map((name) => stateWith([values.term(name, [], { taint: 1 })]));
+    const states = Array.from('abcdefgh', (name) => stateWith([values.term(name, [], { taint: 2 })]));
 
+    expect(setOf(...states).size).toBe(8);
+  });
+
+  it('gives up an exception that no transaction has seen, once many paths have one', () => {
+    const states = Array.from('abcdefgh', (name) => stateWith([values.term(name, [], { taint: OWN_ERROR })]));
+
+    expect(setOf(...states.slice(0, 4)).size).toBe(4);
     expect(setOf(...states).size).toBe(4);
+  });
+
+  it('joins the exits of a finally block at once in a long function, if nothing is at stake', () => {
+    const set = new StateSet(values, site, [0], true);
+    for (const exits of [1n, 4n]) set.add(stateWith([values.completion(exits, false)]));
+
+    expect(set.take().map(({ registers }) => registers)).toEqual([[values.completion(5n, false)]]);
   });
 
   it('hands a state out again only if it has grown', () => {

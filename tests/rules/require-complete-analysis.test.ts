@@ -61,7 +61,9 @@ describe('reports the limit of', () => {
     });
 
     expect(limit?.line).toBe(6);
-    expect(limit?.message).toContain('deep in steps.js:63,');
+    expect(limit?.message).toBe(
+      'Calls nest more than 64 deep in steps.js:63, so mistakes in this transaction may go unreported. Describe the imported wrapper in the `modules` setting.',
+    );
   });
 
   it('states', () => {
@@ -70,7 +72,7 @@ describe('reports the limit of', () => {
         messageId: 'states',
         line: 3,
         message:
-          'More than 256 distinct states meet here, so mistakes in this transaction may go unreported. Split the function.',
+          'More than 256 distinct states meet here, so mistakes in this transaction may go unreported. Give each producer a function of its own.',
       },
     ]);
   });
@@ -81,7 +83,7 @@ describe('reports the limit of', () => {
         messageId: 'steps',
         line: 3,
         message:
-          'The analysis reached its limit of steps here, so mistakes in this transaction may go unreported. Split the function.',
+          'The analysis reached its limit of steps here, so mistakes in this transaction may go unreported. Move the work that needs no transaction out of it, or split the file.',
       },
     ]);
   });
@@ -136,6 +138,13 @@ describe('is silent', () => {
     [
       'on a function without a transaction',
       { 'orders.js': `${inTransaction('')}\nexport async function reply(options) { ${branches(10)} }` },
+    ],
+    [
+      'on an imported function that reaches a limit while nothing is at stake',
+      {
+        'prepare.js': `import { Kafka } from 'kafkajs';\nexport async function prepare(options) { ${branches(10)} await options.database.commit(); }`,
+        'orders.js': `import { prepare } from './prepare.js';\nexport const start = (options) => prepare({ ...options, done() {} });`,
+      },
     ],
     [
       'on a huge file that the transaction does not need',

@@ -9,8 +9,8 @@ import { FORMS, printed } from './printed.js';
 import { DIALECTS } from './programs.js';
 import { RUNNER_CLIENTS, type RunnerClient } from './runners.js';
 
-/** The rules of `strict` that report a program which imports the printed runner. */
-async function rulesReporting(client: RunnerClient, form: (typeof FORMS)[number], body: string) {
+/** The reports of `strict` on a program which imports the printed runner, each with the rest of its line. */
+async function reportsOn(client: RunnerClient, form: (typeof FORMS)[number], body: string) {
   const cwd = project({ 'package.json': '{}', [`transaction-runner.${form}`]: await printed(client, form) });
   const code = `${DIALECTS[client].head}
     import { createTransactionRunner } from './transaction-runner.${form === 'cjs' ? 'cjs' : 'js'}';
@@ -22,8 +22,14 @@ async function rulesReporting(client: RunnerClient, form: (typeof FORMS)[number]
       [{ files: ['**/*.js'], languageOptions: { parser } }, plugin.configs.strict],
       path.join(cwd, 'orders.js'),
     )
-    .map(({ ruleId, message }) => ruleId?.replace('kafka-transactions/', '') ?? message);
+    .map(({ ruleId, message, line, column }) => ({
+      rule: ruleId?.replace('kafka-transactions/', '') ?? message,
+      text: code.split('\n')[line - 1]?.slice(column - 1),
+    }));
 }
+
+const rulesReporting = async (...args: Parameters<typeof reportsOn>): Promise<string[]> =>
+  (await reportsOn(...args)).map(({ rule }) => rule);
 
 const publishing = (body: string): string =>
   `export const publish = (value) => runner.run(async (transaction) => { ${body} });`;
@@ -46,15 +52,16 @@ describe.each(RUNNER_CLIENTS)('the runner for %s', (client) => {
       expect(await rulesReporting(client, form, route)).toEqual([]);
     });
 
-    it('does not hide a resend in the work', async () => {
+    it('reports a resend in the work at the second send', async () => {
       const body = publishing(`try { await ${send}; } catch { await ${send}; }`);
 
-      expect(await rulesReporting(client, form, body)).toEqual(['no-transactional-send-retry']);
+      expect(await reportsOn(client, form, body)).toEqual([
+        { rule: 'no-transactional-send-retry', text: `${send}; } });` },
+      ]);
     });
   });
 
-  // A known fault: kafkajs gets a false no-unguarded-abort, and the other clients reach the limit of steps.
-  it.fails('is clean under calls that all start at once', async () => {
+  it('is clean under calls that all start at once', async () => {
     const body = `export const publish = (values) => Promise.all(values.map((value) => runner.run((transaction) => ${send})));`;
 
     expect(await rulesReporting(client, 'ts', body)).toEqual([]);

@@ -3,7 +3,7 @@
  */
 import type { TSESLint } from '@typescript-eslint/utils';
 import { analyse, usesTypes } from '../../analysis/index.js';
-import type { Analysis, FindingKind } from '../../analysis/result.js';
+import type { Analysis, EntryPoint, FindingKind } from '../../analysis/result.js';
 import { oncePer } from '../../cache/memoize.js';
 import { enclosingFunction } from '../../syntax/enclosing.js';
 import type { Proposal } from '../candidate.js';
@@ -37,7 +37,7 @@ export interface Verdict {
   readonly newKinds: ReadonlySet<FindingKind>;
   /** Whether an error of the changed code can still leave a broken producer in use. */
   readonly keepsProducer: boolean;
-  /** The number of tokens that were parsed. */
+  /** The steps that it has taken. Parsing a token counts as one. */
   readonly cost: number;
 }
 
@@ -64,6 +64,16 @@ export function verify(proposals: readonly Proposal[], analysis: Analysis, conte
   return { ...thorough, cost: verdict.cost + thorough.cost };
 }
 
+/** About how many steps the analysis of a changed text takes. */
+export function expectedCost(proposals: readonly Proposal[], analysis: Analysis): number {
+  const stepsOf = (entryPoints: readonly EntryPoint[]): number =>
+    entryPoints.reduce((sum, { steps }) => sum + steps, 1);
+  return (
+    (analysis.budget.spent * stepsOf(scopeOf(proposals, analysis).entryPoints)) /
+    stepsOf(analysis.entryPoints)
+  );
+}
+
 /** The verdict where no changed text can be parsed. */
 const withoutAnalysis = (proposals: readonly Proposal[], cost = 0): Verdict =>
   bare(
@@ -82,7 +92,7 @@ function verifyIn(
   const change = proposals.flatMap((proposal) => proposal.change);
   const changed = relevantText(sourceCode, analysis, change, scope.idle);
   const source = reparsed(changed.text, context);
-  const cost = (source ?? sourceCode).ast.tokens.length;
+  let cost = (source ?? sourceCode).ast.tokens.length;
   if (!source)
     return canReparse(sourceCode, context) ? bare('rejected', cost) : withoutAnalysis(proposals, cost);
   const capturesName =
@@ -92,6 +102,7 @@ function verifyIn(
   const after = analyse(source, context, {
     skips: (offset) => scope.skipped.has(changed.oldOffset(offset) ?? -1),
   });
+  cost += after.budget.spent;
   // Findings that a limit hides are not gone.
   if (
     !after.complete &&

@@ -1,0 +1,27 @@
+/* The work that the analysis of one file may do, counted in steps: executed instructions, and states and faults that joins compare. */
+import type { IrModule } from '../ir/instructions.js';
+
+/** The steps of a file: a base, and a share for each of its instructions. */
+const STEPS = { base: 300_000, perInstruction: 200 };
+
+/** What an entry point gets even after others have used up the budget. */
+const MIN_GRANT = 2_000;
+
+export class Budget {
+  readonly #total: number;
+  spent = 0;
+
+  constructor({ functions }: IrModule) {
+    this.#total =
+      STEPS.base + STEPS.perInstruction * functions.reduce((sum, fn) => sum + fn.instructionCount, 0);
+  }
+
+  get left(): number {
+    return this.#total - this.spent;
+  }
+
+  /** The steps that the next entry point may take: half of what is left, so that a costly one does not starve the others. */
+  get grant(): number {
+    return Math.max(MIN_GRANT, Math.floor(this.left / 2));
+  }
+}

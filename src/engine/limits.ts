@@ -1,0 +1,14 @@
+/* Notes that the engine gives up a path. */
+import type { Site } from '../domain/sites.js';
+import type { State } from '../domain/state.js';
+import type { IrFunction } from '../ir/instructions.js';
+import type { Limit, Machine } from './machine.js';
+
+/** The most states that one block keeps apart. */
+export const MAX_STATES = 256;
+export const MAX_CALL_DEPTH = 64;
+
+/** @param fn - The function that the path would have executed. */
+export function noteLimit(m: Machine, kind: Limit['kind'], site: Site, state: State, fn: IrFunction): void {
+  m.limits.push({ kind, site, mayHideMistake: state.isBusy || m.project.hasTransactionCall(fn) });
+}

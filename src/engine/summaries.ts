@@ -1,0 +1,198 @@
+/*
+ * Summaries of closed calls. Many paths reach one call in states that differ only in what the callee cannot affect. The exits of a costly
+ * call are therefore recorded, and applied to the later paths that bring the same inputs. A call is closed if it uses no client, or if
+ * nothing is at stake before it and it ends the transactions that it begins.
+ */
+import { oncePer } from '../cache/memoize.js';
+import {
+  has,
+  joinReactions,
+  MAX_REACTIONS,
+  Status,
+  withStatus,
+  type ErrorRecord,
+  type Fault,
+} from '../domain/errors.js';
+import type { HeapObject } from '../domain/heap.js';
+import { isTrackedIn, reachable, sharedAddresses, taintOf } from '../domain/reachability.js';
+import { isActive } from '../domain/sessions.js';
+import { isWithin, type Site } from '../domain/sites.js';
+import type { Outcome, State } from '../domain/state.js';
+import { union, type Closure, type Value } from '../domain/values.js';
+import type { Invocation, Machine } from './machine.js';
+
+/** A call that takes fewer steps is executed each time. */
+const MIN_STEPS = 100;
+
+/** The statuses that a call can give an error which it does not receive. */
+const INCIDENTAL = Status.Bounded | Status.Counted;
+
+interface Summary {
+  readonly before: State;
+  readonly exits: readonly Outcome[];
+  readonly usesClient: boolean;
+}
+
+const summaries = oncePer<Machine, [], Map<Site, Map<string, Summary>>>(() => new Map());
+
+/** What a call can tell of an error that it does not get, and what decides how the call changes it. */
+const courseOf = ({ status, faults }: ErrorRecord): string =>
+  `${status & (INCIDENTAL | Status.Caught | Status.Restarted)} ${[...new Set(faults.flatMap(({ reactions }) => reactions.map(({ key }) => key)))].sort().join()}`;
+
+const isDerivedFrom = (inputs: ReadonlySet<Value>, value: Value): boolean =>
+  inputs.has(value) ||
+  (value.kind === 'term' && value.args.some((arg) => arg.kind !== 'constant' && isDerivedFrom(inputs, arg)));
+
+/**
+ * Equal for the calls at one site that have the same arguments, reach the same tracked values and constants, and know the same of them.
+ * Undefined for a call that reaches an error.
+ */
+function inputsOf(
+  m: Machine,
+  closure: Closure,
+  { receiver, args }: Invocation,
+  state: State,
+): string | undefined {
+  const given = [closure, receiver, ...args];
+  const found = reachable(m.values, state, [...given, ...sharedAddresses(state)], 'local');
+  if (state.errors.some(({ bit }) => bit & taintOf(state, found))) return undefined;
+  const parts = state.facts.flatMap(({ term, holds }) =>
+    isDerivedFrom(found, term) ? `${term.id}=${holds}` : [],
+  );
+  for (const value of found) {
+    const isPending = state.pending.some(({ promise }) => promise === value);
+    if (isPending || (value.kind !== 'promise' && isTrackedIn(state, value))) parts.push(String(value.id));
+    const { fields = [], items = [] } = state.heap.get(value) ?? {};
+    for (const [name, part] of [...fields, ...items.entries()])
+      if (part.kind === 'constant') parts.push(`${value.id}.${name}=${part.id}`);
+  }
+  const reachesSession = state.sessions.some(
+    ({ producer, handle }) => found.has(producer) || found.has(handle),
+  );
+  const typestate =
+    state.errors.length === 0 || reachesSession ? `${state.key} ${state.marks} ${state.hasCaught}` : '';
+  return [given.map(({ id }) => id), typestate, [...new Set(state.errors.map(courseOf))], parts.sort()].join(
+    ' ',
+  );
+}
+
+/** Whether a call has left an error as it was, but for what merely running code does to it. */
+function isUntouched(before: ErrorRecord, after: ErrorRecord | undefined): boolean {
+  const isKept = ({ site, handler, doubt, mask }: Fault): boolean =>
+    before.faults.some(
+      (one) =>
+        one.site === site && one.handler === handler && one.doubt === doubt && (mask & ~one.mask) === 0n,
+    );
+  return (
+    after !== undefined &&
+    (before.status | INCIDENTAL) === (after.status | INCIDENTAL) &&
+    before.carrier === after.carrier &&
+    before.sink === after.sink &&
+    before.faults.every(({ reactions }) => reactions.length < MAX_REACTIONS) &&
+    after.faults.every(isKept)
+  );
+}
+
+const hasSameSessions = ({ sessions }: State, other: State): boolean =>
+  sessions.length === other.sessions.length &&
+  sessions.every((session, index) => session === other.sessions[index]);
+
+function isClosed(before: State, exits: readonly Outcome[], usesClient: boolean): boolean {
+  if (usesClient)
+    return (
+      !before.isBusy && exits.every(({ state }) => state.errors.length > 0 || !state.sessions.some(isActive))
+    );
+  return exits.every(
+    ({ state }) =>
+      hasSameSessions(before, state) &&
+      before.errors.every((error, index) => isUntouched(error, state.errors[index])),
+  );
+}
+
+/** An object with the changes that lead from `before` to `after`. */
+function changed(
+  object: HeapObject | undefined,
+  before: HeapObject | undefined,
+  after: HeapObject,
+): HeapObject {
+  if (!object || object === before || (!before && after.kind !== 'patch')) return after;
+  const written = [...after.fields].filter(([name, value]) => before?.fields.get(name) !== value);
+  return {
+    ...(after.items === before?.items ? object : after),
+    fields: new Map([...object.fields, ...written]),
+  };
+}
+
+/** Gives an error what the call has done to the errors with which it was recorded. */
+function afterCall(error: ErrorRecord, before: State, after: State): ErrorRecord {
+  const added = <T>(read: (error: ErrorRecord) => readonly T[]): T[] => {
+    const known = before.errors.flatMap(read);
+    return after.errors.flatMap(read).filter((item) => !known.includes(item));
+  };
+  const reactions = [...new Set(added(({ faults }) => faults.flatMap((fault) => fault.reactions)))];
+  const aged = union(error.aged, [...new Set(added((one) => one.aged))]);
+  const { status = 0 } = after.errors.find((one) => has(one, Status.Caught)) ?? {};
+  if (!has(error, Status.Caught)) return { ...error, aged };
+  return {
+    ...withStatus(error, status & INCIDENTAL),
+    aged,
+    faults: error.faults.map((fault) => ({ ...fault, reactions: joinReactions(fault.reactions, reactions) })),
+  };
+}
+
+function applyExit({ state: current, site }: Invocation, before: State, exit: Outcome): Outcome {
+  const after = exit.state;
+  const state = current.fork();
+  for (const [address, object] of after.heap)
+    if (object !== before.heap.get(address))
+      state.set(address, changed(state.heap.get(address), before.heap.get(address), object));
+  // What was known of the results of an earlier call at this site does not hold for this one.
+  state.facts = [
+    ...state.facts.filter(({ term }) => !term.roots.some((root) => root.site && isWithin(root.site, site))),
+    ...after.facts.filter((fact) => !before.facts.includes(fact)),
+  ];
+  state.errors =
+    before.errors.length > 0 ? state.errors.map((error) => afterCall(error, before, after)) : after.errors;
+  if (!hasSameSessions(before, after)) state.sessions = after.sessions;
+  const kept = state.pending.filter(({ promise }) => {
+    const [was, is] = [before, after].map(({ pending }) => pending.some((one) => one.promise === promise));
+    return !was && !is;
+  });
+  state.pending = [
+    ...kept,
+    ...after.pending.filter(
+      (one) => !before.pending.includes(one) || state.pending.some(({ promise }) => promise === one.promise),
+    ),
+  ];
+  if (after.last !== before.last) state.last = after.last;
+  if (after.unfinished !== before.unfinished) state.unfinished = after.unfinished;
+  state.lastReturn = after.lastReturn;
+  state.marks |= after.marks & ~before.marks;
+  state.hasCaught ||= after.hasCaught && !before.hasCaught;
+  return { ...exit, state };
+}
+
+/** The exits of a call: those of its summary, or else those that `run` gives. */
+export function summarised(m: Machine, closure: Closure, call: Invocation, run: () => Outcome[]): Outcome[] {
+  const { state, site } = call;
+  const known = summaries(m).get(site);
+  const inputs = known && inputsOf(m, closure, call, state);
+  const summary = inputs === undefined ? undefined : known?.get(inputs);
+  if (summary) {
+    m.fuel -= summary.exits.length;
+    if (summary.usesClient) m.host.uses++;
+    return summary.exits.map((exit) => applyExit(call, summary.before, exit));
+  }
+  const [before, fuel, uses] = [state.fork(), m.fuel, m.host.uses];
+  const exits = run();
+  const usesClient = m.host.uses !== uses;
+  if (fuel - m.fuel < MIN_STEPS || m.fuel <= 0 || !isClosed(before, exits, usesClient)) return exits;
+  const key = inputs ?? inputsOf(m, closure, call, before);
+  const copies = exits.map((exit) => ({ ...exit, state: exit.state.fork() }));
+  if (key !== undefined)
+    summaries(m).set(
+      site,
+      (known ?? new Map<string, Summary>()).set(key, { before, exits: copies, usesClient }),
+    );
+  return exits;
+}
