@@ -9,11 +9,8 @@ import { isMissing, isTruthy } from './operators.js';
 export type Split = readonly [State | undefined, State | undefined];
 
 /** What the path condition says of a term. */
-function recall({ facts, errors }: State, term: Term): boolean | undefined {
+function recall({ facts }: State, term: Term): boolean | undefined {
   const [subject, expected] = term.args;
-  // A producer that has raised an error exists.
-  if (errors.some(({ producer }) => producer === (term.op === 'nullish' ? subject : term)))
-    return term.op !== 'nullish';
   for (const { term: known, holds } of facts) {
     if (known === term) return holds;
     if (!holds && known.op === 'nullish' && known.args[0] === term && term.taint === 0) return true;

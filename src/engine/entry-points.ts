@@ -2,9 +2,9 @@
  * Runs a module: its top level, then every function that code outside of the analysis can call. These are its exports, the methods of its
  * classes, the functions that it gives to unknown code, and any other function that may perform an operation and was never reached.
  */
-import { capturedCells, isTracked, reachable } from '../domain/reachability.js';
+import { capturedCells, reachable } from '../domain/reachability.js';
 import { Site } from '../domain/sites.js';
-import { State, type Outcome } from '../domain/state.js';
+import { State } from '../domain/state.js';
 import type { Closure, Value } from '../domain/values.js';
 import type { IrFunction, IrModule } from '../ir/instructions.js';
 import type { Budget } from './budget.js';
@@ -178,12 +178,7 @@ export class EntryPoints {
 
   #finish(entry: Entry, site: Site, outcomes: readonly Result[]): void {
     const { m } = this;
-    // Of the paths that return one closure, the first decides what it has captured: that with the most clients, if they differ.
-    const weigh = ({ state, value }: Outcome): number =>
-      state.errors.length > 0 ? 0 : [...reachable(m.values, state, [value], 'all')].filter(isTracked).length;
-    for (const { state, value, isThrow, isSettlement = false } of outcomes.length > 1
-      ? outcomes.toSorted((a, b) => weigh(b) - weigh(a))
-      : outcomes) {
+    for (const { state, value, isThrow, isSettlement = false } of outcomes) {
       m.host.exit({
         state,
         kind: isThrow ? 'throw' : 'return',

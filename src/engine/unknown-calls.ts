@@ -10,7 +10,6 @@ import { isWithin, type Site } from '../domain/sites.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
 import { isFunction, isNullish, libraryNameOf, shapeOf, type Shape, type Value } from '../domain/values.js';
 import { isPassedOn } from '../ir/uses.js';
-import { isModelCode } from '../modules/project.js';
 import { age, caughtErrors, doubt, surface, throwOwnError } from './error-flow.js';
 import { type Invocation, type Machine, type Registration } from './machine.js';
 import { awaitValue, mayThrow, observe } from './promises.js';
@@ -197,9 +196,6 @@ export function callUnknown(m: Machine, callee: Value, call: Invocation, isOpaqu
   return runCallbacks(m, call, registrationOf(m, callee, call)).flatMap(({ state, value, isThrow }) => {
     const given = [...args, ...(call.rest ? [call.rest] : []), ...(isOpaque ? [receiver] : []), value];
     const taint = escape(m, state, given, site);
-    // A rejection handler may well throw again.
-    if (isOpaque && isModelCode(site.at) && args[0]?.taint)
-      doubt(state, args[0].taint, site, Reason.UnknownHandler);
     // A callback is told of a failure by its first argument.
     if (isOpaque && !code?.isOperand)
       noteEffect(m, state, 'call', site, args[0] && isNullish(args[0]) ? [] : args, callee);

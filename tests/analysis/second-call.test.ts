@@ -31,6 +31,15 @@ describe('a producer that is kept for the next call', () => {
     [
       twins('a route that answers with an error', (h) => program(route(h)), 'res.status(500).send(e);', EXIT),
       twins(
+        'a route that passes a rejection to `next`',
+        (h) =>
+          program(
+            `express().put('/a', (req, res, next) => { write(req.body).then(() => res.end()).catch(${h}); });`,
+          ),
+        'next',
+        `() => { ${EXIT} }`,
+      ),
+      twins(
         'an interval that goes on',
         (h) => program(interval(`lastError = e; ${h}`)),
         '',
