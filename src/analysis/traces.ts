@@ -32,10 +32,10 @@ export class TraceNode implements TraceStep {
   readonly steps: Steps;
   /** The variants that have come this far. */
   reached = 0n;
-  /** The variants whose path ends here, without and with a guess. */
+  /** The variants whose path ends here, without and with a doubt. */
   certain = 0n;
-  guessed = 0n;
-  /** What was not decided on a path with a guess. */
+  doubtful = 0n;
+  /** What was not decided on a path with a doubt. */
   doubt: Doubt | undefined;
 
   constructor(
@@ -226,7 +226,7 @@ export class TraceRecorder {
       const isPassedOn = trace.kind === 'hands-on' && trace.steps.length === 1;
       if (!fault.doubt || isPassedOn) trace.certain |= fault.mask;
       else {
-        trace.guessed |= fault.mask;
+        trace.doubtful |= fault.mask;
         trace.doubt = fault.doubt;
       }
     }

@@ -52,15 +52,15 @@ function tracesUnder(roots: readonly TraceNode[], positionOf: (site: Site) => Po
   const followed = new Map<string, bigint>();
   for (const node of nodes) {
     const key = keyOf(node);
-    const ended = (followed.get(key) ?? 0n) | node.certain | node.guessed;
+    const ended = (followed.get(key) ?? 0n) | node.certain | node.doubtful;
     followed.set(
       key,
       node.children.reduce((mask, { reached }) => mask | reached, ended),
     );
   }
   return nodes.flatMap((node): Trace[] => {
-    const { certain, guessed, reached, doubt } = node;
-    const mask = certain | guessed | (reached & ~(followed.get(keyOf(node)) ?? 0n));
+    const { certain, doubtful, reached, doubt } = node;
+    const mask = certain | doubtful | (reached & ~(followed.get(keyOf(node)) ?? 0n));
     const steps = node.steps.flatMap(([kind, site, reason]): Step[] =>
       kind === 'throws' ? [] : [{ kind, reason, at: positionOf(site) }],
     );
@@ -70,7 +70,7 @@ function tracesUnder(roots: readonly TraceNode[], positionOf: (site: Site) => Po
           {
             steps,
             mask,
-            uncertain: guessed & ~certain,
+            uncertain: doubtful & ~certain,
             doubt: doubt && {
               kind: 'unseen',
               reason: DOUBT_REASONS[doubt.reason],

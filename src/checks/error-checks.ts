@@ -1,32 +1,17 @@
 /* Tests of errors that are never true, and tests of an abort's error for abortable errors. */
-import { isFlag, neverOccurs } from '../clients/index.js';
+import { neverOccurs } from '../clients/index.js';
 import { variantsOf, type Fault } from '../domain/errors.js';
 import { contains, type Site } from '../domain/sites.js';
 import type { Fact } from '../domain/state.js';
-import { fieldNameOf, isErrorPath, shapeOf, type Term, type Value } from '../domain/values.js';
+import { fieldNameOf } from '../domain/values.js';
 import type { Entry, Machine } from '../engine/machine.js';
 import type { Location } from '../ir/instructions.js';
 import { readsProperty } from '../ir/property-reads.js';
-import { classNameOf } from '../kafka/error-tests.js';
 import type { Observer } from '../kafka/events.js';
-import {
-  categoryOf,
-  isCanonicalName,
-  isRowId,
-  rowByProtocolCode,
-  rowByProtocolName,
-} from '../taxonomy/index.js';
+import { isCanonicalName } from '../taxonomy/index.js';
 import { type CheckContext } from './check.js';
 import { callFrom } from './places.js';
-
-/** What a test asks of an error. */
-interface Question {
-  /** The field, or `instanceof`; `throws` if the test reads a table that does not exist. */
-  readonly property: string;
-  readonly expected: string | number | boolean | undefined;
-  /** It compares with a constant or a class of the client, or with one that the client lacks. */
-  readonly names?: 'client' | 'missing';
-}
+import { asksForAbortable, isAboutKafka, questionOf, type Question } from './questions.js';
 
 export interface TestRecord extends Question {
   readonly site: Site;
@@ -36,79 +21,13 @@ export interface TestRecord extends Question {
   seesOtherErrors: boolean;
 }
 
-function primitiveOf(value: Value | undefined): Question['expected'] {
-  return value?.kind === 'constant' && value.value !== null && typeof value.value !== 'bigint'
-    ? value.value
-    : undefined;
-}
+/** The fields that say which error it is. */
+const NAMING: ReadonlySet<string> = new Set(['name', 'type', 'code']);
 
-function questionOf(test: Term): Question | undefined {
-  const [subject, other, third] = test.args;
-  const flag = fieldNameOf(test);
-  if (flag !== undefined) return isErrorPath(test) ? { property: flag, expected: undefined } : undefined;
-  if (!isErrorPath(subject)) return undefined;
-  if (test.op === 'findBy()')
-    return third?.kind === 'constant'
-      ? { property: String(primitiveOf(other)), expected: primitiveOf(third) }
-      : undefined;
-  if (test.op === 'instanceof')
-    return {
-      property: test.op,
-      expected: classNameOf(other),
-      ...(shapeOf(other)?.is === 'member' && { names: 'client' }),
-    };
-  const property = fieldNameOf(subject);
-  if (test.op !== '===' || property === undefined || !other) return undefined;
-  if (other.kind === 'constant') return { property, expected: primitiveOf(other) };
-  if (other.kind !== 'term' || (other.op !== 'missing' && other.op !== 'throws')) return undefined;
-  return {
-    property: other.op === 'throws' ? other.op : property,
-    expected: primitiveOf(other.args[0]),
-    names: 'missing',
-  };
-}
-
-/** How programs spell the flags of Kafka's errors, rightly or not. */
-const FLAG_LIKE = /^(?:is)?(?:retr[iy]able|fatal|abortable|fenced|txnrequiresabort)$/i;
-const NAME_LIKE = /^(?:KafkaJS|LibrdKafka|PLT_KFK_|ERR__)/;
-const TYPE_LIKE = /KAFKA|BROKER|PRODUCER|TRANSACTION|TXN|FENC|EPOCH|COORDINATOR|LEADER|GROUP_/;
-/** The codes below it are also gRPC's. */
-const FIRST_TELLING_CODE = 40;
-/** librdkafka's own codes are below it. */
-const LAST_LOCAL_CODE = -100;
-/** A consumer's calls raise these in the same handlers. */
-const OF_CONSUMERS = /REBALANCE_IN_PROGRESS|UNKNOWN_MEMBER_ID|ILLEGAL_GENERATION|NOT_COORDINATOR_FOR_GROUP/;
-
-/** Whether a test can only be meant for the errors of a Kafka producer. */
-function isAboutKafka({ property, expected, names }: Question): boolean {
-  if (property === 'instanceof' || names) return names !== undefined;
-  if (typeof expected === 'number')
-    return (
-      expected <= LAST_LOCAL_CODE ||
-      (expected >= FIRST_TELLING_CODE && rowByProtocolCode(expected) !== undefined)
-    );
-  if (typeof expected !== 'string') return isFlag(property) || FLAG_LIKE.test(property);
-  return (
-    !OF_CONSUMERS.test(expected) &&
-    (rowByProtocolName(expected.replace(/^ERR_/, '')) !== undefined ||
-      NAME_LIKE.test(expected) ||
-      (property === 'type' && TYPE_LIKE.test(expected)))
-  );
-}
-
-function asksForAbortable({ property, expected }: Question): boolean {
-  if (expected === undefined || expected === true)
-    return property === 'isTxnRequiresAbort' || property === 'abortable';
-  if (expected === false) return false;
-  const row =
-    typeof expected === 'number'
-      ? rowByProtocolCode(expected)?.id
-      : isRowId(expected)
-        ? expected
-        : rowByProtocolName(expected.replace(/^ERR_/, ''))?.id;
-  return row !== undefined && categoryOf(row, 'abort') === 'producer-abortable';
-}
-
+/**
+ * Whether a test is false for every error that reaches it. Unless `seesAll`, errors of other operations may reach it too, so it must
+ * be false for every error of the client.
+ */
 function isDead(record: TestRecord, seesAll: boolean): boolean {
   const { property, expected, canBeTrue, seesOtherErrors, faults } = record;
   if (canBeTrue || (typeof expected === 'string' && isCanonicalName(expected))) return false;
@@ -134,15 +53,78 @@ function isCalledUnseen({ project }: Machine, { at }: Site): boolean {
   );
 }
 
-const NAMING: ReadonlySet<string> = new Set(['name', 'type', 'code']);
+const quote = ({ property, expected, names }: Question): Record<string, string> => ({
+  property,
+  spelling: String(expected ?? property),
+  ...(names === 'missing' && property !== 'throws' && { missing: 'true' }),
+});
+
+/** The tests for abortable errors, in their calling contexts, and the operations whose errors reach each. */
+type AbortableTests = Map<Site, { readonly question: Question; readonly faults: Map<string, Fault> }>;
+
+/** Reports each test for abortable errors that only the errors of an abort reach. */
+function reportAbortableTests(
+  { report }: CheckContext,
+  abortable: AbortableTests,
+  records: ReadonlyMap<Location, TestRecord>,
+): void {
+  for (const [site, { question, faults }] of abortable) {
+    const fault = faults.get('abort');
+    const isShared = [...(records.get(site.at)?.faults.values() ?? [])].some(
+      ({ call }) => call?.table.operation !== 'abort',
+    );
+    if (!fault?.call || faults.size > 1) continue;
+    const { client } = fault.call.table;
+    report({
+      kind: 'abortable-test',
+      detail: isShared ? 'shared' : '',
+      site: callFrom(fault.handler, site),
+      offender: site,
+      client,
+      operation: 'abort',
+      call: fault.site,
+      fault,
+      quoted: quote(question),
+    });
+  }
+}
+
+/** Reports each test that is never true. `withEscapes` are the entry points that give a transaction to unknown code. */
+function reportDeadTests(
+  { m, tests, report }: CheckContext,
+  records: ReadonlyMap<Location, TestRecord>,
+  withEscapes: ReadonlySet<Entry | undefined>,
+): void {
+  for (const record of records.values()) {
+    const [fault] = record.faults.values();
+    // A classifier in another file, and unknown code that gets the transaction, may bring the errors of other operations.
+    const seesAll =
+      record.site.at.file === m.project.linted.file &&
+      // A search through nested errors is not followed to its end.
+      !readsProperty(m.project.linted.functions, 'errors') &&
+      ![...record.entries].some((entry) => withEscapes.has(entry));
+    const isOwnField = !NAMING.has(record.property) && m.project.propertyWriters(record.property).length > 0;
+    record.seesOtherErrors ||= [...record.faults.values()].some(
+      ({ handler }) => handler && m.ownErrorHandlers.has(handler),
+    );
+    if (!fault?.call || isOwnField || tests.declaredCategory(record.expected) || !isDead(record, seesAll))
+      continue;
+    const { client, operation } = fault.call.table;
+    report({
+      kind: 'dead-test',
+      site: record.site,
+      client,
+      operation,
+      call: fault.site,
+      quoted: quote(record),
+    });
+  }
+}
 
 /** Fills `records` with every test of an operation's error, by its place. */
-export function errorChecks(
-  { m, tests, report }: CheckContext,
-  records: Map<Location, TestRecord>,
-): Observer {
-  /** The tests for abortable errors, in their calling contexts, and the operations whose errors reach each. */
-  const abortable = new Map<Site, { readonly question: Question; readonly faults: Map<string, Fault> }>();
+export function errorChecks(context: CheckContext, records: Map<Location, TestRecord>): Observer {
+  const { m, tests } = context;
+  const abortable: AbortableTests = new Map();
   const withEscapes = new Set<Entry | undefined>();
   return {
     operation({ session }) {
@@ -185,55 +167,9 @@ export function errorChecks(
       entry.faults.set(error.table.operation, first);
     },
     finish() {
-      const quote = ({ property, expected, names }: Question): Record<string, string> => ({
-        property,
-        spelling: String(expected ?? property),
-        ...(names === 'missing' && property !== 'throws' && { missing: 'true' }),
-      });
-      for (const [site, { question, faults }] of abortable) {
-        const fault = faults.get('abort');
-        const isShared = [...(records.get(site.at)?.faults.values() ?? [])].some(
-          ({ call }) => call?.table.operation !== 'abort',
-        );
-        if (!fault?.call || faults.size > 1) continue;
-        const { client } = fault.call.table;
-        report({
-          kind: 'abortable-test',
-          detail: isShared ? 'shared' : '',
-          site: callFrom(fault.handler, site),
-          offender: site,
-          client,
-          operation: 'abort',
-          call: fault.site,
-          fault,
-          quoted: quote(question),
-        });
-      }
-      for (const record of m.limits.length === 0 ? records.values() : []) {
-        const [fault] = record.faults.values();
-        // A classifier in another file, and unknown code that gets the transaction, may bring the errors of other operations.
-        const seesAll =
-          record.site.at.file === m.project.linted.file &&
-          // A search through nested errors is not followed to its end.
-          !readsProperty(m.project.linted.functions, 'errors') &&
-          ![...record.entries].some((entry) => withEscapes.has(entry));
-        const isOwnField =
-          !NAMING.has(record.property) && m.project.propertyWriters(record.property).length > 0;
-        record.seesOtherErrors ||= [...record.faults.values()].some(
-          ({ handler }) => handler && m.ownErrorHandlers.has(handler),
-        );
-        if (!fault?.call || isOwnField || tests.declaredCategory(record.expected) || !isDead(record, seesAll))
-          continue;
-        const { client, operation } = fault.call.table;
-        report({
-          kind: 'dead-test',
-          site: record.site,
-          client,
-          operation,
-          call: fault.site,
-          quoted: quote(record),
-        });
-      }
+      reportAbortableTests(context, abortable, records);
+      // After a limit, an error that makes a test true may not have been followed to it.
+      if (m.limits.length === 0) reportDeadTests(context, records, withEscapes);
     },
   };
 }

@@ -1,7 +1,7 @@
 /* Resolves a call: to a client, to the settings, to the project's source, to a library model, to a logger, or to unknown code. */
 import { heapObject } from '../domain/heap.js';
 import { holdsTracked } from '../domain/reachability.js';
-import { returning, type Outcome } from '../domain/state.js';
+import { returning, type Outcome, type State } from '../domain/state.js';
 import {
   fieldNameOf,
   isNullish,
@@ -16,8 +16,9 @@ import { isModelCode } from '../modules/project.js';
 import { allocate } from './collections.js';
 import { caughtErrors, errorsIn, setHandler, surface } from './error-flow.js';
 import { execute, LONG_FUNCTION } from './execute.js';
+import { nameOf } from './keys.js';
 import type { Frame, Invocation, Machine, Model } from './machine.js';
-import { load, nameOf, outcomesOf, resolveObject } from './objects.js';
+import { load, outcomesOf, resolveObject } from './objects.js';
 import { runAsync } from './promises.js';
 import { MAX_CALL_DEPTH, noteLimit } from './limits.js';
 import { summarised } from './summaries.js';
@@ -85,6 +86,28 @@ const isInertImport = (m: Machine, { fn }: Closure, { state, frame, receiver, ar
   !holdsTracked(m.values, state, args, 'data') &&
   m.isInert(fn);
 
+/** Whether a function of the project is a logger. One from another file is a logger whether or not its module has been loaded. */
+function isProjectLogger(m: Machine, { fn }: Closure, call: Invocation, path: readonly string[]): boolean {
+  if (m.models.isDeclaredLogger(path)) return true;
+  const { at } = call.site;
+  const isImported = fn.at.file !== at.file && !isModelCode(at);
+  return (
+    isImported && !m.project.isRelevant(fn) && !wrapsOperation(m, call) && m.models.isLogger(path, undefined)
+  );
+}
+
+/** Whether a function that has nothing to do with transactions is executed. In a handler it may classify or report the error. */
+function isWorthEntering({ fn }: Closure, state: State, plainDepth: number): boolean {
+  if (state.errors.length > 0) return plainDepth <= PLAIN.depthInHandler;
+  return plainDepth <= PLAIN.depth && fn.instructionCount <= PLAIN.size && (!fn.isAsync || state.isBusy);
+}
+
+/** A function that a library calls with an error as its first argument is that error's handler. */
+function markAsHandler(m: Machine, { fn }: Closure, { state, site, args }: Invocation): void {
+  const given = args.slice(0, 1).filter((arg) => arg.kind === 'term' || state.get(arg)?.prototype);
+  setHandler(state, errorsIn(m, state, given) & caughtErrors(state), site.child(fn.blocks, fn.at));
+}
+
 function callClosure(m: Machine, closure: Closure, call: Invocation): Outcome[] {
   const { fn } = closure;
   const { state, site, frame } = call;
@@ -100,14 +123,7 @@ function callClosure(m: Machine, closure: Closure, call: Invocation): Outcome[] 
   if (frame && !isModel) {
     const path = writtenPath(call) ?? [fn.name ?? ''];
     if (isFailing) applySurfaceSetting(m, call, path);
-    // A logger from another file is one whether or not its module has been loaded.
-    const isImported =
-      fn.at.file !== site.at.file &&
-      !isModelCode(site.at) &&
-      !m.project.isRelevant(fn) &&
-      !wrapsOperation(m, call);
-    if (m.models.isDeclaredLogger(path) || (isImported && m.models.isLogger(path, undefined)))
-      return callLogger(m, closure, call);
+    if (isProjectLogger(m, closure, call, path)) return callLogger(m, closure, call);
   }
   if (!isModel) m.host.resolved(site, closure, 'function');
   if (!isNeeded && wasSkipped(m, closure, call)) return callUnknown(m, closure, call, false);
@@ -115,12 +131,7 @@ function callClosure(m: Machine, closure: Closure, call: Invocation): Outcome[] 
     m.expose(state, m.values.bound(closure, call.receiver, call.args), { kind: 'exported' });
     return callUnknown(m, closure, call, false);
   }
-  if (
-    !isNeeded &&
-    (isFailing
-      ? plainDepth > PLAIN.depthInHandler
-      : plainDepth > PLAIN.depth || fn.instructionCount > PLAIN.size || (fn.isAsync && !state.isBusy))
-  )
+  if (!isNeeded && !isWorthEntering(closure, state, plainDepth))
     return callUnknown(m, closure, call, isFailing);
   if (isInertImport(m, closure, call)) return callUnknown(m, closure, call, false);
   if (!isModel && isRecursive(closure, call))
@@ -131,17 +142,7 @@ function callClosure(m: Machine, closure: Closure, call: Invocation): Outcome[] 
   }
   if (!m.isMuted && !m.previous) m.entered.add(fn);
   m.coverage.called(fn, m.isMuted);
-  // A function that a library calls with an error is its handler.
-  if (!isModel && isModelCode(site.at))
-    setHandler(
-      state,
-      errorsIn(
-        m,
-        state,
-        call.args.slice(0, 1).filter((arg) => arg.kind === 'term' || state.get(arg)?.prototype),
-      ) & caughtErrors(state),
-      site.child(fn.blocks, fn.at),
-    );
+  if (!isModel && isModelCode(site.at)) markAsHandler(m, closure, call);
   const run = (): Outcome[] => summarised(m, closure, call, () => execute(m, closure, call, plainDepth));
   if (fn.isAsync) return runAsync(m, state, site, run);
   const outcomes = run();

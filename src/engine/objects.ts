@@ -1,9 +1,8 @@
-/* Allocates objects, and reads and writes their properties. */
+/* Reads and writes the properties of objects. */
 import { Status } from '../domain/errors.js';
-import { heapObject, withField, type HeapObject, type Written } from '../domain/heap.js';
+import { heapObject, withField, type HeapObject } from '../domain/heap.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
 import {
-  Flag,
   isErrorPath,
   isNullish,
   libraryNameOf,
@@ -15,64 +14,13 @@ import {
 import type { IrFunction } from '../ir/instructions.js';
 import { oncePer } from '../cache/memoize.js';
 import { append, elementsOf, sizeOf } from './collections.js';
-import { assume } from './conditions.js';
-import { age, errorsIn, mark } from './error-flow.js';
+import { errorsIn, mark } from './error-flow.js';
+import { isComputed, loadComputed, nameOf } from './keys.js';
 import type { Machine, Position } from './machine.js';
-import { equals } from './operators.js';
+import { spreadWith } from './object-literals.js';
 import { memberShape } from './shapes.js';
 import { initialValues, publish } from './shared-state.js';
 import { closureIn, forkOver, onSharedStore } from './variables.js';
-
-/** The name under which a key is stored. An unknown key has a name of its own, so that the same key finds the same value. */
-export function nameOf(key: Value): string {
-  if (key.kind === 'constant') return String(key.value);
-  const shape = shapeOf(key);
-  return shape?.is === 'library' && shape.name.startsWith('Symbol.') ? shape.name : `[${key.id}]`;
-}
-
-const isComputed = (name: string): boolean => name.startsWith('[');
-
-export interface PropertyValue extends Written {
-  readonly key: Value | undefined;
-  readonly value: Value;
-}
-
-/** The object of a literal. A spread of an unknown value may override the fields before it. */
-export function objectOf(state: State, properties: readonly PropertyValue[]): HeapObject {
-  const fields = new Map<string, Value>();
-  const written = new Map<string, Written>();
-  let isOpen = false;
-  for (const property of properties) {
-    const { key, value } = property;
-    if (key) {
-      fields.set(nameOf(key), value);
-      written.set(nameOf(key), property);
-      continue;
-    }
-    const source = state.get(value);
-    for (const part of [source, state.heap.get(value)])
-      for (const [name, field] of part?.fields ?? []) fields.set(name, field);
-    for (const [name, place] of source?.written ?? []) written.set(name, place);
-    if (value.kind === 'term') fields.set(`[...${fields.size}]`, value);
-    isOpen ||= value.kind === 'term' || source?.isOpen === true;
-  }
-  return heapObject('record', { fields, written, isOpen });
-}
-
-/** The unknown values that were spread into an object. */
-export const spreadsOf = (object: HeapObject): Value[] =>
-  [...object.fields].flatMap(([name, value]) => (name.startsWith('[...') ? [value] : []));
-
-const isModule = (value: Value | undefined): boolean => value?.kind === 'term' && value.op === 'module';
-
-/** The spread that a missing field is read from. In a barrel such as `{ ...require('./a'), ...require('./b') }`, the last that exports it. */
-function spreadWith(m: Machine, state: State, spreads: readonly Value[], name: string): Value | undefined {
-  const exportsName = (module: Value): boolean => {
-    const value = m.force(state, m.values.term(`.${name}`, [module]));
-    return value.kind !== 'term' || !isModule(value.args[0]);
-  };
-  return (spreads.length > 1 ? spreads.filter(isModule).findLast(exportsName) : undefined) ?? spreads[0];
-}
 
 const instances = oncePer<Machine, [], Map<Value, Value>>(() => new Map());
 
@@ -103,7 +51,6 @@ function loadFromTerm(m: Machine, state: State, object: Term, key: Value, { site
   const { shape } = object;
   const member = isComputed(name) ? undefined : m.host.member(state, object, name);
   if (member) return member;
-  if (name === 'POSITIVE_INFINITY' && libraryNameOf(object) === 'Number') return m.values.library('Infinity');
   if (isComputed(name))
     return m.values.term('index', [object, key], { shape: shape?.is === 'list' ? shape.item() : undefined });
   const field = m.values.term(`.${name}`, [object], {
@@ -153,64 +100,6 @@ function methodAround(m: Machine, state: State, address: Value, fn: IrFunction):
   return scopes[0]?.at.file === fn.at.file ? closureIn(m, scopes, fn) : undefined;
 }
 
-/** A table indexed by a field of an error selects each entry for the errors that have its key. */
-export function lookUpByError(
-  m: Machine,
-  state: State,
-  object: HeapObject,
-  key: Term,
-  { site }: Position,
-): Outcome[] {
-  const outcomes: Outcome[] = [];
-  let rest: State | undefined = state;
-  for (const [name, value] of object.fields) {
-    if (!rest) break;
-    const number = Number(name);
-    const [yes, no] = assume(
-      m,
-      rest,
-      equals(m, key, m.values.constant(Number.isInteger(number) ? number : name)),
-      site.child(value, site.at),
-    );
-    if (yes) outcomes.push(returning(yes, value));
-    rest = no;
-  }
-  return rest ? [...outcomes, returning(rest, m.values.undefined)] : outcomes;
-}
-
-export const hasConstantKeys = (object: HeapObject): boolean =>
-  !object.isOpen && ![...object.fields.keys()].some(isComputed);
-
-const MAX_DISPATCH = 8;
-
-function loadComputed(
-  m: Machine,
-  state: State,
-  address: Value,
-  object: HeapObject,
-  key: Value,
-  position: Position,
-): Value | Outcome[] {
-  if (isErrorPath(key) && object.kind === 'record' && hasConstantKeys(object))
-    return lookUpByError(m, state, object, key, position);
-  const choices = object.kind === 'list' ? object.items : [...object.fields.values()];
-  const isData =
-    choices.every(({ kind }) => kind === 'constant') || choices.length > MAX_DISPATCH || key.taint !== 0;
-  if (isData || object.isOpen)
-    return m.values.term('index', [address, key], {
-      shape: object.shape?.is === 'list' ? object.shape.item() : undefined,
-    });
-  // An element chosen by a counter is another one each time.
-  const indexed = choices.map((choice) =>
-    choice.kind === 'term' && choice.taint === 0 && !choice.shape
-      ? m.values.term('index', [choice, key])
-      : choice,
-  );
-  if (key.flags & Flag.Counter)
-    for (const element of elementsOf(m, state, address).roots) age(state, element);
-  return forkOver(state, indexed, () => undefined);
-}
-
 function loadFromList(
   m: Machine,
   state: State,
@@ -254,7 +143,9 @@ function loadFromObject(
     const inherited = m.host.member(state, unknownBase, name);
     if (inherited) return inherited;
   }
-  if (isShared && (writers.length > 0 || shape) && (value?.kind !== 'closure' || value.fn.kind === 'arrow')) {
+  // An earlier call may have assigned the field of a shared object, so it starts with any value that its writers or its type allow.
+  const isMethod = value?.kind === 'closure' && value.fn.kind !== 'arrow';
+  if (isShared && !isMethod && (writers.length > 0 || shape)) {
     if (value && writers.length > 0) m.events.readShared(value);
     const closureOf = (fn: IrFunction): Value | undefined => methodAround(m, state, address, fn);
     const values = initialValues(m, { address, field: name, initial: value, writers, shape, closureOf }).map(
@@ -266,15 +157,11 @@ function loadFromObject(
     });
   }
   if (value) return m.values.typed(value, shape);
-  const spread = spreadWith(m, state, spreadsOf(object), name);
+  const spread = spreadWith(m, state, object, name);
   if (spread?.kind === 'term') return loadFromTerm(m, state, spread, key, position);
-  if (
-    libraryNameOf(unknownBase)?.endsWith('Error.prototype') &&
-    name !== 'stack' &&
-    name !== 'toString' &&
-    !object.isOpen
-  )
-    return m.values.undefined;
+  // An error that the program constructs has only the fields that it was given.
+  const isOwnError = !object.isOpen && libraryNameOf(unknownBase)?.endsWith('Error.prototype') === true;
+  if (isOwnError && name !== 'stack' && name !== 'toString') return m.values.undefined;
   // Dependency injection and subclasses add fields to an instance that its class does not assign.
   const mayExist =
     object.isOpen ||

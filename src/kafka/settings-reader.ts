@@ -3,7 +3,7 @@ import type { Written } from '../domain/heap.js';
 import type { State } from '../domain/state.js';
 import { isNullish, type Value } from '../domain/values.js';
 import type { Machine } from '../engine/machine.js';
-import { spreadsOf } from '../engine/objects.js';
+import { spreadsOf } from '../engine/object-literals.js';
 
 export interface Given {
   readonly value: Value;

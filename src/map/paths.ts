@@ -28,8 +28,8 @@ function pathOf(trace: Trace, variants: bigint, { failure, isLeftOpen, placeAt }
   const steps = relevantSteps(trace.steps, failure);
   const { uncertain, doubt } = trace;
   const isUncertain = (uncertain & variants) !== 0n && !steps.some(({ kind }) => kind === 'unseen');
-  const guess: Step[] = doubt && isUncertain ? [doubt] : [];
-  return [...guess, ...steps].map((step): MapStep => {
+  const doubts: Step[] = doubt && isUncertain ? [doubt] : [];
+  return [...doubts, ...steps].map((step): MapStep => {
     const { reason = 'unknown-code' } = step;
     if (step.kind === 'unseen')
       return { kind: 'unseen', reason, words: UNSEEN_WORDS[reason], place: placeAt(step.at) };

@@ -5,7 +5,8 @@ import { Flag, isErrorPath, libraryNameOf, type Value } from '../domain/values.j
 import { allocate, elementsOf, entriesOf, listOf } from '../engine/collections.js';
 import { age, throwOwnError } from '../engine/error-flow.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
-import { nameOf, store } from '../engine/objects.js';
+import { nameOf } from '../engine/keys.js';
+import { store } from '../engine/objects.js';
 import { negate } from '../engine/operators.js';
 import { mayThrow } from '../engine/promises.js';
 import { uninterpreted } from '../engine/unknown-calls.js';

@@ -7,7 +7,7 @@ import { isErrorPath, shapeOf, type Value } from '../domain/values.js';
 import { allocate, append, elementOf, elementsOf, listOf } from '../engine/collections.js';
 import { age, errorsIn, mark } from '../engine/error-flow.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
-import { hasConstantKeys, lookUpByError, nameOf } from '../engine/objects.js';
+import { hasConstantKeys, lookUpByError, nameOf } from '../engine/keys.js';
 import { equals } from '../engine/operators.js';
 import { observe } from '../engine/promises.js';
 import { itemShape } from '../engine/shapes.js';

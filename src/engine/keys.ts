@@ -1,0 +1,79 @@
+/* Property keys, and reading a property whose key is not a constant. */
+import type { HeapObject } from '../domain/heap.js';
+import { returning, type Outcome, type State } from '../domain/state.js';
+import { Flag, isErrorPath, shapeOf, type Term, type Value } from '../domain/values.js';
+import { elementsOf } from './collections.js';
+import { assume } from './conditions.js';
+import { age } from './error-flow.js';
+import type { Machine, Position } from './machine.js';
+import { equals } from './operators.js';
+import { forkOver } from './variables.js';
+
+/** The name under which a key is stored. An unknown key has a name of its own, so that the same key finds the same value. */
+export function nameOf(key: Value): string {
+  if (key.kind === 'constant') return String(key.value);
+  const shape = shapeOf(key);
+  return shape?.is === 'library' && shape.name.startsWith('Symbol.') ? shape.name : `[${key.id}]`;
+}
+
+export const isComputed = (name: string): boolean => name.startsWith('[');
+
+/** A table indexed by a field of an error selects each entry for the errors that have its key. */
+export function lookUpByError(
+  m: Machine,
+  state: State,
+  object: HeapObject,
+  key: Term,
+  { site }: Position,
+): Outcome[] {
+  const outcomes: Outcome[] = [];
+  let rest: State | undefined = state;
+  for (const [name, value] of object.fields) {
+    if (!rest) break;
+    const number = Number(name);
+    const [yes, no] = assume(
+      m,
+      rest,
+      equals(m, key, m.values.constant(Number.isInteger(number) ? number : name)),
+      site.child(value, site.at),
+    );
+    if (yes) outcomes.push(returning(yes, value));
+    rest = no;
+  }
+  return rest ? [...outcomes, returning(rest, m.values.undefined)] : outcomes;
+}
+
+export const hasConstantKeys = (object: HeapObject): boolean =>
+  !object.isOpen && ![...object.fields.keys()].some(isComputed);
+
+/** A table of handlers with more entries than this is read as data. */
+const MAX_DISPATCH = 8;
+
+/** An unknown key selects each entry of a small table of objects or functions on a path of its own. Of other data it reads a term. */
+export function loadComputed(
+  m: Machine,
+  state: State,
+  address: Value,
+  object: HeapObject,
+  key: Value,
+  position: Position,
+): Value | Outcome[] {
+  if (isErrorPath(key) && object.kind === 'record' && hasConstantKeys(object))
+    return lookUpByError(m, state, object, key, position);
+  const choices = object.kind === 'list' ? object.items : [...object.fields.values()];
+  const isData =
+    choices.every(({ kind }) => kind === 'constant') || choices.length > MAX_DISPATCH || key.taint !== 0;
+  if (isData || object.isOpen)
+    return m.values.term('index', [address, key], {
+      shape: object.shape?.is === 'list' ? object.shape.item() : undefined,
+    });
+  // An element chosen by a counter is another one each time.
+  const indexed = choices.map((choice) =>
+    choice.kind === 'term' && choice.taint === 0 && !choice.shape
+      ? m.values.term('index', [choice, key])
+      : choice,
+  );
+  if (key.flags & Flag.Counter)
+    for (const element of elementsOf(m, state, address).roots) age(state, element);
+  return forkOver(state, indexed, () => undefined);
+}

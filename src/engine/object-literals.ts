@@ -1,0 +1,49 @@
+/* The objects of literals, and the unknown values that are spread into them. */
+import { heapObject, type HeapObject, type Written } from '../domain/heap.js';
+import type { State } from '../domain/state.js';
+import type { Value } from '../domain/values.js';
+import { nameOf } from './keys.js';
+import type { Machine } from './machine.js';
+
+export interface PropertyValue extends Written {
+  readonly key: Value | undefined;
+  readonly value: Value;
+}
+
+/** The object of a literal. A spread of an unknown value may override the fields before it. */
+export function objectOf(state: State, properties: readonly PropertyValue[]): HeapObject {
+  const fields = new Map<string, Value>();
+  const written = new Map<string, Written>();
+  let isOpen = false;
+  for (const property of properties) {
+    const { key, value } = property;
+    if (key) {
+      fields.set(nameOf(key), value);
+      written.set(nameOf(key), property);
+      continue;
+    }
+    const source = state.get(value);
+    for (const part of [source, state.heap.get(value)])
+      for (const [name, field] of part?.fields ?? []) fields.set(name, field);
+    for (const [name, place] of source?.written ?? []) written.set(name, place);
+    if (value.kind === 'term') fields.set(`[...${fields.size}]`, value);
+    isOpen ||= value.kind === 'term' || source?.isOpen === true;
+  }
+  return heapObject('record', { fields, written, isOpen });
+}
+
+/** The unknown values that were spread into an object. */
+export const spreadsOf = (object: HeapObject): Value[] =>
+  [...object.fields].flatMap(([name, value]) => (name.startsWith('[...') ? [value] : []));
+
+const isModule = (value: Value | undefined): boolean => value?.kind === 'term' && value.op === 'module';
+
+/** The spread that a missing field is read from. In a barrel such as `{ ...require('./a'), ...require('./b') }`, the last that exports it. */
+export function spreadWith(m: Machine, state: State, object: HeapObject, name: string): Value | undefined {
+  const spreads = spreadsOf(object);
+  const exportsName = (module: Value): boolean => {
+    const value = m.force(state, m.values.term(`.${name}`, [module]));
+    return value.kind !== 'term' || !isModule(value.args[0]);
+  };
+  return (spreads.length > 1 ? spreads.filter(isModule).findLast(exportsName) : undefined) ?? spreads[0];
+}
