@@ -1,5 +1,6 @@
 import manifest from '../../package.json' with { type: 'json' };
 import { withVisibleControls } from '../map/control-characters.js';
+import { asOneRun } from '../modules/epoch.js';
 import { checkCommand } from './check/command.js';
 import { explainCommand } from './explain-command.js';
 import { HELP } from './help.js';
@@ -23,7 +24,7 @@ export async function run(args: readonly string[], io: Io): Promise<number> {
   const [first, ...rest] = args;
   try {
     const command = first !== undefined && Object.hasOwn(COMMANDS, first) ? COMMANDS[first] : undefined;
-    if (command) return await command(rest, io);
+    if (command) return await asOneRun(() => command(rest, io));
     if (first !== undefined && !first.startsWith('-'))
       throw new UsageError(
         `Unknown command '${first}'. The commands are ${new Intl.ListFormat('en-GB').format(Object.keys(COMMANDS))}.`,

@@ -46,9 +46,22 @@ function continuesBatch(): boolean {
   return ++callbacks > 2;
 }
 
+let runs = 0;
+
+/** Runs a command that lints many files and changes none before it has linted the last. Its lints share one check. */
+export async function asOneRun<T>(command: () => T | Promise<T>): Promise<T> {
+  refresh();
+  runs++;
+  try {
+    return await command();
+  } finally {
+    runs--;
+  }
+}
+
 /** Notes that a file is about to be linted. */
 export function noteLint(): void {
-  if (!IS_SINGLE_RUN && !continuesBatch()) refresh();
+  if (!IS_SINGLE_RUN && runs === 0 && !continuesBatch()) refresh();
 }
 
 /** Computes a value for a key once in each epoch. It may read the file system only through observations. */

@@ -6,6 +6,7 @@ import { ESLint } from 'eslint';
 import { describe, expect, it } from 'vitest';
 import plugin from '../../src/index.js';
 import { observed } from '../../src/modules/epoch.js';
+import { invoked } from '../cli/invoked.js';
 import { ATOMICALLY, caller, FLOATING, KAFKA_MODULE, MANIFEST, TestProject, type Files } from './project.js';
 
 const json = JSON.stringify;
@@ -108,6 +109,19 @@ it('the files of a batch share the check for changes', async () => {
 
   expect(reads).toBeGreaterThan(1);
   expect(reads).toBeLessThan(50);
+});
+
+it.each(['check', 'map'])('`%s` checks for changes once, however many files it reads', async (command) => {
+  const { root } = projectOf({});
+  await invoked([command, '.'], root);
+  let reads = 0;
+  observed(
+    () => ++reads,
+    () => 'unchanged',
+  )('probe');
+  await invoked([command, '.'], root);
+
+  expect(reads).toBe(2);
 });
 
 describe('results do not depend on the order of files', () => {
