@@ -170,10 +170,12 @@ export class ClientCalls {
       payload,
       sends: this.#sends,
     };
-    if (m.previous) {
-      if (operation === 'begin') this.observer.nextCall(full, m.previous);
+    // Nothing fails in a second call, which ends at its first begin, or in code that is run only for the values that it leaves.
+    if (m.previous || m.isMuted) {
+      const isLast = m.previous !== undefined && operation === 'begin';
+      if (m.previous && isLast) this.observer.nextCall(full, m.previous);
       const outcomes = transition(m.values, full, this.#resultOf(event), this.#bitOf(table));
-      return { call, outcomes: outcomes.filter(({ isThrow }) => !isThrow && operation !== 'begin') };
+      return { call, outcomes: isLast ? [] : outcomes.filter(({ isThrow }) => !isThrow) };
     }
     this.observer.operation(full);
     const key = `operation ${site.id}`;

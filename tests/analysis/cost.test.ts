@@ -156,3 +156,15 @@ it('a mistake that two files make together is not reported again in their caller
     ['require-application-recoverable-path'],
   ]);
 });
+
+it('a function that assigns a shared field is not run through its failures a second time', () => {
+  const queue = (target: string): string => `export class Queue {
+      draining = null;
+      async drain(inputs) {
+        for (const input of inputs) try { ${TRANSACTION} } catch (error) { console.error(error); }
+      }
+      push(inputs) { if (!this.draining) ${target} = this.drain(inputs); }
+    }`;
+
+  expect(stepsOf(queue('this.draining')) / stepsOf(queue('inputs.result'))).toBeLessThan(1.4);
+});
