@@ -6,6 +6,13 @@ const hasMaglev = Number.parseInt(process.versions.node, 10) >= 24;
 /** Tests that need more than Node.js (a registry, git, pre-commit, Chromium), or that run other linters. */
 const HOST_TESTS = ['tests/packed/*.test.ts', 'tests/linters.test.ts', 'tests/map/page.test.ts'];
 
+/** Tests that generate or transform many programs. */
+const PROPERTY_TESTS = [
+  'tests/oracle/{generated,offers,real}/**/*.test.ts',
+  'tests/refactorings/*.test.ts',
+  'tests/robustness.test.ts',
+];
+
 export const shared = {
   // What the files share is read once and not for each: they leave nothing behind for one another.
   isolate: false,
@@ -32,9 +39,10 @@ export default defineConfig({
           ...shared,
           name: 'unit',
           include: ['tests/**/*.test.ts'],
-          exclude: ['tests/programs/**', 'tests/fixtures/**', ...HOST_TESTS],
+          exclude: ['tests/programs/**', 'tests/fixtures/**', ...PROPERTY_TESTS, ...HOST_TESTS],
         },
       },
+      { test: { ...shared, name: 'properties', include: PROPERTY_TESTS } },
       { test: { ...shared, name: 'hosts', include: HOST_TESTS, testTimeout: 600_000, hookTimeout: 600_000 } },
     ],
   },

@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process';
-import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtempSync, realpathSync } from 'node:fs';
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -8,11 +9,12 @@ import * as parser from '@typescript-eslint/parser';
 import { ESLint as ESLint10 } from 'eslint';
 import { ESLint as ESLint9 } from 'eslint9';
 import { defineConfig } from 'eslint/config';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import plugin from 'eslint-plugin-kafka-transactions';
+import { copyPrograms } from './thoroughness.js';
 
 const require = createRequire(import.meta.url);
-const programs = path.join(import.meta.dirname, 'programs');
+const programs = realpathSync(mkdtempSync(path.join(tmpdir(), 'programs-')));
 const folders = ['correct', 'lookalikes', 'incorrect'];
 
 /** What a linter says about the corpus: `file:line:column rule message`, sorted. */
@@ -95,16 +97,17 @@ async function textsIn(folder: string): Promise<Record<string, string>> {
 
 describe('the built plugin reports the same mistakes of the corpus', () => {
   let expected: Reports = [];
+  let count = 0;
 
   beforeAll(async () => {
+    for (const folder of folders) count += await copyPrograms(folder, 3, path.join(programs, folder));
     expected = await eslintReports(ESLint10);
   });
+  afterAll(() => rm(programs, { recursive: true }));
 
-  it('with ESLint 10, at all', async () => {
-    const files = await readdir(path.join(programs, 'incorrect'), { recursive: true });
-
+  it('with ESLint 10, at all', () => {
     expect(ESLint10.version).toMatch(/^10\./);
-    expect(expected.length).toBeGreaterThan(files.length / 3);
+    expect(expected.length).toBeGreaterThan(count / 3);
   });
 
   it('with ESLint 9', async () => {
@@ -120,7 +123,7 @@ describe('the built plugin reports the same mistakes of the corpus', () => {
 it('fixes the same mistakes in the same way with oxlint, in JavaScript and in TypeScript', async () => {
   const folder = await mkdtemp(path.join(tmpdir(), 'fixes-'));
   try {
-    await cp(path.join(programs, 'incorrect'), folder, { recursive: true });
+    await copyPrograms('incorrect', 4, folder);
     const before = await textsIn(folder);
     const eslint = new ESLint10({
       cwd: folder,

@@ -1,8 +1,8 @@
-import { cp, readdir, rm, writeFile } from 'node:fs/promises';
+import { cp, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { ESLint } from 'eslint';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { IS_EXHAUSTIVE } from '../thoroughness.js';
+import { copyPrograms, IS_EXHAUSTIVE } from '../thoroughness.js';
 import { copied, INSTALL, packed, run, succeeds, type Project } from './fresh-project.js';
 
 const root = path.join(import.meta.dirname, '../..');
@@ -26,14 +26,7 @@ async function projectWith(versions: string): Promise<Project> {
   const project = await copied('setups/eslintrc');
   const { folder } = project;
   await succeeds(`${INSTALL} --save-dev --save-exact ${versions}`, folder);
-  const mistakes = path.join(root, 'tests/programs/incorrect');
-  for (const [index, name] of (await readdir(mistakes, { recursive: true }))
-    .filter((name) => /\.[cm]?[jt]s$/.test(name))
-    .sort()
-    .entries()) {
-    if (IS_EXHAUSTIVE || index % 3 === 0)
-      await cp(path.join(mistakes, name), path.join(folder, 'mistakes', name), { recursive: true });
-  }
+  await copyPrograms('incorrect', 8, path.join(folder, 'mistakes'));
   await writeFile(path.join(folder, 'eslint.config.js'), FLAT_CONFIG);
   await writeFile(path.join(folder, 'legacy.json'), JSON.stringify(LEGACY_CONFIG));
   return project;

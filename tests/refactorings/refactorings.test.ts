@@ -3,7 +3,7 @@ import { differencesIn, MOVES, programAt, programsOneIn, RENAMES, REWRITES } fro
 import { DIFFERENCES } from './differences.js';
 
 describe.each([
-  { how: 'is rewritten', changes: REWRITES, every: 20 },
+  { how: 'is rewritten', changes: REWRITES, every: 40 },
   { how: 'has its identifiers renamed', changes: RENAMES, every: 4 },
   { how: 'has its producer and helpers moved to another file', changes: MOVES, every: 4 },
 ])('a program that $how', ({ changes, every }) => {

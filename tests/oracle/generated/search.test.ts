@@ -9,7 +9,7 @@ import { failuresOf, summaryOf } from './tally.js';
 
 // `npm run prove` checks more of them.
 it.each([
-  ['kafkajs', 250],
+  ['kafkajs', 100],
   ['confluent', 25],
   ['platformatic', 25],
   ['rdkafka', 25],
