@@ -4,7 +4,7 @@
 import type { TSESLint } from '@typescript-eslint/utils';
 import { analyse, usesTypes } from '../../analysis/index.js';
 import type { Analysis, EntryPoint, FindingKind } from '../../analysis/result.js';
-import { oncePer } from '../../cache/memoize.js';
+import { onceByKey, oncePer } from '../../cache/memoize.js';
 import { enclosingFunction } from '../../syntax/enclosing.js';
 import type { Proposal } from '../candidate.js';
 import { isConsistent } from '../editing/change.js';
@@ -15,6 +15,7 @@ import {
   losesRecovery,
   riskyRedeliveries,
   safetyOfAbort,
+  type Breakage,
 } from './recovery.js';
 import { relevantText } from './relevant-text.js';
 import { hasPrivateParser, reparsed } from './reparsed.js';
@@ -131,15 +132,19 @@ function verifyIn(
   return {
     status: isVerified ? 'verified' : 'unverified',
     newKinds,
-    keepsProducer: keepsBrokenProducer(now.filter(({ at }) => proposals.some((one) => concerns(one, at)))),
+    keepsProducer: keepsBrokenProducer(concernedBy(proposals, now)),
     cost,
   };
 }
 
-/** Whether the call at an offset is that of a proposal's finding, or is in the same function. */
-function concerns({ finding: { call } }: Proposal, offset = -1): boolean {
-  const [start, end] = (enclosingFunction(call) ?? call).range;
-  return start <= offset && offset < end;
+/** The breakages whose call is that of a proposal's finding, or is in the same function. */
+function concernedBy(proposals: readonly Proposal[], breakages: readonly Breakage[]): Breakage[] {
+  const ranges = proposals.map(({ finding: { call } }) => (enclosingFunction(call) ?? call).range);
+  // Each call has a breakage for every error.
+  const isConcerned = onceByKey((offset: number) =>
+    ranges.some(([start, end]) => start <= offset && offset < end),
+  );
+  return breakages.filter(({ at }) => at !== undefined && isConcerned(at));
 }
 
 interface Baseline {
