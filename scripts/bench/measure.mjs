@@ -27,12 +27,16 @@ export function measure(script, jobs, rounds, timeout) {
   const least = [];
   for (let round = 0; round < rounds; round++) {
     for (const [index, job] of jobs.entries()) {
-      const { stdout, status, error } = spawnSync(process.execPath, [join(import.meta.dirname, script)], {
-        input: JSON.stringify(job),
-        encoding: 'utf8',
-        stdio: ['pipe', 'pipe', 'inherit'],
-        timeout,
-      });
+      const { stdout, status, error } = spawnSync(
+        process.execPath,
+        ['--no-warnings', join(import.meta.dirname, script)],
+        {
+          input: JSON.stringify(job),
+          encoding: 'utf8',
+          stdio: ['pipe', 'pipe', 'inherit'],
+          timeout,
+        },
+      );
       if (error && 'code' in error && error.code === 'ETIMEDOUT') return [];
       if (status !== 0) throw new Error(`${script} failed.`, { cause: error });
       /** @type {Usage} */

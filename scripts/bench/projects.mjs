@@ -9,7 +9,8 @@ import { table } from './table.mjs';
 
 /** @typedef {import('./lint-process.mjs').Job['setup']} Setup */
 
-const SKIPPED = /^(?:\..*|node_modules|dist|build|coverage|.*\.min\.js|.*\.d\.[cm]?ts)$/;
+/** In this repository, the ESLint configurations of the examples import the plugin's source, which no user's does. */
+const SKIPPED = /^(?:\..*|eslint\.config\..*|node_modules|dist|build|coverage|.*\.min\.js|.*\.d\.[cm]?ts)$/;
 
 /** @type {(folder: string) => string[]} */
 const sourcesIn = (folder) =>
