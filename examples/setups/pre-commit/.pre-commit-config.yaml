@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 4e07b6fb419edd2a936e1f1c27862d1445fdff71
+    rev: 7d7063a5b81433437ba0bf6d66c4e709ca2d35d4
     hooks:
       - id: kafka-transactions
         args: [--fix]
