@@ -114,17 +114,22 @@ it('gives the same reports and fixes, and runs map, with ESLint 9.0.0', async ()
   await expectWorkingMap(project);
 });
 
-it.each([['5.62.0', '4.9.5'], ...(IS_EXHAUSTIVE ? [['6.0.0', '5.1.6']] : []), ['7.18.0', '5.4.5']])(
-  'gives the same reports and fixes with parser %s and TypeScript %s',
-  async (parser, typescript) => {
-    const project = await projectWith(
-      `eslint@8.57.0 @typescript-eslint/parser@${parser} typescript@${typescript}`,
-    );
-    onTestFinished(project.remove);
+it.each([
+  ['5.62.0', '4.9.5'],
+  ...(IS_EXHAUSTIVE
+    ? [
+        ['6.0.0', '5.1.6'],
+        ['7.18.0', '5.4.5'],
+      ]
+    : []),
+])('gives the same reports and fixes with parser %s and TypeScript %s', async (parser, typescript) => {
+  const project = await projectWith(
+    `eslint@8.57.0 @typescript-eslint/parser@${parser} typescript@${typescript}`,
+  );
+  onTestFinished(project.remove);
 
-    expect(await reportsOf(`${ESLINTRC} mistakes`, project)).toEqual(expected);
-  },
-);
+  expect(await reportsOf(`${ESLINTRC} mistakes`, project)).toEqual(expected);
+});
 
 it('installs beside ESLint 7 without changing it, says what it needs there, and runs the commands', async () => {
   const project = await copied('setups/eslintrc');

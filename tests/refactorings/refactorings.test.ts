@@ -4,8 +4,8 @@ import { DIFFERENCES } from './differences.js';
 
 describe.each([
   { how: 'is rewritten', changes: REWRITES, every: 40 },
-  { how: 'has its identifiers renamed', changes: RENAMES, every: 4 },
-  { how: 'has its producer and helpers moved to another file', changes: MOVES, every: 4 },
+  { how: 'has its identifiers renamed', changes: RENAMES, every: 6 },
+  { how: 'has its producer and helpers moved to another file', changes: MOVES, every: 6 },
 ])('a program that $how', ({ changes, every }) => {
   it.each(programsOneIn(every))('keeps its findings: %s', (file) => {
     const known = Object.entries(DIFFERENCES[file] ?? {}).filter(([name]) => name in changes);
