@@ -3,7 +3,13 @@
  * with - is lost.
  */
 export const DIFFERENCES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  'correct/collections/listeners-get-the-error.ts': {
+    rename: '+swallowed',
+  },
   'correct/unknown-code/hooks.ts': {
+    'move-helpers': '+swallowed',
+  },
+  'incorrect/no-transactional-send-retry/mail-merge.ts': {
     'move-helpers': '+swallowed',
   },
   'incorrect/no-unguarded-abort/ski-lifts.js': {
