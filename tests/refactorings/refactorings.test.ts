@@ -7,11 +7,18 @@ describe.each([
   { how: 'has its identifiers renamed', changes: RENAMES, every: 6 },
   { how: 'has its producer and helpers moved to another file', changes: MOVES, every: 6 },
 ])('a program that $how', ({ changes, every }) => {
-  it.each(programsOneIn(every))('keeps its findings: %s', (file) => {
-    const known = Object.entries(DIFFERENCES[file] ?? {}).filter(([name]) => name in changes);
+  const withKnownDifference = Object.keys(DIFFERENCES).filter((file) =>
+    Object.keys(DIFFERENCES[file] ?? {}).some((name) => name in changes),
+  );
 
-    expect(differencesIn(file, changes)).toEqual(Object.fromEntries(known));
-  });
+  it.each([...new Set([...programsOneIn(every), ...withKnownDifference])])(
+    'keeps its findings: %s',
+    (file) => {
+      const known = Object.entries(DIFFERENCES[file] ?? {}).filter(([name]) => name in changes);
+
+      expect(differencesIn(file, changes)).toEqual(Object.fromEntries(known));
+    },
+  );
 
   it.each(Object.entries(changes))('%s changes some program', (_, change) => {
     expect(programsOneIn(1).some((file) => change(programAt(file), file))).toBe(true);
