@@ -11,7 +11,8 @@ import { selectedFiles, type Selection } from '../selected-files.js';
 import { contextOf, crashOf, lintSourceFile, type LintedFile, type SourceFile } from '../source-file.js';
 import { reasonOf } from '../usage-error.js';
 import { coverageOf } from './coverage.js';
-import type { CheckResult, FileCoverage, Report } from './result.js';
+import { notesOn } from './notes.js';
+import type { CheckResult, FileCoverage, Note, Report } from './result.js';
 
 export interface CheckOptions extends Selection {
   readonly preset: PresetName;
@@ -73,6 +74,7 @@ export async function checkFiles(
     Object.entries(presets[options.preset]).map(([id, one]) => [id.slice(NAMESPACE.length + 1), one]),
   );
   const reports: Report[] = [];
+  const notes: Note[] = [];
   const coverage: FileCoverage[] = [];
   const outputs = new Map<SourceFile, string>();
   for (const [index, file] of relevant.entries()) {
@@ -87,6 +89,7 @@ export async function checkFiles(
     count(skipReasonOf(sourceCode, context));
     counts.suppressed += linted.suppressed.length;
     reports.push(...messages.map((message) => reportOf(message, file, sourceCode.lines)));
+    notes.push(...(analysis ? notesOn(file, analysis) : []));
     coverage.push(...(analysis ? coverageOf(file.name, analysis) : []));
     if (output !== undefined) outputs.set(file, output);
     if (options.fix && !file.isUtf8 && messages.some(({ fix }) => fix))
@@ -103,5 +106,5 @@ export async function checkFiles(
       errors.push(`${name}: Cannot write the fixes: ${reasonOf(error)}`);
     }
   }
-  return { reports, coverage, ...counts, fixed, errors };
+  return { reports, notes, coverage, ...counts, fixed, errors };
 }

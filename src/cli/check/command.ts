@@ -73,7 +73,7 @@ export async function checkCommand(args: readonly string[], io: Io): Promise<num
   const pathOf = (file: string): string => nameOf(resolve(io.cwd, file), root);
   const paint = painter(values.output === undefined && wantsColor(values.color, io));
   const text = {
-    terminal: () => terminalText(result.reports, widthOf(io), paint),
+    terminal: () => terminalText(result, widthOf(io), paint),
     github: () => githubText(result, pathOf),
     json: () => jsonText({ schema: JSON_SCHEMA_VERSION, version: manifest.version, ...result }),
     sarif: () => jsonText(sarifLog(result, pathOf)),

@@ -1,6 +1,6 @@
 import { NAMESPACE } from '../../configs/index.js';
 import { withVisibleControls } from '../../map/control-characters.js';
-import type { CheckResult } from './result.js';
+import { noteText, type CheckResult } from './result.js';
 
 /** The runner decodes `%`, CR and LF in a message, and also `:` and `,` in a property. */
 const message = (text: string): string =>
@@ -12,7 +12,10 @@ const property = (text: string): string => message(text).replaceAll(/[:,]/g, enc
  *
  * @param pathOf - Gives a file's path from the root of the repository, where annotations are looked up.
  */
-export function githubText({ reports, errors }: CheckResult, pathOf: (file: string) => string): string {
+export function githubText(
+  { reports, notes, errors }: CheckResult,
+  pathOf: (file: string) => string,
+): string {
   const annotations = reports.map((report) => {
     const { file, line, column, endLine, endColumn, rule, severity } = report;
     const properties = {
@@ -27,5 +30,9 @@ export function githubText({ reports, errors }: CheckResult, pathOf: (file: stri
     // The log shows only the message, so it repeats the place.
     return `::${severity} ${list.join()}::${message(`${file}:${line}:${column} ${report.message}`)}\n`;
   });
-  return [...annotations, ...errors.map((error) => `::error::${message(error)}\n`)].join('');
+  return [
+    ...annotations,
+    ...notes.map((note) => `::notice::${message(noteText(note))}\n`),
+    ...errors.map((error) => `::error::${message(error)}\n`),
+  ].join('');
 }

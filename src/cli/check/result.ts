@@ -31,8 +31,22 @@ export interface FileCoverage {
   readonly transactions: number;
 }
 
+/** Something that the reader should know, but that does not change the exit code. */
+export interface Note {
+  /** A stable name for programs, in kebab case. */
+  readonly kind: string;
+  readonly file: string;
+  readonly line?: number;
+  /** Whole sentences, without the file's name. */
+  readonly message: string;
+}
+
+export const noteText = ({ file, line, message }: Note): string =>
+  `${file}${line === undefined ? '' : `:${line}`}: ${message}`;
+
 export interface CheckResult {
   readonly reports: readonly Report[];
+  readonly notes: readonly Note[];
   readonly coverage: readonly FileCoverage[];
   /** The number of source files that were checked. */
   readonly files: number;

@@ -1,7 +1,7 @@
 import manifest from '../../../package.json' with { type: 'json' };
 import { NAMESPACE } from '../../configs/index.js';
 import plugin from '../../index.js';
-import type { CheckResult, Report } from './result.js';
+import { noteText, type CheckResult, type Report } from './result.js';
 import { summaryOf } from './summary.js';
 
 /** In SARIF, square brackets make a link, and braces a placeholder. */
@@ -38,6 +38,7 @@ export function sarifLog(result: CheckResult, pathOf: (file: string) => string):
   });
   const notifications = [
     ...result.errors.map((error) => ({ level: 'error', message: messageOf(error) })),
+    ...result.notes.map((note) => ({ level: 'note', message: messageOf(noteText(note)) })),
     { level: 'note', message: messageOf(summaryOf(result).join(' ')) },
   ];
   return {

@@ -2,7 +2,7 @@ import { NAMESPACE } from '../../configs/index.js';
 import { withVisibleControls } from '../../map/control-characters.js';
 import type { Paint } from '../../map/terminal.js';
 import { wrapped } from '../../map/wrap.js';
-import type { Report } from './result.js';
+import { noteText, type CheckResult, type Report } from './result.js';
 
 const INDENT = '  ';
 
@@ -39,5 +39,6 @@ function reportText(report: Report, width: number, paint: Paint): string {
 }
 
 /** Each report with its source line. */
-export const terminalText = (reports: readonly Report[], width: number, paint: Paint): string =>
-  reports.map((report) => reportText(report, width, paint)).join('');
+export const terminalText = ({ reports, notes }: CheckResult, width: number, paint: Paint): string =>
+  reports.map((report) => reportText(report, width, paint)).join('') +
+  notes.map((note) => `note: ${withVisibleControls(noteText(note))}\n\n`).join('');
