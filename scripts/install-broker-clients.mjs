@@ -1,5 +1,5 @@
 // Installs the clients that `npm ci` cannot provide into .cache/broker-clients: node-rdkafka and Confluent's client with their native
-// addons, and the newest major version of @platformatic/kafka. Needs a C++ compiler, make, Python and Node.js 22 or later.
+// addons, and the newest major version of @platformatic/kafka. Needs a C++ compiler, make and Python.
 //
 // Each addon gets the librdkafka that it bundles, compiled without optimisation: that takes a fraction of the time of its own install script.
 
@@ -41,13 +41,6 @@ function run(command, args, cwd, env) {
   console.error(error?.message ?? stdout + stderr);
   console.error(
     `${command} failed. The build needs a C++ compiler, make and Python (Debian: apt-get install build-essential python3).`,
-  );
-  process.exit(1);
-}
-
-if (Number.parseInt(process.versions.node, 10) < 22) {
-  console.error(
-    `@platformatic/kafka ${PLATFORMATIC_2} needs Node.js 22 or later; this is ${process.version}.`,
   );
   process.exit(1);
 }
