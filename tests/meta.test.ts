@@ -99,6 +99,7 @@ describe('the plugin', () => {
     const strictOnly = [
       'no-concurrent-transactions',
       'no-consumer-auto-commit',
+      'no-parallel-sends',
       'no-replay-after-commit',
       'no-unguarded-abort',
       'require-rewind-after-abort',

@@ -28,6 +28,7 @@ export type FindingKind =
   | 'raw-offset'
   | 'missing-rewind'
   | 'concurrent'
+  | 'parallel-sends'
   | 'invalid-order'
   | 'auto-commit';
 

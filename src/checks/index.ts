@@ -18,6 +18,7 @@ import { leftOpen } from './left-open.js';
 import { missingRewind } from './missing-rewind.js';
 import { neverBegins } from './never-begins.js';
 import { outside } from './outside.js';
+import { parallelSends } from './parallel-sends.js';
 import { rawOffset } from './raw-offset.js';
 import { replay } from './replay.js';
 import { resend } from './resend.js';
@@ -43,6 +44,7 @@ const CHECKS: readonly Check[] = [
   rawOffset,
   missingRewind,
   concurrent,
+  parallelSends,
   invalidOrder,
   neverBegins,
   autoCommit,

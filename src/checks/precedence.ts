@@ -52,6 +52,8 @@ export function supersedes(other: Finding, finding: Finding): boolean {
       return other.detail === 'discarded-handle' && other.call === finding.related;
     case 'floating':
       return other.kind === 'invalid-call' && other.call === finding.call;
+    case 'parallel-sends':
+      return other.kind === 'floating' && (other.call === finding.call || other.node === finding.node);
     case 'missing-rewind':
       return other.kind === 'swallowed' && other.node === finding.node;
     case 'abort-loop':

@@ -458,6 +458,8 @@ export const kafkajs: ClientProfile = {
     initialisedBy: 'begin',
     // src/producer/eosManager/index.js, commit(): waits for no send.
     commitFlushes: false,
+    // src/producer/sendMessages.js: a failed request gives back its sequence numbers, and the next send takes them.
+    parallelSends: 'unsafe',
     // types/index.d.ts, MessageSetEntry
     offsets: 'string',
     // src/producer/eosManager: a commit or abort cannot be repeated.

@@ -399,6 +399,8 @@ export const platformatic: ClientProfile = {
     initialisedBy: 'begin',
     // dist/clients/producer/transaction.js, commit(): waits for no send.
     commitFlushes: false,
+    // dist/clients/producer/producer.js, #performSend(): older releases advance the sequence number only on a response.
+    parallelSends: { package: '@platformatic/kafka', safeSince: '2.4.0' },
     // dist/protocol/records.d.ts, Message
     offsets: 'bigint',
     // dist/errors.js: `canRetry` is set only on the errors nested in MultipleErrors

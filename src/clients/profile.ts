@@ -195,6 +195,8 @@ export interface Behaviour {
   readonly initialisedBy: 'init' | 'connect' | 'begin';
   /** Does commit wait for unawaited sends? */
   readonly commitFlushes: boolean;
+  /** Can sends of one transaction be in flight together without losing records? */
+  readonly parallelSends: 'safe' | 'unsafe' | { readonly package: string; readonly safeSince: string };
   /** The type of the offset of a consumed record. */
   readonly offsets: 'string' | 'number' | 'bigint';
   /** The error field that marks the failed call as repeatable. */

@@ -497,6 +497,8 @@ export const rdkafka: ClientProfile = {
     initialisedBy: 'init',
     // rd_kafka_commit_transaction flushes.
     commitFlushes: true,
+    // librdkafka numbers the records in one queue for each partition.
+    parallelSends: 'safe',
     // index.d.ts, TopicPartitionOffset
     offsets: 'number',
     // lib/error.js, LibrdKafkaError

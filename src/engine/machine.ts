@@ -92,7 +92,7 @@ export interface EngineEvents {
   /** A test of an error is computed, or decides a branch. */
   tested(state: State, test: Term, site: Site, isBranch: boolean): void;
   branched(state: State, test: Value, code: Branch): void;
-  awaited(state: State, value: Value): void;
+  awaited(state: State, value: Value, site: Site): void;
   /** Unknown code is called. `isWrapper` if it is taken to run its callback. */
   calledUnknown(callee: Value, call: Invocation, isWrapper: boolean): void;
   /** Unknown code has received these values. */

@@ -60,7 +60,7 @@ export function mayThrow(m: Machine, state: State, { isInTry, isInLoop }: Positi
   );
 }
 
-const isCallResult = (value: Value | undefined): value is Term =>
+export const isCallResult = (value: Value | undefined): value is Term =>
   value?.kind === 'term' && (value.op === 'call' || (value.op === 'typed' && isCallResult(value.args[0])));
 
 /** What an unknown promise gives: a fresh value, or an error of the application's own. */
@@ -94,9 +94,9 @@ export function settleChains(m: Machine, state: State, promise: Value): void {
 }
 
 export function awaitValue(m: Machine, state: State, value: Value, position: Position): Outcome[] {
+  m.events.awaited(state, value, position.site);
   state.last = observe(state, value) ?? state.last;
   state.unfinished = undefined;
-  m.events.awaited(state, value);
   if (position.frame && !isModelCode(position.site.at)) settleChains(m, state, value);
   if (value.kind === 'promise')
     return value.isRejected ? [throwing(state, value.value)] : awaitValue(m, state, value.value, position);

@@ -22,10 +22,12 @@ export function projectRootOf(file: string, cwd: string): string {
   return isInside(cwd, file) ? cwd : (nearest ?? dirname(file));
 }
 
-/** The major version of a dependency, by the nearest manifest that declares it, if that has a simple range. */
-export function declaredMajorVersion(file: string, name: string): number | undefined {
+/** The range of a dependency in the nearest manifest that declares it. */
+export function declaredRange(file: string, name: string): string | undefined {
   const folders = [...foldersUpTo(dirname(file), markedRootOf(dirname(file)))];
-  return majorVersionOf(
-    folders.map((folder) => dependenciesIn(folder).get(name)).find((range) => range !== undefined),
-  );
+  return folders.map((folder) => dependenciesIn(folder).get(name)).find((range) => range !== undefined);
 }
+
+/** The major version of a dependency, if its declared range is simple. */
+export const declaredMajorVersion = (file: string, name: string): number | undefined =>
+  majorVersionOf(declaredRange(file, name));

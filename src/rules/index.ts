@@ -9,6 +9,7 @@ import { noDefunctProducerReuse } from './no-defunct-producer-reuse.js';
 import { noFloatingTransactionCall } from './no-floating-transaction-call.js';
 import { noFutileRetry } from './no-futile-retry.js';
 import { noOperationOutsideTransaction } from './no-operation-outside-transaction.js';
+import { noParallelSends } from './no-parallel-sends.js';
 import { noReplayAfterCommit } from './no-replay-after-commit.js';
 import { noTransactionalSendRetry } from './no-transactional-send-retry.js';
 import { noUnguardedAbort } from './no-unguarded-abort.js';
@@ -33,6 +34,7 @@ export const rules = {
   'no-floating-transaction-call': noFloatingTransactionCall,
   'no-futile-retry': noFutileRetry,
   'no-operation-outside-transaction': noOperationOutsideTransaction,
+  'no-parallel-sends': noParallelSends,
   'no-replay-after-commit': noReplayAfterCommit,
   'no-transactional-send-retry': noTransactionalSendRetry,
   'no-unguarded-abort': noUnguardedAbort,

@@ -1,0 +1,80 @@
+/*
+ * A send starts while another of its transaction is pending, with a client that then mixes up their sequence numbers.
+ *
+ * Reported: `Promise.all(records.map((record) => transaction.send(record)))`.
+ * Missed: the same through `p-limit` or `p-map`, whose models do not read the concurrency.
+ */
+import { profileOf, type ClientId } from '../clients/index.js';
+import { isWithin, type Site } from '../domain/sites.js';
+import type { Pending, State } from '../domain/state.js';
+import type { Value } from '../domain/values.js';
+import { isCallResult } from '../engine/promises.js';
+import type { OperationEvent } from '../kafka/events.js';
+import { isLibraryModel } from '../models/index.js';
+import { hasRelease } from '../modules/releases.js';
+import type { Check, Report } from './check.js';
+import { userSite } from './places.js';
+
+function losesParallelSends(client: ClientId, file: string): boolean {
+  const { parallelSends } = profileOf(client).behaviour;
+  if (typeof parallelSends === 'string') return parallelSends === 'unsafe';
+  return !hasRelease(file, parallelSends.package, parallelSends.safeSince);
+}
+
+/** A promise that also covers a begin is that of another transaction. */
+const isSendBeside = ({ promise, site, call }: Pending, event: OperationEvent): boolean =>
+  promise.kind === 'promise' &&
+  call.table.operation === 'send' &&
+  call.producer === event.producer &&
+  call.begin === event.call.begin &&
+  !(call.begin && isWithin(call.begin, site));
+
+/** Whether a value is the same in each iteration, as the name of a lock is. */
+const isInvariant = (value: Value): boolean =>
+  value.kind === 'term' ? value.roots.length === 0 : value.kind !== 'object';
+
+/** Whether a promise that a call awaits may stand for the sends that others have started. */
+function mayBeQueue(state: State, value: Value, call: Site | undefined): boolean {
+  if (value.kind === 'term') return value.op !== 'resource' && !isCallResult(value);
+  if (value.kind === 'object') return state.get(value)?.kind === 'deferred';
+  return state.pending.some(({ promise, site }) => promise === value && site.caller !== call);
+}
+
+export const parallelSends: Check = ({ m, report }) => {
+  /** For each send, its report and the calls that lead to it from the function that holds the pending promise. */
+  const found = new Map<Site, { readonly finding: Report; readonly calls: readonly Site[] }>();
+  /** The calls that may wait for their turn: for an earlier operation, a lock or an unknown wrapper. */
+  const queued = new Set<Site | undefined>();
+  return {
+    awaited(state, value, { caller }) {
+      if (mayBeQueue(state, value, caller)) queued.add(caller);
+    },
+    calledUnknown(_, { site, code, args }, isWrapper) {
+      if (isWrapper) queued.add(site);
+      else if (code?.isAwaited && args.every(isInvariant)) queued.add(site.caller);
+    },
+    operation(event) {
+      const { operation, state, site, client } = event;
+      if (operation !== 'send' || state.errors.length > 0 || found.has(site)) return;
+      const earlier = state.pending.find((one) => isSendBeside(one, event));
+      if (!earlier || !losesParallelSends(client, m.project.linted.file)) return;
+      const start = userSite(earlier.site);
+      const calls = site.chain.filter((step) => !start.caller?.chain.includes(step));
+      const finding: Report = {
+        kind: 'parallel-sends',
+        site: calls[0] ?? site,
+        client,
+        operation,
+        call: earlier.call.site,
+        offender: site,
+        // All sends that overlap with one send are one mistake.
+        producer: `${start.at.file}:${start.at.start}`,
+      };
+      found.set(site, { finding, calls });
+    },
+    finish() {
+      for (const { finding, calls } of found.values())
+        if (!calls.some((call) => queued.has(call) || isLibraryModel(call.at))) report(finding);
+    },
+  };
+};

@@ -1,0 +1,32 @@
+import { profileOf } from '../clients/index.js';
+import { sentInTurn } from '../fixes/rules/no-parallel-sends.js';
+import { createRule } from './create-rule.js';
+import { wordsOf } from './wording.js';
+
+export const noParallelSends = createRule({
+  name: 'no-parallel-sends',
+  meta: {
+    type: 'problem',
+    docs: {
+      description: 'disallow overlapping sends with a client that then loses records',
+      preset: 'strict',
+    },
+    hasSuggestions: true,
+    schema: [],
+    messages: {
+      parallel:
+        '{{client}} can lose or duplicate records when sends of one transaction overlap. Await each {{method}} before the next, or send all records in one call.',
+      parallelBefore:
+        '{{client}} before {{safeSince}} loses records when sends of one transaction overlap. Await each {{method}} before the next, send all records in one call, or upgrade.',
+      inTurn: 'Await each send before the next.',
+    },
+  },
+  kinds: ['parallel-sends'],
+  message(finding) {
+    const { parallelSends } = profileOf(finding.client).behaviour;
+    return typeof parallelSends === 'string'
+      ? { messageId: 'parallel', data: wordsOf(finding) }
+      : { messageId: 'parallelBefore', data: { ...wordsOf(finding), ...parallelSends } };
+  },
+  candidates: sentInTurn,
+});
