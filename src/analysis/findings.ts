@@ -6,11 +6,13 @@ import { dirname, relative, sep } from 'node:path';
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { Report } from '../checks/check.js';
 import { userSite } from '../checks/places.js';
+import { joinChoices } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
-import { rowsIn } from '../domain/variants.js';
+import { rowsIn, variantsIn } from '../domain/variants.js';
 import type { Location } from '../ir/instructions.js';
 import type { Project } from '../modules/project.js';
 import { arisesIn } from './dependencies.js';
+import { traceOf } from './finding-trace.js';
 import type { Finding, RemoteLocation } from './result.js';
 import type { Environment, Run } from './run-checks.js';
 
@@ -43,39 +45,55 @@ function belongsToDependency(report: Report, project: Project, environment: Envi
   });
 }
 
-export function findingsOf({ reports, project }: Run, nodes: Nodes, environment: Environment): Finding[] {
-  const linted = project.linted.file;
-  const findings = new Map<string, Finding>();
+/** Reports that are one finding are merged: the variants of their errors add up. */
+function merged(reports: readonly Report[], nodes: Nodes): Report[] {
+  const byKey = new Map<string, Report>();
   for (const report of reports) {
-    const { kind, detail = '', site, client, operation, fault, quoted } = report;
-    const { at } = userSite(site);
-    const node = nodeOf(nodes, site);
-    if (!node || belongsToDependency(report, project, environment)) continue;
-    const error = fault?.call && errorIdOf(nodes, fault.site, fault.call.table.operation);
-    const rows = fault?.call ? rowsIn(fault.call.table, fault.mask) : new Set<never>();
-    const key = `${kind} ${detail} ${node.range.join()} ${error ?? ''}`;
-    const known = findings.get(key);
-    findings.set(
-      key,
-      known
-        ? { ...known, rows: rows === known.rows ? rows : new Set([...known.rows, ...rows]) }
-        : {
-            kind,
-            detail,
-            node,
-            client,
-            operation,
-            call: nodeOf(nodes, report.call) ?? node,
-            offender: nodeOf(nodes, report.offender),
-            related: nodeOf(nodes, report.related),
-            handler: nodeOf(nodes, fault?.handler),
-            rows,
-            quoted,
-            error,
-            producer: report.producer,
-            remote: remoteLocationOf(linted, at),
-          },
-    );
+    const { kind, detail = '', site, fault } = report;
+    const error = fault?.call ? errorIdOf(nodes, fault.site, fault.call.table.operation) : '';
+    const key = `${kind} ${detail} ${nodeOf(nodes, site)?.range.join() ?? ''} ${error}`;
+    const known = byKey.get(key);
+    if (!known) byKey.set(key, report);
+    else if (fault && known.fault && fault.call?.table === known.fault.call?.table) {
+      const choices = joinChoices(known.fault.choices, fault.choices);
+      byKey.set(key, { ...known, fault: { ...known.fault, mask: known.fault.mask | fault.mask, choices } });
+    }
   }
-  return [...findings.values()];
+  return [...byKey.values()];
+}
+
+function findingOf(report: Report, nodes: Nodes, linted: string): Finding | undefined {
+  const { kind, detail = '', site, client, operation, fault, quoted, producer } = report;
+  const node = nodeOf(nodes, site);
+  const remote = (place: Site | undefined): RemoteLocation | undefined =>
+    place && remoteLocationOf(linted, userSite(place).at);
+  return (
+    node && {
+      kind,
+      detail,
+      node,
+      client,
+      operation,
+      call: nodeOf(nodes, report.call) ?? node,
+      offender: nodeOf(nodes, report.offender),
+      related: nodeOf(nodes, report.related),
+      handler: nodeOf(nodes, fault?.handler),
+      rows: fault?.call ? rowsIn(fault.call.table, fault.mask) : new Set(),
+      variants: new Set(fault?.call ? variantsIn(fault.call.table, fault.mask) : []),
+      quoted,
+      error: fault?.call && errorIdOf(nodes, fault.site, fault.call.table.operation),
+      producer,
+      remote: remote(site),
+      remoteCall: remote(report.call),
+      remoteRelated: remote(report.related),
+      trace: traceOf(report),
+    }
+  );
+}
+
+export function findingsOf({ reports, project }: Run, nodes: Nodes, environment: Environment): Finding[] {
+  const own = reports.filter(
+    (report) => nodeOf(nodes, report.site) && !belongsToDependency(report, project, environment),
+  );
+  return merged(own, nodes).flatMap((report) => findingOf(report, nodes, project.linted.file) ?? []);
 }

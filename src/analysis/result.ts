@@ -3,7 +3,7 @@
  * node belongs to the linted file.
  */
 import type { TSESTree } from '@typescript-eslint/utils';
-import type { CallStyle, ClientId } from '../clients/index.js';
+import type { CallStyle, ClientId, ErrorVariant } from '../clients/index.js';
 import type { Operation, RowId } from '../taxonomy/index.js';
 import type { Traces } from './trace-result.js';
 
@@ -39,6 +39,18 @@ export interface RemoteLocation {
   readonly line: number;
 }
 
+/** One step on the path from a failure to a wrong action. It may be in any file of the project. */
+export interface TraceStep {
+  /** An absolute path. */
+  readonly file: string;
+  readonly line: number;
+  /** Starts at 1. */
+  readonly column: number;
+  /** The number of characters of the code. It may run past the end of the line. */
+  readonly length: number;
+  readonly message: string;
+}
+
 /** One mistake, with what its message and its fixes need. */
 export interface Finding {
   readonly kind: FindingKind;
@@ -55,6 +67,8 @@ export interface Finding {
   readonly offender?: TSESTree.Node | undefined;
   /** The rows of the errors that lead here. */
   readonly rows: ReadonlySet<RowId | 'unknown'>;
+  /** The forms in which the client raises them. */
+  readonly variants: ReadonlySet<ErrorVariant>;
   /** Text from the code or the client that the message quotes, by placeholder. */
   readonly quoted?: Readonly<Record<string, string>> | undefined;
   /** The {@link ErrorSource.id} of the error that leads here, if an error does. */
@@ -67,6 +81,11 @@ export interface Finding {
   readonly handler: TSESTree.Node | undefined;
   /** Set when the cause is in another file. Such a finding has no fix. */
   readonly remote?: RemoteLocation | undefined;
+  /** Where the operation and the related place are, if `call` and `related` only lead to them in another file. */
+  readonly remoteCall?: RemoteLocation | undefined;
+  readonly remoteRelated?: RemoteLocation | undefined;
+  /** The path in the order of execution, with the wrong action last. Empty for a finding that is not about an error's path. */
+  readonly trace: readonly TraceStep[];
 }
 
 /** A call of a client's operation, as the origin of errors. `variantTable(client, operation, style)` lists them. */

@@ -7,7 +7,7 @@
 import type { Check } from '../checks/check.js';
 import type { ClientId } from '../clients/index.js';
 import type { Doubt } from '../domain/doubts.js';
-import { has, Status, type ErrorRecord, type Fault, type TraceStep } from '../domain/errors.js';
+import { has, Status, type ErrorRecord, type Fault, type MapStep } from '../domain/errors.js';
 import type { Session } from '../domain/sessions.js';
 import type { Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
@@ -27,7 +27,7 @@ type Kind = StepKind | 'throws';
 type Steps = readonly (readonly [Kind, Site, (UnseenReason | undefined)?])[];
 
 /** A trace's steps form a tree: equal traces are the same object. */
-export class TraceNode implements TraceStep {
+export class TraceNode implements MapStep {
   readonly #next = new Map<string, TraceNode>();
   readonly steps: Steps;
   /** The variants that have come this far. */

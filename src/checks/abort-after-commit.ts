@@ -5,8 +5,8 @@ import type { Site } from '../domain/sites.js';
 import { inDoubtVariants, timeOuts } from '../kafka/effects.js';
 import { relationOf } from '../kafka/transitions.js';
 import { certainFaults, reportFault, type Check } from './check.js';
-import { callFrom } from './places.js';
 import { surfacedAtExit } from './exits.js';
+import { callFrom } from './places.js';
 
 /** A client whose errors do not say that they are abortable needs the abort after any error of a commit but a time-out. */
 function needsAbort(error: ErrorRecord): boolean {
@@ -26,10 +26,10 @@ export const abortAfterCommit: Check = (context) => {
     operation(event) {
       const { state, site, operation, session, client } = event;
       if (operation !== 'abort' || session.isEscaped || session.isClosed) return;
-      const handler = state.errors[0]?.faults[0]?.handler;
+      const earlier = state.errors[0]?.faults[0];
       const parts = {
         kind: 'abort-after-commit',
-        site: callFrom(handler, site),
+        site: callFrom(earlier?.handler, site),
         offender: site,
         related: session.end,
       } as const;
@@ -43,6 +43,7 @@ export const abortAfterCommit: Check = (context) => {
             context.report({
               ...parts,
               detail: 'done',
+              earlier,
               client,
               operation: 'commit',
               call: session.end ?? site,

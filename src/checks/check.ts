@@ -21,6 +21,8 @@ export interface Report {
   readonly related?: Site | undefined;
   /** The error that leads here, with the variants that do. */
   readonly fault?: Fault | undefined;
+  /** The error before it, or one of the application's own. It only shows in the trace. */
+  readonly earlier?: Fault | undefined;
   /** Identifies the producer, for a mistake that is reported once for each. */
   readonly producer?: string;
   readonly quoted?: Readonly<Record<string, string>>;

@@ -9,7 +9,7 @@ import type { Location } from '../ir/instructions.js';
 import { readsProperty } from '../ir/property-reads.js';
 import type { Observer } from '../kafka/events.js';
 import { isCanonicalName } from '../taxonomy/index.js';
-import { type CheckContext } from './check.js';
+import type { CheckContext } from './check.js';
 import { callFrom } from './places.js';
 import { asksForAbortable, isAboutKafka, questionOf, type Question } from './questions.js';
 
@@ -83,7 +83,7 @@ function reportAbortableTests(
       client,
       operation: 'abort',
       call: fault.site,
-      fault,
+      fault: { ...fault, choices: [] },
       quoted: quote(question),
     });
   }

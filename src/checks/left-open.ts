@@ -1,5 +1,5 @@
 /* A transaction is still open when its entry point ends or the next one begins, and nobody is left who could end it. */
-import { has, Status, type ErrorRecord } from '../domain/errors.js';
+import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { reachable } from '../domain/reachability.js';
 import type { Session } from '../domain/sessions.js';
 import type { Site } from '../domain/sites.js';
@@ -34,9 +34,20 @@ export const leftOpen: Check = ({ m, report: publish }) => {
     !session.isEscaped &&
     !session.doubt &&
     state.errors.every(needsAbort);
-  const describe = ({ client, begin }: Session, detail: string, related?: Site): Report[] =>
+  const describe = ({ client, begin }: Session, detail: string, related?: Site, earlier?: Fault): Report[] =>
     begin
-      ? [{ kind: 'left-open', detail, site: begin, client, operation: 'begin', call: begin, related }]
+      ? [
+          {
+            kind: 'left-open',
+            detail,
+            site: begin,
+            client,
+            operation: 'begin',
+            call: begin,
+            related,
+            earlier,
+          },
+        ]
       : [];
   return {
     operation({ state, site, operation, session, producer, call }) {
@@ -67,6 +78,7 @@ export const leftOpen: Check = ({ m, report: publish }) => {
           session,
           kind === 'throw' ? 'throws' : 'returns',
           kind === 'return' ? state.lastReturn : undefined,
+          state.errors[0]?.faults[0],
         )) {
           if (handle === producer)
             onProducers.push({ report: found, producer, hasFailed: state.errors.length > 0 });

@@ -34,6 +34,7 @@ export const replay: Check = (context) => ({
             operation: 'send',
             call: site,
             related: fault.commit,
+            earlier: fault,
           });
       }
     }

@@ -57,6 +57,7 @@ export const unguardedAbort: Check = ({ m, report }) => {
           call: abort,
           offender: abort,
           related: original.site,
+          earlier: { ...original, handler: handlers.get(abort), choices: [] },
           fault,
         });
       }

@@ -44,10 +44,10 @@ export interface OperationCall {
 }
 
 /** One step of what a path does after an error, for the handling map. */
-export interface TraceStep {
+export interface MapStep {
   readonly kind: string;
   readonly site: Site;
-  readonly previous: TraceStep | undefined;
+  readonly previous: MapStep | undefined;
 }
 
 /** An effect that others can see: an unknown call, an assignment to shared state, a returned value. Interned by `key`. */
@@ -57,6 +57,13 @@ export interface Reaction {
   /** Equal for effects that look the same from outside. */
   readonly key: string;
   readonly callee: Value | undefined;
+}
+
+/** A place at which the error has decided where its path goes: one side of a test, or one `return` of a classifier. */
+export interface Choice {
+  readonly site: Site;
+  /** Undefined for a `return`. */
+  readonly side: boolean | undefined;
 }
 
 /** One origin of an error. States that differ only in origins are joined, so that an error has many. */
@@ -78,7 +85,9 @@ export interface Fault {
   readonly doubt: Doubt | undefined;
   /** The effects of its paths that may be a reaction to it. Each of the joined paths has had at least one, or none has. */
   readonly reactions: readonly Reaction[];
-  readonly trace: TraceStep | undefined;
+  /** The last choices of the joined paths. They only explain a finding, and keep no states apart. */
+  readonly choices: readonly Choice[];
+  readonly trace: MapStep | undefined;
 }
 
 export interface ErrorRecord {
@@ -114,7 +123,9 @@ export function newError(
   fault: Pick<Fault, 'site' | 'call' | 'begin' | 'mask' | 'payloads' | 'commit'> &
     Partial<Pick<Fault, 'doubt'>>,
 ): ErrorRecord {
-  const faults = [{ doubt: undefined, ...fault, handler: undefined, reactions: [], trace: undefined }];
+  const faults = [
+    { doubt: undefined, ...fault, handler: undefined, reactions: [], choices: [], trace: undefined },
+  ];
   return {
     bit,
     table: fault.call?.table,
@@ -147,6 +158,15 @@ export const MAX_REACTIONS = 4;
 export const joinReactions = (a: readonly Reaction[], b: readonly Reaction[]): readonly Reaction[] =>
   a.length >= MAX_REACTIONS ? a : union(a, b);
 
+const MAX_CHOICES = 8;
+
+export const joinChoices = (a: readonly Choice[], b: readonly Choice[]): readonly Choice[] =>
+  a === b
+    ? a
+    : [...a, ...b.filter(({ site, side }) => !a.some((one) => one.site === site && one.side === side))].slice(
+        -MAX_CHOICES,
+      );
+
 /** Whether two faults differ at most in their variants, their doubts and the details of their payloads and reactions. */
 const isSameCourse = (a: Fault, b: Fault): boolean =>
   a.site === b.site &&
@@ -167,7 +187,9 @@ function addFault(faults: readonly Fault[], fault: Fault): readonly Fault[] {
   const reactions = known ? joinReactions(known.reactions, fault.reactions) : fault.reactions;
   if (added === 0n && (!known || (known.payloads === payloads && known.reactions === reactions)))
     return faults;
-  const joined = { ...(known ?? fault), mask: added | (known?.mask ?? 0n), payloads, reactions };
+  const base = known ?? { ...fault, mask: 0n };
+  const choices = joinChoices(base.choices, fault.choices);
+  const joined = { ...base, mask: added | base.mask, payloads, reactions, choices };
   const result = (known ? faults : [...faults, joined]).flatMap((other) => {
     if (other === known || other === joined) return joined;
     if (!alike.includes(other) || !subsumes(doubt, other.doubt)) return other;
@@ -181,6 +203,7 @@ function addFault(faults: readonly Fault[], fault: Fault): readonly Fault[] {
     mask: onBothSides,
     doubt: doubt?.outer,
     reactions: joinReactions(reactions, opposite.reactions),
+    choices: joinChoices(choices, opposite.choices),
   });
 }
 

@@ -17,6 +17,8 @@ export const Flag = {
   Local: 16,
   /** A counter that started at the size of a collection: it counts callbacks, not attempts. */
   Countdown: 32,
+  /** A number that a classifier or a table has given for an error. It names a class of errors, and counts nothing. */
+  ErrorClass: 64,
 } as const;
 
 /** The flags of the values that may record how far the work has come. */

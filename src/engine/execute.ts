@@ -2,10 +2,9 @@
  * Executes one function over its control-flow graph. Blocks are taken in source order, so that all states of an acyclic region reach a block
  * before it runs and are joined there. Loop headers keep their states, and a loop runs until they no longer grow.
  */
-import { Status } from '../domain/errors.js';
 import { StateSet } from '../domain/join.js';
 import { collectGarbage } from '../domain/reachability.js';
-import { isWithin, type Site } from '../domain/sites.js';
+import type { Site } from '../domain/sites.js';
 import type { Outcome, State } from '../domain/state.js';
 import type { Closure, Value } from '../domain/values.js';
 import {
@@ -21,11 +20,10 @@ import { liveRegisters } from '../ir/liveness.js';
 import { isModelCode } from '../modules/project.js';
 import { branch } from './branches.js';
 import { advance, allocate, listOf } from './collections.js';
-
-import { caughtErrors, errorsIn, mark, onBackEdge, onThrow, setHandler } from './error-flow.js';
+import { onBackEdge, onThrow } from './error-flow.js';
 import { MAX_STATES, noteLimit } from './limits.js';
 import type { Frame, Invocation, Machine, Position } from './machine.js';
-import { noteEffect } from './reactions.js';
+import { classified, noteResult } from './results.js';
 import { transfer, valueOf } from './transfer.js';
 
 /** In a function with more instructions, paths on which nothing is at stake are joined at once. */
@@ -170,41 +168,20 @@ class Execution {
     this.#terminate(block, block.terminator, state);
   }
 
-  #return(state: State, value: Value): void {
-    state.registers[EXCEPTION] = value;
+  #return(state: State, value: Value, site: Site): void {
+    const { m, frame } = this;
+    if (!isModelCode(site.at)) state.lastReturn = site.at === frame.closure.fn.at ? undefined : site;
+    noteResult(m, state, frame, value, site);
+    state.registers[EXCEPTION] = classified(m, state, value, site);
     this.#returns.push(state);
   }
 
-  /** A handler that returns a status tells its caller of the failure. One that returns the error leaves it to the caller. */
-  #noteResult(state: State, result: Value, site: Site): void {
-    const { m, frame } = this;
-    const value = result.kind === 'promise' ? result.value : result;
-    if (value === m.values.undefined || (result.kind === 'promise' && result.isRejected)) return;
-    const held = errorsIn(m, state, [value]) & caughtErrors(state);
-    const handledHere = (isHere: (handler: Site) => boolean): number =>
-      state.errors.reduce(
-        (bits, { bit, faults }) =>
-          faults.some(({ handler }) => handler && isHere(handler)) ? bits | bit : bits,
-        0,
-      );
-    // The caller decides what becomes of an error that is returned to it: the abort before has had its effect.
-    if (held !== 0 && frame.parent && value.kind === 'object' && !isModelCode(site.at))
-      state.updateErrors((error) =>
-        error.bit & held && !state.get(value)?.prototype ? { ...error, abort: undefined } : error,
-      );
-    if (frame.parent)
-      setHandler(state, held & handledHere((handler) => handler.chain.includes(frame.site)), frame.site);
-    if (isModelCode(site.at) || (value.kind !== 'constant' && value.kind !== 'object')) return;
-    // A return that paths without an error also take, as in a finally block, says nothing.
-    const key = `return ${site.id}`;
-    if (state.isRoutine) m.routine.add(key);
-    if (!m.routine.has(key))
-      mark(
-        state,
-        ~held & handledHere((handler) => handler.caller === frame.site && isWithin(site, handler)),
-        Status.Returned,
-      );
-    if (!frame.parent) noteEffect(m, state, 'result', frame.site, [value]);
+  #advance(state: State, code: Extract<Terminator, { op: 'next' }>, site: Site): void {
+    for (const { state: path, next } of advance(this.m, state, valueOf(this.m, state, code.iterator), site)) {
+      path.registers[code.iterator] = next?.iterator;
+      path.registers[code.to] = next?.item;
+      this.#goTo(next ? code.body : code.done, path);
+    }
   }
 
   #terminate(block: Block, code: Terminator, state: State): void {
@@ -228,16 +205,7 @@ class Execution {
         break;
       }
       case 'next':
-        for (const { state: path, next } of advance(
-          m,
-          state,
-          valueOf(m, state, code.iterator),
-          this.#position(block, code).site,
-        )) {
-          path.registers[code.iterator] = next?.iterator;
-          path.registers[code.to] = next?.item;
-          this.#goTo(next ? code.body : code.done, path);
-        }
+        this.#advance(state, code, this.#position(block, code).site);
         break;
       case 'resume': {
         const token = valueOf(m, state, code.token);
@@ -246,14 +214,9 @@ class Execution {
           if ((exits >> BigInt(index)) & 1n) this.#goTo(target, state.fork());
         break;
       }
-      case 'return': {
-        const value = valueOf(m, state, code.value);
-        const { site } = this.#position(block, code);
-        if (!isModelCode(code.at)) state.lastReturn = code.at === this.frame.closure.fn.at ? undefined : site;
-        this.#noteResult(state, value, site);
-        this.#return(state, value);
+      case 'return':
+        this.#return(state, valueOf(m, state, code.value), this.#position(block, code).site);
         break;
-      }
       case 'throw': {
         const value = valueOf(m, state, code.value);
         onThrow(m, state, value, this.#position(block, code).site);

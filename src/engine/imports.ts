@@ -2,11 +2,11 @@
  * Modules. An import from the project is a lazy reference. It is resolved at once if its module reaches a client, and otherwise only when
  * something tracked depends on it. Resolving runs the module's top level, without findings.
  */
+import { oncePer } from '../cache/memoize.js';
 import { Site } from '../domain/sites.js';
 import { State, type Outcome } from '../domain/state.js';
 import { fieldNameOf, isNullish, type Term, type Value } from '../domain/values.js';
 import type { Import, IrModule } from '../ir/instructions.js';
-import { oncePer } from '../cache/memoize.js';
 import { muted } from './invoke.js';
 import type { Machine } from './machine.js';
 import { load, outcomesOf } from './objects.js';
@@ -137,7 +137,7 @@ function resolve(m: Machine, state: State, value: Term, file: string): Value | u
   const member =
     object === owner
       ? undefined
-      : field(m, state, object, name, new Site({ file, start: 0, end: 0, line: 1 }));
+      : field(m, state, object, name, new Site({ file, start: 0, end: 0, line: 1, column: 0 }));
   return member && force(m, state, member);
 }
 
@@ -168,7 +168,7 @@ export function importValue(
     lazyFiles(m).set((module = values.term('module', [values.constant(target.file)])), target.file);
   if (name === undefined) return isEager(m, module) ? force(m, state, module) : module;
   return (
-    field(m, state, module, name, new Site({ file: from, start: 0, end: 0, line: 1 })) ??
+    field(m, state, module, name, new Site({ file: from, start: 0, end: 0, line: 1, column: 0 })) ??
     values.term(`import ${name}`)
   );
 }

@@ -64,7 +64,8 @@ export function equals(m: Machine, left: Value, right: Value): Value {
   const [a, b] =
     left.kind === 'constant' || (right.taint !== 0 && left.taint === 0) ? [right, left] : [left, right];
   const number = numberOf(b);
-  const flags = number !== undefined && a.taint === 0 ? Flag.Numeric : 0;
+  const flags =
+    number !== undefined && a.taint === 0 && !((a.flags | b.flags) & Flag.ErrorClass) ? Flag.Numeric : 0;
   if (a.kind === 'constant') return values.constant(b.kind === 'constant' && a.value === b.value, flags);
   if (a === b) return values.constant(true);
   if (isObject(a) && (b.kind === 'constant' || (a.kind !== 'term' && b.kind !== 'term')))

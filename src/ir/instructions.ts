@@ -10,6 +10,8 @@ export interface Location {
   readonly start: number;
   readonly end: number;
   readonly line: number;
+  /** Starts at 0, as in a syntax tree. */
+  readonly column: number;
 }
 
 export type Primitive = string | number | bigint | boolean | null | undefined;

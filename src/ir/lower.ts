@@ -45,7 +45,8 @@ export function lowerModule({ file, text, ast, checkedTypeOf, nodes }: Source): 
     locate(node) {
       let location = locations.get(node);
       if (!location) {
-        location = { file, start: node.range[0], end: node.range[1], line: node.loc.start.line };
+        const { line, column } = node.loc.start;
+        location = { file, start: node.range[0], end: node.range[1], line, column };
         locations.set(node, location);
         nodes?.set(location, node);
       }

@@ -1,7 +1,7 @@
 /* Evaluates a condition on an error for each variant that the error can be, and so splits its set of variants. */
 import { profileOf, type ErrorLayer, type ErrorVariant } from '../clients/index.js';
 import { Reason, withDoubt } from '../domain/doubts.js';
-import type { ErrorRecord } from '../domain/errors.js';
+import { joinChoices, type ErrorRecord } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import { fieldNameOf, isErrorPath, libraryNameOf, shapeOf, type Term, type Value } from '../domain/values.js';
@@ -293,10 +293,13 @@ export class ErrorTests {
   /** The states in which a condition is true and false. Variants for which it is undecided take both sides, with a doubt. */
   split(state: State, condition: Term, site: Site, reference: VariantTable | undefined): Split {
     const side = (path: State, holds: boolean): State | undefined => {
+      // `?.` and `??` only read the error.
+      const chosen = condition.op === 'nullish' ? [] : [{ site, side: holds }];
       path.updateErrors((error) => {
         if (!(error.bit & condition.taint) || (!error.table && isOwnClassTest(condition))) return error;
         const { yes, no } = this.#answersOf(condition, error, reference);
-        const faults = error.faults.flatMap((fault) => {
+        const faults = error.faults.flatMap((before) => {
+          const fault = { ...before, choices: joinChoices(before.choices, chosen) };
           const [certain, undecided] = [fault.mask & (holds ? yes : no), fault.mask & ~(yes | no)];
           return [
             ...(certain ? [certain === fault.mask ? fault : { ...fault, mask: certain }] : []),

@@ -6,8 +6,8 @@ import { returning, type Outcome } from '../domain/state.js';
 import { isErrorPath, shapeOf, type Value } from '../domain/values.js';
 import { allocate, append, elementOf, elementsOf, listOf } from '../engine/collections.js';
 import { age, errorsIn, mark } from '../engine/error-flow.js';
-import type { Invocation, Machine, Native } from '../engine/machine.js';
 import { hasConstantKeys, lookUpByError, nameOf } from '../engine/keys.js';
+import type { Invocation, Machine, Native } from '../engine/machine.js';
 import { equals } from '../engine/operators.js';
 import { observe } from '../engine/promises.js';
 import { itemShape } from '../engine/shapes.js';
@@ -152,7 +152,7 @@ const includes = method((m, call, list) => {
     list.items.every(({ kind }) => kind === 'constant') &&
     (value.kind === 'constant' || list.items.length === 0)
   )
-    return m.values.constant(false);
+    return m.values.constant(list.items.some((item) => nameOf(item) === nameOf(value)));
   const tests = list.items.map((item) => equals(m, value, value.taint === 0 ? item : m.force(state, item)));
   for (const [index, test] of tests.entries())
     if (test.kind === 'term' && isErrorPath(value))

@@ -1,7 +1,7 @@
 /* How a client spells the error of a taxonomy row, for messages that name one. */
 import { onceByKey } from '../cache/memoize.js';
 import { appearancesOf, type Appearance } from '../clients/appearances.js';
-import { profileOf, type ClientId, type ErrorLayer } from '../clients/index.js';
+import { profileOf, type ClientId, type ErrorLayer, type ErrorVariant } from '../clients/index.js';
 import type { Operation, RowId } from '../taxonomy/index.js';
 
 /** An error as the user's code would test for it. */
@@ -40,7 +40,7 @@ function spellingsOn(
   if (Object.keys(profileOf(client).modules).length === 0) return [];
   const constant = constantOf(client, fields['code']);
   if (constant !== undefined)
-    return constant === LOCAL_CODES[row] || Number(fields['code']) > 0
+    return constant === LOCAL_CODES[row] || constant === 'ERR__MSG_TIMED_OUT' || Number(fields['code']) > 0
       ? [{ field: 'code', name: constant, on }]
       : [];
   return (['type', 'apiId'] as const).flatMap((field) => {
@@ -60,14 +60,34 @@ export const errorSpellingOf = (
   operation: Operation,
 ): ErrorSpelling | undefined => cache(client)(operation)(row);
 
-function findSpelling(row: RowId, client: ClientId, operation: Operation): ErrorSpelling | undefined {
-  const forms = appearancesOf(row, client).find(({ operations }) => operations.includes(operation))?.forms;
-  const collect = (on: ErrorSpelling['on'], layersOf: (form: Appearance) => readonly ErrorLayer[]) =>
-    forms?.flatMap(layersOf).flatMap((layer) => spellingsOn(on, layer, row, client)) ?? [];
-  const spellings = [
+type Form = Appearance | ErrorVariant;
+
+function spellingsOf(forms: readonly Form[], row: RowId, client: ClientId): ErrorSpelling[] {
+  const collect = (on: ErrorSpelling['on'], layersOf: (form: Form) => readonly ErrorLayer[]) =>
+    forms.flatMap(layersOf).flatMap((layer) => spellingsOn(on, layer, row, client));
+  return [
     ...collect('error', ({ layers }) => layers.slice(0, 1)),
     ...collect('cause', ({ layers }) => layers.slice(1, 2)),
-    ...collect('inner', ({ inner }) => inner),
+    ...collect('inner', ({ inner = [] }) => inner),
   ];
+}
+
+function findSpelling(row: RowId, client: ClientId, operation: Operation): ErrorSpelling | undefined {
+  const forms = appearancesOf(row, client).find(({ operations }) => operations.includes(operation))?.forms;
+  const spellings = spellingsOf(forms ?? [], row, client);
   return spellings.find(({ name }) => name === LOCAL_CODES[row]) ?? spellings[0];
+}
+
+/** The name of a row's error, if the form that a handler would test for is among the variants. */
+export function errorNameAmong(
+  variants: Iterable<ErrorVariant>,
+  row: RowId,
+  client: ClientId,
+  operation: Operation,
+): string | undefined {
+  const usual = errorSpellingOf(row, client, operation);
+  const forms = [...variants].filter((variant) => variant.row === row);
+  const names = spellingsOf(forms, row, client).flatMap(({ name, on }) => (on === usual?.on ? name : []));
+  // Each kind of time-out is an error of its own. Another code for fencing would read like the one that is handled.
+  return names.find((name) => name === usual?.name) ?? (row === 'TimeoutException' ? names[0] : undefined);
 }

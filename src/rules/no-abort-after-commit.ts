@@ -24,12 +24,12 @@ export const noAbortAfterCommit = createRule({
     schema: [],
     messages: {
       inDoubt:
-        'This can abort while the commit on line {{line}} is in doubt after {{error}}. Retry a timed-out commit, abort a refused one, or else recreate the producer.',
+        'This can abort while the commit {{at}} is in doubt after {{error}}. Retry a timed-out commit, abort a refused one, or else recreate the producer.',
       anyClient:
-        'This can abort while the commit on line {{line}} is in doubt after {{error}}. Abort only before the commit, and recreate the producer if the commit fails.',
+        'This can abort while the commit {{at}} is in doubt after {{error}}. Abort only before the commit, and recreate the producer if the commit fails.',
       ended:
-        '{{client}} cannot abort after the commit on line {{line}} fails, even with {{error}}. Abort only before it, and recreate the producer if it fails.',
-      done: 'This abort can run after the commit on line {{line}} has succeeded, when there is nothing to abort. Abort only for errors before the commit.',
+        '{{client}} cannot abort after the commit {{at}} fails, even with {{error}}. Abort only before it, and recreate the producer if it fails.',
+      done: 'This abort can run after the commit {{at}} has succeeded, when there is nothing to abort. Abort only for errors before the commit.',
       moveCommit: 'Move the commit after the `try`.{{remaining}}',
       moveCommitAndThrow:
         'Move the commit after the `try`, and rethrow `{{name}}` in the `catch`.{{remaining}}',

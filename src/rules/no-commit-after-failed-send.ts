@@ -16,9 +16,9 @@ export const noCommitAfterFailedSend = createRule({
     schema: [],
     messages: {
       records:
-        'The commit on line {{line}} runs even if {{call}} fails with {{error}}, so records can be lost. {{advice}}',
+        'The commit {{at}} runs even if {{call}} fails with {{error}}, so records can be lost. {{advice}}',
       offsets:
-        'The commit on line {{line}} runs even if {{call}} fails with {{error}}, so the input can be processed twice. Abort the transaction instead.',
+        'The commit {{at}} runs even if {{call}} fails with {{error}}, so the input can be processed twice. Abort the transaction instead.',
       rethrow: 'Rethrow `{{name}}`.{{remaining}}',
       abortAndThrow: 'Abort the transaction and rethrow `{{name}}`.{{remaining}}',
       surfaceThenAbort:

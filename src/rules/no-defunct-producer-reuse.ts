@@ -25,7 +25,7 @@ export const noDefunctProducerReuse = createRule({
     const words = wordsOf(finding, 'application-recoverable');
     if (finding.detail !== 'next-call')
       return { messageId: finding.detail === 'pooled' ? 'pooled' : 'reused', data: words };
-    // For a call in another file, the line would be that of the route.
+    // The message of a remote finding already ends with a place in that file.
     return { messageId: 'nextCall', data: finding.remote ? { ...words, call: words.method } : words };
   },
 });

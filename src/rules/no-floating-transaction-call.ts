@@ -27,7 +27,7 @@ export const noFloatingTransactionCall = createRule({
       notYetBegun:
         'The promise from {{method}} is never awaited, so there is no transaction to use yet. Await it and use the result.',
       beforeEnd:
-        'The promise from {{call}} can still be pending at the commit on line {{line}}, so a failure is noticed too late. Await it before committing.',
+        'The promise from {{call}} can still be pending at the commit {{at}}, so a failure is noticed too late. Await it before committing.',
       dropped:
         'This drops the promise from {{call}}, so the code continues even if it fails. Await or return it.',
       unheard:

@@ -14,11 +14,11 @@ export const noOperationOutsideTransaction = createRule({
     schema: [],
     messages: {
       outside:
-        '{{client}} sends these records outside the transaction begun on line {{line}}, so an abort does not undo them. Send through the transaction.',
+        '{{client}} sends these records outside the transaction begun {{at}}, so an abort does not undo them. Send through the transaction.',
       rejects:
-        '{{client}} rejects sends on the producer while the transaction begun on line {{line}} is open. Send through the transaction.',
+        '{{client}} rejects sends on the producer while the transaction begun {{at}} is open. Send through the transaction.',
       consumer:
-        'This commits offsets through the consumer, so they stay committed if the transaction begun on line {{line}} aborts. Send the offsets through the transaction.',
+        'This commits offsets through the consumer, so they stay committed if the transaction begun {{at}} aborts. Send the offsets through the transaction.',
       sendInside: 'Send through `{{name}}`.',
     },
   },

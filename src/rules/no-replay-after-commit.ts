@@ -12,8 +12,8 @@ export const noReplayAfterCommit = createRule({
     schema: [],
     messages: {
       inDoubt:
-        'This can duplicate records: the commit on line {{line}} may have succeeded despite {{error}}. Recreate the producer, and resend only what was not committed.',
-      done: 'This can duplicate records: it resends them after the commit on line {{line}} has succeeded. Move the code that follows the commit out of the retry.',
+        'This can duplicate records: the commit {{at}} may have succeeded despite {{error}}. Recreate the producer, and resend only what was not committed.',
+      done: 'This can duplicate records: it resends them after the commit {{at}} has succeeded. Move the code that follows the commit out of the retry.',
     },
   },
   kinds: ['replay'],

@@ -15,7 +15,7 @@ export const noUnguardedAbort = createRule({
     schema: [],
     messages: {
       unguarded:
-        "If this abort fails, its error replaces the original error from line {{line}}. Catch the abort's error, or throw both in an AggregateError.",
+        "If this abort fails, its error replaces the original error from {{place}}. Catch the abort's error, or throw both in an AggregateError.",
       guard: 'Throw both errors if the abort fails.',
     },
   },

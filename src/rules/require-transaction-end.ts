@@ -19,8 +19,7 @@ export const requireTransactionEnd = createRule({
         'This transaction stays open after an error, because the handler uses a variable declared inside the `try` and throws a ReferenceError. Declare it before the `try`.',
       returns:
         'This transaction is still open when the function returns{{where}}. Commit or abort it on every path.',
-      again:
-        'This transaction is still open when the next one begins on line {{line}}. Commit or abort it first.',
+      again: 'This transaction is still open when the next one begins {{at}}. Commit or abort it first.',
       abortBefore: 'Abort the transaction before leaving.',
       abortBeforeOnce:
         'Abort the transaction before leaving. You still need to keep the enclosing `catch` from aborting again if this abort fails.',
@@ -36,7 +35,7 @@ export const requireTransactionEnd = createRule({
   kinds: ['left-open'],
   message: (finding) => ({
     messageId: (['throws', 'stranded', 'again'] as const).find((id) => id === finding.detail) ?? 'returns',
-    data: { ...wordsOf(finding), where: finding.related ? ` on line ${finding.related.loc.start.line}` : '' },
+    data: { ...wordsOf(finding), where: finding.related ? ` ${wordsOf(finding).at}` : '' },
   }),
   candidates: transactionEnd,
 });

@@ -30,7 +30,7 @@ export const validOperationOrder = createRule({
       noTransaction:
         '{{method}} is called on a transactional producer that has no open transaction. Begin one first.',
       ended:
-        '{{method}} is called on a transaction that ended on line {{line}}. Call it before the end, or begin a new transaction.',
+        '{{method}} is called on a transaction that ended {{at}}. Call it before the end, or begin a new transaction.',
     },
   },
   kinds: ['invalid-order'],

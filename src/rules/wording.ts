@@ -1,10 +1,10 @@
 /* The phrases that fill the placeholders of the rules' messages. */
-import { AST_NODE_TYPES as T } from '@typescript-eslint/utils';
-import type { Finding } from '../analysis/result.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import type { Finding, RemoteLocation } from '../analysis/result.js';
 import { methodsOf, profileOf } from '../clients/index.js';
 import { lastNameOf } from '../syntax/static-name.js';
 import { categoryOf, type Category, type RowId } from '../taxonomy/index.js';
-import { errorSpellingOf } from './error-spelling.js';
+import { errorNameAmong } from './error-spelling.js';
 
 /** The errors that most readers have met. A message names the first that applies. */
 const FAMILIAR: readonly RowId[] = [
@@ -20,40 +20,45 @@ const FAMILIAR: readonly RowId[] = [
  * @param about - The category to prefer.
  */
 export function errorPhrase(
-  { rows, client, operation }: Pick<Finding, 'rows' | 'client' | 'operation'>,
+  { rows, variants, client, operation }: Pick<Finding, 'rows' | 'variants' | 'client' | 'operation'>,
   about?: Category,
 ): string {
-  const errors = [...FAMILIAR.filter((row) => rows.has(row)), ...rows].map((row) => ({
-    category: categoryOf(row, operation),
-    name: row === 'unknown' ? undefined : errorSpellingOf(row, client, operation)?.name,
-  }));
-  const named = errors.filter(({ name }) => name !== undefined);
-  const choices = named.length > 0 ? named : errors;
-  const { category, name } = choices.find((error) => error.category === about) ?? choices[0] ?? {};
-  if (category === undefined) return 'an error';
+  const familiar = [...FAMILIAR.filter((row) => rows.has(row)), ...rows];
+  const candidates = [...familiar.filter((row) => categoryOf(row, operation) === about), ...familiar];
+  const nameOf = (row: RowId | 'unknown'): string | undefined =>
+    row === 'unknown' ? undefined : errorNameAmong(variants, row, client, operation);
+  const example = candidates.find(nameOf) ?? candidates[0];
+  if (example === undefined) return 'an error';
+  const [category, name] = [categoryOf(example, operation), nameOf(example)];
   const phrase = `${/^[aeiou]/.test(category) ? 'an' : 'a'} ${category} error`;
   return name === undefined ? phrase : `${phrase} such as ${name}`;
 }
 
-/** The client's method for an operation: the one that is called, or its first if the call goes through a helper. */
-function methodOf({ client, operation, call }: Finding): string {
-  const names = methodsOf(client, operation).map(({ name }) => name);
-  const called = call.type === T.CallExpression ? lastNameOf(call.callee) : undefined;
-  return names.find((name) => name === called) ?? names[0] ?? operation;
+/** The name by which the code calls an operation, which may be an alias such as a promisified method. Otherwise the client's own. */
+function methodOf({ client, operation, call, remoteCall }: Finding): string {
+  const called = call.type === T.CallExpression && !remoteCall ? lastNameOf(call.callee) : undefined;
+  const isNamed =
+    called !== undefined && !['call', 'apply', 'then', 'catch', 'map', 'forEach', 'on'].includes(called);
+  return isNamed ? called : (methodsOf(client, operation)[0]?.name ?? operation);
 }
+
+const placeOf = (node: TSESTree.Node, remote: RemoteLocation | undefined): string =>
+  remote ? `${remote.file}:${remote.line}` : `line ${node.loc.start.line}`;
 
 /** The placeholders that all messages can use, besides those of {@link Finding.quoted}. */
 export interface Words extends Record<string, string> {
   /** The method whose error or promise the finding is about: "`send()`". */
   readonly method: string;
-  /** The same with its line: "`send()` (line 11)". */
+  /** The same with its place: "`send()` (line 11)", or "`send()` (outbox.ts:11)" in another file. */
   readonly call: string;
   /** See {@link errorPhrase}. */
   readonly error: string;
   /** The client, as the first word of a sentence. */
   readonly client: string;
-  /** The line of {@link Finding.related}. */
-  readonly line: string;
+  /** The place of {@link Finding.related}: "line 11" or "outbox.ts:11". */
+  readonly place: string;
+  /** The same with its preposition. */
+  readonly at: string;
 }
 
 /**
@@ -64,13 +69,16 @@ export interface Words extends Record<string, string> {
 export function wordsOf(finding: Finding, about?: Category): Words {
   const method = `\`${methodOf(finding)}()\``;
   const { label } = profileOf(finding.client);
+  const remote = finding.remoteRelated ?? (finding.related ? undefined : finding.remoteCall);
+  const place = placeOf(finding.related ?? finding.call, remote);
   return {
     ...finding.quoted,
     method,
-    call: `${method} (line ${finding.call.loc.start.line})`,
+    call: `${method} (${placeOf(finding.call, finding.remoteCall)})`,
     error: errorPhrase(finding, about),
     // A package name keeps its case; a description is capitalised.
     client: /^(?:an?|the|this) /.test(label) ? label.charAt(0).toUpperCase() + label.slice(1) : label,
-    line: String((finding.related ?? finding.call).loc.start.line),
+    place,
+    at: `${remote ? 'at' : 'on'} ${place}`,
   };
 }

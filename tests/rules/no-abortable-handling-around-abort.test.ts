@@ -264,7 +264,7 @@ export const rollBack = () => pRetry(() => abort(), { retries: 5 });
         {
           messageId: 'again',
           message:
-            'This repeats `abortTransaction()` (line 3) even after an application-recoverable error such as ERR__FENCED. Retry an abort only after a timeout; otherwise recreate the producer.',
+            'This repeats `abort()` (line 3) even after an application-recoverable error such as ERR__FENCED. Retry an abort only after a timeout; otherwise recreate the producer.',
           line: 3,
           column: 31,
           endLine: 3,

@@ -352,7 +352,7 @@ export async function publish(values) {
         {
           messageId: 'records',
           message:
-            'The commit on line 11 runs even if `produce()` (line 6) fails with an application-recoverable error such as ERR__FENCED, so records can be lost. Abort the transaction instead.',
+            'The commit on line 11 runs even if `produce()` (line 6) fails with a producer-refresh-retriable error such as ERR_UNKNOWN_TOPIC_OR_PART, so records can be lost. Abort the transaction instead.',
           line: 7,
           column: 7,
           endLine: 7,

@@ -247,7 +247,7 @@ export async function publish(values, failed) {
         {
           messageId: 'reused',
           message:
-            'This reuses a producer left unusable by an application-recoverable error such as ERR__FENCED from `commitTransaction()` (line 7). Recreate the producer; an abort is not enough.',
+            'This reuses a producer left unusable by an application-recoverable error such as ERR__FENCED from `commit()` (line 7). Recreate the producer; an abort is not enough.',
           line: 4,
           column: 11,
           endLine: 4,

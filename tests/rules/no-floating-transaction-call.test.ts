@@ -370,7 +370,7 @@ export const rollBack = () => abort();
         {
           messageId: 'dropped',
           message:
-            'This drops the promise from `beginTransaction()` (line 3), so the code continues even if it fails. Await or return it.',
+            'This drops the promise from `begin()` (line 3), so the code continues even if it fails. Await or return it.',
           line: 3,
           column: 3,
           endLine: 3,

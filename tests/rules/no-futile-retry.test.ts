@@ -242,7 +242,7 @@ export async function start() {
         {
           messageId: 'endless',
           message:
-            'This retries `initTransactions()` (line 6) without a limit after a producer-retriable error such as ERR__TIMED_OUT. Limit the attempts, then close the producer and rethrow.',
+            'This retries `init()` (line 6) without a limit after a producer-retriable error such as ERR__TIMED_OUT. Limit the attempts, then close the producer and rethrow.',
           line: 4,
           column: 3,
           endLine: 4,

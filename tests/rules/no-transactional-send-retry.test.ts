@@ -301,7 +301,7 @@ export async function publish(messages) {
         {
           messageId: 'loop',
           message:
-            'This repeats `send()` (line 7) in the same transaction after a producer-retriable error such as ERR__TIMED_OUT, which can duplicate records. Abort, then retry in a new transaction.',
+            'This repeats `send()` (line 7) in the same transaction after a producer-retriable error such as ERR_REQUEST_TIMED_OUT, which can duplicate records. Abort, then retry in a new transaction.',
           line: 5,
           column: 3,
           endLine: 5,
@@ -381,7 +381,7 @@ export function publish(value, done) {
         {
           messageId: 'loop',
           message:
-            'This repeats `produce()` (line 5) in the same transaction after a producer-retriable error such as ERR__TIMED_OUT, which can duplicate records. Abort, then retry in a new transaction.',
+            'This repeats `produce()` (line 5) in the same transaction after a producer-retriable error such as ERR_REQUEST_TIMED_OUT, which can duplicate records. Abort, then retry in a new transaction.',
           line: 6,
           column: 75,
           endLine: 6,

@@ -1,13 +1,25 @@
 import { describe, expect, it } from 'vitest';
 import type { Finding } from '../../src/analysis/result.js';
-import { profiles, type ClientId } from '../../src/clients/index.js';
+import { profileOf, profiles, type ClientId } from '../../src/clients/index.js';
 import { rules } from '../../src/rules/index.js';
 import { errorPhrase } from '../../src/rules/wording.js';
 import type { Category, Operation, RowId } from '../../src/taxonomy/index.js';
 
 describe('errorPhrase', () => {
   const phrase = (client: ClientId, operation: Operation, rows: Finding['rows'], about?: Category): string =>
-    errorPhrase({ client, operation, rows }, about);
+    errorPhrase(
+      {
+        client,
+        operation,
+        rows,
+        variants: new Set(
+          (['promise', 'callback'] as const).flatMap((style) =>
+            profileOf(client).variantsOf(operation, style),
+          ),
+        ),
+      },
+      about,
+    );
   const only = (...rows: (RowId | 'unknown')[]): Finding['rows'] => new Set(rows);
 
   it.each([
@@ -63,7 +75,8 @@ it('keeps every message within two sentences and about 200 characters', () => {
     call: '`sendOffsets()` (line 120)',
     error: 'a producer-retriable error such as REQUEST_TIMED_OUT',
     advice: 'Abort, then retry in a new transaction.',
-    line: '120',
+    place: 'line 120',
+    at: 'on line 120',
     remaining: ' A broken producer must still be recreated.',
   };
   const tooLong = Object.values(rules)

@@ -1,0 +1,60 @@
+/* What a function's `return` means for the errors that are being handled. */
+import { joinChoices, Status, type Fault } from '../domain/errors.js';
+import { isWithin, type Site } from '../domain/sites.js';
+import type { State } from '../domain/state.js';
+import { Flag, isNullish, type Value } from '../domain/values.js';
+import { isModelCode } from '../modules/project.js';
+import { caughtErrors, errorsIn, errorsWhere, mark, setHandler } from './error-flow.js';
+import type { Frame, Machine } from './machine.js';
+import { noteEffect } from './reactions.js';
+
+/** A number that stands for a class of errors. Comparing it is no test of an attempt counter. */
+export const asErrorClass = (m: Machine, value: Value): Value =>
+  value.kind === 'constant' && typeof value.value === 'number'
+    ? m.values.constant(value.value, Flag.ErrorClass)
+    : value;
+
+/** The result of a function. One that has tested an error of its caller's and returns a constant has classified that error. */
+export function classified(m: Machine, state: State, result: Value, site: Site): Value {
+  if (state.errors.length === 0 || result.kind !== 'constant' || isNullish(result) || isModelCode(site.at))
+    return result;
+  const isClassified = ({ choices, handler }: Fault): boolean =>
+    choices.at(-1)?.site.chain.some(({ caller }) => caller === site.caller) === true &&
+    handler?.caller !== site.caller;
+  const errors = errorsWhere(state, ({ faults }) => faults.some(isClassified));
+  const choose = (fault: Fault): Fault => ({
+    ...fault,
+    choices: joinChoices(fault.choices, [{ site, side: undefined }]),
+  });
+  state.updateErrors((error) =>
+    error.bit & errors ? { ...error, faults: error.faults.map(choose) } : error,
+  );
+  return errors === 0 ? result : asErrorClass(m, result);
+}
+
+const handledBy = (state: State, test: (handler: Site) => boolean): number =>
+  errorsWhere(state, ({ faults }) => faults.some(({ handler }) => handler && test(handler)));
+
+/** A handler that returns a status tells its caller of the failure. One that returns the error leaves it to the caller. */
+export function noteResult(m: Machine, state: State, frame: Frame, result: Value, site: Site): void {
+  const value = result.kind === 'promise' ? result.value : result;
+  if (value === m.values.undefined || (result.kind === 'promise' && result.isRejected)) return;
+  const held = errorsIn(m, state, [value]) & caughtErrors(state);
+  if (held !== 0 && frame.parent) {
+    // The caller decides what becomes of an error that is returned to it: the abort before has had its effect.
+    if (value.kind === 'object' && !isModelCode(site.at) && !state.get(value)?.prototype)
+      state.updateErrors((error) => (error.bit & held ? { ...error, abort: undefined } : error));
+    setHandler(state, held & handledBy(state, (handler) => handler.chain.includes(frame.site)), frame.site);
+  }
+  if (isModelCode(site.at) || (value.kind !== 'constant' && value.kind !== 'object')) return;
+  // A return that paths without an error also take, as in a finally block, says nothing.
+  const key = `return ${site.id}`;
+  if (state.isRoutine) m.routine.add(key);
+  else if (!m.routine.has(key))
+    mark(
+      state,
+      ~held & handledBy(state, (handler) => handler.caller === frame.site && isWithin(site, handler)),
+      Status.Returned,
+    );
+  if (!frame.parent) noteEffect(m, state, 'result', frame.site, [value]);
+}
