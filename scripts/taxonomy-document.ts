@@ -94,7 +94,7 @@ export function taxonomyDocument(): Promise<string> {
 
 All rules take the meaning of an error from this table. It restates
 [KIP-1050](https://cwiki.apache.org/confluence/display/KAFKA/KIP-1050%3A+Consistent+error+handling+for+Transactions), and adds the
-other errors that a transactional producer can raise. \`npx kafka-transactions taxonomy NAME\` [looks up one error](handling-map.md#looking-up-an-error).
+other errors that a transactional producer can raise. \`npx kafka-transactions taxonomy NAME\` [looks up one error](command-line.md#taxonomy).
 
 ## Categories
 

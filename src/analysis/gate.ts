@@ -7,6 +7,7 @@ import { codeOf, importsIn } from '../modules/scan.js';
 import { namesClient, providersOf, reaches } from '../modules/source-files.js';
 import { isTestFile } from '../modules/test-files.js';
 import type { Settings } from '../settings.js';
+import { generatedKindOf, MAX_SOURCE_BYTES } from './generated-code.js';
 import { loadCore } from './load-core.js';
 import type { Environment } from './run-checks.js';
 
@@ -18,6 +19,9 @@ export const SKIP_REASONS = {
     'it has no Kafka transaction of its own, and neither its package nor its workspace depends on a Kafka client',
   'no-transaction': 'there is no Kafka transaction in it or in the files that it imports',
   'transaction-not-used': 'it uses none of the functions of its imports that begin or end a transaction',
+  'too-large': `it is larger than ${MAX_SOURCE_BYTES / 1e6} MB`,
+  bundle: 'it is a bundle',
+  minified: 'it is minified',
 } as const;
 
 export type SkipReason = keyof typeof SKIP_REASONS;
@@ -57,6 +61,8 @@ export function reasonToSkip(
 ): SkipReason | undefined {
   const { text } = sourceCode;
   if (!settings.testFiles && isTestFile(file, cwd)) return 'test-file';
+  const generated = generatedKindOf(text);
+  if (generated) return generated;
   if (settings.types && loadCore().checkedTypesOf(sourceCode) && hasTransactionalWord(text)) return undefined;
   if (hasOwnEvidence(text, settings) && hasOwnEvidence(codeOf(text), settings)) return undefined;
   if (root === undefined) return 'imports-not-followed';

@@ -7,11 +7,13 @@ import { NAMESPACE } from '../configs/index.js';
 import { installedESLint, linterClasses } from '../modules/linter.js';
 import { typescriptParser } from '../modules/typescript-parser.js';
 import { SETTINGS_KEY, settingsOf } from '../settings.js';
+import { nameOf } from './paths.js';
 import { reasonOf, UsageError } from './usage-error.js';
 
 /** The options of every command that reads source files. */
 export const CONFIGURATION_OPTIONS = {
   config: { type: 'string', short: 'c' },
+  'config-lookup': { type: 'boolean', default: true },
   settings: { type: 'string' },
 } as const;
 
@@ -39,6 +41,8 @@ export interface Configuration {
   readonly Linter: typeof Linter;
   /** Messages about configuration that is there but does not apply. It grows as files are looked up. */
   readonly warnings: ReadonlySet<string>;
+  /** Where the configuration has come from. It grows likewise. */
+  readonly sources: ReadonlySet<string>;
   /**
    * Undefined for a file that the ESLint configuration ignores.
    *
@@ -46,6 +50,9 @@ export interface Configuration {
    */
   readonly configOf: (file: string) => Promise<FileConfig | undefined>;
 }
+
+export const sourcesText = ({ sources }: Configuration): string =>
+  `Configuration: ${[...sources].join(', ') || 'the defaults'}.`;
 
 const SCRIPTS = {
   files: ['**/*.{js,mjs,cjs,jsx}'],
@@ -125,10 +132,13 @@ export async function loadConfiguration(options: ConfigurationOptions): Promise<
   const { Linter } = project ?? linterClasses();
   let eslint = project?.eslint;
   const warnings = new Set(findsConfig && !eslint ? unusedConfigWarnings(cwd) : []);
+  const sources = new Set(settings === undefined ? [] : ['--settings']);
 
   async function configOf(file: string): Promise<FileConfig | undefined> {
     try {
       const found = eslint ? ((await eslint.calculateConfigForFile(file)) as unknown) : defaultsOf(file);
+      const source = await eslint?.findConfigFile(file);
+      if (source !== undefined) sources.add(nameOf(source, cwd));
       return found ? fileConfigOf(found, settings) : undefined;
     } catch (error) {
       if (config !== undefined || !lacksPackage(error))
@@ -139,5 +149,5 @@ export async function loadConfiguration(options: ConfigurationOptions): Promise<
       return configOf(file);
     }
   }
-  return { cwd, Linter, warnings, configOf };
+  return { cwd, Linter, warnings, sources, configOf };
 }

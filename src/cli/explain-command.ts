@@ -1,12 +1,11 @@
 import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { withVisibleControls } from '../map/control-characters.js';
-import { CONFIGURATION_OPTIONS, loadConfiguration } from './configuration.js';
+import { CONFIGURATION_OPTIONS, loadConfiguration, sourcesText } from './configuration.js';
 import { explainedFile } from './explain-file.js';
 import { explanationLines } from './explain-text.js';
 import { EXPLAIN_HELP } from './help.js';
 import { parsed } from './options.js';
-import { writeMessages } from './output.js';
+import { textOf, writeMessages, writeResult } from './output.js';
 import { readSourceFile } from './source-file.js';
 import type { Io } from './terminal-io.js';
 import { UsageError } from './usage-error.js';
@@ -38,15 +37,23 @@ export async function explainCommand(args: readonly string[], io: Io): Promise<n
   if (argument === undefined || positionals.length > 1)
     throw new UsageError('Name one file, as FILE or FILE:LINE.');
   const { path, line } = targetOf(argument, io.cwd);
-  const configuration = await loadConfiguration({ ...values, cwd: io.cwd, findsConfig: true });
+  const configuration = await loadConfiguration({
+    ...values,
+    cwd: io.cwd,
+    findsConfig: values['config-lookup'],
+  });
   const file = await readSourceFile(path, configuration);
+  writeMessages([...configuration.warnings], io);
+  if ('kind' in file) {
+    writeMessages([`${file.file}: ${file.message}`], io);
+    return file.kind === 'ignored' ? 2 : 0;
+  }
   const explained = 'failure' in file ? file : explainedFile(file, line, values.ir ?? false);
-  writeMessages(configuration.warnings, io);
   if ('failure' in explained) {
     writeMessages([explained.message], io);
     return 2;
   }
-  io.stdout.write(`${explanationLines(explained).map(withVisibleControls).join('\n')}\n`);
+  writeResult(textOf([...explanationLines(explained), '', sourcesText(configuration)]), undefined, io);
   const reports = [...explained.transactions.flatMap((one) => one.reports), ...explained.others];
   return reports.some(({ suppressed }) => !suppressed) ? 1 : 0;
 }

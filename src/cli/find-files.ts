@@ -1,8 +1,10 @@
 /* Finds the source files that the arguments of a command name. */
-import { existsSync, readdirSync, readFileSync, statSync, type Stats } from 'node:fs';
-import { dirname, join, parse, relative, resolve, sep } from 'node:path';
-import ignore, { type Ignore } from 'ignore';
+import { readdirSync } from 'node:fs';
+import { join, parse, resolve, sep } from 'node:path';
 import { Minimatch } from 'minimatch';
+import { realPathOf } from '../modules/file-system.js';
+import { ignoredIn, isIgnored, listOf, type Ignored } from './ignored-paths.js';
+import { nameOf, statOf } from './paths.js';
 import { reasonOf, UsageError } from './usage-error.js';
 
 const SOURCE_FILE = /\.(?:[cm]?[jt]s|[jt]sx)$/;
@@ -18,74 +20,21 @@ export interface FoundFiles {
   readonly errors: readonly string[];
 }
 
-/** Patterns in the syntax of .gitignore, and the folder that they are relative to. */
-interface IgnoreList {
-  readonly folder: string;
-  readonly patterns: Ignore;
-}
-
-/** A path relative to a folder, with forward slashes. */
-export const nameOf = (path: string, folder: string): string => relative(folder, path).split(sep).join('/');
-
-function statOf(path: string): Stats | undefined {
-  try {
-    return statSync(path);
-  } catch {
-    return undefined;
+/** Keeps one path to each file: its own if that is among them, and otherwise the first link. */
+function distinct(paths: readonly string[]): string[] {
+  const chosen = new Map<string, string>();
+  for (const path of paths) {
+    const real = realPathOf(path);
+    if (path === real || !chosen.has(real)) chosen.set(real, path);
   }
+  return [...chosen.values()];
 }
 
-const listOf = (folder: string, patterns: Parameters<Ignore['add']>[0]): IgnoreList => ({
-  folder,
-  patterns: ignore({ ignorecase: false, allowRelativePaths: true }).add(patterns),
-});
-
-const listsIn = (folder: string): IgnoreList[] =>
-  ['.git/info/exclude', '.gitignore']
-    .map((name) => join(folder, name))
-    .filter((file) => statOf(file)?.isFile())
-    .map((file) => listOf(folder, readFileSync(file, 'utf8')));
-
-/** As in git, the last list that mentions a path decides. */
-function isIgnored(path: string, isFolder: boolean, lists: readonly IgnoreList[]): boolean {
-  for (const { folder, patterns } of lists.toReversed()) {
-    const { ignored, unignored } = patterns.test(nameOf(path, folder) + (isFolder ? '/' : ''));
-    if (ignored || unignored) return ignored;
-  }
-  return false;
-}
-
-/** A list for use inside a folder that a later list has brought back. Without this, it would still ignore all that is in there. */
-function listInside(folder: string, list: IgnoreList): IgnoreList {
-  const name = `${nameOf(folder, list.folder)}/`;
-  return list.patterns.ignores(name)
-    ? listOf(list.folder, [list.patterns, `!/${name.replaceAll(/[\\*?[]/g, '\\$&')}`])
-    : list;
-}
-
-/** The root of the git repository that a folder is in. */
-export function repositoryOf(folder: string): string | undefined {
-  if (existsSync(join(folder, '.git'))) return folder;
-  return dirname(folder) === folder ? undefined : repositoryOf(dirname(folder));
-}
-
-/** The lists of the folders above one: up to the root of its repository or, without one, to the working directory. */
-function listsAbove(start: string, cwd: string): IgnoreList[] {
-  const folders = [start];
-  for (let at = start; dirname(at) !== at; at = dirname(at)) folders.push(dirname(at));
-  const lists = folders
-    .slice(1, folders.indexOf(repositoryOf(start) ?? cwd) + 1)
-    .reverse()
-    .flatMap(listsIn);
-  // Whoever names an ignored folder wants its files.
-  return isIgnored(start, true, lists) ? [] : lists;
-}
-
-/** The folder in which a glob's first wildcard stands, and a test for the paths below it. */
+/** The longest start of a glob that exists as it is written, such as `app/[id]`, and a test for the paths below it. */
 function globOf(pattern: string, cwd: string): { folder: string; glob: Minimatch } {
   const { root } = parse(pattern);
   const parts = pattern.slice(root.length).split(sep).join('/').split('/');
-  const first = parts.findIndex((part) => /[*?[{(]/.test(part));
+  const first = parts.findIndex((_, index) => !statOf(resolve(cwd, root, ...parts.slice(0, index + 1))));
   const fixed = first < 0 ? parts.length - 1 : first;
   return {
     folder: resolve(cwd, root, ...parts.slice(0, fixed)),
@@ -109,21 +58,16 @@ export function findFiles(
   const named = new Set<string>();
   const errors: string[] = [];
 
-  function filesIn(folder: string, above: readonly IgnoreList[], isWanted: IsWanted): string[] {
+  function filesIn(folder: string, isWanted: IsWanted, outer?: Ignored): string[] {
     try {
-      const lists = [...above, ...listsIn(folder)];
+      const ignored = ignoredIn(folder, cwd, outer);
       return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
         const path = join(folder, entry.name);
         const isFolder = entry.isDirectory();
         if (NOT_SOURCE.test(entry.name) || !(isFolder || SOURCE_FILE.test(entry.name))) return [];
-        if (!isWanted(path, isFolder) || [lists, exclusions].some((all) => isIgnored(path, isFolder, all)))
+        if (!isWanted(path, isFolder) || [ignored, exclusions].some((all) => isIgnored(path, isFolder, all)))
           return [];
-        if (isFolder)
-          return filesIn(
-            path,
-            lists.map((list) => listInside(path, list)),
-            isWanted,
-          );
+        if (isFolder) return filesIn(path, isWanted, ignored);
         return entry.isFile() || statOf(path)?.isFile() ? path : [];
       });
     } catch (error) {
@@ -144,7 +88,7 @@ export function findFiles(
     const { folder, glob } = stats ? { folder: path, glob: undefined } : globOf(argument, cwd);
     const isWanted: IsWanted = (one, isFolder) => glob?.match(nameOf(one, folder), isFolder) ?? true;
     const errorsBefore = errors.length;
-    const files = statOf(folder)?.isDirectory() ? filesIn(folder, listsAbove(folder, cwd), isWanted) : [];
+    const files = statOf(folder)?.isDirectory() ? filesIn(folder, isWanted) : [];
     if (files.length === 0 && errors.length === errorsBefore)
       throw new UsageError(
         `No files matching '${argument}' were found.${stats ? ' Ignored files do not count.' : ''}`,
@@ -152,7 +96,7 @@ export function findFiles(
     return files.sort();
   }
 
-  return { files: [...new Set(args.flatMap(filesOf))], named, errors };
+  return { files: distinct(args.flatMap(filesOf)), named, errors };
 }
 
 type IsWanted = (path: string, isFolder: boolean) => boolean;

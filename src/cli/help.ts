@@ -8,6 +8,7 @@ Commands:
   check [paths...]    report the mistakes in a project; needs no configuration
   explain <file>      why there is no report: what the analysis saw, and where it stopped
   map <files...>      for each transaction, what happens after each error
+  rule [name]         print a rule's page, or list the rules
   runner              print a module that runs transactions and recovers from their errors
   taxonomy [error]    the errors of KIP-1050, or one of them: its category, what to do,
                       and how each client spells it
@@ -25,19 +26,29 @@ Exit codes:
 export const CHECK_HELP = `Usage: ${NAME} check [options] [files, folders or globs...]
 
 Runs the rules on the JavaScript and TypeScript files of the given paths, by default of
-the working directory, and says how many transactions it found. It honours .gitignore and
-eslint-disable comments, and needs neither an ESLint configuration nor a parser.
+the working directory, and says how many transactions it found. It honours .gitignore,
+eslint-disable comments and eslint-suppressions.json, and needs no configuration.
 
 Options:
       --preset NAME     strict (the default) or recommended
+      --rule NAME:LEVEL set one rule to off, warn or error; can be repeated
       --fix             apply the autofixes
-  -f, --format NAME     terminal (the default), json, sarif, or github for annotations
+      --diff            print the changes of --fix as a patch, and write nothing
+      --unsafe-fixes    with --fix or --diff, also take each report's first suggestion
+  -f, --format NAME     terminal (the default), concise, json, sarif, github or gitlab
   -o, --output FILE     write to a file instead of the terminal
       --settings JSON   the plugin's settings: a JSON file, or a JSON object
   -c, --config FILE     take the settings, parsers and ignore patterns from an ESLint
                         configuration; the preset still chooses the rules
       --ignore-pattern PATTERN
                         leave out files, in the syntax of .gitignore; can be repeated
+      --suppress-all    record the current errors, so that only new ones are reported
+      --suppress-rule NAME
+                        record those of one rule; can be repeated
+      --prune-suppressions
+                        remove the recorded errors that no longer occur
+      --suppressions-location FILE
+                        the file to use instead of eslint-suppressions.json
       --quiet           leave out warnings
       --max-warnings N  exit with 1 if there are more warnings
       --color           force colour, or turn it off with --no-color
@@ -60,6 +71,8 @@ The file is parsed and configured as by map.
 Options:
       --ir            also print the functions as the analysis executes them
   -c, --config FILE   the ESLint configuration to use instead of the project's
+      --no-config-lookup
+                      do not execute the project's ESLint configuration, like check
       --settings JSON the plugin's settings: a JSON file, or a JSON object
   -h, --help          show this help
 
@@ -88,6 +101,8 @@ Options:
       --html          print a self-contained HTML page
   -o, --output FILE   write to a file instead of the terminal
   -c, --config FILE   the ESLint configuration to use instead of the project's
+      --no-config-lookup
+                      do not execute the project's ESLint configuration, like check
       --settings JSON the plugin's settings: a JSON file, or a JSON object
       --color         force colour, or turn it off with --no-color; by default it is on
                       in a terminal unless NO_COLOR is set
@@ -97,6 +112,11 @@ Exit codes:
   0  no cell is wrong
   1  a cell is wrong
   2  invalid usage, or a file could not be read or parsed
+`;
+
+export const RULE_HELP = `Usage: ${NAME} rule [name]
+
+Prints a rule's page: what it reports, why, and how to fix it. Without a name, lists the rules.
 `;
 
 export const TAXONOMY_HELP = `Usage: ${NAME} taxonomy [options] [error]

@@ -4,11 +4,11 @@ import { jsonText } from '../map/json.js';
 import { markdownText } from '../map/markdown.js';
 import { totalsOf } from '../map/totals.js';
 import { terminalText } from '../map/terminal.js';
-import { CONFIGURATION_OPTIONS, loadConfiguration } from './configuration.js';
+import { CONFIGURATION_OPTIONS, loadConfiguration, sourcesText } from './configuration.js';
 import { MAP_HELP } from './help.js';
 import { mappedFiles } from './mapped-files.js';
 import { parsed } from './options.js';
-import { writeMessages, writeResult } from './output.js';
+import { textOf, writeMessages, writeResult } from './output.js';
 import { progressOn } from './progress.js';
 import { painter, wantsColor, widthOf, type Io } from './terminal-io.js';
 import { UsageError } from './usage-error.js';
@@ -34,9 +34,15 @@ export async function mapCommand(args: readonly string[], io: Io): Promise<numbe
   const formats = (['json', 'markdown', 'html'] as const).filter((format) => values[format]);
   if (formats.length > 1) throw new UsageError(`--${formats.join(' and --')} cannot be combined.`);
   if (positionals.length === 0) throw new UsageError('No files given: name files, folders or globs.');
-  const configuration = await loadConfiguration({ ...values, cwd: io.cwd, findsConfig: true });
+  const configuration = await loadConfiguration({
+    ...values,
+    cwd: io.cwd,
+    findsConfig: values['config-lookup'],
+  });
   const progress = progressOn(io);
-  const { maps, errors } = await mappedFiles(positionals, configuration, progress).finally(progress.clear);
+  const { maps, errors, skipped } = await mappedFiles(positionals, configuration, progress).finally(
+    progress.clear,
+  );
   const rows = values.rows ?? false;
   const text = {
     json: () => jsonText(maps, manifest.version),
@@ -47,10 +53,11 @@ export async function mapCommand(args: readonly string[], io: Io): Promise<numbe
         rows,
         width: widthOf(io),
         paint: painter(values.output === undefined && wantsColor(values.color, io)),
-      }),
+      }) + textOf([sourcesText(configuration)]),
   }[formats[0] ?? 'terminal']();
   writeResult(text, values.output, io);
-  writeMessages([...configuration.warnings, ...errors], io);
+  if (formats.length > 0 && configuration.sources.size > 0) writeMessages([sourcesText(configuration)], io);
+  writeMessages([...configuration.warnings, ...skipped, ...errors], io);
   if (errors.length > 0) return 2;
   return totalsOf(maps).cells.wrong > 0 ? 1 : 0;
 }

@@ -12,6 +12,8 @@ export interface MappedFiles {
   readonly maps: readonly HandlingMap[];
   /** One message for each file that could not be mapped. */
   readonly errors: readonly string[];
+  /** One message for each bundle, minified or oversized file. */
+  readonly skipped: readonly string[];
 }
 
 function mapOf(file: SourceFile): HandlingMap | Failure {
@@ -39,10 +41,15 @@ export async function mappedFiles(
 ): Promise<MappedFiles> {
   const maps: HandlingMap[] = [];
   const errors: string[] = [];
+  const skipped: string[] = [];
   for await (const file of selectedFiles({ paths }, configuration, progress)) {
+    if (typeof file !== 'string' && 'kind' in file) {
+      (file.kind === 'ignored' ? errors : skipped).push(`${file.file}: ${file.message}`);
+      continue;
+    }
     const map = typeof file === 'string' ? { message: file } : mapOf(file);
     if ('message' in map) errors.push(map.message);
     else maps.push(map);
   }
-  return { maps, errors };
+  return { maps, errors, skipped };
 }

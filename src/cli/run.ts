@@ -1,11 +1,12 @@
 import manifest from '../../package.json' with { type: 'json' };
-import { withVisibleControls } from '../map/control-characters.js';
 import { asOneRun } from '../modules/epoch.js';
 import { checkCommand } from './check/command.js';
 import { explainCommand } from './explain-command.js';
 import { HELP } from './help.js';
 import { mapCommand } from './map-command.js';
 import { parsed } from './options.js';
+import { writeMessages } from './output.js';
+import { ruleCommand } from './rule-command.js';
 import { runnerCommand } from './runner-command.js';
 import { taxonomyCommand } from './taxonomy-command.js';
 import type { Io } from './terminal-io.js';
@@ -15,6 +16,7 @@ const COMMANDS: Readonly<Record<string, (args: readonly string[], io: Io) => num
   check: checkCommand,
   explain: explainCommand,
   map: mapCommand,
+  rule: ruleCommand,
   runner: runnerCommand,
   taxonomy: taxonomyCommand,
 };
@@ -42,8 +44,7 @@ export async function run(args: readonly string[], io: Io): Promise<number> {
     return 0;
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    const message = error.message.split('\n').map(withVisibleControls).join('\n');
-    io.stderr.write(`kafka-transactions: ${message}\n`);
+    writeMessages(`kafka-transactions: ${error.message}`.split('\n'), io);
     const help = first !== undefined && Object.hasOwn(COMMANDS, first) ? `${first} --help` : '--help';
     io.stderr.write(`Try: kafka-transactions ${help}\n`);
     return 2;

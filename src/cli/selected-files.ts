@@ -2,7 +2,7 @@
 import type { Configuration } from './configuration.js';
 import { findFiles } from './find-files.js';
 import type { Progress } from './progress.js';
-import { readSourceFile, type SourceFile } from './source-file.js';
+import { readSourceFile, type SkippedFile, type SourceFile } from './source-file.js';
 import { UsageError } from './usage-error.js';
 
 export interface Selection {
@@ -13,7 +13,7 @@ export interface Selection {
 }
 
 /**
- * Yields each file, or a message for one that cannot be read. A file that the ESLint configuration ignores is an error only if it is named.
+ * Yields each file, or a message for one that cannot be read. A file that the ESLint configuration ignores is yielded only if it is named.
  *
  * @throws UsageError if a path matches nothing, or the configuration is wrong.
  */
@@ -21,16 +21,17 @@ export async function* selectedFiles(
   { paths, excluded }: Selection,
   configuration: Configuration,
   progress: Progress,
-): AsyncGenerator<SourceFile | string> {
+): AsyncGenerator<SourceFile | SkippedFile | string> {
   const { files, named, errors } = findFiles(paths, configuration.cwd, excluded);
   yield* errors;
   let ignored = 0;
   for (const [index, path] of files.entries()) {
     const file = await readSourceFile(path, configuration);
-    if (!('failure' in file)) {
+    if ('failure' in file) yield file.message;
+    else if ('text' in file) {
       progress.show('Reading', index, files.length, file.name);
       yield file;
-    } else if (file.failure !== 'ignored' || named.has(path)) yield file.message;
+    } else if (file.kind !== 'ignored' || named.has(path)) yield file;
     else ignored++;
   }
   if (ignored > 0 && ignored === files.length)

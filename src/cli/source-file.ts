@@ -3,16 +3,18 @@
  * `analysisOf(sourceCode, context)`. Each gives a `Failure` instead if it cannot.
  */
 import { isUtf8 } from 'node:buffer';
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { dirname, extname } from 'node:path';
 import type { TSESLint } from '@typescript-eslint/utils';
 import type { Linter, Rule } from 'eslint';
+import { SKIP_REASONS } from '../analysis/gate.js';
+import { generatedKindOf, MAX_SOURCE_BYTES, type GeneratedKind } from '../analysis/generated-code.js';
 import type { FileContext } from '../analysis/index.js';
 import { ConfigurationError } from '../configuration-error.js';
 import { isInside } from '../modules/file-system.js';
 import { typescriptParser } from '../modules/typescript-parser.js';
 import type { Configuration, FileConfig } from './configuration.js';
-import { nameOf } from './find-files.js';
+import { nameOf } from './paths.js';
 import { reasonOf, UsageError } from './usage-error.js';
 
 export interface SourceFile {
@@ -29,9 +31,18 @@ export interface SourceFile {
 
 /** Why a file was not read. */
 export interface Failure {
-  /** `ignored`: by the ESLint configuration. `crashed`: a parser or a rule threw. */
-  readonly failure: 'ignored' | 'unreadable' | 'syntax' | 'crashed';
+  /** `crashed`: a parser or a rule threw. */
+  readonly failure: 'unreadable' | 'syntax' | 'crashed';
   /** A line for the user. It starts with the file's name. */
+  readonly message: string;
+  readonly line?: number | undefined;
+}
+
+/** A file that is left out on purpose. */
+export interface SkippedFile {
+  /** `ignored`: by the ESLint configuration. */
+  readonly kind: 'ignored' | GeneratedKind;
+  readonly file: string;
   readonly message: string;
 }
 
@@ -70,14 +81,22 @@ function decoded(bytes: Buffer): string {
 export async function readSourceFile(
   path: string,
   configuration: Configuration,
-): Promise<SourceFile | Failure> {
+): Promise<SourceFile | SkippedFile | Failure> {
   const name = nameOf(path, configuration.cwd);
   const config = await configuration.configOf(path);
   if (!config)
-    return { failure: 'ignored', message: `${name}: The file is ignored by the ESLint configuration.` };
+    return { kind: 'ignored', file: name, message: 'The file is ignored by the ESLint configuration.' };
+  const skipped = (kind: GeneratedKind): SkippedFile => ({
+    kind,
+    file: name,
+    message: `The file is not analysed, because ${SKIP_REASONS[kind]}.`,
+  });
   try {
+    if (statSync(path).size > MAX_SOURCE_BYTES) return skipped('too-large');
     const bytes = readFileSync(path);
-    return { path, name, text: decoded(bytes), isUtf8: isUtf8(bytes), config, configuration };
+    const text = decoded(bytes);
+    const kind = generatedKindOf(text);
+    return kind ? skipped(kind) : { path, name, text, isUtf8: isUtf8(bytes), config, configuration };
   } catch (error) {
     return { failure: 'unreadable', message: `${name}: Cannot read the file: ${reasonOf(error)}` };
   }
@@ -130,7 +149,7 @@ function lintWith(
   if (fatal ?? !parsed) {
     const { line, column, message = 'The file does not parse.' } = fatal ?? messages[0] ?? {};
     const place = [file.name, line, column].filter((part) => part !== undefined).join(':');
-    return { failure: 'syntax', message: `${place} ${message}` };
+    return { failure: 'syntax', message: `${place} ${message}`, line };
   }
   const { getSuppressedMessages } = linter as unknown as {
     getSuppressedMessages: () => Linter.LintMessage[];
@@ -143,6 +162,10 @@ function lintWith(
   };
 }
 
+const FLOW_ADVICE = 'Flow needs a parser of its own: pass an ESLint configuration that has one with --config';
+
+const isFlow = ({ text }: SourceFile): boolean => /^[/* \t]+@(?:no)?flow\b/m.test(text);
+
 /** Parses a file and runs rules on it. Nothing is written. */
 export function lintSourceFile(file: SourceFile, ruleSet: RuleSet): LintedFile | Failure {
   const { languageOptions } = file.config;
@@ -151,7 +174,10 @@ export function lintSourceFile(file: SourceFile, ruleSet: RuleSet): LintedFile |
     if (!('failure' in first) || !/\.[cm]?jsx?$/.test(file.path)) return first;
     // TypeScript's parser also takes JavaScript that is not a standard module: sloppy scripts, decorators and type annotations.
     const second = lintWith({ parser: typescriptParser }, file, ruleSet);
-    return 'failure' in second ? first : second;
+    if (!('failure' in second)) return second;
+    // The parser that gets further is the one that knows the file's dialect.
+    const failure = (second.line ?? 0) > (first.line ?? 0) ? second : first;
+    return isFlow(file) ? { ...failure, message: `${failure.message} (${FLOW_ADVICE})` } : failure;
   } catch (error) {
     return crashOf(file, error);
   }

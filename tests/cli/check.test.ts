@@ -4,37 +4,10 @@ import path from 'node:path';
 import * as parser from '@typescript-eslint/parser';
 import { ESLint } from 'eslint';
 import { describe, expect, it } from 'vitest';
-import type { CheckResult } from '../../src/cli/check/result.js';
 import plugin from '../../src/index.js';
+import { checked, CORRECT, FLOATING, placesIn, read, RULE } from './checked.js';
 import { invoked, plain } from './invoked.js';
 import { project } from './project.js';
-
-const KAFKAJS = `import { Kafka } from 'kafkajs';
-const producer = new Kafka({ brokers: ['b'] }).producer({ transactionalId: 't', idempotent: true, maxInFlightRequests: 1 });
-`;
-const body = (commit: string): string => `export async function publish(value) {
-  try {
-    const tx = await producer.transaction();
-    ${commit}
-  } catch (error) {
-    process.exit(1);
-  }
-}
-`;
-const CORRECT = KAFKAJS + body('await tx.commit();');
-/** One mistake on line 6, which has an autofix. */
-const FLOATING = KAFKAJS + body('tx.commit();');
-const RULE = 'no-floating-transaction-call';
-
-const read = (folder: string, file: string): string => readFileSync(path.join(folder, file), 'utf8');
-
-async function checked(folder: string, ...args: string[]): Promise<CheckResult & { code: number }> {
-  const { code, out } = await invoked(['check', '--format', 'json', ...args], folder);
-  return { code, ...(JSON.parse(out) as CheckResult) };
-}
-
-const placesIn = ({ reports }: CheckResult): string[] =>
-  reports.map(({ file, line, rule }) => `${file}:${line} ${rule}`);
 
 describe('kafka-transactions check', () => {
   it('shows each report with its source line, and ends with what it covered', async () => {
@@ -44,9 +17,12 @@ describe('kafka-transactions check', () => {
 
     expect({ code, err }).toEqual({ code: 1, err: '' });
     expect(lines[0]).toBe(`src/a.ts:6:5 error kafka-transactions/${RULE} (fixable)`);
-    expect(lines.slice(-6)).toEqual([
+    expect(lines.slice(-9)).toEqual([
       '  6 │ tx.commit();',
       '    │ ^^^^^^^^^^^',
+      '  help: Await or return it.',
+      '',
+      `To read about a rule: kafka-transactions rule ${RULE}`,
       '',
       '1 error, 1 fixable with --fix.',
       'Checked 2 transactions in 2 of 3 source files, with kafkajs. Skipped 1 test file.',
@@ -144,6 +120,43 @@ describe('kafka-transactions check', () => {
     expect(await checked(folder, '--max-warnings', '0')).toMatchObject({ code: 1 });
   });
 
+  it('says that --quiet hides the warnings that fail the run', async () => {
+    const args = ['check', '--rule', `${RULE}:warn`, '--quiet', '--max-warnings', '0'];
+    const { code, out, err } = await invoked(args, project({ 'a.js': FLOATING }));
+
+    expect({ code, err }).toEqual({ code: 1, err: 'Found 1 warning, and --max-warnings allows 0.\n' });
+    expect(out).toMatch(/^No errors, 1 warning hidden by --quiet\./);
+  });
+
+  it('turns one rule off or on', async () => {
+    const folder = project({ 'a.js': FLOATING.replace("'t'", 'crypto.randomUUID()') });
+    const rules = [`--rule=kafka-transactions/${RULE}: off`, '--rule=valid-transactional-producer:error'];
+
+    expect(placesIn(await checked(folder, '--preset=recommended', ...rules))).toEqual([
+      'a.js:2 valid-transactional-producer',
+    ]);
+  });
+
+  it('passes a named file that the configuration ignores, with a note', async () => {
+    const folder = project({ 'a.js': FLOATING, 'lint.mjs': "export default [{ ignores: ['a.js'] }];" });
+
+    expect(await checked(folder, '-c', 'lint.mjs', 'a.js')).toMatchObject({
+      code: 0,
+      notes: [{ kind: 'ignored', file: 'a.js' }],
+    });
+  });
+
+  it.each([
+    [
+      'Flow as the cause',
+      `// @flow\n${CORRECT}type Order = {| +id: string |};`,
+      /^a\.js:12:.*Flow needs a parser/,
+    ],
+    ['the line of an error after a decorator', `@sealed class A {}\n${CORRECT}let = = ;`, /^a\.js:12:/],
+  ])('names %s', async (_, text, message) => {
+    expect((await invoked(['check'], project({ 'a.js': text }))).err).toMatch(message);
+  });
+
   it("takes settings from JSON or from an ESLint configuration, but does not run the project's own", async () => {
     const settings = JSON.stringify({ modules: { '@acme/kafka': 'kafkajs' } });
     const folder = project({
@@ -172,7 +185,16 @@ describe('kafka-transactions check', () => {
     [['none'], "No files matching 'none' were found."],
     [['a.json'], "'a.json' is not a JavaScript or TypeScript file."],
     [['--preset', 'all'], "--preset is 'all', but must be one of strict, recommended."],
-    [['--format', 'xml'], "--format is 'xml', but must be one of terminal, json, sarif, github."],
+    [
+      ['--format', 'xml'],
+      "--format is 'xml', but must be one of terminal, concise, json, sarif, github, gitlab.",
+    ],
+    [['--rule', 'none:off'], "There is no rule 'none'."],
+    [['--rule', RULE], 'but must be NAME:off|warn|error.'],
+    [['--rule', `${RULE}:on`], "is 'on', but must be one of off, warn, error."],
+    [['--diff', '--suppress-all'], '--diff and --suppress-all cannot be combined.'],
+    [['--suppressions-location', 'none.json'], 'Cannot use the suppressions in none.json: ENOENT'],
+    [['--suppressions-location', 'a.json', '--suppress-all'], 'Expected an object, but found 1.'],
     [['--max-warnings', 'few'], "--max-warnings is 'few', but must be a whole number."],
     [['--settings', 'none.json'], 'Cannot use the settings in none.json: ENOENT'],
     [['--settings', 'a.json'], "Cannot use the settings in a.json: settings['kafka-transactions'].log is 1"],
@@ -180,7 +202,7 @@ describe('kafka-transactions check', () => {
     [['--settings', '{ "types": true }'], 'but the parser gives no type information'],
     [['--config', 'none.mjs'], 'none.mjs'],
     [['--config', 'all.mjs'], "The ESLint configuration ignores all files matching '.'."],
-    [['--output', 'none/out.txt'], 'Cannot write'],
+    [['--output', 'a.js/out.txt'], 'Cannot write'],
   ])('%j is an error that says what is wrong', async (args, message) => {
     const folder = project({
       'a.js': CORRECT,
@@ -252,11 +274,66 @@ describe('the formats of check', () => {
   const output = (format: string): ReturnType<typeof invoked> =>
     invoked(['check', '--format', format], path.join(folder(), 'app'));
 
-  it.each(['terminal', 'json', 'sarif', 'github'])('%s has no control characters', async (format) => {
-    const { out, err } = await output(format);
+  it.each(['terminal', 'concise', 'json', 'sarif', 'github', 'gitlab'])(
+    '%s has no control characters',
+    async (format) => {
+      const { out, err } = await output(format);
 
-    expect(out).toContain('no-dead-error-check');
-    expect(out + err).not.toMatch(/(?!\n)[\p{Cc}\p{Bidi_Control}]/u);
+      expect(out).toContain('no-dead-error-check');
+      expect(out + err).not.toMatch(/(?!\n)[\p{Cc}\p{Bidi_Control}]/u);
+    },
+  );
+
+  it.each(['check', 'check -f concise', 'check -f json', 'check --diff', 'map .', 'explain ::notice::a.js'])(
+    '%s prints nothing that a CI runner would execute',
+    async (command) => {
+      const text = FLOATING.replace(
+        'commit();',
+        'commit(); /* ##[error] ##vso[task.complete]\n::error::x */',
+      );
+      const { out, err } = await invoked(
+        command.split(' '),
+        project({ '::notice::a.js': text, '::error::b.js': `${text}}` }),
+      );
+
+      expect(out).toContain('notice::a.js');
+      expect(out + err).not.toMatch(/^\s*::|##\w*\[/m);
+    },
+  );
+
+  it('concise has one line for each report', async () => {
+    const { out } = await invoked(['check', '-f', 'concise'], project({ 'a.js': FLOATING }));
+
+    expect(out).toMatch(/^a\.js:6:5 error \S+ \(fixable\) The promise .* Await or return it\.\n1 error/);
+  });
+
+  it('gitlab has fingerprints that differ between equal lines, and stay when lines move', async () => {
+    const twice = FLOATING + FLOATING.slice(FLOATING.indexOf('export')).replace('publish', 'again');
+    const issuesIn = async (text: string): Promise<{ fingerprint: string }[]> => {
+      const cwd = project({ 'a.js': text });
+      await invoked(['check', '-f', 'gitlab', '-o', 'new/folder/report.json'], cwd);
+      return JSON.parse(read(cwd, 'new/folder/report.json')) as { fingerprint: string }[];
+    };
+    const issues = await issuesIn(twice);
+
+    expect(issues[0]).toMatchObject({
+      check_name: `kafka-transactions/${RULE}`,
+      severity: 'major',
+      location: { path: 'a.js', lines: { begin: 6 } },
+    });
+    expect(new Set(issues.map(({ fingerprint }) => fingerprint)).size).toBe(2);
+    expect(await issuesIn(`\n${twice}`)).toMatchObject(issues.map(({ fingerprint }) => ({ fingerprint })));
+  });
+
+  it('sarif has the rule texts that GitHub requires, and no link to the disk', async () => {
+    const { out } = await output('sarif');
+    const rules = Object.keys(plugin.rules).map(() => ({
+      fullDescription: { text: expect.stringMatching(/^[A-Z].{20,1000}$/) as string },
+      help: { text: expect.stringMatching(/\n\nRun `kafka-transactions rule /) as string },
+    }));
+
+    expect(JSON.parse(out)).toMatchObject({ runs: [{ tool: { driver: { rules } } }] });
+    expect(out).not.toMatch(/file:\/|\]\(\.\./);
   });
 
   it('terminal cuts a long line around the report', async () => {

@@ -37,6 +37,8 @@ describe('stops', () => {
   Reports: none
   Not followed further:
     orders.js:10  errors of send: passed to \`notify\`, which is unknown code
+
+Configuration: the defaults.
 `,
     });
   });
@@ -101,7 +103,7 @@ describe('reports', () => {
   it('are left out with their transaction if it does not concern the line', async () => {
     expect(await explained(SWALLOWING, 'orders.js:2:1')).toMatchObject({
       code: 0,
-      out: 'No transaction concerns orders.js:2. See line 5.\n',
+      out: 'No transaction concerns orders.js:2. See line 5.\n\nConfiguration: the defaults.\n',
     });
   });
 });

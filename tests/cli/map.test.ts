@@ -165,8 +165,8 @@ describe('kafka-transactions map', () => {
     for (const options of [[], ['--rows']]) {
       const { out } = await invoked(['map', 'src', ...options], folder, { isTTY: true, columns });
       const lines = plain(out).split('\n');
-      // The legend and the totals are a line each.
-      const body = lines.slice(0, -3);
+      // The legend, the totals and the configuration are a line each.
+      const body = lines.slice(0, -4);
       expect(body.filter((l) => l.length > columns)).toEqual([]);
       expect(body.some((l) => l.startsWith('┌'))).toBe(columns >= 110 && options.length === 0);
     }
@@ -206,7 +206,7 @@ describe('kafka-transactions map', () => {
     [['map', '--nope', 'src'], "Unknown option '--nope'"],
     [['map', '--json', '--html', 'src'], '--json and --html cannot be combined.'],
     [['map', '--config', 'none.mjs', 'src'], 'none.mjs'],
-    [['map', '-o', 'none/map.txt', 'src/fine.mjs'], 'Cannot write'],
+    [['map', '-o', 'src/fine.mjs/map.txt', 'src/fine.mjs'], 'Cannot write'],
     [['map', '--config', 'wrong.config.mjs', 'wrapped.js'], "settings['kafka-transactions'].modules"],
     [['mop'], "Unknown command 'mop'. The commands are check, "],
   ])('%j is an error that says what is wrong', async (args, message) => {

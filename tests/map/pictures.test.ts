@@ -4,7 +4,6 @@ import path from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { OPERATIONS } from '../../src/taxonomy/index.js';
 import { stepWords, STEP_KINDS } from '../../src/map/words.js';
-import { invoked } from '../cli/invoked.js';
 
 const root = path.resolve(import.meta.dirname, '../..');
 const imageOf = (name: string): string => readFileSync(path.join(root, 'docs/images', name), 'utf8');
@@ -44,13 +43,5 @@ describe('docs/handling-map.md', () => {
     const table = text.slice(text.indexOf('## Steps'), text.indexOf('## Other files'));
 
     for (const words of new Set(shown)) expect(table).toContain(words);
-  });
-
-  it('names every option of the command', async () => {
-    const { out } = await invoked(['map', '--help'], root);
-    const options = [...out.matchAll(/--[a-z-]+/g)].map(([option]) => option);
-
-    expect(options.length).toBeGreaterThan(7);
-    for (const option of options) if (!['--help', '--color'].includes(option)) expect(text).toContain(option);
   });
 });

@@ -88,6 +88,9 @@ it('the gate says why a file is not analysed', () => {
     'orders.test.js': WRONG,
     'topic.js': "import { TOPIC } from './kafka.js';",
     'sum.js': 'export const sum = (a, b) => a + b;',
+    'large.js': `${WRONG}//${'x'.repeat(2_000_000)}`,
+    'bundle.js': `var __commonJS = () => {};\n${WRONG}`,
+    'minified.js': WRONG + ';if(a)b()'.repeat(200),
   });
   const withoutClient = new TestProject({ 'package.json': '{}', 'sum.js': '' });
 
@@ -98,6 +101,7 @@ it('the gate says why a file is not analysed', () => {
     reasonFor(withoutClient, 'sum.js'),
     reasonFor(project, 'sum.js'),
     reasonFor(project, 'topic.js'),
+    ...['large.js', 'bundle.js', 'minified.js'].map((file) => reasonFor(project, file)),
   ]).toEqual(Object.keys(SKIP_REASONS));
 });
 

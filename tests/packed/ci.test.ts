@@ -94,6 +94,20 @@ describe('the stages for continuous integration', () => {
     expect(stdout).toContain(`::error title=${RULE},file=${EXAMPLE},line=12,`);
   });
 
+  it('GitLab: check writes the report of code quality', async () => {
+    const { 'kafka-transactions': job } = parse(await text('gitlab-ci-check.yml')) as {
+      'kafka-transactions': GitLabJob;
+    };
+
+    expect(await run(job.script.at(-1) ?? '', project.folder)).toMatchObject({ status: 1 });
+    expect(JSON.parse(await text(job.artifacts.reports.codequality))).toContainEqual(
+      expect.objectContaining({
+        check_name: RULE,
+        location: { path: EXAMPLE, lines: { begin: 12, end: 12 } },
+      }),
+    );
+  });
+
   it(
     'GitLab: the report of code quality',
     async () => {
@@ -152,6 +166,7 @@ describe('the stages for continuous integration', () => {
 
       expect(await suppressions()).toEqual({ [EXAMPLE]: { [RULE]: { count: 1 } } });
       await succeeds('npx eslint .', folder);
+      await succeeds('npx kafka-transactions check --preset recommended', folder);
 
       const old = await text(EXAMPLE);
       await writeFile(path.join(folder, 'src/again.js'), old);

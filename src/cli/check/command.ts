@@ -1,27 +1,35 @@
-import { resolve } from 'node:path';
-import manifest from '../../../package.json' with { type: 'json' };
-import { withVisibleControls } from '../../map/control-characters.js';
+import { presets } from '../../configs/index.js';
+import { counted } from '../../map/words.js';
+import { asOneRun } from '../../modules/epoch.js';
 import { CONFIGURATION_OPTIONS, loadConfiguration } from '../configuration.js';
-import { nameOf, repositoryOf } from '../find-files.js';
 import { CHECK_HELP } from '../help.js';
 import { parsed } from '../options.js';
-import { writeMessages, writeResult } from '../output.js';
+import { writeMessages } from '../output.js';
 import { progressOn } from '../progress.js';
-import { painter, wantsColor, widthOf, type Io } from '../terminal-io.js';
+import { ruleNamed } from '../rule-pages.js';
+import type { Io } from '../terminal-io.js';
 import { UsageError } from '../usage-error.js';
-import { checkFiles } from './check-files.js';
-import { githubText } from './github.js';
-import { sarifLog } from './sarif.js';
-import { countOf, summaryOf } from './summary.js';
-import { terminalText } from './terminal.js';
+import { applyBaseline, readBaseline } from './baseline.js';
+import { checkFiles, type CheckOptions, type CheckRun } from './check-files.js';
+import { fixFiles } from './fix-files.js';
+import { patchOf } from './patch.js';
+import { FORMATS, printResult } from './print-result.js';
+import { countOf } from './summary.js';
 
 const OPTIONS = {
   preset: { type: 'string', default: 'strict' },
+  rule: { type: 'string', multiple: true },
   fix: { type: 'boolean', default: false },
-  format: { type: 'string', short: 'f', default: 'terminal' },
+  diff: { type: 'boolean', default: false },
+  'unsafe-fixes': { type: 'boolean', default: false },
+  format: { type: 'string', short: 'f' },
   output: { type: 'string', short: 'o' },
   ...CONFIGURATION_OPTIONS,
   'ignore-pattern': { type: 'string', multiple: true },
+  'suppress-all': { type: 'boolean' },
+  'suppress-rule': { type: 'string', multiple: true },
+  'prune-suppressions': { type: 'boolean', default: false },
+  'suppressions-location': { type: 'string' },
   quiet: { type: 'boolean' },
   'max-warnings': { type: 'string' },
   color: { type: 'boolean' },
@@ -29,8 +37,8 @@ const OPTIONS = {
 } as const;
 
 const PRESETS = ['strict', 'recommended'] as const;
-const FORMATS = ['terminal', 'json', 'sarif', 'github'] as const;
-const JSON_SCHEMA_VERSION = 1;
+const LEVELS = ['off', 'warn', 'error'] as const;
+const NOT_WITH_DIFF = ['format', 'suppress-all', 'suppress-rule', 'prune-suppressions'] as const;
 
 function choice<Name extends string>(option: string, value: string, names: readonly Name[]): Name {
   const name = names.find((one) => one === value);
@@ -45,9 +53,16 @@ function warningLimit(value = '-1'): number {
   throw new UsageError(`--max-warnings is '${value}', but must be a whole number.`);
 }
 
-/** JSON.stringify escapes only the C0 controls; the \uXXXX form of the others parses to the same string. */
-const jsonText = (value: object): string =>
-  `${JSON.stringify(value, undefined, 2).split('\n').map(withVisibleControls).join('\n')}\n`;
+function severitiesOf(preset: string, rules: readonly string[] = []): CheckOptions['severities'] {
+  const own = rules.map((rule) => {
+    const [name = '', ...level] = rule.split(':');
+    if (level.length === 0)
+      throw new UsageError(`--rule is '${rule}', but must be NAME:${LEVELS.join('|')}.`);
+    return [name.trim(), choice(`rule ${name}`, level.join(':').trim(), LEVELS)] as const;
+  });
+  const all = [...Object.entries(presets[choice('preset', preset, PRESETS)]), ...own];
+  return Object.fromEntries(all.map(([id, level]) => [ruleNamed(id), level]));
+}
 
 /** `kafka-transactions check`: returns the exit code. */
 export async function checkCommand(args: readonly string[], io: Io): Promise<number> {
@@ -56,35 +71,44 @@ export async function checkCommand(args: readonly string[], io: Io): Promise<num
     io.stdout.write(CHECK_HELP);
     return 0;
   }
-  const format = choice('format', values.format, FORMATS);
+  const conflict = NOT_WITH_DIFF.find((name) => values.diff && values[name]);
+  if (conflict) throw new UsageError(`--diff and --${conflict} cannot be combined.`);
+  const format = values.diff ? 'diff' : choice('format', values.format ?? 'terminal', FORMATS);
   const maxWarnings = warningLimit(values['max-warnings']);
+  const severities = severitiesOf(values.preset, values.rule);
   const options = {
     paths: positionals.length > 0 ? positionals : ['.'],
     excluded: values['ignore-pattern'],
-    preset: choice('preset', values.preset, PRESETS),
-    fix: values.fix,
+    severities,
+    unsafeFixes: values['unsafe-fixes'],
   };
+  const baseline = readBaseline({
+    cwd: io.cwd,
+    location: values['suppressions-location'],
+    rules: Object.keys(severities).filter((rule) => severities[rule] === 'error'),
+    recorded: (values['suppress-all'] ? Object.keys(presets.strict) : (values['suppress-rule'] ?? [])).map(
+      ruleNamed,
+    ),
+    prunes: values['prune-suppressions'],
+  });
   const configuration = await loadConfiguration({ ...values, cwd: io.cwd, findsConfig: false });
   const progress = progressOn(io);
-  const all = await checkFiles(options, configuration, progress).finally(progress.clear);
-  const result = { ...all, reports: all.reports.filter((one) => !values.quiet || one.severity === 'error') };
+  const check = (): Promise<CheckRun> =>
+    asOneRun(() => checkFiles(options, configuration, progress)).finally(progress.clear);
+  const run =
+    values.fix || values.diff
+      ? await fixFiles(check, options, values.diff)
+      : { ...(await check()), changes: [] };
 
-  const root = repositoryOf(io.cwd) ?? io.cwd;
-  const pathOf = (file: string): string => nameOf(resolve(io.cwd, file), root);
-  const paint = painter(values.output === undefined && wantsColor(values.color, io));
-  const text = {
-    terminal: () => terminalText(result, widthOf(io), paint),
-    github: () => githubText(result, pathOf),
-    json: () => jsonText({ schema: JSON_SCHEMA_VERSION, version: manifest.version, ...result }),
-    sarif: () => jsonText(sarifLog(result, pathOf)),
-  }[format]();
-  writeResult(text, values.output, io);
-  // Annotations have the errors already, and a line that starts with a file's name could be taken for a workflow command.
-  if (format !== 'github') writeMessages(result.errors, io);
-  // Every run ends with the summary. It stays out of a document that a program reads.
-  const isDocument = values.output === undefined && (format === 'json' || format === 'sarif');
-  (isDocument ? io.stderr : io.stdout).write(`${summaryOf(result).join('\n')}\n`);
+  const result = applyBaseline(run, baseline);
+  const reports = result.reports.filter(({ severity }) => !values.quiet || severity === 'error');
+  const hiddenWarnings = result.reports.length - reports.length;
+  const patch = values.diff ? await patchOf(run.changes) : '';
+  printResult({ ...result, reports, hiddenWarnings }, { ...values, format, patch }, io);
+  const warnings = countOf(result.reports, 'warning');
+  if (warnings > maxWarnings)
+    writeMessages([`Found ${counted(warnings, 'warning')}, and --max-warnings allows ${maxWarnings}.`], io);
 
   if (result.errors.length > 0) return 2;
-  return countOf(all.reports, 'error') > 0 || countOf(all.reports, 'warning') > maxWarnings ? 1 : 0;
+  return countOf(reports, 'error') > 0 || warnings > maxWarnings ? 1 : 0;
 }

@@ -6,6 +6,11 @@ export interface Edit {
   readonly text: string;
 }
 
+/** A labelled part of a source line. */
+export interface Step extends Pick<Report, 'file' | 'line' | 'column' | 'endColumn' | 'source'> {
+  readonly message: string;
+}
+
 export interface Report {
   readonly file: string;
   readonly line: number;
@@ -19,6 +24,8 @@ export interface Report {
   readonly message: string;
   /** The text of the first line. */
   readonly source: string;
+  /** The path of the error, from the operation that fails to the wrong action. Empty for other reports. */
+  readonly trace: readonly Step[];
   readonly fix?: Edit;
   readonly suggestions: readonly (Edit & { readonly description: string })[];
 }
@@ -54,6 +61,10 @@ export interface CheckResult {
   readonly testFiles: number;
   /** The number of reports that `eslint-disable` comments turn off. */
   readonly suppressed: number;
+  /** The number of errors that the suppressions file has recorded. */
+  readonly baselined: number;
+  /** The number of warnings that `--quiet` leaves out. */
+  readonly hiddenWarnings: number;
   /** The files that `--fix` has changed. */
   readonly fixed: readonly string[];
   /** One message for each file that could not be read, parsed or written. */

@@ -1,7 +1,9 @@
+import type { Rule } from 'eslint';
 import manifest from '../../../package.json' with { type: 'json' };
 import { NAMESPACE } from '../../configs/index.js';
 import plugin from '../../index.js';
-import { noteText, type CheckResult, type Report } from './result.js';
+import { pageOf } from '../rule-pages.js';
+import { noteText, type CheckResult, type Report, type Step } from './result.js';
 import { summaryOf } from './summary.js';
 
 /** In SARIF, square brackets make a link, and braces a placeholder. */
@@ -9,32 +11,46 @@ const messageOf = (text: string): { text: string } => ({
   text: text.replaceAll(/[[\]\\]/g, '\\$&').replaceAll(/[{}]/g, '$&$&'),
 });
 
+function descriptorOf(name: string, { description = name, url }: Rule.RuleMetaData['docs'] = {}): object {
+  const page = pageOf(name);
+  const why = /^## Why\n\n([^]*?)(?=^## )/m.exec(page)?.[1] ?? '';
+  const help = `${why}Run \`kafka-transactions rule ${name}\` for examples.`;
+  return {
+    id: `${NAMESPACE}/${name}`,
+    shortDescription: { text: description },
+    fullDescription: messageOf(/^\w.*(?:\n.+)*/m.exec(page)?.[0].replaceAll('\n', ' ') ?? description),
+    help: { ...messageOf(help), markdown: help },
+    ...(url?.startsWith('https:') && { helpUri: url }),
+  };
+}
+
 /**
  * The result as a SARIF 2.1.0 log.
  *
  * @param pathOf - Gives a file's path from the root of the repository.
  */
 export function sarifLog(result: CheckResult, pathOf: (file: string) => string): object {
-  const rules = Object.entries(plugin.rules).map(([name, { meta }]) => ({
-    id: `${NAMESPACE}/${name}`,
-    shortDescription: { text: meta?.docs?.description },
-    helpUri: meta?.docs?.url,
-  }));
-  const resultOf = ({ file, line, column, endLine, endColumn, rule, severity, message }: Report): object => ({
-    ruleId: `${NAMESPACE}/${rule}`,
-    level: severity,
-    message: messageOf(message),
-    locations: [
-      {
-        physicalLocation: {
-          artifactLocation: {
-            uri: pathOf(file).split('/').map(encodeURIComponent).join('/'),
-            uriBaseId: '%SRCROOT%',
-          },
-          region: { startLine: line, startColumn: column, endLine, endColumn },
-        },
+  const rules = Object.entries(plugin.rules).map(([name, { meta }]) => descriptorOf(name, meta?.docs));
+  const locationOf = ({ file, line, column, endColumn }: Step, endLine = line): object => ({
+    physicalLocation: {
+      artifactLocation: {
+        uri: pathOf(file).split('/').map(encodeURIComponent).join('/'),
+        uriBaseId: '%SRCROOT%',
       },
-    ],
+      region: { startLine: line, startColumn: column, endLine, endColumn },
+    },
+  });
+  const stepOf = (step: Step): object => ({
+    location: { ...locationOf(step), message: messageOf(step.message) },
+  });
+  const resultOf = (report: Report): object => ({
+    ruleId: `${NAMESPACE}/${report.rule}`,
+    level: report.severity,
+    message: messageOf(report.message),
+    locations: [locationOf(report, report.endLine)],
+    ...(report.trace.length > 0 && {
+      codeFlows: [{ threadFlows: [{ locations: report.trace.map(stepOf) }] }],
+    }),
   });
   const notifications = [
     ...result.errors.map((error) => ({ level: 'error', message: messageOf(error) })),

@@ -8,17 +8,30 @@ export const countOf = (reports: readonly Report[], severity: Report['severity']
 const transactionsIn = (coverage: readonly FileCoverage[]): number =>
   coverage.reduce((sum, { transactions }) => sum + transactions, 0);
 
-function problemsText({ reports, suppressed }: CheckResult): string {
+function problemsText({
+  reports,
+  notes,
+  suppressed,
+  baselined,
+  hiddenWarnings,
+  errors,
+}: CheckResult): string {
   const fixable = reports.filter(({ fix }) => fix).length;
+  const suggested = reports.filter(({ fix, suggestions }) => !fix && suggestions.length > 0).length;
   const counts = (['error', 'warning'] as const)
     .filter((severity) => countOf(reports, severity) > 0)
     .map((severity) => counted(countOf(reports, severity), severity));
+  const none = hiddenWarnings > 0 ? 'No errors' : baselined > 0 ? 'No new problems' : 'No problems';
   const parts = [
-    counts.join(' and ') || 'No problems',
-    ...(fixable > 0 ? [`${fixable} fixable with --fix`] : []),
-    ...(suppressed > 0 ? [`${suppressed} suppressed by comments`] : []),
+    counts.join(' and ') || (errors.length > 0 ? `${none} in the other files` : none),
+    fixable > 0 && `${fixable} fixable with --fix`,
+    suggested > 0 && `${suggested} ${fixable > 0 ? 'more' : 'fixable'} with --fix --unsafe-fixes`,
+    hiddenWarnings > 0 && `${counted(hiddenWarnings, 'warning')} hidden by --quiet`,
+    suppressed > 0 && `${suppressed} suppressed by comments`,
+    baselined > 0 && `${baselined} in the suppressions file`,
+    notes.length > 0 && counted(notes.length, 'note'),
   ];
-  return `${parts.join(', ')}.`;
+  return `${parts.filter(Boolean).join(', ')}.`;
 }
 
 function clientsText(coverage: readonly FileCoverage[]): string {
@@ -30,12 +43,12 @@ function clientsText(coverage: readonly FileCoverage[]): string {
   return new Intl.ListFormat('en-GB').format(clients);
 }
 
-function coverageText({ coverage, files, testFiles }: CheckResult): string {
+function coverageText({ coverage, files, testFiles }: CheckResult, hasReports: boolean): string {
   const sources = counted(files, 'source file');
   const transacting = new Set(coverage.map(({ file }) => file)).size;
   const text =
     coverage.length === 0
-      ? `Found no Kafka transactions in ${sources}.`
+      ? `${hasReports ? 'Checked' : 'Found no Kafka transactions in'} ${sources}.`
       : `Checked ${counted(transactionsIn(coverage), 'transaction')} in ${transacting} of ${sources}, with ${clientsText(coverage)}.`;
   return testFiles > 0 ? `${text} Skipped ${counted(testFiles, 'test file')}.` : text;
 }
@@ -43,10 +56,11 @@ function coverageText({ coverage, files, testFiles }: CheckResult): string {
 /** What was found and what was covered, a sentence a line. A run that found no transaction does not say that there are no problems. */
 export function summaryOf(result: CheckResult): string[] {
   const { reports, coverage, fixed, errors } = result;
+  const hasReports = reports.length + result.suppressed + result.baselined + result.hiddenWarnings > 0;
   return [
     ...(fixed.length > 0 ? [`Fixed ${counted(fixed.length, 'file')}.`] : []),
-    ...(reports.length + coverage.length > 0 ? [problemsText(result)] : []),
-    coverageText(result),
+    ...(hasReports || coverage.length > 0 ? [problemsText(result)] : []),
+    coverageText(result, hasReports),
     ...(errors.length > 0 ? [`The run is incomplete: ${counted(errors.length, 'file')} failed.`] : []),
   ];
 }

@@ -2,43 +2,101 @@ import { NAMESPACE } from '../../configs/index.js';
 import { withVisibleControls } from '../../map/control-characters.js';
 import type { Paint } from '../../map/terminal.js';
 import { wrapped } from '../../map/wrap.js';
-import { noteText, type CheckResult, type Report } from './result.js';
+import { textOf } from '../output.js';
+import { noteText, type CheckResult, type Report, type Step } from './result.js';
 
 const INDENT = '  ';
+const STYLES = { error: 'wrong', warning: 'open' } as const;
 
 const shown = (text: string): string => withVisibleControls(text.replaceAll('\t', '  '));
 
-/** The report's line without its indentation, and marks below the reported part. A long line is cut around that part. */
-function excerptOf({ source, line, column, endLine, endColumn }: Report, width: number): [string, string] {
+/** A line without its indentation, and where its marked part is. A long line is cut around that part. */
+function excerptOf(
+  { source, column, endColumn }: Step,
+  width: number,
+): { code: string; start: number; length: number } {
   const whole = shown(source.slice(0, column - 1)).trimStart();
   const rest = shown(source.slice(column - 1)).trimEnd();
   const half = Math.floor(width / 2);
   const before = whole.length > half && whole.length + rest.length > width ? `…${whole.slice(-half)}` : whole;
   const room = width - before.length;
-  const marked = endLine === line ? shown(source.slice(column - 1, endColumn - 1)) : rest;
-  return [
-    before + (rest.length > room ? `${rest.slice(0, room - 1)}…` : rest),
-    ' '.repeat(before.length) + '^'.repeat(Math.max(1, Math.min(marked.length, room))),
+  return {
+    code: before + (rest.length > room ? `${rest.slice(0, room - 1)}…` : rest),
+    start: before.length,
+    length: Math.max(1, Math.min(shown(source.slice(column - 1, endColumn - 1)).length, room)),
+  };
+}
+
+const placeOf = ({ file, line, column }: Step): string => withVisibleControls(`${file}:${line}:${column}`);
+
+/** A message's first sentence says what is wrong, and the rest what to do. A full stop in quoted code ends no sentence. */
+function partsOf(message: string): [problem: string, remedy: string] {
+  const end = [...message.matchAll(/`[^`]*`|\B'[^']*'|\. /g)].find(([text]) => text === '. ')?.index;
+  return end === undefined ? [message, ''] : [message.slice(0, end + 1), message.slice(end + 2)];
+}
+
+/** A wrapped text whose further lines are indented like its first. */
+const labelled = (label: string, text: string, width: number, paint: Paint): string[] =>
+  wrapped(text, width - label.length - 2).map(
+    (line, index) => `${index === 0 ? paint('strong', `${label}:`) : ' '.repeat(label.length + 1)} ${line}`,
+  );
+
+/** The numbered steps of a report's trace. The reported code is marked with `^`, and comes first if it is not one of them. */
+function sourceLines(report: Report, width: number, paint: Paint): string[] {
+  const trace = report.trace.map((step, index) => ({ ...step, message: `${index + 1}. ${step.message}` }));
+  const own = { ...report, message: '', ...(report.endLine > report.line && { endColumn: Infinity }) };
+  const primary = trace.findLast(({ file, line }) => file === report.file && line === report.line) ?? own;
+  const steps = primary === own ? [own, ...trace] : trace;
+  const digits = Math.max(...steps.map(({ line }) => String(line).length));
+  const gutter = (text: string): string => paint('faint', text.padStart(digits + 2));
+  const room = Math.max(10, width - digits - 3);
+  return steps.flatMap((step, index) => {
+    const { code, start, length } = excerptOf(step, room);
+    const marks = ' '.repeat(start) + (step === primary ? '^' : '-').repeat(length);
+    const inline = `${marks} ${withVisibleControls(step.message)}`.trimEnd();
+    const labels = inline.length <= room ? [inline] : [marks, ...wrapped(step.message, room)];
+    const style = step === primary ? STYLES[report.severity] : 'strong';
+    return [
+      ...(step.file === (steps[index - 1] ?? report).file ? [] : [`${gutter('┌')} ${placeOf(step)}`]),
+      `${gutter(`${step.line} │`)} ${code}`,
+      ...labels.map((label) => `${gutter('│')} ${paint(style, label)}`),
+    ];
+  });
+}
+
+function headOf(report: Report, paint: Paint): string {
+  const { severity, rule, fix } = report;
+  const id = withVisibleControls(`${NAMESPACE}/${rule}${fix ? ' (fixable)' : ''}`);
+  return `${paint('strong', placeOf(report))} ${paint(STYLES[severity], severity)} ${paint('faint', id)}`;
+}
+
+function reportLines(report: Report, width: number, paint: Paint): string[] {
+  const [problem, remedy] = partsOf(report.message);
+  const [suggestion] = report.suggestions;
+  const body = [
+    ...wrapped(problem, width),
+    ...sourceLines(report, width, paint),
+    ...(remedy ? labelled('help', remedy, width, paint) : []),
+    ...(suggestion ? labelled('unsafe fix', suggestion.description, width, paint) : []),
   ];
+  return [headOf(report, paint), ...body.map((line) => INDENT + line)];
 }
 
-function reportText(report: Report, width: number, paint: Paint): string {
-  const { file, line, column, severity, rule, message, fix } = report;
-  const style = severity === 'error' ? 'wrong' : 'open';
-  const gutter = ' '.repeat(String(line).length);
-  const [code, marks] = excerptOf(report, Math.max(10, width - INDENT.length - gutter.length - 3));
-  const place = paint('strong', withVisibleControls(`${file}:${line}:${column}`));
-  const id = withVisibleControls(`${NAMESPACE}/${rule}`);
-  return [
-    `${place} ${paint(style, severity)} ${paint('faint', fix ? `${id} (fixable)` : id)}`,
-    ...wrapped(message, width - INDENT.length).map((text) => INDENT + text),
-    `${INDENT}${paint('faint', `${line} │`)} ${code}`,
-    `${INDENT}${paint('faint', `${gutter} │`)} ${paint(style, marks)}`,
-    '\n',
-  ].join('\n');
+/** Each report with its labelled source lines, then the notes. */
+export function terminalText({ reports, notes }: CheckResult, width: number, paint: Paint): string {
+  const paragraphs = [
+    ...reports.map((report) => reportLines(report, width - INDENT.length, paint)),
+    notes.flatMap((note) => labelled('note', noteText(note), width, paint)),
+    reports[0]
+      ? [`To read about a rule: kafka-transactions rule ${withVisibleControls(reports[0].rule)}`]
+      : [],
+  ];
+  return paragraphs.map((lines) => (lines.length > 0 ? `${lines.join('\n')}\n\n` : '')).join('');
 }
 
-/** Each report with its source line. */
-export const terminalText = ({ reports, notes }: CheckResult, width: number, paint: Paint): string =>
-  reports.map((report) => reportText(report, width, paint)).join('') +
-  notes.map((note) => `note: ${withVisibleControls(noteText(note))}\n\n`).join('');
+export const noteLines = ({ notes }: CheckResult): string[] => notes.map((note) => `note: ${noteText(note)}`);
+
+/** One line for each report and note. */
+export const conciseText = (result: CheckResult, paint: Paint): string =>
+  result.reports.map((report) => `${headOf(report, paint)} ${textOf([report.message])}`).join('') +
+  textOf(noteLines(result));

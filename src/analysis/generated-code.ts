@@ -1,0 +1,41 @@
+/* Recognises the output of build tools. Nobody mends a mistake there, and analysing an inlined client takes minutes. */
+
+export const MAX_SOURCE_BYTES = 2_000_000;
+
+/** The lines that bundlers write, each after a part of it that is quick to search for. */
+const BUNDLER_MARKS = Object.entries({
+  // webpack and ncc
+  _require__: /^[/* \t]*function __(?:webpack|nccwpck)_require__\(/m,
+  // esbuild, Bun and Rolldown
+  __commonJS: /^[ \t]*var __commonJS(?:Min)? = /m,
+  '_modules/': /^[ \t]*\/\/(?:#region)? (?:\.\.\/)*node_modules\/\S+\.[cm]?js\r?\n[ \t]*var /m,
+  // Rollup, Parcel and Browserify
+  FromCjs: /^[ \t]*function getDefaultExportFromCjs ?\(/m,
+  Require: /^var parcelRequire = /m,
+  '[function(require': /^\},\{\}\],\d+:\[function\(require,module,exports\)/m,
+});
+
+const LONG_LINE = 400;
+/** Long lines of data have no keywords directly after punctuation. */
+const TIGHT_KEYWORD = /[;{}](?:await|catch|const|function|if|let|return|throw|var)\b/;
+
+/** Whether most of the code is on long lines without spacing. */
+function isMinified(text: string): boolean {
+  let balance = 0;
+  for (let start = 0, end; start < text.length; start = end) {
+    end = text.indexOf('\n', start) + 1 || text.length;
+    const long = end - start > LONG_LINE ? text.slice(start, end) : undefined;
+    if (long?.startsWith('//')) continue;
+    balance += long?.split(TIGHT_KEYWORD, 4).length === 4 ? end - start : start - end;
+  }
+  return balance > 0;
+}
+
+export type GeneratedKind = 'too-large' | 'bundle' | 'minified';
+
+/** Undefined for ordinary source code. */
+export function generatedKindOf(text: string): GeneratedKind | undefined {
+  if (Buffer.byteLength(text) > MAX_SOURCE_BYTES) return 'too-large';
+  if (BUNDLER_MARKS.some(([part, line]) => text.includes(part) && line.test(text))) return 'bundle';
+  return isMinified(text) ? 'minified' : undefined;
+}

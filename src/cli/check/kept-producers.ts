@@ -1,0 +1,51 @@
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import type { Analysis, ErrorOutcome } from '../../analysis/result.js';
+import { breaksOnFailedEnd } from '../../clients/possible-clients.js';
+import { shortCode } from '../../map/places.js';
+import { enclosingFunction } from '../../syntax/enclosing.js';
+import { categoryOf } from '../../taxonomy/index.js';
+import type { SourceFile } from '../source-file.js';
+import type { Note } from './result.js';
+
+const keepsBrokenProducer = ({ client, operation, rows, fate, isFailure }: ErrorOutcome): boolean =>
+  operation === 'commit' &&
+  fate === 'kept' &&
+  isFailure &&
+  (breaksOnFailedEnd(client) ||
+    [...rows].some((row) => categoryOf(row, operation) === 'application-recoverable'));
+
+/**
+ * Names the producers that outlive a failed commit whose error goes to an unknown caller. No rule can report them: the caller may end the
+ * process. A file that reaches its producer only through other files is left to those.
+ */
+export function keptProducerNotes({ name, text }: SourceFile, analysis: Analysis): Note[] {
+  const own = analysis.sources.filter(({ node }) =>
+    analysis.calleesAt(node).some(({ kind }) => kind === 'client'),
+  );
+  if (own.length === 0 || analysis.findings.some(({ kind }) => kind === 'defunct-reuse')) return [];
+
+  function producerAt(commit: TSESTree.Node): string {
+    const begin = own.findLast(
+      ({ operation, node }) =>
+        operation === 'begin' &&
+        node.range[0] < commit.range[0] &&
+        enclosingFunction(node) === enclosingFunction(commit),
+    )?.node;
+    return begin?.type === T.CallExpression && begin.callee.type === T.MemberExpression
+      ? `\`${shortCode(text.replace(/^\uFEFF/, '').slice(...begin.callee.object.range))}\``
+      : 'the producer';
+  }
+
+  const lines = new Map<string, number>();
+  for (const outcome of analysis.entryPoints.flatMap(({ outcomes }) => outcomes)) {
+    if (!keepsBrokenProducer(outcome)) continue;
+    const producer = producerAt(outcome.call);
+    lines.set(producer, Math.min(outcome.call.loc.start.line, lines.get(producer) ?? Infinity));
+  }
+  return Array.from(lines, ([producer, line]) => ({
+    kind: 'kept-producer',
+    file: name,
+    line,
+    message: `One failed commit can break ${producer} for good, and this code keeps it. Unless every caller exits or replaces it, use the module that \`kafka-transactions runner\` prints.`,
+  }));
+}

@@ -1,0 +1,44 @@
+import * as fs from 'node:fs';
+import { dirname, join } from 'node:path';
+import { isInside } from '../../modules/file-system.js';
+import { projectRootOf } from '../../modules/project-root.js';
+
+/** The file that a path leads to. A path outside of the working directory's project is judged by its own project. */
+function targetOf(path: string, cwd: string): string {
+  const own = projectRootOf(join(cwd, 'package.json'), cwd);
+  const root = isInside(own, path) ? own : projectRootOf(path, cwd);
+  const target = fs.realpathSync(path);
+  if (!isInside(fs.realpathSync(root), target))
+    throw new Error('It is a link to a file outside the project.');
+  // A rename would also replace a read-only file.
+  fs.accessSync(target, fs.constants.W_OK);
+  return target;
+}
+
+function copyPermissions({ uid, gid, mode }: fs.Stats, file: string): void {
+  try {
+    fs.chownSync(file, process.getuid?.() === 0 ? uid : -1, gid);
+  } catch {
+    // The user is not in that group, or the file system has no owners.
+  }
+  fs.chmodSync(file, mode);
+}
+
+/**
+ * Replaces a file's text atomically. If this throws, the file is as it was.
+ *
+ * @param before - The text that the file must still have; undefined for a new file.
+ */
+export function replaceFile(path: string, before: string | undefined, after: string, cwd: string): void {
+  const stats = fs.statSync(path, { throwIfNoEntry: false });
+  const target = stats ? targetOf(path, cwd) : path;
+  const temporary = join(dirname(target), `.${crypto.randomUUID()}.tmp`);
+  try {
+    fs.writeFileSync(temporary, after, { flag: 'wx', mode: stats?.mode, flush: true });
+    if (stats) copyPermissions(stats, temporary);
+    if ((stats && fs.readFileSync(target, 'utf8')) !== before) throw new Error('It changed during the run.');
+    fs.renameSync(temporary, target);
+  } finally {
+    fs.rmSync(temporary, { force: true });
+  }
+}

@@ -1,0 +1,19 @@
+import { readFileSync } from 'node:fs';
+import { NAMESPACE } from '../configs/index.js';
+import { installedPageOf } from '../documentation-url.js';
+import plugin from '../index.js';
+import { UsageError } from './usage-error.js';
+
+/** The name of a rule, given with or without its namespace. */
+export function ruleNamed(given: string): string {
+  const name = given.replace(`${NAMESPACE}/`, '');
+  if (Object.hasOwn(plugin.rules, name)) return name;
+  throw new UsageError(`There is no rule '${given}'. \`kafka-transactions rule\` lists the rules.`);
+}
+
+/** A rule's page in Markdown, without comments and without links to other files. */
+export const pageOf = (rule: string): string =>
+  readFileSync(installedPageOf(rule), 'utf8')
+    .replaceAll('\r\n', '\n')
+    .replaceAll(/^<!--.*-->\n+/gm, '')
+    .replaceAll(/\[([^\]]+)\]\((?:\.\.\/|#|[\w-]+\.md)[^)]*\)/g, '$1');

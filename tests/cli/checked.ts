@@ -1,0 +1,31 @@
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import type { CheckResult } from '../../src/cli/check/result.js';
+import { invoked } from './invoked.js';
+
+export const KAFKAJS = `import { Kafka } from 'kafkajs';
+const producer = new Kafka({ brokers: ['b'] }).producer({ transactionalId: 't', idempotent: true, maxInFlightRequests: 1 });
+`;
+const body = (commit: string): string => `export async function publish(value) {
+  try {
+    const tx = await producer.transaction();
+    ${commit}
+  } catch (error) {
+    process.exit(1);
+  }
+}
+`;
+export const CORRECT = KAFKAJS + body('await tx.commit();');
+/** One mistake on line 6, which has an autofix. */
+export const FLOATING = KAFKAJS + body('tx.commit();');
+export const RULE = 'no-floating-transaction-call';
+
+export const read = (folder: string, file: string): string => readFileSync(path.join(folder, file), 'utf8');
+
+export async function checked(folder: string, ...args: string[]): Promise<CheckResult & { code: number }> {
+  const { code, out } = await invoked(['check', '--format', 'json', ...args], folder);
+  return { code, ...(JSON.parse(out) as CheckResult) };
+}
+
+export const placesIn = ({ reports }: CheckResult): string[] =>
+  reports.map(({ file, line, rule }) => `${file}:${line} ${rule}`);

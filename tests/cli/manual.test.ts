@@ -1,0 +1,17 @@
+import path from 'node:path';
+import { expect, it } from 'vitest';
+import { read } from './checked.js';
+import { invoked } from './invoked.js';
+
+const root = path.join(import.meta.dirname, '../..');
+
+it.each(['check', 'explain', 'map', 'runner', 'taxonomy'])(
+  'docs/command-line.md names every option of %s',
+  async (command) => {
+    const options: string[] = (await invoked([command, '--help'], root)).out.match(/--[a-z-]+/g) ?? [];
+    const page = read(root, 'docs/command-line.md');
+
+    expect(options.length).toBeGreaterThan(2);
+    expect(options.filter((option) => !page.includes(option))).toEqual([]);
+  },
+);

@@ -1,0 +1,93 @@
+import { createRequire } from 'node:module';
+import { Rolldown } from 'tsdown';
+import { describe, expect, it } from 'vitest';
+import { checked, FLOATING, KAFKAJS, placesIn, RULE } from './checked.js';
+import { invoked } from './invoked.js';
+import { project } from './project.js';
+
+describe('generated files', () => {
+  it('are named, and the others are still checked', async () => {
+    const cwd = project({ 'a.js': FLOATING, 'large.js': FLOATING + 'f();\n'.repeat(400_000) });
+    const resolve = { alias: { kafkajs: createRequire(import.meta.url).resolve('kafkajs') } };
+    for (const output of [{ file: 'bundle.js' }, { file: 'small.js', minify: true }])
+      await Rolldown.build({ cwd, input: 'a.js', platform: 'node', resolve, output });
+    const result = await checked(cwd);
+
+    expect(placesIn(result)).toEqual([`a.js:6 ${RULE}`]);
+    expect(result.notes).toEqual([
+      { kind: 'bundle', file: 'bundle.js', message: 'The file is not analysed, because it is a bundle.' },
+      {
+        kind: 'too-large',
+        file: 'large.js',
+        message: 'The file is not analysed, because it is larger than 2 MB.',
+      },
+      { kind: 'minified', file: 'small.js', message: 'The file is not analysed, because it is minified.' },
+    ]);
+    for (const command of ['check', 'check -f github', 'check -f gitlab', 'map', 'explain']) {
+      const { code, out, err } = await invoked([...command.split(' '), 'bundle.js'], cwd);
+      expect([code, out + err]).toEqual([0, expect.stringContaining('because it is a bundle')]);
+    }
+  });
+
+  it.each([
+    ['a source map', `//# sourceMappingURL=data:application/json;base64,${'A'.repeat(9000)}`],
+    ['a long line of data', `const rows = [${'{a:1},'.repeat(900)}];`],
+    ['a mention of a bundler', 'const isBundled = typeof __webpack_require__;'],
+  ])('do not include a source with %s', async (_, line) => {
+    expect(await checked(project({ 'a.js': FLOATING + line }))).toMatchObject({ code: 1, notes: [] });
+  });
+});
+
+describe('a producer that a failed commit can break', () => {
+  const service = (
+    commit: string,
+  ): string => `${KAFKAJS.replace('producer =', 'create = () =>')}export class Orders {
+  producer = create();
+  async publish() {
+    const tx = await this.producer.transaction();
+    ${commit}
+  }
+}`;
+
+  it('is named if it is kept, and the run still passes', async () => {
+    const folder = project({ 'a.js': service('await tx.commit();') });
+
+    expect(await checked(folder)).toMatchObject({
+      code: 0,
+      notes: [
+        {
+          kind: 'kept-producer',
+          line: 7,
+          message: expect.stringMatching(/`this\.producer`.*runner/) as string,
+        },
+      ],
+    });
+    expect((await invoked(['check'], folder)).out).toContain('No problems, 1 note.');
+  });
+
+  it.each(['this.producer = create(); throw error;', 'process.exit(1);'])(
+    'is not named after `%s`',
+    async (recovery) => {
+      const text = service(`try { await tx.commit(); } catch (error) { ${recovery} }`);
+
+      expect((await checked(project({ 'a.js': text }))).notes).toEqual([]);
+    },
+  );
+
+  it.each(['kafkajs', 'confluent', 'rdkafka', 'platformatic'])(
+    'is not named in the runner for %s',
+    async (client) => {
+      const { out } = await invoked(['runner', '--client', client], project({}));
+
+      expect(await checked(project({ 'runner.ts': out }))).toMatchObject({ code: 0, notes: [] });
+    },
+  );
+});
+
+it('the summary does not deny transactions below a report', async () => {
+  const text = `${KAFKAJS.replace("'t'", 'crypto.randomUUID()')}export { producer };`;
+
+  expect((await invoked(['check'], project({ 'a.js': text }))).out).toMatch(
+    /\n1 error\.\nChecked 1 source file\.\n$/,
+  );
+});
