@@ -3,7 +3,6 @@ import type { Analysis, ErrorOutcome } from '../../analysis/result.js';
 import { breaksOnFailedEnd } from '../../clients/possible-clients.js';
 import { shortCode } from '../../map/places.js';
 import { enclosingFunction } from '../../syntax/enclosing.js';
-import { categoryOf } from '../../taxonomy/index.js';
 import type { SourceFile } from '../source-file.js';
 import type { Note } from './result.js';
 
@@ -11,8 +10,7 @@ const keepsBrokenProducer = ({ client, operation, rows, fate, isFailure }: Error
   operation === 'commit' &&
   fate === 'kept' &&
   isFailure &&
-  (breaksOnFailedEnd(client) ||
-    [...rows].some((row) => categoryOf(row, operation) === 'application-recoverable'));
+  (breaksOnFailedEnd(client) || rows.has('ProducerFencedException'));
 
 /**
  * Names the producers that outlive a failed commit whose error goes to an unknown caller. No rule can report them: the caller may end the

@@ -1,0 +1,61 @@
+import { describe, expect, it } from 'vitest';
+import { checked, FLOATING, KAFKAJS } from './checked.js';
+import { invoked } from './invoked.js';
+import { project } from './project.js';
+
+const FILES = {
+  'package.json': '{ "dependencies": { "kafkajs": "2" } }',
+  'lib/end.js': "import 'kafkajs';\r\nexport const end = (tx) => tx.commit();\r\n",
+  'a.js': `import { end } from './lib/end.js';
+${KAFKAJS}export async function publish() {
+  const tx = await producer.transaction();
+  try {
+    await end(tx);
+  } catch (error) {
+    await tx.abort().catch(console.error);
+    process.exit(1);
+  }
+}`,
+};
+
+describe('the trace of a report', () => {
+  it('leads in JSON from the operation in its own file to the wrong action', async () => {
+    const { trace = [] } = (await checked(project(FILES))).reports[0] ?? {};
+    const spans = trace.map(
+      ({ file, line, column, endColumn, source }) =>
+        `${file}:${line} ${source.slice(column - 1, endColumn - 1)}`,
+    );
+
+    expect([spans[0], spans.at(-1)]).toEqual(['lib/end.js:2 tx.commit()', 'a.js:9 tx.abort()']);
+  });
+
+  it('is shown as labelled source lines, before the remedy', async () => {
+    const { out } = await invoked(['check'], project(FILES), { columns: 200 });
+
+    expect(out).toContain(`
+    ┌ lib/end.js:2:28
+  2 │ export const end = (tx) => tx.commit();
+    │                            ----------- 1. `);
+    expect(out).toMatch(
+      /┌ a\.js:7:11\n[^]* 9 │ await tx\.abort.*\n {4}│ {7}\^{10} \d\. .+\n {2}help: Abort /,
+    );
+  });
+
+  it('is a code flow in SARIF', async () => {
+    const folder = project(FILES);
+    const locations = (await checked(folder)).reports[0]?.trace.map(({ file, line, message }) => ({
+      location: {
+        physicalLocation: { artifactLocation: { uri: file }, region: { startLine: line } },
+        message: { text: message },
+      },
+    }));
+
+    expect(JSON.parse((await invoked(['check', '-f', 'sarif'], folder)).out)).toMatchObject({
+      runs: [{ results: [{ codeFlows: [{ threadFlows: [{ locations }] }] }] }],
+    });
+  });
+
+  it('is empty if the report is not about an error', async () => {
+    expect(await checked(project({ 'a.js': FLOATING }))).toMatchObject({ reports: [{ trace: [] }] });
+  });
+});
