@@ -6,11 +6,14 @@ import { enclosingFunction } from '../../syntax/enclosing.js';
 import type { SourceFile } from '../source-file.js';
 import type { Note } from './result.js';
 
-const keepsBrokenProducer = ({ client, operation, rows, fate, isFailure }: ErrorOutcome): boolean =>
-  operation === 'commit' &&
-  fate === 'kept' &&
-  isFailure &&
-  (breaksOnFailedEnd(client) || rows.has('ProducerFencedException'));
+/** A producer that survives some failed commits may rightly be kept after those, by code that recovers from the others. */
+function keepsBrokenProducer(
+  { call, client, operation, fate, isFailure }: ErrorOutcome,
+  all: readonly ErrorOutcome[],
+): boolean {
+  if (operation !== 'commit' || fate !== 'kept' || !isFailure) return false;
+  return breaksOnFailedEnd(client) || all.every((other) => other.call !== call || other.fate === 'kept');
+}
 
 /**
  * Names the producers that outlive a failed commit whose error goes to an unknown caller. No rule can report them: the caller may end the
@@ -35,8 +38,9 @@ export function keptProducerNotes({ name, text }: SourceFile, analysis: Analysis
   }
 
   const lines = new Map<string, number>();
-  for (const outcome of analysis.entryPoints.flatMap(({ outcomes }) => outcomes)) {
-    if (!keepsBrokenProducer(outcome)) continue;
+  const all = analysis.entryPoints.flatMap(({ outcomes }) => outcomes);
+  for (const outcome of all) {
+    if (!keepsBrokenProducer(outcome, all)) continue;
     const producer = producerAt(outcome.call);
     lines.set(producer, Math.min(outcome.call.loc.start.line, lines.get(producer) ?? Infinity));
   }

@@ -71,7 +71,9 @@ function headOf(report: Report, paint: Paint): string {
 }
 
 function reportLines(report: Report, width: number, paint: Paint): string[] {
-  const [problem, remedy] = partsOf(report.message);
+  // A trace shows the cause.
+  const message = report.trace.length > 0 ? report.message.replace(/ \(cause: .*\)$/, '') : report.message;
+  const [problem, remedy] = partsOf(message);
   const [suggestion] = report.suggestions;
   const body = [
     ...wrapped(problem, width),
