@@ -116,6 +116,11 @@ function isWellFormed({ language, code }: Block): boolean {
     case 'json':
       JSON.parse(code);
       return true;
+    case 'diff':
+      return code
+        .trimEnd()
+        .split('\n')
+        .every((line) => /^[-+ ]/.test(line));
     case 'yaml':
       parseYaml(code);
       return true;

@@ -3,14 +3,19 @@ import type { Analysis, Finding, FindingKind } from '../analysis/result.js';
 import type { Change } from './editing/change.js';
 import type { Target } from './target.js';
 
+export type Source = Readonly<TSESLint.SourceCode>;
+export type Context = Readonly<TSESLint.RuleContext<string, readonly unknown[]>>;
+
 /** A change that may resolve a finding. */
 export interface Candidate<MessageIds extends string> {
   readonly change: Change;
   /** Whether its preconditions allow it as an autofix. Verification then checks that it removes the finding and adds none. */
   readonly isSafe: boolean;
+  /** The findings that it removes together, if there are several. */
+  readonly resolves?: readonly Finding[];
   /** Its purpose is to make a name refer to another variable. */
-  readonly rebinds?: true;
-  /** Suggested only if no earlier candidate is. */
+  readonly rebinds?: boolean;
+  /** Suggested only if no earlier candidate is. It can still be the autofix. */
   readonly isLastResort?: boolean;
   /** The message if it becomes a suggestion. */
   readonly messageId: MessageIds;
@@ -22,16 +27,21 @@ export interface Candidate<MessageIds extends string> {
   readonly followUps?: Readonly<Partial<Record<FindingKind | 'any', MessageIds>>>;
 }
 
-/** A change, and the finding that it is meant to remove. */
+/** Candidates of which only the first that works is suggested. */
+export const alternatives = <Ids extends string>(candidates: readonly Candidate<Ids>[]): Candidate<Ids>[] =>
+  candidates.map((candidate) => ({ ...candidate, isLastResort: true }));
+
+/** A change, and the findings that it is meant to remove. */
 export interface Proposal extends Pick<Candidate<string>, 'change' | 'rebinds'> {
-  readonly finding: Finding;
+  readonly resolves: readonly Finding[];
 }
 
 /** What a fix generator works from: a finding and its file. */
 export interface FixContext {
   readonly finding: Finding;
+  /** What all rules that are on report in the file. */
+  readonly reported: readonly Finding[];
   readonly analysis: Analysis;
-  readonly sourceCode: Readonly<TSESLint.SourceCode>;
-  readonly filename: string;
+  readonly sourceCode: Source;
   readonly target: Target;
 }

@@ -1,43 +1,75 @@
 /*
  * Turns the candidates for one rule's findings into autofixes and suggestions. The best safe candidates of all findings are verified
  * together, so that `--fix` repairs any number of mistakes in one pass for the cost of one analysis. A batch that fails is bisected. The
- * remaining candidates are verified one at a time while the file's budget lasts.
+ * first suggestions are tried together too. What remains is verified one at a time while the file's budget lasts.
  */
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 import type { Analysis, Finding } from '../analysis/result.js';
 import { oncePer } from '../cache/memoize.js';
-import type { Candidate } from './candidate.js';
-import { inOrder, inserted, newText, type Change } from './editing/change.js';
-import { namedFunction } from './editing/statements.js';
+import { enclosingFunction } from '../syntax/enclosing.js';
+import { isFunction } from '../syntax/node-kinds.js';
+import type { Candidate, Context, Proposal, Source } from './candidate.js';
+import { inOrder, inserted, spanOf, textOf, type Change } from './editing/change.js';
+import { losesComment } from './editing/statements.js';
 import { expectedCost, verify, type Verdict } from './verification/verify.js';
-
-type Source = Readonly<TSESLint.SourceCode>;
-type Context = Readonly<TSESLint.RuleContext<string, readonly unknown[]>>;
 
 /** What a report offers. */
 export type Offer<MessageIds extends string> = Pick<TSESLint.ReportDescriptor<MessageIds>, 'fix' | 'suggest'>;
 
 /** A candidate together with its finding. */
-type Option<MessageIds extends string> = Candidate<MessageIds> & { readonly finding: Finding };
+type Option<MessageIds extends string> = Candidate<MessageIds> & Proposal & { readonly finding: Finding };
 
 /** The analyses that one rule may spend on batches in one file: enough to isolate a failing change among a hundred. */
 const MAX_BATCHES = 16;
 
-/** The part of a file's budget that all rules may spend on single candidates. Later findings get their offers once earlier ones are gone. */
-const MAX_SINGLE_STEPS = 30_000;
+/** The part of a file's budget that all rules may spend on suggestions. Later findings get their offers once earlier ones are gone. */
+const MAX_SUGGESTION_STEPS = 30_000;
 
 /** Fills `{{remaining}}` in the message of a suggestion after which a broken producer can stay in use. */
 const REMAINING = ' A broken producer must still be recreated.';
 
-const stateOf = oncePer<
-  Source,
-  [],
-  { steps: number; singleSteps: number; readonly sharedUnits: Set<TSESTree.Node> }
->(() => ({
+/** What the rules have spent on a file, and have learnt. */
+interface FileState {
+  steps: number;
+  suggestionSteps: number;
+  /** A change that several reports offer is verified once. */
+  readonly verdicts: Map<string, Verdict>;
+  readonly sharedUnits: Set<TSESTree.Node>;
+}
+
+const stateOf = oncePer<Analysis, [], FileState>(() => ({
   steps: 0,
-  singleSteps: 0,
+  suggestionSteps: 0,
+  verdicts: new Map(),
   sharedUnits: new Set(),
 }));
+
+const keyOf = ({ change, resolves }: Proposal): string =>
+  JSON.stringify([change, resolves.map(({ kind, node }) => [kind, node.range])]);
+
+/** Verifies some options together. Undefined if the file has too few steps left. */
+function verdictOn(
+  batch: readonly Option<string>[],
+  analysis: Analysis,
+  context: Context,
+): Verdict | undefined {
+  const state = stateOf(analysis);
+  const proposal = {
+    change: batch.flatMap(({ change }) => change),
+    resolves: batch.flatMap(({ resolves }) => resolves),
+    rebinds: batch.every(({ rebinds }) => rebinds),
+  };
+  const known = state.verdicts.get(keyOf(proposal));
+  const isSuggested = batch.some(({ isSafe }) => !isSafe);
+  if (known || (isSuggested && state.suggestionSteps >= MAX_SUGGESTION_STEPS)) return known;
+  if (expectedCost(proposal, analysis) >= analysis.budget.left - state.steps) return undefined;
+  const verdict = verify(proposal, analysis, context);
+  state.steps += verdict.cost;
+  if (isSuggested) state.suggestionSteps += verdict.cost;
+  const holdsForEach = isSuggested && verdict.status !== 'rejected' && verdict.newKinds.size === 0;
+  for (const one of holdsForEach ? batch : [proposal]) state.verdicts.set(keyOf(one), verdict);
+  return verdict;
+}
 
 /**
  * Chooses what to offer for each finding. The first safe candidate that passes verification is the autofix. Without one, the candidates
@@ -50,72 +82,54 @@ export function offersFor<MessageIds extends string>(
   analysis: Analysis,
   context: Context,
 ): ReadonlyMap<Finding, Offer<MessageIds>> {
-  const { sourceCode } = context;
-  const state = stateOf(sourceCode);
-  const options = [...candidates].map(([finding, all]) => all.map((one) => ({ ...one, finding })));
-  const verdicts = new Map<Option<MessageIds>, Verdict>();
+  const isSafe = (one: Candidate<string>): boolean =>
+    one.isSafe && !losesComment(context.sourceCode, one.change);
+  const options = [...candidates].map(([finding, all]) =>
+    all.map((one) => ({ resolves: [finding], ...one, finding, isSafe: isSafe(one) })),
+  );
   const offers = new Map<Finding, Offer<MessageIds>>();
-
-  /** Undefined if it would take more steps than `allowed`, or than the file has left. */
-  function verifyWithin(allowed: number, batch: readonly Option<MessageIds>[]): Verdict | undefined {
-    const left = Math.min(allowed, analysis.budget.left - state.steps);
-    if (left <= 0 || expectedCost(batch, analysis) > left) return undefined;
-    const verdict = verify(batch, analysis, context);
-    state.steps += verdict.cost;
-    return verdict;
-  }
-
-  const pending = disjointBatches(options.flatMap((all) => all.find(({ isSafe }) => isSafe) ?? []));
-  for (
-    let count = 0, batch = pending.shift();
-    batch && count < MAX_BATCHES;
-    count++, batch = pending.shift()
-  ) {
-    const verdict = verifyWithin(Infinity, batch);
-    if (!verdict) continue;
+  const pending = disjointBatches(options.flatMap((all) => all.find((one) => one.isSafe) ?? []));
+  for (let count = 0; count < MAX_BATCHES && pending.length > 0; count++) {
+    const batch = pending.shift() ?? [];
+    const verdict = verdictOn(batch, analysis, context);
     const half = Math.ceil(batch.length / 2);
-    if (verdict.status === 'verified')
-      for (const [finding, fix] of autofixes(batch, sourceCode)) offers.set(finding, { fix });
-    else if (batch.length > 1) pending.unshift(batch.slice(0, half), batch.slice(half));
-    else for (const option of batch) verdicts.set(option, verdict);
+    if (verdict?.status === 'verified')
+      for (const [finding, fix] of autofixes(batch, analysis, context)) offers.set(finding, { fix });
+    else if (verdict && batch.length > 1) pending.unshift(batch.slice(0, half), batch.slice(half));
   }
 
-  function verdictOn(option: Option<MessageIds>): Verdict | undefined {
-    if (verdicts.has(option)) return verdicts.get(option);
-    const verdict = verifyWithin(MAX_SINGLE_STEPS - state.singleSteps, [option]);
-    state.singleSteps += verdict?.cost ?? 0;
-    return verdict;
-  }
-
-  for (const all of options) {
-    const suggest: TSESLint.ReportSuggestionArray<MessageIds>[number][] = [];
-    for (const option of all) {
-      const { finding, change, data, followUps } = option;
-      if (offers.get(finding)?.fix) break;
-      if (option.isLastResort === true && suggest.length > 0) continue;
-      const verdict = verdictOn(option);
-      if (!verdict || verdict.status === 'rejected') continue;
-      if (option.isSafe && verdict.status === 'verified') {
-        for (const [, fix] of autofixes([option], sourceCode)) offers.set(finding, { fix });
-        break;
-      }
-      const messages = [...verdict.newKinds].map((kind) => followUps?.[kind] ?? followUps?.any);
-      if (messages.includes(undefined)) continue;
-      suggest.push({
-        messageId: messages[0] ?? option.messageId,
-        data: { ...data, remaining: verdict.keepsProducer ? REMAINING : '' },
-        fix: fixOf(change, sourceCode),
-      });
-      offers.set(finding, { suggest });
-    }
-  }
+  const open = options.filter(([first]) => first && !offers.has(first.finding));
+  const isUntried = (option: Option<MessageIds>): boolean =>
+    !option.isSafe && !option.rebinds && !stateOf(analysis).verdicts.has(keyOf(option));
+  for (const batch of disjointBatches(open.flatMap((all) => all.slice(0, 1)).filter(isUntried)))
+    verdictOn(batch, analysis, context);
+  for (const all of open) if (all[0]) offers.set(all[0].finding, offerAmong(all, analysis, context));
   return offers;
 }
 
-const spanOf = (change: Change): TSESTree.Range => [
-  Math.min(...change.map(({ range }) => range[0])),
-  Math.max(...change.map(({ range }) => range[1])),
-];
+/** Tries the options of one finding in turn. */
+function offerAmong<Ids extends string>(
+  options: readonly Option<Ids>[],
+  analysis: Analysis,
+  context: Context,
+): Offer<Ids> {
+  const suggest: TSESLint.SuggestionReportDescriptor<Ids>[] = [];
+  for (const option of options) {
+    const { finding, change, data, followUps = {}, isSafe, isLastResort } = option;
+    if (isLastResort && suggest.length > 0) continue;
+    const verdict = verdictOn([option], analysis, context);
+    if (!verdict || verdict.status === 'rejected') continue;
+    if (isSafe && verdict.status === 'verified')
+      return { fix: autofixes([option], analysis, context)[0]?.[1] ?? null };
+    const messages = [...verdict.newKinds].map((kind) => followUps[kind] ?? followUps.any);
+    if (messages.includes(undefined)) continue;
+    const [start, end] = (enclosingFunction(finding.call) ?? finding.call).range;
+    const remaining = verdict.unrecovered.some((call) => start <= call && call < end) ? REMAINING : '';
+    const fix = fixOf(change, context.sourceCode);
+    suggest.push({ messageId: messages[0] ?? option.messageId, data: { ...data, remaining }, fix });
+  }
+  return { suggest };
+}
 
 /** Splits changes into batches that ESLint can apply in one pass: within a batch no two of them touch. */
 function disjointBatches<Item extends { readonly change: Change }>(items: readonly Item[]): Item[][] {
@@ -137,9 +151,10 @@ function disjointBatches<Item extends { readonly change: Change }>(items: readon
  */
 function autofixes(
   batch: readonly Option<string>[],
-  source: Source,
+  analysis: Analysis,
+  { sourceCode: source }: Context,
 ): [Finding, TSESLint.ReportFixFunction][] {
-  const { sharedUnits } = stateOf(source);
+  const { sharedUnits } = stateOf(analysis);
   const units = batch.map(({ change }) => unitOf(source, spanOf(change)));
   const shared = new Set(
     units.filter((unit, index) => units.indexOf(unit) < index && !sharedUnits.has(unit)),
@@ -153,14 +168,18 @@ function autofixes(
   });
 }
 
-/** The named function around a range, or the program. */
+/** The innermost function around a range that is not an inline callback; else the outermost callback, or the program. */
 function unitOf(source: Source, [start, end]: TSESTree.Range): TSESTree.Node {
-  let node: TSESTree.Node | undefined = source.getNodeByRangeIndex(start) ?? undefined;
-  while (node && (node.range[0] > start || node.range[1] < end)) node = node.parent;
-  return (node && namedFunction(node)) ?? source.ast;
+  const node = source.getNodeByRangeIndex(start) ?? source.ast;
+  const around = [...source.getAncestors(node), node]
+    .filter(isFunction)
+    .filter(({ range }) => end <= range[1]);
+  return around.findLast(({ parent }) => !('arguments' in parent)) ?? around[0] ?? source.ast;
 }
 
 const fixOf =
   (change: Change, { text }: Source): TSESLint.ReportFixFunction =>
   (fixer) =>
-    inOrder(change).map((edit) => fixer.replaceTextRange(edit.range, newText(text, edit)));
+    inOrder(change).map((edit) =>
+      fixer.replaceTextRange(edit.range, edit.pieces.map((piece) => textOf(text, piece)).join('')),
+    );

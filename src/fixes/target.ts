@@ -1,5 +1,8 @@
-import { dirname } from 'node:path';
-import { getTsconfig } from 'get-tsconfig';
+import { resolve } from 'node:path';
+import { realPathOf } from '../modules/file-system.js';
+import { projectRootOf } from '../modules/project-root.js';
+import { tsconfigOf } from '../modules/tsconfig.js';
+import type { Context } from './candidate.js';
 
 /** What the code that a fix writes may use. */
 export interface Target {
@@ -7,33 +10,24 @@ export interface Target {
   readonly syntax: number;
   /** The newest edition whose built-ins are available. */
   readonly builtIns: number;
+  readonly isTyped: boolean;
 }
 
 const ES5 = 2009;
 
-/**
- * The target of a file: the older of ESLint's `ecmaVersion` and the `target` and `lib` of the nearest tsconfig.json.
- *
- * @param ecmaVersion - A year, an edition number, `'latest'` or undefined.
- */
-export function targetOf(filename: string, ecmaVersion: unknown): Target {
+/** The target of a file: the older of ESLint's `ecmaVersion` and the `target` and `lib` of its tsconfig. */
+export function targetOf({ cwd, filename, languageOptions: { ecmaVersion } }: Context): Target {
   const linted = typeof ecmaVersion === 'number' ? yearOf(`es${ecmaVersion}`) : Infinity;
-  const compiled = compilerTargetOf(filename);
-  return { syntax: Math.min(linted, compiled.syntax), builtIns: Math.min(linted, compiled.builtIns) };
-}
-
-function compilerTargetOf(filename: string): Target {
-  try {
-    const tsconfig = getTsconfig(dirname(filename));
-    if (!tsconfig) return { syntax: Infinity, builtIns: Infinity };
-    // ES5 is the default before TypeScript 6.
-    const { target = 'es5', lib = [target] } = tsconfig.config.compilerOptions ?? {};
+  const file = realPathOf(resolve(cwd, filename));
+  const config = tsconfigOf(file, projectRootOf(file, realPathOf(resolve(cwd))));
+  // The target may be set in a base that is not installed. Code that awaits has at least the promises of ES2015.
+  const { target = 'es2015', lib } = config ?? { target: 'esnext', lib: [] };
+  return {
+    syntax: Math.min(linted, yearOf(target)),
     // A partial library such as `es2021.string` does not count.
-    return { syntax: yearOf(target), builtIns: Math.max(ES5, ...lib.map(yearOf)) };
-  } catch {
-    // The file is malformed, or extends one that is not installed. That is the compiler's to report; assume the oldest target.
-    return { syntax: ES5, builtIns: ES5 };
-  }
+    builtIns: Math.min(linted, Math.max(...(lib.length > 0 ? lib : [target]).map(yearOf))),
+    isTyped: /\.[cm]?tsx?$/.test(filename),
+  };
 }
 
 /** The year of `es2020`, `es6` or `esnext`. */

@@ -10,7 +10,7 @@ import { loadLibrary } from './load-library.js';
 import { manifestIn, mappedTargets, splitSpecifier } from './manifest.js';
 import { findPackage, installedFolderOf } from './packages.js';
 
-/** The options that bear on resolution. All paths are absolute. */
+/** The options that bear on resolution and on what a fix may write. All paths are absolute. */
 export interface Tsconfig {
   readonly file: string;
   readonly references: readonly string[];
@@ -23,6 +23,8 @@ export interface Tsconfig {
   readonly conditions: readonly string[];
   /** Whether an import is compiled to `require` in a package that is not of type `module`. */
   readonly emitsRequire: boolean;
+  readonly target: string | undefined;
+  readonly lib: readonly string[];
   /** The patterns of `paths`. */
   readonly aliases: readonly string[];
   readonly pathsOf: (specifier: string) => readonly string[];
@@ -124,6 +126,8 @@ const tsconfigAt = perProject((file, root): Tsconfig => {
     sourceDirs: pathsAt('rootDir') ? foldersAt('rootDir') : [...included, join(home, 'src'), home],
     conditions: stringsOf(options.get('customConditions')?.value),
     emitsRequire: /^(?:commonjs|node)/i.test(stringsOf(options.get('module')?.value).join()),
+    target: stringsOf(options.get('target')?.value)[0],
+    lib: stringsOf(options.get('lib')?.value),
     aliases: Object.keys(paths),
     pathsOf: lazily(() => {
       const config = { compilerOptions: { paths } };

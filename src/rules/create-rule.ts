@@ -81,15 +81,16 @@ export function createRule<MessageIds extends string>({
       switchOn(kinds, context.sourceCode, context);
       return {
         'Program:exit'() {
-          const { sourceCode, filename, languageOptions } = context;
+          const { sourceCode } = context;
           const analysis = analysisOf(sourceCode, context);
-          const findings = reportedFindings(sourceCode, context).filter(({ kind }) => kinds.includes(kind));
+          const reported = reportedFindings(sourceCode, context);
+          const findings = reported.filter(({ kind }) => kinds.includes(kind));
           if (!analysis || findings.length === 0) return;
-          const target = targetOf(filename, languageOptions.ecmaVersion);
+          const target = targetOf(context);
           // A finding has no fix if its cause is in another file, or if it stands in for that of a rule that is off.
           const candidatesFor = (finding: Finding): readonly Candidate<MessageIds>[] =>
             candidates && !finding.remote && analysis.findings.includes(finding)
-              ? candidates({ finding, analysis, sourceCode, filename, target })
+              ? candidates({ finding, reported, analysis, sourceCode, target })
               : [];
           const offers = offersFor(
             new Map(findings.map((finding) => [finding, candidatesFor(finding)])),

@@ -3,6 +3,7 @@ import { profileOf } from '../clients/index.js';
 import { breaksOnFailedEnd } from '../clients/possible-clients.js';
 import { withoutLateAbort } from '../fixes/rules/no-abort-after-commit/index.js';
 import { createRule } from './create-rule.js';
+import { WHOLE_HANDLER_MESSAGES } from './whole-handler-messages.js';
 import { wordsOf } from './wording.js';
 
 function messageIdOf({ detail, client }: Finding): 'done' | 'ended' | 'anyClient' | 'inDoubt' {
@@ -31,10 +32,10 @@ export const noAbortAfterCommit = createRule({
         '{{client}} cannot abort after the commit {{at}} fails, even with {{error}}. Abort only before it, and recreate the producer if it fails.',
       done: 'This abort can run after the commit {{at}} has succeeded, when there is nothing to abort. Abort only for errors before the commit.',
       moveCommit: 'Move the commit after the `try`.{{remaining}}',
-      moveCommitAndThrow:
-        'Move the commit after the `try`, and rethrow `{{name}}` in the `catch`.{{remaining}}',
       removeAbort: 'Remove the abort.{{remaining}}',
-      markBefore: 'Set `{{name}}` before the commit.{{remaining}}',
+      ...WHOLE_HANDLER_MESSAGES,
+      rethrowEnded: 'Rethrow `{{name}}` instead of aborting once the commit has started.{{remaining}}',
+      resumeCommit: 'Repeat a commit that times out, and abort only a commit that is refused.{{remaining}}',
       checkActive: 'Abort only if `{{test}}`.{{remaining}}',
     },
   },

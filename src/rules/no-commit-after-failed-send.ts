@@ -24,6 +24,7 @@ export const noCommitAfterFailedSend = createRule({
       surfaceThenAbort:
         'Let the error propagate. You still need to abort the transaction where it is caught.',
       removeCatch: 'Remove the handler so that the error propagates.{{remaining}}',
+      inTurn: 'Await each send before the next, so that a failure propagates.{{remaining}}',
       all: 'Use `Promise.all`, which rejects if a send fails.{{remaining}}',
     },
   },

@@ -34,7 +34,7 @@ export const noFloatingTransactionCall = createRule({
         'Nothing awaits this callback, so an error from {{call}} becomes an unhandled rejection. Catch it in the callback, then recreate the producer or exit.',
       await: 'Add `await`.',
       awaitAll: 'Await the promises with `Promise.all`.',
-      loop: 'Replace `forEach` with a `for...of` loop.',
+      loop: 'Replace `{{name}}` with a `for...of` loop.',
       makeAsync: 'Make the function async and add `await`.',
       waitThenAbort: 'Await the result. You still need to abort the transaction if it fails.',
     },

@@ -1,5 +1,6 @@
 import { surfaced } from '../fixes/rules/require-application-recoverable-path.js';
 import { createRule } from './create-rule.js';
+import { WHOLE_HANDLER_MESSAGES } from './whole-handler-messages.js';
 import { wordsOf } from './wording.js';
 
 export const requireApplicationRecoverablePath = createRule({
@@ -19,6 +20,7 @@ export const requireApplicationRecoverablePath = createRule({
         'This handler swallows application-recoverable errors from {{call}}, which leave the producer unusable. Recreate the producer and rethrow, or exit.',
       rethrow: 'Rethrow `{{name}}`.{{remaining}}',
       removeCatch: 'Remove the handler so that the error propagates.{{remaining}}',
+      ...WHOLE_HANDLER_MESSAGES,
       exitCode: 'Set a non-zero exit code.',
       callBack: 'Pass `{{name}}` to the callback.{{remaining}}',
     },

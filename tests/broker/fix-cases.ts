@@ -147,8 +147,24 @@ const abortableCheck = (test: string): string =>
   `try {\nawait transaction.abort();\n} catch (abortError) {\nif (${test}) console.error('Abort again');\nconsole.error(abortError);\n}`;
 const aborting = ({ start, send }: typeof kafkajs, abort: string): string =>
   `${start}\ntry {\n${send}\n} catch (error) {\n${abort}\nthrow error;\n}\n${COMMIT}`;
-const commitInTry = (handler: string): string =>
-  `${kafkajs.start}\ntry {\n${kafkajs.send}\n${COMMIT}\n} catch (error) {\n${handler}\n}`;
+const commitInTry = (handler: string, { start, send } = kafkajs): string =>
+  `${start}\ntry {\n${send}\n${COMMIT}\n} catch (error) {\n${handler}\n}`;
+const LOG_AND_ABORT = 'console.error(error);\nawait transaction.abort();';
+const ABORT_AND_THROW = `${ABORT}\nthrow error;`;
+/** A node-rdkafka service that keeps its producer, so that a missing abort shows. */
+const keepingRdkafka = (work: string): string => rdkafka(work).replace('process.exit(1);', '');
+
+/** A module whose producer is of unknown origin. */
+const untyped = (dialect: typeof kafkajs): Pick<FixCase, 'code' | 'withCaller'> => ({
+  code: `export async function write(producer, value) {\n${commitInTry(ABORT_AND_THROW)}\n}`,
+  withCaller: (code) => `${dialect.exporting('await write(producer, value);')}\n${code}`,
+});
+
+/** Sends the value and two more records from a `map`, which `around` gets. */
+const mapping = ({ replacing, transaction, send }: typeof kafkajs, around: string): string =>
+  replacing(
+    `const values = ['first-' + value, 'second-' + value, value];\n${transaction(`${around}(values.map(async (value) => {\n${send}\n}));`)}`,
+  );
 
 // prettier-ignore
 export const FIX_CASES: readonly FixCase[] = [
@@ -174,6 +190,9 @@ export const FIX_CASES: readonly FixCase[] = [
     ['an empty handler', 'platformatic', platformatic.keeping(platformatic.transaction(platformatic.send).replace(COMMIT, 'await transaction.commit().catch(() => {});'))],
     ['a handler that logs, for unknown callers', 'kafkajs', kafkajs.exporting(kafkajs.swallowing)],
     ['an empty handler, for unknown callers', 'kafkajs', kafkajs.exporting(kafkajs.transaction(kafkajs.send).replace(COMMIT, 'await transaction.commit().catch(() => {});'))],
+    ['a whole handler', 'kafkajs', kafkajs.keeping(commitInTry(LOG_AND_ABORT))],
+    ['a whole handler, for unknown callers', 'kafkajs', kafkajs.exporting(commitInTry(LOG_AND_ABORT))],
+    ['a whole handler', 'confluent', confluent.keeping(commitInTry(LOG_AND_ABORT, confluent))],
     ['eachMessage', 'kafkajs', pipeline('')],
     ['eachMessage, and a new producer', 'kafkajs', pipeline(kafkajs.replace)],
     ['eachMessage, and an exit', 'kafkajs', pipeline('process.exit(1);')],
@@ -196,7 +215,27 @@ export const FIX_CASES: readonly FixCase[] = [
     ['a flag that is read later', 'kafkajs', kafkajs.keeping(`${kafkajs.start}\nlet isDone = false;\ntry {\n${kafkajs.send}\n${COMMIT}\nisDone = true;\n} finally {\nif (!isDone) await transaction.abort();\n}\nconsole.info(isDone);`)],
     ['a handler that falls through', 'kafkajs', kafkajs.exporting(commitInTry('await transaction.abort().catch(() => {});'))],
     ['a handler that closes a fenced producer', 'kafkajs', kafkajs.exporting(commitInTry(`${ABORT}\nif ((error.cause ?? error).type === 'INVALID_PRODUCER_EPOCH') {\n${kafkajs.replace}\n}\nthrow error;`))],
+    ['an abort in a helper', 'kafkajs', `${kafkajs.keeping(commitInTry('console.error(error);\nawait undo(transaction);\nthrow error;'))}\nasync function undo(transaction) {\n${ABORT}\n}`],
+    ['a handler that parks the value', 'kafkajs', {
+      code: kafkajs.exporting(commitInTry('await transaction.abort();\nawait park(value);')),
+      withCaller: (code) => `${code}\nasync function park() {}`,
+    }],
+    ['a commit to resume', 'confluent', confluent.keeping(commitInTry(ABORT_AND_THROW, confluent))],
+    ['a commit to resume', 'platformatic', platformatic.keeping(commitInTry(ABORT_AND_THROW, platformatic))],
+    ['a commit to resume', 'rdkafka', keepingRdkafka(`try {\n${RDKAFKA_SEND}\n${rdkafkaCall('commitTransaction')}\n} catch (error) {\n${rdkafkaCall('abortTransaction')}\nthrow error;\n}`)],
+    ['a commit to resume, on an unknown producer', 'kafkajs', untyped(kafkajs)],
+    ['a commit to resume, on an unknown producer', 'confluent', untyped(confluent)],
+    ['a whole handler', 'platformatic', platformatic.keeping(commitInTry(LOG_AND_ABORT, platformatic))],
+    ['a callback of the commit', 'rdkafka', keepingRdkafka(`${RDKAFKA_SEND}\nawait new Promise((resolve, reject) => producer.commitTransaction((error) => {\nif (!error) return resolve();\nproducer.abortTransaction(() => reject(error));\n}));`)],
   ]),
+];
+
+/** Parallel sends, which the autofixes send in turn. */
+export const IN_TURN_CASES: readonly FixCase[] = [
+  ...casesOf('no-commit-after-failed-send', [
+    ['allSettled', 'platformatic', mapping(platformatic, 'await Promise.allSettled')],
+  ]),
+  ...casesOf('no-floating-transaction-call', [['a dropped map', 'kafkajs', mapping(kafkajs, 'void ')]]),
 ];
 
 /** The change that must not be offered. */

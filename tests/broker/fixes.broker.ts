@@ -5,8 +5,8 @@ import { describe, expect, it } from 'vitest';
 import { rules } from '../../src/rules/index.js';
 import { messagesOf } from '../lint.js';
 import type { TestClient } from './clients/client.js';
-import { CLIENTS, IS_EXTRA, STANDARD_CLIENTS } from './clients/index.js';
-import { FIX_CASES, RETRY_ON_KEPT_PRODUCER, type FixCase } from './fix-cases.js';
+import { CLIENTS, clientsOf, IS_EXTRA, STANDARD_CLIENTS } from './clients/index.js';
+import { FIX_CASES, IN_TURN_CASES, RETRY_ON_KEPT_PRODUCER, type FixCase } from './fix-cases.js';
 import { damageUnder } from './harness/damage.js';
 import { ALL_FAULTS, FAULTS } from './harness/faults.js';
 import { isPipeline, type Program } from './harness/program.js';
@@ -67,7 +67,10 @@ describe('the cases', () => {
     (rule) => {
       const { messages } = rules[rule as keyof typeof rules].meta;
       // A report describes the code, and a suggestion is an imperative.
-      const suggestions = Object.entries<string>(messages).filter(([, text]) => !/^(?:This|\{\{)/.test(text));
+      const suggestions = Object.entries<string>(messages)
+        .filter(([, text]) => !/^(?:This|\{\{)/.test(text))
+        // The move is an autofix wherever it can be verified.
+        .filter(([id]) => id !== 'moveCommit');
       const kinds = OFFERS.filter((offer) => offer.rule === rule).map(({ kind }) => kind);
 
       expect(kinds).toEqual(expect.arrayContaining(['autofix', ...suggestions.map(([id]) => id)]));
@@ -87,6 +90,15 @@ describe.concurrent('on a real broker', { retry: 2 }, () => {
 
       expect(await Promise.all(damages)).toEqual([[], ['loses']]);
       expect(offersFor(withRetry)).toEqual([]);
+    },
+  );
+
+  it.for(IN_TURN_CASES.flatMap((one) => clientsOf(one.profile).map((client) => ({ ...one, client }))))(
+    '$name becomes sends in turn, which lose nothing',
+    async (one) => {
+      const damages = offersFor(one).map(({ after }) => damageUnder(one.client, after, FAULTS.produceLost));
+
+      expect(await Promise.all(damages)).toEqual([[]]);
     },
   );
 

@@ -1,3 +1,4 @@
+import * as parser from '@typescript-eslint/parser';
 import { RuleTester } from '../rule-tester.js';
 import { noAbortAfterCommit } from '../../src/rules/no-abort-after-commit.js';
 import { confluent, kafkajs, platformatic } from '../rules/clients.js';
@@ -6,7 +7,177 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
   valid: [],
   invalid: [
     {
+      name: 'only suggests the move where the changed text cannot be parsed',
+      languageOptions: {
+        parser: {
+          parseForESLint(text: string, options?: parser.ParserOptions) {
+            if (options?.filePath?.startsWith('changed.')) throw new Error('Not a file of the project');
+            return parser.parseForESLint(text, options);
+          },
+        },
+      },
+      code: kafkajs(`
+export async function publish(record, park) {
+  const transaction = await producer.transaction();
+  try {
+    await transaction.send(record);
+    await transaction.commit();
+  } catch (error) {
+    await transaction.abort().catch(() => {});
+    throw error;
+  }
+}
+`),
+      errors: [
+        {
+          messageId: 'ended',
+          suggestions: [
+            {
+              messageId: 'moveCommit',
+              desc: 'Move the commit after the `try`.',
+              output: kafkajs(`
+export async function publish(record, park) {
+  const transaction = await producer.transaction();
+  try {
+    await transaction.send(record);
+  } catch (error) {
+    await transaction.abort().catch(() => {});
+    throw error;
+  }
+  await transaction.commit();
+}
+`),
+            },
+          ],
+        },
+      ],
+    },
+    {
+      name: 'still rejects after a failed commit where the handler carries on',
+      code: kafkajs(`
+export async function publish(record, park) {
+  const transaction = await producer.transaction();
+  try {
+    await transaction.send(record);
+    await transaction.commit();
+  } catch (error) {
+    await transaction.abort();
+    await park();
+  }
+}
+`),
+      errors: [
+        {
+          messageId: 'ended',
+          suggestions: [
+            {
+              messageId: 'rethrowEnded',
+              desc: 'Rethrow `error` instead of aborting once the commit has started. A broken producer must still be recreated.',
+              output: kafkajs(`
+export async function publish(record, park) {
+  const transaction = await producer.transaction();
+  try {
+    await transaction.send(record);
+    await transaction.commit();
+  } catch (error) {
+    if (!transaction.isActive()) throw error;
+    await transaction.abort();
+    await park();
+  }
+}
+`),
+            },
+          ],
+        },
+      ],
+    },
+    {
+      name: 'mends a whole handler of a client that resumes a commit',
+      code: confluent(`
+export async function publish(record, park) {
+  const transaction = await producer.transaction();
+  try {
+    await transaction.send(record);
+    await transaction.commit();
+  } catch (error) {
+    await transaction.abort().catch(() => {});
+  }
+}
+`),
+      errors: [
+        {
+          messageId: 'inDoubt',
+          suggestions: [
+            {
+              messageId: 'resumeAndRethrow',
+              desc: 'Repeat a commit that times out, abort only a commit that is refused, and rethrow `error`. A broken producer must still be recreated.',
+              output: confluent(`
+export async function publish(record, park) {
+  const transaction = await producer.transaction();
+  let canAbort = true;
+  try {
+    await transaction.send(record);
+    canAbort = false;
+    await transaction.commit().catch((commitError: { code?: unknown }) => {
+      if (commitError.code === -185 /* ERR__TIMED_OUT */) return transaction.commit();
+      canAbort = true;
+      throw commitError;
+    });
+  } catch (error) {
+    if (canAbort) await transaction.abort().catch(() => {});
+    throw error;
+  }
+}
+`),
+            },
+          ],
+        },
+      ],
+    },
+    {
       name: 'moves what follows the commit, comments included',
+      code: kafkajs(`
+export async function publish(messages, audit) {
+  const transaction = await producer.transaction();
+  try {
+    await transaction.send({ topic: 'orders', messages }); // all of them
+    // Only now are they there.
+    await transaction.commit();
+
+    /* Whoever audits wants to know. */
+    await audit(\`
+    \${messages.length} orders\`); // kept as it is
+    return messages.length;
+    // done
+  } catch (error) {
+    await transaction.abort().catch(() => {});
+    throw error;
+  } // publish
+}
+`),
+      output: kafkajs(`
+export async function publish(messages, audit) {
+  const transaction = await producer.transaction();
+  try {
+    await transaction.send({ topic: 'orders', messages }); // all of them
+  } catch (error) {
+    await transaction.abort().catch(() => {});
+    throw error;
+  } // publish
+  // Only now are they there.
+  await transaction.commit();
+
+  /* Whoever audits wants to know. */
+  await audit(\`
+    \${messages.length} orders\`); // kept as it is
+  return messages.length;
+  // done
+}
+`),
+      errors: [{ messageId: 'ended' }],
+    },
+    {
+      name: 'keeps the commit in a try whose catch logs its failure',
       code: kafkajs(`
 export async function publish(messages, audit) {
   const transaction = await producer.transaction();
@@ -32,19 +203,19 @@ export async function publish(messages, audit) {
   const transaction = await producer.transaction();
   try {
     await transaction.send({ topic: 'orders', messages }); // all of them
+    // Only now are they there.
+    await transaction.commit();
+
+    /* Whoever audits wants to know. */
+    await audit(\`
+    \${messages.length} orders\`); // kept as it is
+    return messages.length;
+    // done
   } catch (error) {
     console.error('orders not published', error);
-    await transaction.abort().catch(() => {});
+    if (transaction.isActive()) await transaction.abort().catch(() => {});
     throw error;
   } // publish
-  // Only now are they there.
-  await transaction.commit();
-
-  /* Whoever audits wants to know. */
-  await audit(\`
-    \${messages.length} orders\`); // kept as it is
-  return messages.length;
-  // done
 }
 `),
       errors: [{ messageId: 'ended' }],
@@ -163,7 +334,30 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'inDoubt',
-          suggestions: [],
+          suggestions: [
+            {
+              messageId: 'resumeCommit',
+              desc: 'Repeat a commit that times out, and abort only a commit that is refused. A broken producer must still be recreated.',
+              output: platformatic(`
+export async function publish(messages) {
+  const transaction = await producer.beginTransaction();
+  let canAbort = true;
+  try {
+    await transaction.send({ messages });
+    canAbort = false;
+    await transaction.commit().catch((commitError: { findBy?: (field: string, value: unknown) => unknown }) => {
+      if (commitError.findBy?.('canRetry', true) || commitError.findBy?.('code', 'PLT_KFK_NETWORK')) return transaction.commit();
+      canAbort = Boolean(commitError.findBy?.('apiId', 'TRANSACTION_ABORTABLE'));
+      throw commitError;
+    });
+  } catch (error) {
+    if (canAbort) await transaction.abort().catch(() => {});
+    throw error;
+  }
+}
+`),
+            },
+          ],
         },
       ],
     },
@@ -250,7 +444,7 @@ export async function publish(messages) {
       ],
     },
     {
-      name: 'only suggests where the catch wraps the error',
+      name: 'keeps the commit in a try whose catch wraps the error',
       code: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -263,30 +457,19 @@ export async function publish(messages) {
   }
 }
 `),
-      errors: [
-        {
-          messageId: 'ended',
-
-          suggestions: [
-            {
-              messageId: 'moveCommit',
-              desc: 'Move the commit after the `try`. A broken producer must still be recreated.',
-              output: kafkajs(`
+      output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
     await transaction.send({ topic: 'orders', messages });
+    await transaction.commit();
   } catch (error) {
-    await transaction.abort().catch(() => {});
+    if (transaction.isActive()) await transaction.abort().catch(() => {});
     throw new Error('orders not published', { cause: error });
   }
-  await transaction.commit();
 }
 `),
-            },
-          ],
-        },
-      ],
+      errors: [{ messageId: 'ended' }],
     },
     {
       name: 'only suggests where the catch does not leave',
@@ -304,21 +487,20 @@ export async function publish(messages) {
       errors: [
         {
           messageId: 'ended',
-
           suggestions: [
             {
-              messageId: 'moveCommitAndThrow',
-              desc: 'Move the commit after the `try`, and rethrow `error` in the `catch`. A broken producer must still be recreated.',
+              messageId: 'mendHandler',
+              desc: 'Abort only if `transaction.isActive()`, and rethrow `error`. A broken producer must still be recreated.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
     await transaction.send({ topic: 'orders', messages });
+    await transaction.commit();
   } catch (error) {
-    await transaction.abort().catch(() => {});
+    if (transaction.isActive()) await transaction.abort().catch(() => {});
     throw error;
   }
-  await transaction.commit();
 }
 `),
             },
@@ -342,14 +524,7 @@ export async function publish(orders) {
   }
 }
 `),
-      errors: [
-        {
-          messageId: 'ended',
-          suggestions: [
-            {
-              messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
-              output: kafkajs(`
+      output: kafkajs(`
 export async function publish(orders) {
   const transaction = await producer.transaction();
   try {
@@ -363,10 +538,7 @@ export async function publish(orders) {
   }
 }
 `),
-            },
-          ],
-        },
-      ],
+      errors: [{ messageId: 'ended' }],
     },
     {
       name: 'does not move the commit where a name would be captured',
@@ -386,14 +558,7 @@ export async function publish(orders) {
   return total;
 }
 `),
-      errors: [
-        {
-          messageId: 'ended',
-          suggestions: [
-            {
-              messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
-              output: kafkajs(`
+      output: kafkajs(`
 const total = 0;
 export async function publish(orders) {
   const transaction = await producer.transaction();
@@ -409,10 +574,7 @@ export async function publish(orders) {
   return total;
 }
 `),
-            },
-          ],
-        },
-      ],
+      errors: [{ messageId: 'ended' }],
     },
     {
       name: 'does not move the commit where a finally would then run before it',
@@ -430,14 +592,7 @@ export async function publish(messages, lock) {
   }
 }
 `),
-      errors: [
-        {
-          messageId: 'ended',
-          suggestions: [
-            {
-              messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
-              output: kafkajs(`
+      output: kafkajs(`
 export async function publish(messages, lock) {
   const transaction = await producer.transaction();
   try {
@@ -451,10 +606,7 @@ export async function publish(messages, lock) {
   }
 }
 `),
-            },
-          ],
-        },
-      ],
+      errors: [{ messageId: 'ended' }],
     },
     {
       name: 'removes an abort that has nothing else to abort, with the try',
@@ -564,7 +716,32 @@ export async function finish() {
       errors: [
         {
           messageId: 'inDoubt',
-          suggestions: [],
+          suggestions: [
+            {
+              messageId: 'resumeCommit',
+              desc: 'Repeat a commit that times out, and abort only a commit that is refused. A broken producer must still be recreated.',
+              output: confluent(`
+export async function finish() {
+  let canAbort = true;
+  try {
+    canAbort = false;
+    await producer.commit().catch((commitError: { code?: unknown }) => {
+      if (commitError.code === -185 /* ERR__TIMED_OUT */) return producer.commit();
+      canAbort = true;
+      throw commitError;
+    });
+  } catch (error) {
+    if (canAbort) {
+      await producer.abort().catch((abortError: unknown) => {
+        throw new AggregateError([error, abortError], 'the transaction was not aborted');
+      });
+    }
+    throw error;
+  }
+}
+`),
+            },
+          ],
         },
       ],
     },
@@ -590,7 +767,7 @@ export async function finish() {
       errors: [{ messageId: 'ended' }],
     },
     {
-      name: 'only suggests where others read the flag',
+      name: 'keeps the meaning of a flag that others read',
       code: kafkajs(`
 export async function publish(messages, done) {
   const transaction = await producer.transaction();
@@ -608,21 +785,20 @@ export async function publish(messages, done) {
       errors: [
         {
           messageId: 'ended',
-
           suggestions: [
             {
-              messageId: 'markBefore',
-              desc: 'Set `committed` before the commit. A broken producer must still be recreated.',
+              messageId: 'checkActive',
+              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
               output: kafkajs(`
 export async function publish(messages, done) {
   const transaction = await producer.transaction();
   let committed = false;
   try {
     await transaction.send({ topic: 'orders', messages });
-    committed = true;
     await transaction.commit();
+    committed = true;
   } finally {
-    if (!committed) await transaction.abort().catch(() => {});
+    if (!committed && transaction.isActive()) await transaction.abort().catch(() => {});
     done(committed);
   }
 }
@@ -633,7 +809,7 @@ export async function publish(messages, done) {
       ],
     },
     {
-      name: 'offers nothing where a comment stands between the commit and the flag',
+      name: 'keeps a comment between the commit and the flag',
       code: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -645,6 +821,20 @@ export async function publish(messages) {
     committed = true;
   } finally {
     if (!committed) await transaction.abort().catch(() => {});
+  }
+}
+`),
+      output: kafkajs(`
+export async function publish(messages) {
+  const transaction = await producer.transaction();
+  let committed = false;
+  try {
+    await transaction.send({ topic: 'orders', messages });
+    await transaction.commit();
+    // It is there.
+    committed = true;
+  } finally {
+    if (!committed && transaction.isActive()) await transaction.abort().catch(() => {});
   }
 }
 `),

@@ -316,7 +316,7 @@ export async function cancel() {
             },
           ],
           message:
-            'This passes the error from `abortTransaction()` (line 13) to a check for `isTxnRequiresAbort`, but KIP-1050 rules out producer-abortable errors from an abort. Recreate the producer instead.',
+            'This passes the error from `abort()` (line 13) to a check for `isTxnRequiresAbort`, but KIP-1050 rules out producer-abortable errors from an abort. Recreate the producer instead.',
         },
       ],
     },

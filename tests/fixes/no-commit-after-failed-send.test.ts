@@ -7,6 +7,45 @@ new RuleTester().run('fixes of no-commit-after-failed-send', noCommitAfterFailed
   valid: [],
   invalid: [
     {
+      name: 'suggests sends in turn where the callers are unknown',
+      code: kafkajs(`
+export async function publish(record, audit) {
+  const transaction = await producer.transaction();
+  try {
+    await Promise.allSettled([transaction.send(record), transaction.send(audit)]);
+    await transaction.commit();
+  } catch (error) {
+    if (transaction.isActive()) await transaction.abort().catch(() => {});
+    throw error;
+  }
+}
+`),
+      errors: [
+        {
+          messageId: 'records',
+          suggestions: [
+            {
+              messageId: 'inTurn',
+              desc: 'Await each send before the next, so that a failure propagates. A broken producer must still be recreated.',
+              output: kafkajs(`
+export async function publish(record, audit) {
+  const transaction = await producer.transaction();
+  try {
+    await transaction.send(record);
+    await transaction.send(audit);
+    await transaction.commit();
+  } catch (error) {
+    if (transaction.isActive()) await transaction.abort().catch(() => {});
+    throw error;
+  }
+}
+`),
+            },
+          ],
+        },
+      ],
+    },
+    {
       name: 'throws what was logged, for the catch around it',
       code: supervised(
         kafkajs(`
@@ -85,7 +124,7 @@ export async function publish(messages) {
       errors: [{ messageId: 'records' }],
     },
     {
-      name: 'waits for all with the first error',
+      name: 'waits for all with the first error, in turn',
       code: supervised(
         kafkajs(`
 export async function publish(messages) {
@@ -102,6 +141,40 @@ export async function publish(messages) {
       ),
       output: supervised(
         kafkajs(`
+export async function publish(messages) {
+  const transaction = await producer.transaction();
+  try {
+    for (const message of messages) {
+      await transaction.send({ topic: 'orders', messages: [message] });
+    }
+  } catch (error) {
+    await transaction.abort().catch(() => {});
+    throw error;
+  }
+  await transaction.commit();
+}
+`),
+      ),
+      errors: [{ messageId: 'records' }],
+    },
+    {
+      name: 'waits for all with the first error, where sends may overlap',
+      code: supervised(
+        confluent(`
+export async function publish(messages) {
+  const transaction = await producer.transaction();
+  try {
+    await Promise.allSettled(messages.map((message) => transaction.send({ topic: 'orders', messages: [message] })));
+  } catch (error) {
+    await transaction.abort().catch(() => {});
+    throw error;
+  }
+  await transaction.commit();
+}
+`),
+      ),
+      output: supervised(
+        confluent(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {

@@ -1,6 +1,6 @@
 import { RuleTester } from '../rule-tester.js';
 import { noFloatingTransactionCall } from '../../src/rules/no-floating-transaction-call.js';
-import { kafkajs } from '../rules/clients.js';
+import { confluent, kafkajs } from '../rules/clients.js';
 
 new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransactionCall, {
   valid: [],
@@ -94,7 +94,7 @@ export async function publish(messages) {
       errors: [{ messageId: 'beforeEnd' }],
     },
     {
-      name: 'awaits all that a map makes',
+      name: 'awaits all that a map makes, in turn',
       code: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -111,7 +111,9 @@ export async function publish(messages) {
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
-    await Promise.all(messages.map(async (message) => transaction.send({ topic: 'orders', messages: [message] })));
+    for (const message of messages) {
+      await transaction.send({ topic: 'orders', messages: [message] });
+    }
   } catch (error) {
     await transaction.abort().catch(() => {});
     throw error;
@@ -120,6 +122,34 @@ export async function publish(messages) {
 }
 `),
       errors: [{ messageId: 'beforeEnd' }],
+    },
+    {
+      name: 'awaits all that a map makes, where sends may overlap',
+      code: confluent(`
+export async function publish(messages) {
+  const transaction = await producer.transaction();
+  try {
+    messages.map(async (message) => transaction.send({ topic: 'orders', messages: [message] }));
+  } catch (error) {
+    await transaction.abort().catch(() => {});
+    throw error;
+  }
+  await transaction.commit();
+}
+`),
+      output: confluent(`
+export async function publish(messages) {
+  const transaction = await producer.transaction();
+  try {
+    await Promise.all(messages.map(async (message) => transaction.send({ topic: 'orders', messages: [message] })));
+  } catch (error) {
+    await transaction.abort().catch(() => {});
+    throw error;
+  }
+  await transaction.commit();
+}
+`),
+      errors: [{ messageId: 'dropped' }],
     },
     {
       name: 'offers to go through the items one by one',
@@ -300,7 +330,7 @@ export function publish(messages) {
       errors: [{ messageId: 'dropped' }],
     },
     {
-      name: 'offers to wait for all at the top level',
+      name: 'offers to wait for all at the top level, in turn',
       code: kafkajs(`
 const transaction = await producer.transaction();
 try {
@@ -316,9 +346,45 @@ await transaction.commit();
           messageId: 'beforeEnd',
           suggestions: [
             {
+              messageId: 'loop',
+              desc: 'Replace `map` with a `for...of` loop.',
+              output: kafkajs(`
+const transaction = await producer.transaction();
+try {
+  for (const value of [1, 2]) {
+    await transaction.send({ topic: 'orders', messages: [{ value }] });
+  }
+} catch (error) {
+  await transaction.abort().catch(() => {});
+  throw error;
+}
+await transaction.commit();
+`),
+            },
+          ],
+        },
+      ],
+    },
+    {
+      name: 'offers to wait for all at the top level, where sends may overlap',
+      code: confluent(`
+const transaction = await producer.transaction();
+try {
+  [1, 2].map(async (value) => transaction.send({ topic: 'orders', messages: [{ value }] }));
+} catch (error) {
+  await transaction.abort().catch(() => {});
+  throw error;
+}
+await transaction.commit();
+`),
+      errors: [
+        {
+          messageId: 'dropped',
+          suggestions: [
+            {
               messageId: 'awaitAll',
               desc: 'Await the promises with `Promise.all`.',
-              output: kafkajs(`
+              output: confluent(`
 const transaction = await producer.transaction();
 try {
   await Promise.all([1, 2].map(async (value) => transaction.send({ topic: 'orders', messages: [{ value }] })));

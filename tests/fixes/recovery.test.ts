@@ -164,8 +164,10 @@ describe('a commit stays in its try', () => {
     ]);
   });
 
-  it("and the abort stays where only its failure keeps the commit's error from being swallowed", () => {
-    expect(offer(program('await tx.abort()', 'await library.park(m);'))).toEqual([]);
+  it("and its error is thrown where only the abort's failure kept it from being swallowed", () => {
+    expect(offer(program('await tx.abort()', 'await library.park(m);'))).toEqual([
+      `Rethrow \`e\` instead of aborting once the commit has started. ${REMAINING}`,
+    ]);
   });
 });
 

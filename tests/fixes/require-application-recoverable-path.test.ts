@@ -6,6 +6,86 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
   valid: [],
   invalid: [
     {
+      name: 'mends the abort after the commit too',
+      code: kafkajs(`
+export async function publish(record, park) {
+  const transaction = await producer.transaction();
+  try {
+    await transaction.send(record);
+    await transaction.commit();
+  } catch (error) {
+    await transaction.abort().catch(() => {});
+  }
+}
+`),
+      errors: [
+        {
+          messageId: 'swallowed',
+          suggestions: [
+            {
+              messageId: 'mendHandler',
+              desc: 'Abort only if `transaction.isActive()`, and rethrow `error`. A broken producer must still be recreated.',
+              output: kafkajs(`
+export async function publish(record, park) {
+  const transaction = await producer.transaction();
+  try {
+    await transaction.send(record);
+    await transaction.commit();
+  } catch (error) {
+    if (transaction.isActive()) await transaction.abort().catch(() => {});
+    throw error;
+  }
+}
+`),
+            },
+          ],
+        },
+      ],
+    },
+    {
+      name: 'mends a whole handler of a client that resumes a commit',
+      code: confluent(`
+export async function publish(record, park) {
+  const transaction = await producer.transaction();
+  try {
+    await transaction.send(record);
+    await transaction.commit();
+  } catch (error) {
+    await transaction.abort().catch(() => {});
+  }
+}
+`),
+      errors: [
+        {
+          messageId: 'swallowed',
+          suggestions: [
+            {
+              messageId: 'resumeAndRethrow',
+              desc: 'Repeat a commit that times out, abort only a commit that is refused, and rethrow `error`. A broken producer must still be recreated.',
+              output: confluent(`
+export async function publish(record, park) {
+  const transaction = await producer.transaction();
+  let canAbort = true;
+  try {
+    await transaction.send(record);
+    canAbort = false;
+    await transaction.commit().catch((commitError: { code?: unknown }) => {
+      if (commitError.code === -185 /* ERR__TIMED_OUT */) return transaction.commit();
+      canAbort = true;
+      throw commitError;
+    });
+  } catch (error) {
+    if (canAbort) await transaction.abort().catch(() => {});
+    throw error;
+  }
+}
+`),
+            },
+          ],
+        },
+      ],
+    },
+    {
       name: 'throws what was logged, for the consumer to deliver again',
       code: confluent(`
 export const start = (consumer) =>

@@ -33,6 +33,19 @@ function itFixesOnly(
       });
 }
 
+/** Tests that the abort gets an autofix which leaves the commit in its `try`. */
+function itKeepsCommit(program: Template, variations: readonly string[][]): void {
+  it.for(variations)('keeps the commit in its try: %s', (parts) => {
+    const report = messagesOf(program(...parts), 'program.ts').find(({ ruleId }) =>
+      ruleId?.endsWith('/no-abort-after-commit'),
+    );
+
+    expect(report?.fix?.text).toMatch(
+      /canAbort = false;[^]*tx\.commit\(\)[^]*catch[^]*if \(canAbort\) await undo\(tx\)/,
+    );
+  });
+}
+
 describe('moving a commit after its try', () => {
   const program = (end: string, handler = ''): string => `${KAFKAJS}
     export async function run(m, o) {
@@ -53,18 +66,21 @@ describe('moving a commit after its try', () => {
       [`if (o.valid) await tx.commit(); else await tx.abort();`],
     ],
     unsafe: [
-      [`if (await o.verify()) await tx.commit(); else await tx.abort();`],
       [`await Promise.all([o.save(), tx.commit()]);`],
       [`return { order: JSON.parse(o.text), done: await tx.commit() };`],
-      [`if (o.a) return await tx.commit(); await o.more(); await tx.abort();`],
-      [`await tx.commit();`, `if (!e.retriable) process.exit(1);`],
-      [`await tx.commit();`, `await o.http.get('/alert');`],
-      [`await tx.commit();`, `Object.assign(o, { failed: true });`],
-      [`await tx.commit();`, `o.rows.map(o.release);`],
-      [`await tx.commit();`, `o.span.end();`],
-      [`await tx.commit();`, `o.gauge.dec();`],
     ],
   });
+
+  itKeepsCommit(program, [
+    [`if (await o.verify()) await tx.commit(); else await tx.abort();`],
+    [`if (o.a) return await tx.commit(); await o.more(); await tx.abort();`],
+    [`await tx.commit();`, `if (!e.retriable) process.exit(1);`],
+    [`await tx.commit();`, `await o.http.get('/alert');`],
+    [`await tx.commit();`, `Object.assign(o, { failed: true });`],
+    [`await tx.commit();`, `o.rows.map(o.release);`],
+    [`await tx.commit();`, `o.span.end();`],
+    [`await tx.commit();`, `o.gauge.dec();`],
+  ]);
 });
 
 describe('sending once', () => {
@@ -363,25 +379,16 @@ describe('moving a commit after its try, with a result that is returned after it
       }
     }`;
 
-  itFixesOnly('no-abort-after-commit', program, {
-    safe: [['const out = await work(tx);'], ['const out: number = await work(tx);']],
-    unsafe: [
-      ['const { out } = await work(tx);'],
-      ['const out = await work(tx), more = 1;'],
-      [`await work(tx); const out = 'done';`],
-      ['const out = await work(tx);', '', '() => out'],
-      ['const out = await work(tx);', 'const out = 1; console.info(out);'],
-      ['const name = await work(tx);', 'console.info(name);', 'name'],
-    ],
-  });
-
-  it('declares the result before the try, with its type', () => {
-    const [{ fix } = {}] = messagesOf(program('const out: number = await work(tx);'), 'program.ts');
-
-    expect(fix?.text.replaceAll(/\s+/g, ' ')).toContain(
-      'let out: number; try { out = await work(tx); } catch (e) { await undo(tx); throw e; } await tx.commit(); return out;',
-    );
-  });
+  itKeepsCommit(program, [
+    ['const out = await work(tx);'],
+    ['const out: number = await work(tx);'],
+    ['const { out } = await work(tx);'],
+    ['const out = await work(tx), more = 1;'],
+    [`await work(tx); const out = 'done';`],
+    ['const out = await work(tx);', '', '() => out'],
+    ['const out = await work(tx);', 'const out = 1; console.info(out);'],
+    ['const name = await work(tx);', 'console.info(name);', 'name'],
+  ]);
 });
 
 it('takes an empty catch out of a try that has a finally', () => {
@@ -460,8 +467,15 @@ describe('sending once where more is done about a failure', () => {
 });
 
 describe('passing on the error of a send beside other work', () => {
+  const STARTED = 'const jobs = [tx.send(m)]; jobs.push(tx.send(o)); await Promise.allSettled(jobs);';
+
   itFixesOnly('no-commit-after-failed-send', (work) => `${KAFKAJS}\n${inTransaction(work)}`, {
-    safe: [['const jobs = [tx.send(m)]; jobs.push(tx.send(o)); await Promise.allSettled(jobs);']],
+    safe: [['await Promise.allSettled([tx.send(m), tx.send(o)]);']],
+    unsafe: [[STARTED]],
+  });
+
+  itFixesOnly('no-commit-after-failed-send', (work) => `${CONFLUENT}\n${inTransaction(work)}`, {
+    safe: [[STARTED]],
     unsafe: [
       ['const jobs = [tx.send(m)]; jobs.push(o.cache.warm()); await Promise.allSettled(jobs);'],
       ['const jobs = [tx.send(m), o.cache.warm()]; await Promise.allSettled(jobs);'],

@@ -12,11 +12,9 @@ const SWALLOWS = 'try { await write(m); } catch { /* here */ }';
 function selectedIn(code: string): (string | undefined)[] {
   const text = `${KAFKAJS}\n${code}\nexport async function unrelated(m) { await write(m); }`;
   const analysis = analyse(sourceOf(text));
-  const proposals = analysis.findings
-    .filter(({ kind }) => kind === 'swallowed')
-    .map((finding) => ({ finding, change: [inserted(text.indexOf('/* here */'), 'throw 1;')] }));
-  expect(proposals).not.toEqual([]);
-  return scopeOf(proposals, analysis)
+  const resolves = analysis.findings.filter(({ kind }) => kind === 'swallowed');
+  expect(resolves).not.toEqual([]);
+  return scopeOf({ resolves, change: [inserted(text.indexOf('/* here */'), 'throw 1;')] }, analysis)
     .entryPoints.flatMap(({ node }) => (node ? [/function (\w+)/.exec(text.slice(...node.range))?.[1]] : []))
     .sort();
 }

@@ -8,6 +8,10 @@ import plugin from '../../src/index.js';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'target-'));
 writeFileSync(path.join(folder, 'base.json'), '{ "compilerOptions": { "target": "ES2019" } } // shared');
+writeFileSync(
+  path.join(folder, 'app.json'),
+  '{ "compilerOptions": { "target": "ES2022" }, "include": ["src"] }',
+);
 
 afterAll(() => {
   rmSync(folder, { recursive: true });
@@ -47,6 +51,14 @@ it.each([
   ['{ "compilerOptions": { "target": "es2017", "lib": ["ES2022", "dom"] } }', AGGREGATE, NUMBER],
   ['{ "compilerOptions": { "target": "es2022", "lib": ["es2018", "es2021.string"] } }', PLAIN, NUMBER],
   ['{ "extends": "./base.json" }', PLAIN, NUMBER],
+  ['{}', PLAIN, NUMBER],
+  ['{ "extends": "not-installed/tsconfig.json" }', PLAIN, NUMBER],
+  [
+    '{ "extends": "not-installed/tsconfig.json", "compilerOptions": { "target": "es2022" } }',
+    AGGREGATE,
+    BIGINT,
+  ],
+  ['{ "files": [], "references": [{ "path": "./app.json" }] }', AGGREGATE, BIGINT],
 ])('writes what the target of %s has', (tsconfig, guard, offset) => {
   const { output, messages } = fixed(tsconfig);
 
@@ -62,8 +74,8 @@ it('respects an ecmaVersion that is older than the tsconfig', () => {
   expect(output).toContain(NUMBER);
 });
 
-it.each(['{}', '{ "extends": "not-installed/tsconfig.json" }'])('assumes ES5 for %s', (tsconfig) => {
-  const { output, messages } = fixed(tsconfig);
+it('writes no guard for ES5', () => {
+  const { output, messages } = fixed('{ "compilerOptions": { "target": "es5" } }');
 
   expect(output).toContain(NUMBER);
   expect(messages.map(({ ruleId }) => ruleId)).toEqual(['kafka-transactions/no-unguarded-abort']);

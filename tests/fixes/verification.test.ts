@@ -137,7 +137,7 @@ function readingsFor(text: string): { readings: number; messages: Linter.LintMes
   return { readings, messages };
 }
 
-it('reports each of very many mistakes, and looks for the fixes of the first ones', () => {
+it('reports each of very many mistakes, and verifies their suggestions together', () => {
   const checks = Array.from(
     { length: 200 },
     (_, index) => `    if (error.type === 'KIND_${index}') console.warn('kind ${index}', error);`,
@@ -151,8 +151,7 @@ it('reports each of very many mistakes, and looks for the fixes of the first one
   const offers = dead.filter(({ fix, suggestions }) => fix ?? suggestions);
 
   expect(dead).toHaveLength(200);
-  expect(offers.slice(0, 2)).toEqual(dead.slice(0, 2));
-  expect(offers.length).toBeLessThan(20);
+  expect(offers).toEqual(dead);
   expect(readings).toBeLessThan(20);
 });
 
@@ -244,7 +243,7 @@ describe('one pass of --fix', () => {
     });
   });
 
-  it('repairs the others when one change fails verification', () => {
+  it('takes the next change for the one that fails verification', () => {
     const all = publishers(40);
     // Moved out of the block, the declaration would capture the `Kafka` that is returned.
     all[3] = `export async function shadowing(messages) {
@@ -261,7 +260,7 @@ describe('one pass of --fix', () => {
 }`;
     const { remaining, parses } = pass(kafkajs(`\n${all.join('\n')}`));
 
-    expect(remaining.map(({ fix, suggestions }) => [fix, suggestions?.length])).toEqual([[undefined, 1]]);
+    expect(remaining).toEqual([]);
     expect(parses).toBeLessThan(16);
   });
 });
@@ -283,4 +282,19 @@ export async function publish() {
   const [message] = lint(text, {}, { 'kafka-transactions/require-application-recoverable-path': 'error' });
 
   expect((message?.fix ?? message?.suggestions?.[0]?.fix)?.text).toContain('throw error');
+});
+
+it('verifies a change that two reports offer once', () => {
+  let readings = 0;
+  const messages = lint(
+    code.replace('throw error;', 'console.error(error);'),
+    { parser: telling(() => readings++) },
+    {
+      'kafka-transactions/no-abort-after-commit': 'error',
+      'kafka-transactions/require-application-recoverable-path': 'error',
+    },
+  );
+
+  expect(messages.map(({ suggestions }) => suggestions?.length)).toEqual([1, 1]);
+  expect(readings).toBe(2);
 });

@@ -153,6 +153,28 @@ export async function save(client, row) {
           column: 11,
           endLine: 7,
           endColumn: 30,
+          suggestions: [
+            {
+              messageId: 'resumeCommit',
+              desc: 'Repeat a commit that times out, and abort only a commit that is refused. A broken producer must still be recreated.',
+              output: `export async function publish(producer, messages) {
+  const transaction = await producer.transaction();
+  let canAbort = true;
+  try {
+    await transaction.send({ topic: 'orders', messages });
+    canAbort = false;
+    await transaction.commit().catch((commitError: { code?: unknown }) => {
+      if (commitError.code === -185 /* ERR__TIMED_OUT */) return transaction.commit();
+      canAbort = 'abortable' in commitError /* kafkajs cannot abort now */;
+      throw commitError;
+    });
+  } catch (error) {
+    if (canAbort) await transaction.abort().catch(console.warn);
+    throw error;
+  }
+}`,
+            },
+          ],
         },
       ],
     },
@@ -240,10 +262,10 @@ export async function publish(messages) {
   let done = false;
   try {
     await transaction.send({ topic: 'orders', messages });
-    done = true;
     await transaction.commit();
+    done = true;
   } finally {
-    if (!done) await transaction.abort();
+    if (!done && transaction.isActive()) await transaction.abort();
   }
 }
 `),
@@ -281,6 +303,30 @@ export async function finish() {
           column: 62,
           endLine: 6,
           endColumn: 69,
+          suggestions: [
+            {
+              messageId: 'resumeCommit',
+              desc: 'Repeat a commit that times out, and abort only a commit that is refused. A broken producer must still be recreated.',
+              output: rdkafka(`
+export async function finish() {
+  let canAbort = true;
+  try {
+    canAbort = false;
+    await commit().catch((commitError: { isRetriable?: boolean; isTxnRequiresAbort?: boolean }) => {
+      if (commitError.isRetriable) return commit();
+      canAbort = commitError.isTxnRequiresAbort === true;
+      throw commitError;
+    });
+  } catch (error) {
+    if ((error.isTxnRequiresAbort || error.isRetriable) && canAbort) await abort().catch((abortError: unknown) => {
+      throw new AggregateError([error, abortError], 'the transaction was not aborted');
+    });
+    throw error;
+  }
+}
+`),
+            },
+          ],
         },
       ],
     },
@@ -303,6 +349,23 @@ export function finish(done) {
           column: 23,
           endLine: 4,
           endColumn: 74,
+          suggestions: [
+            {
+              messageId: 'checkActive',
+              desc: 'Abort only if `error.isTxnRequiresAbort`. A broken producer must still be recreated.',
+              output: rdkafka(`
+export function finish(done) {
+  producer.commitTransaction(10000, (error) => {
+    if (error) {
+      if (!error.isTxnRequiresAbort) return done(error);
+      return producer.abortTransaction(10000, () => done(error));
+    }
+    done();
+  });
+}
+`),
+            },
+          ],
         },
       ],
     },
@@ -329,7 +392,34 @@ export async function publish(messages) {
           column: 11,
           endLine: 8,
           endColumn: 27,
-          suggestions: [],
+          suggestions: [
+            {
+              messageId: 'resumeCommit',
+              desc: 'Repeat a commit that times out, and abort only a commit that is refused. A broken producer must still be recreated.',
+              output: confluent(`
+export async function publish(messages) {
+  await producer.transaction();
+  let canAbort = true;
+  try {
+    await producer.send({ topic: 'orders', messages });
+    canAbort = false;
+    await producer.commit().catch((commitError: { code?: unknown }) => {
+      if (commitError.code === -185 /* ERR__TIMED_OUT */) return producer.commit();
+      canAbort = true;
+      throw commitError;
+    });
+  } catch (error) {
+    if (canAbort) {
+      await producer.abort().catch((abortError: unknown) => {
+        throw new AggregateError([error, abortError], 'the transaction was not aborted');
+      });
+    }
+    throw error;
+  }
+}
+`),
+            },
+          ],
         },
       ],
     },

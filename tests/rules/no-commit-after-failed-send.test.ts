@@ -260,7 +260,9 @@ export async function publish(batches) {
               output: kafkajs(`
 export async function publish(batches) {
   const transaction = await producer.transaction();
-  await Promise.all(batches.map((messages) => transaction.send({ topic: 'orders', messages })));
+  for (const messages of batches) {
+    await transaction.send({ topic: 'orders', messages });
+  }
   await transaction.commit();
 }
 `),

@@ -339,7 +339,9 @@ export async function publish(batches) {
               output: platformatic(`
 export async function publish(batches) {
   const transaction = await producer.beginTransaction();
-  await Promise.all(batches.map((messages) => transaction.send({ messages })));
+  for (const messages of batches) {
+    await transaction.send({ messages });
+  }
   await transaction.commit();
 }
 `),

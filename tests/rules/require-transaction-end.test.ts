@@ -249,9 +249,7 @@ export async function publish(batches) {
       await transaction.send({ messages });
     } catch (error) {
       console.warn(error);
-      await transaction.abort().catch((abortError: unknown) => {
-        throw new AggregateError([error, abortError], 'the transaction was not aborted');
-      });
+      await transaction.abort().catch(console.error);
       continue;
     }
     await transaction.commit();
@@ -351,7 +349,7 @@ export async function publish(order) {
   try {
     if (!order.id) throw new TypeError('no id');
   } catch {
-    await transaction.abort();
+    await transaction.abort().catch(console.error);
     return;
   }
   await transaction.commit();

@@ -1,8 +1,10 @@
 import type { TSESTree } from '@typescript-eslint/utils';
 import { profileOf, type ClientId } from '../../clients/index.js';
+import { enclosingCatch } from '../../syntax/enclosing.js';
 import { isGlobalName } from '../../syntax/variables.js';
 import type { FixContext } from '../candidate.js';
-import { layoutOf } from './layout.js';
+import { inserted, type Change } from './change.js';
+import { indentAt, layoutOf } from './layout.js';
 import { namesIn } from './names.js';
 
 /** Whether a client has an `abort()` method. node-rdkafka has `abortTransaction`, which takes a callback. */
@@ -11,6 +13,9 @@ export const hasAbortMethod = (client: ClientId): boolean =>
     const member = members['abort'];
     return member?.is === 'method' && member.operation === 'abort';
   });
+
+/** The guard for an abort after which the handler must go on. */
+export const LOGGING_GUARD = '.catch(console.error)';
 
 /**
  * The `.catch(...)` to append to an abort so that its failure does not replace the error being handled: it throws both.
@@ -26,7 +31,7 @@ export function abortGuard(
   error: string,
   indentation: string,
 ): string | undefined {
-  const { sourceCode, target, filename } = context;
+  const { sourceCode, target } = context;
   const taken = namesIn(sourceCode, scope);
   const name = ['abortError', 'abortFailure'].find((free) => !taken.has(free));
   if (name === undefined) return undefined;
@@ -41,9 +46,20 @@ export function abortGuard(
         ? `Object.assign(new Error(${message}), { errors: ${errors} })`
         : undefined;
   // If the transaction has the type `any`, a parameter without a type is an error under `noImplicitAny`.
-  const parameter = /\.[cm]?tsx?$/.test(filename) ? `${name}: unknown` : name;
+  const parameter = target.isTyped ? `${name}: unknown` : name;
   return (
     both &&
     `.catch((${parameter}) => {${newline}${indentation}${indent}throw ${both}${semicolon}${newline}${indentation}})`
   );
+}
+
+/** Appends the guard to an abort, if there is one to write. */
+export function guarded(context: FixContext, abort: TSESTree.Node, error: string): Change {
+  const guard = abortGuard(
+    context,
+    enclosingCatch(abort) ?? abort,
+    error,
+    indentAt(context.sourceCode, abort.range[0]),
+  );
+  return guard === undefined ? [] : [inserted(abort.range[1], guard)];
 }

@@ -35,7 +35,7 @@ export class ChangedText {
     const segments: Segment[] = [];
     let text = '';
     const add = (piece: Piece, at: number): void => {
-      const part = typeof piece === 'string' ? piece : old.slice(...piece);
+      const part = textOf(old, piece);
       if (part === '') return;
       const start = text.length;
       text += part;
@@ -72,9 +72,8 @@ export class ChangedText {
 export const inOrder = (change: Change): readonly Edit[] =>
   [...change].sort((a, b) => a.range[0] - b.range[0] || a.range[1] - b.range[1]);
 
-/** The text that an edit inserts. */
-export const newText = (old: string, { pieces }: Edit): string =>
-  pieces.map((piece) => (typeof piece === 'string' ? piece : old.slice(...piece))).join('');
+export const textOf = (old: string, piece: Piece): string =>
+  typeof piece === 'string' ? piece : old.slice(...piece);
 
 /** Whether no two edits overlap. */
 export function isConsistent(change: Change): boolean {
@@ -84,3 +83,16 @@ export function isConsistent(change: Change): boolean {
     return !next || range[1] <= next.range[0];
   });
 }
+
+/** Whether the start of a node or token survives a change, in its place or moved. */
+export function isKept({ range: [start] }: { readonly range: TSESTree.Range }, change: Change): boolean {
+  const covers = (piece: Piece): boolean =>
+    typeof piece !== 'string' && piece[0] <= start && start < piece[1];
+  return !change.some(({ range }) => covers(range)) || change.some(({ pieces }) => pieces.some(covers));
+}
+
+/** The range from the first to the last of some edits or nodes. */
+export const spanOf = (parts: readonly { readonly range: TSESTree.Range }[]): TSESTree.Range => [
+  Math.min(...parts.map(({ range }) => range[0])),
+  Math.max(...parts.map(({ range }) => range[1])),
+];

@@ -1,25 +1,21 @@
-import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { enclosingCatch, enclosingFunction } from '../../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { contains, enclosingCatch } from '../../syntax/enclosing.js';
 import { alwaysLeaves } from '../../syntax/exits.js';
 import { someNode } from '../../syntax/walk.js';
-import type { FixContext } from '../candidate.js';
+import type { FixContext, Source } from '../candidate.js';
 import { hasOtherFailures, isInert, NO_OPERATIONS } from '../preconditions/effects.js';
-import { removed, replaced, type Change, type Piece } from './change.js';
-import { indentAt, reindented } from './layout.js';
+import { removed, replaced, type Change, type Edit } from './change.js';
+import { indentAt, moved } from './layout.js';
 import {
   declaresNames,
   endOfLineComments,
-  hasComment,
-  hasCommentOutside,
   listOf,
-  rangeWithComments,
   removedWithLine,
   separatorBefore,
-  trimmed,
+  siblingsAfter,
   unblocked,
+  withParentheses,
 } from './statements.js';
-
-type Source = Readonly<TSESLint.SourceCode>;
 
 /** Whether errors that the analysis knows nothing about can reach the test of a finding, and may make it true. */
 export function maySeeOtherErrors(context: FixContext): boolean {
@@ -31,10 +27,9 @@ export function maySeeOtherErrors(context: FixContext): boolean {
   );
 }
 
-/** A change that removes a test, and whether it removes a comment too. */
+/** A change that removes a test. */
 interface Removal {
   readonly change: Change;
-  readonly losesComment: boolean;
   /** The code that only the test leads to. */
   readonly dropped?: readonly TSESTree.Node[];
 }
@@ -50,7 +45,7 @@ export function withoutTest(context: FixContext, node: TSESTree.Node): Removal |
   if (node.type === T.BinaryExpression) return decided(context, node, node.operator.startsWith('!'));
   if (parent?.type === T.SwitchCase)
     return parent.test === node ? withoutCase(context.sourceCode, parent) : undefined;
-  if (parent?.type === T.ArrayExpression) return withoutElement(context.sourceCode, parent, node);
+  if (parent?.type === T.ArrayExpression) return withoutElement(parent, node);
   return decided(context, node, false);
 }
 
@@ -65,25 +60,16 @@ function decided(context: FixContext, node: TSESTree.Node, truth: boolean): Remo
       return decided(context, parent, truth);
     case T.UnaryExpression:
       return parent.operator === '!' ? decided(context, parent, !truth) : undefined;
-    case T.LogicalExpression: {
-      const other = parent.left === node ? parent.right : parent.left;
-      if (parent.operator === '??') return undefined;
-      if ((parent.operator === '||') === truth)
-        return isInert(context, other, NO_OPERATIONS) ? decided(context, parent, truth) : undefined;
-      if (parent.right === node && !isTested(parent)) return undefined;
-      return withoutOperand(sourceCode, parent, other);
-    }
+    case T.LogicalExpression:
+      return withoutOperand(context, parent, node, truth);
     case T.IfStatement:
       return parent.test === node ? withoutBranch(sourceCode, parent, truth) : undefined;
     case T.ConditionalExpression: {
       if (parent.test !== node) return undefined;
-      const kept = truth ? parent.consequent : parent.alternate;
-      const range = withParentheses(sourceCode, kept);
-      return {
-        change: [replaced(parent.range, range)],
-        losesComment: hasCommentOutside(sourceCode, parent.range, [range]),
-        dropped: [truth ? parent.alternate : parent.consequent],
-      };
+      const [kept, other] = truth
+        ? [parent.consequent, parent.alternate]
+        : [parent.alternate, parent.consequent];
+      return { change: [replaced(parent.range, withParentheses(sourceCode, kept))], dropped: [other] };
     }
     default:
       return undefined;
@@ -93,142 +79,67 @@ function decided(context: FixContext, node: TSESTree.Node, truth: boolean): Remo
 /** Whether only the truth value of an expression is used. */
 function isTested(node: TSESTree.Node): boolean {
   const { parent } = node;
-  switch (parent?.type) {
-    case T.IfStatement:
-    case T.WhileStatement:
-    case T.DoWhileStatement:
-    case T.ForStatement:
-    case T.ConditionalExpression:
-      return parent.test === node;
-    case T.UnaryExpression:
-      return parent.operator === '!';
-    case T.LogicalExpression:
-      return (
-        parent.operator !== '??' && (isTested(parent) || (parent.left === node && parent.operator === '&&'))
-      );
-    default:
-      return false;
-  }
+  if (parent?.type === T.UnaryExpression) return parent.operator === '!';
+  if (parent?.type === T.LogicalExpression)
+    return (
+      parent.operator !== '??' && (isTested(parent) || (parent.left === node && parent.operator === '&&'))
+    );
+  return parent !== undefined && parent.type !== T.SwitchCase && 'test' in parent && parent.test === node;
 }
 
-/** The range of a node with its parentheses. */
-function withParentheses(source: Source, node: TSESTree.Node): TSESTree.Range {
-  let [start, end] = node.range;
-  let before = source.getTokenBefore(node);
-  let after = source.getTokenAfter(node);
-  const { parent } = node;
-  while (
-    before?.value === '(' &&
-    after?.value === ')' &&
-    parent &&
-    before.range[0] >= parent.range[0] &&
-    after.range[1] <= parent.range[1]
-  ) {
-    [start] = before.range;
-    [, end] = after.range;
-    before = source.getTokenBefore(before);
-    after = source.getTokenAfter(after);
-  }
-  return [start, end];
-}
-
-/** Replaces `||` or `&&` with one of its operands. */
+/** Replaces `||` or `&&` with its other operand, or removes it all if the constant operand decides it. */
 function withoutOperand(
-  source: Source,
+  context: FixContext,
   whole: TSESTree.LogicalExpression,
-  other: TSESTree.Expression,
-): Removal {
-  const kept = withParentheses(source, other);
+  constant: TSESTree.Node,
+  truth: boolean,
+): Removal | undefined {
+  const { sourceCode } = context;
+  const other = whole.left === constant ? whole.right : whole.left;
+  if (whole.operator === '??') return undefined;
+  if ((whole.operator === '||') === truth)
+    return isInert(context, other, NO_OPERATIONS) ? decided(context, whole, truth) : undefined;
+  if (whole.right === constant && !isTested(whole)) return undefined;
   // In `(a || dead) && b` the parentheses go with the operator.
-  const parenthesised =
-    source.getTokenBefore(whole)?.value === '(' && source.getTokenAfter(whole)?.value === ')';
-  const outer =
-    parenthesised && isSimple(other) && whole.parent.type === T.LogicalExpression
-      ? withParentheses(source, whole)
-      : whole.range;
-  return {
-    change: [replaced(outer, outer === whole.range ? kept : other.range)],
-    losesComment: hasCommentOutside(source, outer, [kept]),
-  };
+  return /^(Identifier|Member|Call|Binary)/.test(other.type) && whole.parent.type === T.LogicalExpression
+    ? { change: [replaced(withParentheses(sourceCode, whole), other.range)] }
+    : { change: [replaced(whole.range, withParentheses(sourceCode, other))] };
 }
-
-const isSimple = (node: TSESTree.Node): boolean =>
-  node.type === T.MemberExpression ||
-  node.type === T.Identifier ||
-  node.type === T.CallExpression ||
-  node.type === T.BinaryExpression;
 
 /** Replaces an `if` with the branch that it always takes. If that branch leaves, the statements after the `if` go too. */
 function withoutBranch(source: Source, node: TSESTree.IfStatement, truth: boolean): Removal | undefined {
-  const removal = withoutIf(source, node, truth);
-  if (!removal) return undefined;
   const [kept, other] = truth ? [node.consequent, node.alternate] : [node.alternate, node.consequent];
-  const list = listOf(node) ?? [];
-  const following = kept && alwaysLeaves(kept) ? list.slice(list.indexOf(node) + 1) : [];
-  const dropped = [...(other ? [other] : []), ...following];
-  const last = following.at(-1);
-  if (!last) return { ...removal, dropped };
-  const range: TSESTree.Range = [
-    endOfLineComments(source, node.range[1]),
-    endOfLineComments(source, last.range[1]),
-  ];
-  return {
-    change: [...removal.change, removed(range)],
-    losesComment: removal.losesComment || hasComment(source, range),
-    dropped,
-  };
+  const edit = withoutIf(source, node, kept);
+  const following = kept && alwaysLeaves(kept) ? siblingsAfter(node) : [];
+  const endOf = ({ range }: TSESTree.Node): number => endOfLineComments(source, range[1]);
+  const unreachable = following.slice(-1).map((last) => removed([endOf(node), endOf(last)]));
+  return edit && { change: [edit, ...unreachable], dropped: [...(other ? [other] : []), ...following] };
 }
 
-function withoutIf(source: Source, node: TSESTree.IfStatement, truth: boolean): Removal | undefined {
-  const kept = truth ? node.consequent : node.alternate;
-  const isElse = node.parent.type === T.IfStatement && node.parent.alternate === node;
-  if (!kept) {
-    if (isElse) {
-      const { consequent } = node.parent as TSESTree.IfStatement;
-      const range: TSESTree.Range = [consequent.range[1], node.range[1]];
-      return { change: [removed(range)], losesComment: hasComment(source, range) };
-    }
-    if (!listOf(node)) return undefined;
-    const range = rangeWithComments(source, node);
-    const list = listOf(node) ?? [];
-    const before = list[list.indexOf(node) - 1];
-    const separator = before ? separatorBefore(source, before, source.getTokenAfter(node)) : '';
-    const edit = separator === '' ? removedWithLine(source, node.range) : replaced(node.range, separator);
-    return { change: [edit], losesComment: hasComment(source, range) };
-  }
-  const losesComment = hasCommentOutside(source, node.range, [kept.range]);
-  if (isElse) return { change: [replaced(node.range, kept.range)], losesComment };
-  if (kept.type === T.BlockStatement && listOf(node) && kept.body.length > 0 && isFreeOfNames(source, kept)) {
-    const inside = trimmed(source, [kept.range[0] + 1, kept.range[1] - 1]);
-    return {
-      change: [replaced(node.range, ...unblocked(source, kept, node))],
-      losesComment: hasCommentOutside(source, node.range, [inside]),
-    };
-  }
-  const pieces: Piece[] = reindented(
-    source,
-    kept.range,
-    indentAt(source, kept.range[0]),
-    indentAt(source, node.range[0]),
-  );
-  return { change: [replaced(node.range, ...pieces)], losesComment };
+/** Replaces an `if` with one of its branches, which may be missing. */
+export function withoutIf(
+  source: Source,
+  node: TSESTree.IfStatement,
+  kept: TSESTree.Statement | null,
+): Edit | undefined {
+  const { parent, range } = node;
+  const list = listOf(node);
+  if (parent.type === T.IfStatement && parent.alternate === node)
+    return kept ? replaced(range, kept.range) : removed([parent.consequent.range[1], range[1]]);
+  if (kept?.type === T.BlockStatement && list && kept.body.length > 0 && isFreeOfNames(source, kept))
+    return replaced(range, ...unblocked(source, kept, node));
+  if (kept) return replaced(range, ...moved(source, kept.range, indentAt(source, range[0])));
+  const before = list?.[list.indexOf(node) - 1];
+  const separator = before && separatorBefore(source, before, source.getTokenAfter(node));
+  return list && (separator ? replaced(range, separator) : removedWithLine(source, range));
 }
 
 /** Whether the statements of a block can move out of it without a name clash. */
 function isFreeOfNames(source: Source, block: TSESTree.BlockStatement): boolean {
-  if (!declaresNames(block.body)) return true;
-  const fn = enclosingFunction(block);
-  const own = source.getScope(block).block === block ? source.getScope(block).variables : [];
-  if (!fn || own.length === 0) return false;
-  const names = new Set(own.map(({ name }) => name));
-  return !someNode(
-    fn,
-    source.visitorKeys,
-    (at) =>
-      at.type === T.Identifier &&
-      names.has(at.name) &&
-      (at.range[0] < block.range[0] || at.range[1] > block.range[1]),
-  );
+  const { set, variableScope } = source.getScope(block);
+  const clashes = (node: TSESTree.Node): boolean =>
+    node.type === T.Identifier && set.has(node.name) && !contains(block, node);
+  return !declaresNames(block.body) || !someNode(variableScope.block, source.visitorKeys, clashes);
 }
 
 function withoutCase(source: Source, node: TSESTree.SwitchCase): Removal | undefined {
@@ -240,30 +151,12 @@ function withoutCase(source: Source, node: TSESTree.SwitchCase): Removal | undef
   if (!colon) return undefined;
   const isLabelAlone = comesFromAbove || node.consequent.length === 0;
   const range: TSESTree.Range = isLabelAlone ? [node.range[0], colon.range[1]] : node.range;
-  const leading = rangeWithComments(source, node)[0];
-  return {
-    change: [removedWithLine(source, range)],
-    losesComment:
-      hasComment(source, [leading, range[1]]) || hasComment(source, rangeWithComments(source, node)),
-    dropped: isLabelAlone ? [] : node.consequent,
-  };
+  return { change: [removedWithLine(source, range)], dropped: isLabelAlone ? [] : node.consequent };
 }
 
-function withoutElement(
-  source: Source,
-  list: TSESTree.ArrayExpression,
-  node: TSESTree.Node,
-): Removal | undefined {
-  if (list.elements.length < 2) return undefined;
-  const comma = source.getTokenAfter(node);
-  const before = source.getTokenBefore(node);
-  const isLast = list.elements.at(-1) === node;
-  const next = comma && source.getTokenAfter(comma);
-  const range: TSESTree.Range =
-    !isLast && comma && next
-      ? [node.range[0], next.range[0]]
-      : before
-        ? [before.range[0], node.range[1]]
-        : node.range;
-  return { change: [removed(range)], losesComment: hasComment(source, range) };
+function withoutElement({ elements }: TSESTree.ArrayExpression, node: TSESTree.Node): Removal | undefined {
+  const index = elements.findIndex((element) => element === node);
+  const [before, next] = [elements[index - 1], elements[index + 1]];
+  if (next) return { change: [removed([node.range[0], next.range[0]])] };
+  return before ? { change: [removed([before.range[1], node.range[1]])] } : undefined;
 }

@@ -1,8 +1,8 @@
-import { AST_NODE_TYPES as T, AST_TOKEN_TYPES, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, AST_TOKEN_TYPES, type TSESTree } from '@typescript-eslint/utils';
 import { oncePer } from '../../cache/memoize.js';
-import { inOrder, type Change, type Piece } from './change.js';
-
-type Source = Readonly<TSESLint.SourceCode>;
+import { walk } from '../../syntax/walk.js';
+import type { Source } from '../candidate.js';
+import { inOrder, textOf, type Change, type Piece } from './change.js';
 
 /** The formatting conventions of a file. */
 export interface Layout {
@@ -43,39 +43,18 @@ function quoteOf(source: Source): "'" | '"' {
   return strings.filter(({ value }) => value.startsWith('"')).length * 2 > strings.length ? '"' : "'";
 }
 
-const ENDED = new Set<string>([
-  T.ExpressionStatement,
-  T.ReturnStatement,
-  T.ThrowStatement,
-  T.VariableDeclaration,
-  T.ImportDeclaration,
-]);
-
-function endsWithSemicolons(source: Source): boolean {
-  let ended = 0;
-  let bare = 0;
-  const count = (statements: readonly TSESTree.Node[]): void => {
-    for (const statement of statements) {
-      if (!ENDED.has(statement.type)) continue;
-      if (source.getLastToken(statement)?.value === ';') ended += 1;
-      else bare += 1;
-    }
-  };
-  count(source.ast.body);
-  for (const scope of source.scopeManager?.scopes ?? []) {
-    const { block } = scope;
-    if (block.type === T.BlockStatement) count(block.body);
-    else if ('body' in block && block.body && 'type' in block.body && block.body.type === T.BlockStatement)
-      count(block.body.body);
-  }
-  return ended >= bare;
+function endsWithSemicolons({ ast, visitorKeys, text }: Source): boolean {
+  let balance = 0;
+  walk(ast, visitorKeys, ({ type, range }) => {
+    if (type === T.ExpressionStatement || type === T.ReturnStatement || type === T.ThrowStatement)
+      balance += text[range[1] - 1] === ';' ? 1 : -1;
+  });
+  return balance >= 0;
 }
 
 /** The offset at which the line of an offset starts. */
-export const lineStart = (source: Source, offset: number): number => {
-  const newline = source.text.lastIndexOf('\n', offset - 1);
-  return newline + 1;
-};
+export const lineStart = (source: Source, offset: number): number =>
+  source.text.lastIndexOf('\n', offset - 1) + 1;
 
 /** The indentation of the line of an offset. */
 export function indentAt(source: Source, offset: number): string {
@@ -87,67 +66,37 @@ export const isFirstOnLine = (source: Source, offset: number): boolean =>
   source.text.slice(lineStart(source, offset), offset).trim() === '';
 
 /** Whether an offset is inside a template literal, where leading white space is content. */
-function startsInside(source: Source, offset: number): boolean {
-  const token = source.getTokenByRangeStart(offset);
-  if (token) return false;
-  return source.ast.tokens.some(
-    ({ type, range }) => type === AST_TOKEN_TYPES.Template && range[0] < offset && offset < range[1],
-  );
-}
+const isInTemplate = (source: Source, offset: number): boolean =>
+  source.getNodeByRangeIndex(offset - 1)?.type === T.TemplateElement;
 
-/** A range with the indentation of every line but the first changed from `from` to `to`. */
-export function reindented(source: Source, [start, end]: TSESTree.Range, from: string, to: string): Piece[] {
-  if (from === to) return [[start, end]];
+/** A range, with some edits applied inside it, for a line with another indentation. */
+export function moved(source: Source, range: TSESTree.Range, to: string, edits: Change = []): Piece[] {
   const pieces: Piece[] = [];
-  let at = start;
-  for (;;) {
-    const newline = source.text.indexOf('\n', at);
-    if (newline < 0 || newline + 1 >= end) break;
-    const line = newline + 1;
-    pieces.push([at, line]);
-    at = line;
-    const isBlank = /^\s*\r?$/.test(source.text.slice(line).split('\n', 1)[0] ?? '');
-    if (startsInside(source, line) || isBlank) continue;
-    if (source.text.startsWith(from, line)) {
-      pieces.push(to);
-      at = Math.min(line + from.length, end);
-    }
-  }
-  pieces.push([at, end]);
-  return pieces;
-}
-
-/** Like `reindented`, with some edits applied inside the range. */
-export function rebuilt(
-  source: Source,
-  [start, end]: TSESTree.Range,
-  edits: Change,
-  from: string,
-  to: string,
-): Piece[] {
-  const pieces: Piece[] = [];
-  const keep = (a: number, b: number): void => {
-    if (a >= b) return;
-    // The text after an edit that removed whole lines starts with indentation.
-    const isLineStart = a > start && a === lineStart(source, a) && source.text.startsWith(from, a);
-    if (isLineStart && from !== to) {
-      pieces.push(to, ...reindented(source, [Math.min(a + from.length, b), b], from, to));
-    } else pieces.push(...reindented(source, [a, b], from, to));
-  };
-  let at = start;
+  let [at] = range;
   for (const edit of inOrder(edits)) {
-    keep(at, edit.range[0]);
-    for (const piece of edit.pieces) {
-      const isIndent = typeof piece === 'string' && piece.startsWith(from) && endsLine(source, pieces.at(-1));
-      if (isIndent) pieces.push(to + piece.slice(from.length));
-      else if (typeof piece === 'string') pieces.push(piece.replaceAll(`\n${from}`, `\n${to}`));
-      else pieces.push(...reindented(source, piece, from, to));
-    }
-    at = Math.max(at, edit.range[1]);
+    pieces.push([at, edit.range[0]], ...edit.pieces);
+    at = edit.range[1];
   }
-  keep(at, end);
-  return pieces;
+  pieces.push([at, range[1]]);
+  const from = indentAt(source, trimmed(source, range)[0]);
+  const lines = pieces.flatMap((piece) => linesOf(source, piece));
+  return lines.flatMap((line, index): Piece[] => {
+    const text = textOf(source.text, line);
+    const isLineStart = textOf(source.text, lines[index - 1] ?? '').endsWith('\n');
+    if (!isLineStart || !text.startsWith(from) || /^\s*\n/.test(text)) return [line];
+    if (typeof line === 'string') return [to + line.slice(from.length)];
+    return isInTemplate(source, line[0]) ? [line] : [to, [line[0] + from.length, line[1]]];
+  });
 }
 
-const endsLine = (source: Source, piece: Piece | undefined): boolean =>
-  piece !== undefined && (typeof piece === 'string' ? piece : source.text.slice(...piece)).endsWith('\n');
+/** Splits a piece after each line break. */
+const linesOf = (source: Source, piece: Piece): Piece[] =>
+  [...textOf(source.text, piece).matchAll(/[^\n]*\n|[^\n]+/g)].map(({ 0: line, index }) =>
+    typeof piece === 'string' ? line : [piece[0] + index, piece[0] + index + line.length],
+  );
+
+/** A range without the white space at its ends. */
+export function trimmed(source: Source, [start, end]: TSESTree.Range): TSESTree.Range {
+  const text = source.text.slice(start, end);
+  return [start + text.length - text.trimStart().length, start + text.trimEnd().length];
+}

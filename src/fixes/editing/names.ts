@@ -1,8 +1,10 @@
-import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { contains } from '../../syntax/enclosing.js';
+import type { FunctionNode } from '../../syntax/node-kinds.js';
+import { parametersOf } from '../../syntax/parameters.js';
 import { someNode, walk } from '../../syntax/walk.js';
+import type { Source } from '../candidate.js';
 import { inserted, type Change } from './change.js';
-
-type Source = Readonly<TSESLint.SourceCode>;
 
 /** The names of all identifiers in a node. */
 export function namesIn(source: Source, node: TSESTree.Node): Set<string> {
@@ -14,7 +16,7 @@ export function namesIn(source: Source, node: TSESTree.Node): Set<string> {
 }
 
 /** A name for a caught error that a node does not use. Prefers the one that the file's other handlers use. */
-export function freeErrorName(source: Source, node: TSESTree.Node): string {
+function freeErrorName(source: Source, node: TSESTree.Node): string {
   const taken = namesIn(source, node);
   const used = new Map<string, number>();
   walk(source.ast, source.visitorKeys, (at) => {
@@ -23,51 +25,39 @@ export function freeErrorName(source: Source, node: TSESTree.Node): string {
   });
   const usual = [...used].sort((a, b) => b[1] - a[1]).map(([name]) => name);
   const names = [...usual.slice(0, 1), 'error', 'err', 'cause', 'failure'];
-  return names.find((name) => !taken.has(name)) ?? unusedNumber('error', taken);
+  for (let number = 2; names.every((name) => taken.has(name)); number++) names.push(`error${number}`);
+  return names.find((name) => !taken.has(name)) ?? 'error';
 }
 
-function unusedNumber(stem: string, taken: ReadonlySet<string>): string {
-  let number = 2;
-  while (taken.has(`${stem}${number}`)) number += 1;
-  return `${stem}${number}`;
-}
-
-/** The variables that some statements declare and others use. */
-export function variablesUsedIn(
+/** Whether some nodes use a variable that others declare. */
+export const sharesVariables = (
   source: Source,
-  declared: readonly TSESTree.Node[],
-  users: readonly TSESTree.Node[],
-): readonly TSESLint.Scope.Variable[] {
-  const within = ({ range }: TSESTree.Node, nodes: readonly TSESTree.Node[]): boolean =>
-    nodes.some((node) => node.range[0] <= range[0] && range[1] <= node.range[1]);
-  const parent = declared[0]?.parent;
-  const scopes = new Set<TSESLint.Scope.Scope>(parent ? [source.getScope(parent).variableScope] : []);
-  // A set's iterator also visits what is added meanwhile.
-  for (const { childScopes } of scopes) for (const child of childScopes) scopes.add(child);
-  return [...scopes]
-    .flatMap(({ variables }) => variables)
-    .filter(
-      ({ identifiers, references }) =>
-        identifiers.some((name) => within(name, declared)) &&
-        references.some(({ identifier }) => within(identifier, users)),
-    );
-}
+  declaring: readonly TSESTree.Node[],
+  using: readonly TSESTree.Node[],
+): boolean =>
+  declaring
+    .flatMap((statement) => source.getDeclaredVariables(statement))
+    .flatMap(({ references }) => references)
+    .some(({ identifier }) => using.some((statement) => contains(statement, identifier)));
 
-/** The name of a caught error, and the edit that adds one where the clause has none. Undefined if it is destructured or reassigned. */
+/** The name of a caught error, and the edit that adds one where the handler has none. Undefined if it is destructured or reassigned. */
 export function errorNameOf(
   source: Source,
-  handler: TSESTree.CatchClause,
+  handler: TSESTree.CatchClause | FunctionNode,
 ): { readonly name: string; readonly binding: Change } | undefined {
-  const { param, body } = handler;
+  const isClause = handler.type === T.CatchClause;
+  const param = isClause ? handler.param : parametersOf(handler)[0];
   if (!param) {
     const name = freeErrorName(source, handler);
-    const keyword = source.getFirstToken(handler);
-    return keyword ? { name, binding: [inserted(keyword.range[1], ` (${name})`)] } : undefined;
+    const before = source.getFirstToken(handler, ({ value }) => isClause || value === '(');
+    return before
+      ? { name, binding: [inserted(before.range[1], isClause ? ` (${name})` : name)] }
+      : undefined;
   }
   if (param.type !== T.Identifier) return undefined;
   const { name } = param;
   const isChanged = someNode(
-    body,
+    handler.body,
     source.visitorKeys,
     (node) =>
       (node.type === T.AssignmentExpression && node.left.type === T.Identifier && node.left.name === name) ||

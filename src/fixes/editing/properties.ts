@@ -1,5 +1,6 @@
-import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { staticName } from '../../syntax/static-name.js';
+import type { Source } from '../candidate.js';
 import { inserted, replaced, type Edit } from './change.js';
 import { indentAt, isFirstOnLine, layoutOf } from './layout.js';
 
@@ -14,11 +15,7 @@ export const propertyNamed = (
   );
 
 /** Adds a property at the end of an object literal, in the layout of the last one. */
-export function appendedProperty(
-  source: Readonly<TSESLint.SourceCode>,
-  object: TSESTree.ObjectExpression,
-  property: string,
-): Edit {
+export function appendedProperty(source: Source, object: TSESTree.ObjectExpression, property: string): Edit {
   const last = object.properties.at(-1);
   if (!last) return replaced(object.range, `{ ${property} }`);
   const separator = isFirstOnLine(source, last.range[0])

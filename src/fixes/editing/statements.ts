@@ -1,9 +1,9 @@
-import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { isFunction, type FunctionNode } from '../../syntax/node-kinds.js';
-import { removed, type Edit, type Piece } from './change.js';
-import { indentAt, isFirstOnLine, layoutOf, lineStart, reindented } from './layout.js';
-
-type Source = Readonly<TSESLint.SourceCode>;
+import { wrapped } from '../../syntax/unwrapped.js';
+import type { Source } from '../candidate.js';
+import { inserted, isKept, removed, replaced, type Change, type Edit, type Piece } from './change.js';
+import { indentAt, isFirstOnLine, layoutOf, lineStart, moved, trimmed } from './layout.js';
 
 /** Consecutive statements. */
 export type StatementList = readonly TSESTree.Statement[];
@@ -26,29 +26,42 @@ export function listOf(statement: TSESTree.Node): StatementList | undefined {
 
 /** The innermost statement of a list that contains a node, within its function. */
 export function enclosingStatement(node: TSESTree.Node): TSESTree.Statement | undefined {
-  for (let at: TSESTree.Node | undefined = node; at && !isFunction(at); at = at.parent) {
-    const list = listOf(at);
-    if (list?.includes(at as TSESTree.Statement)) return at as TSESTree.Statement;
-  }
-  return undefined;
+  if (isFunction(node) || !node.parent) return undefined;
+  return listOf(node)?.find((statement) => statement === node) ?? enclosingStatement(node.parent);
 }
 
-/** Whether a range contains a comment. */
-export const hasComment = (source: Source, [start, end]: TSESTree.Range): boolean =>
-  source.getAllComments().some(({ range }) => range[0] < end && range[1] > start);
+/** The statement that only awaits or returns an expression. */
+export function awaitingStatement(expression: TSESTree.Node): TSESTree.Statement | undefined {
+  const { parent } = wrapped(expression);
+  const statement = parent?.type === T.AwaitExpression ? parent.parent : parent;
+  if (statement?.type === T.ReturnStatement) return statement;
+  return statement?.type === T.ExpressionStatement && statement !== parent ? statement : undefined;
+}
 
-/** Whether a range contains a comment outside of the ranges that are kept. */
-export const hasCommentOutside = (
-  source: Source,
-  [start, end]: TSESTree.Range,
-  kept: readonly TSESTree.Range[],
-): boolean =>
-  source
-    .getAllComments()
-    .some(
-      ({ range }) =>
-        range[0] < end && range[1] > start && !kept.some((k) => k[0] <= range[0] && range[1] <= k[1]),
-    );
+export const isThrowOf = (node: TSESTree.Node | undefined, name: string): boolean =>
+  node?.type === T.ThrowStatement && node.argument.type === T.Identifier && node.argument.name === name;
+
+/** Whether a change deletes a comment, or deletes the code that a comment stands above or beside. */
+export const losesComment = (source: Source, change: Change): boolean =>
+  source.getAllComments().some((comment) => {
+    const subject = isFirstOnLine(source, comment.range[0])
+      ? source.getTokenAfter(comment)
+      : source.getTokenBefore(comment);
+    const isRemoved = subject && !isKept(subject, change) && !isKept(subject, change.filter(isRemoval));
+    return !isKept(comment, change) || isRemoved;
+  });
+
+const isRemoval = ({ pieces }: Edit): boolean => pieces.length === 0;
+
+/** A change, unless it loses a comment. */
+export const keepingComments = (source: Source, change: Change | undefined): Change | undefined =>
+  change && !losesComment(source, change) ? change : undefined;
+
+/** The range of an operand with its parentheses. */
+export function withParentheses(source: Source, node: TSESTree.Node): TSESTree.Range {
+  const [before, after] = [source.getTokenBefore(node), source.getTokenAfter(node)];
+  return before?.value === '(' && after?.value === ')' ? [before.range[0], after.range[1]] : node.range;
+}
 
 /** The end of the last token or comment before the token at an offset. */
 export function endBefore(source: Source, offset: number): number {
@@ -59,16 +72,9 @@ export function endBefore(source: Source, offset: number): number {
 
 /** The end of the comments that finish the line of an offset; the offset itself if code follows. */
 export function endOfLineComments(source: Source, offset: number): number {
-  let end = offset;
-  for (const { range, loc } of source.getAllComments()) {
-    if (range[0] < end) continue;
-    if (source.text.slice(end, range[0]).trim() !== '' || source.text.slice(end, range[0]).includes('\n'))
-      break;
-    if (loc.start.line !== loc.end.line) break;
-    end = range[1];
-  }
-  const rest = source.text.slice(end).split('\n', 1)[0] ?? '';
-  return rest.trim() === '' ? end : offset;
+  const comments = /(?:[\t ]*\/\*(?:(?!\*\/).)*\*\/)*(?:[\t ]*\/\/.*)?(?=[\t ]*$)/my;
+  comments.lastIndex = offset;
+  return offset + (comments.exec(source.text)?.[0].length ?? 0);
 }
 
 /** The range of a statement with its leading comment lines and its trailing comments. */
@@ -104,6 +110,28 @@ export function separatorBefore(
   return next && /^[([`+\-/*.,]/.test(next.value) ? ';' : '';
 }
 
+/** Inserts a statement before another one, and adds braces where that stands alone in a branch. */
+export function prepended(source: Source, next: TSESTree.Node, statement: string): Change {
+  const { newline, indent, semicolon } = layoutOf(source);
+  const [start, end] = next.range;
+  const line = newline + indentAt(source, start);
+  if (!listOf(next))
+    return [inserted(start, ['{', statement + semicolon, ''].join(line + indent)), inserted(end, `${line}}`)];
+  return [
+    inserted(
+      rangeWithComments(source, next)[0],
+      statement + (isFirstOnLine(source, start) ? semicolon + line : '; '),
+    ),
+  ];
+}
+
+/** A range of statements as a block, with some edits applied inside it. */
+export function inBlock(source: Source, range: TSESTree.Range, edits?: Change): Piece[] {
+  const { newline, indent } = layoutOf(source);
+  const own = indentAt(source, range[0]);
+  return [`{${newline}${own}${indent}`, ...moved(source, range, own + indent, edits), `${newline}${own}}`];
+}
+
 /** Appends a statement to a block. */
 export function appended(source: Source, block: TSESTree.BlockStatement, statement: string): Edit {
   const { newline, semicolon } = layoutOf(source);
@@ -114,10 +142,10 @@ export function appended(source: Source, block: TSESTree.BlockStatement, stateme
   const outer = indentAt(source, block.range[0]);
   if (last && block.loc.start.line === block.loc.end.line) {
     const separator = separatorAfter(source, last, semicolon);
-    return { range: [end, close], pieces: [`${separator} ${text} `] };
+    return replaced([end, close + 1], `${separator} ${text} `, [close, close + 1]);
   }
   const inner = innerIndent(source, block);
-  return { range: [end, close], pieces: [`${newline}${inner}${text}${newline}${outer}`] };
+  return replaced([end, close + 1], `${newline}${inner}${text}${newline}${outer}`, [close, close + 1]);
 }
 
 /** The indentation of the statements of a block. */
@@ -134,18 +162,9 @@ const separatorAfter = (source: Source, statement: TSESTree.Node, semicolon: str
   return last === ';' || (last === '}' && semicolon === ';') ? '' : ';';
 };
 
-/** A range without the white space at its ends. */
-export function trimmed(source: Source, [start, end]: TSESTree.Range): TSESTree.Range {
-  const text = source.text.slice(start, end);
-  return [start + text.length - text.trimStart().length, end - (text.length - text.trimEnd().length)];
-}
-
 /** The statements of a block, indented to replace the statement that contains the block. */
-export function unblocked(source: Source, block: TSESTree.BlockStatement, statement: TSESTree.Node): Piece[] {
-  const [start, end] = trimmed(source, [block.range[0] + 1, block.range[1] - 1]);
-  const inner = isFirstOnLine(source, start) ? indentAt(source, start) : indentAt(source, statement.range[0]);
-  return reindented(source, [start, end], inner, indentAt(source, statement.range[0]));
-}
+export const unblocked = (source: Source, { range }: TSESTree.Node, statement: TSESTree.Node): Piece[] =>
+  moved(source, trimmed(source, [range[0] + 1, range[1] - 1]), indentAt(source, statement.range[0]));
 
 /** Whether some statements declare block-scoped names. */
 export const declaresNames = (statements: StatementList): boolean =>
@@ -157,32 +176,32 @@ export const declaresNames = (statements: StatementList): boolean =>
       statement.type.startsWith('TS'),
   );
 
-/** The innermost function around a node that is not an inline callback. */
-export function namedFunction(node: TSESTree.Node): FunctionNode | undefined {
-  let found: FunctionNode | undefined;
-  for (let at: TSESTree.Node | undefined = node; at; at = at.parent) {
-    if (!isFunction(at)) continue;
-    found = at;
-    if (at.parent.type !== T.CallExpression && at.parent.type !== T.NewExpression) return at;
-  }
-  return found;
-}
-
 /** The statements after a node up to the end of its function, from the innermost block outwards. */
 export function statementsAfter(node: TSESTree.Node): StatementList {
-  const following: TSESTree.Statement[] = [];
-  for (let at = node; at.parent && !isFunction(at); at = at.parent) {
-    const list = listOf(at) ?? [];
-    following.push(...list.slice(list.indexOf(at as TSESTree.Statement) + 1));
-  }
-  return following;
+  if (!node.parent || isFunction(node)) return [];
+  return [...siblingsAfter(node), ...statementsAfter(node.parent)];
+}
+
+export const siblingsAfter = (node: TSESTree.Node): StatementList =>
+  listOf(node)?.filter(({ range }) => range[0] >= node.range[1]) ?? [];
+
+/** The statements that lead up to a node, in the blocks around it, from an offset on. */
+export function statementsBefore(node: TSESTree.Node, from: number): StatementList {
+  const siblings = listOf(node)?.filter(({ range }) => from <= range[0] && range[1] <= node.range[0]) ?? [];
+  return node.parent ? [...statementsBefore(node.parent, from), ...siblings] : siblings;
+}
+
+/** The expression with which a function ends. */
+export function lastExpression({ body }: FunctionNode): TSESTree.Expression | undefined {
+  if (body.type !== T.BlockStatement) return body;
+  const last = body.body.at(-1);
+  if (last?.type === T.ReturnStatement) return last.argument ?? undefined;
+  return last?.type === T.ExpressionStatement ? last.expression : undefined;
 }
 
 /** The expression of a function whose body consists of nothing else. */
-export function onlyExpression({ body }: FunctionNode): TSESTree.Expression | undefined {
-  if (body.type !== T.BlockStatement) return body;
-  const [only] = body.body;
-  if (body.body.length !== 1) return undefined;
-  if (only?.type === T.ReturnStatement) return only.argument ?? undefined;
-  return only?.type === T.ExpressionStatement ? only.expression : undefined;
-}
+export const onlyExpression = (fn: FunctionNode): TSESTree.Expression | undefined =>
+  fn.body.type === T.BlockStatement && fn.body.body.length > 1 ? undefined : lastExpression(fn);
+
+export const bodyOf = (branch: TSESTree.Statement): StatementList =>
+  branch.type === T.BlockStatement ? branch.body : [branch];

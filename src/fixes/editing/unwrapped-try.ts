@@ -1,48 +1,26 @@
-import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import type { Source } from '../candidate.js';
 import { removed, replaced, type Change } from './change.js';
 import {
   declaresNames,
-  hasComment,
-  hasCommentOutside,
+  isThrowOf,
+  keepingComments,
   listOf,
   separatorBefore,
-  trimmed,
   unblocked,
   type StatementList,
 } from './statements.js';
 
-/** Whether some statements only rethrow the error of a handler. */
-export function isRethrow(statements: StatementList, handler: TSESTree.CatchClause): boolean {
-  const [only] = statements;
-  return (
-    statements.length === 1 &&
-    only?.type === T.ThrowStatement &&
-    only.argument.type === T.Identifier &&
-    handler.param?.type === T.Identifier &&
-    only.argument.name === handler.param.name
-  );
-}
+/** Whether some statements only rethrow the parameter of a handler. */
+export const isRethrow = (statements: StatementList, error: TSESTree.Node | null | undefined): boolean =>
+  statements.length === 1 && error?.type === T.Identifier && isThrowOf(statements[0], error.name);
 
-/** Replaces a `try` with its block. Undefined if a comment would be lost, the block declares names, or there is a `finally`. */
-export function unwrappedTry(
-  source: Readonly<TSESLint.SourceCode>,
-  attempt: TSESTree.TryStatement,
-): Change | undefined {
-  const { block, finalizer } = attempt;
-  if (finalizer || declaresNames(block.body) || !listOf(attempt) || block.body.length === 0) return undefined;
-  const kept = trimmed(source, [block.range[0] + 1, block.range[1] - 1]);
-  if (hasCommentOutside(source, attempt.range, [kept])) return undefined;
+/** Removes a `catch`, and the `try` too unless it has a `finally`. Undefined if a comment would be lost, or the block declares names. */
+export function unwrappedTry(source: Source, attempt: TSESTree.TryStatement): Change | undefined {
+  const { block, handler, finalizer } = attempt;
+  if (finalizer && handler) return keepingComments(source, [removed([block.range[1], handler.range[1]])]);
+  if (declaresNames(block.body) || !listOf(attempt) || block.body.length === 0) return undefined;
   const last = block.body.at(-1);
   const separator = last ? separatorBefore(source, last, source.getTokenAfter(attempt)) : '';
-  return [replaced(attempt.range, ...unblocked(source, block, attempt), separator)];
-}
-
-/** Removes the `catch` of a `try` that has a `finally`. Undefined if a comment would be lost. */
-export function withoutCatch(
-  source: Readonly<TSESLint.SourceCode>,
-  { block }: TSESTree.TryStatement,
-  handler: TSESTree.CatchClause,
-): Change | undefined {
-  const range: TSESTree.Range = [block.range[1], handler.range[1]];
-  return hasComment(source, range) ? undefined : [removed(range)];
+  return keepingComments(source, [replaced(attempt.range, ...unblocked(source, block, attempt), separator)]);
 }

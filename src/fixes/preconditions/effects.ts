@@ -13,10 +13,11 @@ import { isChainCall } from '../../syntax/promise-chain.js';
 import { calledMethod } from '../../syntax/static-name.js';
 import { isAwaited, isWritten } from '../../syntax/usage.js';
 import { globalPathOf, resolved, variableOf } from '../../syntax/variables.js';
-import { childrenOf, someNode } from '../../syntax/walk.js';
+import { childrenOf } from '../../syntax/walk.js';
 import type { Operation } from '../../taxonomy/index.js';
 import type { FixContext } from '../candidate.js';
-import { listOf, type StatementList } from '../editing/statements.js';
+import { namesIn } from '../editing/names.js';
+import { isThrowOf, siblingsAfter, type StatementList } from '../editing/statements.js';
 import { isSleep } from './sleep.js';
 
 export const NO_OPERATIONS: ReadonlySet<Operation> = new Set();
@@ -34,6 +35,13 @@ const operationsByCall = oncePer((analysis: Analysis) => {
       byCall.set(node, (byCall.get(node) ?? new Set<Operation>()).add(operation));
   return byCall;
 });
+
+/** Whether code has a direct call of one of some operations. */
+export const performs = (context: FixContext, code: TSESTree.Node, ...operations: Operation[]): boolean =>
+  context.analysis.sources.some(
+    ({ node }) =>
+      contains(code, node) && operations.some((one) => directOperationsAt(context, node).has(one)),
+  );
 
 /** The function of this file that a call runs. */
 export function localCallee(
@@ -132,11 +140,10 @@ export const hasExternalEffects = (context: FixContext, code: TSESTree.Node): bo
  */
 export function skipsCleanup(context: FixContext, node: TSESTree.Node): boolean {
   for (let at = node; at.parent && !isFunction(at); at = at.parent) {
-    const { parent, range } = at;
+    const { parent } = at;
     if (parent.type === T.TryStatement && parent.finalizer === at) return true;
     if (parent.type === T.TryStatement && parent.block === at && parent.handler) return false;
-    if (listOf(at)?.some((next) => next.range[0] >= range[1] && hasExternalEffects(context, next)))
-      return true;
+    if (siblingsAfter(at).some((next) => hasExternalEffects(context, next))) return true;
   }
   return false;
 }
@@ -162,6 +169,9 @@ export const isInert = (
     );
   });
 
+export const endsProcess = (context: FixContext, code: TSESTree.Node): boolean =>
+  reaches(context, code, isProcessExit);
+
 /** Whether a statement only waits, counts, computes or logs, as code between two attempts does. */
 export function isBackoff(context: FixContext, statement: TSESTree.Statement): boolean {
   if (statement.type === T.VariableDeclaration) return isInert(context, statement, NO_OPERATIONS);
@@ -180,10 +190,7 @@ export function isBackoff(context: FixContext, statement: TSESTree.Statement): b
  */
 export const suitsEveryError = (context: FixContext, code: StatementList, name: string): boolean =>
   code.every((statement) => isInert(context, statement)) &&
-  exitsOf(code).every(
-    (exit) =>
-      exit.type === T.ThrowStatement && exit.argument.type === T.Identifier && exit.argument.name === name,
-  );
+  exitsOf(code).every((exit) => isThrowOf(exit, name));
 
 /** Whether a condition tests only the error, and not, for example, the number of attempts. */
 export function testsOnlyError({ sourceCode }: FixContext, test: TSESTree.Node, name: string): boolean {
@@ -191,7 +198,7 @@ export function testsOnlyError({ sourceCode }: FixContext, test: TSESTree.Node, 
     const node = resolved(sourceCode, part);
     return node.type === T.LogicalExpression
       ? readsError(node.left) && readsError(node.right)
-      : someNode(node, sourceCode.visitorKeys, (at) => at.type === T.Identifier && at.name === name);
+      : namesIn(sourceCode, node).has(name);
   };
   return readsError(test);
 }

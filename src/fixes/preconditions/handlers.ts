@@ -1,12 +1,20 @@
 /* What a handler does with its error, as far as a fix must preserve it. */
-import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { contains, enclosingCatch, enclosingFunction, isInLoop } from '../../syntax/enclosing.js';
-import { exitsOf, isProcessExit } from '../../syntax/exits.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import {
+  contains,
+  enclosingCatch,
+  enclosingFunction,
+  enclosingTry,
+  isInLoop,
+} from '../../syntax/enclosing.js';
+import { alwaysLeaves, exitsOf, isProcessExit, type Exit } from '../../syntax/exits.js';
 import type { FunctionNode } from '../../syntax/node-kinds.js';
 import { calledMethod, lastNameOf } from '../../syntax/static-name.js';
+import { isAwaited } from '../../syntax/usage.js';
 import { variableOf } from '../../syntax/variables.js';
 import { someNode } from '../../syntax/walk.js';
-import type { FixContext } from '../candidate.js';
+import type { FixContext, Source } from '../candidate.js';
+import { isThrowOf } from '../editing/statements.js';
 import { isInert, isUnknownCall, localCallee, reaches } from './effects.js';
 import { isConsumerCallback } from './rejection.js';
 
@@ -16,16 +24,26 @@ type Handler = TSESTree.CatchClause | FunctionNode;
 export function isPlainHandler(context: FixContext, handler: TSESTree.CatchClause): boolean {
   const { param, body } = handler;
   if (param?.type !== T.Identifier || !isInert(context, body)) return false;
-  return exitsOf(body.body).every(
-    (exit) => exit.type === T.ThrowStatement && throwsOnly(exit.argument, param.name),
-  );
+  return exitsOf(body.body).every((exit) => isThrowOf(exit, param.name) || throwsBoth(exit));
 }
 
-/** Whether an expression is the caught error, or an error that lists it together with that of the abort. */
-export function throwsOnly(argument: TSESTree.Expression | null, name: string): boolean {
-  if (argument?.type === T.Identifier && argument.name === name) return true;
-  return argument?.type === T.NewExpression && lastNameOf(argument.callee) === 'AggregateError';
+const throwsBoth = (exit: Exit): boolean =>
+  exit.type === T.ThrowStatement &&
+  exit.argument.type === T.NewExpression &&
+  lastNameOf(exit.argument.callee) === 'AggregateError';
+
+export const alwaysThrows = (block: TSESTree.BlockStatement): boolean =>
+  alwaysLeaves(block) && exitsOf(block.body).every(({ type }) => type === T.ThrowStatement);
+
+/** Whether the failure of a call leaves the handler, or the helper, that makes it. */
+export function isUnguarded(call: TSESTree.Node): boolean {
+  const [attempt, handler] = [enclosingTry(call), enclosingCatch(call)];
+  const guard = attempt && (!handler || contains(handler, attempt)) ? attempt.handler : undefined;
+  return isAwaited(call) && !guard;
 }
+
+export const isParameter = (source: Source, node: TSESTree.Node): boolean =>
+  String(variableOf(source, node)?.defs[0]?.type) === 'Parameter';
 
 /**
  * Whether a throw at the end of a handler would undo what the handler achieves. It has passed the failed work on, as a dead-letter send
@@ -39,21 +57,17 @@ export const recoversByItself = (context: FixContext, handler: Handler, attempt:
 /** Whether a handler gives data other than its error to unknown code or to a send, or calls a method of a parameter. */
 function passesWorkOn(context: FixContext, handler: Handler): boolean {
   const { sourceCode } = context;
-  const definitionOf = (node: TSESTree.Node): TSESLint.Scope.Definition | undefined =>
-    node.type === T.Identifier ? variableOf(sourceCode, node)?.defs[0] : undefined;
   const isWork = (node: TSESTree.Node): boolean => {
-    const name = definitionOf(node)?.name;
+    const name = variableOf(sourceCode, node)?.defs[0]?.name;
     return name !== undefined && !contains(handler, name) && enclosingFunction(name) !== undefined;
   };
-  const isParameter = (node: TSESTree.Node): boolean =>
-    isWork(node) && String(definitionOf(node)?.type) === 'Parameter';
   return someNode(handler.body, sourceCode.visitorKeys, (call) => {
     if (call.type !== T.CallExpression) return false;
     const operations = context.analysis.operationsAt(call);
     if (operations.size > 0) return operations.has('send');
     const takesWork =
       call.arguments.some((argument) => someNode(argument, sourceCode.visitorKeys, isWork)) ||
-      someNode(call.callee, sourceCode.visitorKeys, isParameter);
+      someNode(call.callee, sourceCode.visitorKeys, (node) => isWork(node) && isParameter(sourceCode, node));
     const callee = localCallee(context, call);
     const isUnknown = callee
       ? reaches(context, callee, (node, root) => isUnknownCall(context, node, root))

@@ -12,32 +12,28 @@ import { isChainCall, nextInChain, rejectionHandlerOf } from '../../syntax/promi
 import { calledMethod, staticName } from '../../syntax/static-name.js';
 import { wrapped } from '../../syntax/unwrapped.js';
 import { globalPathOf, variableOf } from '../../syntax/variables.js';
-import { someNode } from '../../syntax/walk.js';
-import type { FixContext } from '../candidate.js';
-import { localCallee, skipsCleanup } from './effects.js';
+import type { FixContext, Source } from '../candidate.js';
+import { localCallee, reaches, skipsCleanup } from './effects.js';
 
 /** The functions whose callers are being checked. A recursive call adds no new caller. */
 type Callers = ReadonlySet<FunctionNode>;
 
+/** A reference to a function, or the call that binds it. */
+function bound(reference: TSESTree.Node): TSESTree.Node {
+  const use = wrapped(reference);
+  const call = use.parent?.type === T.MemberExpression ? use.parent.parent : undefined;
+  return call && calledMethod(call)?.name === 'bind' ? bound(call) : use;
+}
+
 /** The consumers of kafkajs and of Confluent's client deliver a record again when these callbacks throw. */
-const CONSUMER_CALLBACKS: ReadonlySet<string> = new Set(['eachMessage', 'eachBatch']);
+const isGivenToConsumer = ({ parent }: TSESTree.Node): boolean =>
+  parent?.type === T.Property && /^each(Message|Batch)$/.test(staticName(parent.key, parent.computed) ?? '');
 
 /** Whether a function is given to a consumer as `eachMessage` or `eachBatch`. */
-export function isConsumerCallback(source: FixContext['sourceCode'], fn: TSESTree.Node | undefined): boolean {
-  const isGiven = (reference: TSESTree.Node): boolean => {
-    const { parent } = wrapped(reference);
-    if (parent?.type === T.Property)
-      return CONSUMER_CALLBACKS.has(staticName(parent.key, parent.computed) ?? '');
-    return (
-      parent?.type === T.MemberExpression &&
-      calledMethod(parent.parent)?.name === 'bind' &&
-      isGiven(parent.parent)
-    );
-  };
-  return (
-    fn !== undefined && isFunction(fn) && (isGiven(fn) || (referencesTo(source, fn)?.some(isGiven) ?? false))
-  );
-}
+export const isConsumerCallback = (source: Source, fn: TSESTree.Node | undefined): boolean =>
+  fn !== undefined &&
+  isFunction(fn) &&
+  [fn, ...(referencesTo(source, fn) ?? [])].map(bound).some(isGivenToConsumer);
 
 /** Whether an exception thrown at a node is known to be handled. */
 export function isThrowHandled(
@@ -95,19 +91,15 @@ export function isRejectionHandled(
 }
 
 /** Whether a catch clause or rejection handler may pass an error on. */
-function mayRethrow({ sourceCode }: FixContext, handler: TSESTree.Node): boolean {
+function mayRethrow(context: FixContext, handler: TSESTree.Node): boolean {
+  const { sourceCode } = context;
   const code = handler.type === T.CatchClause ? handler : declaredFunction(sourceCode, handler);
   if (!code) return globalPathOf(sourceCode, handler)?.startsWith('console.') !== true;
-  const visited = new Set<TSESTree.Node>();
-  const throws = (body: TSESTree.Node): boolean =>
-    !visited.has(body) &&
-    visited.add(body).size > 0 &&
-    someNode(body, sourceCode.visitorKeys, (node) => {
-      if (node.type !== T.CallExpression) return node.type === T.ThrowStatement;
-      const callee = declaredFunction(sourceCode, node.callee);
-      return callee ? throws(callee) : globalPathOf(sourceCode, node.callee) === 'Promise.reject';
-    });
-  return throws(code);
+  return reaches(context, code, (node) =>
+    node.type === T.CallExpression
+      ? globalPathOf(sourceCode, node.callee) === 'Promise.reject'
+      : node.type === T.ThrowStatement,
+  );
 }
 
 /** Whether a function may reject more often than it does. */
@@ -121,15 +113,10 @@ function mayReject(context: FixContext, fn: FunctionNode, callers: Callers): boo
 
 /** Whether the rejections of a function are handled wherever one reference to it leads. */
 function isUseHandled(context: FixContext, reference: TSESTree.Node, callers: Callers): boolean {
-  const use = wrapped(reference);
+  const use = bound(reference);
   const { parent } = use;
-  if (parent?.type === T.Property)
-    return CONSUMER_CALLBACKS.has(staticName(parent.key, parent.computed) ?? '');
-  if (parent?.type === T.MemberExpression)
-    return calledMethod(parent.parent)?.name === 'bind' && isUseHandled(context, parent.parent, callers);
-  if (parent?.type !== T.CallExpression) return false;
-  if (parent.callee === use) return isRejectionHandled(context, parent, callers);
-  if (isChainCall(parent) || calledMethod(parent)?.name === 'map')
+  if (parent?.type !== T.CallExpression) return isGivenToConsumer(use);
+  if (parent.callee === use || isChainCall(parent) || calledMethod(parent)?.name === 'map')
     return isRejectionHandled(context, parent, callers);
   const callee = localCallee(context, parent);
   const parameter = callee && parametersOf(callee)[parent.arguments.findIndex((one) => one === use)];

@@ -1,11 +1,10 @@
-import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { isFunction } from '../../syntax/node-kinds.js';
 import { lastNameOf } from '../../syntax/static-name.js';
 import { unwrapped } from '../../syntax/unwrapped.js';
 import { globalPathOf, variableOf } from '../../syntax/variables.js';
+import type { Source } from '../candidate.js';
 import { onlyExpression } from '../editing/statements.js';
-
-type Source = Readonly<TSESLint.SourceCode>;
 
 /** Whether an expression only waits for a timer: `new Promise((resolve) => setTimeout(resolve, ms))`, or a call into `timers/promises`. */
 export function isSleep(source: Source, node: TSESTree.Node): boolean {

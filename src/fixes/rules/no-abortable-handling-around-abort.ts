@@ -48,7 +48,7 @@ function withoutAbortableTest(context: FixContext): Candidate<MessageIds>[] {
   return [
     {
       change: removal.change,
-      isSafe: isDirect && !mayRun && !removal.losesComment && !maySeeOtherErrors(context),
+      isSafe: isDirect && !mayRun && !maySeeOtherErrors(context),
       messageId: 'removeBranch',
     },
   ];

@@ -7,15 +7,16 @@ import { globalPathOf, variableOf } from '../../syntax/variables.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { abortGuard, hasAbortMethod } from '../editing/abort-guard.js';
 import { replaced } from '../editing/change.js';
+import { allowsParallelSends, inTurn } from '../editing/in-turn.js';
 import { layoutOf } from '../editing/layout.js';
 import { errorNameOf } from '../editing/names.js';
 import { rethrown } from '../editing/rethrow.js';
-import { appended, declaresNames, hasComment, innerIndent } from '../editing/statements.js';
+import { appended, awaitingStatement, declaresNames, innerIndent } from '../editing/statements.js';
 import { hasOtherFailures } from '../preconditions/effects.js';
 import { recoversByItself } from '../preconditions/handlers.js';
 import { isRejectionHandled } from '../preconditions/rejection.js';
 
-type MessageIds = 'rethrow' | 'removeCatch' | 'all' | 'abortAndThrow' | 'surfaceThenAbort';
+type MessageIds = 'rethrow' | 'removeCatch' | 'all' | 'inTurn' | 'abortAndThrow' | 'surfaceThenAbort';
 
 /**
  * Propagates a swallowed send error to the code that aborts. The statements that the throw skips belong to the aborted
@@ -80,24 +81,21 @@ function isAbortedAround(context: FixContext): boolean {
   );
 }
 
-/** Replaces a `Promise.allSettled` whose result is unused with `Promise.all`. */
+/** Replaces a `Promise.allSettled` whose result is unused with `Promise.all`, or with sends in turn where the client needs that. */
 function allOf(context: FixContext, call: TSESTree.CallExpression): Candidate<MessageIds>[] {
   const { sourceCode } = context;
   const { callee } = call;
   if (globalPathOf(sourceCode, callee) !== 'Promise.allSettled' || callee.type !== T.MemberExpression)
     return [];
-  const isUnused =
-    call.parent.type === T.AwaitExpression && call.parent.parent.type === T.ExpressionStatement;
-  if (!isUnused || hasComment(sourceCode, callee.range)) return [];
-  return [
-    {
-      change: [replaced(callee.property.range, 'all')],
-      isSafe:
-        isRejectionHandled(context, call) &&
-        !sourcesOf(context, call).some((code) => hasOtherFailures(context, code)),
-      messageId: 'all',
-    },
-  ];
+  const [sends] = call.arguments;
+  const statement = awaitingStatement(call);
+  if (!sends || statement?.type !== T.ExpressionStatement) return [];
+  const isParallel = allowsParallelSends(context.finding);
+  const change = isParallel ? [replaced(callee.property.range, 'all')] : inTurn(sourceCode, sends, statement);
+  const isSafe =
+    isRejectionHandled(context, call) &&
+    !sourcesOf(context, call).some((code) => hasOtherFailures(context, code));
+  return change ? [{ change, isSafe, messageId: isParallel ? 'all' : 'inTurn' }] : [];
 }
 
 /** A call, and the expressions that fill the array that it is passed. */

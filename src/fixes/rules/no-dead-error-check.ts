@@ -4,11 +4,10 @@ import { profileOf, type ErrorVariant } from '../../clients/index.js';
 import { variantsIn, variantTable, type VariantTable } from '../../domain/variants.js';
 import { closeNames } from '../../syntax/close-names.js';
 import { contains, enclosingCatch, enclosingFunction } from '../../syntax/enclosing.js';
-import { alwaysLeaves, exitsOf, isProcessExit } from '../../syntax/exits.js';
+import { alwaysLeaves, exitsOf } from '../../syntax/exits.js';
 import { referencesTo } from '../../syntax/function-references.js';
-import { lastNameOf, memberName, staticName } from '../../syntax/static-name.js';
+import { lastNameOf, memberName } from '../../syntax/static-name.js';
 import { variableOf } from '../../syntax/variables.js';
-import { someNode } from '../../syntax/walk.js';
 import {
   categoryOf,
   isRowId,
@@ -17,11 +16,12 @@ import {
   type Operation,
   type RowId,
 } from '../../taxonomy/index.js';
-import type { Candidate, FixContext } from '../candidate.js';
-import { inserted, replaced } from '../editing/change.js';
+import type { Candidate, FixContext, Source } from '../candidate.js';
+import { inserted, replaced, type Edit } from '../editing/change.js';
 import { maySeeOtherErrors, withoutTest } from '../editing/dead-branch.js';
-import { hasCommentOutside } from '../editing/statements.js';
-import { isInert, NO_OPERATIONS } from '../preconditions/effects.js';
+import { losesComment } from '../editing/statements.js';
+import { endsProcess, isInert, NO_OPERATIONS } from '../preconditions/effects.js';
+import { alwaysThrows } from '../preconditions/handlers.js';
 import { isThrowHandled } from '../preconditions/rejection.js';
 
 type MessageIds = 'spell' | 'askCause' | 'find' | 'table' | 'removeTest';
@@ -53,9 +53,8 @@ function mayAddRejection(context: FixContext, test: TSESTree.Node, isInPredicate
     const uses = fn && referencesTo(sourceCode, fn);
     return uses?.some((use) => mayAddRejection(context, use, true)) ?? true;
   }
-  const exits = exitsOf(handler.body.body).map(({ type }) => type === T.ThrowStatement);
-  const alwaysThrows = alwaysLeaves(handler.body) && !exits.includes(false);
-  return exits.includes(true) && !alwaysThrows && !isThrowHandled(context, handler);
+  const throws = exitsOf(handler.body.body).some(({ type }) => type === T.ThrowStatement);
+  return throws && !alwaysThrows(handler.body) && !isThrowHandled(context, handler);
 }
 
 /** `if (error.type !== TYPE) throw error`: once the test works, one error is no longer rethrown. */
@@ -69,8 +68,8 @@ const rethrowsOthers = (test: TSESTree.Node): boolean =>
 function removal(context: FixContext): Candidate<MessageIds>[] {
   const removed = withoutTest(context, context.finding.node);
   const recovers = (code: TSESTree.Node): boolean =>
-    !isInert(context, code, NO_OPERATIONS) || someNode(code, context.sourceCode.visitorKeys, isProcessExit);
-  return removed && !removed.losesComment && !removed.dropped?.some(recovers)
+    !isInert(context, code, NO_OPERATIONS) || endsProcess(context, code);
+  return removed && !losesComment(context.sourceCode, removed.change) && !removed.dropped?.some(recovers)
     ? [{ change: removed.change, isSafe: false, messageId: 'removeTest' }]
     : [];
 }
@@ -119,17 +118,16 @@ function respelled(context: FixContext): Candidate<MessageIds>[] {
       : undefined;
   const spelling = own ?? other;
   if (spelling === undefined || spelling.value === node.value) return [];
-  const { value } = spelling;
-  if (isListed(node.parent, value)) return [];
-  const quote = node.raw.charAt(0);
-  return [
-    {
-      change: [replaced(node.range, typeof value === 'string' ? `${quote}${value}${quote}` : String(value))],
-      isSafe: own?.isExclusive === true && other?.value !== value,
-      messageId: 'spell',
-      data: { spelling: String(value) },
-    },
-  ];
+  return spelled(node, spelling.value, own?.isExclusive === true && other?.value !== spelling.value);
+}
+
+/** Gives a literal another value, unless the list around it has that already. */
+function spelled(node: TSESTree.Literal, value: string | number, isSafe: boolean): Candidate<MessageIds>[] {
+  const list = node.parent.type === T.ArrayExpression ? node.parent.elements : [];
+  if (list.some((element) => element?.type === T.Literal && element.value === value)) return [];
+  const quote = typeof value === 'string' ? node.raw.charAt(0) : '';
+  const change = [replaced(node.range, `${quote}${value}${quote}`)];
+  return [{ change, isSafe, messageId: 'spell', data: { spelling: String(value) } }];
 }
 
 /** Replaces a string that names no error with the closest one that reaches the test. That is a guess, so it is only suggested. */
@@ -142,16 +140,7 @@ function withoutTypo(context: FixContext): Candidate<MessageIds>[] {
     property,
     node.value,
   );
-  if (spelling === undefined || isListed(node.parent, spelling)) return [];
-  const quote = node.raw.charAt(0);
-  return [
-    {
-      change: [replaced(node.range, `${quote}${spelling}${quote}`)],
-      isSafe: false,
-      messageId: 'spell',
-      data: { spelling },
-    },
-  ];
+  return spelling === undefined ? [] : spelled(node, spelling, false);
 }
 
 /** The value of a property of some errors that a string may be a misspelling of. The name of a real error is no misspelling. */
@@ -169,11 +158,6 @@ export function nearSpelling(
         [...values].filter((value) => typeof value === 'string'),
       )[0];
 }
-
-/** Whether an array literal already contains a value. */
-const isListed = (list: TSESTree.Node, value: string | number): boolean =>
-  list.type === T.ArrayExpression &&
-  list.elements.some((element) => element?.type === T.Literal && element.value === value);
 
 /** The one value of a property with which a row reaches a test, and whether no error of another category has it. */
 function spellingOf(
@@ -206,13 +190,13 @@ function spellingOf(
 
 /** Tests the error's cause, or its inner errors, where the error itself lacks the property. */
 function testsNestedError(context: FixContext): Candidate<MessageIds>[] {
-  const { finding, sourceCode, filename, target } = context;
+  const { finding, sourceCode, target } = context;
   // Both rewrites use optional chaining.
   if (target.syntax < 2020) return [];
   const node = expectedIn(finding.node);
   const property = finding.quoted?.['property'];
   // In TypeScript the cause of an error rarely has a type with this property.
-  const isUntyped = /\.[cm]?jsx?$/.test(filename);
+  const isUntyped = !target.isTyped;
   const comparison = node.parent;
   if (node.type !== T.Literal || comparison?.type !== T.BinaryExpression || property === undefined) return [];
   const member = comparison.left === node ? comparison.right : comparison.left;
@@ -247,8 +231,7 @@ function testsNestedError(context: FixContext): Candidate<MessageIds>[] {
   return [
     {
       change: [replaced(comparison.range, not, receiver, `findBy?.('${property}', ${node.raw})`)],
-      isSafe:
-        isUntyped && found.every(isOfRow) && !hasCommentOutside(sourceCode, comparison.range, [receiver]),
+      isSafe: isUntyped && found.every(isOfRow),
       messageId: 'find',
       data: { property },
     },
@@ -272,26 +255,29 @@ function table(context: FixContext): Candidate<MessageIds>[] {
   const hidesMistake = context.analysis.findings.some(
     (other) => other.kind !== finding.kind && handler !== undefined && contains(handler, other.node),
   );
-  const candidate = (change: Candidate<MessageIds>['change']): Candidate<MessageIds>[] => [
+  const edit = renamed(sourceCode, access, right);
+  if (!edit) return [];
+  return [
     {
-      change,
+      change: [edit],
       isSafe: !hidesMistake,
       messageId: 'table',
       data: { name: right },
       followUps: { any: 'table' },
     },
   ];
+}
+
+/** Makes a member expression, or the declaration of an imported name, read another property. */
+function renamed(source: Source, access: TSESTree.Node, name: string): Edit | undefined {
   if (access.type === T.MemberExpression)
-    return access.computed ? [] : candidate([replaced(access.property.range, right)]);
-  const name = variableOf(sourceCode, access)?.defs[0]?.name;
-  const declaration = name?.parent;
-  if (declaration?.type === T.Property && declaration.shorthand && name)
-    return candidate([inserted(name.range[0], `${right}: `)]);
-  if (declaration?.type === T.Property && staticName(declaration.key, declaration.computed) === wrong)
-    return candidate([replaced(declaration.key.range, right)]);
-  if (declaration?.type === T.ImportSpecifier && declaration.imported.range[0] === declaration.local.range[0])
-    return candidate([inserted(declaration.local.range[0], `${right} as `)]);
-  return [];
+    return access.computed ? undefined : replaced(access.property.range, name);
+  const declaration = variableOf(source, access)?.defs[0]?.name.parent;
+  if (declaration?.type === T.Property)
+    return replaced(declaration.range, `${name}: `, declaration.value.range);
+  return declaration?.type === T.ImportSpecifier
+    ? replaced(declaration.range, `${name} as `, declaration.local.range)
+    : undefined;
 }
 
 /** The only table of the client whose name is a prefix or an extension of a name. */

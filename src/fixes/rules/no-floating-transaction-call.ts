@@ -1,26 +1,22 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { enclosingCatch, enclosingFunction, enclosingTry } from '../../syntax/enclosing.js';
-import { exitsOf, isProcessExit } from '../../syntax/exits.js';
 import { isFunction, type FunctionNode } from '../../syntax/node-kinds.js';
-import { parametersOf } from '../../syntax/parameters.js';
 import {
   chainEnd,
   chainStart,
   discardOf,
   isChainCall,
+  nextInChain,
   rejectionHandlerOf,
 } from '../../syntax/promise-chain.js';
 import { calledMethod } from '../../syntax/static-name.js';
-import { unwrapped } from '../../syntax/unwrapped.js';
 import { isGlobalName } from '../../syntax/variables.js';
-import { someNode } from '../../syntax/walk.js';
 import type { Candidate, FixContext } from '../candidate.js';
-import { abortGuard } from '../editing/abort-guard.js';
-import { inserted, replaced, type Change } from '../editing/change.js';
-import { indentAt } from '../editing/layout.js';
-import { hasCommentOutside } from '../editing/statements.js';
-import { directOperationsAt, localCallee, skipsCleanup } from '../preconditions/effects.js';
-import { isPlainHandler } from '../preconditions/handlers.js';
+import { guarded, LOGGING_GUARD } from '../editing/abort-guard.js';
+import { inserted, replaced } from '../editing/change.js';
+import { allowsParallelSends, inTurn } from '../editing/in-turn.js';
+import { directOperationsAt, endsProcess, localCallee, skipsCleanup } from '../preconditions/effects.js';
+import { alwaysThrows, isPlainHandler } from '../preconditions/handlers.js';
 
 type MessageIds = 'await' | 'awaitAll' | 'loop' | 'makeAsync' | 'waitThenAbort';
 
@@ -39,41 +35,46 @@ function awaitCandidates(context: FixContext): Candidate<MessageIds>[] {
   const place = discardOf(whole);
   const fn = enclosingFunction(whole);
   // `const transaction = producer.transaction();`
-  if (
-    call.parent.type === T.VariableDeclarator &&
-    context.finding.operation === 'begin' &&
-    fn?.async === true
-  )
+  if (call.parent.type === T.VariableDeclarator && context.finding.operation === 'begin' && fn?.async)
     return [{ change: [inserted(call.range[0], 'await ')], isSafe: false, messageId: 'await' }];
-  if (!place) return [];
+  // Only a callback of a promise chain may become async.
+  if (!place || (fn && (fn.generator || !(fn.async || isChainCall(fn.parent))))) return [];
+  const isSafe = fn !== undefined && canAwait(context, whole, fn);
+  const candidate = awaiting(context, call, place, isSafe);
+  if (!candidate || fn?.async !== false) return candidate ? [candidate] : [];
+  return [
+    { change: [inserted(fn.range[0], 'async '), ...candidate.change], isSafe: false, messageId: 'makeAsync' },
+  ];
+}
+
+type Discard = TSESTree.ExpressionStatement | TSESTree.UnaryExpression;
+
+/** Awaits a call, or each call that its callback makes. */
+function awaiting(
+  context: FixContext,
+  call: TSESTree.CallExpression,
+  place: Discard,
+  isSafe: boolean,
+): Candidate<MessageIds> | undefined {
+  const { finding, sourceCode, analysis } = context;
+  const [start] = place.range;
+  const isVoid = place.type === T.UnaryExpression;
+  const wait = isVoid ? replaced([start, start + 'void'.length], 'await') : inserted(start, 'await ');
   const name = calledMethod(call)?.name;
-  if (name === 'forEach') return fn?.async === true ? asLoop(context, call, place) : [];
-  const isMapped = name === 'map' && whole === call && call.arguments.some(isFunction);
-  if (isMapped && !isGlobalName(context.sourceCode, 'Promise', call)) return [];
-  const wait = waiting(place, whole, isMapped);
-  if (!fn) {
-    return [{ change: wait, isSafe: false, messageId: isMapped ? 'awaitAll' : 'await' }];
+  const operations = analysis.operationsAt(call);
+  if (nextInChain(call)) return { change: [wait], isSafe, messageId: 'await' };
+  if (name !== 'map' && name !== 'forEach') {
+    const guard = operations.size === 1 && operations.has('abort') ? guardOf(context, call) : undefined;
+    return { change: [wait, ...(guard?.change ?? [])], isSafe: guard?.isSafe ?? isSafe, messageId: 'await' };
   }
-  if (fn.generator) return [];
-  const guarded = fn.async && whole === call ? guardedAbort(context, call) : undefined;
-  if (guarded) {
-    const change = [...wait, inserted(call.range[1], guarded.guard)];
-    return [{ change, isSafe: guarded.isPlain, messageId: 'await' }];
-  }
-  if (fn.async)
-    return [
-      {
-        change: wait,
-        isSafe: canAwait(context, whole, fn),
-        messageId: isMapped ? 'awaitAll' : 'await',
-      },
-    ];
-  // A callback of a promise chain may return a promise.
-  if (!isChainCall(fn.parent)) return [];
-  const guard = whole === call ? guardedAbort(context, call)?.guard : undefined;
-  const guarding = guard === undefined ? [] : [inserted(call.range[1], guard)];
-  const change = [inserted(fn.range[0], 'async '), ...wait, ...guarding];
-  return [{ change, isSafe: false, messageId: 'makeAsync' }];
+  if (name === 'map' && allowsParallelSends(finding) && isGlobalName(sourceCode, 'Promise', call))
+    return {
+      change: [wait, replaced(call.range, 'Promise.all(', call.range, ')')],
+      isSafe,
+      messageId: 'awaitAll',
+    };
+  const change = inTurn(sourceCode, call, isVoid ? place.parent : place);
+  return change && { change, isSafe, messageId: 'loop', data: { name } };
 }
 
 /**
@@ -91,76 +92,16 @@ function canAwait(context: FixContext, whole: TSESTree.Node, fn: FunctionNode): 
   return startsAtOnce && !skipsCleanup(context, whole);
 }
 
-/** An abort that is now awaited in a handler must not replace the error being handled. */
-function guardedAbort(
+/** The failure of an abort that is now awaited must neither skip the rest of its handler, nor replace the error being handled. */
+function guardOf(
   context: FixContext,
-  call: TSESTree.CallExpression,
-): { readonly guard: string; readonly isPlain: boolean } | undefined {
-  const { sourceCode } = context;
-  if (!directOperationsAt(context, call).has('abort')) return undefined;
-  const handler = enclosingCatch(call);
-  const fn = enclosingFunction(call);
-  const error = handler
-    ? handler.param
-    : fn && rejectionHandlerOf(fn.parent) === fn
-      ? parametersOf(fn)[0]
-      : undefined;
-  if (error?.type !== T.Identifier) return undefined;
-  const guard = abortGuard(context, handler ?? call, error.name, indentAt(sourceCode, call.range[0]));
-  const isPlain =
-    handler !== undefined &&
-    isPlainHandler(context, handler) &&
-    !someNode(handler, sourceCode.visitorKeys, isProcessExit);
-  return guard === undefined ? undefined : { guard, isPlain };
-}
-
-function waiting(
-  place: TSESTree.ExpressionStatement | TSESTree.UnaryExpression,
-  whole: TSESTree.Node,
-  isMapped: boolean,
-): Change {
-  const all = isMapped ? 'Promise.all(' : '';
-  const close = isMapped ? [inserted(whole.range[1], ')')] : [];
-  const [start] = place.range;
-  return place.type === T.UnaryExpression
-    ? [
-        replaced([start, start + 'void'.length], 'await'),
-        ...(isMapped ? [inserted(whole.range[0], all), ...close] : []),
-      ]
-    : [inserted(whole.range[0], `await ${all}`), ...close];
-}
-
-/** Rewrites `items.forEach(async (item) => { ... })` as a loop. */
-function asLoop(
-  { sourceCode }: FixContext,
-  call: TSESTree.CallExpression,
-  place: TSESTree.Node,
-): Candidate<MessageIds>[] {
-  const statement = place.type === T.ExpressionStatement ? place : place.parent;
-  const [fn] = call.arguments;
-  const callee = unwrapped(call.callee);
-  if (
-    !fn ||
-    !isFunction(fn) ||
-    call.arguments.length !== 1 ||
-    callee.type !== T.MemberExpression ||
-    !statement
-  )
-    return [];
-  const [item] = fn.params;
-  const { body } = fn;
-  if (fn.params.length !== 1 || !item || item.type === T.RestElement || item.type === T.TSParameterProperty)
-    return [];
-  if (body.type !== T.BlockStatement || exitsOf(body.body).some((exit) => exit.type === T.ReturnStatement))
-    return [];
-  const list = callee.object;
-  const name = item.type === T.AssignmentPattern ? undefined : item;
-  if (!name || hasCommentOutside(sourceCode, statement.range, [body.range, list.range])) return [];
-  return [
-    {
-      change: [replaced(statement.range, 'for (const ', name.range, ' of ', list.range, ') ', body.range)],
-      isSafe: false,
-      messageId: 'loop',
-    },
-  ];
+  abort: TSESTree.Node,
+): Pick<Candidate<string>, 'change' | 'isSafe'> | undefined {
+  const handler = enclosingCatch(abort);
+  const isSafe = handler !== undefined && isPlainHandler(context, handler) && !endsProcess(context, handler);
+  if (skipsCleanup(context, abort) || (handler && !(isSafe && alwaysThrows(handler.body))))
+    return { change: [inserted(abort.range[1], LOGGING_GUARD)], isSafe };
+  const fn = enclosingFunction(abort);
+  const error = handler?.param ?? (fn && rejectionHandlerOf(fn.parent) === fn ? fn.params[0] : undefined);
+  return error?.type === T.Identifier ? { change: guarded(context, abort, error.name), isSafe } : undefined;
 }

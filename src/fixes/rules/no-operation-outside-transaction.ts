@@ -1,4 +1,4 @@
-import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { methodsOf } from '../../clients/index.js';
 import { memberName } from '../../syntax/static-name.js';
 import { unwrapped } from '../../syntax/unwrapped.js';
@@ -17,7 +17,7 @@ export function insideTransaction({ finding, sourceCode }: FixContext): Candidat
   if (callee.type !== T.MemberExpression || !handle) return [];
   const name = memberName(callee);
   const isMethod = methodsOf(client, 'send').some((own) => own.on === 'transaction' && own.name === name);
-  if (!isMethod || !isInScope(sourceCode, handle, node)) return [];
+  if (!isMethod || variableOf(sourceCode, handle) !== variableNamed(sourceCode, handle.name, node)) return [];
   return [
     {
       change: [replaced(callee.object.range, handle.name)],
@@ -36,14 +36,4 @@ function handleOf(begin: TSESTree.Node | undefined): TSESTree.Identifier | undef
   return parent?.type === T.AssignmentExpression && parent.left.type === T.Identifier
     ? parent.left
     : undefined;
-}
-
-/** Whether a name refers to the same variable at another node. */
-function isInScope(
-  source: Readonly<TSESLint.SourceCode>,
-  name: TSESTree.Identifier,
-  at: TSESTree.Node,
-): boolean {
-  const variable = variableOf(source, name);
-  return variable !== undefined && variable === variableNamed(source, name.name, at);
 }

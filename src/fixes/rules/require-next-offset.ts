@@ -1,6 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { profileOf } from '../../clients/index.js';
-import { enclosingCatch } from '../../syntax/enclosing.js';
+import { contains, enclosingCatch } from '../../syntax/enclosing.js';
 import { referencesTo } from '../../syntax/function-references.js';
 import { isFunction } from '../../syntax/node-kinds.js';
 import { parametersOf } from '../../syntax/parameters.js';
@@ -10,7 +10,6 @@ import { isCalled } from '../../syntax/usage.js';
 import { initialiserOf, isGlobalName, isReassigned, resolved, variableOf } from '../../syntax/variables.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { inserted, replaced, type Piece } from '../editing/change.js';
-import { hasCommentOutside } from '../editing/statements.js';
 
 type MessageIds = 'addOne';
 
@@ -28,13 +27,11 @@ export function nextOffset(context: FixContext): Candidate<MessageIds>[] {
   if (!from) return [];
   const next = isNumber ? nextNumber(from) : hasBigInt ? nextDigits(from) : nextDigitsByNumber(from);
   const edit = node.shorthand ? inserted(node.range[1], ': ', ...next) : replaced(node.value.range, ...next);
-  const kept = next.filter((piece) => typeof piece !== 'string');
   const isSafe =
     isRecordOffset(context, from) &&
     isForThisCall(context, node) &&
     // A handler may intend to resume at the failed record.
-    !enclosingCatch(node) &&
-    !hasCommentOutside(context.sourceCode, node.value.range, kept);
+    !enclosingCatch(node);
   return [{ change: [edit], isSafe, messageId: 'addOne' }];
 }
 
@@ -46,7 +43,6 @@ const MAX_DEPTH = 6;
  * the default in `last?.offset ?? '0'`, would skip a record.
  */
 function isRecordOffset(context: FixContext, expression: TSESTree.Node, depth = MAX_DEPTH): boolean {
-  const { sourceCode } = context;
   const isOffset = (part: TSESTree.Node | null | undefined): boolean =>
     Boolean(part && depth > 0 && isRecordOffset(context, part, depth - 1));
   if (expression.type === T.ChainExpression) return false;
@@ -70,27 +66,30 @@ function isRecordOffset(context: FixContext, expression: TSESTree.Node, depth = 
         (/^(String|Number|BigInt|parseInt)$/.test(name) && isOffset(node.arguments[0]))
       );
     }
-    case T.Identifier: {
-      const variable = variableOf(sourceCode, node);
-      const [definition] = variable?.defs ?? [];
-      if (!variable || !definition) return false;
-      if (isReassigned(variable) || definition.name.parent.type === T.VariableDeclarator)
-        return isOffset(initialiserOf(variable));
-      if (definition.name.parent.type === T.Property) return !isShared(context, node);
-      if (!isFunction(definition.node)) return false;
-      const position = parametersOf(definition.node).findIndex((parameter) => parameter === definition.name);
-      return (
-        referencesTo(sourceCode, definition.node)?.every(
-          (use) =>
-            isCalled(use) &&
-            use.parent?.type === T.CallExpression &&
-            isOffset(use.parent.arguments[position]),
-        ) === true
-      );
-    }
+    case T.Identifier:
+      return holdsOffset(context, node, isOffset);
     default:
       return false;
   }
+}
+
+/** Whether every value of a variable or parameter passes a test. */
+function holdsOffset(
+  context: FixContext,
+  name: TSESTree.Identifier,
+  isOffset: (value: TSESTree.Node | undefined) => boolean,
+): boolean {
+  const variable = variableOf(context.sourceCode, name);
+  const [definition] = variable?.defs ?? [];
+  if (!variable || !definition) return false;
+  const { type } = definition.name.parent;
+  if (isReassigned(variable) || type === T.VariableDeclarator) return isOffset(initialiserOf(variable));
+  if (type === T.Property) return !isShared(context, name);
+  if (!isFunction(definition.node)) return false;
+  const position = parametersOf(definition.node).findIndex((parameter) => parameter === definition.name);
+  const givesOffset = (use: TSESTree.Node): boolean =>
+    isCalled(use) && use.parent?.type === T.CallExpression && isOffset(use.parent.arguments[position]);
+  return referencesTo(context.sourceCode, definition.node)?.every(givesOffset) === true;
 }
 
 /** Whether a record is selected by a position other than the last. Only the author knows which of its neighbours were processed. */
@@ -148,10 +147,7 @@ function nextDigits(value: TSESTree.Node): readonly Piece[] {
   const call = unwrapped(value);
   const [argument] = call.type === T.CallExpression ? call.arguments : [];
   const isString =
-    call.type === T.CallExpression &&
-    call.callee.type === T.Identifier &&
-    call.callee.name === 'String' &&
-    call.arguments.length === 1;
+    call.type === T.CallExpression && lastNameOf(call.callee) === 'String' && call.arguments.length === 1;
   if (!isString || !argument) return ['(', ...asBigInt(value), ' + 1n).toString()'];
   return ['String(', ...asBigInt(argument), ' + 1n)'];
 }
@@ -170,9 +166,7 @@ const asBigInt = (value: TSESTree.Node): readonly Piece[] =>
 
 /** Whether only the call of the finding uses an offset. */
 function isForThisCall({ finding, sourceCode }: FixContext, node: TSESTree.Node): boolean {
-  const isInside = ({ range }: TSESTree.Node): boolean =>
-    finding.call.range[0] <= range[0] && range[1] <= finding.call.range[1];
-  if (isInside(node)) return true;
+  if (contains(finding.call, node)) return true;
   let at: TSESTree.Node = node;
   while (at.type !== T.VariableDeclarator) {
     if (at.type !== T.Property && at.type !== T.ObjectExpression && at.type !== T.ArrayExpression)
@@ -180,30 +174,19 @@ function isForThisCall({ finding, sourceCode }: FixContext, node: TSESTree.Node)
     at = at.parent;
   }
   const variable = variableOf(sourceCode, at.id);
-  return variable?.references.every(({ identifier, init }) => init === true || isInside(identifier)) ?? false;
+  return (
+    variable?.references.every(
+      ({ identifier, init }) => init === true || contains(finding.call, identifier),
+    ) ?? false
+  );
 }
 
 /** Whether an expression may be a number, and is not converted to a string. */
 function isNumeric(node: TSESTree.Node): boolean {
   const value = unwrapped(node);
-  switch (value.type) {
-    case T.Identifier:
-    case T.MemberExpression:
-      return true;
-    case T.CallExpression: {
-      const callee = unwrapped(value.callee);
-      return (
-        !(callee.type === T.Identifier && callee.name === 'String') &&
-        !(
-          callee.type === T.MemberExpression &&
-          callee.property.type === T.Identifier &&
-          callee.property.name === 'toString'
-        )
-      );
-    }
-    default:
-      return false;
-  }
+  return value.type === T.CallExpression
+    ? !/^(to)?String$/.test(lastNameOf(unwrapped(value.callee)) ?? '')
+    : value.type === T.Identifier || value.type === T.MemberExpression;
 }
 
 /** Whether an expression needs no parentheses as an operand of `+`. */

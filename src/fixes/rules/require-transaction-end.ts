@@ -1,26 +1,26 @@
-import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { profileOf } from '../../clients/index.js';
-import { contains, enclosingCatch, enclosingFunction } from '../../syntax/enclosing.js';
+import { contains, enclosingCatch, enclosingFunction, enclosingTry } from '../../syntax/enclosing.js';
 import { exitsOf, type Exit } from '../../syntax/exits.js';
-import { isFunction } from '../../syntax/node-kinds.js';
 import { unwrapped } from '../../syntax/unwrapped.js';
 import { variableOf } from '../../syntax/variables.js';
-import { someNode } from '../../syntax/walk.js';
-import type { Candidate, FixContext } from '../candidate.js';
-import { abortGuard, hasAbortMethod } from '../editing/abort-guard.js';
-import { inserted, replaced, type Edit } from '../editing/change.js';
-import { indentAt, isFirstOnLine, layoutOf, lineStart, reindented } from '../editing/layout.js';
-import { namesIn, variablesUsedIn } from '../editing/names.js';
+import { someNode, walk } from '../../syntax/walk.js';
+import type { Candidate, FixContext, Source } from '../candidate.js';
+import { abortGuard, hasAbortMethod, LOGGING_GUARD } from '../editing/abort-guard.js';
+import { inserted, replaced, type Change } from '../editing/change.js';
+import { indentAt, isFirstOnLine, layoutOf, moved } from '../editing/layout.js';
+import { namesIn, sharesVariables } from '../editing/names.js';
 import {
   enclosingStatement,
+  inBlock,
   listOf,
+  prepended,
   rangeWithComments,
   removedWithLine,
-  type StatementList,
+  statementsBefore,
 } from '../editing/statements.js';
-import { directOperationsAt } from '../preconditions/effects.js';
+import { ENDS, performs } from '../preconditions/effects.js';
 
-type Source = Readonly<TSESLint.SourceCode>;
 type MessageIds =
   | 'abortBefore'
   | 'abortBeforeOnce'
@@ -100,7 +100,7 @@ function beganBefore({ sourceCode }: FixContext, { statement, handle }: Beginnin
   const { newline } = layoutOf(sourceCode);
   const range = rangeWithComments(sourceCode, statement);
   const outer = indentAt(sourceCode, attempt.range[0]);
-  const pieces = reindented(sourceCode, range, indentAt(sourceCode, range[0]), outer);
+  const pieces = moved(sourceCode, range, outer);
   return [
     {
       change: [
@@ -125,15 +125,18 @@ function abortedBefore(context: FixContext, begin: Beginning): Candidate<Message
   const fn = enclosingFunction(statement);
   if (!fn?.async || fn.body.type !== T.BlockStatement) return [];
   const scope = handle && variableOf(sourceCode, handle)?.scope.block;
-  const all = [...exitsOf(fn.body.body), ...innerJumps(fn.body)];
+  const all = exitsOf(fn.body.body);
+  walk(fn.body, sourceCode.visitorKeys, (node) => {
+    if (node.type === T.ContinueStatement && enclosingFunction(node) === fn) all.push(node);
+  });
   const exits = all.filter(
     (exit) =>
       exit.range[0] > statement.range[1] &&
-      (!scope || (scope.range[0] <= exit.range[0] && exit.range[1] <= scope.range[1])) &&
-      !isEndedBefore(context, exit, statement),
+      (!scope || contains(scope, exit)) &&
+      ![...statementsBefore(exit, statement.range[1]), exit].some((one) => performs(context, one, ...ENDS)),
   );
   const candidate = (chosen: readonly Exit[], isLastResort: boolean): Candidate<MessageIds> => ({
-    change: chosen.map((exit) => withAbort(context, exit, abort)),
+    change: chosen.flatMap((exit) => withAbort(context, exit, abort)),
     isSafe: false,
     isLastResort,
     messageId: 'abortBefore',
@@ -149,76 +152,23 @@ function abortedBefore(context: FixContext, begin: Beginning): Candidate<Message
 
 /** Whether an exit throws to a `catch` with another exit. An abort before both would run twice. */
 function leadsToAnother(exit: Exit, exits: readonly Exit[]): boolean {
-  if (exit.type !== T.ThrowStatement) return false;
-  for (let at: TSESTree.Node = exit; at.parent && !isFunction(at); at = at.parent) {
-    const handler = at.parent.type === T.TryStatement && at.parent.block === at ? at.parent.handler : null;
-    if (handler) return exits.some((other) => contains(handler, other));
-  }
-  return false;
-}
-
-/** The `continue` statements of the loops in a block. */
-function innerJumps(body: TSESTree.BlockStatement): Exit[] {
-  const jumps: Exit[] = [];
-  const visit = (statements: StatementList): void => {
-    for (const statement of statements) {
-      if (
-        statement.type === T.ForOfStatement ||
-        statement.type === T.ForStatement ||
-        statement.type === T.WhileStatement
-      ) {
-        const inner = statement.body.type === T.BlockStatement ? statement.body.body : [statement.body];
-        jumps.push(...exitsOf(inner).filter((exit) => exit.type === T.ContinueStatement));
-        visit(inner);
-      } else if (statement.type === T.LabeledStatement) visit([statement.body]);
-      else if (statement.type === T.TryStatement) visit(statement.block.body);
-    }
-  };
-  visit(body.body);
-  return jumps;
-}
-
-/** Whether the transaction is committed or aborted on the path to an exit, or in it. */
-function isEndedBefore(context: FixContext, exit: TSESTree.Statement, begin: TSESTree.Statement): boolean {
-  const ends = (node: TSESTree.Node): boolean =>
-    someNode(node, context.sourceCode.visitorKeys, (at) => {
-      const operations = directOperationsAt(context, at);
-      return operations.has('abort') || operations.has('commit');
-    });
-  for (let at: TSESTree.Node = exit; at.range[0] > begin.range[0] && at.parent; at = at.parent) {
-    const list = listOf(at);
-    const index = list?.indexOf(at as TSESTree.Statement) ?? -1;
-    const before = list?.slice(0, index).filter((other) => other.range[0] > begin.range[0]) ?? [];
-    if ((at === exit && ends(at)) || before.some(ends)) return true;
-  }
-  return false;
+  let attempt = exit.type === T.ThrowStatement ? enclosingTry(exit) : undefined;
+  while (attempt && !attempt.handler) attempt = enclosingTry(attempt);
+  return exits.some((other) => attempt?.handler && contains(attempt.handler, other));
 }
 
 /** Inserts an abort before a statement. */
-function withAbort(context: FixContext, exit: TSESTree.Statement, abort: string): Edit {
-  const source = context.sourceCode;
-  const { newline, indent, semicolon } = layoutOf(source);
-  const own = indentAt(source, exit.range[0]);
-  const isInList = listOf(exit) !== undefined;
-  const guarded = abort + (guardAt(context, exit, isInList ? own : own + indent) ?? '');
-  const text = `await ${guarded}${semicolon}`;
-  if (isInList) {
-    return isFirstOnLine(source, exit.range[0])
-      ? inserted(exit.range[0], `${text}${newline}${own}`)
-      : inserted(exit.range[0], `await ${guarded}; `);
-  }
-  return replaced(
-    exit.range,
-    `{${newline}${own}${indent}${text}${newline}${own}${indent}`,
-    exit.range,
-    `${newline}${own}}`,
-  );
+function withAbort(context: FixContext, exit: TSESTree.Statement, abort: string): Change {
+  const { sourceCode } = context;
+  const indentation = indentAt(sourceCode, exit.range[0]) + (listOf(exit) ? '' : layoutOf(sourceCode).indent);
+  return prepended(sourceCode, exit, `await ${abort}${guardAt(context, exit, indentation) ?? ''}`);
 }
 
-/** An abort must not replace the error being handled or about to be thrown. */
+/** An abort must not replace the error being handled or about to be thrown, nor keep a handler from returning. */
 function guardAt(context: FixContext, exit: TSESTree.Statement, indentation: string): string | undefined {
   const source = context.sourceCode;
   const handler = enclosingCatch(exit);
+  if (handler && exit.type !== T.ThrowStatement) return LOGGING_GUARD;
   if (handler?.param?.type === T.Identifier)
     return abortGuard(context, handler, handler.param.name, indentation);
   const thrown = exit.type === T.ThrowStatement ? exit.argument : undefined;
@@ -245,16 +195,12 @@ function wrappedInTry(context: FixContext, { statement, abort }: Beginning): Can
   const { sourceCode } = context;
   const list = listOf(statement) ?? [];
   const index = list.indexOf(statement);
-  const end = list.findIndex(
-    (other, at) =>
-      at > index &&
-      someNode(other, sourceCode.visitorKeys, (node) => directOperationsAt(context, node).has('commit')),
-  );
+  const end = list.findIndex((other, at) => at > index && performs(context, other, 'commit'));
   const work = list.slice(index + 1, end);
   const [first] = work;
   const last = work.at(-1);
   if (end < 0 || !first || !last || enclosingFunction(statement)?.async !== true) return [];
-  if (variablesUsedIn(sourceCode, work, list.slice(end)).length > 0) return [];
+  if (sharesVariables(sourceCode, work, list.slice(end))) return [];
 
   if (work.some(({ type }) => type === T.TryStatement) || !isFirstOnLine(sourceCode, first.range[0]))
     return [];
@@ -264,22 +210,9 @@ function wrappedInTry(context: FixContext, { statement, abort }: Beginning): Can
   const own = indentAt(sourceCode, start);
   const guard = abortGuard(context, statement, 'error', own + indent);
   if (guard === undefined) return [];
-  const line = (text: string, depth: number): string => `${newline}${own}${indent.repeat(depth)}${text}`;
+  const handler = [' catch (error) {', `await ${abort}${guard}${semicolon}`, `throw error${semicolon}`];
+  const pieces = ['try ', ...inBlock(sourceCode, [start, stop]), handler.join(newline + own + indent)];
   return [
-    {
-      change: [
-        replaced(
-          [lineStart(sourceCode, start), stop],
-          `${own}try {${newline}${own}${indent}`,
-          ...reindented(sourceCode, [start, stop], own, own + indent),
-          line('} catch (error) {', 0),
-          line(`await ${abort}${guard}${semicolon}`, 1),
-          line(`throw error${semicolon}`, 1),
-          line('}', 0),
-        ),
-      ],
-      isSafe: false,
-      messageId: 'wrap',
-    },
+    { change: [replaced([start, stop], ...pieces, `${newline}${own}}`)], isSafe: false, messageId: 'wrap' },
   ];
 }

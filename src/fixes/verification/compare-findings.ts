@@ -1,11 +1,10 @@
 /* Compares the findings before and after a change. */
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { Analysis, Finding, FindingKind } from '../../analysis/result.js';
-import type { Proposal } from '../candidate.js';
-import type { ChangedText } from '../editing/change.js';
+import { ChangedText } from '../editing/change.js';
 
 interface Comparison {
-  /** The proposals' findings are gone. */
+  /** The findings that the change is for are gone. */
   readonly isResolved: boolean;
   /** They were there before, which one that needs type information was not. */
   readonly wasSeen: boolean;
@@ -15,7 +14,7 @@ interface Comparison {
 }
 
 export function compareFindings(
-  proposals: readonly Proposal[],
+  resolved: readonly Finding[],
   before: Analysis,
   after: Analysis,
   changed: ChangedText,
@@ -25,10 +24,10 @@ export function compareFindings(
   const now = findingsByKey(after, toOld);
   // A producer that was kept all along is reported once its error is no longer swallowed or retried. Only a branch that becomes reachable
   // can add a reuse, and `losesRecovery` finds a producer that is newly kept.
-  const mayUncoverReuse = proposals.every(({ finding }) => finding.kind !== 'dead-test');
+  const mayUncoverReuse = resolved.every(({ kind }) => kind !== 'dead-test');
   for (const [key, { kind }] of now) if (mayUncoverReuse && kind === 'defunct-reuse') now.delete(key);
   const isNew = (key: string): boolean => (old.get(key)?.nodes.size ?? 0) < (now.get(key)?.nodes.size ?? 0);
-  const targets = proposals.map(({ finding }) => keyOf(finding, (offset) => offset));
+  const targets = resolved.map((finding) => keyOf(finding, (offset) => offset));
   return {
     isResolved: !targets.some((key) => now.has(key)),
     wasSeen: targets.every((key) => old.has(key)),

@@ -1,8 +1,8 @@
 /* Compares what becomes of a producer that an error has broken, before and after a change. */
-import type { TSESLint } from '@typescript-eslint/utils';
 import type { EntryPoint, ErrorOutcome, Fate, Finding } from '../../analysis/result.js';
 import { breaksOnFailedEnd, breaksOnFailedSend } from '../../clients/possible-clients.js';
 import { categoryOf } from '../../taxonomy/index.js';
+import type { Source } from '../candidate.js';
 import { isConsumerCallback } from '../preconditions/rejection.js';
 
 /** One error after which a new producer is needed, and what one path does with the old one. */
@@ -51,7 +51,7 @@ export function losesRecovery(before: readonly Breakage[], after: readonly Break
  */
 export function riskyRedeliveries(
   entryPoints: readonly EntryPoint[],
-  source: Readonly<TSESLint.SourceCode>,
+  source: Source,
   toOld: ToOld,
 ): (number | undefined)[] {
   return entryPoints.flatMap(({ node, outcomes }) => {
@@ -69,9 +69,10 @@ export function riskyRedeliveries(
   });
 }
 
-/** Whether a producer that needs replacing can outlive an error. */
-export const keepsBrokenProducer = (breakages: readonly Breakage[]): boolean =>
-  breakages.some(({ fate }) => CARRIED_ON.includes(fate));
+/** The offsets of the calls after whose error a producer that needs replacing can stay in use. */
+export const unrecoveredCalls = (breakages: readonly Breakage[]): number[] => [
+  ...new Set(breakages.flatMap(({ at, fate }) => (at !== undefined && CARRIED_ON.includes(fate) ? at : []))),
+];
 
 /**
  * What follows the abort that takes the place of a resend. With kafkajs and Platformatic, the resend keeps the producer's sequence numbers

@@ -1,10 +1,10 @@
-import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import type { Analysis } from '../../analysis/result.js';
 import { isFunction } from '../../syntax/node-kinds.js';
 import { isAddedTo } from '../../syntax/usage.js';
+import type { Source } from '../candidate.js';
 import { ChangedText, replaced, type Change } from '../editing/change.js';
 
-type Source = Readonly<TSESLint.SourceCode>;
 type Statement = TSESTree.ProgramStatement;
 
 /**

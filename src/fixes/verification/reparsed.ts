@@ -1,11 +1,9 @@
 import { extname } from 'node:path';
-import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
+import type { TSESLint } from '@typescript-eslint/utils';
 import { linterClasses } from '../../modules/linter.js';
 import { typescriptParser } from '../../modules/typescript-parser.js';
-import { childrenOf } from '../../syntax/walk.js';
-
-type Context = Readonly<TSESLint.RuleContext<string, readonly unknown[]>>;
-type Source = Readonly<TSESLint.SourceCode>;
+import { childrenOf, walk } from '../../syntax/walk.js';
+import type { Context, Source } from '../candidate.js';
 
 /** Parser options that refer to a project on disk. A changed text belongs to none. */
 const PROJECT_OPTIONS = [
@@ -19,7 +17,7 @@ const PROJECT_OPTIONS = [
 /** Switches off work of typescript-eslint's parser that an analysis without types does not need. */
 const WITHOUT_TYPES = { lib: [], jsDocParsingMode: 'none', preserveNodeMaps: false };
 
-const NAME = 'captured';
+const NAME = 'changed';
 
 /** Loaded lazily: most runs verify no fix. ESLint and typescript-eslint declare the same classes with different types. */
 const eslint = (): typeof TSESLint => linterClasses() as unknown as typeof TSESLint;
@@ -76,19 +74,11 @@ function parseDirectly(
     visitorKeys,
     parserServices: services ?? {},
   } as TSESLint.SourceCode.SourceCodeConfig) as Source;
-  setParents(source.ast, source.visitorKeys);
+  // ESLint sets `parent` before it runs rules.
+  walk(source.ast, source.visitorKeys, (parent) => {
+    for (const child of childrenOf(parent, source.visitorKeys)) Object.assign(child, { parent });
+  });
   return source;
-}
-
-/** Sets `parent` on every node, as ESLint does before it runs rules. */
-function setParents(root: TSESTree.Node, keys: Parameters<typeof childrenOf>[1]): void {
-  const stack: TSESTree.Node[] = [root];
-  for (let node = stack.pop(); node; node = stack.pop()) {
-    for (const child of childrenOf(node, keys)) {
-      (child as { parent: TSESTree.Node }).parent = node;
-      stack.push(child);
-    }
-  }
 }
 
 function parseWithLinter(
@@ -97,39 +87,18 @@ function parseWithLinter(
   extension: string,
   { parserOptions, ecmaVersion, sourceType, globals }: Options,
 ): Source | undefined {
-  let captured: Source | undefined;
+  const given = Object.entries({ parser, ecmaVersion, sourceType, globals }).filter(([, value]) => value);
+  const config = {
+    files: [`**/*${extension}`],
+    languageOptions: {
+      ...Object.fromEntries(given),
+      parserOptions: without(parserOptions ?? {}, PROJECT_OPTIONS),
+    },
+    linterOptions: { noInlineConfig: true },
+  };
   linter ??= new (eslint().Linter)({ configType: 'flat' });
-  const messages = linter.verify(
-    text,
-    [
-      {
-        files: [`**/*${extension}`],
-        languageOptions: {
-          ...(parser ? { parser } : {}),
-          ...(ecmaVersion === undefined ? {} : { ecmaVersion }),
-          ...(sourceType === undefined ? {} : { sourceType }),
-          ...(globals ? { globals } : {}),
-          parserOptions: without(parserOptions ?? {}, PROJECT_OPTIONS),
-        },
-        linterOptions: { noInlineConfig: true, reportUnusedDisableDirectives: 'off' },
-        plugins: {
-          [NAME]: {
-            rules: {
-              [NAME]: {
-                create: ({ sourceCode }: Context) => {
-                  captured = sourceCode;
-                  return {};
-                },
-              },
-            },
-          },
-        },
-        rules: { [`${NAME}/${NAME}`]: 'error' },
-      } as unknown as TSESLint.FlatConfig.Config,
-    ],
-    { filename: `${NAME}${extension}` },
-  );
-  return messages.some(({ fatal }) => fatal) ? undefined : captured;
+  const messages = linter.verify(text, [config], { filename: `${NAME}${extension}` });
+  return messages.some(({ fatal }) => fatal) ? undefined : linter.getSourceCode();
 }
 
 type Options = Partial<TSESLint.FlatConfig.LanguageOptions>;
@@ -145,5 +114,5 @@ function parserFor(extension: string, context: Context): Parser | undefined {
   return /^\.[cm]?tsx?$/.test(extension) ? typescriptParser : undefined;
 }
 
-const without = (options: object, keys: readonly string[]): object =>
+const without = (options: object, keys: readonly string[]): Record<string, unknown> =>
   Object.fromEntries(Object.entries(options).filter(([key]) => !keys.includes(key)));

@@ -55,13 +55,13 @@ function extend(
 const registers = (parent: EntryPoint, { node }: EntryPoint): boolean =>
   node !== undefined && parent.registers.has(node);
 
-export function scopeOf(proposals: readonly Proposal[], analysis: Analysis): Scope {
+export function scopeOf({ resolves, change }: Proposal, analysis: Analysis): Scope {
   const { entryPoints: all, complete } = analysis;
-  if (!complete || proposals.some(({ finding }) => WHOLE_FILE.has(finding.kind))) return wholeFile(analysis);
+  if (!complete || resolves.some(({ kind }) => WHOLE_FILE.has(kind))) return wholeFile(analysis);
   const executed = new Set(all.flatMap(({ calls }) => [...calls]));
-  const changed = proposals
-    .flatMap(({ finding, change }) => [finding.node, ...change])
-    .map(({ range }) => innermost(executed, range));
+  const changed = [...resolves.map(({ node }) => node), ...change].map(({ range }) =>
+    innermost(executed, range),
+  );
   const selected = new Set(all.filter(({ calls }) => changed.some((fn) => fn && calls.has(fn))));
   // What the top level does can matter to every entry point.
   if (changed.includes(undefined) || [...selected].some(({ node }) => !node)) return wholeFile(analysis);

@@ -1,12 +1,11 @@
 /* Checks of a changed text that need no analysis. */
-import { AST_NODE_TYPES as T, type TSESLint } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T } from '@typescript-eslint/utils';
 import { oncePer } from '../../cache/memoize.js';
 import { alwaysLeaves } from '../../syntax/exits.js';
 import { walk } from '../../syntax/walk.js';
-import type { ChangedText } from '../editing/change.js';
+import type { Source } from '../candidate.js';
+import { ChangedText } from '../editing/change.js';
 import { isCommonJsExport, topLevelOf } from './relevant-text.js';
-
-type Source = Readonly<TSESLint.SourceCode>;
 
 /** Whether a statement is unreachable that is new or was reachable before. */
 export const addsUnreachableCode = (before: Source, after: Source, changed: ChangedText): boolean =>

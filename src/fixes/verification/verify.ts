@@ -1,31 +1,25 @@
 /*
  * Checks changes by applying them, analysing the new text and comparing the findings. Several changes can be checked with one analysis.
  */
-import type { TSESLint } from '@typescript-eslint/utils';
 import { analyse, usesTypes } from '../../analysis/index.js';
 import type { Analysis, EntryPoint, FindingKind } from '../../analysis/result.js';
-import { onceByKey, oncePer } from '../../cache/memoize.js';
-import { enclosingFunction } from '../../syntax/enclosing.js';
-import type { Proposal } from '../candidate.js';
+import { oncePer } from '../../cache/memoize.js';
+import type { Context, Proposal, Source } from '../candidate.js';
 import { isConsistent } from '../editing/change.js';
 import { compareFindings } from './compare-findings.js';
 import {
   breakagesOf,
-  keepsBrokenProducer,
   losesRecovery,
   riskyRedeliveries,
   safetyOfAbort,
-  type Breakage,
+  unrecoveredCalls,
 } from './recovery.js';
 import { relevantText } from './relevant-text.js';
 import { hasPrivateParser, reparsed } from './reparsed.js';
 import { mayExcuse, scopeOf, wholeFile, type Scope } from './scope.js';
 import { addsUnreachableCode, keepsBindings } from './syntax-checks.js';
 
-type Context = Readonly<TSESLint.RuleContext<string, readonly unknown[]>>;
-type Source = Readonly<TSESLint.SourceCode>;
-
-/** The result of checking some proposals together. */
+/** The result of checking a proposal. */
 export interface Verdict {
   readonly status:
     /** The findings are gone and none is new. */
@@ -36,8 +30,8 @@ export interface Verdict {
     | 'rejected';
   /** The kinds of the findings that are newly reported. */
   readonly newKinds: ReadonlySet<FindingKind>;
-  /** Whether an error of the changed code can still leave a broken producer in use. */
-  readonly keepsProducer: boolean;
+  /** The offsets of the calls whose errors can still leave a broken producer in use. */
+  readonly unrecovered: readonly number[];
   /** The steps that it has taken. Parsing a token counts as one. */
   readonly cost: number;
 }
@@ -45,59 +39,57 @@ export interface Verdict {
 const bare = (status: Verdict['status'], cost = 0): Verdict => ({
   status,
   newKinds: new Set(),
-  keepsProducer: false,
+  unrecovered: [],
   cost,
 });
 
 /**
- * Applies proposals together and compares the program before and after.
+ * Applies a proposal and compares the program before and after.
  *
  * @param analysis - The analysis of the linted text.
  */
-export function verify(proposals: readonly Proposal[], analysis: Analysis, context: Context): Verdict {
-  if (!isConsistent(proposals.flatMap(({ change }) => change))) return bare('rejected');
+export function verify(proposal: Proposal, analysis: Analysis, context: Context): Verdict {
+  if (!isConsistent(proposal.change)) return bare('rejected');
   const baseline = baselineOf(analysis, context);
-  if (!baseline) return withoutAnalysis(proposals);
-  const scope = scopeOf(proposals, baseline.analysis);
-  const verdict = verifyIn(scope, proposals, baseline, analysis, context);
+  if (!baseline) return withoutAnalysis(proposal);
+  const scope = scopeOf(proposal, baseline.analysis);
+  const verdict = verifyIn(scope, proposal, baseline, analysis, context);
   if (!mayExcuse(scope, verdict.newKinds)) return verdict;
-  const thorough = verifyIn(wholeFile(baseline.analysis), proposals, baseline, analysis, context);
+  const thorough = verifyIn(wholeFile(baseline.analysis), proposal, baseline, analysis, context);
   return { ...thorough, cost: verdict.cost + thorough.cost };
 }
 
 /** About how many steps the analysis of a changed text takes. */
-export function expectedCost(proposals: readonly Proposal[], analysis: Analysis): number {
+export function expectedCost(proposal: Proposal, analysis: Analysis): number {
   const stepsOf = (entryPoints: readonly EntryPoint[]): number =>
     entryPoints.reduce((sum, { steps }) => sum + steps, 1);
   return (
-    (analysis.budget.spent * stepsOf(scopeOf(proposals, analysis).entryPoints)) /
-    stepsOf(analysis.entryPoints)
+    (analysis.budget.spent * stepsOf(scopeOf(proposal, analysis).entryPoints)) / stepsOf(analysis.entryPoints)
   );
 }
 
 /** The verdict where no changed text can be parsed. */
-const withoutAnalysis = (proposals: readonly Proposal[], cost = 0): Verdict =>
+const withoutAnalysis = (proposal: Proposal, cost = 0): Verdict =>
   bare(
-    proposals.every(({ finding }) => safetyOfAbort(finding, []) === 'safe') ? 'unverified' : 'rejected',
+    proposal.resolves.every((finding) => safetyOfAbort(finding, []) === 'safe') ? 'unverified' : 'rejected',
     cost,
   );
 
 function verifyIn(
   scope: Scope,
-  proposals: readonly Proposal[],
+  proposal: Proposal,
   baseline: Baseline,
   analysis: Analysis,
   context: Context,
 ): Verdict {
   const { sourceCode } = context;
-  const change = proposals.flatMap((proposal) => proposal.change);
+  const { change, resolves, rebinds } = proposal;
   const changed = relevantText(sourceCode, analysis, change, scope.idle);
   const source = reparsed(changed.text, context);
   let cost = (source ?? sourceCode).ast.tokens.length;
   if (!source)
-    return canReparse(sourceCode, context) ? bare('rejected', cost) : withoutAnalysis(proposals, cost);
-  const capturesName =
-    !proposals.every(({ rebinds }) => rebinds) && !keepsBindings(baseline.source, source, changed);
+    return canReparse(sourceCode, context) ? bare('rejected', cost) : withoutAnalysis(proposal, cost);
+  const capturesName = !rebinds && !keepsBindings(baseline.source, source, changed);
   if (capturesName || addsUnreachableCode(baseline.source, source, changed)) return bare('rejected', cost);
 
   const after = analyse(source, context, {
@@ -110,16 +102,12 @@ function verifyIn(
     (baseline.analysis.complete || after.limits.length > baseline.analysis.limits.length)
   )
     return bare('rejected', cost);
-  const { isResolved, isWorse, wasSeen, newKinds } = compareFindings(
-    proposals,
-    baseline.analysis,
-    after,
-    changed,
-  );
+  const comparison = compareFindings(resolves, baseline.analysis, after, changed);
+  const { isResolved, isWorse, wasSeen, newKinds } = comparison;
   const toOld = (offset: number): number | undefined => changed.oldOffset(offset);
   const was = breakagesOf(scope.entryPoints, (offset) => offset);
   const now = breakagesOf(after.entryPoints, toOld);
-  const aborts = proposals.map(({ finding }) => safetyOfAbort(finding, now));
+  const aborts = resolves.map((finding) => safetyOfAbort(finding, now));
   if (!isResolved || losesRecovery(was, now) || aborts.includes('unsafe')) return bare('rejected', cost);
 
   const redelivered = riskyRedeliveries(scope.entryPoints, baseline.source, (offset) => offset);
@@ -132,19 +120,9 @@ function verifyIn(
   return {
     status: isVerified ? 'verified' : 'unverified',
     newKinds,
-    keepsProducer: keepsBrokenProducer(concernedBy(proposals, now)),
+    unrecovered: unrecoveredCalls(now),
     cost,
   };
-}
-
-/** The breakages whose call is that of a proposal's finding, or is in the same function. */
-function concernedBy(proposals: readonly Proposal[], breakages: readonly Breakage[]): Breakage[] {
-  const ranges = proposals.map(({ finding: { call } }) => (enclosingFunction(call) ?? call).range);
-  // Each call has a breakage for every error.
-  const isConcerned = onceByKey((offset: number) =>
-    ranges.some(([start, end]) => start <= offset && offset < end),
-  );
-  return breakages.filter(({ at }) => at !== undefined && isConcerned(at));
 }
 
 interface Baseline {

@@ -1,4 +1,4 @@
-import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
 import { contains, enclosingFunction } from '../../../syntax/enclosing.js';
 import { alwaysLeaves, exitsOf, isJump } from '../../../syntax/exits.js';
 import type { LoopNode } from '../../../syntax/node-kinds.js';
@@ -11,42 +11,31 @@ import {
   type Variable,
 } from '../../../syntax/variables.js';
 import { someNode } from '../../../syntax/walk.js';
-import type { FixContext } from '../../candidate.js';
-import { replaced, type Change, type Edit } from '../../editing/change.js';
-import { indentAt, isFirstOnLine, layoutOf, rebuilt, reindented } from '../../editing/layout.js';
+import type { Candidate, FixContext } from '../../candidate.js';
+import { isKept, replaced, spanOf, type Change, type Edit } from '../../editing/change.js';
+import { withoutIf } from '../../editing/dead-branch.js';
+import { indentAt, layoutOf, moved } from '../../editing/layout.js';
 import { errorNameOf } from '../../editing/names.js';
 import {
-  hasComment,
-  hasCommentOutside,
+  bodyOf,
+  isThrowOf,
+  keepingComments,
   listOf,
-  rangeWithComments,
   removedWithLine,
-  trimmed,
+  siblingsAfter,
   type StatementList,
 } from '../../editing/statements.js';
 import { isRethrow } from '../../editing/unwrapped-try.js';
 import {
-  directOperationsAt,
   hasOtherFailures,
   isBackoff,
   isInert,
   NO_OPERATIONS,
+  performs,
   suitsEveryError,
   testsOnlyError,
 } from '../../preconditions/effects.js';
-
-type Source = Readonly<TSESLint.SourceCode>;
-/** A retry loop reduced to one attempt. */
-interface Unlooped {
-  readonly change: Change;
-  readonly losesComment: boolean;
-  /** The attempt can also fail in code other than the send, for which the retry may be right. */
-  readonly retriesOtherWork: boolean;
-  /** Whether the body certainly ran at least once. */
-  readonly runsAtLeastOnce: boolean;
-  /** What ran after the last attempt still runs, and no error reaches a branch meant for other errors. */
-  readonly keepsErrorPaths: boolean;
-}
+import { isThrowHandled } from '../../preconditions/rejection.js';
 
 /** A loop around a `try`, and the variables that only control it. */
 interface Retry {
@@ -56,74 +45,71 @@ interface Retry {
   readonly handler: TSESTree.CatchClause;
   /** The name of the caught error. */
   readonly name: string;
-  readonly controls: ReadonlySet<Variable>;
+  readonly binding: Change;
+  readonly controls: readonly Variable[];
 }
 
-/**
- * Removes the loop from `for (;;) { try { work; break; } catch (error) { ... } }`, and rethrows where the `catch` retried.
- * Undefined for loops of another shape.
- */
-export function withoutLoop(context: FixContext, loop: LoopNode): Unlooped | undefined {
-  const { sourceCode } = context;
-  const { body } = loop;
+/** Recognises `for (;;) { try { work; break; } catch (error) { ... } }`. */
+function retryOf(context: FixContext, loop: LoopNode): Retry | undefined {
   if (loop.type === T.ForOfStatement || loop.type === T.ForInStatement || !listOf(loop)) return undefined;
-  if (body.type !== T.BlockStatement || body.body.length !== 1) return undefined;
-  if (
-    loop.type === T.ForStatement &&
-    loop.init?.type === T.VariableDeclaration &&
-    !isBackoff(context, loop.init)
-  )
-    return undefined;
-  const [attempt] = body.body;
-  if (attempt?.type !== T.TryStatement || !attempt.handler || attempt.finalizer) return undefined;
-  const { handler } = attempt;
-  const named = errorNameOf(sourceCode, handler);
-  if (!named) return undefined;
-  const controls = controlsOf(context, loop);
-  const retry: Retry = { context, loop, attempt, handler, name: named.name, controls };
-  const work = workOf(retry);
-  const cleaned = cleanedHandler(retry);
-  if (!work || work.statements.some((statement) => dependsOnIteration(retry, statement))) return undefined;
-  const edits = [...named.binding, ...work.edits, ...cleaned.edits];
-  if (!cleaned.isRethrow && mentionsControls(retry, handler.body, cleaned.edits)) return undefined;
-  if (
-    !cleaned.isRethrow &&
-    exitsOf(handler.body.body).some((exit) => isJump(exit) && isKept(exit, cleaned.edits))
-  )
-    return undefined;
-  const declarations = declarationsOf(retry);
-  const last = work.following;
-  const whole: TSESTree.Range = [loop.range[0], last ? last.range[1] : loop.range[1]];
-  const outer = indentAt(sourceCode, loop.range[0]);
-  const kept = cleaned.isRethrow ? workRange(attempt.block, work.statements) : attempt.range;
-  const inner = isFirstOnLine(sourceCode, kept[0]) ? indentAt(sourceCode, kept[0]) : outer;
-  const pieces = cleaned.isRethrow
-    ? reindented(sourceCode, kept, inner, outer)
-    : rebuilt(sourceCode, kept, edits, inner, outer);
-  return {
-    change: [...declarations, replaced(whole, ...pieces)],
-    losesComment:
-      hasCommentOutside(sourceCode, whole, [kept]) ||
-      (!cleaned.isRethrow && edits.some(({ range }) => hasComment(sourceCode, range))),
-    retriesOtherWork: hasOtherFailures(context, attempt.block),
-    runsAtLeastOnce: runsAtLeastOnce(retry),
-    keepsErrorPaths: !isOutcomeReadLater(retry, whole) && !separatesErrors(retry),
-  };
+  const init = loop.type === T.ForStatement ? loop.init : undefined;
+  if (init?.type === T.VariableDeclaration && !isBackoff(context, init)) return undefined;
+  const [attempt, other] = bodyOf(loop.body);
+  if (other || attempt?.type !== T.TryStatement || !attempt.handler || attempt.finalizer) return undefined;
+  const named = errorNameOf(context.sourceCode, attempt.handler);
+  return (
+    named && {
+      context,
+      loop,
+      attempt,
+      handler: attempt.handler,
+      ...named,
+      controls: controlsOf(context, loop),
+    }
+  );
 }
+
+/** Reduces a retry loop to one attempt, and rethrows where the `catch` retried. */
+export function withoutLoop(context: FixContext, loop: LoopNode): Candidate<'sendOnce'>[] {
+  const { sourceCode } = context;
+  const retry = retryOf(context, loop);
+  const work = retry && workOf(retry);
+  if (!work || work.statements.some((statement) => dependsOnIteration(retry, statement))) return [];
+  const { attempt, handler, binding } = retry;
+  const cleaned = cleanedHandler(retry);
+  const needsLoop =
+    mentionsControls(retry, handler.body, cleaned.edits) ||
+    exitsOf(handler.body.body).some((exit) => isJump(exit) && isKept(exit, cleaned.edits));
+  if (needsLoop && !cleaned.isRethrow) return [];
+  const whole: TSESTree.Range = [loop.range[0], (work.following ?? loop).range[1]];
+  const outer = indentAt(sourceCode, loop.range[0]);
+  const pieces = cleaned.isRethrow
+    ? moved(sourceCode, spanOf(work.statements), outer)
+    : moved(sourceCode, attempt.range, outer, [...binding, ...work.edits, ...cleaned.edits]);
+  const isSafe =
+    runsAtLeastOnce(retry) &&
+    !isOutcomeReadLater(retry, whole) &&
+    !separatesErrors(retry) &&
+    // The retry may be right for code other than the send.
+    !hasOtherFailures(context, attempt.block) &&
+    isThrowHandled(context, loop);
+  return [{ change: [...declarationsOf(retry), replaced(whole, ...pieces)], isSafe, messageId: 'sendOnce' }];
+}
+
+const variablesIn = ({ sourceCode }: FixContext): Variable[] =>
+  sourceCode.scopeManager?.scopes.flatMap(({ variables }) => variables) ?? [];
 
 /** Whether code after the loop reads a variable that records how it ended. */
 function isOutcomeReadLater({ context, loop, handler }: Retry, [, end]: TSESTree.Range): boolean {
-  return (context.sourceCode.scopeManager?.scopes ?? [])
-    .flatMap(({ variables }) => variables)
-    .some(
-      ({ references }) =>
-        references.some(
-          ({ identifier, writeExpr }) =>
-            writeExpr &&
-            contains(loop, identifier) &&
-            (contains(handler, identifier) || writeExpr.type === T.Literal),
-        ) && references.some((use) => use.isRead() && use.identifier.range[0] >= end),
-    );
+  return variablesIn(context).some(
+    ({ references }) =>
+      references.some(
+        ({ identifier, writeExpr }) =>
+          writeExpr &&
+          contains(loop, identifier) &&
+          (contains(handler, identifier) || writeExpr.type === T.Literal),
+      ) && references.some((use) => use.isRead() && use.identifier.range[0] >= end),
+  );
 }
 
 /** Whether a handler retries some errors and does something with the others that would not suit the former. */
@@ -146,63 +132,27 @@ function dependsOnIteration({ context: { sourceCode }, loop, attempt }: Retry, w
   });
 }
 
-const workRange = (block: TSESTree.BlockStatement, statements: StatementList): TSESTree.Range => [
-  statements[0]?.range[0] ?? block.range[0],
-  statements.at(-1)?.range[1] ?? block.range[1],
-];
-
 /** The reassigned variables that are used only inside a loop. */
-function controlsOf({ sourceCode }: FixContext, loop: LoopNode): ReadonlySet<Variable> {
-  const isInside = (node: TSESTree.Node): boolean =>
-    loop.range[0] <= node.range[0] && node.range[1] <= loop.range[1];
-  const controls = new Set<Variable>();
-  for (const { variables } of sourceCode.scopeManager?.scopes ?? []) {
-    for (const variable of variables) {
-      const [definition] = variable.defs;
-      if (
-        definition?.node.type !== T.VariableDeclarator ||
-        !isReassigned(variable) ||
-        isDeclaredAsExport(variable)
-      )
-        continue;
-      if (variable.references.every(({ identifier, init }) => init === true || isInside(identifier)))
-        controls.add(variable);
-    }
-  }
-  return controls;
-}
+const controlsOf = (context: FixContext, loop: LoopNode): Variable[] =>
+  variablesIn(context).filter(
+    (variable) =>
+      variable.defs[0]?.node.type === T.VariableDeclarator &&
+      isReassigned(variable) &&
+      !isDeclaredAsExport(variable) &&
+      variable.references.every(({ identifier, init }) => init === true || contains(loop, identifier)),
+  );
+
+const usesOf = ({ controls }: Retry): TSESTree.Node[] =>
+  controls.flatMap(({ references }) => references.map(({ identifier }) => identifier));
 
 /** Whether a statement updates a control variable: `sent = true`, `attempts += 1`. */
-function isControl({ context, controls }: Retry, statement: TSESTree.Statement): boolean {
-  if (statement.type !== T.ExpressionStatement) return false;
-  const { expression } = statement;
-  const target =
-    expression.type === T.AssignmentExpression
-      ? expression.left
-      : expression.type === T.UpdateExpression
-        ? expression.argument
-        : undefined;
-  const variable = target && variableOf(context.sourceCode, target);
-  return variable !== undefined && controls.has(variable) && isBackoff(context, statement);
-}
+const isControl = (retry: Retry, statement: TSESTree.Statement): boolean =>
+  usesOf(retry).some((use) => use.parent?.parent === statement && isWritten(use)) &&
+  isBackoff(retry.context, statement);
 
 /** Whether a node still mentions a control variable after some edits. */
-function mentionsControls({ context, controls }: Retry, node: TSESTree.Node, edits: Change = []): boolean {
-  const { sourceCode } = context;
-  return someNode(node, sourceCode.visitorKeys, (at) => {
-    if (at.type !== T.Identifier) return false;
-    const variable = variableOf(sourceCode, at);
-    return variable !== undefined && controls.has(variable) && isKept(at, edits);
-  });
-}
-
-/** Whether a node survives some edits. */
-function isKept({ range: [start, end] }: TSESTree.Node, edits: Change): boolean {
-  const isIn = (range: TSESTree.Range): boolean => range[0] <= start && end <= range[1];
-  return edits.every(
-    ({ range, pieces }) => !isIn(range) || pieces.some((piece) => typeof piece !== 'string' && isIn(piece)),
-  );
-}
+const mentionsControls = (retry: Retry, node: TSESTree.Node, edits: Change = []): boolean =>
+  usesOf(retry).some((use) => contains(node, use) && isKept(use, edits));
 
 interface Work {
   readonly statements: StatementList;
@@ -214,37 +164,25 @@ interface Work {
 /** The attempt without the statements that end the loop. Undefined if the loop may continue after a success. */
 function workOf(retry: Retry): Work | undefined {
   const { context, loop, attempt } = retry;
-  const { sourceCode } = context;
-  const statements = [...attempt.block.body];
-  const edits: Edit[] = [];
-  const later = (listOf(loop) ?? []).slice((listOf(loop) ?? []).indexOf(loop) + 1);
-  const [next] = later;
-  const isOutermost = loop.parent === enclosingFunction(loop)?.body;
-  let ends = false;
-  let returns = false;
-  for (let last = statements.at(-1); last; last = statements.at(-1)) {
-    const isBare = last.type === T.ReturnStatement && last.argument === null;
-    if (isBare) returns = true;
-    else if (!isControl(retry, last) && !(last.type === T.BreakStatement && last.label === null)) break;
-    // With a counter or a computed flag, the loop may continue after a success.
-    ends ||= last.type !== T.ExpressionStatement || setsConstant(last.expression);
-    // A `return` must stay unless nothing follows the loop.
-    if (isBare && (!isOutermost || (next && next.type !== T.ThrowStatement))) break;
-    edits.push(removedWithLine(sourceCode, last.range));
-    statements.pop();
-  }
-  const last = statements.at(-1);
-  if (last?.type === T.ReturnStatement) {
-    ends = true;
-    returns = true;
-  }
+  const { body } = attempt.block;
+  const endsLoop = (one: TSESTree.Statement): boolean =>
+    isControl(retry, one) ||
+    (one.type === T.BreakStatement && !one.label) ||
+    // A `return` must stay where the function goes on after the block of the loop.
+    (one.type === T.ReturnStatement && !one.argument && loop.parent === enclosingFunction(loop)?.body);
+  const statements = body.slice(0, body.findLastIndex((one) => !endsLoop(one)) + 1);
+  const ending = body.slice(statements.length);
+  const returns = body.at(-1)?.type === T.ReturnStatement;
+  // With a counter or a computed flag, the loop may continue after a success.
+  const ends =
+    returns || ending.some((one) => one.type !== T.ExpressionStatement || setsConstant(one.expression));
   const earlier = statements.slice(0, -1);
-  if (!last || !ends || exitsOf(earlier).length > 0) return undefined;
+  if (statements.length === 0 || !ends || exitsOf(earlier).length > 0) return undefined;
   if (earlier.some((statement) => statement.type === T.VariableDeclaration)) return undefined;
-  if (!returns) return { statements, edits, following: undefined };
-  const isUnreachable = next?.type === T.ThrowStatement;
-  if (later.length > 1 || (next && !isUnreachable)) return undefined;
-  return { statements, edits, following: next };
+  const [following, more] = returns ? siblingsAfter(loop) : [];
+  if (more || (following && following.type !== T.ThrowStatement)) return undefined;
+  const edits = ending.map(({ range }) => removedWithLine(context.sourceCode, range));
+  return { statements, edits, following };
 }
 
 const setsConstant = (node: TSESTree.Node): boolean =>
@@ -272,7 +210,7 @@ function cleanedHandler(retry: Retry): Cleaned {
     if (isDropped) drop(statement);
     return !isDropped;
   });
-  if (rest.some(alwaysLeaves)) return { edits, isRethrow: isRethrow(rest, handler) };
+  if (rest.some(alwaysLeaves)) return { edits, isRethrow: isRethrow(rest, handler.param) };
   // The handler falls through to the next iteration: remove its back-off.
   for (let last = rest.at(-1); last && isBackoff(context, last); last = rest.at(-1)) {
     drop(last);
@@ -282,15 +220,14 @@ function cleanedHandler(retry: Retry): Cleaned {
   if (!last) return { edits: [], isRethrow: true };
   const guarded = last.type === T.IfStatement && !last.alternate ? bodyOf(last.consequent) : undefined;
   if (last.type === T.IfStatement && guarded?.some(alwaysLeaves)) {
-    if (isRethrow(guarded, handler)) {
+    if (isRethrow(guarded, handler.param)) {
       edits.push(replaced(last.range, `throw ${name}${semicolon}`));
       const others = rest.slice(0, -1).filter((other) => !isReadOnlyBy(context, other, last));
       return { edits, isRethrow: others.length === 0 };
     }
     // What ran after the last attempt now runs after the only one.
     if (mentionsControls(retry, last.test) || abortsAndThrows(retry, guarded)) {
-      edits.push(replaced(last.range, ...withoutGuard(sourceCode, last)));
-      return { edits, isRethrow: false };
+      return { edits: edits.concat(withoutIf(sourceCode, last, last.consequent) ?? []), isRethrow: false };
     }
   }
   edits.push({
@@ -301,31 +238,10 @@ function cleanedHandler(retry: Retry): Cleaned {
 }
 
 /** Whether statements abort and rethrow, which is right after every send error. */
-function abortsAndThrows({ context, name }: Retry, statements: StatementList): boolean {
-  const last = statements.at(-1);
-  const aborts = statements.some((statement) =>
-    someNode(statement, context.sourceCode.visitorKeys, (at) => directOperationsAt(context, at).has('abort')),
-  );
-  const throwsCaught = exitsOf(statements).every(
-    (exit) =>
-      exit.type === T.ThrowStatement && exit.argument.type === T.Identifier && exit.argument.name === name,
-  );
-  return (
-    aborts &&
-    throwsCaught &&
-    last?.type === T.ThrowStatement &&
-    statements.every((other) => isInert(context, other))
-  );
-}
-
-const bodyOf = (node: TSESTree.Statement): StatementList =>
-  node.type === T.BlockStatement ? node.body : [node];
-
-function withoutGuard(source: Source, { consequent, range }: TSESTree.IfStatement): Edit['pieces'] {
-  if (consequent.type !== T.BlockStatement) return [consequent.range];
-  const inside = trimmed(source, [consequent.range[0] + 1, consequent.range[1] - 1]);
-  return reindented(source, inside, indentAt(source, inside[0]), indentAt(source, range[0]));
-}
+const abortsAndThrows = ({ context, name }: Retry, statements: StatementList): boolean =>
+  statements.some((statement) => performs(context, statement, 'abort')) &&
+  isThrowOf(statements.at(-1), name) &&
+  suitsEveryError(context, statements, name);
 
 const isJumpBack = (node: TSESTree.Statement | undefined): boolean =>
   node?.type === T.ContinueStatement && node.label === null;
@@ -340,33 +256,22 @@ function isRepeatGuard(context: FixContext, node: TSESTree.Statement): boolean {
 /** Whether a statement is a declaration that only one other node reads. */
 function isReadOnlyBy(context: FixContext, statement: TSESTree.Statement, reader: TSESTree.Node): boolean {
   if (statement.type !== T.VariableDeclaration || !isInert(context, statement, NO_OPERATIONS)) return false;
-  return statement.declarations.every((declarator) =>
-    (context.sourceCode.scopeManager?.getDeclaredVariables(declarator) ?? []).every(({ references }) =>
-      references.every(
-        ({ identifier, init }) =>
-          init === true || (reader.range[0] <= identifier.range[0] && identifier.range[1] <= reader.range[1]),
-      ),
-    ),
-  );
+  return context.sourceCode
+    .getDeclaredVariables(statement)
+    .flatMap(({ references }) => references)
+    .every(({ identifier, init }) => init === true || contains(reader, identifier));
 }
 
 /** Removes the declarations of the control variables before the loop. */
-function declarationsOf({ context, loop, controls }: Retry): Change {
-  const { sourceCode } = context;
-  const edits: Edit[] = [];
-  for (const variable of controls) {
-    const declarator = variable.defs[0]?.node;
-    if (declarator?.type !== T.VariableDeclarator || declarator.range[0] >= loop.range[0]) continue;
-    const declaration = declarator.parent;
-    const isPlain =
-      declaration.declarations.length === 1 &&
-      listOf(declaration) !== undefined &&
-      (!declarator.init || isInert(context, declarator.init, NO_OPERATIONS)) &&
-      !hasComment(sourceCode, rangeWithComments(sourceCode, declaration));
-    if (isPlain) edits.push(removedWithLine(sourceCode, declaration.range));
-  }
-  return edits;
-}
+const declarationsOf = ({ context, loop, controls }: Retry): Change =>
+  controls.flatMap(({ defs }) => {
+    const { sourceCode } = context;
+    const declaration = defs[0]?.node.parent;
+    if (declaration?.type !== T.VariableDeclaration || declaration.range[0] >= loop.range[0]) return [];
+    if (declaration.declarations.length > 1 || !listOf(declaration) || !isBackoff(context, declaration))
+      return [];
+    return keepingComments(sourceCode, [removedWithLine(sourceCode, declaration.range)]) ?? [];
+  });
 
 /** Whether the loop's condition depends only on its control variables and constants. */
 function runsAtLeastOnce(retry: Retry): boolean {
@@ -379,6 +284,6 @@ function runsAtLeastOnce(retry: Retry): boolean {
     if (at.type !== T.Identifier) return false;
     const variable = variableOf(context.sourceCode, at);
     const isConstant = resolved(context.sourceCode, at).type === T.Literal;
-    return !(variable && retry.controls.has(variable)) && !isConstant;
+    return !(variable && retry.controls.includes(variable)) && !isConstant;
   });
 }

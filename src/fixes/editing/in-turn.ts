@@ -1,0 +1,79 @@
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import type { Finding } from '../../analysis/result.js';
+import { profileOf } from '../../clients/index.js';
+import { exitsOf } from '../../syntax/exits.js';
+import { isFunction, type FunctionNode } from '../../syntax/node-kinds.js';
+import { calledMethod } from '../../syntax/static-name.js';
+import { wrapped } from '../../syntax/unwrapped.js';
+import { isReassigned } from '../../syntax/variables.js';
+import type { Source } from '../candidate.js';
+import { replaced, type Change, type Piece } from './change.js';
+import { indentAt, layoutOf, moved } from './layout.js';
+import { keepingComments, listOf, onlyExpression, withParentheses } from './statements.js';
+
+/** Whether the sends of a finding may be in flight together, whichever release of its client is installed. */
+export const allowsParallelSends = ({ client }: Finding): boolean =>
+  client !== 'kafkajs-like' && profileOf(client).behaviour.parallelSends === 'safe';
+
+/**
+ * Replaces a statement with code that awaits one call at a time.
+ *
+ * @param calls - An array of calls, a `map` or a `forEach` in the statement.
+ */
+export function inTurn(source: Source, calls: TSESTree.Node, statement: TSESTree.Node): Change | undefined {
+  const indent = indentAt(source, statement.range[0]);
+  const pieces =
+    calls.type === T.ArrayExpression
+      ? listOf(statement) && awaitedInTurn(source, calls.elements, indent)
+      : asLoop(source, calls, indent);
+  const change = pieces && [replaced(statement.range, ...pieces)];
+  return statement.type === T.ExpressionStatement ? keepingComments(source, change) : undefined;
+}
+
+/** Only calls: a promise that has been started before could reject while nothing waits for it. */
+function awaitedInTurn(
+  source: Source,
+  calls: readonly (TSESTree.Node | null)[],
+  indent: string,
+): Piece[] | undefined {
+  const { newline, semicolon } = layoutOf(source);
+  if (!calls.every((call) => call?.type === T.CallExpression)) return undefined;
+  return calls
+    .flatMap((call) => [newline + indent, 'await ', ...moved(source, call.range, indent), semicolon])
+    .slice(1);
+}
+
+function loopBody(source: Source, fn: FunctionNode, indent: string): Piece[] | undefined {
+  const { body } = fn;
+  if (body.type === T.BlockStatement && exitsOf(body.body).every(({ type }) => type !== T.ReturnStatement))
+    return moved(source, body.range, indent);
+  const { newline, indent: level } = layoutOf(source);
+  const result = onlyExpression(fn) ?? null;
+  const call = result?.type === T.AwaitExpression ? result.argument : result;
+  const statement = awaitedInTurn(source, [call], indent + level);
+  return statement && [`{${newline}${indent}${level}`, ...statement, `${newline}${indent}}`];
+}
+
+function asLoop(source: Source, call: TSESTree.Node, indent: string): Piece[] | undefined {
+  const { name, receiver } = calledMethod(call) ?? {};
+  const [fn, thisArgument] = call.type === T.CallExpression ? call.arguments : [];
+  if (!receiver || !fn || !isFunction(fn) || thisArgument || wrapped(call) !== call) return undefined;
+  const [item, index] = fn.params.map((one): Piece => [
+    one.range[0],
+    ('typeAnnotation' in one ? one.typeAnnotation?.range[0] : undefined) ?? one.range[1],
+  ]);
+  // Only with `map` is the second parameter known to be an index.
+  const maxParameters = name === 'map' ? 2 : name === 'forEach' ? 1 : 0;
+  const body = loopBody(source, fn, indent);
+  if (
+    !item ||
+    !body ||
+    fn.params.length > maxParameters ||
+    source.getDeclaredVariables(fn).some(isReassigned)
+  )
+    return undefined;
+  const head = index
+    ? ['[', index, ', ', item, '] of Array.from(', withParentheses(source, receiver), '.entries())']
+    : [item, ' of ', receiver.range];
+  return ['for (const ', ...head, ') ', ...body];
+}

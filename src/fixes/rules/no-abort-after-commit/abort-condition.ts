@@ -1,0 +1,122 @@
+import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { oncePer } from '../../../cache/memoize.js';
+import { profileOf, type ClientId } from '../../../clients/index.js';
+import { contains } from '../../../syntax/enclosing.js';
+import { isLoop } from '../../../syntax/node-kinds.js';
+import { calledMethod, lastNameOf } from '../../../syntax/static-name.js';
+import { isGlobalName, resolved } from '../../../syntax/variables.js';
+import { someNode } from '../../../syntax/walk.js';
+import type { FixContext, Source } from '../../candidate.js';
+import { inserted, type Change } from '../../editing/change.js';
+import { indentAt, layoutOf } from '../../editing/layout.js';
+import { awaitingStatement, listOf, prepended } from '../../editing/statements.js';
+import { directOperationsAt } from '../../preconditions/effects.js';
+
+/** A condition that holds while the transaction may be aborted, and the edits that keep it up to date. */
+export interface AbortCondition {
+  readonly test: string;
+  readonly change: Change;
+  /** The edits also repeat a commit that has timed out. */
+  readonly resumes: boolean;
+}
+
+const FLAG = 'canAbort';
+
+/** How to tell from `commitError` that a commit must be repeated, or that it has left a transaction to abort. */
+interface CommitErrorTests {
+  readonly type: string;
+  readonly timedOut: string;
+  readonly needsAbort: string;
+}
+
+const CONFLUENT = { type: '{ code?: unknown }', timedOut: 'commitError.code === -185 /* ERR__TIMED_OUT */' };
+
+const COMMIT_ERROR_TESTS: Readonly<Partial<Record<ClientId, CommitErrorTests>>> = {
+  // Its errors do not say whether they are abortable.
+  confluent: { ...CONFLUENT, needsAbort: 'true' },
+  'kafkajs-like': { ...CONFLUENT, needsAbort: "'abortable' in commitError /* kafkajs cannot abort now */" },
+  rdkafka: {
+    type: '{ isRetriable?: boolean; isTxnRequiresAbort?: boolean }',
+    timedOut: 'commitError.isRetriable',
+    needsAbort: 'commitError.isTxnRequiresAbort === true',
+  },
+  platformatic: {
+    type: '{ findBy?: (field: string, value: unknown) => unknown }',
+    timedOut: "commitError.findBy?.('canRetry', true) || commitError.findBy?.('code', 'PLT_KFK_NETWORK')",
+    needsAbort: "Boolean(commitError.findBy?.('apiId', 'TRANSACTION_ABORTABLE'))",
+  },
+};
+
+/** The condition for the abort of a finding: `isActive()`, which kafkajs clears when a commit starts, or else a flag. */
+export function abortConditionOf(context: FixContext, abort: TSESTree.Node): AbortCondition | undefined {
+  const { finding, sourceCode } = context;
+  const commit = finding.related ?? finding.call;
+  if (!profileOf(finding.client).behaviour.stuckAfterFailedEnd) {
+    const resumption = resumed(context, commit);
+    return resumption && flagged(context, abort, commit, resumption);
+  }
+  const receiver = /^([\w$#.?!]+\.)abort\(\)$/.exec(sourceCode.getText(abort))?.[1];
+  return receiver && directOperationsAt(context, abort).size > 0 && !hidesIsActive(sourceCode)
+    ? { test: `${receiver}isActive()`, change: [], resumes: false }
+    : flagged(context, abort, commit, []);
+}
+
+/** Whether a file has a type of its own for transactions, in which `isActive` may be missing. */
+const hidesIsActive = oncePer((source: Source): boolean =>
+  someNode(
+    source.ast,
+    source.visitorKeys,
+    (node) =>
+      (node.type === T.TSMethodSignature || node.type === T.TSPropertySignature) &&
+      lastNameOf(node.key) === 'abort',
+  ),
+);
+
+/** Declares a flag before the statement that holds both the commit and the abort, and clears it before the commit. */
+function flagged(
+  context: FixContext,
+  abort: TSESTree.Node,
+  commit: TSESTree.Node,
+  resumption: Change,
+): AbortCondition | undefined {
+  const { sourceCode, analysis } = context;
+  const statement = awaitingStatement(commit);
+  let whole: TSESTree.Node | undefined = statement;
+  while (whole && !contains(whole, abort)) whole = whole.parent;
+  if (!statement || whole?.type !== T.TryStatement || !listOf(whole)) return undefined;
+  // What fails once the flag is cleared gets no abort: other work in a helper, or the next transaction of a loop.
+  const isRepeated = someNode(
+    whole,
+    sourceCode.visitorKeys,
+    (node) => isLoop(node) && contains(node, commit),
+  );
+  if (isRepeated || analysis.operationsAt(commit).size > 1 || !isGlobalName(sourceCode, FLAG, commit))
+    return undefined;
+  const change = [
+    ...prepended(sourceCode, whole, `let ${FLAG} = true`),
+    ...prepended(sourceCode, statement, `${FLAG} = false`),
+  ];
+  return { test: FLAG, change: [...resumption, ...change], resumes: resumption.length > 0 };
+}
+
+/** Repeats a commit once after a time-out, and sets the flag again where only an abort frees the producer. */
+function resumed(context: FixContext, commit: TSESTree.Node): Change | undefined {
+  const { finding, sourceCode, target } = context;
+  const tests = COMMIT_ERROR_TESTS[finding.client];
+  if (!tests || (tests.timedOut.includes('?.') && target.syntax < 2020 && !target.isTyped)) return undefined;
+  const receiver = calledMethod(commit)?.receiver;
+  const { newline, indent, semicolon, quote } = layoutOf(sourceCode);
+  const name = receiver ? sourceCode.getText(receiver) : '';
+  // In a callback, TypeScript forgets that a field or a reassigned variable is set.
+  const mayBeUnset =
+    target.isTyped && receiver && !/^this$|!$/.test(name) && resolved(sourceCode, receiver) === receiver;
+  const transaction = mayBeUnset ? `${name}!` : name;
+  const lines = [
+    `.catch((commitError${target.isTyped ? `: ${tests.type}` : ''}) => {`,
+    `${indent}if (${tests.timedOut.replaceAll("'", quote)}) return ${sourceCode.getText(commit).replace(name, () => transaction)}${semicolon}`,
+    `${indent}${FLAG} = ${tests.needsAbort.replaceAll("'", quote)}${semicolon}`,
+    `${indent}throw commitError${semicolon}`,
+    '})',
+  ];
+  return [inserted(commit.range[1], lines.join(newline + indentAt(sourceCode, commit.range[0])))];
+}
