@@ -36,7 +36,7 @@ const zones = LAYERS.flatMap((layer, index) =>
 );
 
 export default defineConfig(
-  globalIgnores(['dist', 'coverage', '.cache', 'examples', 'tests/programs', 'tests/fixtures']),
+  globalIgnores(['dist', 'esm', 'coverage', '.cache', 'examples', 'tests/programs', 'tests/fixtures']),
   { linterOptions: { reportUnusedDisableDirectives: 'error' } },
   {
     files: ['**/*.ts'],
@@ -62,6 +62,10 @@ export default defineConfig(
       'import-x/resolver-next': [createNodeResolver({ extensionAlias: { '.js': ['.ts', '.js'] } })],
     },
     rules: {
+      '@typescript-eslint/no-restricted-imports': [
+        'error',
+        { name: '@typescript-eslint/utils', allowTypeImports: true, message: 'Use syntax/estree.ts.' },
+      ],
       'import-x/no-cycle': ['error', { ignoreExternal: true }],
       'import-x/no-restricted-paths': ['error', { basePath: import.meta.dirname, zones }],
     },

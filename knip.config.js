@@ -1,4 +1,4 @@
-import dev from './dev/package.json' with { type: 'json' };
+import tests from './tests/package.json' with { type: 'json' };
 
 export default {
   entry: [
@@ -7,28 +7,19 @@ export default {
     'tests/**/*.test.ts',
     'tests/broker/*.broker.ts',
     'tests/programs/**/*.{js,cjs,mjs,ts}',
-    'scripts/**/*.mjs',
+    'scripts/bench/*-process.ts',
+    'src/deferred.ts',
     'examples/*/src/**/*.{js,ts}',
     'examples/monorepo/packages/*/src/**/*.ts',
     'tests/fixtures/typed/**/*.ts',
   ],
-  project: ['src/**/*.ts', 'tests/**/*.ts', 'scripts/**/*.mjs', 'examples/**/*.{js,ts}'],
+  project: ['src/**/*.ts', 'tests/**/*.ts', 'scripts/**/*.{ts,mjs}', 'examples/**/*.{js,ts}'],
   vitest: {
     config: ['vitest.config.ts', 'tests/broker/vitest.config.ts', 'tests/mutants.vitest.config.ts'],
   },
   ignore: ['tests/programs/**', 'examples/setups/**', 'examples/ci/**'],
-  // They are linked into node_modules, but not listed in package.json.
-  ignoreDependencies: [...Object.keys(dev.devDependencies), 'mdast', 'ajv'],
-  ignoreBinaries: [
-    'java',
-    'javac',
-    'mvn',
-    'attw',
-    'changeset',
-    'eslint-doc-generator',
-    'knip',
-    'publint',
-    'vitest',
-  ],
+  // tests/ has its own manifest, but is not a workspace: an install from git would fetch its packages.
+  ignoreDependencies: [...Object.keys(tests.devDependencies), 'mdast', 'ajv'],
+  ignoreBinaries: ['java', 'javac', 'mvn'],
   ignoreExportsUsedInFile: true,
 };

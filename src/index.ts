@@ -8,7 +8,7 @@ import { fingerprint } from './modules/fingerprint.js';
 import { SETTINGS_KEY, type KafkaTransactionsSettings } from './settings.js';
 import type { Rule as OwnRule } from './rules/create-rule.js';
 import type { RuleName } from './rules/index.js';
-import { loadRules, RULE_METADATA } from './rules/load-rules.js';
+import { loadRules, RULE_METADATA } from '#load-rules';
 
 /** A preset for flat configuration. */
 type Preset = Linter.Config & {

@@ -1,5 +1,5 @@
 import type { ClientId, ModuleShape } from './clients/index.js';
-import { loadClients } from './clients/load-clients.js';
+import { loadClients } from '#load-clients';
 import { ConfigurationError } from './configuration-error.js';
 import { CATEGORIES, type Category } from './taxonomy/categories.js';
 

@@ -12,8 +12,9 @@ import { toString } from 'mdast-util-to-string';
 import { visit } from 'unist-util-visit';
 import { describe, expect, it } from 'vitest';
 import { parse as parseYaml } from 'yaml';
-import devManifest from '../dev/package.json' with { type: 'json' };
+import testManifest from './package.json' with { type: 'json' };
 import manifest from '../package.json' with { type: 'json' };
+import { editorPage } from '../scripts/docs/editor-picture.js';
 import plugin from '../src/index.js';
 import { CLIENT_MODULES } from '../src/settings.js';
 import { parses } from './lint.js';
@@ -214,11 +215,6 @@ describe('the code outside the rule pages', () => {
 
 const SEND = /transaction\.(?:send|produce)\([^()]*\)/;
 
-const PRINT_PAGE = `
-import { editorPage } from './scripts/editor-picture.mjs';
-process.stdout.write(await editorPage());
-`;
-
 describe('README.md', () => {
   const { blocks } = read('README.md');
   const start = blocks.findIndex(({ code }) => code.startsWith('// src/publish.js'));
@@ -246,13 +242,8 @@ describe('README.md', () => {
     expect(reportsOn(corrected as Block, plugin.configs.strict)).toEqual([]);
   });
 
-  it('matches the editor picture (run scripts/render-editor.mjs if not)', () => {
-    const page = execFileSync(process.execPath, ['--input-type=module', '--eval', PRINT_PAGE], {
-      cwd: root,
-      encoding: 'utf8',
-    });
-
-    expect(page).toBe(textOf('docs/images/editor.html'));
+  it('matches the editor picture (run npm run docs:pictures if not)', async () => {
+    expect(await editorPage()).toBe(textOf('docs/images/editor.html'));
   });
 
   it('has no reports in its other code', () => {
@@ -287,7 +278,7 @@ describe('README.md', () => {
     expect(manifest.engines.node).toBe('^20.19.0 || ^22.13.0 || >=24.0.0');
     expect(row('Node.js')).toBe('20.19 and later 20, 22.13 and later 22, 24 and later');
     expect(row('ESLint')).toMatch(/^8\.57, 9 and 10;/);
-    expect(devManifest.devDependencies.oxlint).toBe('~1.94.0');
+    expect(testManifest.devDependencies.oxlint).toBe('~1.94.0');
     expect(row('oxlint')).toMatch(/^1\.94,/);
   });
 });
@@ -312,17 +303,15 @@ describe('the documented ESLint configurations', () => {
 });
 
 describe('the examples', () => {
-  it('name the version of the package', () => {
-    const named = readdirSync(path.join(root, 'examples'), { recursive: true, encoding: 'utf8' })
-      .filter((file) => file.endsWith('package.json') && !file.includes('node_modules'))
-      .flatMap((file) => [
-        ...textOf(path.join('examples', file)).matchAll(/"eslint-plugin-kafka-transactions": "\^(.*)"/g),
-      ])
-      .map(([, range]) => range);
+  it('do not ask the registry for the plugin, which is not published there', () => {
+    const manifests = readdirSync(path.join(root, 'examples'), { recursive: true, encoding: 'utf8' }).filter(
+      (file) => file.endsWith('package.json') && !file.includes('node_modules'),
+    );
 
-    expect(named.length).toBeGreaterThan(8);
-    // Else run scripts/name-version.mjs.
-    expect(new Set(named)).toEqual(new Set([manifest.version]));
+    expect(manifests.length).toBeGreaterThan(8);
+    expect(manifests.filter((file) => textOf(path.join('examples', file)).includes(manifest.name))).toEqual(
+      [],
+    );
   });
 });
 

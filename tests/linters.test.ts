@@ -7,10 +7,10 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import * as parser from '@typescript-eslint/parser';
 import { ESLint as ESLint10 } from 'eslint';
-import { ESLint as ESLint9 } from 'eslint9';
 import { defineConfig } from 'eslint/config';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import plugin from 'eslint-plugin-kafka-transactions';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import plugin from '../dist/index.js';
+import { installed } from './packed/fresh-project.js';
 import { copyPrograms } from './thoroughness.js';
 
 const require = createRequire(import.meta.url);
@@ -56,7 +56,7 @@ async function oxlint(folder: string, args: readonly string[]): Promise<string> 
     await writeFile(
       config,
       JSON.stringify({
-        jsPlugins: [require.resolve('eslint-plugin-kafka-transactions')],
+        jsPlugins: [require.resolve('../dist/index.cjs')],
         categories: { correctness: 'off' },
         rules: plugin.configs.strict.rules,
       }),
@@ -111,8 +111,14 @@ describe('the built plugin reports the same mistakes of the corpus', () => {
   });
 
   it('with ESLint 9', async () => {
+    const { folder, remove } = await installed('setups/eslint-9');
+    onTestFinished(remove);
+    const { ESLint: ESLint9 } = require(path.join(folder, 'node_modules/eslint')) as {
+      ESLint: typeof ESLint10;
+    };
+
     expect(ESLint9.version).toMatch(/^9\./);
-    expect(await eslintReports(ESLint9 as unknown as typeof ESLint10)).toEqual(expected);
+    expect(await eslintReports(ESLint9)).toEqual(expected);
   });
 
   it('with oxlint', async () => {

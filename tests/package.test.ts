@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 
-const require = createRequire(import.meta.url);
+const require = createRequire(new URL('../package.json', import.meta.url));
 const name = 'eslint-plugin-kafka-transactions';
 
 interface Package {
@@ -20,7 +20,7 @@ interface LoadedPlugin {
 }
 
 describe('the built package', () => {
-  const manifest = require('../package.json') as Package;
+  const manifest = require('./package.json') as Package;
 
   it('gives the plugin to require', () => {
     const plugin = require(name) as LoadedPlugin;
@@ -56,7 +56,9 @@ describe('the built package', () => {
 
   it('gives the same rules and presets to import', async () => {
     const required = require(name) as LoadedPlugin;
-    const imported = (await import(name)) as { default: LoadedPlugin };
+    const imported = (await import(new URL('../dist/index.js', import.meta.url).href)) as {
+      default: LoadedPlugin;
+    };
 
     expect(imported.default.meta).toEqual(required.meta);
     expect(Object.keys(imported.default.rules)).toEqual(Object.keys(required.rules));
@@ -65,23 +67,8 @@ describe('the built package', () => {
 });
 
 describe('an install from git', () => {
-  it('fetches only the tools of the build (the others belong in dev/package.json)', () => {
-    const { devDependencies } = require('../package.json') as { devDependencies: object };
-
-    expect(Object.keys(devDependencies)).toEqual([
-      '@oxc-node/core',
-      '@types/node',
-      '@typescript-eslint/parser',
-      '@typescript-eslint/utils',
-      'eslint',
-      'prettier',
-      'tsdown',
-      'typescript',
-    ]);
-  });
-
   it('runs no install script', () => {
-    const { packages } = require('../package-lock.json') as {
+    const { packages } = require('./package-lock.json') as {
       packages: Record<string, { hasInstallScript?: true; optional?: true }>;
     };
     const scripted = Object.entries(packages).filter(

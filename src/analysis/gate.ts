@@ -8,7 +8,7 @@ import { namesClient, providersOf, reaches } from '../modules/source-files.js';
 import { isTestFile } from '../modules/test-files.js';
 import type { Settings } from '../settings.js';
 import { generatedKindOf, MAX_SOURCE_BYTES } from './generated-code.js';
-import { loadCore } from './load-core.js';
+import { loadCore } from '#load-core';
 import type { Environment } from './run-checks.js';
 
 /** The reasons for which a file is not analysed. Each text completes "The file is not analysed, because". */

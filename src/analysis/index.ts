@@ -8,7 +8,7 @@ import { projectRootOf } from '../modules/project-root.js';
 import { SETTINGS_KEY, settingsOf, type Settings } from '../settings.js';
 import type { Explanation } from './explanation.js';
 import { reasonToSkip, type SkipReason } from './gate.js';
-import { loadCore } from './load-core.js';
+import { loadCore } from '#load-core';
 import { type Analysis, type Finding, type FindingKind } from './result.js';
 import type { Environment } from './run-checks.js';
 

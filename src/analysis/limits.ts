@@ -1,5 +1,5 @@
 /* Places the limits that an analysis has reached in the linted file. */
-import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
 import { rootOf } from '../domain/sites.js';
 import { MAX_CALL_DEPTH, MAX_STATES } from '../engine/limits.js';
 import { MAX_FILES, type FileLimit } from '../modules/project.js';

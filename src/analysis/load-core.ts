@@ -1,4 +1,4 @@
 import * as core from './core.js';
 
-/** The engine. The build replaces this module with one that loads it at the first call (see tsdown.config.ts). */
+/** The engine. In the bundle, deferred.ts takes the place of this module. */
 export const loadCore = (): typeof core => core;

@@ -1,4 +1,4 @@
 import * as clients from './index.js';
 
-/** The profiles. The build replaces this module with one that loads them at the first call (see tsdown.config.ts). */
+/** The profiles. In the bundle, deferred.ts takes the place of this module. */
 export const loadClients = (): typeof clients => clients;

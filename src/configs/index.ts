@@ -1,5 +1,5 @@
 import type { Rule } from '../rules/create-rule.js';
-import { RULE_METADATA } from '../rules/load-rules.js';
+import { RULE_METADATA } from '#load-rules';
 
 /** The namespace of the rules in a configuration. */
 export const NAMESPACE = 'kafka-transactions';

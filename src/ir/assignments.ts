@@ -1,5 +1,5 @@
 /* Lowers assignments and destructuring patterns. */
-import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
 import type { Builder } from './builder.js';
 import { lowerShortCircuit } from './conditions.js';
 import type { Operand } from './instructions.js';

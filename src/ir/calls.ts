@@ -1,5 +1,5 @@
 /* Lowers calls, member accesses and optional chains. */
-import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
 import { lowerKey } from './assignments.js';
 import { UNDEFINED, type Builder } from './builder.js';
 import { BASE_CLASS } from './classes.js';

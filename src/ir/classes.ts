@@ -1,5 +1,5 @@
 /* Lowers a class into a constructor function and a prototype object. */
-import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
 import { lowerKey } from './assignments.js';
 import { UNDEFINED, type Builder, type FunctionOptions } from './builder.js';
 import { annotationOf, beginFunction, declareTypeParameters, lowerFunction } from './functions.js';

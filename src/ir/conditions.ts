@@ -1,5 +1,5 @@
 /* Lowers short-circuit operators into branches. */
-import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
 import type { Builder } from './builder.js';
 import type { Block, Operand, Register } from './instructions.js';
 import { withoutWrappers } from './names.js';

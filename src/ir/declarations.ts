@@ -1,5 +1,5 @@
 /* Lowers declarations, and records imports, exports and types. */
-import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
 import { lowerBinding } from './assignments.js';
 import { addAlias, UNDEFINED, type Builder } from './builder.js';
 import { requiredSpecifier } from './calls.js';

@@ -1,5 +1,5 @@
 /* Lowers functions: parameters, `this`, hoisting and the implicit return. */
-import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
 import { lowerBinding } from './assignments.js';
 import { Builder, UNDEFINED, type FunctionOptions, type ModuleContext, type Scope } from './builder.js';
 import { EXCEPTION, RECEIVER, REST, type IrFunction, type Operand } from './instructions.js';

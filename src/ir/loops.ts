@@ -1,5 +1,5 @@
 /* Lowers the five loops. Each has one header and one back edge. */
-import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
 import { lowerBinding } from './assignments.js';
 import type { Builder } from './builder.js';
 import { lowerCondition } from './conditions.js';

@@ -1,5 +1,5 @@
 /* What declarations and callees are called, read from the syntax alone. */
-import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
 
 /** An expression without the wrappers that do not change its value. */
 export function withoutWrappers(node: TSESTree.Node): TSESTree.Node {

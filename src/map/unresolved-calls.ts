@@ -2,7 +2,7 @@
  * Finds the calls that look like the begin of a Kafka transaction but that the analysis did not recognise as one, so that an empty map is
  * not mistaken for a clean one. Databases spell their transactions alike, so some sign of Kafka is required.
  */
-import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '../syntax/estree.js';
 import type { Analysis } from '../analysis/result.js';
 import { SETTINGS_KEY } from '../settings.js';
 import { enclosingFunction } from '../syntax/enclosing.js';

@@ -18,9 +18,9 @@ export function installedESLint(from: string = import.meta.url): ESLintModule | 
   return found.loadESLint && found;
 }
 
-/** The build replaces the name with that of the copy in the package (see tsdown.config.ts). It exports only `Linter`. */
+/** The package's own copy exports only `Linter`. */
 function bundledClasses(): LinterClasses {
-  const { Linter } = createRequire(import.meta.url)('eslint/universal') as Pick<ESLintModule, 'Linter'>;
+  const { Linter } = createRequire(import.meta.url)('#vendor/linter') as Pick<ESLintModule, 'Linter'>;
   const linter = new Linter();
   linter.verify('', {});
   return { Linter, SourceCode: linter.getSourceCode().constructor as ESLintModule['SourceCode'] };

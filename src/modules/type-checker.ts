@@ -1,5 +1,5 @@
 /* Asks the type checker whether a value has a client's type. */
-import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '../syntax/estree.js';
 import type * as ts from 'typescript';
 import { moduleShapeOf, profiles, resolveTypeName, typeOf, type ClientModule } from '../clients/index.js';
 import type { TypeExpression } from '../ir/type-expression.js';

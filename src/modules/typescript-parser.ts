@@ -6,9 +6,9 @@ export interface TypeScriptParser {
   parseForESLint(text: string, options: object): { ast: unknown };
 }
 
-/** The build replaces the name with that of the copy in the package, which has its own TypeScript (see tsdown.config.ts). */
+/** The package's own copy, which has its own TypeScript. */
 const load = (): TypeScriptParser =>
-  (loaded ??= createRequire(import.meta.url)('@typescript-eslint/parser') as TypeScriptParser);
+  (loaded ??= createRequire(import.meta.url)('#vendor/typescript-parser') as TypeScriptParser);
 
 let loaded: TypeScriptParser | undefined;
 

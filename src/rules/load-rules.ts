@@ -1,4 +1,4 @@
-/* The build replaces this module with one that has the metadata as a literal, and loads the rules at the first call (see tsdown.config.ts). */
+/* In the bundle, deferred.ts takes the place of this module. */
 import type { Rule } from './create-rule.js';
 import * as index from './index.js';
 

@@ -1,5 +1,5 @@
 /* The phrases that fill the placeholders of the rules' messages. */
-import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
 import type { Finding, RemoteLocation } from '../analysis/result.js';
 import { methodsOf, profileOf } from '../clients/index.js';
 import { lastNameOf } from '../syntax/static-name.js';

@@ -1,4 +1,4 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from './estree.js';
 import { isClass, isFunction, isLoop, type ClassNode, type FunctionNode } from './node-kinds.js';
 
 /** Whether a node lies within another. */

@@ -1,4 +1,4 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from './estree.js';
 import { isFunction } from './node-kinds.js';
 import { memberName } from './static-name.js';
 import { unwrapped } from './unwrapped.js';

@@ -1,4 +1,4 @@
-import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from './estree.js';
 import { enclosingClass } from './enclosing.js';
 import { isFunction, type FunctionNode } from './node-kinds.js';
 import { memberName, staticName } from './static-name.js';

@@ -1,4 +1,4 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from './estree.js';
 import { unwrapped } from './unwrapped.js';
 
 /** The name of a property key that does not depend on a run-time value; `#x` for a private name. */

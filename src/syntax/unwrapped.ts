@@ -1,4 +1,4 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from './estree.js';
 
 /** The expression inside type assertions, `satisfies`, `!` and optional chains, which leave the value as it is. */
 export function unwrapped(node: TSESTree.Node): TSESTree.Node {

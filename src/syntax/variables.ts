@@ -1,4 +1,4 @@
-import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from './estree.js';
 import { unwrapped } from './unwrapped.js';
 
 type Source = Readonly<TSESLint.SourceCode>;

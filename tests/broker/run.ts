@@ -1,6 +1,6 @@
 // Starts a broker, runs the tests of this folder against it, and stops it. Arguments go to Vitest, except for these:
 //
-//   --extra-clients   test the clients of scripts/install-broker-clients.mjs in place of kafkajs and Platformatic 1
+//   --extra-clients   test the clients of scripts/testing/install-broker-clients.ts in place of kafkajs and Platformatic 1
 //   --update-docs     write the observed rows into docs/broker.md in place of comparing them
 
 import { spawn } from 'node:child_process';

@@ -49,7 +49,7 @@ let folder = '';
 let results: ESLint.LintResult[] = [];
 
 beforeAll(async () => {
-  folder = await mkdtemp(path.join(root, 'node_modules/.enrichment-pipeline-'));
+  folder = await mkdtemp(path.join(root, 'tests/node_modules/.enrichment-pipeline-'));
   await writeFile(path.join(folder, 'package.json'), '{ "type": "module" }');
   const eslint = new ESLint({
     cwd: root,

@@ -31,7 +31,7 @@ async function compile(from: string, to: string, outputs: ReadonlyMap<string, st
 }
 
 beforeAll(async () => {
-  folder = await mkdtemp(path.join(root, 'node_modules/.order-service-'));
+  folder = await mkdtemp(path.join(root, 'tests/node_modules/.order-service-'));
   await writeFile(path.join(folder, 'package.json'), '{ "type": "module" }');
   const eslint = new ESLint({
     cwd: root,

@@ -1,27 +1,17 @@
-import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { mapPages } from '../../scripts/docs/map-pictures.js';
 import { OPERATIONS } from '../../src/taxonomy/index.js';
 import { stepWords, STEP_KINDS } from '../../src/map/words.js';
 
 const root = path.resolve(import.meta.dirname, '../..');
 const imageOf = (name: string): string => readFileSync(path.join(root, 'docs/images', name), 'utf8');
 
-const PRINT_PAGES = `
-import { mapPages } from './scripts/map-pictures.mjs';
-process.stdout.write(JSON.stringify(await mapPages()));
-`;
-
-describe('docs/handling-map.md: the pictures (run scripts/render-maps.mjs to update them)', () => {
+describe('docs/handling-map.md: the pictures (run npm run docs:pictures to update them)', () => {
   let pages: { terminal: string; page: string };
   beforeAll(() => {
-    const printed = execFileSync(process.execPath, ['--input-type=module', '--eval', PRINT_PAGES], {
-      cwd: root,
-      encoding: 'utf8',
-      maxBuffer: 1 << 26,
-    });
-    pages = JSON.parse(printed) as typeof pages;
+    pages = mapPages();
   });
 
   it('show the current terminal output', () => {

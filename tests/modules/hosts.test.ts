@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { ATOMICALLY, caller, KAFKA_MODULE, mistake, TestProject } from './project.js';
 
 const require = createRequire(import.meta.url);
-const commonJs = require.resolve('eslint-plugin-kafka-transactions');
+const commonJs = require.resolve('../../dist/index.cjs');
 const esModule = pathToFileURL(join(dirname(commonJs), 'index.js')).href;
 const binOf = (name: string, file: string): string =>
   join(dirname(require.resolve(`${name}/package.json`)), 'bin', file);
@@ -28,11 +28,11 @@ const FILES = {
 };
 
 describe.each([
-  ['ES module', `(await import(${quoted(esModule)})).default`, '.js'],
-  ['CommonJS', `require(${quoted(commonJs)})`, '.cjs'],
-])('the %s build', (_, plugin, extension) => {
+  ['ES module', `(await import(${quoted(esModule)})).default`],
+  ['CommonJS', `require(${quoted(commonJs)})`],
+])('the %s entry', (_, plugin) => {
   it('loads the rules and the engine when the first file needs it', () => {
-    const parts = ['rules', 'core'].map((name) => join(dirname(commonJs), name + extension));
+    const parts = ['rules', 'core'].map((name) => join(dirname(commonJs), `${name}.cjs`));
     const script = `
       import { readFileSync } from 'node:fs';
       import { createRequire } from 'node:module';

@@ -78,7 +78,7 @@ export function packed(): Promise<Packed> {
   })());
 }
 
-/** A folder outside of the repository with an example in it, and the packed plugin in place of the published one. */
+/** A folder outside of the repository with an example in it, and the packed plugin added to its dependencies. */
 export interface Project {
   readonly folder: string;
   readonly remove: () => Promise<void>;
@@ -98,10 +98,9 @@ export async function copied(example: string): Promise<Project> {
   });
   const manifest = path.join(folder, 'package.json');
   const { tarball } = await packed();
-  const text = await readFile(manifest, 'utf8');
-  const changed = text.replace(new RegExp(`("${NAME}": )"[^"]*"`), `$1${JSON.stringify(`file:${tarball}`)}`);
-  if (changed === text) throw new Error(`${example} does not depend on ${NAME}`);
-  await writeFile(manifest, changed);
+  const json = JSON.parse(await readFile(manifest, 'utf8')) as { devDependencies: Record<string, string> };
+  json.devDependencies[NAME] = `file:${tarball}`;
+  await writeFile(manifest, JSON.stringify(json));
   return { folder, remove: () => rm(folder, { recursive: true, force: true }) };
 }
 

@@ -106,6 +106,8 @@ describe('kafka-transactions runner', () => {
         module: ts.ModuleKind.NodeNext,
         types: ['node'],
         skipLibCheck: true,
+        typeRoots: ['node_modules/@types', 'tests/node_modules'].map((folder) => ts.sys.resolvePath(folder)),
+        paths: { 'node-rdkafka': [ts.sys.resolvePath('tests/node_modules/node-rdkafka/index.d.ts')] },
       },
     );
 

@@ -1,4 +1,4 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { contains, enclosingCatch } from '../../syntax/enclosing.js';
 import { alwaysLeaves } from '../../syntax/exits.js';
 import { someNode } from '../../syntax/walk.js';

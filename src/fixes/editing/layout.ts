@@ -1,4 +1,4 @@
-import { AST_NODE_TYPES as T, AST_TOKEN_TYPES, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, AST_TOKEN_TYPES, type TSESTree } from '../../syntax/estree.js';
 import { oncePer } from '../../cache/memoize.js';
 import { walk } from '../../syntax/walk.js';
 import type { Source } from '../candidate.js';

@@ -1,4 +1,4 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { enclosingCatch, isInLoop } from '../../syntax/enclosing.js';
 import { alwaysLeaves, exitsOf, isJump, type Exit } from '../../syntax/exits.js';
 import { isFunction, type FunctionNode } from '../../syntax/node-kinds.js';

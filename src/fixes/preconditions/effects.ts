@@ -2,7 +2,7 @@
  * What a piece of code does besides the operations of a transaction. Fixes use this to decide whether the code may be skipped, removed or
  * run for other errors. Calls are classified by scope and by the analysis, and a call that neither resolves may do anything.
  */
-import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import type { Analysis } from '../../analysis/result.js';
 import { oncePer } from '../../cache/memoize.js';
 import { contains, enclosingCatch, enclosingFunction } from '../../syntax/enclosing.js';

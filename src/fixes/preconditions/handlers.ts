@@ -1,5 +1,5 @@
 /* What a handler does with its error, as far as a fix must preserve it. */
-import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import {
   contains,
   enclosingCatch,

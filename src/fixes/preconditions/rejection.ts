@@ -3,7 +3,7 @@
  * handler, or in a consumer callback whose contract is to throw. An exported function or a public method has unknown callers, one of which
  * may not await it, and an unhandled rejection ends the process.
  */
-import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { enclosingFunction, enclosingTry, isInLoop } from '../../syntax/enclosing.js';
 import { declaredFunction, referencesTo } from '../../syntax/function-references.js';
 import { isFunction, type FunctionNode } from '../../syntax/node-kinds.js';

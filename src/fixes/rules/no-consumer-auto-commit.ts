@@ -1,4 +1,4 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import type { Finding } from '../../analysis/result.js';
 import type { ClientId } from '../../clients/index.js';
 import { resolved } from '../../syntax/variables.js';

@@ -1,4 +1,4 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { oncePer } from '../../cache/memoize.js';
 import { profileOf, type ErrorVariant } from '../../clients/index.js';
 import { variantsIn, variantTable, type VariantTable } from '../../domain/variants.js';

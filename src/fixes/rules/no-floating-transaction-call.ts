@@ -1,4 +1,4 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { enclosingCatch, enclosingFunction, enclosingTry } from '../../syntax/enclosing.js';
 import { isFunction, type FunctionNode } from '../../syntax/node-kinds.js';
 import {

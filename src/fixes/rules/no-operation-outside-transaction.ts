@@ -1,4 +1,4 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { methodsOf } from '../../clients/index.js';
 import { memberName } from '../../syntax/static-name.js';
 import { unwrapped } from '../../syntax/unwrapped.js';

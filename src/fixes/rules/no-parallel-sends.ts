@@ -1,4 +1,4 @@
-import { AST_NODE_TYPES as T } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T } from '../../syntax/estree.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { inTurn } from '../editing/in-turn.js';
 import { awaitingStatement } from '../editing/statements.js';

@@ -1,4 +1,4 @@
-import { AST_NODE_TYPES as T } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T } from '../../syntax/estree.js';
 import { methodsOf, typeOf } from '../../clients/index.js';
 import { unwrapped } from '../../syntax/unwrapped.js';
 import type { Candidate, FixContext } from '../candidate.js';

@@ -1,5 +1,5 @@
 /* Checks of a changed text that need no analysis. */
-import { AST_NODE_TYPES as T } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T } from '../../syntax/estree.js';
 import { oncePer } from '../../cache/memoize.js';
 import { alwaysLeaves } from '../../syntax/exits.js';
 import { walk } from '../../syntax/walk.js';

@@ -9,7 +9,7 @@ import { kafkajsClient } from './kafkajs.js';
 import { platformaticClient } from './platformatic.js';
 import { rdkafkaClient } from './rdkafka.js';
 
-/** The clients that scripts/install-broker-clients.mjs provides. */
+/** The clients that scripts/testing/install-broker-clients.ts provides. */
 function extraClients(): TestClient[] {
   const require = createRequire(
     path.join(import.meta.dirname, '../../../.cache/broker-clients/package.json'),

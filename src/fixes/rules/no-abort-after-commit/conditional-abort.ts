@@ -1,5 +1,5 @@
 /* Leaves the commit where it is, so that the handler still gets its errors, and makes the abort depend on a condition. */
-import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../../syntax/estree.js';
 import type { Finding } from '../../../analysis/result.js';
 import { contains, enclosingCatch, enclosingTry } from '../../../syntax/enclosing.js';
 import { alwaysLeaves, exitsOf } from '../../../syntax/exits.js';

@@ -1,4 +1,4 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../../syntax/estree.js';
 import { contains, enclosingFunction } from '../../../syntax/enclosing.js';
 import { alwaysLeaves, exitsOf, isJump } from '../../../syntax/exits.js';
 import type { LoopNode } from '../../../syntax/node-kinds.js';

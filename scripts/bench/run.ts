@@ -1,0 +1,52 @@
+// Measures what the plugin costs, as ratios of CPU time. Every measurement runs in a process of its own.
+//
+//   npm run bench -- [peers] [startup] [no-kafka] [growth] [--project FOLDER]... [--rounds 3]
+//
+// Without arguments it runs the four parts. --project lints a repository, or each checkout in a folder that is not a repository itself;
+// it writes nothing there and runs none of its code. The exit code is 1 if a larger program loses findings or takes over a minute.
+
+import { availableParallelism } from 'node:os';
+import { parseArgs } from 'node:util';
+import { ESLint } from 'eslint';
+import { build } from 'tsdown';
+import { COMPILED } from './measure.js';
+import { benchGrowth } from './growth.js';
+import { benchNoKafka, benchPeers, benchStartup } from './projects.js';
+import { benchRepositories, checkoutsIn } from './repositories.js';
+
+const PARTS: Readonly<Record<string, (rounds: number) => string>> = {
+  peers: benchPeers,
+  startup: benchStartup,
+  'no-kafka': benchNoKafka,
+  growth: benchGrowth,
+};
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { project: { type: 'string', multiple: true }, rounds: { type: 'string', default: '3' } },
+});
+const unknown = positionals.find((name) => !Object.hasOwn(PARTS, name));
+if (unknown !== undefined)
+  throw new RangeError(`Unknown part "${unknown}". The parts are ${Object.keys(PARTS).join(', ')}.`);
+const rounds = Number(values.rounds);
+if (!Number.isSafeInteger(rounds) || rounds < 1)
+  throw new RangeError(`--rounds must be a positive integer: ${values.rounds}`);
+const checkouts = values.project?.flatMap(checkoutsIn);
+
+// A loader for TypeScript would add its own cost to every measured process.
+await build({
+  config: false,
+  entry: 'scripts/bench/*-process.ts',
+  outDir: COMPILED,
+  fixedExtension: false,
+  deps: { skipNodeModulesBundle: true },
+  dts: false,
+  logLevel: 'warn',
+});
+process.stdout.write(
+  `CPU time, least of ${rounds} runs. ${availableParallelism()} cores, Node.js ${process.versions.node}, ESLint ${ESLint.version}.\n`,
+);
+const isAll = positionals.length === 0 && !checkouts;
+for (const [name, part] of Object.entries(PARTS))
+  if (isAll || positionals.includes(name)) process.stdout.write(`\n${part(rounds)}`);
+if (checkouts) process.stdout.write(`\n${benchRepositories(checkouts, rounds)}`);

@@ -1,0 +1,4 @@
+// The last step of the build: writes the files of dist that are not code.
+
+import './write-runners.js';
+import './write-rule-metadata.js';

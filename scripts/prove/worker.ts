@@ -1,0 +1,14 @@
+// Checks the batches of programs that run.ts sends.
+
+import { parentPort } from 'node:worker_threads';
+import { dialectOf } from '../../tests/oracle/generated/dialects/index.js';
+import { search } from '../../tests/oracle/generated/search.js';
+
+interface Batch {
+  readonly client: Parameters<typeof dialectOf>[0];
+  readonly lists: number[][];
+}
+
+parentPort?.on('message', ({ client, lists }: Batch) => {
+  void search(dialectOf(client), lists).then((tally) => parentPort?.postMessage(tally));
+});
