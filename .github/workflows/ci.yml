@@ -23,6 +23,21 @@ jobs:
       # Includes `npm run test:hosts`, and installs the tools that it needs.
       - run: .ci/run
 
+  # .ci/run takes a sample of the versions and package managers.
+  all-hosts:
+    runs-on: ubuntu-latest
+    timeout-minutes: 40
+    env:
+      PROVE: all
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 22
+          cache: npm
+      - run: npm ci
+      - run: npm run test:hosts
+
   # .ci/run tests kafkajs and Platformatic 1 on a broker. These clients need a compiler or a newer Node.js.
   broker-extra-clients:
     runs-on: ubuntu-latest

@@ -48,7 +48,8 @@ describe('the stages for continuous integration', () => {
       );
       const upload = steps.find(({ uses }) => uses?.startsWith('github/codeql-action/upload-sarif@'));
 
-      await succeeds(install, project.folder);
+      expect(install).toBe('npm ci');
+      if (IS_EXHAUSTIVE) await succeeds(install, project.folder);
       const linted = await run(lint, project.folder);
       const scanned = await run(scan, project.folder);
 
@@ -122,7 +123,6 @@ describe('the stages for continuous integration', () => {
       });
       const report = JSON.parse(await text(eslint.artifacts.reports.codequality)) as CodeQuality[];
 
-      // Run above, for GitHub.
       expect(install).toMatch(/^npm ci\b/);
       expect(rest).toEqual([]);
       expect(status).toBe(1);
@@ -145,7 +145,6 @@ describe('the stages for continuous integration', () => {
       const { status } = await run(lint, project.folder);
       const report = await text(pattern);
 
-      // Run above, for GitHub.
       expect(install).toMatch(/^npm ci\b/);
       expect(rest).toEqual([]);
       expect(status).toBe(1);

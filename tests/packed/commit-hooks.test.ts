@@ -109,8 +109,6 @@ describe.each(IS_EXHAUSTIVE ? ['pre-commit', 'pre-commit<4'] : ['pre-commit'])(
       env = {
         PATH: `${venv}/bin${path.delimiter}${process.env['PATH'] ?? ''}`,
         PRE_COMMIT_HOME: `${folder}-home`,
-        npm_config_prefer_offline: 'true',
-        npm_config_audit: 'false',
       };
       await succeeds(`python3 -m venv ${venv} && ${venv}/bin/pip install --quiet '${requirement}'`, root);
       ({ folder: repository, revision } = await committedRepository(tmpdir()));

@@ -22,6 +22,14 @@ const environment = (): NodeJS.ProcessEnv =>
     ),
   );
 
+const QUIET = {
+  NO_COLOR: '1',
+  TURBO_TELEMETRY_DISABLED: '1',
+  npm_config_audit: 'false',
+  npm_config_prefer_offline: 'true',
+  npm_config_update_notifier: 'false',
+};
+
 /**
  * Runs a command of the shell, as a user would type it.
  *
@@ -34,7 +42,7 @@ export async function run(command: string, cwd: string, env: Record<string, stri
   try {
     const { stdout, stderr } = await promisify(execFile)('bash', ['-c', command], {
       cwd,
-      env: { ...environment(), NO_COLOR: '1', TURBO_TELEMETRY_DISABLED: '1', ...env },
+      env: { ...environment(), ...QUIET, ...env },
       maxBuffer: 1 << 26,
     });
     return { status: 0, stdout, stderr };

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { IS_EXHAUSTIVE } from '../thoroughness.js';
-import { INSTALL, run, succeeds } from './fresh-project.js';
+import { INSTALL, packed, run, succeeds } from './fresh-project.js';
 import { committedRepository, served } from './repository.js';
 
 const setups = path.join(import.meta.dirname, '../../examples/setups');
@@ -112,19 +112,27 @@ describe('from a git URL', () => {
   }
 });
 
-describe('the tarball from `npm pack` in a fresh clone', () => {
+describe('the tarball from `npm pack`', () => {
   let tarball: string;
 
   beforeAll(async () => {
+    ({ tarball } = await packed());
+    // In a fresh clone, `npm pack` first installs the build's tools, as the install by pre-commit does.
+    if (!IS_EXHAUSTIVE) return;
     await succeeds(`git clone -q ${repository.folder} clone`, scratch);
     const clone = path.join(scratch, 'clone');
     tarball = path.join(clone, (await succeeds('npm pack', clone)).trim());
   });
 
-  it.each([
-    ['npm', `${INSTALL} --save-dev eslint`, BIN, {}],
+  it.each<readonly [string, string, string, Record<string, string>]>([
+    // Every example is installed with npm.
+    ...(IS_EXHAUSTIVE
+      ? [
+          ['npm', `${INSTALL} --save-dev eslint`, BIN, {}] as const,
+          ['Yarn 1', `${YARN_1} add --dev --prefer-offline ${ESLINT}`, BIN, {}] as const,
+        ]
+      : []),
     ['pnpm', `${PNPM_ADD} eslint`, BIN, PNPM_WORKSPACE],
-    ['Yarn 1', `${YARN_1} add --dev --prefer-offline ${ESLINT}`, BIN, {}],
     ["Yarn 4 and Plug'n'Play", `${YARN_4} add --dev ${ESLINT}`, `${YARN_4} `, YARN_4_PROJECT],
   ])('works with %s', async (_, install, exec, files) => {
     await expectWorkingInstall(`${install} ${tarball}`, exec, files);

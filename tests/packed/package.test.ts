@@ -1,10 +1,11 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { IS_EXHAUSTIVE } from '../thoroughness.js';
 import { copied, installed, packed, run, succeeds, type Project } from './fresh-project.js';
 
 const SLOW = 300_000;
-const VERSIONS = ['5.4', '5.6', '5.9', '6.0'];
+const VERSIONS = IS_EXHAUSTIVE ? ['5.4', '5.6', '5.9', '6.0'] : ['5.4', '6.0'];
 
 const readme = (): Promise<string> => readFile(path.join(import.meta.dirname, '../../README.md'), 'utf8');
 

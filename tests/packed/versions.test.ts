@@ -106,13 +106,15 @@ describe('ESLint 8.57.0 with typescript-eslint 8.0.0', () => {
   it('runs map', () => expectWorkingMap(project));
 });
 
-it('gives the same reports and fixes, and runs map, with ESLint 9.0.0', async () => {
-  const project = await projectWith('eslint@9.0.0 @typescript-eslint/parser@8.0.0');
-  onTestFinished(project.remove);
+// tests/linters.test.ts compares the newest ESLint 9.
+if (IS_EXHAUSTIVE)
+  it('gives the same reports and fixes, and runs map, with ESLint 9.0.0', async () => {
+    const project = await projectWith('eslint@9.0.0 @typescript-eslint/parser@8.0.0');
+    onTestFinished(project.remove);
 
-  expect(await reportsOf('npx eslint mistakes', project)).toEqual(expected);
-  await expectWorkingMap(project);
-});
+    expect(await reportsOf('npx eslint mistakes', project)).toEqual(expected);
+    await expectWorkingMap(project);
+  });
 
 it.each([
   ['5.62.0', '4.9.5'],
