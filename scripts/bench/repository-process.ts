@@ -8,7 +8,7 @@ import { importPlugin } from './import-plugin.js';
 import { cpuTime, peakMemory } from './measure.js';
 import { timedConfig } from './timed-config.js';
 
-const times: Map<string, number> = new Map();
+const times = new Map<string, number>();
 
 const ADDITIONS = {
   nothing: () => [],

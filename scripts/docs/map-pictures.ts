@@ -25,7 +25,7 @@ const STYLES = new Map([
 
 /** A terminal's text as HTML. */
 function painted(text: string) {
-  const on: Set<string> = new Set();
+  const on = new Set<string>();
   return text
     .split(/\u001B\[(\d+)m/)
     .map((part, index) => {

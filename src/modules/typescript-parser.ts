@@ -6,11 +6,10 @@ export interface TypeScriptParser {
   parseForESLint(text: string, options: object): { ast: unknown };
 }
 
-/** The package's own copy, which has its own TypeScript. */
-const load = (): TypeScriptParser =>
-  (loaded ??= createRequire(import.meta.url)('#vendor/typescript-parser') as TypeScriptParser);
+const require = createRequire(import.meta.url);
 
-let loaded: TypeScriptParser | undefined;
+/** The package's own copy, which has its own TypeScript. */
+const load = (): TypeScriptParser => require('#vendor/typescript-parser') as TypeScriptParser;
 
 /** A parser for TypeScript that needs nothing from the project. It is loaded when it first parses. */
 export const typescriptParser: TypeScriptParser = {

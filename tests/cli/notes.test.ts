@@ -84,6 +84,14 @@ describe('a producer that a failed commit can break', () => {
   );
 });
 
+it('the terminal shows a note once, with all of its places', async () => {
+  const bundle = 'var __commonJS = () => {};';
+
+  expect((await invoked(['check'], project({ 'a.js': bundle, 'b.js': bundle }))).out).toContain(
+    'note: The file is not analysed, because it is a bundle.\n  a.js\n  b.js\n',
+  );
+});
+
 it('the summary does not deny transactions below a report', async () => {
   const text = `${KAFKAJS.replace("'t'", 'crypto.randomUUID()')}export { producer };`;
 

@@ -7,6 +7,7 @@ import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
 import { analysisOf } from '../../src/analysis/index.js';
 import plugin from '../../src/index.js';
+import { CLIENT_TYPES } from '../client-types.js';
 import { parses } from '../lint.js';
 
 const root = path.join(import.meta.dirname, '../..');
@@ -88,6 +89,7 @@ function compilerErrorsIn(programs: readonly Program[]): number[] {
     experimentalDecorators: true,
     skipLibCheck: true,
     noEmit: true,
+    ...CLIENT_TYPES,
   };
   const host = ts.createCompilerHost(options);
   host.readFile = (file) => texts.get(path.resolve(file)) ?? ts.sys.readFile(file);

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import path from 'node:path';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
+import { CLIENT_TYPES } from '../client-types.js';
 import { invoked } from '../cli/invoked.js';
 import { project } from '../cli/project.js';
 import { printed } from './printed.js';
@@ -106,8 +107,7 @@ describe('kafka-transactions runner', () => {
         module: ts.ModuleKind.NodeNext,
         types: ['node'],
         skipLibCheck: true,
-        typeRoots: ['node_modules/@types', 'tests/node_modules'].map((folder) => ts.sys.resolvePath(folder)),
-        paths: { 'node-rdkafka': [ts.sys.resolvePath('tests/node_modules/node-rdkafka/index.d.ts')] },
+        ...CLIENT_TYPES,
       },
     );
 

@@ -2,6 +2,7 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import type { Analysis, ErrorOutcome } from '../../analysis/result.js';
 import { breaksOnFailedEnd } from '../../clients/possible-clients.js';
 import { shortCode } from '../../map/places.js';
+import { runnerCommentIn } from '../../modules/runner-comment.js';
 import { enclosingFunction } from '../../syntax/enclosing.js';
 import type { SourceFile } from '../source-file.js';
 import type { Note } from './result.js';
@@ -20,6 +21,7 @@ function keepsBrokenProducer(
  * process. A file that reaches its producer only through other files is left to those.
  */
 export function keptProducerNotes({ name, text }: SourceFile, analysis: Analysis): Note[] {
+  if (runnerCommentIn(text)) return [];
   const own = analysis.sources.filter(({ node }) =>
     analysis.calleesAt(node).some(({ kind }) => kind === 'client'),
   );

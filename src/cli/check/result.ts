@@ -48,8 +48,9 @@ export interface Note {
   readonly message: string;
 }
 
-export const noteText = ({ file, line, message }: Note): string =>
-  `${file}${line === undefined ? '' : `:${line}`}: ${message}`;
+export const notePlace = ({ file, line }: Note): string => (line === undefined ? file : `${file}:${line}`);
+
+export const noteText = (note: Note): string => `${notePlace(note)}: ${note.message}`;
 
 export interface CheckResult {
   readonly reports: readonly Report[];

@@ -3,7 +3,7 @@ import { withVisibleControls } from '../../map/control-characters.js';
 import type { Paint } from '../../map/terminal.js';
 import { wrapped } from '../../map/wrap.js';
 import { textOf } from '../output.js';
-import { noteText, type CheckResult, type Report, type Step } from './result.js';
+import { notePlace, noteText, type CheckResult, type Report, type Step } from './result.js';
 
 const INDENT = '  ';
 const STYLES = { error: 'wrong', warning: 'open' } as const;
@@ -84,11 +84,16 @@ function reportLines(report: Report, width: number, paint: Paint): string[] {
   return [headOf(report, paint), ...body.map((line) => INDENT + line)];
 }
 
-/** Each report with its labelled source lines, then the notes. */
+/** Each report with its labelled source lines, then each note with its places. */
 export function terminalText({ reports, notes }: CheckResult, width: number, paint: Paint): string {
   const paragraphs = [
     ...reports.map((report) => reportLines(report, width - INDENT.length, paint)),
-    notes.flatMap((note) => labelled('note', noteText(note), width, paint)),
+    ...Array.from(new Set(notes.map(({ message }) => message)), (message) => [
+      ...labelled('note', message, width, paint),
+      ...notes
+        .filter((note) => note.message === message)
+        .map((note) => INDENT + withVisibleControls(notePlace(note))),
+    ]),
     reports[0]
       ? [`To read about a rule: kafka-transactions rule ${withVisibleControls(reports[0].rule)}`]
       : [],
