@@ -61,8 +61,9 @@ function verdictOn(
   };
   const known = state.verdicts.get(keyOf(proposal));
   const isSuggested = batch.some(({ isSafe }) => !isSafe);
-  if (known || (isSuggested && state.suggestionSteps >= MAX_SUGGESTION_STEPS)) return known;
-  if (expectedCost(proposal, analysis) >= analysis.budget.left - state.steps) return undefined;
+  const allowed = isSuggested ? MAX_SUGGESTION_STEPS - state.suggestionSteps : Infinity;
+  const left = Math.min(allowed, analysis.budget.left - state.steps);
+  if (known || left <= 0 || expectedCost(proposal, analysis) > left) return known;
   const verdict = verify(proposal, analysis, context);
   state.steps += verdict.cost;
   if (isSuggested) state.suggestionSteps += verdict.cost;

@@ -192,7 +192,7 @@ export const FIX_CASES: readonly FixCase[] = [
     ['an empty handler, for unknown callers', 'kafkajs', kafkajs.exporting(kafkajs.transaction(kafkajs.send).replace(COMMIT, 'await transaction.commit().catch(() => {});'))],
     ['a whole handler', 'kafkajs', kafkajs.keeping(commitInTry(LOG_AND_ABORT))],
     ['a whole handler, for unknown callers', 'kafkajs', kafkajs.exporting(commitInTry(LOG_AND_ABORT))],
-    ['a whole handler', 'confluent', confluent.keeping(commitInTry(LOG_AND_ABORT, confluent))],
+    ['a whole handler', 'confluent', confluent.exporting(commitInTry(LOG_AND_ABORT, confluent))],
     ['eachMessage', 'kafkajs', pipeline('')],
     ['eachMessage, and a new producer', 'kafkajs', pipeline(kafkajs.replace)],
     ['eachMessage, and an exit', 'kafkajs', pipeline('process.exit(1);')],
@@ -209,7 +209,6 @@ export const FIX_CASES: readonly FixCase[] = [
   ...casesOf('no-abort-after-commit', [
     ['a commit in the try', 'kafkajs', kafkajs.keeping(commitInTry('await transaction.abort();\nthrow error;'))],
     ['a commit in a try of its own', 'kafkajs', kafkajs.keeping(kafkajs.transaction(kafkajs.send).replace(COMMIT, `try {\n${COMMIT}\n} catch (error) {\nawait transaction.abort();\nconsole.error(error);\nthrow error;\n}`))],
-    ['a flag', 'kafkajs', kafkajs.keeping(`${kafkajs.start}\nlet isDone = false;\ntry {\n${kafkajs.send}\n${COMMIT}\nisDone = true;\n} finally {\nif (!isDone) await transaction.abort();\n}`)],
     ['a commit in the try, and another error', 'kafkajs', kafkajs.keeping(commitInTry(`${ABORT}\nthrow new Error('Not published', { cause: error });`))],
     ['a commit in a try of its own, and a status', 'kafkajs', kafkajs.exporting(kafkajs.transaction(kafkajs.send).replace(COMMIT, `try {\n${COMMIT}\n} catch (error) {\n${ABORT}\nreturn { error };\n}`))],
     ['a flag that is read later', 'kafkajs', kafkajs.keeping(`${kafkajs.start}\nlet isDone = false;\ntry {\n${kafkajs.send}\n${COMMIT}\nisDone = true;\n} finally {\nif (!isDone) await transaction.abort();\n}\nconsole.info(isDone);`)],

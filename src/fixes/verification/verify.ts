@@ -91,17 +91,15 @@ function verifyIn(
     return canReparse(sourceCode, context) ? bare('rejected', cost) : withoutAnalysis(proposal, cost);
   const capturesName = !rebinds && !keepsBindings(baseline.source, source, changed);
   if (capturesName || addsUnreachableCode(baseline.source, source, changed)) return bare('rejected', cost);
+  // Adding one to an offset changes no path, so another analysis would only repeat the first.
+  const isArithmetic = resolves.every(({ kind }) => kind === 'raw-offset');
+  if (isArithmetic && baseline.analysis === analysis && analysis.complete) return bare('verified', cost);
 
   const after = analyse(source, context, {
     skips: (offset) => scope.skipped.has(changed.oldOffset(offset) ?? -1),
   });
   cost += after.budget.spent;
-  // Findings that a limit hides are not gone.
-  if (
-    !after.complete &&
-    (baseline.analysis.complete || after.limits.length > baseline.analysis.limits.length)
-  )
-    return bare('rejected', cost);
+  if (reachesNewLimit(baseline.analysis, after)) return bare('rejected', cost);
   const comparison = compareFindings(resolves, baseline.analysis, after, changed);
   const { isResolved, isWorse, wasSeen, newKinds } = comparison;
   const toOld = (offset: number): number | undefined => changed.oldOffset(offset);
@@ -124,6 +122,10 @@ function verifyIn(
     cost,
   };
 }
+
+/** Findings that a limit hides are not gone. */
+const reachesNewLimit = (before: Analysis, after: Analysis): boolean =>
+  !after.complete && (before.complete || after.limits.length > before.limits.length);
 
 interface Baseline {
   readonly source: Source;
