@@ -1,16 +1,12 @@
 /* Says how the analysis has decided which client a transaction belongs to. */
 import { userSite } from '../checks/places.js';
 import type { OperationCall } from '../domain/errors.js';
-import type { Term, Value } from '../domain/values.js';
+import { ownersOf } from '../domain/values.js';
 import type { Assumptions } from '../kafka/inference.js';
 import { wrapperShape } from '../kafka/wrappers.js';
 import type { Settings } from '../settings.js';
 import type { ClientEvidence } from './explanation.js';
 import type { Recording } from './stops.js';
-
-/** A value, the value that it is a member or a result of, and so on. */
-const ownersOf = (value: Value | undefined): Term[] =>
-  value?.kind === 'term' ? [value, ...ownersOf(value.args[0])] : [];
 
 export function clientEvidenceOf(
   { site, producer, table: { client } }: OperationCall,
@@ -19,7 +15,7 @@ export function clientEvidenceOf(
   { modules }: Settings,
 ): ClientEvidence {
   if (assumptions.has(site.at)) return { kind: 'inferred' };
-  const owners = ownersOf(producer);
+  const owners = ownersOf(producer).filter((owner) => owner.kind === 'term');
   const wrapper = modules.find((one) => owners.some(({ shape }) => shape === wrapperShape(one)));
   if (wrapper) return { kind: 'setting', key: wrapper.key };
   const made = creations.get(producer) ?? owners.find(({ op, site }) => op === 'resource' && site)?.site;

@@ -1,6 +1,6 @@
 /* Reads a test of an error as a question: which field is compared with what, and whether that can only concern a Kafka producer. */
 import { isFlag } from '../clients/index.js';
-import { fieldNameOf, isErrorPath, shapeOf, type Term, type Value } from '../domain/values.js';
+import { fieldNameOf, isErrorPath, nameIn, shapeOf, type Term, type Value } from '../domain/values.js';
 import { classNameOf } from '../kafka/error-tests.js';
 import { categoryOf, isRowId, rowByProtocolCode, rowByProtocolName } from '../taxonomy/index.js';
 
@@ -24,7 +24,7 @@ export function questionOf(test: Term): Question | undefined {
   const flag = fieldNameOf(test);
   if (flag !== undefined) return isErrorPath(test) ? { property: flag, expected: undefined } : undefined;
   if (!isErrorPath(subject)) return undefined;
-  if (test.op === 'findBy()')
+  if (nameIn(test, 'method') === 'findBy')
     return third?.kind === 'constant'
       ? { property: String(primitiveOf(other)), expected: primitiveOf(third) }
       : undefined;

@@ -1,22 +1,17 @@
 /* The offset of a consumed record is sent as the group's position, which is the offset of the next one. */
 import { profileOf, typeOf } from '../clients/index.js';
 import type { State } from '../domain/state.js';
-import { fieldNameOf, shapeOf, type Value, type Values } from '../domain/values.js';
+import { fieldNameOf, nameIn, shapeOf, type Term, type Value, type Values } from '../domain/values.js';
 import type { Location } from '../ir/instructions.js';
 import type { Check } from './check.js';
 
-/** The operators that change the representation of an offset, or select one, and keep its value. */
-const CONVERSIONS: ReadonlySet<string> = new Set([
-  'String',
-  'Number',
-  'BigInt',
-  'parseInt',
-  'toString()',
-  'unary+',
-  'Math.max',
-  'typed',
-]);
 const TO_NUMBER: ReadonlySet<string> = new Set(['Number', 'BigInt', 'parseInt', 'unary+', 'Math.max']);
+
+/** Whether a term changes the representation of an offset, or selects one, and keeps its value. */
+const isConversion = ({ op, name }: Term): boolean =>
+  op === 'typed' ||
+  ((op === 'built-in' || op === 'method' || op === 'operator') &&
+    (TO_NUMBER.has(name) || name === 'String' || name === 'toString'));
 
 const isField = (value: Value | undefined, name: string): boolean =>
   value?.kind === 'term' &&
@@ -51,7 +46,7 @@ class Consumed {
       return true;
     if (value?.kind !== 'term') return false;
     if (this.#hasContent(value) || (value.op === 'typed' && this.isRecord(value.args[0]))) return true;
-    return value.op === 'element' || value.op === 'index' || /^\.\d/.test(value.op)
+    return value.op === 'element' || value.op === 'index' || /^\d/.test(fieldNameOf(value) ?? '')
       ? this.isList(value.args[0])
       : isField(value, 'message');
   }
@@ -60,23 +55,21 @@ class Consumed {
   isOffset(value: Value | undefined, asText = false): boolean {
     if (value?.kind !== 'term') return false;
     const { op, args } = value;
-    if (op === 'template' ? args.length === 1 : CONVERSIONS.has(op) || op === '{}')
-      return !(asText && TO_NUMBER.has(op)) && args.some((arg) => this.isOffset(arg, asText));
+    if (op === 'template' ? args.length === 1 : isConversion(value) || nameIn(value, 'data') === '')
+      return !(asText && TO_NUMBER.has(value.name)) && args.some((arg) => this.isOffset(arg, asText));
     if (op === 'call')
       return (
         isField(args[0], 'lastOffset') ||
         (args[0]?.kind === 'term' && args[0].op === 'call' && this.isOffset(args[0], asText))
       );
-    return op === '.offset' && this.isRecord(args[0]);
+    return fieldNameOf(value) === 'offset' && this.isRecord(args[0]);
   }
 
   isAppended(value: Value | undefined): boolean {
     if (value?.kind !== 'term') return false;
     if (value.op === '+')
       return new Consumed().isOffset(value.args[0], true) && value.args[1]?.kind === 'constant';
-    return (
-      (CONVERSIONS.has(value.op) || value.op === 'template') && value.args.some((arg) => this.isAppended(arg))
-    );
+    return (isConversion(value) || value.op === 'template') && value.args.some((arg) => this.isAppended(arg));
   }
 }
 

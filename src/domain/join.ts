@@ -21,7 +21,7 @@ const Loss = { Unknowns: 0, Constants: 1, Control: 2 } as const;
 type Loss = (typeof Loss)[keyof typeof Loss];
 
 /** Whether a value stands for the different values of joined states. */
-export const isJoined = (value: Value): boolean => value.kind === 'term' && value.op.startsWith('join ');
+export const isJoined = (value: Value): boolean => value.kind === 'term' && value.op === 'join';
 
 /** Joins two states. Its methods give undefined where the join would lose something. */
 class Join {
@@ -76,7 +76,8 @@ class Join {
     }
     if (!this.#canForget(a, this.a) || !this.#canForget(b, this.b)) return undefined;
     const roots = union(rootsOf(digest(this.values, this.a, a)), rootsOf(digest(this.values, this.b, b)));
-    const joined = this.values.summary(`join ${slot}`, roots, {
+    const joined = this.values.summary('join', roots, {
+      name: String(slot),
       site: this.site,
       flags:
         ((a.flags | b.flags) & ~Flag.Volatile) |

@@ -134,7 +134,7 @@ export function digest(values: Values, state: State, value: Value, depth = DIGES
   if (value.kind === 'closure' && value.fn.depth > 1 && depth > 0) {
     const inputs = capturedCells(values, value).flatMap((address) => state.heap.get(address)?.items ?? []);
     const parts = inputs.filter(({ kind }) => kind === 'term' || kind === 'constant');
-    return values.term(`function ${value.fn.at.file}:${value.fn.at.start}`, parts);
+    return values.term('function', parts, { name: `${value.fn.at.file}:${value.fn.at.start}` });
   }
   const object = value.kind === 'object' && depth > 0 ? state.get(value) : undefined;
   if (!object || object.prototype) return value;
@@ -142,5 +142,5 @@ export function digest(values: Values, state: State, value: Value, depth = DIGES
   const parts: Value[] = object.isOpen && object.kind !== 'record' ? [value] : [];
   for (const part of [...object.fields.values(), ...object.items])
     parts.push(digest(values, state, part, depth - 1));
-  return values.term(`{${[...object.fields.keys()].join()}}`, parts, { flags: Flag.Local });
+  return values.term('data', parts, { name: [...object.fields.keys()].join(), flags: Flag.Local });
 }

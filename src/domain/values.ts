@@ -2,6 +2,7 @@
 import type { ClientId } from '../clients/index.js';
 import type { IrFunction, Primitive } from '../ir/instructions.js';
 import type { Site } from './sites.js';
+import type { TermOperator } from './term-operators.js';
 
 /** What a value derives from. A term inherits the flags of its arguments. */
 export const Flag = {
@@ -63,7 +64,9 @@ export type Shape =
 /** A symbolic value: an operator applied to other values, or a symbol. */
 export interface Term extends Base {
   readonly kind: 'term';
-  readonly op: string;
+  readonly op: TermOperator;
+  /** The field, parameter, method or the like that the operator concerns; otherwise empty. */
+  readonly name: string;
   readonly args: readonly Value[];
   /** The loop-variant symbols that it derives from. */
   readonly roots: readonly Term[];
@@ -119,6 +122,7 @@ export interface Completion extends Base {
 export type Value = Constant | Term | Ref | Closure | Bound | Settled | Cursor | Completion;
 
 export interface TermOptions {
+  readonly name?: string;
   /** Tells the term apart from the same term made elsewhere. */
   readonly site?: Site | undefined;
   readonly shape?: Shape | undefined;
@@ -151,16 +155,22 @@ export const textOf = (value: Value | undefined): string | undefined =>
 export const isFunction = (value: Value | undefined): value is Closure | Bound =>
   value?.kind === 'closure' || value?.kind === 'bound';
 
-/** A field access has the operator `.name`. */
-export const fieldNameOf = (value: Value): string | undefined =>
-  value.kind === 'term' && value.op.startsWith('.') ? value.op.slice(1) : undefined;
+/** The name of a term with that operator. */
+export const nameIn = (value: Value | undefined, op: TermOperator): string | undefined =>
+  value?.kind === 'term' && value.op === op ? value.name : undefined;
+
+export const fieldNameOf = (value: Value): string | undefined => nameIn(value, 'field');
+
+/** A term, the value that it is a member or a result of, and so on. */
+export const ownersOf = (value: Value | undefined): Value[] =>
+  value ? [value, ...(value.kind === 'term' ? ownersOf(value.args[0]) : [])] : [];
 
 /** Whether a value is a raised error or a chain of fields of one. */
 export function isErrorPath(value: Value | undefined): value is Term {
   return (
     value?.kind === 'term' &&
     value.taint !== 0 &&
-    (value.op === 'error' || (value.op.startsWith('.') && isErrorPath(value.args[0])))
+    (value.op === 'error' || (value.op === 'field' && isErrorPath(value.args[0])))
   );
 }
 
@@ -169,6 +179,37 @@ export function libraryNameOf(value: Value | undefined): string | undefined {
   return shape?.is === 'library' ? shape.name : undefined;
 }
 
+/** What a term was made from. Terms are found by a hash of it, which is much faster than a key of text. */
+interface TermEntry {
+  readonly op: TermOperator;
+  readonly args: readonly Value[];
+  readonly options: TermOptions;
+  readonly term: Term;
+  readonly next: TermEntry | undefined;
+}
+
+const NO_OPTIONS: TermOptions = {};
+
+function hashOf(op: TermOperator, args: readonly Value[], { name = op, site }: TermOptions): number {
+  let hash = site?.id ?? 0;
+  for (let at = 0; at < name.length; at++) hash = (Math.imul(hash, 31) + name.charCodeAt(at)) | 0;
+  for (const { id } of args) hash = (Math.imul(hash, 65_599) + id) | 0;
+  return hash & 0x3fffffff;
+}
+
+function isSameShape(a: Shape | undefined, b: Shape | undefined): boolean {
+  if (a === b || !a || !b) return a === b;
+  if (a.is === 'library') return b.is === a.is && a.name === b.name;
+  return 'client' in a && 'client' in b && a.client === b.client && a.type === b.type;
+}
+
+const areSameOptions = (a: TermOptions, b: TermOptions): boolean =>
+  a.name === b.name &&
+  a.site === b.site &&
+  (a.flags ?? 0) === (b.flags ?? 0) &&
+  (a.taint ?? 0) === (b.taint ?? 0) &&
+  isSameShape(a.shape, b.shape);
+
 /** Makes and interns the values of one analysis. */
 export class Values {
   #count = 0;
@@ -176,7 +217,7 @@ export class Values {
   readonly #interned = new Map<string, Value>();
   readonly #refs = new Map<Site, Ref>();
   readonly #libraries = new Map<string, Term>();
-  readonly #shapeKeys = new Map<Shape, string>();
+  readonly #terms = new Map<number, TermEntry>();
   readonly undefined = this.constant(undefined);
 
   #intern<V extends Value>(key: string, make: (id: number) => V): V {
@@ -203,21 +244,39 @@ export class Values {
     return constant;
   }
 
-  #shapeKey(shape: Shape): string {
-    if (shape.is === 'library') return shape.name;
-    if (shape.is === 'client' || shape.is === 'member') return `${shape.client}/${shape.type}`;
-    let key = this.#shapeKeys.get(shape);
-    if (key === undefined) this.#shapeKeys.set(shape, (key = String(this.#shapeKeys.size)));
-    return key;
+  #find(hash: number, op: TermOperator, args: readonly Value[], options: TermOptions): Term | undefined {
+    for (let entry = this.#terms.get(hash); entry; entry = entry.next)
+      if (
+        entry.op === op &&
+        entry.args.length === args.length &&
+        entry.args.every((arg, at) => arg === args[at]) &&
+        areSameOptions(entry.options, options)
+      )
+        return entry.term;
+    return undefined;
   }
 
-  term(op: string, args: readonly Value[] = [], options: TermOptions = {}): Term {
-    const { site, shape, isRoot = false } = options;
-    let { flags = 0, taint = 0 } = options;
-    let key = `${op}|${flags}|${taint}|${site?.id ?? ''}|${shape ? this.#shapeKey(shape) : ''}`;
-    for (const arg of args) key += `,${arg.id}`;
-    let term = this.#interned.get(key) as Term | undefined;
+  term(op: TermOperator, args: readonly Value[] = NO_ROOTS, options = NO_OPTIONS): Term {
+    const hash = hashOf(op, args, options);
+    let term = this.#find(hash, op, args, options);
     if (term) return term;
+    term = this.#newTerm(op, args, options);
+    this.#terms.set(hash, { op, args, options, term, next: this.#terms.get(hash) });
+    return term;
+  }
+
+  field(object: Value, name: string, { shape, site, taint = 0 } = NO_OPTIONS): Term {
+    return this.term('field', [object], { name, shape, site, taint });
+  }
+
+  /** A term's operator applied to other arguments. */
+  reapplied({ op, name }: Term, args: readonly Value[]): Term {
+    return this.term(op, args, name === '' && op !== 'data' ? NO_OPTIONS : { name });
+  }
+
+  #newTerm(op: TermOperator, args: readonly Value[], options: TermOptions): Term {
+    const { name = '', site, shape, isRoot = false } = options;
+    let { flags = 0, taint = 0 } = options;
     let roots = NO_ROOTS;
     let depth = 0;
     for (const arg of args) {
@@ -227,29 +286,27 @@ export class Values {
       roots = union(roots, arg.roots);
       depth = Math.max(depth, arg.depth + 1);
     }
-    if (depth > MAX_DEPTH) term = this.summary('deep', roots, { site, shape, flags, taint, isRoot });
-    else {
-      const own = isRoot ? [...roots] : undefined;
-      term = {
-        kind: 'term',
-        id: this.#count++,
-        taint,
-        flags,
-        op,
-        args,
-        roots: own ?? roots,
-        depth,
-        shape,
-        site,
-      };
-      own?.push(term);
-    }
-    this.#interned.set(key, term);
+    if (depth > MAX_DEPTH) return this.summary('deep', roots, { site, shape, flags, taint, isRoot });
+    const own = isRoot ? [...roots] : undefined;
+    const term: Term = {
+      kind: 'term',
+      id: this.#count++,
+      taint,
+      flags,
+      op,
+      name,
+      args,
+      roots: own ?? roots,
+      depth,
+      shape,
+      site,
+    };
+    own?.push(term);
     return term;
   }
 
   /** A term of which only the roots are known. */
-  summary(op: string, roots: readonly Term[], options: TermOptions): Term {
+  summary(op: TermOperator, roots: readonly Term[], options: TermOptions): Term {
     const shallow = roots.filter(({ depth }) => depth < MAX_DEPTH / 2);
     return this.term(
       op,
@@ -260,13 +317,13 @@ export class Values {
 
   /** Whether some path has read a field of an unknown value. */
   isFieldRead(object: Value, name: string): boolean {
-    return this.#interned.has(`.${name}|0|0||,${object.id}`);
+    return this.#find(hashOf('field', [object], { name }), 'field', [object], { name }) !== undefined;
   }
 
   library(name: string): Term {
     let term = this.#libraries.get(name);
     if (!term)
-      this.#libraries.set(name, (term = this.term('library', [], { shape: { is: 'library', name } })));
+      this.#libraries.set(name, (term = this.term('library', [], { name, shape: { is: 'library', name } })));
     return term;
   }
 

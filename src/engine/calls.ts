@@ -2,25 +2,17 @@
 import { heapObject } from '../domain/heap.js';
 import { holdsTracked } from '../domain/reachability.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
-import {
-  fieldNameOf,
-  isNullish,
-  libraryNameOf,
-  shapeOf,
-  type Closure,
-  type Term,
-  type Value,
-} from '../domain/values.js';
+import { isNullish, libraryNameOf, shapeOf, type Closure, type Term, type Value } from '../domain/values.js';
 import { onlyReaches } from '../ir/uses.js';
 import { isModelCode } from '../modules/project.js';
 import { allocate } from './collections.js';
 import { caughtErrors, errorsIn, setHandler, surface } from './error-flow.js';
 import { execute, LONG_FUNCTION } from './execute.js';
 import { nameOf } from './keys.js';
+import { MAX_CALL_DEPTH, noteLimit } from './limits.js';
 import type { Frame, Invocation, Machine, Model } from './machine.js';
 import { load, outcomesOf, resolveObject } from './objects.js';
 import { runAsync } from './promises.js';
-import { MAX_CALL_DEPTH, noteLimit } from './limits.js';
 import { summarised } from './summaries.js';
 import {
   callThrough,
@@ -62,7 +54,9 @@ function applySurfaceSetting(m: Machine, { state, site }: Invocation, path: read
 function callLogger(m: Machine, callee: Value, call: Invocation): Outcome[] {
   m.host.resolved(call.site, callee, 'logger');
 
-  return [returning(call.state, uninterpreted(m, callee, { ...call, args: [] }, 'logged', LOGGER))];
+  return [
+    returning(call.state, uninterpreted(m, callee, { ...call, args: [] }, 'logged', { shape: LOGGER })),
+  ];
 }
 
 /** Whether a call only prepares the arguments of a logger, as a function that colours or formats a message does. */
@@ -205,10 +199,9 @@ function callTerm(m: Machine, callee: Term, call: Invocation): Outcome[] {
 function pathOfTerm(term: Value | undefined): readonly string[] {
   if (term?.kind !== 'term') return [];
   if (term.op === 'typed') return pathOfTerm(term.args[0]);
-  const name = fieldNameOf(term) ?? /^(?:import|parameter|global) (.*)/.exec(term.op)?.[1];
-  return name === undefined
-    ? ['']
-    : [...pathOfTerm(term.op.startsWith('.') ? term.args[0] : undefined), name];
+  if (term.op === 'field') return [...pathOfTerm(term.args[0]), term.name];
+  if (term.op === 'this') return [term.op];
+  return [term.op === 'import' || term.op === 'parameter' || term.op === 'global' ? term.name : ''];
 }
 
 export function callValue(m: Machine, callee: Value, call: Invocation): Outcome[] {

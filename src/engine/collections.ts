@@ -151,7 +151,7 @@ export function advance(m: Machine, state: State, iterator: Value, site: Site): 
   markBounded(state);
 
   const list = state.get(source);
-  const size = list ? sizeOf(m, state, source, list) : m.values.term('.length', [source]);
+  const size = list ? sizeOf(m, state, source, list) : m.values.field(source, 'length');
   if (index === 0 && size.kind === 'term')
     state.facts = [...state.facts.slice(-MAX_FACTS), { term: size, holds: true, site }];
   if (index < items.length) return at(state, index);

@@ -83,7 +83,7 @@ export class EntryPoints {
     const isWrapped = decorators.some(
       ({ specifier, name = '' }) => !models.isPlainMiddleware(`${specifier}:${name}`),
     );
-    return kind && { ...entry, kind, middleware: isWrapped ? [values.term('decorator')] : [] };
+    return kind && { ...entry, kind, middleware: isWrapped ? [values.term('unknown')] : [] };
   }
 
   #add(entry: Entry): void {

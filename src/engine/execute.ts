@@ -249,7 +249,9 @@ export function execute(m: Machine, closure: Closure, call: Invocation, plainDep
   for (const [index, register] of fn.parameters.entries())
     registers[register] =
       args[index] ??
-      (rest ? m.values.term(`parameter ${fn.parameterNames[index] ?? index}`, [rest]) : m.values.undefined);
+      (rest
+        ? m.values.term('parameter', [rest], { name: fn.parameterNames[index] ?? String(index) })
+        : m.values.undefined);
   if (fn.restIndex !== undefined) {
     const items = [
       ...args.slice(fn.restIndex).map((value) => ({ value, isSpread: false })),

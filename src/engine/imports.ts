@@ -163,12 +163,14 @@ export function importValue(
   const target = known ? undefined : m.project.resolve(specifier, from);
   let module =
     known ??
-    (target?.kind === 'package' ? values.library(`${target.name}:`) : values.term(`import ${specifier}`));
+    (target?.kind === 'package'
+      ? values.library(`${target.name}:`)
+      : values.term('import', [], { name: specifier }));
   if (target?.kind === 'file')
     lazyFiles(m).set((module = values.term('module', [values.constant(target.file)])), target.file);
   if (name === undefined) return isEager(m, module) ? force(m, state, module) : module;
   return (
     field(m, state, module, name, new Site({ file: from, start: 0, end: 0, line: 1, column: 0 })) ??
-    values.term(`import ${name}`)
+    values.term('import', [], { name })
   );
 }

@@ -13,7 +13,7 @@ export interface Result extends Outcome {
 /** Whether a value is, or was read or computed from, an argument of an entry point: any, or the one at a site. */
 export const isArgument = (value: Value | undefined, entry?: Site): boolean =>
   value?.kind === 'term' &&
-  value.op !== 'parameter this' &&
+  value.op !== 'this' &&
   (value.op === 'arguments' ? !entry || value.site === entry : isArgument(value.args[0], entry));
 
 /** Calls a function with unknown arguments, and awaits its result. */
@@ -26,8 +26,8 @@ export function invoke(
   const { values } = m;
   const position = { site, frame: undefined, isInTry: false, isInLoop: false };
   const rest = values.term('arguments', [], { site });
-  const args = shapes.map((shape, index) => values.term(`parameter ${index}`, [rest], { shape }));
-  const self = receiver ?? values.term('parameter this', [rest]);
+  const args = shapes.map((shape, index) => values.term('parameter', [rest], { name: String(index), shape }));
+  const self = receiver ?? values.term('this', [rest]);
   return m.call(callee, { ...position, state, receiver: self, args, rest, isNew }).flatMap((outcome) =>
     outcome.isThrow || outcome.value.kind === 'term'
       ? [outcome]

@@ -1,8 +1,8 @@
 /* Runs the middleware of a route, for the marks that it sets before it calls `next`. */
+import { cell } from '../domain/heap.js';
 import { Site } from '../domain/sites.js';
 import { State } from '../domain/state.js';
 import { isFunction, libraryNameOf, type Value } from '../domain/values.js';
-import { cell } from '../domain/heap.js';
 import type { IrFunction } from '../ir/instructions.js';
 import type { Entry, Machine } from './machine.js';
 import { publish } from './shared-state.js';
@@ -36,7 +36,9 @@ function stateAtNext(m: Machine, middleware: Value, site: Site): State | undefin
   const request = values.term('arguments', [], { site });
   // Koa and Hono pass one context where Express passes a request and a response.
   const isContextual = callee.fn.parameters.length === 2;
-  const args = isContextual ? [request, next] : [request, values.term('parameter 1', [request]), next];
+  const args = isContextual
+    ? [request, next]
+    : [request, values.term('parameter', [request], { name: '1' }), next];
   state.set(called, cell(values.constant(false)));
   const outcomes = m.call(callee, {
     site,

@@ -42,7 +42,7 @@ const isModule = (value: Value | undefined): boolean => value?.kind === 'term' &
 export function spreadWith(m: Machine, state: State, object: HeapObject, name: string): Value | undefined {
   const spreads = spreadsOf(object);
   const exportsName = (module: Value): boolean => {
-    const value = m.force(state, m.values.term(`.${name}`, [module]));
+    const value = m.force(state, m.values.field(module, name));
     return value.kind !== 'term' || !isModule(value.args[0]);
   };
   return (spreads.length > 1 ? spreads.filter(isModule).findLast(exportsName) : undefined) ?? spreads[0];

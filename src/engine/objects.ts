@@ -1,4 +1,5 @@
 /* Reads and writes the properties of objects. */
+import { oncePer } from '../cache/memoize.js';
 import { Status } from '../domain/errors.js';
 import { heapObject, withField, type HeapObject } from '../domain/heap.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
@@ -12,7 +13,6 @@ import {
   type Value,
 } from '../domain/values.js';
 import type { IrFunction } from '../ir/instructions.js';
-import { oncePer } from '../cache/memoize.js';
 import { append, elementsOf, sizeOf } from './collections.js';
 import { errorsIn, mark } from './error-flow.js';
 import { isComputed, loadComputed, nameOf } from './keys.js';
@@ -53,7 +53,7 @@ function loadFromTerm(m: Machine, state: State, object: Term, key: Value, { site
   if (member) return member;
   if (isComputed(name))
     return m.values.term('index', [object, key], { shape: shape?.is === 'list' ? shape.item() : undefined });
-  const field = m.values.term(`.${name}`, [object], {
+  const field = m.values.field(object, name, {
     shape: memberShape(m, shape, name),
     site: isErrorPath(object) ? site : undefined,
   });
@@ -112,7 +112,7 @@ function loadFromList(
   if (list.isExact) return list.items[Number(name)] ?? m.values.undefined;
   return list.isNonEmpty && name === '0'
     ? list.items[0]
-    : m.values.term(`.${name}`, [elementsOf(m, state, address).digest], {
+    : m.values.field(elementsOf(m, state, address).digest, name, {
         shape: memberShape(m, list.shape, name),
       });
 }
@@ -167,7 +167,7 @@ function loadFromObject(
     object.isOpen ||
     (object.prototype !== undefined && (isShared || unknownBase !== undefined || shape?.is === 'client'));
   return mayExist
-    ? m.values.term(`.${name}`, [address], {
+    ? m.values.field(address, name, {
         shape:
           shape ??
           (libraryNameOf(unknownBase) === undefined ? undefined : memberShape(m, shapeOf(unknownBase), name)),
@@ -201,7 +201,7 @@ export function load(
   if (object.kind === 'term') return loadFromTerm(m, state, object, key, position);
   if (object.kind === 'object' || object.kind === 'closure')
     return loadFromObject(m, state, object, key, position);
-  return m.values.term(`.${nameOf(key)}`, [object]);
+  return m.values.field(object, nameOf(key));
 }
 
 /** Continues with each value of a result that may have forked. */

@@ -130,7 +130,7 @@ function typeOf(m: Machine, value: Value): Value {
     : m.values.term('typeof', [value]);
 }
 
-function concatenate(m: Machine, operator: string, args: readonly Value[]): Value {
+function concatenate(m: Machine, operator: '+' | 'template', args: readonly Value[]): Value {
   const texts = args.flatMap((arg) => (arg.kind === 'constant' ? [arg.value] : []));
   const isText = operator === 'template' || texts.every((text) => typeof text === 'string');
   const text = texts.length === args.length && isText ? texts.map(String).join('') : undefined;
@@ -141,7 +141,7 @@ function concatenate(m: Machine, operator: string, args: readonly Value[]): Valu
 function bitwise(m: Machine, operator: '&' | '|', a: Value, b: Value): Value {
   const [left, right] = [numberOf(a), numberOf(b)];
   if (left === undefined || right === undefined)
-    return m.values.term(operator, [a, b], { flags: Flag.Local });
+    return m.values.term('operator', [a, b], { name: operator, flags: Flag.Local });
   return m.values.constant(operator === '&' ? left & right : left | right);
 }
 
@@ -213,7 +213,7 @@ export function evaluate(
     case '|':
       return bitwise(m, operator, a, b);
     default:
-      return values.term(operator, args);
+      return values.term('operator', args, { name: operator });
   }
 }
 

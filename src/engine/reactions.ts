@@ -18,7 +18,7 @@ const interned = oncePer<Machine, [], Map<string, Reaction>>(() => new Map());
 /** The constants in a value, as text. */
 function literalsOf(value: Value, depth: number): string {
   if (value.kind === 'constant') return String(value.value);
-  return value.kind === 'term' && value.op.startsWith('{') && depth > 0
+  return value.kind === 'term' && value.op === 'data' && depth > 0
     ? `(${value.args.map((arg) => literalsOf(arg, depth - 1)).join()})`
     : '';
 }

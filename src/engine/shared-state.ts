@@ -2,13 +2,13 @@
  * State that outlives an entry point. Module top levels and constructors leave it in the shared heap. A location that other functions
  * assign starts unknown if it holds a primitive; if it starts empty, those functions are run to learn what it can hold.
  */
+import { oncePer } from '../cache/memoize.js';
 import { cell, opened, type HeapObject } from '../domain/heap.js';
 import { capturedCells, isTracked, reachable } from '../domain/reachability.js';
 import type { Outcome, State } from '../domain/state.js';
 import { Flag, isNullish, type Shape, type Value } from '../domain/values.js';
 import type { IrFunction, Writer } from '../ir/instructions.js';
-import { oncePer } from '../cache/memoize.js';
-import { type Entry, type Machine } from './machine.js';
+import type { Entry, Machine } from './machine.js';
 
 /** The entry point that has published each object. */
 const publishers = oncePer<Machine, [], Map<Value, Entry | undefined>>(() => new Map());
@@ -127,7 +127,7 @@ export function initialValues(m: Machine, location: SharedLocation): readonly Va
     (initial.kind === 'term' && initial.op === 'either') ||
     (initial.kind === 'object' && m.shared.get(initial)?.kind === 'list');
   if (!isHook && !isReplaceable) return [initial];
-  const unknown = m.values.term(`shared ${field ?? ''}`, [address], { flags: Flag.Shared });
+  const unknown = m.values.term('shared', [address], { name: field ?? '', flags: Flag.Shared });
   if (!isNullish(initial)) return [m.values.typed(unknown, shape)];
   const known = candidates(m);
   let values = known.get(unknown);

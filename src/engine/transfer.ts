@@ -158,7 +158,7 @@ export function transfer(
       }
       return isModelCode(code.at) || m.models.isGlobal(code.name)
         ? values.library(code.name)
-        : values.term(`global ${code.name}`);
+        : values.term('global', [], { name: code.name });
     case 'import':
       return m.import(state, code.specifier, code.name, code.at.file);
     case 'load':

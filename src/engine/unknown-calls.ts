@@ -8,10 +8,19 @@ import { opened } from '../domain/heap.js';
 import { digest, reachable, taintOf } from '../domain/reachability.js';
 import { isWithin, type Site } from '../domain/sites.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
-import { isFunction, isNullish, libraryNameOf, shapeOf, type Shape, type Value } from '../domain/values.js';
+import type { TermOperator } from '../domain/term-operators.js';
+import {
+  isFunction,
+  isNullish,
+  libraryNameOf,
+  shapeOf,
+  type Shape,
+  type TermOptions,
+  type Value,
+} from '../domain/values.js';
 import { isPassedOn } from '../ir/uses.js';
 import { age, caughtErrors, doubt, surface, throwOwnError } from './error-flow.js';
-import { type Invocation, type Machine, type Registration } from './machine.js';
+import type { Invocation, Machine, Registration } from './machine.js';
 import { awaitValue, mayThrow, observe } from './promises.js';
 import { noteEffect } from './reactions.js';
 import { STOPPED } from './second-call.js';
@@ -54,11 +63,11 @@ export function uninterpreted(
   m: Machine,
   callee: Value,
   { state, args, rest }: Invocation,
-  op: string,
-  shape?: Shape,
+  op: TermOperator,
+  options?: TermOptions,
 ): Value {
   const parts = [callee, ...args, ...(rest ? [rest] : [])].map((part) => digest(m.values, state, part));
-  return m.values.term(op, parts, { shape });
+  return m.values.term(op, parts, options);
 }
 
 /** The results of the calls that paths without an error have not followed. */
@@ -69,7 +78,7 @@ export const wasSkipped = (m: Machine, callee: Value, call: Invocation): boolean
   call.state.errors.length > 0 &&
   call.code?.isDiscarded === false &&
   skippedCalls(m).has(
-    uninterpreted(m, callee, call, call.isNew ? 'new' : 'call', resultShape(m, shapeOf(callee))),
+    uninterpreted(m, callee, call, call.isNew ? 'new' : 'call', { shape: resultShape(m, shapeOf(callee)) }),
   );
 
 /** Whether a function may perform an operation, or call one that does. */
@@ -189,7 +198,7 @@ export function callUnknown(m: Machine, callee: Value, call: Invocation, isOpaqu
   const shape = resultShape(m, shapeOf(callee));
   const isFresh = !call.isNew && args.every(({ kind }) => kind === 'constant');
   const runsOperations = call.state.isBusy && wrapsOperation(m, call);
-  const computed = uninterpreted(m, callee, call, call.isNew ? 'new' : 'call', shape);
+  const computed = uninterpreted(m, callee, call, call.isNew ? 'new' : 'call', { shape });
   if (call.state.errors.length === 0) skippedCalls(m).add(computed);
   m.events.calledUnknown(callee, call, false);
   if (call.state.errors.length > 0 && STOPPING.test(libraryNameOf(callee) ?? '')) call.state.marks |= STOPPED;

@@ -95,7 +95,7 @@ function memberOfMember(
   const constant = member?.is === 'error-class' ? own(member.constants, name) : undefined;
   if (constant !== undefined) return values.constant(constant);
   const inner: Shape = { ...shape, name: `${shape.name}.${name}` };
-  return memberOf(inner) && values.term(`.${name}`, [object], { shape: inner });
+  return memberOf(inner) && values.field(object, name, { shape: inner });
 }
 
 /** A member of a client's value; undefined if the profile does not have it. */
@@ -119,7 +119,7 @@ export function memberValue(values: Values, state: State, object: Term, name: st
     return base && values.bound(values.library('promisified'), object, [base]);
   }
   if (member.is !== 'value')
-    return values.term(`.${name}`, [object], {
+    return values.field(object, name, {
       shape: { is: 'member', client: shape.client, type: shape.type, name },
     });
   const session = state.sessionOf(producerOf(values, object));
@@ -127,7 +127,7 @@ export function memberValue(values: Values, state: State, object: Term, name: st
   if (member.role === 'is-ended' && isKnown)
     return values.constant(session.phase === 'committed' || session.phase === 'aborted');
   const part = clientShape(shape.client, member.type);
-  if (part.is !== 'client') return values.term(`.${name}`, [object], { shape: part });
+  if (part.is !== 'client') return values.field(object, name, { shape: part });
   if (typeOf(part.client, part.type).kind !== 'transaction') return partOf(values, object, part);
   // A begin that fails leaves its transaction on the producer.
   if (

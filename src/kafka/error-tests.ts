@@ -1,10 +1,20 @@
 /* Evaluates a condition on an error for each variant that the error can be, and so splits its set of variants. */
+import { ANY_ERROR, TYPE_ERROR } from '../clients/error-shapes.js';
 import { profileOf, type ErrorLayer, type ErrorVariant } from '../clients/index.js';
 import { Reason, withDoubt } from '../domain/doubts.js';
 import { joinChoices, type ErrorRecord } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
-import { fieldNameOf, isErrorPath, libraryNameOf, shapeOf, type Term, type Value } from '../domain/values.js';
+import {
+  fieldNameOf,
+  isErrorPath,
+  libraryNameOf,
+  nameIn,
+  shapeOf,
+  textOf,
+  type Term,
+  type Value,
+} from '../domain/values.js';
 import { categoryOfVariant, type VariantTable } from '../domain/variants.js';
 import type { Split } from '../engine/conditions.js';
 import type { Primitive } from '../ir/instructions.js';
@@ -43,7 +53,7 @@ export function classNameOf(value: Value | undefined): string | undefined {
   if (value?.kind !== 'term') return undefined;
   const member = memberOf(value.shape);
   if (member?.is === 'error-class') return member.name;
-  return fieldNameOf(value) ?? libraryNameOf(value) ?? /^(?:global|import) (.*)/.exec(value.op)?.[1];
+  return fieldNameOf(value) ?? libraryNameOf(value) ?? nameIn(value, 'global') ?? nameIn(value, 'import');
 }
 
 /** An error of unknown code may or may not be of any class that is not Kafka's. */
@@ -58,25 +68,18 @@ const OWN_VARIANT: ErrorVariant = { row: 'unknown', layers: [{ classes: ['Error'
 
 /** What each search gives for a text that does not have the part. */
 const NOT_FOUND: Readonly<Record<string, Primitive>> = {
-  'includes()': false,
-  'startsWith()': false,
-  'endsWith()': false,
-  'indexOf()': -1,
-  'search()': -1,
-  'match()': null,
-  'test()': false,
-  'exec()': null,
+  includes: false,
+  startsWith: false,
+  endsWith: false,
+  indexOf: -1,
+  search: -1,
+  match: null,
+  test: false,
+  exec: null,
 };
 
-/** The operators that make a text of their operands. */
-const TO_TEXT: ReadonlySet<string> = new Set([
-  'template',
-  '+',
-  'toString()',
-  'toLowerCase()',
-  'toUpperCase()',
-  'trim()',
-]);
+/** The methods that make a text of their receiver. */
+const TO_TEXT: ReadonlySet<string> = new Set(['toString', 'toLowerCase', 'toUpperCase', 'trim']);
 
 class Evaluation {
   constructor(
@@ -159,26 +162,26 @@ class Evaluation {
     return layer ? { layer, depth: layers.length } : known(null);
   }
 
-  #textTest(op: string, [subject, argument]: readonly Value[]): Concrete {
+  #regExpTest(regExp: Value | undefined, input: Concrete): Concrete {
+    if (regExp?.kind !== 'term' || nameIn(regExp, 'operator') !== 'regexp' || !input || !('value' in input))
+      return undefined;
+    const [source = '', flags] = regExp.args.map(textOf);
+    // Only alternatives of plain words are run: any other pattern of the user's might not terminate.
+    return /^[\w^$|()?: ]*$/.test(source)
+      ? known(new RegExp(source, flags).test(String(input.value)))
+      : undefined;
+  }
+
+  #textTest(name: string, [subject, argument]: readonly Value[]): Concrete {
     const [searched, pattern] =
-      op === 'test()' || op === 'exec()' ? [argument, subject] : [subject, argument];
-    if (this.of(searched) === TEXT && pattern?.taint === 0) return this.#undecided(NOT_FOUND[op]);
+      name === 'test' || name === 'exec' ? [argument, subject] : [subject, argument];
+    if (this.of(searched) === TEXT && pattern?.taint === 0) return this.#undecided(NOT_FOUND[name]);
+    if (name === 'test') return this.#regExpTest(subject, this.of(argument));
     const [text, part] = [this.of(subject), this.of(argument)].map(primitiveOf);
-    if (op === 'test()') {
-      const [source, flags] =
-        subject?.kind === 'term' && subject.op === 'regexp'
-          ? subject.args.map((arg) => String(primitiveOf(this.of(arg))))
-          : [];
-      const input = this.of(argument);
-      // Only alternatives of plain words are run: any other pattern of the user's might not terminate.
-      return source !== undefined && /^[\w^$|()?: ]*$/.test(source) && input && 'value' in input
-        ? known(new RegExp(source, flags).test(String(part)))
-        : undefined;
-    }
     if (typeof text !== 'string' || typeof part !== 'string') return undefined;
-    if (op === 'includes()') return known(text.includes(part));
-    if (op === 'startsWith()') return known(text.startsWith(part));
-    return op === 'endsWith()' ? known(text.endsWith(part)) : undefined;
+    return name === 'includes' || name === 'startsWith' || name === 'endsWith'
+      ? known(text[name](part))
+      : undefined;
   }
 
   /** A text that is made from the error itself, or from its message. */
@@ -188,64 +191,86 @@ class Evaluation {
     return parts.some((part) => isDescription(this.of(part))) ? TEXT : undefined;
   }
 
-  of(term: Value | undefined): Concrete {
-    if (term?.kind === 'constant') return known(term.value);
-    if (term?.kind !== 'term') return undefined;
-    const { op, args } = term;
+  /** A built-in method, function or operator. */
+  #computed({ name, args }: Term): Concrete {
     const [first, second] = args;
-    if (op.startsWith('.')) return this.#field(this.of(first), op.slice(1));
-    if (Object.hasOwn(NOT_FOUND, op)) return this.#textTest(op, args);
-    if (TO_TEXT.has(op)) return this.#textOf(args);
+    if (Object.hasOwn(NOT_FOUND, name)) return this.#textTest(name, args);
+    if (TO_TEXT.has(name)) return this.#textOf(args);
+    if (name === 'findBy') return this.#findBy(args.map((arg) => this.of(arg)));
+    if (name === 'in') {
+      const key = String(primitiveOf(this.of(first)));
+      const field = this.#field(this.of(second), key);
+      return this.#mayHave(key)
+        ? undefined
+        : known(!field || !('value' in field) || field.value !== undefined);
+    }
+    const operand = name === 'String' ? this.of(second) : undefined;
+    return operand && ('value' in operand ? known(String(operand.value)) : this.#textOf([second]));
+  }
+
+  /** Whether the error has no known shape, and so may pass a guard that tells the client's errors by their `code`. */
+  #mayHave(field: string | undefined): boolean {
+    const [layer] = this.variant.layers;
+    return field === 'code' && (layer === ANY_ERROR || layer === TYPE_ERROR);
+  }
+
+  #unary({ op, args: [first, second] }: Term): Concrete {
+    const operand = this.of(first);
+    if (!operand) return undefined;
+    if (op === '!') return known(!isTruthy(operand));
+    if (op === 'nullish') return known('value' in operand && (operand.value ?? null) === null);
+    if (op === 'typeof')
+      return this.#mayHave(nameIn(first, 'field'))
+        ? undefined
+        : known('value' in operand ? typeof operand.value : operand === TEXT ? 'string' : 'object');
+    const member = memberOf(shapeOf(second));
+    return member?.is === 'error-predicate'
+      ? known('layer' in operand && member.classes.some((name) => operand.layer.classes.includes(name)))
+      : undefined;
+  }
+
+  #isLess([left, right]: readonly Value[]): Concrete {
+    const difference = Number(primitiveOf(this.of(left))) - Number(primitiveOf(this.of(right)));
+    // `a >= b` is lowered to `!(a < b)`, which does not hold for a field that is missing.
+    return Number.isNaN(difference) ? undefined : known(difference < 0);
+  }
+
+  #isAny(tests: readonly Value[]): Concrete {
+    const answers = tests.map((test) => isTruthy(this.of(test)));
+    return answers.includes(true) ? known(true) : answers.includes(undefined) ? undefined : known(false);
+  }
+
+  of(term: Value | undefined): Concrete {
+    if (term?.kind !== 'term') return term?.kind === 'constant' ? known(term.value) : undefined;
+    const { op, args } = term;
     switch (op) {
       case 'error':
         return term.taint === this.bit ? { layer: this.variant.layers[0], depth: 0 } : undefined;
+      case 'field':
+        return this.#field(this.of(args[0]), term.name);
       case 'missing':
       case 'throws':
         return known(op);
-      case '!': {
-        const operand = isTruthy(this.of(first));
-        return operand === undefined ? undefined : known(!operand);
-      }
-      case 'nullish': {
-        const operand = this.of(first);
-        return operand && known('value' in operand && (operand.value ?? null) === null);
-      }
-      case 'typeof': {
-        const operand = this.of(first);
-        return (
-          operand && known('value' in operand ? typeof operand.value : operand === TEXT ? 'string' : 'object')
-        );
-      }
+      case '+':
+      case 'template':
+        return this.#textOf(args);
+      case 'method':
+      case 'built-in':
+      case 'operator':
+        return this.#computed(term);
+      case '!':
+      case 'nullish':
+      case 'typeof':
+      case 'predicate':
+        return this.#unary(term);
       case '===':
-        return this.#equals(first, second);
-      case '<': {
-        const [left, right] = [this.of(first), this.of(second)];
-        const difference = Number(primitiveOf(left)) - Number(primitiveOf(right));
-        // `a >= b` is lowered to `!(a < b)`, which does not hold for a field that is missing.
-        return Number.isNaN(difference) ? undefined : known(difference < 0);
-      }
-      case 'in': {
-        const field = this.#field(this.of(second), String(primitiveOf(this.of(first))));
-        return known(!field || !('value' in field) || field.value !== undefined);
-      }
+        return this.#equals(args[0], args[1]);
+      case '<':
+        return this.#isLess(args);
       case 'instanceof':
-        return this.#isInstance(this.of(first), second);
-      case 'any': {
-        const answers = args.map((arg) => isTruthy(this.of(arg)));
-        return answers.includes(true) ? known(true) : answers.includes(undefined) ? undefined : known(false);
-      }
-      case 'predicate': {
-        const [subject, member] = [this.of(first), memberOf(shapeOf(second))];
-        return subject && member?.is === 'error-predicate'
-          ? known('layer' in subject && member.classes.some((name) => subject.layer.classes.includes(name)))
-          : undefined;
-      }
-      case 'findBy()':
-        return this.#findBy(args.map((arg) => this.of(arg)));
-      case 'String': {
-        const operand = this.of(second);
-        return operand && 'value' in operand ? known(String(operand.value)) : this.#textOf([second]);
-      }
+        return this.#isInstance(this.of(args[0]), args[1]);
+      case 'any':
+        return this.#isAny(args);
       default:
         return undefined;
     }

@@ -6,7 +6,7 @@ import type { Site } from '../domain/sites.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
 import { fieldNameOf, isFunction, shapeOf, type Shape, type Term, type Value } from '../domain/values.js';
 import type { Split } from '../engine/conditions.js';
-import { type EngineEvents, type Exit, type Host, type Invocation, type Machine } from '../engine/machine.js';
+import type { EngineEvents, Exit, Host, Invocation, Machine } from '../engine/machine.js';
 import { awaitedShape } from '../engine/shapes.js';
 import { callUnknown } from '../engine/unknown-calls.js';
 import type { Settings } from '../settings.js';
@@ -88,7 +88,7 @@ export class KafkaHost implements Host {
     const member = memberValue(values, state, object, name);
     if (member || shape?.is !== 'client') return member;
     // Whatever else a client has is a library's, except for the data that it delivers.
-    return values.term(`.${name}`, [object], {
+    return values.field(object, name, {
       shape:
         kindOf(object) === 'other'
           ? undefined
@@ -140,7 +140,7 @@ export class KafkaHost implements Host {
       if (callback) m.expose(call.state, callback, { kind: 'callback', shapes: [given] });
       return callUnknown(
         m,
-        m.values.term('wrapper'),
+        m.values.term('unknown', [], { name: 'wrapper' }),
         { ...call, args: call.args.filter((arg) => arg !== callback) },
         true,
       );
@@ -154,7 +154,7 @@ export class KafkaHost implements Host {
             return one?.is === 'client' && one.type === 'producer' && !one.isInTransaction;
           })
         : [];
-    const receiver = m.values.term(`.${producers.length === 1 ? (producers[0]?.[0] ?? '') : ''}`, [owner], {
+    const receiver = m.values.field(owner, producers.length === 1 ? (producers[0]?.[0] ?? '') : '', {
       shape: clientShape(given.client, 'producer'),
     });
     const returns = profileOf(given.client).behaviour.operationsOn === 'handle' ? given.type : 'this';
@@ -179,7 +179,7 @@ export class KafkaHost implements Host {
   #callForeign(callee: Term, call: Invocation): Outcome[] | undefined {
     const { m } = this;
     const name = fieldNameOf(callee) ?? call.code?.path.at(-1) ?? '';
-    const receiver = callee.op.startsWith('.') ? callee.args[0] : call.receiver;
+    const receiver = callee.op === 'field' ? callee.args[0] : call.receiver;
     const shape = shapeOf(receiver);
     if (receiver?.kind !== 'term' || shape?.is !== 'client') return undefined;
     const type = kindOf(receiver) === 'consumer' && name.includes('Transaction') ? 'transaction' : shape.type;
@@ -212,7 +212,7 @@ export class KafkaHost implements Host {
     if (shape?.is === 'function' && shape.role) return this.#callWrapper(callee, shape, invocation);
     const byDefault =
       shape?.is === 'object' && callee.op === 'resource' ? shape.fields.get('default')?.() : undefined;
-    if (byDefault) return this.m.call(values.term('.default', [callee], { shape: byDefault }), invocation);
+    if (byDefault) return this.m.call(values.field(callee, 'default', { shape: byDefault }), invocation);
     const member = memberOf(shape);
     if (!member || shape?.is !== 'member' || receiver?.kind !== 'term')
       return this.#callForeign(callee, invocation) ?? this.#callInferred(callee, invocation);

@@ -4,7 +4,7 @@
  */
 import type { ClientId } from '../clients/index.js';
 import { digest } from '../domain/reachability.js';
-import { fieldNameOf, isFunction, type Shape, type Term, type Value } from '../domain/values.js';
+import { fieldNameOf, isFunction, nameIn, type Shape, type Term, type Value } from '../domain/values.js';
 import type { Invocation, Machine } from '../engine/machine.js';
 import { awaitedShape, resultShape } from '../engine/shapes.js';
 import type { Location } from '../ir/instructions.js';
@@ -46,7 +46,7 @@ interface Usage {
 function hasFields(value: Value, names: readonly string[]): boolean {
   if (value.kind !== 'term') return false;
   if (value.op === 'call' || value.op === 'typed') return value.args.some((arg) => hasFields(arg, names));
-  const fields = value.op.startsWith('{') ? value.op.slice(1, -1).split(',') : [];
+  const fields = nameIn(value, 'data')?.split(',') ?? [];
   return names.every((name) => fields.includes(name));
 }
 

@@ -104,7 +104,7 @@ export function reportFailedDelivery(
   const state = invocation.state.fork();
   const table = variantTable(client, 'send', 'callback');
   const bit = bitOf(table);
-  const report = m.values.term('report', [], { site });
+  const report = m.values.term('result', [], { site });
   const error = m.values.term('error', [], { taint: bit });
   const call = { site, table, producer, begin: undefined };
   const payloads = [m.values.term('payload', [report])];

@@ -4,11 +4,12 @@ import { has, hasAged, newStatus, Status, type ErrorRecord, type Fault } from '.
 import { digest } from '../domain/reachability.js';
 import { isRecursion, isWithin } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
+import type { TermOperator } from '../domain/term-operators.js';
 import { Flag, hasFlag, rootsOf, union, type Term, type Value, type Values } from '../domain/values.js';
 import { caughtErrors, mark } from '../engine/error-flow.js';
 import type { Machine } from '../engine/machine.js';
 import { isModelCode } from '../modules/project.js';
-import { type Observer, type OperationEvent } from './events.js';
+import type { Observer, OperationEvent } from './events.js';
 
 type Send = Pick<OperationEvent, 'm' | 'payload' | 'site'>;
 
@@ -55,8 +56,8 @@ const readingsIn = oncePer((value: Value): readonly Term[] => {
 /** A value without the places at which it has read the clock: a record with another timestamp is the same record. */
 const timeless = oncePer((value: Value, values: Values): Value => {
   if (value.kind !== 'term' || readingsIn(value).length === 0 || value.roots.includes(value)) return value;
-  return values.term(
-    value.op,
+  return values.reapplied(
+    value,
     value.args.map((arg) => timeless(arg, values)),
   );
 });
@@ -80,8 +81,8 @@ export function inputsOf(m: Machine, value: Value, known = new Map<Value, Value>
   if (promise?.kind === 'term' && !promise.roots.includes(promise)) inputs = inputsOf(m, promise, known);
   else if (value.roots.includes(value)) inputs = value;
   else
-    inputs = m.values.term(
-      value.op,
+    inputs = m.values.reapplied(
+      value,
       value.args.map((arg) => inputsOf(m, arg, known)),
     );
   known.set(value, inputs);
@@ -139,14 +140,12 @@ const leavesOf = (value: Value): readonly Value[] =>
     ? value.args.flatMap(leavesOf)
     : [value];
 
+const PARTS: ReadonlySet<TermOperator> = new Set(['element', 'index', 'part', 'typed', 'field']);
+
 /** Whether a value is one of `leaves`, or an element or a field of one. */
 function isPartOf(value: Value | undefined, leaves: readonly Value[]): boolean {
   if (value && leaves.includes(value)) return true;
-  return (
-    value?.kind === 'term' &&
-    /^(?:element|index|part|typed|\.)/.test(value.op) &&
-    isPartOf(value.args[0], leaves)
-  );
+  return value?.kind === 'term' && PARTS.has(value.op) && isPartOf(value.args[0], leaves);
 }
 
 /** Whether another attempt, or a send in the handler, has computed its records again from the same inputs, as with an awaited encoder. */

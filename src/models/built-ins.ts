@@ -4,8 +4,8 @@ import { returning } from '../domain/state.js';
 import { Flag, isErrorPath, libraryNameOf, type Value } from '../domain/values.js';
 import { allocate, elementsOf, entriesOf, listOf } from '../engine/collections.js';
 import { age, throwOwnError } from '../engine/error-flow.js';
-import type { Invocation, Machine, Native } from '../engine/machine.js';
 import { nameOf } from '../engine/keys.js';
+import type { Invocation, Machine, Native } from '../engine/machine.js';
 import { store } from '../engine/objects.js';
 import { negate } from '../engine/operators.js';
 import { mayThrow } from '../engine/promises.js';
@@ -39,7 +39,8 @@ const pureFunction = (name: string): Native =>
         ? call.receiver
         : m.values.undefined,
       call,
-      name,
+      'built-in',
+      { name },
     ),
   );
 
@@ -59,7 +60,7 @@ const errorConstructor = (name: string): Native =>
     // The wrappers that one function makes for the same error share an address, so that their paths can be joined.
     const wrapper =
       parts.cause?.kind === 'term' && parts.cause.op === 'error'
-        ? frame?.site.child(m.values.term(name, [parts.cause]), site.at)
+        ? frame?.site.child(m.values.term('new', [parts.cause], { name }), site.at)
         : undefined;
     return allocate(
       m,
@@ -101,24 +102,20 @@ const objectValues = computing((m, call, source) => {
   const object = call.state.get(source);
   return object?.kind === 'record'
     ? allocate(m, call.state, call.site, valuesOf(object))
-    : uninterpreted(
-        m,
-        source,
-        call,
-        'part',
-        source.kind === 'term' && source.shape?.is === 'list' ? source.shape : undefined,
-      );
+    : uninterpreted(m, source, call, 'part', {
+        shape: source.kind === 'term' && source.shape?.is === 'list' ? source.shape : undefined,
+      });
 });
 
 const objectEntries = computing((m, call, source) => {
   const object = call.state.get(source);
   return object?.kind === 'record' && source.kind === 'object'
     ? allocate(m, call.state, call.site, entriesOf(m, call.state, source, object))
-    : uninterpreted(m, source, call, 'entries');
+    : uninterpreted(m, source, call, 'built-in', { name: 'Object.entries' });
 });
 
 const parse: Native = (m, call) => [
-  returning(call.state, uninterpreted(m, m.values.undefined, call, 'JSON.parse')),
+  returning(call.state, uninterpreted(m, m.values.undefined, call, 'built-in', { name: 'JSON.parse' })),
   ...(mayThrow(m, call.state, call) ? [throwOwnError(m, call.state.fork(), call.site)] : []),
 ];
 
@@ -153,7 +150,7 @@ const NATIVES: ReadonlyMap<string, Native> = new Map([
     'Array.isArray',
     computing((m, call, value) =>
       value.kind === 'term' && (!isErrorPath(value) || value.op !== 'error')
-        ? uninterpreted(m, value, call, 'isArray')
+        ? uninterpreted(m, value, call, 'built-in', { name: 'Array.isArray' })
         : m.values.constant(call.state.get(value)?.kind === 'list'),
     ),
   ],

@@ -27,7 +27,7 @@ const method =
 export const pure: Native = (m, call) => {
   const { state, receiver, args, method: name = '' } = call;
   const resolved = { ...call, args: args.map((arg) => (receiver.taint === 0 ? arg : m.force(state, arg))) };
-  const result = uninterpreted(m, receiver, resolved, `${name}()`);
+  const result = uninterpreted(m, receiver, resolved, 'method', { name });
   if (result.kind === 'term' && isErrorPath(receiver)) m.events.tested(state, result, call.site, false);
   return [returning(state, result)];
 };
@@ -147,7 +147,8 @@ const includes = method((m, call, list) => {
     args: [value = m.values.undefined],
   } = call;
   if (list.items.includes(value) && list.isExact) return m.values.constant(true);
-  if (!list.isExact || list.isOpen) return uninterpreted(m, call.receiver, call, 'includes()');
+  if (!list.isExact || list.isOpen)
+    return uninterpreted(m, call.receiver, call, 'method', { name: 'includes' });
   if (
     list.items.every(({ kind }) => kind === 'constant') &&
     (value.kind === 'constant' || list.items.length === 0)
@@ -194,7 +195,7 @@ const hasKey = method((m, call, map) => {
         equals(m, key, m.values.constant(/^-?\d+$/.test(name) ? Number(name) : name)),
       ),
     );
-  return m.values.term('has()', [call.receiver, key]);
+  return m.values.term('method', [call.receiver, key], { name: 'has' });
 });
 
 const set = method((m, call, map) => {
@@ -234,13 +235,9 @@ const part =
   (isElement: boolean): Native =>
   (m, call) => {
     const shape = shapeOf(call.receiver);
-    const result = uninterpreted(
-      m,
-      call.receiver,
-      call,
-      isElement ? 'index' : 'part',
-      isElement ? itemShape(m, shape) : shape,
-    );
+    const result = uninterpreted(m, call.receiver, call, isElement ? 'index' : 'part', {
+      shape: isElement ? itemShape(m, shape) : shape,
+    });
     return [returning(call.state, result)];
   };
 

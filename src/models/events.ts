@@ -1,7 +1,7 @@
 /* Timers and event emitters. */
 import { reachable } from '../domain/reachability.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
-import { isFunction, libraryNameOf, textOf, type Value } from '../domain/values.js';
+import { isFunction, libraryNameOf, nameIn, textOf, type Value } from '../domain/values.js';
 import type { EntryKind } from '../engine/entry-kinds.js';
 import { caughtErrors } from '../engine/error-flow.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
@@ -71,7 +71,7 @@ const LONGEST_TRANSACTION = 60_000;
 /** A number or a product of numbers, as in `5 * 60 * 1000`; otherwise NaN. */
 function durationOf(value: Value | undefined): number {
   if (value?.kind === 'constant') return Number(value.value);
-  return value?.kind === 'term' && value.op === '*'
+  return value?.kind === 'term' && nameIn(value, 'operator') === '*'
     ? durationOf(value.args[0]) * durationOf(value.args[1])
     : NaN;
 }
@@ -99,7 +99,12 @@ const clearInterval: Native = (m, { state }) => {
 
 /** The listeners of an event are unknown code. */
 const emit: Native = (m, call) =>
-  callUnknown(m, m.values.term('listeners'), { ...call, receiver: m.values.undefined }, true);
+  callUnknown(
+    m,
+    m.values.term('unknown', [], { name: 'listeners' }),
+    { ...call, receiver: m.values.undefined },
+    true,
+  );
 
 /** The events that the streams, sockets and servers of Node.js emit once. */
 const SINGLE_EVENTS: ReadonlySet<string | undefined> = new Set([

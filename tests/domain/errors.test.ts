@@ -15,7 +15,7 @@ import { newSite } from './new-site.js';
 const [site, test] = [newSite(), newSite()];
 const yes = withDoubt(undefined, test, Reason.ErrorTest, true);
 const no = withDoubt(undefined, test, Reason.ErrorTest, false);
-const RAISED = newError(OWN_ERROR, new Values().term('producer'), {
+const RAISED = newError(OWN_ERROR, new Values().term('global', [], { name: 'producer' }), {
   site,
   call: undefined,
   begin: undefined,

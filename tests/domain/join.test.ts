@@ -10,7 +10,7 @@ import { newSite } from './new-site.js';
 
 const values = new Values();
 const site = newSite();
-const producer = values.term('producer');
+const producer = values.term('global', [], { name: 'producer' });
 
 function stateWith(registers: Value[], session?: Partial<Session>): State {
   const state = new State(new Map());
@@ -31,7 +31,12 @@ const numbered = (count: number, session?: Partial<Session>): State[] =>
 
 describe('StateSet', () => {
   it('joins states that differ in unknown values or dead registers', () => {
-    expect(setOf(stateWith([values.term('a')]), stateWith([values.term('b')])).size).toBe(1);
+    expect(
+      setOf(
+        stateWith([values.term('global', [], { name: 'a' })]),
+        stateWith([values.term('global', [], { name: 'b' })]),
+      ).size,
+    ).toBe(1);
     expect(setOf(...[1, 2].map((n) => stateWith([producer, values.constant(n)]))).size).toBe(1);
   });
 
@@ -45,13 +50,17 @@ describe('StateSet', () => {
   });
 
   it('never gives up a value that depends on an error', () => {
-    const states = Array.from('abcdefgh', (name) => stateWith([values.term(name, [], { taint: 2 })]));
+    const states = Array.from('abcdefgh', (name) =>
+      stateWith([values.term('global', [], { name, taint: 2 })]),
+    );
 
     expect(setOf(...states).size).toBe(8);
   });
 
   it('gives up an exception that no transaction has seen, once many paths have one', () => {
-    const states = Array.from('abcdefgh', (name) => stateWith([values.term(name, [], { taint: OWN_ERROR })]));
+    const states = Array.from('abcdefgh', (name) =>
+      stateWith([values.term('global', [], { name, taint: OWN_ERROR })]),
+    );
 
     expect(setOf(...states.slice(0, 4)).size).toBe(4);
     expect(setOf(...states).size).toBe(4);
@@ -65,9 +74,9 @@ describe('StateSet', () => {
   });
 
   it('hands a state out again only if it has grown', () => {
-    const set = setOf(stateWith([values.term('a')]));
+    const set = setOf(stateWith([values.term('global', [], { name: 'a' })]));
     const countAfter = (name: string): number => {
-      set.add(stateWith([values.term(name)]));
+      set.add(stateWith([values.term('global', [], { name })]));
       return set.take().length;
     };
 
@@ -78,8 +87,8 @@ describe('StateSet', () => {
     const states = [true, false].map((holds) =>
       Object.assign(stateWith([]), {
         facts: [
-          { term: values.term('both'), holds: true, site },
-          { term: values.term('one'), holds, site },
+          { term: values.term('global', [], { name: 'both' }), holds: true, site },
+          { term: values.term('global', [], { name: 'one' }), holds, site },
         ],
         marks: holds ? 0b01 : 0b10,
       }),
@@ -104,7 +113,7 @@ describe('StateSet', () => {
 
   it('joins two lists into one that may have the elements of either', () => {
     const address = values.ref(site);
-    const items = [values.term('a'), values.term('b')];
+    const items = [values.term('global', [], { name: 'a' }), values.term('global', [], { name: 'b' })];
     const states = items.map((item) => {
       const state = stateWith([address]);
       state.set(address, heapObject('list', { items: [item] }));

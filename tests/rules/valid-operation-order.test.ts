@@ -183,7 +183,13 @@ export async function place(record) {
 }`,
   });
 
-  expect(project.messages('orders.js')).toMatchObject([{ line: 5, ...ended('send', 4) }]);
+  expect(project.messages('orders.js')).toMatchObject([
+    {
+      line: 5,
+      message:
+        '`send()` is called on a transaction that ended at kafka.js:3. Call it before the end, or begin a new transaction.',
+    },
+  ]);
 });
 
 new RuleTester().run('valid-operation-order with callbacks', validOperationOrder, {

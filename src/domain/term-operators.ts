@@ -1,0 +1,38 @@
+/* The operators of symbolic values. */
+
+/** These take a {@link Term.name}. */
+type NamedOperator =
+  /** A property of the first argument. */
+  | 'field'
+  | 'parameter'
+  | 'import'
+  | 'global'
+  /** A location that other entry points assign. */
+  | 'shared'
+  /** The different values that joined states have in one slot. */
+  | 'join'
+  /** The digest of an object, named by its keys, or of a closure. */
+  | 'data'
+  | 'function'
+  /** A built-in method or function, or an operator of the language, that only computes. */
+  | 'method'
+  | 'built-in'
+  | 'operator';
+
+type Test = '!' | '===' | '<' | 'nullish' | 'instanceof' | 'any' | 'predicate';
+
+type Computation = '+' | 'template' | 'typeof' | 'counter' | 'typed' | 'holding' | 'either' | 'deep';
+
+type Source = 'unknown' | 'unread' | 'arguments' | 'this' | 'volatile' | 'module' | 'library' | 'error';
+
+type CallResult = 'call' | 'new' | 'result' | 'logged' | 'await' | 'resolved';
+
+type CollectionPart =
+  'element' | 'index' | 'entry' | 'key' | 'part' | 'taken' | 'size' | 'position' | 'advanced';
+
+/** `missing`, `absent` and `throws` stand for a constant that a client lacks, a table that it lacks, and an entry of such a table. */
+type ClientValue =
+  'resource' | 'owned' | 'consumed' | 'content' | 'payload' | 'missing' | 'absent' | 'throws';
+
+export type TermOperator =
+  NamedOperator | Test | Computation | Source | CallResult | CollectionPart | ClientValue;
