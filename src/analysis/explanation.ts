@@ -1,6 +1,7 @@
 /* What the `explain` command prints, as read-only data. */
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { ClientId } from '../clients/index.js';
+import type { PathEnd } from '../engine/machine.js';
 import type { Operation } from '../taxonomy/index.js';
 import type { Finding } from './result.js';
 import type { UnseenReason } from './trace-result.js';
@@ -13,6 +14,7 @@ export interface FileLine {
 
 export type StopReason =
   | UnseenReason
+  | PathEnd
   /** It is passed to unknown code. */
   | 'passed'
   /** It is passed to a function that counts as reporting it. */
@@ -26,7 +28,13 @@ export type StopReason =
   /** A callback or a listener may end the transaction. */
   | 'held'
   /** The entry point ends without an error, and the transaction is still open. */
-  | 'outlives';
+  | 'outlives'
+  /** The producer is unusable at the end of an entry point that is not known to be called again. */
+  | 'unknown-callers'
+  /** The entry point is called again, but is not seen to get the same producer. */
+  | 'lost-producer'
+  /** The error of an abort is dropped while another error is handled. */
+  | 'clean-up';
 
 /** The transaction, the error of an operation, or an error of the application's own. */
 export type StopSubject = 'transaction' | Operation | 'own';
@@ -44,7 +52,7 @@ export interface Stop {
 export type ClientEvidence =
   | { readonly kind: 'created'; readonly at: FileLine }
   | { readonly kind: 'setting'; readonly key: string }
-  | { readonly kind: 'declared' | 'declared-or-setting' | 'inferred' };
+  | { readonly kind: 'declared' | 'declared-or-setting' | 'inferred' | 'runner' };
 
 export interface ExplainedTransaction {
   readonly client: ClientId;

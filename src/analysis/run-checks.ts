@@ -16,10 +16,10 @@ import type { Observer } from '../kafka/events.js';
 import { KafkaHost } from '../kafka/host.js';
 import type { Assumptions } from '../kafka/inference.js';
 import { requeues } from '../kafka/records.js';
-import type { Settings } from '../settings.js';
 import { modelsFor } from '../models/index.js';
 import type { Parser } from '../modules/parse.js';
 import { Project } from '../modules/project.js';
+import type { Settings } from '../settings.js';
 import { producerFates, type FateRecord } from './producer-fates.js';
 
 export interface Environment {
@@ -79,9 +79,7 @@ function runOnce(
     if (known.length < 8 && !known.some((one) => one.callee === callee))
       resolutions.set(at, [...known, { callee, kind }]);
   };
-  /** A run that has passed over imports is repeated with them if it infers a client. */
-  const isSuperseded = (): boolean => project.hasSkipped && (host?.inference.assumptions.size ?? 0) > 0;
-  const coverage = new Coverage(module.main, (at) => isSkipped?.(at) === true || isSuperseded());
+  const coverage = new Coverage(module.main, isSkipped);
   const fates: FateRecord[] = [];
   let host: KafkaHost | undefined;
   let observer: Required<Observer> | undefined;
@@ -135,13 +133,10 @@ const NEED_EXACT_CLIENT: ReadonlySet<Report['kind']> = new Set([
 
 export function runChecks(module: IrModule, environment: Environment, further?: Check): Run {
   const budget = new Budget(module);
-  const quick = runOnce(module, { ...environment, budget }, further, new Map());
-  if (quick.inferred.size === 0) return quick;
-  // An origin is unknown only if no import tells it, including those that lead to no client.
-  const thorough = { ...environment, budget, followsAll: true };
-  const first = quick.project.hasSkipped ? runOnce(module, thorough, further, new Map()) : quick;
+  const first = runOnce(module, { ...environment, budget }, further, new Map());
   if (first.inferred.size === 0) return first;
-  const second = runOnce(module, thorough, further, first.inferred);
+  // An origin is unknown only if no import tells it, including those that lead to no client.
+  const second = runOnce(module, { ...environment, budget, followsAll: true }, further, first.inferred);
   const clients = new Set(
     [...first.inferred.values()].flatMap((shape) => (shape.is === 'client' ? [shape.client] : [])),
   );

@@ -1,12 +1,16 @@
 /* Records where the analysis stops following an error or a transaction. Escapes are noted when they happen, doubts and reactions where paths end. */
-import type { CheckContext } from '../checks/check.js';
+import { certainFaults, type CheckContext } from '../checks/check.js';
 import { nestingOf, Reason } from '../domain/doubts.js';
-import type { ErrorRecord, Fault, OperationCall } from '../domain/errors.js';
+import { has, Status, type ErrorRecord, type Fault, type OperationCall } from '../domain/errors.js';
 import { isActive, type Session } from '../domain/sessions.js';
 import type { Site } from '../domain/sites.js';
 import type { Value } from '../domain/values.js';
+import { traitsOf } from '../engine/entry-kinds.js';
 import { errorsIn } from '../engine/error-flow.js';
+import { isArgument } from '../engine/invoke.js';
+import type { Exit } from '../engine/machine.js';
 import { reactionsTo } from '../engine/reactions.js';
+import { lastingVariants } from '../kafka/effects.js';
 import type { Observer } from '../kafka/events.js';
 import { relationOf } from '../kafka/transitions.js';
 import { DOUBT_REASONS } from './doubt-reasons.js';
@@ -63,7 +67,19 @@ export function recordStops(
   };
   const end = (error: ErrorRecord, isThrown: boolean): void => {
     noteDoubts(error);
-    if (!isThrown) for (const fault of error.faults) if (fault.reactions.length > 0) dropped.add(fault);
+    for (const fault of isThrown ? [] : error.faults) {
+      if (fault.reactions.length > 0) dropped.add(fault);
+      if (has(error, Status.Returned)) stopError(fault, fault.handler ?? fault.site, 'result');
+    }
+  };
+  /** The faults that leave their producer unusable at the end of an entry point that runs again, until the next call is seen to begin. */
+  const kept = new Map<Site, Fault>();
+  const seenAgain = new Set<Site>();
+  const noteKept = (error: ErrorRecord, { entry, kind }: Exit): void => {
+    if (!error.table || has(error, Status.Recovered) || entry.kind === 'module' || kind === 'exit') return;
+    for (const fault of certainFaults(error, lastingVariants(error.table)))
+      if (traitsOf(entry).repeats) kept.set(fault.site, fault);
+      else if (fault.begin) stopError(fault, fault.begin, 'unknown-callers');
   };
   return {
     created: ({ created, site }) => creations.set(created, site),
@@ -94,12 +110,28 @@ export function recordStops(
           for (const fault of error.faults) stopError(fault, site, 'same-records');
       }
     },
-    abandoned(_state, error) {
-      end(error, false);
+    ended(state, site, reason) {
+      for (const { faults } of state.errors) for (const fault of faults) stopError(fault, site, reason);
+      for (const session of state.sessions.filter(isActive)) stopTransaction(session, site, reason);
     },
-    exit({ state, kind, value }) {
+    nextCall({ producer }, errors) {
+      const isKnown = producer.kind === 'term' && producer.op === 'resource';
+      for (const error of errors)
+        if (isKnown || (error.producer === producer && !isArgument(producer)))
+          for (const { site } of error.faults) seenAgain.add(site);
+    },
+    abandoned(_state, error, errors) {
+      end(error, false);
+      if (error.table?.operation === 'abort' && errors.length > 1)
+        for (const fault of error.faults) stopError(fault, fault.site, 'clean-up');
+    },
+    exit(exit) {
+      const { state, kind, value } = exit;
       const thrown = kind === 'throw' ? errorsIn(m, state, [value], 'all') : 0;
-      for (const error of state.errors) end(error, (thrown & error.bit) !== 0);
+      for (const error of state.errors) {
+        end(error, (thrown & error.bit) !== 0);
+        noteKept(error, exit);
+      }
       for (const session of state.sessions.filter(isActive)) {
         for (const { site, reason } of nestingOf(session.doubt))
           stopTransaction(session, site, DOUBT_REASONS[reason]);
@@ -109,6 +141,8 @@ export function recordStops(
       }
     },
     finish() {
+      for (const [site, fault] of kept)
+        if (!seenAgain.has(site)) stopError(fault, fault.begin ?? site, 'lost-producer');
       for (const fault of dropped)
         for (const { kind, site } of reactionsTo(m, fault))
           // The result of an entry point has no place of its own.

@@ -5,6 +5,7 @@
  * failed, only the abort's own error is traced: the error that led to it is traced on the path where the abort succeeds.
  */
 import type { Check } from '../checks/check.js';
+import { userSite } from '../checks/places.js';
 import type { ClientId } from '../clients/index.js';
 import type { Doubt } from '../domain/doubts.js';
 import { has, Status, type ErrorRecord, type Fault, type MapStep } from '../domain/errors.js';
@@ -19,7 +20,6 @@ import type { Observer, OperationEvent } from '../kafka/events.js';
 import { isOnProducer, relationOf } from '../kafka/transitions.js';
 import { isModelCode } from '../modules/project.js';
 import type { Operation } from '../taxonomy/index.js';
-import { userSite } from '../checks/places.js';
 import type { StepKind, UnseenReason } from './trace-result.js';
 
 /** `throws` only gives a later `surfaces` its place. */
@@ -149,7 +149,8 @@ export class TraceRecorder {
         this.#step(state, site, (error) => (has(error, Status.Caught) ? 'exits' : undefined));
     },
     // The handler fails with a ReferenceError, and the engine ends the path.
-    outOfScope: (state, site) => {
+    ended: (state, site, reason) => {
+      if (reason !== 'out-of-scope') return;
       const end: Steps = [['replaced', site]];
       for (const error of state.errors)
         this.#end(state, error, () => (state.sessions.some(isOpen) ? [...end, ['left-open', site]] : end));

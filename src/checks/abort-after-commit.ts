@@ -1,27 +1,18 @@
 /* An abort follows a commit that has succeeded or is in doubt. It is excused if every path then rethrows the error and gives up the producer. */
-import { profileOf } from '../clients/index.js';
-import { has, Status, variantsOf, type ErrorRecord } from '../domain/errors.js';
+import type { ErrorRecord } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
-import { inDoubtVariants, timeOuts } from '../kafka/effects.js';
+import { inDoubtVariants } from '../kafka/effects.js';
 import { relationOf } from '../kafka/transitions.js';
 import { certainFaults, reportFault, type Check } from './check.js';
-import { surfacedAtExit } from './exits.js';
+import { CleanUpAborts } from './clean-up-aborts.js';
 import { callFrom } from './places.js';
 
-/** A client whose errors do not say that they are abortable needs the abort after any error of a commit but a time-out. */
-function needsAbort(error: ErrorRecord): boolean {
-  if (!error.table) return false;
-  const { alwaysFalse, ongoingAfterFailedCommit } = profileOf(error.table.client).behaviour;
-  return (
-    ongoingAfterFailedCommit &&
-    alwaysFalse.includes('abortable') &&
-    !(variantsOf(error) & timeOuts(error.table))
-  );
-}
+const isAfterCommit = ({ table, faults }: ErrorRecord): boolean =>
+  table ? table.operation === 'commit' : faults.some(({ commit }) => commit);
 
 export const abortAfterCommit: Check = (context) => {
   const reports: { readonly abort: Site; readonly report: () => void }[] = [];
-  const isExcused = new Map<Site, boolean>();
+  const cleanUps = new CleanUpAborts();
   return {
     operation(event) {
       const { state, site, operation, session, client } = event;
@@ -62,21 +53,10 @@ export const abortAfterCommit: Check = (context) => {
       }
     },
     exit(exit) {
-      const surfaced = surfacedAtExit(context.m, exit);
-      for (const error of exit.state.errors) {
-        const isAfterCommit = error.table
-          ? error.table.operation === 'commit'
-          : error.faults.some(({ commit }) => commit);
-        if (!isAfterCommit || !error.abort) continue;
-        const isRecovered = has(error, Status.Recovered);
-        // What the callers then do with the error does not matter for a producer that is gone.
-        const isHandled =
-          surfaced & error.bit ? isRecovered || needsAbort(error) : isRecovered && error.sink !== undefined;
-        isExcused.set(error.abort, isHandled && isExcused.get(error.abort) !== false);
-      }
+      cleanUps.note(context.m, exit, exit.state.errors.filter(isAfterCommit));
     },
     finish() {
-      for (const { abort, report } of reports) if (isExcused.get(abort) !== true) report();
+      for (const { abort, report } of reports) if (!cleanUps.has(abort)) report();
     },
   };
 };

@@ -1,25 +1,39 @@
-/* An abort is repeated after an error that does not let it resume. */
+/* An abort is repeated after an error that does not let it resume. A clean-up abort may follow a deliberate one. */
 import { Reason } from '../domain/doubts.js';
+import type { ErrorRecord, Fault } from '../domain/errors.js';
+import type { Site } from '../domain/sites.js';
 import { finalAbortVariants } from '../kafka/effects.js';
 import { relationOf } from '../kafka/transitions.js';
 import { certainFaults, reportFault, type Check } from './check.js';
+import { CleanUpAborts } from './clean-up-aborts.js';
 import { repetitionOf } from './places.js';
 
-export const abortLoop: Check = (context) => ({
-  operation(event) {
-    const { state, site, operation } = event;
-    if (operation !== 'abort') return;
-    for (const error of state.errors) {
-      if (!error.table || relationOf(error, event) !== 'retry') continue;
-      const final = finalAbortVariants(error.table);
-      // Whatever a test selects, a second abort is wrong, unless it may select an abort that can be resumed.
-      for (const fault of certainFaults(error, final, final === error.table.raised ? Reason.ErrorTest : 0))
-        reportFault(context, fault, {
-          kind: 'abort-loop',
-          site: repetitionOf(context.m, error, fault, site),
-          offender: site,
-          related: site,
-        });
-    }
-  },
-});
+export const abortLoop: Check = (context) => {
+  const cleanUps = new CleanUpAborts();
+  const suspects: { readonly error: ErrorRecord; readonly fault: Fault; readonly abort: Site }[] = [];
+  return {
+    operation(event) {
+      if (event.operation !== 'abort') return;
+      for (const error of event.state.errors) {
+        if (!error.table || relationOf(error, event) !== 'retry') continue;
+        const final = finalAbortVariants(error.table);
+        // Whatever a test selects, a second abort is wrong, unless it may select an abort that can be resumed.
+        for (const fault of certainFaults(error, final, final === error.table.raised ? Reason.ErrorTest : 0))
+          suspects.push({ error, fault, abort: event.site });
+      }
+    },
+    exit(exit) {
+      cleanUps.note(context.m, exit, exit.state.errors);
+    },
+    finish() {
+      for (const { error, fault, abort } of suspects)
+        if (fault.site === abort || !cleanUps.has(abort))
+          reportFault(context, fault, {
+            kind: 'abort-loop',
+            site: repetitionOf(context.m, error, fault, abort),
+            offender: abort,
+            related: abort,
+          });
+    },
+  };
+};

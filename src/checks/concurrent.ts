@@ -1,10 +1,17 @@
 /*
- * A transaction begins on a producer that overlapping invocations share: requests, ticks, partitions consumed in parallel, or calls whose promises
- * are not awaited in turn. Silent if the path has passed anything that may serialise them.
+ * A transaction begins on a producer that overlapping invocations share: requests, ticks, partitions consumed in parallel, two consumers, or
+ * calls whose promises are not awaited in turn. Producers with one transactional id count as one. Silent if the path has passed anything
+ * that may serialise them.
  */
+import { profileOf } from '../clients/index.js';
+import { reachable, sharedAddresses } from '../domain/reachability.js';
 import { isWithin, rootOf, type Site } from '../domain/sites.js';
-import type { Value } from '../domain/values.js';
+import { newMark } from '../domain/state.js';
+import { rootsOf, textOf, union, type Value } from '../domain/values.js';
 import { traitsOf } from '../engine/entry-kinds.js';
+import { STOPPED } from '../engine/second-call.js';
+import type { ClientCall, OperationEvent } from '../kafka/events.js';
+import { firstSetting } from '../kafka/settings-reader.js';
 import { isLibraryModel } from '../models/index.js';
 import type { Check, Report } from './check.js';
 import { GUARDED, Guards } from './guards.js';
@@ -20,10 +27,63 @@ function isPerInvocation(value: Value, root: Site): boolean {
   );
 }
 
+/** Whether the path has started another transaction on the producer, and has not awaited it. */
+function isUnderWay({ producer, state: { pending } }: OperationEvent): boolean {
+  const made = producer.kind === 'term' ? producer.site : undefined;
+  if (rootsOf(producer).length > 0 || (made && pending.some(({ site }) => isWithin(made, site))))
+    return false;
+  return pending.some(
+    ({ call, site, promise }) =>
+      promise.kind === 'promise' &&
+      call.producer === producer &&
+      call.begin &&
+      site !== call.site &&
+      isWithin(call.begin, site),
+  );
+}
+
+/** The path has started a consumer. */
+const CONSUMING = newMark();
+
+/** Finds the producers that the handlers of two running consumers use. */
+class Consumers {
+  readonly #ofHandler = new Map<Value | undefined, readonly Value[]>();
+  readonly #ofProducer = new Map<Value, readonly Value[]>();
+  /** Those that were started while another one ran. */
+  readonly #later = new Set<Value>();
+
+  start({
+    receiver,
+    invocation: {
+      state,
+      args: [options],
+    },
+  }: ClientCall): void {
+    if (!options || !state.isRoutine) return;
+    if (state.marks & CONSUMING && !(state.marks & STOPPED)) this.#later.add(receiver);
+    state.marks |= CONSUMING;
+    for (const handler of state.get(options)?.fields.values() ?? [])
+      this.#ofHandler.set(handler, union(this.#ofHandler.get(handler) ?? [], [receiver]));
+  }
+
+  /** Notes that a handler uses a producer, and says whether that of another consumer does too. */
+  share(handler: Value | undefined, producer: Value): boolean {
+    const own = this.#ofHandler.get(handler);
+    if (!own) return false;
+    const users = union(this.#ofProducer.get(producer) ?? [], own);
+    this.#ofProducer.set(producer, users);
+    return users.length > 1 && users.some((consumer) => this.#later.has(consumer));
+  }
+}
+
 export const concurrent: Check = ({ m, report }) => {
   const found = new Map<Site, Report>();
   const guarded = new Set<Site>();
   const producers = new Map<Site, Value>();
+  /** The transactional id of each producer whose id is a constant. */
+  const ids = new Map<Value, string | undefined>();
+  const guards = new Guards();
+  const consumers = new Consumers();
   /** Whether a producer is one of several that invocations choose from. */
   const isPooled = (producer: Value, site: Site): boolean =>
     (producers.get(site) ?? producer) !== producer ||
@@ -31,40 +91,40 @@ export const concurrent: Check = ({ m, report }) => {
       ({ kind, items, fields }) =>
         (kind === 'list' || kind === 'map') && [...items, ...fields.values()].includes(producer),
     );
-  const guards = new Guards();
+  const overlapOf = (event: OperationEvent): string | undefined => {
+    const { producer, state, site, runner } = event;
+    const { overlap } = traitsOf(m.entry);
+    if (!runner && isUnderWay(event)) return 'calls';
+    if (!isPerInvocation(runner ?? producer, rootOf(site)))
+      return runner
+        ? undefined
+        : (overlap ?? (consumers.share(m.entry?.callee, producer) ? 'consumers' : undefined));
+    if (overlap === undefined || ids.get(producer) === undefined) return undefined;
+    return reachable(m.values, state, sharedAddresses(state), 'all').has(runner ?? producer)
+      ? undefined
+      : 'same-id';
+  };
   return {
     ...guards.observer,
-    operation({ operation, state, site, producer, client }) {
+    created({ client, state, created, settings, path }) {
+      const given = profileOf(client).transactional.idKeys.map((key) =>
+        firstSetting(m, state, settings, [...path, ...key]),
+      );
+      const id = textOf(given.find((setting) => typeof setting === 'object')?.value);
+      ids.set(created, !ids.has(created) || ids.get(created) === id ? id : undefined);
+    },
+    called(event) {
+      if (event.method.handlers) consumers.start(event);
+    },
+    operation(event) {
+      const { operation, state, site, producer, client } = event;
       if (operation !== 'begin' || state.errors.length > 0) return;
       if (state.marks & GUARDED || site.chain.some(({ at }) => isLibraryModel(at))) guarded.add(site);
-      const isOwn =
-        producer.kind === 'term' &&
-        (producer.roots.length > 0 ||
-          (producer.site &&
-            state.pending.some((other) => producer.site && isWithin(producer.site, other.site))));
-      const isUnderWay =
-        !isOwn &&
-        state.pending.some(
-          ({ call, site: caller, promise }) =>
-            promise.kind === 'promise' &&
-            call.producer === producer &&
-            call.begin &&
-            caller !== call.site &&
-            isWithin(call.begin, caller),
-        );
-      const { overlap } = traitsOf(m.entry);
-      const isParallel = overlap !== undefined && !isPerInvocation(producer, rootOf(site));
-      if (!isUnderWay && !isParallel) return;
+      const detail = overlapOf(event);
+      if (detail === undefined) return;
       if (isPooled(producer, site)) guarded.add(site);
       producers.set(site, producer);
-      found.set(site, {
-        kind: 'concurrent',
-        detail: isUnderWay || !overlap ? 'calls' : overlap,
-        site,
-        client,
-        operation,
-        call: site,
-      });
+      found.set(site, { kind: 'concurrent', detail, site, client, operation, call: site });
     },
     finish() {
       for (const [site, one] of found) if (!guarded.has(site) && !guards.hasLock(rootOf(site))) report(one);

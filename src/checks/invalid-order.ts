@@ -1,40 +1,64 @@
-/* An operation that the producer's known state refuses. It is reported only if every path without an error finds that state. */
+/* An operation that the producer's known state refuses. Every path without an error must find that state, or one must go from the end of a transaction straight to its use. */
 import { profileOf } from '../clients/index.js';
+import { hasEnded } from '../domain/sessions.js';
 import type { Site } from '../domain/sites.js';
+import { newMark, type State } from '../domain/state.js';
+import { Flag, hasFlag, PROGRESS } from '../domain/values.js';
 import type { OperationEvent } from '../kafka/events.js';
 import { relationOf } from '../kafka/transitions.js';
 import { certainFaults, type Check, type Report } from './check.js';
 
-type Refusal = 'not-connected' | 'not-initialised' | 'second-init' | 'not-begun' | 'no-transaction' | 'ended';
+type Refusal =
+  | 'not-connected'
+  | 'not-initialised'
+  | 'second-init'
+  | 'not-begun'
+  | 'no-transaction'
+  | 'ended'
+  | 'ended-before';
 
-function refusalOf({ operation, session, state, client, producer }: OperationEvent): Refusal | undefined {
-  const { phase, setup, isEscaped, isClosed } = session;
-  const { initialisedBy, operationsOn } = profileOf(client).behaviour;
-  if (isEscaped || isClosed || operation === 'close') return undefined;
-  const unfinished = state.unfinished?.producer === producer ? state.unfinished.step : undefined;
-  if (unfinished === 'connect') return 'not-connected';
-  if (unfinished === 'begin' && operation !== 'begin') return 'not-begun';
-  if (operation === 'init')
-    return setup === 'initialised'
-      ? 'second-init'
-      : setup === 'new' && initialisedBy === 'init'
-        ? 'not-connected'
-        : undefined;
-  if (operation === 'begin') {
-    if (initialisedBy === 'connect') return setup === 'new' ? 'not-connected' : undefined;
-    return initialisedBy === 'init' && (setup === 'new' || setup === 'connected' || unfinished === 'init')
-      ? 'not-initialised'
-      : undefined;
-  }
-  // Platformatic connects by itself.
-  if (setup === 'new' && client === 'kafkajs' && operation === 'send') return 'not-connected';
-  // An abort after a commit has a rule of its own, and a second abort is clean-up.
-  if (phase === 'committed' || phase === 'aborted')
-    return operation === 'abort' ? undefined : operationsOn === 'handle' ? 'ended' : 'no-transaction';
-  return phase === 'unknown' && setup === 'initialised' && operation !== 'abort'
-    ? 'no-transaction'
-    : undefined;
+/** What is missing of the producer's set-up. */
+function setupRefusal({ operation, session: { setup }, client }: OperationEvent): Refusal | undefined {
+  const { initialisedBy, needsConnect } = profileOf(client).behaviour;
+  if (setup === 'new' && operation === needsConnect) return 'not-connected';
+  if (setup === 'initialised') return operation === 'init' ? 'second-init' : undefined;
+  return setup && operation === 'begin' && initialisedBy === 'init' ? 'not-initialised' : undefined;
 }
+
+/** An earlier call with a callback has not completed yet. */
+function unfinishedRefusal({
+  operation,
+  state: { unfinished },
+  producer,
+}: OperationEvent): Refusal | undefined {
+  if (unfinished?.producer !== producer) return undefined;
+  if (unfinished.step === 'connect') return 'not-connected';
+  if (operation === 'begin') return unfinished.step === 'init' ? 'not-initialised' : undefined;
+  return unfinished.step === 'begin' ? 'not-begun' : undefined;
+}
+
+/** There is no open transaction. An abort after a commit has a rule of its own, and a second abort is clean-up. */
+function phaseRefusal({ operation, session, client }: OperationEvent): Refusal | undefined {
+  if (operation !== 'send' && operation !== 'sendOffsets' && operation !== 'commit') return undefined;
+  if (hasEnded(session))
+    return profileOf(client).behaviour.operationsOn === 'handle' ? 'ended' : 'no-transaction';
+  return session.phase === 'unknown' && session.setup === 'initialised' ? 'no-transaction' : undefined;
+}
+
+function refusalOf(event: OperationEvent): Refusal | undefined {
+  if (event.session.isEscaped || event.session.isClosed || event.operation === 'close') return undefined;
+  return unfinishedRefusal(event) ?? setupRefusal(event) ?? phaseRefusal(event);
+}
+
+/** The path may not be a real one: a test that was not decided has followed the end of its transaction, or a count has led to it. */
+const UNCERTAIN = newMark();
+
+const dependsOnProgress = ({ facts }: State): boolean =>
+  facts.some(
+    ({ term }) =>
+      hasFlag(term, PROGRESS | Flag.Numeric | Flag.Countdown | Flag.Shared) ||
+      term.roots.some(({ op }) => op !== 'await'),
+  );
 
 /** Whether a failed commit is tried again although its handler has aborted the transaction. */
 const isCommitAfterAbort = (event: OperationEvent): boolean =>
@@ -45,22 +69,33 @@ const isCommitAfterAbort = (event: OperationEvent): boolean =>
 
 export const invalidOrder: Check = ({ report }) => {
   const verdicts = new Map<Site, Report | undefined>();
+  const reportOf = ({ site, client, operation, session }: OperationEvent, detail: Refusal): Report => ({
+    kind: 'invalid-order',
+    detail,
+    site,
+    client,
+    operation,
+    call: site,
+    related: session.end,
+  });
   return {
+    branched(state, test) {
+      if (test.kind === 'term' && state.sessions.some(hasEnded)) state.marks |= UNCERTAIN;
+    },
     operation(event) {
-      const { state, site, client, operation, session } = event;
-      const parts = {
-        kind: 'invalid-order',
-        site,
-        client,
-        operation,
-        call: site,
-        related: session.end,
-      } as const;
+      const { state, site, operation, session } = event;
       if (isCommitAfterAbort(event))
-        report({ ...parts, detail: session.handle === event.producer ? 'no-transaction' : 'ended' });
-      if (state.errors.length > 0 || (verdicts.has(site) && !verdicts.get(site))) return;
+        report(reportOf(event, session.handle === event.producer ? 'no-transaction' : 'ended'));
+      if (state.errors.length > 0) return;
       const detail = refusalOf(event);
-      verdicts.set(site, detail && { ...parts, detail });
+      if (detail && hasEnded(session) && !(state.marks & UNCERTAIN)) report(reportOf(event, detail));
+      if (!verdicts.has(site) || verdicts.get(site)) verdicts.set(site, detail && reportOf(event, detail));
+      if (operation === 'commit' || operation === 'abort')
+        state.marks = dependsOnProgress(state) ? state.marks | UNCERTAIN : state.marks & ~UNCERTAIN;
+    },
+    nextCall(event) {
+      const isUnconditional = event.state.facts.every(({ term }) => !hasFlag(term, Flag.Shared));
+      if (refusalOf(event) === 'ended' && isUnconditional) report(reportOf(event, 'ended-before'));
     },
     finish() {
       for (const verdict of verdicts.values()) if (verdict) report(verdict);

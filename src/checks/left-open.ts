@@ -60,7 +60,8 @@ export const leftOpen: Check = ({ m, report: publish }) => {
           (endedElsewhere.get(producer) ?? new Set<string>()).add(session.begin ? 'own abort' : operation),
         );
     },
-    outOfScope(state) {
+    ended(state, _site, reason) {
+      if (reason !== 'out-of-scope') return;
       for (const session of state.sessions)
         if (session.phase === 'open') describe(session, 'stranded').forEach(report);
     },

@@ -35,10 +35,10 @@ export const missingRewind: Check = ({ m, report }) => {
   const sending = new Set<Site | undefined>();
   /** The variants of each origin after which some path rewinds. A path that does not may have found nothing to rewind. */
   const rewound = new Map<Site, bigint>();
-  const rewind = (state: State, at: Site): void => {
+  const rewind = (state: State, at: Site, isSeek = false): void => {
     mark(state, caughtErrors(state), REWOUND);
     for (const { site, mask, handler } of state.errors.flatMap(({ faults }) => faults))
-      if (handler && isWithin(at, handler)) rewound.set(site, (rewound.get(site) ?? 0n) | mask);
+      if (isSeek || (handler && isWithin(at, handler))) rewound.set(site, (rewound.get(site) ?? 0n) | mask);
   };
   const judge = (state: State, error: ErrorRecord): void => {
     const { abort } = error;
@@ -68,7 +68,7 @@ export const missingRewind: Check = ({ m, report }) => {
     called({ method, name, receiver, invocation: { state, site } }) {
       // Whatever a handler does to the consumer but read on may be the rewind: a seek, a pause, a new assignment or stream.
       if (kindOf(receiver) === 'consumer' && method.record === undefined && !READ_ONLY.has(name))
-        rewind(state, site);
+        rewind(state, site, name === 'seek');
       if (method.operation !== 'send' && method.role !== 'outside-send') return;
       for (const { loop, faults } of state.errors)
         for (const { handler } of loop ? [] : faults) sending.add(handler);

@@ -54,7 +54,8 @@ const FIRST_TELLING_CODE = 40;
 /** librdkafka's own codes are below it. */
 const LAST_LOCAL_CODE = -100;
 /** A consumer's calls raise these in the same handlers. */
-const OF_CONSUMERS = /REBALANCE_IN_PROGRESS|UNKNOWN_MEMBER_ID|ILLEGAL_GENERATION|NOT_COORDINATOR_FOR_GROUP/;
+const OF_CONSUMERS =
+  /REBALANCE_IN_PROGRESS|UNKNOWN_MEMBER_ID|ILLEGAL_GENERATION|NOT_COORDINATOR_FOR_GROUP|GROUP_AUTHORIZATION_FAILED|GROUP_MAX_SIZE_REACHED|INCONSISTENT_GROUP_PROTOCOL|OFFSET_OUT_OF_RANGE/;
 
 /** Whether a test can only be meant for the errors of a Kafka producer. */
 export function isAboutKafka({ property, expected, names }: Question): boolean {

@@ -1,16 +1,19 @@
 /*
  * An application-recoverable error ends in a handler that goes on as if nothing had happened. The verdict falls when the path leaves its
- * entry point or starts other work. The error of an abort that cleans up after another error may be logged.
+ * entry point or starts other work. The error of an abort that cleans up after another error may be logged, unless the
+ * producer then goes on to other work.
  */
 import { Reason } from '../domain/doubts.js';
-import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
-
-import { isWithin, type Site } from '../domain/sites.js';
+import { has, Status, variantsOf, type ErrorRecord, type Fault } from '../domain/errors.js';
+import { sharedContents } from '../domain/reachability.js';
+import { isWithin, rootOf, type Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import { Flag, hasFlag, PROGRESS } from '../domain/values.js';
 import { maskOf } from '../domain/variants.js';
+import type { Exit } from '../engine/machine.js';
 import { reactionsTo } from '../engine/reactions.js';
 import type { Location } from '../ir/instructions.js';
+import { lastingVariants } from '../kafka/effects.js';
 import { certainFaults, reportFault, type Check } from './check.js';
 import { surfacedAtExit } from './exits.js';
 import { userSite } from './places.js';
@@ -25,23 +28,59 @@ const mayAlwaysFollow = ({ facts }: State, { handler }: Fault): boolean =>
       hasFlag(term, PROGRESS) || (hasFlag(term, Flag.Shared) && handler && isWithin(site, handler)),
   );
 
+const fatalFaults = (error: ErrorRecord): Fault[] =>
+  error.table
+    ? certainFaults(error, maskOf(error.table, 'recoverable') & error.table.raised, Reason.SharedFlag)
+    : [];
+
+const isDropped = (error: ErrorRecord): boolean =>
+  has(error, Status.Caught) &&
+  !has(error, Status.Surfaced | Status.Recovered | Status.Returned | Status.Reused);
+
+interface Suspect {
+  readonly fault: Fault;
+  /** What its path has left in shared state, if it has ended. */
+  readonly left?: readonly string[] | undefined;
+  /** It is the error of an abort, and nothing else is wrong with the producer that the path goes on with. */
+  readonly isOnlyFatal: boolean;
+}
+
 export const swallowed: Check = (context) => {
   const cleanUps = new Set<Location>();
-  const faults: Fault[] = [];
+  const suspects: Suspect[] = [];
+  /** What every path of an entry point that has committed leaves in shared state. */
+  const afterSuccess = new Map<Site, readonly string[]>();
   /** The variants of each operation that a path surfaces or recovers from, if that path may be the only real one. */
   const handled = new Map<Site, bigint>();
-  const judge = (errors: readonly ErrorRecord[], error: ErrorRecord): void => {
-    if (
-      !error.table ||
-      !has(error, Status.Caught) ||
-      has(error, Status.Surfaced | Status.Recovered | Status.Returned | Status.Reused)
-    )
-      return;
+  const judge = (errors: readonly ErrorRecord[], error: ErrorRecord, left?: readonly string[]): void => {
+    const others = errors.filter((other) => other !== error);
     // What is said of an abort's failure speaks for the error that led to it.
-    if (errors.some((other) => other !== error && other.table?.operation === 'abort')) return;
-    faults.push(
-      ...certainFaults(error, maskOf(error.table, 'recoverable') & error.table.raised, Reason.SharedFlag),
+    if (!isDropped(error) || others.some(({ table }) => table?.operation === 'abort')) return;
+    const isOnlyFatal =
+      !left &&
+      others.length > 0 &&
+      others.every(
+        (other) =>
+          other.table &&
+          isDropped(other) &&
+          !has(other, Status.Stored) &&
+          !(variantsOf(other) & lastingVariants(other.table)),
+      );
+    for (const fault of fatalFaults(error)) suspects.push({ fault, left, isOnlyFatal });
+  };
+  const noteSuccess = ({ state, site, kind }: Exit): void => {
+    if (kind !== 'return' || !state.sessions.some(({ phase }) => phase === 'committed')) return;
+    const left = sharedContents(state);
+    afterSuccess.set(
+      rootOf(site),
+      afterSuccess.get(rootOf(site))?.filter((one) => left.includes(one)) ?? left,
     );
+  };
+  /** A store tells nobody of the failure if a success leaves the same. */
+  const isReactedTo = ({ fault, left }: Suspect): boolean => {
+    const isAsAfterSuccess =
+      left?.every((one) => afterSuccess.get(rootOf(fault.site))?.includes(one)) === true;
+    return reactionsTo(context.m, fault).some(({ kind }) => kind !== 'store' || !isAsAfterSuccess);
   };
   return {
     operation({ operation, state, site, session }) {
@@ -57,7 +96,7 @@ export const swallowed: Check = (context) => {
       if (!has(error, Status.Stored)) judge(errors, error);
     },
     exit(exit) {
-      if (exit.state.errors.length === 0) return;
+      if (exit.state.errors.length === 0) noteSuccess(exit);
       const surfaced = surfacedAtExit(context.m, exit);
       for (const error of exit.state.errors)
         if (exit.state.errors.length === 1 && (surfaced & error.bit || has(error, Status.Recovered)))
@@ -68,17 +107,17 @@ export const swallowed: Check = (context) => {
       if (exit.kind !== 'return') return;
       for (const error of exit.state.errors)
         if (!(surfaced & error.bit) && !(error.loop && has(error, Status.Stored)))
-          judge(exit.state.errors, error);
+          judge(exit.state.errors, error, sharedContents(exit.state));
     },
     finish() {
-      for (const fault of faults)
-        if (
-          fault.handler &&
-          fault.mask & ~(handled.get(fault.site) ?? 0n) &&
-          !cleanUps.has(userSite(fault.site).at) &&
-          reactionsTo(context.m, fault).length === 0
-        )
+      for (const suspect of suspects) {
+        const { fault, isOnlyFatal } = suspect;
+        const isExcused =
+          !(fault.mask & ~(handled.get(fault.site) ?? 0n)) ||
+          (cleanUps.has(userSite(fault.site).at) && !isOnlyFatal);
+        if (fault.handler && !isExcused && !isReactedTo(suspect))
           reportFault(context, fault, { kind: 'swallowed', site: fault.handler });
+      }
     },
   };
 };

@@ -29,6 +29,16 @@ const REASONS: Readonly<Record<StopReason, (callee: string | undefined) => strin
   'handed-over': () => 'handed to other code, which may end it',
   held: () => 'a callback, a listener or a call that is not followed may end it',
   outlives: () => 'still open when the function returns, so that other code may end it',
+  'unknown-callers': () =>
+    'the producer is left unusable, and it is not known whether the callers use it again',
+  'lost-producer': () =>
+    'the producer is left unusable, but the next call was not seen to begin a transaction on it',
+  'clean-up': () => 'the abort cleans up after another error, which is judged first',
+  recursion: (callee) => `the path ends at ${callee ?? 'a call'}, because recursion is followed only once`,
+  nullish: () => 'the path ends, because it uses a value that seems to be null or undefined',
+  'out-of-scope': () => 'the path ends with a ReferenceError',
+  refused: () => 'the path ends, because the client refuses this call',
+  model: (callee) => `the path ends in ${callee ?? 'a library'}, which is not followed further`,
 };
 
 const IMPORT_REASONS = {
@@ -51,8 +61,10 @@ function evidenceText(evidence: ClientEvidence, { placeOf }: ExplainedFile): str
       return `the producer is made at ${placeOf(evidence.at)}`;
     case 'setting':
       return `the \`modules\` setting describes '${evidence.key}'`;
+    case 'runner':
+      return 'through the transaction runner, which aborts and replaces the producer by itself';
     case 'declared':
-      return 'from a declared type';
+      return 'from a declared type; the settings of the producer are not known';
     case 'declared-or-setting':
       return 'from a declared type or the `modules` setting';
     case 'inferred':

@@ -322,6 +322,7 @@ export const confluent: ClientProfile = {
   behaviour: {
     ...rdkafka.behaviour,
     initialisedBy: 'connect',
+    needsConnect: 'begin',
     // types/kafkajs.d.ts, MessageSetEntry
     offsets: 'string',
     retriableFlag: undefined,

@@ -66,6 +66,7 @@ const kip1050: ClientProfile = {
   behaviour: {
     ...confluent.behaviour,
     initialisedBy: 'init',
+    needsConnect: undefined,
     offsets: 'number',
     alwaysFalse: [],
     secondAbortCuresRefusedAbort: false,

@@ -456,6 +456,7 @@ export const kafkajs: ClientProfile = {
     reusableAfterFailedSend: 'never',
     // src/producer/index.js, transaction(): the first one sends InitProducerId.
     initialisedBy: 'begin',
+    needsConnect: 'send',
     // src/producer/eosManager/index.js, commit(): waits for no send.
     commitFlushes: false,
     // src/producer/sendMessages.js: a failed request gives back its sequence numbers, and the next send takes them.

@@ -397,6 +397,7 @@ export const platformatic: ClientProfile = {
     // dist/clients/producer/producer.js, #performSend: 1.35.0 advances the sequence only on success, 2.15.0 before every send.
     reusableAfterFailedSend: 'never',
     initialisedBy: 'begin',
+    needsConnect: undefined,
     // dist/clients/producer/transaction.js, commit(): waits for no send.
     commitFlushes: false,
     // dist/clients/producer/producer.js, #performSend(): older releases advance the sequence number only on a response.

@@ -193,6 +193,8 @@ export interface Behaviour {
   readonly reusableAfterFailedSend: 'always' | 'never';
   /** Which call initialises the transactional producer. */
   readonly initialisedBy: 'init' | 'connect' | 'begin';
+  /** The first operation that is refused until `connect()` has completed. Undefined if the client connects by itself. */
+  readonly needsConnect: 'init' | 'begin' | 'send' | undefined;
   /** Does commit wait for unawaited sends? */
   readonly commitFlushes: boolean;
   /** Can sends of one transaction be in flight together without losing records? */

@@ -495,6 +495,7 @@ export const rdkafka: ClientProfile = {
     // rd_kafka_idemp_drain_epoch_bump
     reusableAfterFailedSend: 'always',
     initialisedBy: 'init',
+    needsConnect: 'init',
     // rd_kafka_commit_transaction flushes.
     commitFlushes: true,
     // librdkafka numbers the records in one queue for each partition.

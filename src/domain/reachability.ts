@@ -97,6 +97,13 @@ export const sharedAddresses = (state: State): Value[] =>
     .filter(([address, { kind }]) => kind === 'patch' || state.shared.has(address))
     .map(([address]) => address);
 
+/** One key for each shared location that this path has read or assigned, with its value. */
+export const sharedContents = (state: State): string[] =>
+  sharedAddresses(state).flatMap((address) => {
+    const { fields = [], items = [] } = state.heap.get(address) ?? {};
+    return [...fields, ...items.entries()].map(([name, { id }]) => `${address.id}.${name}=${id}`);
+  });
+
 /** Removes the objects that neither `roots` nor the callers, whose heap was `inherited`, can reach. The variables of `scope` stay. */
 export function collectGarbage(
   values: Values,

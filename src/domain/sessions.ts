@@ -44,7 +44,11 @@ export const newSession = (client: ClientId, producer: Value, handle: Value): Se
 export const isActive = ({ phase, isClosed }: Session): boolean =>
   !isClosed && (phase === 'open' || phase === 'committing' || phase === 'aborting');
 
+export const hasEnded = ({ phase }: Session): boolean => phase === 'committed' || phase === 'aborted';
+
 export function sessionKey(session: Session): string {
+  if (session.isClosed)
+    return `${session.producer.id} closed${session.phase === 'committed' ? ' committed' : ''};`;
   const sites = isActive(session) ? `${session.begin?.id ?? ''} ${session.end?.id ?? ''}` : '';
-  return `${session.producer.id} ${session.phase} ${session.setup ?? ''} ${sites} ${Number(session.isEscaped)}${Number(session.isClosed)};`;
+  return `${session.producer.id} ${session.phase} ${session.setup ?? ''} ${sites} ${Number(session.isEscaped)};`;
 }

@@ -122,6 +122,10 @@ export function age(state: State, root: Term, mark: Term = root): void {
     state.facts = state.facts.filter(({ term }) => !isDerived(term));
   if (state.sessions.some(({ producer }) => isDerived(producer)))
     state.sessions = state.sessions.filter(({ producer }) => !isDerived(producer));
+  // What an earlier iteration has committed is not what this one sends.
+  for (const session of state.sessions)
+    if (session.phase === 'committed' && session.payloads.some(isDerived))
+      state.putSession({ ...session, payloads: session.payloads.filter((sent) => !isDerived(sent)) });
   state.updateErrors((error) =>
     error.aged.includes(mark) ? error : { ...error, aged: [...error.aged, mark] },
   );

@@ -237,6 +237,7 @@ export function execute(m: Machine, closure: Closure, call: Invocation, plainDep
     site,
     scopes: [...closure.scopes, site],
     parent,
+    args,
     inherited: state.snapshot(),
     depth: (parent?.depth ?? 0) + 1,
     plainDepth,

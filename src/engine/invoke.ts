@@ -1,5 +1,5 @@
 /* Calls a function as code outside of the analysis does: with unknown arguments. */
-import type { Site } from '../domain/sites.js';
+import { rootOf, type Site } from '../domain/sites.js';
 import { State, type Outcome } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
 import type { Entry, Machine } from './machine.js';
@@ -14,18 +14,20 @@ export interface Result extends Outcome {
 export const isArgument = (value: Value | undefined, entry?: Site): boolean =>
   value?.kind === 'term' &&
   value.op !== 'this' &&
-  (value.op === 'arguments' ? !entry || value.site === entry : isArgument(value.args[0], entry));
+  (value.op === 'arguments'
+    ? !entry || (value.site !== undefined && rootOf(value.site) === rootOf(entry))
+    : isArgument(value.args[0], entry));
 
 /** Calls a function with unknown arguments, and awaits its result. */
 export function invoke(
   m: Machine,
   { callee, receiver, shapes = [] }: Omit<Entry, 'kind'>,
   site: Site,
-  { isNew = false, state = new State(m.shared) } = {},
+  { isNew = false, state = new State(m.shared), argumentsAt = site } = {},
 ): Result[] {
   const { values } = m;
   const position = { site, frame: undefined, isInTry: false, isInLoop: false };
-  const rest = values.term('arguments', [], { site });
+  const rest = values.term('arguments', [], { site: argumentsAt });
   const args = shapes.map((shape, index) => values.term('parameter', [rest], { name: String(index), shape }));
   const self = receiver ?? values.term('this', [rest]);
   return m.call(callee, { ...position, state, receiver: self, args, rest, isNew }).flatMap((outcome) =>

@@ -1,5 +1,6 @@
 /* Property keys, and reading a property whose key is not a constant. */
 import type { HeapObject } from '../domain/heap.js';
+import type { Site } from '../domain/sites.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
 import { Flag, isErrorPath, shapeOf, type Term, type Value } from '../domain/values.js';
 import { elementsOf } from './collections.js';
@@ -7,6 +8,7 @@ import { assume } from './conditions.js';
 import { age } from './error-flow.js';
 import type { Machine, Position } from './machine.js';
 import { equals } from './operators.js';
+import { asErrorClass } from './results.js';
 import { forkOver } from './variables.js';
 
 /** The name under which a key is stored. An unknown key has a name of its own, so that the same key finds the same value. */
@@ -17,6 +19,13 @@ export function nameOf(key: Value): string {
 }
 
 export const isComputed = (name: string): boolean => name.startsWith('[');
+
+/** The test whether a field of an error is one key of a table. */
+export function testForKey(m: Machine, state: State, field: Term, name: string, site: Site): Value {
+  const test = equals(m, field, m.values.constant(/^-?\d+$/.test(name) ? Number(name) : name));
+  if (test.kind === 'term') m.events.tested(state, test, site, false);
+  return test;
+}
 
 /** A table indexed by a field of an error selects each entry for the errors that have its key. */
 export function lookUpByError(
@@ -30,14 +39,8 @@ export function lookUpByError(
   let rest: State | undefined = state;
   for (const [name, value] of object.fields) {
     if (!rest) break;
-    const number = Number(name);
-    const [yes, no] = assume(
-      m,
-      rest,
-      equals(m, key, m.values.constant(Number.isInteger(number) ? number : name)),
-      site.child(value, site.at),
-    );
-    if (yes) outcomes.push(returning(yes, value));
+    const [yes, no] = assume(m, rest, testForKey(m, rest, key, name, site), site.child(value, site.at));
+    if (yes) outcomes.push(returning(yes, asErrorClass(m, value)));
     rest = no;
   }
   return rest ? [...outcomes, returning(rest, m.values.undefined)] : outcomes;

@@ -1,8 +1,8 @@
 /* Notes that the engine gives up a path. */
 import type { Site } from '../domain/sites.js';
-import type { State } from '../domain/state.js';
+import type { Outcome, State } from '../domain/state.js';
 import type { IrFunction } from '../ir/instructions.js';
-import type { Limit, Machine } from './machine.js';
+import type { Invocation, Limit, Machine, PathEnd } from './machine.js';
 
 /** The most states that one block keeps apart. */
 export const MAX_STATES = 256;
@@ -11,4 +11,14 @@ export const MAX_CALL_DEPTH = 64;
 /** @param fn - The function that the path would have executed. */
 export function noteLimit(m: Machine, kind: Limit['kind'], site: Site, state: State, fn: IrFunction): void {
   m.limits.push({ kind, site, mayHideMistake: state.isBusy || m.project.hasTransactionCall(fn) });
+}
+
+/** Ends a path that reaches no exit. Nothing is concluded from it, and `explain` gives the reason. */
+export function endPath(
+  m: Machine,
+  { state, site }: Pick<Invocation, 'state' | 'site'>,
+  reason: PathEnd,
+): Outcome[] {
+  m.events.ended(state, site, reason);
+  return [];
 }

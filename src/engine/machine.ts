@@ -1,10 +1,10 @@
 /* The interfaces between the parts of the engine, and between the engine and its host. The engine knows no Kafka and no rule. */
-import { type ErrorRecord, type OperationCall } from '../domain/errors.js';
+import type { ErrorRecord, OperationCall } from '../domain/errors.js';
+import type { HeapObject } from '../domain/heap.js';
 import type { Site } from '../domain/sites.js';
 import type { Heap, Outcome, State } from '../domain/state.js';
-import type { HeapObject } from '../domain/heap.js';
 import type { Closure, Shape, Term, Value, Values } from '../domain/values.js';
-import { type Branch, type Call, type IrFunction, type IrModule, type Location } from '../ir/instructions.js';
+import type { Branch, Call, IrFunction, IrModule, Location } from '../ir/instructions.js';
 import type { Project } from '../modules/project.js';
 import type { Coverage } from './coverage.js';
 import type { EntryKind } from './entry-kinds.js';
@@ -17,6 +17,7 @@ export interface Frame {
   /** The activation of each enclosing function by depth, this one last. */
   readonly scopes: readonly Site[];
   readonly parent: Frame | undefined;
+  readonly args: readonly Value[];
   /** The heap at the call. */
   readonly inherited: Heap;
   readonly depth: number;
@@ -87,6 +88,18 @@ export interface Limit {
   readonly mayHideMistake: boolean;
 }
 
+/** Why a path is not followed to an exit. */
+export type PathEnd =
+  | 'recursion'
+  /** It reads a property of `null` or `undefined`, or calls one, and is taken to be infeasible. */
+  | 'nullish'
+  /** It reads a name that only the preceding `try` block declares. */
+  | 'out-of-scope'
+  /** The client refuses the call, or understands it otherwise than it is meant. */
+  | 'refused'
+  /** A library's model does not say what happens next. */
+  | 'model';
+
 /** What the engine tells the checks. They may set their own marks and statuses on the state, and change nothing else. */
 export interface EngineEvents {
   /** A test of an error is computed, or decides a branch. */
@@ -103,8 +116,7 @@ export interface EngineEvents {
   storedShared(state: State, value: Value): void;
   /** A value was added to a collection or assigned to a field. */
   retained(state: State, value: Value, target: Value, site: Site): void;
-  /** A name was read that only the preceding `try` block declares. */
-  outOfScope(state: State, site: Site): void;
+  ended(state: State, site: Site, reason: PathEnd): void;
   /** Something has happened to the errors in `taint`. */
   step(
     state: State,

@@ -7,8 +7,8 @@ import {
   isErrorPath,
   isNullish,
   libraryNameOf,
-  shapeOf,
   type LazyShape,
+  type Shape,
   type Term,
   type Value,
 } from '../domain/values.js';
@@ -16,6 +16,7 @@ import type { IrFunction } from '../ir/instructions.js';
 import { append, elementsOf, sizeOf } from './collections.js';
 import { errorsIn, mark } from './error-flow.js';
 import { isComputed, loadComputed, nameOf } from './keys.js';
+import { endPath } from './limits.js';
 import type { Machine, Position } from './machine.js';
 import { spreadWith } from './object-literals.js';
 import { memberShape } from './shapes.js';
@@ -69,7 +70,11 @@ function declaredShape(state: State, object: HeapObject, name: string): ReturnTy
 }
 
 /** A field of an object or of its prototypes. Gives the first prototype that is not in the heap as `unknownBase`. */
-function lookUp(state: State, address: Value, name: string): { value?: Value; unknownBase?: Value } {
+function lookUp(
+  state: State,
+  address: Value,
+  name: string,
+): { value?: Value | undefined; unknownBase?: Term | undefined } {
   for (let at: Value | undefined = address; at;) {
     const object = state.get(at);
     if (!object && at !== address) return at.kind === 'term' ? { unknownBase: at } : {};
@@ -107,6 +112,7 @@ function loadFromList(
   list: HeapObject,
   name: string,
 ): Value | undefined {
+  if (list.kind !== 'list' && list.kind !== 'map') return undefined;
   if (name === 'length' || name === 'size') return sizeOf(m, state, address, list);
   if (list.kind !== 'list' || !/^\d+$/.test(name)) return undefined;
   if (list.isExact) return list.items[Number(name)] ?? m.values.undefined;
@@ -115,6 +121,59 @@ function loadFromList(
     : m.values.field(elementsOf(m, state, address).digest, name, {
         shape: memberShape(m, list.shape, name),
       });
+}
+
+/** A named field of a heap object, with what the object and its class say of it. */
+interface Field extends ReturnType<typeof lookUp> {
+  readonly address: Value;
+  readonly object: HeapObject;
+  readonly name: string;
+  readonly shape: Shape | undefined;
+  readonly isShared: boolean;
+}
+
+/** An earlier call may have assigned the field of a shared object, so it starts with any value that its writers or its type allow. */
+function loadShared(
+  m: Machine,
+  state: State,
+  { address, name, value, shape }: Field,
+): Value | Outcome[] | undefined {
+  const isMethod = value?.kind === 'closure' && value.fn.kind !== 'arrow';
+  const writers = isMethod ? [] : m.project.propertyWriters(name);
+  if (isMethod || (writers.length === 0 && !shape)) return undefined;
+  if (value && writers.length > 0) m.events.readShared(value);
+  const closureOf = (fn: IrFunction): Value | undefined => methodAround(m, state, address, fn);
+  const values = initialValues(m, { address, field: name, initial: value, writers, shape, closureOf }).map(
+    (one) => m.values.typed(one, shape),
+  );
+  if (values.length === 1) return values[0];
+  return forkOver(state, values, (path, chosen) => {
+    patch(path, address, name, chosen);
+  });
+}
+
+/** A field that the object is not known to have. It may come from an unknown base class, a spread or dependency injection. */
+function loadUnlisted(m: Machine, state: State, field: Field, position: Position): Value {
+  const { address, object, name, shape, unknownBase, isShared } = field;
+  const inherited = unknownBase && !shape ? m.host.member(state, unknownBase, name) : undefined;
+  if (inherited) return inherited;
+  const spread = spreadWith(m, state, object, name);
+  if (spread?.kind === 'term') return loadFromTerm(m, state, spread, m.values.constant(name), position);
+  if (!mayExist(m, field)) return m.values.undefined;
+  return m.values.field(address, name, {
+    shape:
+      shape ??
+      (libraryNameOf(unknownBase) === undefined ? undefined : memberShape(m, unknownBase?.shape, name)),
+    taint: isShared ? 0 : errorsIn(m, state, [address]),
+  });
+}
+
+function mayExist(m: Machine, { object, name, shape, unknownBase, isShared }: Field): boolean {
+  if (object.isOpen) return true;
+  // An error that the program constructs has only the fields that it was given.
+  if (libraryNameOf(unknownBase)?.endsWith('Error.prototype')) return name === 'stack' || name === 'toString';
+  const isInjected = shape?.is === 'client' && m.project.propertyWriters(name).length === 0;
+  return object.prototype !== undefined && (isShared || unknownBase !== undefined || isInjected);
 }
 
 function loadFromObject(
@@ -126,54 +185,25 @@ function loadFromObject(
 ): Value | Outcome[] {
   const name = nameOf(key);
   const object = state.get(address) ?? heapObject('record', { isOpen: address.kind === 'object' });
-  const listed =
-    object.kind === 'list' || object.kind === 'map'
-      ? loadFromList(m, state, address, object, name)
-      : undefined;
+  const listed = loadFromList(m, state, address, object, name);
   if (listed) return listed;
   const { value, unknownBase } = lookUp(state, address, name);
   if (value?.kind === 'closure' && value.fn.kind === 'getter')
     return m.call(value, { ...position, state, receiver: address, args: [] });
   if (!value && isComputed(name)) return loadComputed(m, state, address, object, key, position);
   if (!value && name === 'prototype' && address.kind === 'closure') return addPrototype(m, state, address);
-  const shape = declaredShape(state, object, name);
   const isShared = state.shared.has(address) && state.heap.get(address)?.kind !== 'record';
-  const writers = isShared ? m.project.propertyWriters(name) : [];
-  if (!value && unknownBase?.kind === 'term' && writers.length === 0 && !shape) {
-    const inherited = m.host.member(state, unknownBase, name);
-    if (inherited) return inherited;
-  }
-  // An earlier call may have assigned the field of a shared object, so it starts with any value that its writers or its type allow.
-  const isMethod = value?.kind === 'closure' && value.fn.kind !== 'arrow';
-  if (isShared && !isMethod && (writers.length > 0 || shape)) {
-    if (value && writers.length > 0) m.events.readShared(value);
-    const closureOf = (fn: IrFunction): Value | undefined => methodAround(m, state, address, fn);
-    const values = initialValues(m, { address, field: name, initial: value, writers, shape, closureOf }).map(
-      (one) => m.values.typed(one, shape),
-    );
-    if (values.length === 1 && values[0]) return values[0];
-    return forkOver(state, values, (path, chosen) => {
-      patch(path, address, name, chosen);
-    });
-  }
-  if (value) return m.values.typed(value, shape);
-  const spread = spreadWith(m, state, object, name);
-  if (spread?.kind === 'term') return loadFromTerm(m, state, spread, key, position);
-  // An error that the program constructs has only the fields that it was given.
-  const isOwnError = !object.isOpen && libraryNameOf(unknownBase)?.endsWith('Error.prototype') === true;
-  if (isOwnError && name !== 'stack' && name !== 'toString') return m.values.undefined;
-  // Dependency injection and subclasses add fields to an instance that its class does not assign.
-  const mayExist =
-    object.isOpen ||
-    (object.prototype !== undefined && (isShared || unknownBase !== undefined || shape?.is === 'client'));
-  return mayExist
-    ? m.values.field(address, name, {
-        shape:
-          shape ??
-          (libraryNameOf(unknownBase) === undefined ? undefined : memberShape(m, shapeOf(unknownBase), name)),
-        taint: isShared ? 0 : errorsIn(m, state, [address]),
-      })
-    : m.values.undefined;
+  const field = {
+    address,
+    object,
+    name,
+    value,
+    unknownBase,
+    isShared,
+    shape: declaredShape(state, object, name),
+  };
+  const shared = isShared ? loadShared(m, state, field) : undefined;
+  return shared ?? (value ? m.values.typed(value, field.shape) : loadUnlisted(m, state, field, position));
 }
 
 function addPrototype(m: Machine, state: State, closure: Value): Value {
@@ -194,7 +224,7 @@ export function load(
   position: Position,
 ): Value | Outcome[] {
   const object = resolveObject(m, state, from);
-  if (isNullish(object)) return [];
+  if (isNullish(object)) return endPath(m, { state, site: position.site }, 'nullish');
   const own = state.heap.get(object);
   const patched = own?.kind === 'patch' ? own.fields.get(nameOf(key)) : undefined;
   if (patched) return patched;
@@ -211,6 +241,12 @@ export const outcomesOf = (state: State, result: Value | Outcome[]): Outcome[] =
 function patch(state: State, address: Value, name: string, value: Value): void {
   state.set(address, withField(state.heap.get(address) ?? heapObject('patch'), name, value));
 }
+
+/** What a store replaces. Under a computed key that the path has not assigned, it may be anything that was read from the object. */
+const overwritten = (state: State, address: Value, name: string): Value | undefined =>
+  state.heap.get(address)?.fields.get(name) ??
+  state.get(address)?.fields.get(name) ??
+  (isComputed(name) ? address : undefined);
 
 export function store(
   m: Machine,
@@ -235,8 +271,7 @@ export function store(
     state.set(address, withField(own ?? heapObject('record'), name, value));
   else {
     // A note on the error itself tells nobody, but attaches what it holds.
-    if (!isErrorPath(address))
-      onSharedStore(m, state, own?.fields.get(name) ?? object?.fields.get(name), value, site);
+    if (!isErrorPath(address)) onSharedStore(m, state, overwritten(state, address, name), value, site);
     patch(state, address, name, value);
   }
   mark(state, object?.prototype ? 0 : errorsIn(m, state, [value]), Status.Stored);

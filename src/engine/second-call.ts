@@ -3,7 +3,8 @@
  * failure. The host ends each path at its first begin, and so learns which producer the next request, message or tick gets.
  */
 import type { ErrorRecord } from '../domain/errors.js';
-import { sharedAddresses } from '../domain/reachability.js';
+import { sharedContents } from '../domain/reachability.js';
+import type { Session } from '../domain/sessions.js';
 import { Site } from '../domain/sites.js';
 import { newMark, State, type Outcome } from '../domain/state.js';
 import { traitsOf } from './entry-kinds.js';
@@ -18,30 +19,43 @@ const MAX_STATES = 6;
 
 /** Equal for states that the next call cannot tell apart. */
 function sharedKey(state: State): string {
-  const objects = sharedAddresses(state).map((address) => {
-    const { fields = [], items = [] } = state.heap.get(address) ?? {};
-    return `${address.id}:${[...fields].map(([name, { id }]) => `${name}=${id}`).join()}:${items.map(({ id }) => id).join()}`;
-  });
   const closed = state.sessions.filter(({ isClosed }) => isClosed).map(({ producer }) => producer.id);
-  return [...objects.sort(), ...closed].join(' ');
+  return [...sharedContents(state).sort(), ...closed].join(' ');
 }
+
+/** Whether a call has ended a transaction that other code has begun, and whose handle the next call may get again. */
+const isSharedHandleEnded = ({ phase, begin, handle, producer }: Session): boolean =>
+  (phase === 'committed' || phase === 'aborted') &&
+  !begin &&
+  handle !== producer &&
+  handle.kind === 'term' &&
+  handle.op === 'resource';
 
 export function callAgain(m: Machine, entry: Entry, first: Site, outcomes: readonly Outcome[]): void {
   const { repeats } = traitsOf(entry);
   const starts = new Map<string, { readonly state: State; readonly errors: ErrorRecord[] }>();
   for (const { state, isThrow } of repeats ? outcomes : []) {
     const errors = state.errors.filter((error) => m.host.outlastsCall(state, error));
-    if (errors.length === 0 || state.marks & STOPPED || (isThrow && repeats !== 'always')) continue;
-    const key = sharedKey(state);
-    if (!starts.get(key)?.errors.push(...errors)) starts.set(key, { state, errors });
+    const hasEndedShared = state.errors.length === 0 && state.sessions.some(isSharedHandleEnded);
+    if (
+      (errors.length === 0 && !hasEndedShared) ||
+      state.marks & STOPPED ||
+      (isThrow && repeats !== 'always')
+    )
+      continue;
+    const key = `${hasEndedShared} ${sharedKey(state)}`;
+    if (starts.get(key)?.errors.push(...errors) === undefined) starts.set(key, { state, errors });
   }
   const site = first.caller ? new Site(first.caller.at).child(first, first.at) : new Site(first.at);
   for (const { state: before, errors } of [...starts.values()].slice(0, MAX_STATES)) {
     const state = new State(m.shared);
     state.replaceHeap(new Map(before.heap));
-    state.sessions = before.sessions.filter(({ isClosed }) => isClosed);
+    state.sessions = before.sessions.filter(
+      (session) => session.isClosed || (errors.length === 0 && isSharedHandleEnded(session)),
+    );
     m.previous = errors;
-    invoke(m, entry, site, { state });
+    // With the same arguments, it finds the producer of the same partition or tenant.
+    invoke(m, entry, site, { state, argumentsAt: first });
     m.previous = undefined;
   }
 }

@@ -7,6 +7,7 @@ import { EXCEPTION, type Call, type Instruction, type Operand } from '../ir/inst
 import { isModelCode } from '../modules/project.js';
 import { allocate, elementsOf, listOf } from './collections.js';
 import { errorsIn, mark, onCatch } from './error-flow.js';
+import { endPath } from './limits.js';
 import type { Frame, Invocation, Machine, Position } from './machine.js';
 import { objectOf } from './object-literals.js';
 import { load, store } from './objects.js';
@@ -126,6 +127,38 @@ function newObject(
   return allocate(m, state, site, { ...object, types, prototype });
 }
 
+function newList(
+  m: Machine,
+  state: State,
+  code: Extract<Instruction, { op: 'list' }>,
+  { site }: Position,
+): Value {
+  const items = code.items.map((item) => ({ ...item, value: valueOf(m, state, item.value) }));
+  const parts = items.map(({ value }) => value);
+  if (items.some(({ isSpread }) => isSpread) && !isModelCode(code.at))
+    mark(state, errorsIn(m, state, parts), Status.Stored);
+  return allocate(m, state, site, listOf(m, state, items));
+}
+
+function write(
+  m: Machine,
+  state: State,
+  code: Extract<Instruction, { op: 'write' }>,
+  frame: Frame,
+  at: () => Position,
+): void {
+  const value = valueOf(m, state, code.from);
+  if (code.isAssignment && !isModelCode(code.at)) mark(state, errorsIn(m, state, [value]), Status.Stored);
+  if (code.variable.isCaptured) writeVariable(m, state, frame, code.variable, value, at().site);
+  else state.registers[code.variable.register] = value;
+}
+
+const globalOf = (
+  { values, models }: Machine,
+  { name, at }: Extract<Instruction, { op: 'global' }>,
+): Value =>
+  isModelCode(at) || models.isGlobal(name) ? values.library(name) : values.term('global', [], { name });
+
 /** Executes an instruction. Gives its result, or its outcomes if the path may fork; undefined if it has no result. */
 export function transfer(
   m: Machine,
@@ -145,20 +178,12 @@ export function transfer(
         ? readVariable(m, state, frame.scopes, code.variable)
         : valueOf(m, state, code.variable.register);
     case 'write':
-      if (code.isAssignment && !isModelCode(code.at))
-        mark(state, errorsIn(m, state, [valueOf(m, state, code.from)]), Status.Stored);
-      if (code.variable.isCaptured)
-        writeVariable(m, state, frame, code.variable, valueOf(m, state, code.from), at().site);
-      else state.registers[code.variable.register] = valueOf(m, state, code.from);
+      write(m, state, code, frame, at);
       return undefined;
     case 'global':
-      if (code.isOutOfScope && state.isBusy) {
-        m.events.outOfScope(state, at().site);
-        return [];
-      }
-      return isModelCode(code.at) || m.models.isGlobal(code.name)
-        ? values.library(code.name)
-        : values.term('global', [], { name: code.name });
+      return code.isOutOfScope && state.isBusy
+        ? endPath(m, { state, site: at().site }, 'out-of-scope')
+        : globalOf(m, code);
     case 'import':
       return m.import(state, code.specifier, code.name, code.at.file);
     case 'load':
@@ -176,26 +201,7 @@ export function transfer(
     case 'object':
       return newObject(m, state, code, at());
     case 'list':
-      if (code.items.some(({ isSpread }) => isSpread) && !isModelCode(code.at))
-        mark(
-          state,
-          errorsIn(
-            m,
-            state,
-            code.items.map((item) => valueOf(m, state, item.value)),
-          ),
-          Status.Stored,
-        );
-      return allocate(
-        m,
-        state,
-        at().site,
-        listOf(
-          m,
-          state,
-          code.items.map((item) => ({ ...item, value: valueOf(m, state, item.value) })),
-        ),
-      );
+      return newList(m, state, code, at());
     case 'closure': {
       const closure = values.closure(code.fn, frame.scopes, frame.site.child(code.fn, code.at));
       if (code.prototype !== undefined)
@@ -234,7 +240,7 @@ export function transfer(
       return withType(m, state, valueOf(m, state, code.from), code);
     case 'iterate': {
       const source = valueOf(m, state, code.from);
-      return isNullish(source) ? [] : values.cursor(0, source);
+      return isNullish(source) ? endPath(m, { state, site: at().site }, 'nullish') : values.cursor(0, source);
     }
     case 'catch': {
       const exception = valueOf(m, state, EXCEPTION);

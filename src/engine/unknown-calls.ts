@@ -109,7 +109,8 @@ function registrationOf(
 }
 
 /** The methods with which libraries stop a server, a job or a subscription. */
-const STOPPING = /\.(?:close|stop|destroy|pause|cancel|unsubscribe|off|remove(?:All)?Listeners?)$/;
+const STOPPING =
+  /^AbortController\(\)\.abort$|\.(?:close|stop|destroy|pause|cancel|unsubscribe|off|remove(?:All)?Listeners?)$/;
 
 const callbackInvocation = (m: Machine, callback: Value, call: Invocation, shape?: Shape): Invocation => ({
   ...call,

@@ -30,7 +30,7 @@ export function broadcast(m: Machine, observers: readonly Observer[]): Required<
     readShared: to('readShared'),
     storedShared: to('storedShared'),
     retained: to('retained'),
-    outOfScope: to('outOfScope'),
+    ended: to('ended'),
     step: to('step'),
     exit: to('exit'),
     finish: to('finish'),

@@ -7,15 +7,15 @@ import { returning, type Outcome } from '../domain/state.js';
 import { isFunction, type Shape, type Value } from '../domain/values.js';
 import { variantTable, type VariantTable } from '../domain/variants.js';
 import { age, caughtErrors, mark, onCatch } from '../engine/error-flow.js';
+import { endPath } from '../engine/limits.js';
 import type { Machine } from '../engine/machine.js';
 import { toPromise } from '../engine/promises.js';
 import { STOPPED } from '../engine/second-call.js';
 import { isModelCode } from '../modules/project.js';
-
 import type { Operation } from '../taxonomy/index.js';
 import { clientShape, kindOf, partOf, RECORD, RECORDS } from './api.js';
-import type { ClientCall, Observer, OperationEvent } from './events.js';
 import type { Creations } from './creations.js';
+import type { ClientCall, Observer, OperationEvent } from './events.js';
 import {
   awaitReady,
   callBack,
@@ -52,6 +52,8 @@ const STOPPING: ReadonlySet<string> = new Set(['disconnect', 'close', 'stop', 'p
 export class ClientCalls {
   readonly #bits = new Map<VariantTable, number>();
   readonly #sends = new Set<Site>();
+  /** The operations that paths without a failure have reached, each with a producer that it had there. */
+  readonly #routine = new Map<Site, Value>();
   /** The table of the last operation; it stands for the client when an error of the application's own is tested. */
   lastTable: VariantTable | undefined;
 
@@ -133,6 +135,14 @@ export class ClientCalls {
     return { ...newSession(client, producer, receiver), phase: isOpen ? 'open' : 'unknown' };
   }
 
+  /** Whether the failure of an operation can show anything. A replacement fails in the same ways as the producer before it. */
+  #isFailureNew({ site, producer, state }: OperationEvent): boolean {
+    const first = this.#routine.get(site) ?? producer;
+    return (
+      first === producer || !state.hasCaught || state.errors.some((error) => error.producer === producer)
+    );
+  }
+
   #operate(
     event: ClientCall,
     operation: Operation,
@@ -169,22 +179,25 @@ export class ClientCalls {
       session,
       payload,
       sends: this.#sends,
+      isRoutine: this.#routine.has(site),
     };
     // Nothing fails in a second call, which ends at its first begin, or in code that is run only for the values that it leaves.
     if (m.previous || m.isMuted) {
+      if (m.previous) this.observer.nextCall(full, m.previous);
       const isLast = m.previous !== undefined && operation === 'begin';
-      if (m.previous && isLast) this.observer.nextCall(full, m.previous);
-      const outcomes = transition(m.values, full, this.#resultOf(event), this.#bitOf(table));
-      return { call, outcomes: isLast ? [] : outcomes.filter(({ isThrow }) => !isThrow) };
+      return { call, outcomes: isLast ? [] : transition(m.values, full, this.#resultOf(event), undefined) };
     }
     this.observer.operation(full);
-    const key = `operation ${site.id}`;
-    if (state.errors.length === 0) m.routine.add(key);
+    if (state.isRoutine) this.#routine.set(site, producer);
     const { errors } = state;
-    for (const error of advanceErrors(full, m.routine.has(key)))
-      this.observer.abandoned(state, error, errors);
+    for (const error of advanceErrors(full)) this.observer.abandoned(state, error, errors);
     if (operation !== 'close' && style !== 'sync') state.last = call;
-    const outcomes = transition(m.values, full, this.#resultOf(event), this.#bitOf(table));
+    const outcomes = transition(
+      m.values,
+      full,
+      this.#resultOf(event),
+      this.#isFailureNew(full) ? this.#bitOf(table) : undefined,
+    );
     for (const { state: after, isThrow } of outcomes) {
       const error = isThrow ? after.errors.at(-1) : undefined;
       if (error) this.observer.raised(after, error);
@@ -296,7 +309,7 @@ export class ClientCalls {
       (method.style === 'promise' && args.some(isFunction)) ||
       (method.takes?.[0]?.is === 'options' && isFunction(args[0]))
     )
-      return [];
+      return endPath(m, invocation, 'refused');
     // A port of the Java client may well be synchronous.
     const isSynchronous =
       event.client === 'kip-1050' && invocation.code?.isDiscarded === true && !invocation.code.isAwaited;

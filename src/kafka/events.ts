@@ -20,6 +20,8 @@ export interface ClientCall {
   readonly invocation: Invocation;
   /** The producer that the receiver is or belongs to. */
   readonly producer: Value;
+  /** The transaction runner that makes the call. */
+  readonly runner?: Value;
 }
 
 /** An operation that is about to run in, or for, a transaction. */
@@ -34,6 +36,8 @@ export interface OperationEvent extends ClientCall {
   readonly payload: Term | undefined;
   /** The sends that have been reached so far, on any path. */
   readonly sends: ReadonlySet<Site>;
+  /** A path without an error has come here before. */
+  readonly isRoutine: boolean;
 }
 
 export interface Creation {
@@ -59,7 +63,7 @@ export interface Observer extends Partial<EngineEvents> {
   operation?(event: OperationEvent): void;
   /** The path has gone on to other work, and the error is no longer tracked. */
   abandoned?(state: State, error: ErrorRecord, all: readonly ErrorRecord[]): void;
-  /** The next call of an entry point begins a transaction. `errors` are those that the call before has left behind. */
+  /** The next call of an entry point performs an operation, up to its first begin. `errors` are those that the call before has left behind. */
   nextCall?(event: OperationEvent, errors: readonly ErrorRecord[]): void;
   /** An operation has failed, and the state has its error. */
   raised?(state: State, error: ErrorRecord): void;

@@ -1,11 +1,21 @@
 /* Connects the engine with the clients' profiles and with the checks. */
 import { foreignOperationOf, moduleShapeOf, profileOf, typeOf } from '../clients/index.js';
-import { has, Status, withStatus, type ErrorRecord } from '../domain/errors.js';
+import { has, Status, type ErrorRecord } from '../domain/errors.js';
 import { reachable } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
-import { fieldNameOf, isFunction, shapeOf, type Shape, type Term, type Value } from '../domain/values.js';
+import {
+  fieldNameOf,
+  isFunction,
+  ownersOf,
+  shapeOf,
+  type Shape,
+  type Term,
+  type Value,
+} from '../domain/values.js';
 import type { Split } from '../engine/conditions.js';
+import { errorsWhere, mark } from '../engine/error-flow.js';
+import { endPath } from '../engine/limits.js';
 import type { EngineEvents, Exit, Host, Invocation, Machine } from '../engine/machine.js';
 import { awaitedShape } from '../engine/shapes.js';
 import { callUnknown } from '../engine/unknown-calls.js';
@@ -121,6 +131,7 @@ export class KafkaHost implements Host {
       this.inference.note(callee, call);
       return undefined;
     }
+    if (receiver.kind !== 'term') return undefined;
     const member = memberValue(m.values, call.state, m.values.term('typed', [receiver], { shape }), name);
     return member && m.call(member, call);
   }
@@ -194,7 +205,7 @@ export class KafkaHost implements Host {
     );
     const session = call.state.sessionOf(producerOf(m.values, receiver));
     if (session) call.state.putSession({ ...session, isEscaped: true });
-    return operation === 'begin' ? [] : callUnknown(m, callee, call, true);
+    return operation === 'begin' ? endPath(m, call, 'refused') : callUnknown(m, callee, call, true);
   }
 
   call(callee: Term, invocation: Invocation): Outcome[] | undefined {
@@ -248,7 +259,9 @@ export class KafkaHost implements Host {
   released(state: State, value: Value): void {
     if (state.errors.length === 0) return;
     const held = reachable(this.m.values, state, [value], 'data');
-    state.updateErrors((error) => (held.has(error.producer) ? withStatus(error, Status.Recovered) : error));
+    const isHeld = ({ producer }: ErrorRecord): boolean =>
+      held.has(producer) || ownersOf(producer).includes(value);
+    mark(state, errorsWhere(state, isHeld), Status.Recovered);
   }
 
   outlastsCall(state: State, error: ErrorRecord): boolean {

@@ -12,10 +12,11 @@ import {
   withStatus,
   type ErrorRecord,
 } from '../domain/errors.js';
-import type { Phase, Session } from '../domain/sessions.js';
+import { hasEnded, type Phase, type Session } from '../domain/sessions.js';
 import { isRecursion, isWithin, type Site } from '../domain/sites.js';
 import { returning, throwing, type Outcome, type State } from '../domain/state.js';
 import type { Value, Values } from '../domain/values.js';
+import { endPath } from '../engine/limits.js';
 import type { Operation } from '../taxonomy/index.js';
 import type { OperationEvent } from './events.js';
 import { isRefetched, isResent, isSameWork } from './records.js';
@@ -56,48 +57,52 @@ const isBeginRepeated = (error: ErrorRecord, site: Site, sends: ReadonlySet<Site
         : isRecursion(fault.site, site) && error.aged.every(({ op }) => op === 'await'),
     ));
 
+/** Whether a loop or recursion has led from an error to a site. */
+const isNextRound = ({ loop, faults }: ErrorRecord, site: Site): boolean =>
+  loop !== undefined || faults.some((fault) => isRecursion(fault.site, site));
+
+/** Whether an operation is a second attempt at the start or the send that has failed on its producer. */
+function isSecondAttempt(error: ErrorRecord, event: OperationEvent): boolean {
+  const { operation, site, sends } = event;
+  if (operation === 'begin') return isBeginRepeated(error, site, sends);
+  if (operation === 'send')
+    return !has(error, Status.Restarted) && error.faults.some((fault) => isResent(event, error, fault));
+  return operation === 'init';
+}
+
+/** What a transaction that has begun after an error is for. Its first send tells. */
+function purposeOf(
+  error: ErrorRecord,
+  { operation, session, payload, site, isRoutine }: OperationEvent,
+): Relation {
+  const isFirst = operation === 'send' || (operation === 'commit' && session.payloads.length === 0);
+  if (has(error, Status.Reused) || !isFirst) return 'unrelated';
+  // A second call that also follows a success is no retry.
+  if (isRoutine && !isNextRound(error, site)) return 'other-work';
+  return error.faults.some((fault) => isSameWork(payload, error, fault)) ? 'same-work' : 'other-work';
+}
+
 export function relationOf(error: ErrorRecord, event: OperationEvent): Relation {
-  const { operation, producer, payload, site, session, sends } = event;
+  const { operation, producer, payload } = event;
   if (!has(error, Status.Caught)) return 'unrelated';
   const isOwn = isOnProducer(error, producer);
   const failed = error.table?.operation;
-  if (
-    isOwn &&
-    failed === operation &&
-    (operation === 'init' || (operation === 'begin' && isBeginRepeated(error, site, sends)))
-  )
-    return 'retry';
-  const isResend =
-    isOwn &&
-    failed === 'send' &&
-    operation === 'send' &&
-    error.faults.some((fault) => isResent(event, error, fault));
-  if (isResend && !has(error, Status.Restarted)) return 'retry';
+  if (isOwn && failed === operation && isSecondAttempt(error, event)) return 'retry';
   if (isRefetched(payload, error)) return 'undecided';
-  if (has(error, Status.Restarted)) {
-    // The first send tells what a transaction is for.
-    if (
-      has(error, Status.Reused) ||
-      (operation !== 'send' && (operation !== 'commit' || session.payloads.length > 0))
-    )
-      return 'unrelated';
-    return error.faults.some((fault) => isSameWork(payload, error, fault)) ? 'same-work' : 'other-work';
-  }
+  if (has(error, Status.Restarted)) return purposeOf(error, event);
   if (!isOwn || operation === 'begin' || operation === 'init' || operation === 'close') return 'unrelated';
   return failed === operation && operation !== 'send' ? 'retry' : 'continuation';
 }
 
 /** Gives up the errors that an operation supersedes, and notes it in the others. Gives those that the path has left behind for other work. */
-export function advanceErrors(event: OperationEvent, isRoutine: boolean): ErrorRecord[] {
-  const { state, operation, site, producer } = event;
+export function advanceErrors(event: OperationEvent): ErrorRecord[] {
+  const { state, operation, site, producer, isRoutine } = event;
   const abandoned: ErrorRecord[] = [];
   state.updateErrors((error) => {
     const relation = relationOf(error, event);
     if (relation === 'retry' || relation === 'same-work' || relation === 'undecided') return undefined;
     if (relation === 'other-work') {
-      const isNextRound =
-        error.loop !== undefined || error.faults.some((fault) => isRecursion(fault.site, site));
-      if (!isNextRound && !isRoutine) return withStatus(error, Status.Reused);
+      if (!isNextRound(error, site) && !isRoutine) return withStatus(error, Status.Reused);
       abandoned.push(error);
       return undefined;
     }
@@ -161,22 +166,34 @@ function fail(values: Values, event: OperationEvent, state: State, bit: number):
   const begin = operation === 'begin' ? site : session.begin;
   state.putError(newError(bit, producer, { site, call, begin, mask: call.table.all, payloads }));
   state.putSession(nextSession(event, 'failure', session.handle));
+  forgetClosed(state, producer);
   return throwing(state, values.term('error', [], { taint: bit }));
 }
 
-/** Runs an operation. `result` is what it gives if it succeeds, and `bit` identifies its error. */
-export function transition(values: Values, event: OperationEvent, result: Value, bit: number): Outcome[] {
+/** Once another producer is at work, nothing more is to be learned from a closed one. */
+function forgetClosed(state: State, current: Value): void {
+  const isNeeded = ({ isClosed, producer }: Session): boolean =>
+    !isClosed || producer === current || state.errors.some((error) => error.producer === producer);
+  if (!state.sessions.every(isNeeded)) state.sessions = state.sessions.filter(isNeeded);
+}
+
+/** Runs an operation. `result` is what it gives if it succeeds, and `bit` identifies its error. Without one it does not fail. */
+export function transition(
+  values: Values,
+  event: OperationEvent,
+  result: Value,
+  bit: number | undefined,
+): Outcome[] {
   const { state, operation, session, client, producer } = event;
   // The client refuses to go on with a transaction that has ended.
-  const hasEnded =
-    session.phase === 'committed' || session.phase === 'aborted' || session.phase === 'aborting';
   if (
-    hasEnded &&
+    (hasEnded(session) || session.phase === 'aborting') &&
     !session.isEscaped &&
     (operation === 'send' || operation === 'sendOffsets' || operation === 'commit')
   )
-    return [];
-  const failure = canFail(event) ? [fail(values, event, state.fork(), bit)] : [];
+    return endPath(event.m, event, 'refused');
+  forgetClosed(state, producer);
+  const failure = bit !== undefined && canFail(event) ? [fail(values, event, state.fork(), bit)] : [];
   const handle = profileOf(client).behaviour.operationsOn === 'handle' ? result : producer;
   state.putSession(nextSession(event, 'success', handle));
   return [returning(state, result), ...failure];

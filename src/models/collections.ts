@@ -6,7 +6,7 @@ import { returning, type Outcome } from '../domain/state.js';
 import { isErrorPath, shapeOf, type Value } from '../domain/values.js';
 import { allocate, append, elementOf, elementsOf, listOf } from '../engine/collections.js';
 import { age, errorsIn, mark } from '../engine/error-flow.js';
-import { hasConstantKeys, lookUpByError, nameOf } from '../engine/keys.js';
+import { hasConstantKeys, lookUpByError, nameOf, testForKey } from '../engine/keys.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
 import { equals } from '../engine/operators.js';
 import { observe } from '../engine/promises.js';
@@ -101,6 +101,8 @@ const remove = method((m, { state, receiver, site, args: [key] }, object) => {
     if (value && state.shared.has(receiver)) onSharedStore(m, state, value, m.values.undefined, site);
     else if (value) m.host.released(state, value, site);
   for (const value of removed) if (value) observe(state, value);
+  // It may also have removed a value that the path has only read.
+  if (!key || !removed[0]) m.host.released(state, receiver, site);
   const fields = new Map(name === undefined ? [] : [...object.fields].filter(([other]) => other !== name));
   const items = key ? object.items.filter((item) => item !== key) : [];
   state.set(receiver, { ...object, fields, items, isNonEmpty: object.isExact && items.length > 0 });
@@ -191,9 +193,7 @@ const hasKey = method((m, call, map) => {
   if (isErrorPath(key) && hasConstantKeys(map))
     return m.values.term(
       'any',
-      [...map.fields.keys()].map((name) =>
-        equals(m, key, m.values.constant(/^-?\d+$/.test(name) ? Number(name) : name)),
-      ),
+      [...map.fields.keys()].map((name) => testForKey(m, call.state, key, name, call.site)),
     );
   return m.values.term('method', [call.receiver, key], { name: 'has' });
 });

@@ -4,10 +4,13 @@ import { declaredMajorVersion } from '../modules/project-root.js';
 
 const VERB = '(?:get|post|put|patch|delete|all)';
 
+/** The other methods that return the application or a route. */
+const CHAINED = 'route|use|set|enable|disable|register|basePath';
+
 const REGISTRATIONS: readonly (readonly [RegExp, EntryKind])[] = [
   [
     new RegExp(
-      `^(?:express|fastify|@koa/router|koa-router|hono):\\w*\\(\\)\\.(?:route\\(\\)\\.)?(?:${VERB}\\(\\)\\.)*${VERB}$`,
+      `^(?:express|fastify|@koa/router|koa-router|hono):\\w*\\(\\)\\.(?:(?:${VERB}|${CHAINED})\\(\\)\\.)*${VERB}$`,
     ),
     'request',
   ],

@@ -4,6 +4,7 @@ import { digest, isTracked, reachable } from '../domain/reachability.js';
 import { returning } from '../domain/state.js';
 import { Flag, isNullish, rootsOf, type Value } from '../domain/values.js';
 import { append } from '../engine/collections.js';
+import { endPath } from '../engine/limits.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
 import { forgetAssignedFlags } from '../engine/shared-state.js';
 import { callUnknown, isRelevant } from '../engine/unknown-calls.js';
@@ -42,7 +43,7 @@ export const INTRINSICS: ReadonlyMap<string, Native> = new Map<string, Native>([
   // Whether a value comes from code that the analysis cannot see.
   ['isUnknown', computing((m, _, value) => m.values.constant(value.kind === 'term'))],
   // Stops following the path, so that nothing after it is reported.
-  ['endPath', () => []],
+  ['endPath', (m, call) => endPath(m, call, 'model')],
   // Whether the calling file's package depends on an earlier major version of a package.
   [
     'isOlderThan',

@@ -3,14 +3,18 @@ import { isNamed, type Settings } from '../settings.js';
 
 const PACKAGES =
   /^(?:console\b|process\.(?:std(?:out|err)|emitWarning)|(?:pino|winston|bunyan|debug|loglevel|log4js|consola|prom-client|hot-shots|dd-trace|newrelic|rollbar|@sentry\/[^:]+|@bugsnag\/[^:]+):|util:debuglog|@nestjs\/common:Logger)/;
-const LEVELS = /^(?:log|error|warn|warning|info|debug|trace|fatal|verbose|silly|notice|critical|child)$/;
+const LEVELS = /^(?:log|warn|warning|info|debug|trace|verbose|silly|notice|child)$/;
 const RECORDING_METHODS =
   /^(?:capture(?:Exception|Message|Error)|record(?:Exception|Error)|noticeError|track(?:Exception|Error)|log(?:Error|Exception|Warn|Warning|Failure)|reportError|labels|increment|inc|dec|decrement|observe|gauge|histogram|timing|setAttributes?|setStatus|addEvent|setTag|startTimer|addBreadcrumb)$/;
-const OWNERS =
-  /(?:(?<!cata|back|dia|change|\bb)log|logger|console|stderr|stdout|sentry|statsd|apm|tracer|span|telemetry|metric|counter|gauge|histogram|monitor|monitoring|stats)s?$/i;
-/** Objects whose `error` method passes the error on: observers, streams, hooks, responses. */
-const RECEIVERS =
-  /(?:^this|sub|subject|subscriber|observer|controller|deferred|stream|sink|job|task|handlers?|hooks?|callbacks?|listeners?|events?|request|response|reply|res|node|broker|\$)$/i;
+/** Whatever is called on one of these records. */
+const LOGGERS =
+  /^(?:log|\w*logger|logging|console|stderr|stdout|sentry|statsd|apm|tracer|span|telemetry|metric|winston|pino)s?$/;
+/** These may do more than record, so the method's first word must say that it does. */
+const MONITORS = /^(?:counter|gauge|histogram|monitor|monitoring|stat)s?$/;
+const RECORDING_VERBS = /^(?:add|set|mark|count|inc|increment|record|report|track|capture|log|error)$/;
+
+const wordsIn = (name: string): string[] =>
+  (name.match(/[A-Z]?[a-z]+|[A-Z]+(?![a-z])/g) ?? []).map((word) => word.toLowerCase());
 const FUNCTIONS = /^(?:log|logger|debug|warn|info|trace|print|noop)$/;
 
 /**
@@ -29,8 +33,10 @@ export function isLogger(path: readonly string[], library: string | undefined, s
     .map((part) => part.replace(/^#/, ''));
   if (RECORDING_METHODS.test(name)) return true;
   if (owner === undefined) return FUNCTIONS.test(name);
+  const noun = wordsIn(owner).at(-1) ?? '';
   return (
-    OWNERS.test(owner) ||
-    (LEVELS.test(name) && (!RECEIVERS.test(owner) || (owner === 'this' && name !== 'error')))
+    LEVELS.test(name) ||
+    LOGGERS.test(noun) ||
+    (MONITORS.test(noun) && RECORDING_VERBS.test(wordsIn(name)[0] ?? ''))
   );
 }

@@ -1,7 +1,7 @@
 /* The modules that one analysis consults: the linted one, its dependencies, and the library models. */
+import { oncePer } from '../cache/memoize.js';
 import { moduleShapeOf } from '../clients/index.js';
 import type { Import, IrFunction, IrModule, Location, Writer } from '../ir/instructions.js';
-import { oncePer } from '../cache/memoize.js';
 import { MAX_FILE_BYTES, versionOf } from './file-system.js';
 import { offeredNames } from './offered-names.js';
 import { loadModule, type Parser } from './parse.js';
@@ -71,8 +71,7 @@ export function unresolvedImportsOf(
 
 export class Project {
   readonly limits: FileLimit[] = [];
-  /** Whether an import was passed over because it leads to no client. */
-  hasSkipped = false;
+
   readonly #modules = new Map<string, IrModule | undefined>();
   readonly #relevance = new Map<string, Relevance>();
   #transacting: Relevance | undefined;
@@ -133,9 +132,7 @@ export class Project {
     const reachesAny = (one: string): boolean =>
       reaches(one, root, 'importsClient') || reaches(one, root, 'spellsOperation');
     const exporters = name !== undefined && reachesAny(file) ? this.#filesExporting(file, name) : [];
-    const isReached = (exporters.length > 0 ? exporters : [file]).some(reachesAny);
-    this.hasSkipped ||= !isReached;
-    return isReached;
+    return (exporters.length > 0 ? exporters : [file]).some(reachesAny);
   }
 
   /** The module that declares an export, through `export *` too. The barrels in between are not parsed. */

@@ -18,11 +18,19 @@ export const noConcurrentTransactions = createRule({
         'A tick can start while the last one still has a transaction open on this producer. Skip or queue the tick, or schedule the next one when this one ends.',
       calls:
         'Concurrent calls share this producer, which allows one open transaction at a time. Await each transaction before the next, or send all records in one.',
+      consumers:
+        'Two consumers share this producer, which allows one open transaction at a time. Give each a producer with its own transactional id, or queue the transactions.',
+      sameId:
+        'Overlapping calls each create a producer or runner with the same transactional id, so they fence each other. Share one runner, or give each call its own id.',
     },
   },
   kinds: ['concurrent'],
   message: ({ detail }) => ({
-    messageId: detail === 'requests' || detail === 'partitions' || detail === 'ticks' ? detail : 'calls',
+    messageId:
+      detail === 'same-id'
+        ? 'sameId'
+        : ((['requests', 'partitions', 'ticks', 'consumers'] as const).find((id) => id === detail) ??
+          'calls'),
     data: {},
   }),
 });

@@ -2,13 +2,14 @@ import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
 
 const MESSAGES: Readonly<
-  Record<string, 'notConnected' | 'notInitialised' | 'notBegun' | 'secondInit' | 'ended'>
+  Record<string, 'notConnected' | 'notInitialised' | 'notBegun' | 'secondInit' | 'ended' | 'endedBefore'>
 > = {
   'not-connected': 'notConnected',
   'not-initialised': 'notInitialised',
   'not-begun': 'notBegun',
   'second-init': 'secondInit',
   ended: 'ended',
+  'ended-before': 'endedBefore',
 };
 
 export const validOperationOrder = createRule({
@@ -31,6 +32,8 @@ export const validOperationOrder = createRule({
         '{{method}} is called on a transactional producer that has no open transaction. Begin one first.',
       ended:
         '{{method}} is called on a transaction that ended {{at}}. Call it before the end, or begin a new transaction.',
+      endedBefore:
+        'The next call uses this transaction, which the call before has ended {{at}}. Begin a new transaction in each call.',
     },
   },
   kinds: ['invalid-order'],

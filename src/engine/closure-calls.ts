@@ -1,0 +1,129 @@
+/* Decides whether a function with a known source is executed, and enters it. */
+import { heapObject } from '../domain/heap.js';
+import { holdsTracked, reachable } from '../domain/reachability.js';
+import { returning, type Outcome, type State } from '../domain/state.js';
+import { isNullish, type Closure } from '../domain/values.js';
+import { isModelCode } from '../modules/project.js';
+import { allocate } from './collections.js';
+import { caughtErrors, errorsIn, setHandler } from './error-flow.js';
+import { execute, LONG_FUNCTION } from './execute.js';
+import { endPath, MAX_CALL_DEPTH, noteLimit } from './limits.js';
+import { applySurfaceSetting, callLogger, writtenPath } from './logger-calls.js';
+import type { Invocation, Machine } from './machine.js';
+import { load, outcomesOf } from './objects.js';
+import { runAsync } from './promises.js';
+import { isRecursive } from './recursion.js';
+import { summarised } from './summaries.js';
+import { callUnknown, isRelevant, wasSkipped, wrapsOperation } from './unknown-calls.js';
+
+/** A function that has nothing to do with transactions is entered for the values that it makes, if it is this small and this shallow. */
+const PLAIN = { size: 120, depth: 2, depthInHandler: 4 };
+
+/** Whether a long function of another file need not be executed: nothing is at stake, and analysed alone it has reached no client. */
+const isInertImport = (m: Machine, { fn }: Closure, { state, frame, receiver, args }: Invocation): boolean =>
+  fn.instructionCount > LONG_FUNCTION &&
+  fn.depth === 1 &&
+  frame !== undefined &&
+  isNullish(receiver) &&
+  !state.isBusy &&
+  !holdsTracked(m.values, state, args, 'data') &&
+  m.isInert(fn);
+
+/** Whether a function of the project is a logger. One from another file is a logger whether or not its module has been loaded. */
+function isProjectLogger(m: Machine, { fn }: Closure, call: Invocation, path: readonly string[]): boolean {
+  if (m.models.isDeclaredLogger(path)) return true;
+  const { at } = call.site;
+  const isImported = fn.at.file !== at.file && !isModelCode(at);
+  return (
+    isImported && !m.project.isRelevant(fn) && !wrapsOperation(m, call) && m.models.isLogger(path, undefined)
+  );
+}
+
+/** Whether a function that has nothing to do with transactions is executed. In a handler it may classify or report the error. */
+function isWorthEntering({ fn }: Closure, state: State, plainDepth: number): boolean {
+  if (state.errors.length > 0) return plainDepth <= PLAIN.depthInHandler;
+  return plainDepth <= PLAIN.depth && fn.instructionCount <= PLAIN.size && (!fn.isAsync || state.isBusy);
+}
+
+/** A function that a library calls with an error as its first argument is that error's handler. */
+function markAsHandler(m: Machine, { fn }: Closure, { state, site, args }: Invocation): void {
+  const given = args.slice(0, 1).filter((arg) => arg.kind === 'term' || state.get(arg)?.prototype);
+  setHandler(state, errorsIn(m, state, given) & caughtErrors(state), site.child(fn.blocks, fn.at));
+}
+
+/** How many activations in a row have nothing to do with transactions, this one included. Zero for a function that is needed. */
+function plainDepthOf(m: Machine, { fn }: Closure, { state, frame, args }: Invocation): number {
+  const isNeeded =
+    !frame ||
+    fn.kind === 'constructor' ||
+    m.project.isRelevant(fn) ||
+    holdsTracked(m.values, state, args, 'local');
+  return isNeeded ? 0 : frame.plainDepth + 1;
+}
+
+/** A path ends at a recursive call that may lead to an operation: what follows that call cannot be known without it. */
+function cutRecursion(m: Machine, closure: Closure, call: Invocation): Outcome[] {
+  const reached = reachable(m.values, call.state, [closure, ...call.args], 'all');
+  return [...reached].some((value) => isRelevant(m, value))
+    ? endPath(m, call, 'recursion')
+    : callUnknown(m, closure, call, false);
+}
+
+/** The outcomes of a call of the project's own code that is not executed. Undefined if it is. */
+function passOver(m: Machine, closure: Closure, call: Invocation, plainDepth: number): Outcome[] | undefined {
+  const { fn } = closure;
+  const { state, site, frame } = call;
+  const isFailing = state.errors.length > 0;
+  if (frame) {
+    const path = writtenPath(call) ?? [fn.name ?? ''];
+    if (isFailing) applySurfaceSetting(m, call, path);
+    if (isProjectLogger(m, closure, call, path)) return callLogger(m, closure, call);
+  }
+  m.host.resolved(site, closure, 'function');
+  if (plainDepth > 0 && wasSkipped(m, closure, call)) return callUnknown(m, closure, call, false);
+  if (fn.isGenerator && frame) {
+    m.expose(state, m.values.bound(closure, call.receiver, call.args), { kind: 'exported' });
+    return callUnknown(m, closure, call, false);
+  }
+  if (plainDepth > 0 && !isWorthEntering(closure, state, plainDepth))
+    return callUnknown(m, closure, call, isFailing);
+  if (isInertImport(m, closure, call)) return callUnknown(m, closure, call, false);
+  return isRecursive(m, closure, call) ? cutRecursion(m, closure, call) : undefined;
+}
+
+function enter(m: Machine, closure: Closure, call: Invocation, plainDepth: number): Outcome[] {
+  const { fn } = closure;
+  const { state, site, frame } = call;
+  if ((frame?.depth ?? 0) >= MAX_CALL_DEPTH) {
+    noteLimit(m, 'depth', site, state, fn);
+    return callUnknown(m, closure, call, true);
+  }
+  if (!m.isMuted && !m.previous) m.entered.add(fn);
+  m.coverage.called(fn, m.isMuted);
+  if (!isModelCode(fn.at) && isModelCode(site.at)) markAsHandler(m, closure, call);
+  const run = (): Outcome[] => summarised(m, closure, call, () => execute(m, closure, call, plainDepth));
+  if (fn.isAsync) return runAsync(m, state, site, run);
+  const outcomes = run();
+  for (const { state: after, value } of outcomes)
+    if (after.pending.some(({ promise }) => promise === value))
+      after.pending = after.pending.map((one) => (one.promise === value ? { ...one, site } : one));
+  return outcomes;
+}
+
+export function callClosure(m: Machine, closure: Closure, call: Invocation): Outcome[] {
+  if (isModelCode(closure.fn.at)) return enter(m, closure, call, call.frame?.plainDepth ?? 0);
+  const plainDepth = plainDepthOf(m, closure, call);
+  return passOver(m, closure, call, plainDepth) ?? enter(m, closure, call, plainDepth);
+}
+
+export function construct(m: Machine, closure: Closure, call: Invocation): Outcome[] {
+  const { site } = call;
+  return outcomesOf(call.state, load(m, call.state, closure, m.values.constant('prototype'), call)).flatMap(
+    ({ state, value: prototype }) => {
+      const receiver = allocate(m, state, site, heapObject('record', { prototype }));
+      return callClosure(m, closure, { ...call, state, receiver, isNew: false }).map((outcome) =>
+        outcome.isThrow || outcome.value.kind === 'object' ? outcome : returning(outcome.state, receiver),
+      );
+    },
+  );
+}

@@ -1,0 +1,38 @@
+/* Calls whose meaning comes from their names: loggers, and the functions that the settings list. */
+import { returning, type Outcome } from '../domain/state.js';
+import type { Value } from '../domain/values.js';
+import { onlyReaches } from '../ir/uses.js';
+import { isModelCode } from '../modules/project.js';
+import { caughtErrors, surface } from './error-flow.js';
+import type { Invocation, Machine } from './machine.js';
+import { LOGGER, uninterpreted, wrapsOperation } from './unknown-calls.js';
+
+/** The names that spell the callee, if the project's own code calls it. */
+export const writtenPath = ({ code, site }: Invocation): readonly string[] | undefined =>
+  isModelCode(site.at) ? undefined : code?.path;
+
+/** A function that the settings list under `surface` passes on the errors being handled. */
+export function applySurfaceSetting(m: Machine, { state, site }: Invocation, path: readonly string[]): void {
+  if (!m.models.isSurfacing(path)) return;
+  surface(state, caughtErrors(state), site);
+  m.events.step(state, caughtErrors(state), 'hands-on', site);
+}
+
+export function callLogger(m: Machine, callee: Value, call: Invocation): Outcome[] {
+  m.host.resolved(call.site, callee, 'logger');
+
+  return [
+    returning(call.state, uninterpreted(m, callee, { ...call, args: [] }, 'logged', { shape: LOGGER })),
+  ];
+}
+
+/** Whether a call only prepares the arguments of a logger, as a function that colours or formats a message does. */
+export function isFormatting(m: Machine, call: Invocation): boolean {
+  const { code, frame } = call;
+  return (
+    code !== undefined &&
+    frame !== undefined &&
+    !wrapsOperation(m, call) &&
+    onlyReaches(code, frame.closure.fn, ({ path }) => m.models.isLogger(path, undefined))
+  );
+}
