@@ -3,6 +3,7 @@ import { userSite } from '../checks/places.js';
 import type { OperationCall } from '../domain/errors.js';
 import { ownersOf } from '../domain/values.js';
 import type { Assumptions } from '../kafka/inference.js';
+import { isInRunner } from '../kafka/runner.js';
 import { wrapperShape } from '../kafka/wrappers.js';
 import type { Settings } from '../settings.js';
 import type { ClientEvidence } from './explanation.js';
@@ -14,6 +15,7 @@ export function clientEvidenceOf(
   assumptions: Assumptions,
   { modules }: Settings,
 ): ClientEvidence {
+  if (isInRunner(site)) return { kind: 'runner' };
   if (assumptions.has(site.at)) return { kind: 'inferred' };
   const owners = ownersOf(producer).filter((owner) => owner.kind === 'term');
   const wrapper = modules.find((one) => owners.some(({ shape }) => shape === wrapperShape(one)));

@@ -23,6 +23,7 @@ const ACTIONS: Partial<Record<FindingKind | `${FindingKind} ${string}`, string>>
   'defunct-reuse': 'the same producer is used again',
   'defunct-reuse pooled': 'the producer is kept for reuse',
   'defunct-reuse next-call': 'the next call begins on the same producer',
+  'defunct-reuse factory': 'the runner asks for a new producer, and gets the same one',
   'unguarded-abort': 'the abort fails, and its error replaces the first',
   'missing-rewind': 'this handler goes on without rewinding the consumer',
   'left-open': 'the transaction that began here stays open',
@@ -86,13 +87,11 @@ export function traceOf(report: Report): TraceStep[] {
   const placed = steps.flatMap(([site, message]) => (site ? { at: userSite(site).at, message } : []));
   const isShown = ({ at }: { readonly at: Location }, index: number): boolean =>
     index === 0 || index === placed.length - 1 || (at !== placed[index - 1]?.at && at !== userSite(last).at);
-  return placed
-    .filter(isShown)
-    .map(({ at: { file, line, column, start, end }, message }) => ({
-      file,
-      line,
-      column: column + 1,
-      length: end - start,
-      message,
-    }));
+  return placed.filter(isShown).map(({ at: { file, line, column, start, end }, message }) => ({
+    file,
+    line,
+    column: column + 1,
+    length: end - start,
+    message,
+  }));
 }

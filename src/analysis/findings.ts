@@ -10,6 +10,7 @@ import { joinChoices } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import { rowsIn, variantsIn } from '../domain/variants.js';
 import type { Location } from '../ir/instructions.js';
+import { isInRunner } from '../kafka/runner.js';
 import type { Project } from '../modules/project.js';
 import { arisesIn } from './dependencies.js';
 import { traceOf } from './finding-trace.js';
@@ -86,6 +87,7 @@ function findingOf(report: Report, nodes: Nodes, linted: string): Finding | unde
       remote: remote(site),
       remoteCall: remote(report.call),
       remoteRelated: remote(report.related),
+      hasRunner: [report.call, report.related, fault?.begin].some(isInRunner),
       trace: traceOf(report),
     }
   );

@@ -84,6 +84,8 @@ export interface Finding {
   /** Where the operation and the related place are, if `call` and `related` only lead to them in another file. */
   readonly remoteCall?: RemoteLocation | undefined;
   readonly remoteRelated?: RemoteLocation | undefined;
+  /** The transaction runner has begun the transaction, and aborts it and replaces the producer by itself. */
+  readonly hasRunner: boolean;
   /** The path in the order of execution, with the wrong action last. Empty for a finding that is not about an error's path. */
   readonly trace: readonly TraceStep[];
 }

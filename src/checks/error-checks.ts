@@ -1,12 +1,13 @@
 /* Tests of errors that are never true, and tests of an abort's error for abortable errors. */
 import { neverOccurs } from '../clients/index.js';
-import { variantsOf, type Fault } from '../domain/errors.js';
+import { variantsOf, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { contains, type Site } from '../domain/sites.js';
-import type { Fact } from '../domain/state.js';
-import { fieldNameOf } from '../domain/values.js';
+import type { Fact, State } from '../domain/state.js';
+import { fieldNameOf, ownersOf, type Term } from '../domain/values.js';
 import type { Entry, Machine } from '../engine/machine.js';
 import type { Location } from '../ir/instructions.js';
 import { readsProperty } from '../ir/property-reads.js';
+import type { ErrorTests } from '../kafka/error-tests.js';
 import type { Observer } from '../kafka/events.js';
 import { isCanonicalName } from '../taxonomy/index.js';
 import type { CheckContext } from './check.js';
@@ -17,6 +18,8 @@ export interface TestRecord extends Question {
   readonly site: Site;
   readonly faults: Map<Site, Fault>;
   readonly entries: Set<Entry | undefined>;
+  /** It reads the runner's error itself, or its cause. */
+  readonly ofRunner: 'error' | 'cause' | undefined;
   canBeTrue: boolean;
   seesOtherErrors: boolean;
 }
@@ -99,10 +102,12 @@ function reportDeadTests(
     const [fault] = record.faults.values();
     // A classifier in another file, and unknown code that gets the transaction, may bring the errors of other operations.
     const seesAll =
-      record.site.at.file === m.project.linted.file &&
-      // A search through nested errors is not followed to its end.
-      !readsProperty(m.project.linted.functions, 'errors') &&
-      ![...record.entries].some((entry) => withEscapes.has(entry));
+      record.ofRunner === 'error' ||
+      (record.ofRunner !== 'cause' &&
+        record.site.at.file === m.project.linted.file &&
+        // A search through nested errors is not followed to its end.
+        !readsProperty(m.project.linted.functions, 'errors') &&
+        ![...record.entries].some((entry) => withEscapes.has(entry)));
     const isOwnField = !NAMING.has(record.property) && m.project.propertyWriters(record.property).length > 0;
     record.seesOtherErrors ||= [...record.faults.values()].some(
       ({ handler }) => handler && m.ownErrorHandlers.has(handler),
@@ -112,6 +117,7 @@ function reportDeadTests(
     const { client, operation } = fault.call.table;
     report({
       kind: 'dead-test',
+      detail: record.ofRunner === 'error' ? 'runner' : '',
       site: record.site,
       client,
       operation,
@@ -119,6 +125,33 @@ function reportDeadTests(
       quoted: quote(record),
     });
   }
+}
+
+function newRecord(question: Question, test: Term, site: Site): TestRecord {
+  const owners = ownersOf(test);
+  const isWrapped = owners.some((owner) => owner.kind === 'term' && owner.op === 'wrapped');
+  const part = owners.some((owner) => fieldNameOf(owner) === 'cause') ? 'cause' : 'error';
+  return {
+    ...question,
+    site,
+    faults: new Map(),
+    entries: new Set(),
+    ofRunner: isWrapped ? part : undefined,
+    canBeTrue: false,
+    seesOtherErrors: false,
+  };
+}
+
+/** Whether a test holds for some variant that reaches it. A flag is often tested once more than needed, and an error is often identified by two of its fields. */
+function canHold(tests: ErrorTests, { facts }: State, test: Term, error: ErrorRecord): boolean {
+  const { yes, no } = tests.answers(test, error);
+  const isSynonym = ({ term }: Fact): boolean =>
+    yes !== 0n &&
+    questionOf(term)?.property !== questionOf(test)?.property &&
+    tests.answers(term, error).yes === yes;
+  const variants =
+    error.table && (test.op === 'field' || facts.some(isSynonym)) ? error.table.all : variantsOf(error);
+  return (variants & ~no) !== 0n;
 }
 
 /** Fills `records` with every test of an operation's error, by its place. */
@@ -136,28 +169,14 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
       // A comparison is recorded where it is computed, and a flag where it is read.
       if (!question || isBranch !== isFlagTest) return;
       const site = isFlagTest ? (test.site ?? at) : at;
-      const record = records.get(site.at) ?? {
-        ...question,
-        site,
-        faults: new Map<Site, Fault>(),
-        entries: new Set(),
-        canBeTrue: false,
-        seesOtherErrors: false,
-      };
+      const record = records.get(site.at) ?? newRecord(question, test, site);
       records.set(site.at, record);
       const error = state.errors.find(({ bit }) => bit === test.taint);
       const [first] = error?.faults ?? [];
       record.seesOtherErrors ||=
         !error?.table || !first?.handler || (!contains(first.handler.at, site.at) && isCalledUnseen(m, site));
       if (!error?.table || !first) return;
-      // A flag is often tested once more than needed, and an error is often identified by two of its fields.
-      const { yes } = tests.answers(test, error);
-      const isSynonym = ({ term }: Fact): boolean =>
-        yes !== 0n &&
-        questionOf(term)?.property !== question.property &&
-        tests.answers(term, error).yes === yes;
-      const variants = isFlagTest || state.facts.some(isSynonym) ? error.table.all : variantsOf(error);
-      record.canBeTrue ||= question.names !== 'missing' && (variants & ~tests.answers(test, error).no) !== 0n;
+      record.canBeTrue ||= question.names !== 'missing' && canHold(tests, state, test, error);
       record.entries.add(m.entry);
       for (const fault of error.faults) record.faults.set(fault.site, fault);
       if (!asksForAbortable(question) && tests.declaredCategory(question.expected) !== 'producer-abortable')

@@ -8,6 +8,7 @@ import type { Value } from '../domain/values.js';
 import { isArgument } from '../engine/invoke.js';
 import { reactionsTo } from '../engine/reactions.js';
 import { lastingVariants } from '../kafka/effects.js';
+import { isInRunner } from '../kafka/runner.js';
 import { certainFaults, reportFault, type Check } from './check.js';
 
 /** Equal for the producers that one place in the code makes. */
@@ -24,7 +25,27 @@ export const keptProducer: Check = (context) => {
   /** An answer to the request, such as `response.sendStatus(503)` or `next(error)`, does not stop the server. */
   const mayEndProcess = (fault: Fault): boolean =>
     reactionsTo(context.m, fault).some(({ kind, callee }) => kind === 'call' && !isArgument(callee));
+  /** Where each runner is made whose factory returns a producer that it has not created. */
+  const runners = new Map<Value, Site>();
   return {
+    operation({ runner, producer, site }) {
+      const made = producer.kind === 'term' && producer.op === 'resource' ? producer.site : undefined;
+      if (runner?.site && made && !made.chain.some(isInRunner))
+        runners.set(
+          producer,
+          runner.site.at.file === context.m.project.linted.file ? runner.site : site.beside(runner.site.at),
+        );
+    },
+    raised(_state, { producer, faults: [fault] }) {
+      const site = runners.get(producer);
+      if (site && fault)
+        reportFault(context, fault, {
+          kind: 'defunct-reuse',
+          detail: 'factory',
+          site,
+          producer: originOf(producer),
+        });
+    },
     nextCall({ operation, producer, session, site }, errors) {
       // The caller may pass another producer.
       if (operation !== 'begin' || isArgument(producer, firstCallOf(errors))) return;

@@ -12,6 +12,7 @@ import { reactionsTo } from '../engine/reactions.js';
 import { kindOf } from '../kafka/api.js';
 import type { OperationEvent } from '../kafka/events.js';
 import { hasAdvanced } from '../kafka/records.js';
+import { isInRunner } from '../kafka/runner.js';
 import { certainFaults, type Check } from './check.js';
 
 /** The consumer may have been rewound since the error. */
@@ -43,9 +44,11 @@ export const missingRewind: Check = ({ m, report }) => {
   const judge = (state: State, error: ErrorRecord): void => {
     const { abort } = error;
     // A new producer does not move the consumer back, but one that is only closed consumes nothing more.
-    const isShutDown = has(error, Status.Recovered) && state.sessions.every(({ isClosed }) => isClosed);
+    const isShutDown =
+      has(error, Status.Recovered) && !isInRunner(abort) && state.sessions.every(({ isClosed }) => isClosed);
     if (
       !abort ||
+      !has(error, Status.Caught) ||
       isShutDown ||
       has(error, REWOUND | Status.Reused | Status.Surfaced | Status.Stored) ||
       state.errors.length > 1

@@ -10,6 +10,7 @@ import type { Pending, State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
 import { isCallResult } from '../engine/promises.js';
 import type { OperationEvent } from '../kafka/events.js';
+import { isInRunner } from '../kafka/runner.js';
 import { isLibraryModel } from '../models/index.js';
 import { hasRelease } from '../modules/releases.js';
 import type { Check, Report } from './check.js';
@@ -55,7 +56,8 @@ export const parallelSends: Check = ({ m, report }) => {
     },
     operation(event) {
       const { operation, state, site, client } = event;
-      if (operation !== 'send' || state.errors.length > 0 || found.has(site)) return;
+      if (operation !== 'send' || state.errors.length > 0 || found.has(site) || isInRunner(event.call.begin))
+        return;
       const earlier = state.pending.find((one) => isSendBeside(one, event));
       if (!earlier || !losesParallelSends(client, m.project.linted.file)) return;
       const start = userSite(earlier.site);

@@ -22,54 +22,40 @@ const SUPERSEDED_BY: Partial<Record<FindingKind, readonly FindingKind[]>> = {
 const isInside = (inner: TSESTree.Node, outer: TSESTree.Node): boolean =>
   inner.range[0] >= outer.range[0] && inner.range[1] <= outer.range[1];
 
+const isOneOf = ({ kind }: Finding, ...kinds: FindingKind[]): boolean => kinds.includes(kind);
+
+/** For each kind, whether `other` supersedes it because of where the two are. */
+const SUPERSEDED_AT: Partial<Record<FindingKind, (finding: Finding, other: Finding) => boolean>> = {
+  // One repetition can be wrong after several errors.
+  'defunct-reuse': ({ node }, other) => isOneOf(other, 'replay', 'futile-retry') && other.node === node,
+  'futile-retry': ({ node }, other) => other.kind === 'replay' && other.node === node,
+  'unguarded-abort': ({ offender, call }, other) =>
+    (other.kind === 'abort-after-commit' && other.offender === offender) ||
+    (other.kind === 'floating' && other.call === call),
+  swallowed: ({ node }, other) =>
+    isInside(node, other.node) &&
+    (other.kind === 'floating'
+      ? other.detail !== 'unheard'
+      : other.kind === 'missing-rewind' && other.node !== node),
+  'left-open': ({ call }, other) =>
+    isOneOf(other, 'invalid-call', 'floating') && other.detail !== 'arguments' && other.call === call,
+  outside: ({ related }, other) => other.detail === 'discarded-handle' && other.call === related,
+  floating: ({ call }, other) => other.kind === 'invalid-call' && other.call === call,
+  'missing-rewind': ({ node }, other) => other.kind === 'swallowed' && other.node === node,
+  'abort-loop': ({ offender, call }, other) =>
+    other.kind === 'abort-after-commit' && other.offender === offender && offender !== call,
+  'invalid-order': ({ call }, other) => isOneOf(other, 'invalid-call', 'floating') && other.call === call,
+  'dead-test': ({ node }, other) => other.kind === 'abortable-test' && other.offender === node,
+  'parallel-sends': ({ call, node }, other) =>
+    other.kind === 'floating' && (other.call === call || other.node === node),
+};
+
 /** Whether `other` is the more specific finding about the mistake of `finding`. */
-export function supersedes(other: Finding, finding: Finding): boolean {
-  if (
-    finding.error !== undefined &&
+export const supersedes = (other: Finding, finding: Finding): boolean =>
+  (finding.error !== undefined &&
     other.error === finding.error &&
-    SUPERSEDED_BY[finding.kind]?.includes(other.kind)
-  )
-    return true;
-  switch (finding.kind) {
-    // One repetition can be wrong after several errors.
-    case 'defunct-reuse':
-      return other.node === finding.node && (other.kind === 'replay' || other.kind === 'futile-retry');
-    case 'futile-retry':
-      return other.node === finding.node && other.kind === 'replay';
-    case 'unguarded-abort':
-      return (
-        (other.kind === 'abort-after-commit' && other.offender === finding.offender) ||
-        (other.kind === 'floating' && other.call === finding.call)
-      );
-    case 'swallowed':
-      return other.kind === 'floating' && other.detail !== 'unheard' && isInside(finding.node, other.node);
-    case 'left-open':
-      return (
-        (other.kind === 'invalid-call' && other.detail !== 'arguments' && other.call === finding.call) ||
-        (other.kind === 'floating' && other.call === finding.call)
-      );
-    case 'outside':
-      return other.detail === 'discarded-handle' && other.call === finding.related;
-    case 'floating':
-      return other.kind === 'invalid-call' && other.call === finding.call;
-    case 'parallel-sends':
-      return other.kind === 'floating' && (other.call === finding.call || other.node === finding.node);
-    case 'missing-rewind':
-      return other.kind === 'swallowed' && other.node === finding.node;
-    case 'abort-loop':
-      return (
-        other.kind === 'abort-after-commit' &&
-        other.offender === finding.offender &&
-        finding.offender !== finding.call
-      );
-    case 'invalid-order':
-      return (other.kind === 'invalid-call' || other.kind === 'floating') && other.call === finding.call;
-    case 'dead-test':
-      return other.kind === 'abortable-test' && other.offender === finding.node;
-    default:
-      return false;
-  }
-}
+    SUPERSEDED_BY[finding.kind]?.includes(other.kind) === true) ||
+  SUPERSEDED_AT[finding.kind]?.(finding, other) === true;
 
 /** Whether two findings of one kind are the same mistake. */
 export function isSameMistake(a: Finding, b: Finding): boolean {
@@ -88,7 +74,7 @@ const isPreferred = ({ detail }: Finding): boolean =>
 
 /** The findings that are reported. */
 export function reportedAmong(findings: readonly Finding[]): Finding[] {
-  // Findings that supersede each other share an error, a call or a node, except for a floating promise and a handler inside of it.
+  // Findings that supersede each other share an error, a call or a node, except for a handler inside of another finding.
   const related = new Map<unknown, Finding[]>();
   const keysOf = ({ error, node, call, offender, producer, related: place, kind }: Finding): unknown[] =>
     [
@@ -97,12 +83,12 @@ export function reportedAmong(findings: readonly Finding[]): Finding[] {
       call,
       offender,
       producer,
-      kind === 'floating' ? kind : kind === 'outside' ? place : undefined,
+      kind === 'floating' || kind === 'missing-rewind' ? 'enclosing' : kind === 'outside' ? place : undefined,
     ].filter((key) => key !== undefined);
   for (const finding of findings)
     for (const key of keysOf(finding)) if (!related.get(key)?.push(finding)) related.set(key, [finding]);
   const othersOf = (finding: Finding): Finding[] =>
-    [...keysOf(finding), ...(finding.kind === 'swallowed' ? ['floating'] : [])].flatMap(
+    [...keysOf(finding), ...(finding.kind === 'swallowed' ? ['enclosing'] : [])].flatMap(
       (key) => related.get(key) ?? [],
     );
   const reported = new Set<Finding>();

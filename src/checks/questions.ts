@@ -1,7 +1,7 @@
 /* Reads a test of an error as a question: which field is compared with what, and whether that can only concern a Kafka producer. */
 import { isFlag } from '../clients/index.js';
 import { fieldNameOf, isErrorPath, nameIn, shapeOf, type Term, type Value } from '../domain/values.js';
-import { classNameOf } from '../kafka/error-tests.js';
+import { classNameOf } from '../kafka/evaluation.js';
 import { categoryOf, isRowId, rowByProtocolCode, rowByProtocolName } from '../taxonomy/index.js';
 
 /** What a test asks of an error. */

@@ -52,7 +52,12 @@ function addReachable(
       const object = heap.get(value);
       if (object && object !== unchanged?.get(value)) addContents(object, found);
       if (extent !== 'local') addContents(shared.get(value), found);
-      if (value.kind === 'term' && value.shape?.is === 'member' && value.args[0]) found.add(value.args[0]);
+      if (
+        value.kind === 'term' &&
+        (value.shape?.is === 'member' || value.shape?.is === 'runner') &&
+        value.args[0]
+      )
+        found.add(value.args[0]);
       if (value.kind === 'closure' && extent !== 'data')
         for (const address of capturedCells(values, value)) if (heap.has(address)) found.add(address);
     }
@@ -78,7 +83,7 @@ export function taintOf(state: State, found: ReadonlySet<Value>): number {
 export function isTracked(value: Value): boolean {
   if (value.kind !== 'term') return value.kind !== 'constant' && value.kind !== 'object';
   const kind = shapeOf(value)?.is;
-  return value.taint !== 0 || kind === 'client' || kind === 'member';
+  return value.taint !== 0 || kind === 'client' || kind === 'member' || kind === 'runner';
 }
 
 /** Like {@link isTracked}, but an exception that was thrown while nothing was at stake is ordinary data. */

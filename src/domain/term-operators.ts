@@ -34,5 +34,8 @@ type CollectionPart =
 type ClientValue =
   'resource' | 'owned' | 'consumed' | 'content' | 'payload' | 'missing' | 'absent' | 'throws';
 
+/** The runner's error around that of a client. */
+type RunnerValue = 'wrapped';
+
 export type TermOperator =
-  NamedOperator | Test | Computation | Source | CallResult | CollectionPart | ClientValue;
+  NamedOperator | Test | Computation | Source | CallResult | CollectionPart | ClientValue | RunnerValue;

@@ -51,6 +51,8 @@ export type Shape =
     }
   /** A member of a client's type that is not itself such a type: a method, a class, a table of codes. */
   | { readonly is: 'member'; readonly client: ClientId; readonly type: string; readonly name: string }
+  /** What `createTransactionRunner` gives. */
+  | { readonly is: 'runner'; readonly client: ClientId; readonly type: 'runner' }
   | { readonly is: 'object'; readonly fields: ReadonlyMap<string, LazyShape>; readonly rest?: Shape }
   | { readonly is: 'list' | 'promise'; readonly item: LazyShape }
   /** `role` is what the settings say a wrapper's function does with the client's value. */
@@ -170,7 +172,7 @@ export function isErrorPath(value: Value | undefined): value is Term {
   return (
     value?.kind === 'term' &&
     value.taint !== 0 &&
-    (value.op === 'error' || (value.op === 'field' && isErrorPath(value.args[0])))
+    (value.op === 'error' || value.op === 'wrapped' || (value.op === 'field' && isErrorPath(value.args[0])))
   );
 }
 

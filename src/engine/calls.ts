@@ -15,6 +15,7 @@ import {
   callUnknown,
   isRelevant,
   isTransparent,
+  mayReact,
   wasSkipped,
   wrapsOperation,
 } from './unknown-calls.js';
@@ -42,9 +43,9 @@ function callTerm(m: Machine, callee: Term, call: Invocation): Outcome[] {
   const isLogger = m.models.isLogger(path, library);
   // A span or a timer that wraps an operation does more than record.
   if (isLogger && !wrapsOperation(m, call)) return callLogger(m, callee, call);
-  const isFailing = state.errors.length > 0;
+
   const resolved =
-    (isFailing && !wasSkipped(m, callee, call)) || holdsTracked(m.values, state, call.args, 'local')
+    (mayReact(m, call) && !wasSkipped(m, callee, call)) || holdsTracked(m.values, state, call.args, 'local')
       ? m.force(state, callee)
       : callee;
   if (resolved !== callee)

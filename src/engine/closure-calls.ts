@@ -1,6 +1,7 @@
 /* Decides whether a function with a known source is executed, and enters it. */
 import { heapObject } from '../domain/heap.js';
 import { holdsTracked, reachable } from '../domain/reachability.js';
+import { isActive } from '../domain/sessions.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
 import { isNullish, type Closure } from '../domain/values.js';
 import { isModelCode } from '../modules/project.js';
@@ -14,7 +15,7 @@ import { load, outcomesOf } from './objects.js';
 import { runAsync } from './promises.js';
 import { isRecursive } from './recursion.js';
 import { summarised } from './summaries.js';
-import { callUnknown, isRelevant, wasSkipped, wrapsOperation } from './unknown-calls.js';
+import { callUnknown, isRelevant, mayReact, wasSkipped, wrapsOperation } from './unknown-calls.js';
 
 /** A function that has nothing to do with transactions is entered for the values that it makes, if it is this small and this shallow. */
 const PLAIN = { size: 120, depth: 2, depthInHandler: 4 };
@@ -40,9 +41,13 @@ function isProjectLogger(m: Machine, { fn }: Closure, call: Invocation, path: re
 }
 
 /** Whether a function that has nothing to do with transactions is executed. In a handler it may classify or report the error. */
-function isWorthEntering({ fn }: Closure, state: State, plainDepth: number): boolean {
-  if (state.errors.length > 0) return plainDepth <= PLAIN.depthInHandler;
-  return plainDepth <= PLAIN.depth && fn.instructionCount <= PLAIN.size && (!fn.isAsync || state.isBusy);
+function isWorthEntering({ fn }: Closure, state: State, plainDepth: number, isReaction: boolean): boolean {
+  if (isReaction) return plainDepth <= PLAIN.depthInHandler;
+  return (
+    plainDepth <= PLAIN.depth &&
+    fn.instructionCount <= PLAIN.size &&
+    (!fn.isAsync || state.sessions.some(isActive))
+  );
 }
 
 /** A function that a library calls with an error as its first argument is that error's handler. */
@@ -85,8 +90,8 @@ function passOver(m: Machine, closure: Closure, call: Invocation, plainDepth: nu
     m.expose(state, m.values.bound(closure, call.receiver, call.args), { kind: 'exported' });
     return callUnknown(m, closure, call, false);
   }
-  if (plainDepth > 0 && !isWorthEntering(closure, state, plainDepth))
-    return callUnknown(m, closure, call, isFailing);
+  if (plainDepth > 0 && !isWorthEntering(closure, state, plainDepth, mayReact(m, call)))
+    return callUnknown(m, closure, call, mayReact(m, call));
   if (isInertImport(m, closure, call)) return callUnknown(m, closure, call, false);
   return isRecursive(m, closure, call) ? cutRecursion(m, closure, call) : undefined;
 }
@@ -113,7 +118,11 @@ function enter(m: Machine, closure: Closure, call: Invocation, plainDepth: numbe
 export function callClosure(m: Machine, closure: Closure, call: Invocation): Outcome[] {
   if (isModelCode(closure.fn.at)) return enter(m, closure, call, call.frame?.plainDepth ?? 0);
   const plainDepth = plainDepthOf(m, closure, call);
-  return passOver(m, closure, call, plainDepth) ?? enter(m, closure, call, plainDepth);
+  return (
+    m.host.call(closure, call) ??
+    passOver(m, closure, call, plainDepth) ??
+    enter(m, closure, call, plainDepth)
+  );
 }
 
 export function construct(m: Machine, closure: Closure, call: Invocation): Outcome[] {

@@ -10,7 +10,7 @@ export const MAX_CALL_DEPTH = 64;
 
 /** @param fn - The function that the path would have executed. */
 export function noteLimit(m: Machine, kind: Limit['kind'], site: Site, state: State, fn: IrFunction): void {
-  m.limits.push({ kind, site, mayHideMistake: state.isBusy || m.project.hasTransactionCall(fn) });
+  m.limits.push({ kind, site, mayHideMistake: state.isBusy || m.project.mayBegin(fn) });
 }
 
 /** Ends a path that reaches no exit. Nothing is concluded from it, and `explain` gives the reason. */

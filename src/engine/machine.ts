@@ -84,7 +84,7 @@ export interface Exit {
 export interface Limit {
   readonly kind: 'states' | 'depth' | 'steps';
   readonly site: Site;
-  /** A path was given up during a transaction or a failure, or in a function of the linted file that has a transaction's calls. */
+  /** A path was given up during a transaction or a failure, or in a function of the linted file that may begin one. */
   readonly mayHideMistake: boolean;
 }
 
@@ -140,8 +140,8 @@ export interface Host {
   /** The shape of the elements of a value with a client's shape. */
   itemShape(shape: Shape): Shape | undefined;
 
-  /** Calls a function of a client; undefined for any other function. */
-  call(callee: Term, call: Invocation): Outcome[] | undefined;
+  /** Calls a function of a client or of the transaction runner; undefined for any other function. */
+  call(callee: Term | Closure, call: Invocation): Outcome[] | undefined;
   /** The states in which a condition on an error is true and false. */
   split(state: State, condition: Term, site: Site): readonly [State | undefined, State | undefined];
 

@@ -21,6 +21,7 @@ export function isObject(value: Value): boolean {
   if (value.kind !== 'term') return value.kind !== 'constant';
   return (
     value.op === 'error' ||
+    value.op === 'wrapped' ||
     value.op === 'resource' ||
     value.op === 'library' ||
     shapeOf(value)?.is === 'member'
@@ -203,7 +204,9 @@ export function evaluate(
     case 'template':
       return concatenate(m, operator, args);
     case 'injected':
-      return shapeOf(a)?.is === 'client' ? a : values.term('unknown', [], { site });
+      return shapeOf(a)?.is === 'client' || shapeOf(a)?.is === 'runner'
+        ? a
+        : values.term('unknown', [], { site });
     case 'stopped':
       return state.errors.length === 0 ? values.term('unknown', [], { site }) : values.constant(false);
     case 'unknown':

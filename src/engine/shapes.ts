@@ -1,9 +1,9 @@
 /* Resolves declared types to shapes. Only the types of clients, of libraries and of the project's classes tell the analysis anything. */
+import { oncePer } from '../cache/memoize.js';
+import { State } from '../domain/state.js';
 import type { LazyShape, Shape } from '../domain/values.js';
 import type { Import, IrModule } from '../ir/instructions.js';
 import type { TypeExpression } from '../ir/type-expression.js';
-import { oncePer } from '../cache/memoize.js';
-import { State } from '../domain/state.js';
 import type { Machine } from './machine.js';
 
 const LISTS: ReadonlySet<string> = new Set([
@@ -124,6 +124,8 @@ function importedType(
 }
 
 function namedType(m: Machine, module: IrModule, [name = '', ...rest]: readonly string[]): Shape | undefined {
+  const client = name === 'TransactionRunner' ? m.project.runnerClientOf(module.file) : undefined;
+  if (client) return { is: 'runner', client, type: 'runner' };
   const declared = module.types.get(name);
   if (declared) return resolveType(m, module, declared);
   const imported = module.imports.get(name);

@@ -19,7 +19,7 @@ import {
   type Value,
 } from '../domain/values.js';
 import { isPassedOn } from '../ir/uses.js';
-import { age, caughtErrors, doubt, surface, throwOwnError } from './error-flow.js';
+import { age, caughtErrors, doubt, errorsIn, surface, throwOwnError } from './error-flow.js';
 import type { Invocation, Machine, Registration } from './machine.js';
 import { awaitValue, mayThrow, observe } from './promises.js';
 import { noteEffect } from './reactions.js';
@@ -80,6 +80,15 @@ export const wasSkipped = (m: Machine, callee: Value, call: Invocation): boolean
   skippedCalls(m).has(
     uninterpreted(m, callee, call, call.isNew ? 'new' : 'call', { shape: resultShape(m, shapeOf(callee)) }),
   );
+
+/** Equal for the calls at one site that have the same constants as arguments. */
+const routineKey = ({ site, args }: Invocation): string =>
+  `call ${site.id} ${args.map(({ kind, id }) => (kind === 'constant' ? id : '')).join()}`;
+
+/** Whether a call may be a reaction to an error: the paths without one have not passed over the same call. */
+export const mayReact = (m: Machine, call: Invocation): boolean =>
+  call.state.errors.length > 0 &&
+  (!m.routine.has(routineKey(call)) || errorsIn(m, call.state, call.args, 'local') !== 0);
 
 /** Whether a function may perform an operation, or call one that does. */
 export function isRelevant(m: Machine, value: Value): boolean {
@@ -159,7 +168,7 @@ export function callThrough(m: Machine, callee: Value, call: Invocation, isTrace
 function runCallbacks(m: Machine, call: Invocation, registration: Registration | undefined): Outcome[] {
   const { state, site } = call;
   let outcomes = [returning(state, m.values.undefined)];
-  const isFailing = state.errors.length > 0;
+  const isFailing = mayReact(m, call);
   const { isBusy } = state;
   for (const arg of call.args) {
     if (!isFunction(arg) || !(isFailing || (isBusy && isRelevant(m, arg)))) {
@@ -201,6 +210,7 @@ export function callUnknown(m: Machine, callee: Value, call: Invocation, isOpaqu
   const runsOperations = call.state.isBusy && wrapsOperation(m, call);
   const computed = uninterpreted(m, callee, call, call.isNew ? 'new' : 'call', { shape });
   if (call.state.errors.length === 0) skippedCalls(m).add(computed);
+  if (call.state.isRoutine) m.routine.add(routineKey(call));
   m.events.calledUnknown(callee, call, false);
   if (call.state.errors.length > 0 && STOPPING.test(libraryNameOf(callee) ?? '')) call.state.marks |= STOPPED;
   return runCallbacks(m, call, registrationOf(m, callee, call)).flatMap(({ state, value, isThrow }) => {

@@ -1,6 +1,7 @@
 /* The values of the clients' APIs, from their profiles. */
 import {
   moduleShapeOf,
+  profileOf,
   resolveTypeName,
   typeOf,
   type ApiKind,
@@ -9,8 +10,9 @@ import {
   type ModuleShape,
 } from '../clients/index.js';
 import { has, Status } from '../domain/errors.js';
+import { hasEnded } from '../domain/sessions.js';
 import type { State } from '../domain/state.js';
-import { shapeOf, type Shape, type Term, type Value, type Values } from '../domain/values.js';
+import { shapeOf, textOf, type Shape, type Term, type Value, type Values } from '../domain/values.js';
 
 export const RECORD: Shape = { is: 'record' };
 export const RECORDS: Shape = { is: 'list', item: () => RECORD };
@@ -19,6 +21,10 @@ export function clientShape(owner: ClientId, typeName: string): Shape {
   const { client, name: type } = resolveTypeName(owner, typeName);
   return type === 'other' ? { is: 'library', name: `${client}:other` } : { is: 'client', client, type };
 }
+
+/** The type of what a begin gives. */
+export const handleTypeOf = (client: ClientId): string =>
+  profileOf(client).behaviour.operationsOn === 'handle' ? 'transaction' : 'this';
 
 export function kindOf(value: Value | undefined): ApiKind | undefined {
   const shape = shapeOf(value);
@@ -102,9 +108,7 @@ function memberOfMember(
 export function memberValue(values: Values, state: State, object: Term, name: string): Value | undefined {
   const { shape } = object;
   if (object.op === 'absent')
-    return values.term('throws', [
-      values.constant(`${String(object.args[0]?.kind === 'constant' ? object.args[0].value : '')}.${name}`),
-    ]);
+    return values.term('throws', [values.constant(`${textOf(object.args[0]) ?? ''}.${name}`)]);
   if (shape?.is === 'member') return memberOfMember(values, object, shape, name);
   if (shape?.is !== 'client') return undefined;
   const type = typeOf(shape.client, shape.type);
@@ -122,11 +126,22 @@ export function memberValue(values: Values, state: State, object: Term, name: st
     return values.field(object, name, {
       shape: { is: 'member', client: shape.client, type: shape.type, name },
     });
+  return propertyValue(values, state, object, name, member, shape.client);
+}
+
+/** The value of a property, which may depend on the state of the transaction. */
+function propertyValue(
+  values: Values,
+  state: State,
+  object: Term,
+  name: string,
+  member: Extract<Member, { is: 'value' }>,
+  client: ClientId,
+): Value {
   const session = state.sessionOf(producerOf(values, object));
   const isKnown = session && session.phase !== 'unknown' && !session.isEscaped;
-  if (member.role === 'is-ended' && isKnown)
-    return values.constant(session.phase === 'committed' || session.phase === 'aborted');
-  const part = clientShape(shape.client, member.type);
+  if (member.role === 'is-ended' && isKnown) return values.constant(hasEnded(session));
+  const part = clientShape(client, member.type);
   if (part.is !== 'client') return values.field(object, name, { shape: part });
   if (typeOf(part.client, part.type).kind !== 'transaction') return partOf(values, object, part);
   // A begin that fails leaves its transaction on the producer.
@@ -137,5 +152,5 @@ export function memberValue(values: Values, state: State, object: Term, name: st
   )
     return values.term('resource', [object], { shape: part });
   if (!isKnown) return partOf(values, object, part);
-  return session.phase === 'committed' || session.phase === 'aborted' ? values.undefined : session.handle;
+  return hasEnded(session) ? values.undefined : session.handle;
 }

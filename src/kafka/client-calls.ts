@@ -136,7 +136,8 @@ export class ClientCalls {
   }
 
   /** Whether the failure of an operation can show anything. A replacement fails in the same ways as the producer before it. */
-  #isFailureNew({ site, producer, state }: OperationEvent): boolean {
+  #isFailureNew({ site, producer, state, operation, runner }: OperationEvent): boolean {
+    if (operation === 'abort' && runner) return false;
     const first = this.#routine.get(site) ?? producer;
     return (
       first === producer || !state.hasCaught || state.errors.some((error) => error.producer === producer)

@@ -21,7 +21,7 @@ export interface ClientCall {
   /** The producer that the receiver is or belongs to. */
   readonly producer: Value;
   /** The transaction runner that makes the call. */
-  readonly runner?: Value;
+  readonly runner?: Term;
 }
 
 /** An operation that is about to run in, or for, a transaction. */

@@ -9,6 +9,7 @@ import {
   isFunction,
   ownersOf,
   shapeOf,
+  type Closure,
   type Shape,
   type Term,
   type Value,
@@ -37,6 +38,7 @@ import type { ErrorTests } from './error-tests.js';
 import type { Observer } from './events.js';
 import { Inference, type Assumptions } from './inference.js';
 import { exposeWaitingListeners } from './listeners.js';
+import { callRunner, createRunner } from './runner.js';
 import { findWrapper, wrapperShape, wrapperType } from './wrappers.js';
 
 export interface HostOptions {
@@ -208,8 +210,11 @@ export class KafkaHost implements Host {
     return operation === 'begin' ? endPath(m, call, 'refused') : callUnknown(m, callee, call, true);
   }
 
-  call(callee: Term, invocation: Invocation): Outcome[] | undefined {
-    const outcomes = this.#call(callee, invocation);
+  call(callee: Term | Closure, invocation: Invocation): Outcome[] | undefined {
+    const outcomes =
+      callee.kind === 'closure'
+        ? createRunner(this.m, callee, invocation)
+        : (callRunner(this.m, this.#calls, callee, invocation) ?? this.#call(callee, invocation));
     if (outcomes) this.uses++;
     return outcomes;
   }

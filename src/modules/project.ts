@@ -1,11 +1,12 @@
 /* The modules that one analysis consults: the linted one, its dependencies, and the library models. */
 import { oncePer } from '../cache/memoize.js';
-import { moduleShapeOf } from '../clients/index.js';
+import { moduleShapeOf, type ClientId } from '../clients/index.js';
 import type { Import, IrFunction, IrModule, Location, Writer } from '../ir/instructions.js';
 import { MAX_FILE_BYTES, versionOf } from './file-system.js';
 import { offeredNames } from './offered-names.js';
 import { loadModule, type Parser } from './parse.js';
 import {
+  BEGIN_METHODS,
   CLIENT_METHODS,
   OFFSET_METHODS,
   relevanceOf,
@@ -167,6 +168,11 @@ export class Project {
     return module && specifier !== undefined ? { module, binding: { specifier, name } } : undefined;
   }
 
+  /** The client of an imported transaction runner. */
+  runnerClientOf(file: string): ClientId | undefined {
+    return file === this.linted.file ? undefined : scanFile(file).runner;
+  }
+
   propertyWriters(name: string): readonly Writer[] {
     return [...this.#modules.values()].flatMap((module) => module?.propertyWriters.get(name) ?? []);
   }
@@ -184,9 +190,20 @@ export class Project {
     return this.#transacting.functions.has(fn);
   }
 
-  /** Whether a function of the linted module itself names a method of transactions. */
-  hasTransactionCall({ at, names }: IrFunction): boolean {
-    return at.file === this.linted.file && TRANSACTION_METHODS.some((name) => names.has(name));
+  /** Whether a function of the linted module names a method that begins a transaction, and may have a client to call it on. */
+  mayBegin({ at, names }: IrFunction): boolean {
+    const {
+      linted,
+      options: { root },
+    } = this;
+    if (at.file !== linted.file || !BEGIN_METHODS.some((name) => names.has(name))) return false;
+    const imports = importsOf(linted);
+    if (imports.some(({ specifier }) => moduleShapeOf(this.withoutAlias(specifier, linted.file))))
+      return true;
+    return (
+      root !== undefined &&
+      providersOf(imports, linted.file, root).some((file) => reaches(file, root, 'importsClient'))
+    );
   }
 
   /** Whether the file of a function, or the linted one, may send offsets. */

@@ -1,10 +1,12 @@
 /* The import graph of a project, from the text of its files. Nothing is parsed here. */
 import { onceByKey } from '../cache/memoize.js';
+import type { ClientId } from '../clients/index.js';
 import { isClientPackage } from '../clients/packages.js';
 import { operationsIn, type Operations } from './api-spelling.js';
 import { perEpoch, perProject } from './epoch.js';
 import { readSource } from './file-system.js';
 import { resolveSpecifier } from './resolver.js';
+import { runnerCommentIn } from './runner-comment.js';
 import { codeOf, exportsIn, importsIn, mentions, type ScannedExports, type ScannedImport } from './scan.js';
 
 /** A dependency that is larger than this is not even scanned. */
@@ -14,11 +16,19 @@ interface Scan {
   readonly imports: readonly ScannedImport[];
   readonly exports: ScannedExports;
   readonly operations: Operations;
+  /** The client, if the file is a printed transaction runner. */
+  readonly runner: ClientId | undefined;
 }
 
 export const scanFile = perEpoch((file): Scan => {
-  const code = codeOf(readSource(file, MAX_SCANNED_BYTES) ?? '');
-  return { imports: importsIn(code), exports: exportsIn(code), operations: operationsIn(code) };
+  const text = readSource(file, MAX_SCANNED_BYTES) ?? '';
+  const code = codeOf(text);
+  return {
+    imports: importsIn(code),
+    exports: exportsIn(code),
+    operations: operationsIn(code),
+    runner: runnerCommentIn(text)?.client,
+  };
 });
 
 /** The project's files that some specifiers name. */

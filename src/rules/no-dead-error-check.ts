@@ -6,9 +6,10 @@ import { wordsOf } from './wording.js';
 
 function messageOf(
   finding: Finding,
-): Message<'deadClass' | 'deadFlag' | 'deadValue' | 'missingConstant' | 'throws'> {
+): Message<'runnerError' | 'deadClass' | 'deadFlag' | 'deadValue' | 'missingConstant' | 'throws'> {
   const { property = '', spelling = '', missing } = finding.quoted ?? {};
   const words = wordsOf(finding);
+  if (finding.detail === 'runner') return { messageId: 'runnerError', data: {} };
   if (property === 'throws')
     return { messageId: 'throws', data: { ...words, advice: tableAdvice(finding, spelling) } };
   if (spelling === 'true' || spelling === property)
@@ -43,6 +44,8 @@ export const noDeadErrorCheck = createRule({
       deadClass: '{{client}} never throws `{{spelling}}` here. {{advice}}',
       deadFlag: '{{client}} does not set `{{property}}` here. {{advice}}',
       deadValue: '{{client}} never sets `{{property}}` to {{literal}} here. {{advice}}',
+      runnerError:
+        "`run()` rejects with a TransactionError, so this check is never true. Check its `outcome` or `category`, or the client's error in its `cause`.",
       spell: 'Replace with {{spelling}}.',
       askCause: 'Check `cause.{{property}}` instead.',
       find: 'Search the nested errors with `findBy()`.',
@@ -52,5 +55,5 @@ export const noDeadErrorCheck = createRule({
   },
   kinds: ['dead-test'],
   message: messageOf,
-  candidates: liveTest,
+  candidates: (context) => (context.finding.detail === 'runner' ? [] : liveTest(context)),
 });

@@ -18,11 +18,14 @@ export const noDefunctProducerReuse = createRule({
         'The next call gets this producer, left unusable by {{error}} from {{call}}. Replace it, as `kafka-transactions runner` does.',
       pooled:
         'This keeps a producer for reuse after {{error}} from {{call}} has made it unusable. Close it and keep a new one.',
+      factory:
+        'This factory returns the same producer each time, so every `run()` after the first Kafka failure rejects. Create the producer inside the factory.',
     },
   },
   kinds: ['defunct-reuse'],
   message(finding) {
     const words = wordsOf(finding, 'application-recoverable');
+    if (finding.detail === 'factory') return { messageId: 'factory', data: {} };
     if (finding.detail !== 'next-call')
       return { messageId: finding.detail === 'pooled' ? 'pooled' : 'reused', data: words };
     // The message of a remote finding already ends with a place in that file.

@@ -31,7 +31,7 @@ export const noFloatingTransactionCall = createRule({
       dropped:
         'This drops the promise from {{call}}, so the code continues even if it fails. Await or return it.',
       unheard:
-        'Nothing awaits this callback, so an error from {{call}} becomes an unhandled rejection. Catch it in the callback, then recreate the producer or exit.',
+        'Nothing awaits this callback, so an error from {{call}} becomes an unhandled rejection. Catch it in the callback, {{advice}}',
       await: 'Add `await`.',
       awaitAll: 'Await the promises with `Promise.all`.',
       loop: 'Replace `{{name}}` with a `for...of` loop.',
@@ -41,12 +41,15 @@ export const noFloatingTransactionCall = createRule({
   },
   kinds: ['floating'],
   message(finding) {
-    const { client, operation, detail } = finding;
+    const { client, operation, hasRunner } = finding;
+    // The runner waits for the calls of its work before it commits.
+    const detail = hasRunner && finding.detail === 'before-end' ? 'dropped' : finding.detail;
+    const advice = hasRunner ? 'and act on its `outcome`.' : 'then recreate the producer or exit.';
     const givesHandle = operation === 'begin' && profileOf(client).behaviour.operationsOn === 'handle';
     return {
       messageId:
         detail === 'never-awaited' && givesHandle ? 'notYetBegun' : (MESSAGES[detail] ?? 'neverAwaited'),
-      data: wordsOf(finding),
+      data: { ...wordsOf(finding), advice },
     };
   },
   candidates: awaited,

@@ -14,11 +14,21 @@ export const noReplayAfterCommit = createRule({
       inDoubt:
         'This can duplicate records: the commit {{at}} may have succeeded despite {{error}}. Recreate the producer, and resend only what was not committed.',
       done: 'This can duplicate records: it resends them after the commit {{at}} has succeeded. Move the code that follows the commit out of the retry.',
+      runInDoubt:
+        "This can duplicate records: {{call}} may have committed despite {{error}}. Retry only if the error's `outcome` is 'aborted'.",
+      runDone:
+        'This can duplicate records: it resends them after the run {{at}} has committed. Move the code that follows the run out of the retry.',
     },
   },
   kinds: ['replay'],
   message: (finding) => ({
-    messageId: finding.detail === 'done' ? 'done' : 'inDoubt',
+    messageId: finding.hasRunner
+      ? finding.detail === 'done'
+        ? 'runDone'
+        : 'runInDoubt'
+      : finding.detail === 'done'
+        ? 'done'
+        : 'inDoubt',
     data: wordsOf(finding),
   }),
 });

@@ -29,9 +29,11 @@ export const noTransactionalSendRetry = createRule({
     messageId: finding.detail === 'loop' ? 'loop' : 'handler',
     data: {
       ...wordsOf(finding),
-      advice: breaksOnFailedSend(finding.client)
-        ? 'Abort, then retry with a new producer.'
-        : 'Abort, then retry in a new transaction.',
+      advice: finding.hasRunner
+        ? "Retry `run()` if its `outcome` is 'aborted'."
+        : breaksOnFailedSend(finding.client)
+          ? 'Abort, then retry with a new producer.'
+          : 'Abort, then retry in a new transaction.',
     },
   }),
   candidates: singleSend,

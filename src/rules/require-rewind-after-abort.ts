@@ -19,12 +19,14 @@ export const requireRewindAfterAbort = createRule({
     },
   },
   kinds: ['missing-rewind'],
-  message: ({ client }) => ({
+  message: ({ client, hasRunner }) => ({
     messageId: 'skipped',
     data: {
-      advice: breaksOnFailedSend(client)
-        ? 'Rethrow or rewind the consumer, and continue with a new producer.'
-        : 'Rethrow, or rewind the consumer to its committed offsets.',
+      advice: hasRunner
+        ? 'Whatever the `outcome`, rethrow or rewind the consumer to its committed offsets.'
+        : breaksOnFailedSend(client)
+          ? 'Rethrow or rewind the consumer, and continue with a new producer.'
+          : 'Rethrow, or rewind the consumer to its committed offsets.',
     },
   }),
   candidates: redelivered,

@@ -1,0 +1,285 @@
+/* Evaluates a condition on an error for one variant of that error. */
+import { ANY_ERROR, TYPE_ERROR } from '../clients/error-shapes.js';
+import { profileOf, type ErrorLayer, type ErrorVariant } from '../clients/index.js';
+import {
+  fieldNameOf,
+  isErrorPath,
+  libraryNameOf,
+  nameIn,
+  shapeOf,
+  textOf,
+  type Term,
+  type Value,
+} from '../domain/values.js';
+import { categoryOfVariant, type VariantTable } from '../domain/variants.js';
+import type { Primitive } from '../ir/instructions.js';
+import { categoryOfClass, categoryOfCode, type Settings } from '../settings.js';
+import { isCanonicalName, supersOf } from '../taxonomy/index.js';
+import { memberOf } from './api.js';
+import { isRunnerErrorClass, runnerErrorOf } from './runner-error.js';
+
+/** The message of an error, or a text that is made from it. Its words are not known. */
+const TEXT = { isText: true } as const;
+
+/** The message of librdkafka's back-pressure: librdkafka/src/rdkafka.c, rd_kafka_err_descs. */
+const QUEUE_FULL = 'Local: Queue full';
+
+/** The value of a term for one variant: a primitive, an error of the `cause` chain, a text that describes it, or undecided. */
+type Concrete =
+  | { readonly value: Primitive }
+  | { readonly layer: ErrorLayer; readonly depth: number }
+  | { readonly constructorOf: ErrorLayer }
+  | typeof TEXT
+  | undefined;
+
+const known = (value: Primitive): Concrete => ({ value });
+const isTruthy = (value: Concrete): boolean | undefined =>
+  value && ('value' in value ? Boolean(value.value) : true);
+const primitiveOf = (value: Concrete): Primitive => (value && 'value' in value ? value.value : undefined);
+
+/** The fields that name an error. KIP-1050's Java names are understood in them with every client. */
+const NAMING_FIELDS: ReadonlySet<string | undefined> = new Set(['name', 'type', 'code', 'errno']);
+
+const javaNamesOf = ({ row }: ErrorVariant): readonly string[] =>
+  row === 'unknown' || row === 'local' ? [] : [row, ...supersOf(row)];
+
+/** The name of a class: a client's, a built-in, or one that the project declares or imports. */
+export function classNameOf(value: Value | undefined): string | undefined {
+  if (value?.kind === 'closure') return value.fn.name;
+  if (value?.kind !== 'term') return undefined;
+  const member = memberOf(value.shape);
+  if (member?.is === 'error-class') return member.name;
+  return fieldNameOf(value) ?? libraryNameOf(value) ?? nameIn(value, 'global') ?? nameIn(value, 'import');
+}
+
+/** An error of unknown code may or may not be of any class that is not Kafka's. */
+export const isOwnClassTest = ({ op, args: [, constructor] }: Term): boolean =>
+  op === 'instanceof' &&
+  shapeOf(constructor)?.is !== 'member' &&
+  !isCanonicalName(classNameOf(constructor) ?? '') &&
+  !isRunnerErrorClass(constructor) &&
+  classNameOf(constructor) !== 'Error';
+
+/** An error of the application's own is none of a client's: it passes no test that a client's error of no known kind fails. */
+export const OWN_VARIANT: ErrorVariant = { row: 'unknown', layers: [{ classes: ['Error'], fields: {} }] };
+
+/** What each search gives for a text that does not have the part. */
+const NOT_FOUND: Readonly<Record<string, Primitive>> = {
+  includes: false,
+  startsWith: false,
+  endsWith: false,
+  indexOf: -1,
+  search: -1,
+  match: null,
+  test: false,
+  exec: null,
+};
+
+/** The methods that make a text of their receiver. */
+const TO_TEXT: ReadonlySet<string> = new Set(['toString', 'toLowerCase', 'toUpperCase', 'trim']);
+
+export class Evaluation {
+  constructor(
+    private readonly variant: ErrorVariant,
+    private readonly table: VariantTable,
+    private readonly bit: number,
+    private readonly settings: Settings,
+  ) {}
+
+  /** The answer to a test for a specific text, name or code whose subject is not known. The unknown error of a client fails every such test. */
+  #undecided(failure: Primitive = false): Concrete {
+    return this.variant.row === 'unknown' && this.variant !== OWN_VARIANT ? known(failure) : undefined;
+  }
+
+  #isDeclaredAs(category: string | undefined): boolean {
+    const { variant, table } = this;
+    if (category === undefined || javaNamesOf(variant).length === 0 || variant.beforeSend) return false;
+    return category === categoryOfVariant(profileOf(table.client), variant, table.operation);
+  }
+
+  #field(object: Concrete, name: string): Concrete {
+    if (!object || 'value' in object || 'isText' in object) return undefined;
+    if ('constructorOf' in object)
+      return name === 'name' ? known(object.constructorOf.classes[0]) : undefined;
+    const { layer, depth } = object;
+    if (name === 'constructor') return { constructorOf: layer };
+    if (name === 'cause') {
+      const cause = this.variant.layers[depth + 1];
+      return cause ? { layer: cause, depth: depth + 1 } : known(undefined);
+    }
+    if (Object.hasOwn(layer.fields, name)) return known(layer.fields[name]);
+    if (depth < 0 && name === 'abortError') return undefined;
+    if (name === 'message' && this.variant.beforeSend) return known(QUEUE_FULL);
+    if (name === 'message' || name === 'stack') return TEXT;
+    return this.table.client === 'kip-1050' || this.variant.open?.includes(name)
+      ? undefined
+      : known(undefined);
+  }
+
+  #equals(subject: Value | undefined, other: Value | undefined): Concrete {
+    const [left, right] = [this.of(subject), this.of(other)];
+    if (!left || !right || left === TEXT) {
+      const isSpecific = isErrorPath(subject) || left === TEXT;
+      return isSpecific && ['string', 'number'].includes(typeof primitiveOf(right))
+        ? this.#undecided()
+        : undefined;
+    }
+    if ('constructorOf' in left) return known(left.constructorOf.classes[0] === classNameOf(other));
+    if (!('value' in left && 'value' in right))
+      return 'value' in left || 'value' in right ? known(false) : undefined;
+    const { value } = right;
+    if (left.value === value) return known(true);
+    const field = subject && fieldNameOf(subject);
+    if (!NAMING_FIELDS.has(field)) return known(false);
+    const declared =
+      categoryOfCode(this.settings, value) ??
+      (field === 'name' ? categoryOfClass(this.settings, String(value)) : undefined);
+    return known(javaNamesOf(this.variant)[0] === value || this.#isDeclaredAs(declared));
+  }
+
+  #isInstance(subject: Concrete, constructor: Value | undefined): Concrete {
+    const name = classNameOf(constructor);
+    if (!subject || name === undefined) return undefined;
+    if (!('layer' in subject)) return known(false);
+    if (isRunnerErrorClass(constructor)) return known(subject.depth < 0);
+    const declared = categoryOfClass(this.settings, name);
+    if (declared) return known(this.#isDeclaredAs(declared));
+    if (isCanonicalName(name)) return known(javaNamesOf(this.variant).includes(name));
+    const isForeign =
+      constructor?.kind === 'closure' ||
+      (libraryNameOf(constructor)?.includes(':') === true && shapeOf(constructor)?.is !== 'member');
+    return known(!isForeign && (name === 'Object' || subject.layer.classes.includes(name)));
+  }
+
+  /** `error.findBy(name, value)` of Platformatic searches the error and those inside of it. */
+  #findBy([subject, name, value]: readonly Concrete[]): Concrete {
+    if (!subject || !('layer' in subject) || !name || !value) return undefined;
+    const { layers, inner = [] } = this.variant;
+    const layer = [...layers.slice(subject.depth), ...inner].find(
+      ({ fields }) => fields[String(primitiveOf(name))] === primitiveOf(value),
+    );
+    return layer ? { layer, depth: layers.length } : known(null);
+  }
+
+  #regExpTest(regExp: Value | undefined, input: Concrete): Concrete {
+    if (regExp?.kind !== 'term' || nameIn(regExp, 'operator') !== 'regexp' || !input || !('value' in input))
+      return undefined;
+    const [source = '', flags] = regExp.args.map(textOf);
+    // Only alternatives of plain words are run: any other pattern of the user's might not terminate.
+    return /^[\w^$|()?: ]*$/.test(source)
+      ? known(new RegExp(source, flags).test(String(input.value)))
+      : undefined;
+  }
+
+  #textTest(name: string, [subject, argument]: readonly Value[]): Concrete {
+    const [searched, pattern] =
+      name === 'test' || name === 'exec' ? [argument, subject] : [subject, argument];
+    if (this.of(searched) === TEXT && pattern?.taint === 0) return this.#undecided(NOT_FOUND[name]);
+    if (name === 'test') return this.#regExpTest(subject, this.of(argument));
+    const [text, part] = [this.of(subject), this.of(argument)].map(primitiveOf);
+    if (typeof text !== 'string' || typeof part !== 'string') return undefined;
+    return name === 'includes' || name === 'startsWith' || name === 'endsWith'
+      ? known(text[name](part))
+      : undefined;
+  }
+
+  /** A text that is made from the error itself, or from its message. */
+  #textOf(parts: readonly (Value | undefined)[]): Concrete {
+    const isDescription = (part: Concrete): boolean =>
+      part !== undefined && ('isText' in part || 'layer' in part);
+    return parts.some((part) => isDescription(this.of(part))) ? TEXT : undefined;
+  }
+
+  /** A built-in method, function or operator. */
+  #computed({ name, args }: Term): Concrete {
+    const [first, second] = args;
+    if (Object.hasOwn(NOT_FOUND, name)) return this.#textTest(name, args);
+    if (TO_TEXT.has(name)) return this.#textOf(args);
+    if (name === 'findBy') return this.#findBy(args.map((arg) => this.of(arg)));
+    if (name === 'in') {
+      const key = String(primitiveOf(this.of(first)));
+      const field = this.#field(this.of(second), key);
+      return this.#mayHave(key)
+        ? undefined
+        : known(!field || !('value' in field) || field.value !== undefined);
+    }
+    const operand = name === 'String' ? this.of(second) : undefined;
+    return operand && ('value' in operand ? known(String(operand.value)) : this.#textOf([second]));
+  }
+
+  /** Whether the error has no known shape, and so may pass a guard that tells the client's errors by their `code`. */
+  #mayHave(field: string | undefined): boolean {
+    const [layer] = this.variant.layers;
+    return field === 'code' && (layer === ANY_ERROR || layer === TYPE_ERROR);
+  }
+
+  #unary({ op, args: [first, second] }: Term): Concrete {
+    const operand = this.of(first);
+    if (!operand) return undefined;
+    if (op === '!') return known(!isTruthy(operand));
+    if (op === 'nullish') return known('value' in operand && (operand.value ?? null) === null);
+    if (op === 'typeof')
+      return this.#mayHave(nameIn(first, 'field'))
+        ? undefined
+        : known('value' in operand ? typeof operand.value : operand === TEXT ? 'string' : 'object');
+    const member = memberOf(shapeOf(second));
+    return member?.is === 'error-predicate'
+      ? known('layer' in operand && member.classes.some((name) => operand.layer.classes.includes(name)))
+      : undefined;
+  }
+
+  #isLess([left, right]: readonly Value[]): Concrete {
+    const difference = Number(primitiveOf(this.of(left))) - Number(primitiveOf(this.of(right)));
+    // `a >= b` is lowered to `!(a < b)`, which does not hold for a field that is missing.
+    return Number.isNaN(difference) ? undefined : known(difference < 0);
+  }
+
+  #isAny(tests: readonly Value[]): Concrete {
+    const answers = tests.map((test) => isTruthy(this.of(test)));
+    return answers.includes(true) ? known(true) : answers.includes(undefined) ? undefined : known(false);
+  }
+
+  /** Undefined if it cannot be decided. */
+  holds(condition: Term): boolean | undefined {
+    return isTruthy(this.of(condition));
+  }
+
+  of(term: Value | undefined): Concrete {
+    if (term?.kind !== 'term') return term?.kind === 'constant' ? known(term.value) : undefined;
+    const { op, args } = term;
+    switch (op) {
+      case 'error':
+        return term.taint === this.bit ? { layer: this.variant.layers[0], depth: 0 } : undefined;
+      case 'wrapped':
+        // Its cause is the first layer.
+        return this.of(args[0]) && { layer: runnerErrorOf(this.variant, this.table), depth: -1 };
+      case 'field':
+        return this.#field(this.of(args[0]), term.name);
+      case 'missing':
+      case 'throws':
+        return known(op);
+      case '+':
+      case 'template':
+        return this.#textOf(args);
+      case 'method':
+      case 'built-in':
+      case 'operator':
+        return this.#computed(term);
+      case '!':
+      case 'nullish':
+      case 'typeof':
+      case 'predicate':
+        return this.#unary(term);
+      case '===':
+        return this.#equals(args[0], args[1]);
+      case '<':
+        return this.#isLess(args);
+      case 'instanceof':
+        return this.#isInstance(this.of(args[0]), args[1]);
+      case 'any':
+        return this.#isAny(args);
+      default:
+        return undefined;
+    }
+  }
+}

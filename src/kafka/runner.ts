@@ -1,0 +1,175 @@
+/*
+ * The contract of the module that `kafka-transactions runner` prints. Its callers see `run` as a begin, their work and a commit. After any
+ * failure of Kafka it aborts, replaces the producer and rejects with a `TransactionError`. Its own code is analysed only in its own file.
+ */
+import { methodsOf, type ClientId } from '../clients/index.js';
+import { has, Status, type ErrorRecord } from '../domain/errors.js';
+import { heapObject } from '../domain/heap.js';
+import { newSession } from '../domain/sessions.js';
+import type { Site } from '../domain/sites.js';
+import { returning, throwing, type Outcome, type State } from '../domain/state.js';
+import { fieldNameOf, shapeOf, type Closure, type Term, type Value } from '../domain/values.js';
+import { allocate } from '../engine/collections.js';
+import { onCatch, onThrow } from '../engine/error-flow.js';
+import type { Invocation, Machine, Position } from '../engine/machine.js';
+import { awaitValue, runAsync } from '../engine/promises.js';
+import type { Location } from '../ir/instructions.js';
+import { MODEL_PREFIX } from '../modules/project.js';
+import type { Operation } from '../taxonomy/index.js';
+import { clientShape, handleTypeOf, kindOf, memberOf, memberValue, partOf } from './api.js';
+import type { ClientCalls } from './client-calls.js';
+
+/** Like a library's model, the runner has no lines: what happens in it is placed at the user's call. */
+const IN_RUNNER: Location = { file: `${MODEL_PREFIX}runner`, start: 0, end: 0, line: 1, column: 0 };
+
+export const isInRunner = (site: Site | undefined): boolean => site?.at === IN_RUNNER;
+
+/** One call of `run`. */
+class Run {
+  constructor(
+    private readonly m: Machine,
+    private readonly calls: ClientCalls,
+    private readonly runner: Term,
+    private readonly client: ClientId,
+    private readonly call: Invocation,
+  ) {}
+
+  #invocation(step: string, state: State, args: readonly Value[] = []): Invocation {
+    const { values } = this.m;
+    const site = this.call.site.child(values.constant(step), IN_RUNNER);
+    return { ...this.call, site, state, args, receiver: values.undefined, rest: undefined, code: undefined };
+  }
+
+  #awaited(outcomes: readonly Outcome[], position: Position): Outcome[] {
+    return outcomes.flatMap((one) =>
+      one.isThrow ? one : awaitValue(this.m, one.state, one.value, position),
+    );
+  }
+
+  /** What the factory returns. Nothing else that it does matters to the caller of `run`. */
+  #producer(): Term {
+    const { m, runner, call } = this;
+    const state = call.state.fork();
+    state.errors = [];
+    const factory = runner.op === 'resource' ? runner.args[0] : undefined;
+    const made = factory
+      ? m.call(m.force(state, factory), { ...this.#invocation('create', state), isInTry: false })
+      : [];
+    const producer = made.find(({ value }) => kindOf(value) === 'producer')?.value;
+    return producer?.kind === 'term'
+      ? producer
+      : partOf(m.values, runner, clientShape(this.client, 'producer'));
+  }
+
+  #operate(operation: Operation, state: State, producer: Term): Outcome[] {
+    const { client, runner } = this;
+    const returns = operation === 'begin' ? handleTypeOf(client) : 'other';
+    const method = { is: 'method', operation, style: 'promise', returns } as const;
+    const invocation = this.#invocation(operation, state);
+    const event = {
+      client,
+      type: 'producer',
+      name: operation,
+      receiver: producer,
+      producer,
+      runner,
+      method,
+      invocation,
+    };
+    return this.#awaited(this.calls.call(event), invocation);
+  }
+
+  /** What the work gets. For a client that takes callbacks, `sendOffsets` is promisified. */
+  #transaction(state: State, handle: Value): Value {
+    const { m, client } = this;
+    const [offsets] = methodsOf(client, 'sendOffsets');
+    const method =
+      offsets && handle.kind === 'term' ? memberValue(m.values, state, handle, offsets.name) : undefined;
+    const member = memberOf(shapeOf(method));
+    if (!method || member?.is !== 'method' || member.style !== 'callback') return handle;
+    const fields = new Map<string, Value>([
+      ['[...producer]', handle],
+      ['sendOffsets', m.values.bound(m.values.library('promisified'), handle, [method])],
+    ]);
+    return allocate(m, state, this.#invocation('transaction', state).site, heapObject('record', { fields }));
+  }
+
+  /** The failure of Kafka in this run, whether or not the work has caught it. */
+  #failureIn(state: State): ErrorRecord | undefined {
+    const { site } = this.#invocation('begin', state);
+    return state.errors.find(
+      (error) =>
+        error.table && !has(error, Status.Recovered) && error.faults.some(({ begin }) => begin === site),
+    );
+  }
+
+  #reject({ state, value }: Outcome, producer: Term): Outcome {
+    const { m } = this;
+    const { site } = this.#invocation('reject', state);
+    const failure = this.#failureIn(state);
+    const error = failure
+      ? m.values.term('wrapped', [m.values.term('error', [], { taint: failure.bit })])
+      : value;
+    onCatch(m, state, error, site);
+    // Neither of these fails, so that both change the state in place.
+    if (state.sessionOf(producer)?.phase === 'open') this.#operate('abort', state, producer);
+    if (failure) this.#operate('close', state, producer);
+    onThrow(m, state, error, site);
+    return throwing(state, error);
+  }
+
+  outcomes(): Outcome[] {
+    const { m, call, client } = this;
+    const producer = this.#producer();
+    const work = m.force(call.state, call.args[0] ?? m.values.term('unknown'));
+    const then = (outcomes: readonly Outcome[], next: (outcome: Outcome) => Outcome[]): Outcome[] =>
+      outcomes.flatMap((one) =>
+        one.isThrow || this.#failureIn(one.state) ? this.#reject(one, producer) : next(one),
+      );
+    call.state.putSession(newSession(client, producer, producer));
+    return then(this.#operate('begin', call.state, producer), (begun) => {
+      const inner = {
+        ...this.#invocation('work', begun.state, [this.#transaction(begun.state, begun.value)]),
+        isInTry: true,
+      };
+      return then(this.#awaited(m.call(work, inner), inner), ({ state, value }) =>
+        then(this.#operate('commit', state, producer), (committed) => [returning(committed.state, value)]),
+      );
+    });
+  }
+}
+
+/** The outcome of `createTransactionRunner`; undefined for any other function. */
+export function createRunner(
+  m: Machine,
+  { fn }: Closure,
+  { state, site, args }: Invocation,
+): Outcome[] | undefined {
+  const client = fn.name === 'createTransactionRunner' ? m.project.runnerClientOf(fn.at.file) : undefined;
+  if (!client) return undefined;
+  // The factory's settings are checked in its own file, wherever `run` is called.
+  if (args[0]) m.expose(state, args[0], { kind: 'callback' });
+  return [
+    returning(
+      state,
+      m.values.term('resource', args.slice(0, 1), { site, shape: { is: 'runner', client, type: 'runner' } }),
+    ),
+  ];
+}
+
+/** The outcomes of a runner's `run`; undefined for any other function. */
+export function callRunner(
+  m: Machine,
+  calls: ClientCalls,
+  callee: Term,
+  call: Invocation,
+): Outcome[] | undefined {
+  const [runner] = callee.args;
+  if (runner?.kind !== 'term' || runner.shape?.is !== 'runner') return undefined;
+  const { client } = runner.shape;
+  const { state, site } = call;
+
+  return fieldNameOf(callee) === 'run'
+    ? runAsync(m, state, site, () => new Run(m, calls, runner, client, call).outcomes())
+    : undefined;
+}
