@@ -6,11 +6,11 @@ import { fieldNameOf, libraryNameOf, shapeOf } from '../domain/values.js';
 import type { Location } from '../ir/instructions.js';
 import { lowerModule, type Source } from '../ir/lower.js';
 import type { Operation } from '../taxonomy/index.js';
+import { keepContract, runInProject } from './contracts.js';
 import { entryPointsOf } from './entry-points.js';
 import { errorIdOf, findingsOf, nodeOf, type Nodes } from './findings.js';
 import { limitsOf } from './limits.js';
 import type { Analysis, Callee, ErrorSource, ErrorTest } from './result.js';
-import { keepReports, runInProject } from './dependencies.js';
 import type { Environment, Resolution, Run } from './run-checks.js';
 import { tracesOf } from './transactions.js';
 
@@ -75,14 +75,15 @@ function analyseTree(
   const { text, ast } = sourceCode;
   const module = lowerModule({ file, text, ast, nodes, checkedTypeOf });
   const run = runInProject(module, environment);
-  if (!checkedTypeOf) keepReports(file, text, run.reports, environment);
-  const allFindings = findingsOf(run, nodes, environment);
+  if (!checkedTypeOf) keepContract(run, text, environment);
+  const { allFindings, inherited } = findingsOf(run, nodes, environment);
   const operations = operationsByCall(run, nodes);
   const callees = new Map([...run.resolutions].map(([at, resolutions]) => [nodes.get(at), resolutions]));
-  const findings = reportedAmong(allFindings);
+  const findings = reportedAmong(allFindings, inherited);
   return {
     findings,
     allFindings,
+    inherited,
     traces: environment.traces
       ? tracesOf(run, sourceCode, nodes, { findings, allFindings }, environment)
       : undefined,
@@ -106,6 +107,7 @@ export const analyseSource: typeof analyseTree = (sourceCode, ...rest) => {
     return {
       findings: [],
       allFindings: [],
+      inherited: [],
       complete: false,
       budget: { spent: 0, left: 0 },
       limits: [{ kind: 'nesting', node: sourceCode.ast, remote: undefined }],

@@ -11,7 +11,7 @@ import { clientEvidenceOf } from './client-evidence.js';
 import type { ExplainedTransaction, Explanation, Stop } from './explanation.js';
 import { nodeOf, type Nodes } from './findings.js';
 import type { Analysis } from './result.js';
-import { runInProject } from './dependencies.js';
+import { runInProject } from './contracts.js';
 import type { Environment } from './run-checks.js';
 import { newRecording, recordStops, type RecordedStop } from './stops.js';
 import { reportedFor } from './transactions.js';

@@ -11,10 +11,9 @@ import type { Site } from '../domain/sites.js';
 import { rowsIn, variantsIn } from '../domain/variants.js';
 import type { Location } from '../ir/instructions.js';
 import { isInRunner } from '../kafka/runner.js';
-import type { Project } from '../modules/project.js';
-import { arisesIn } from './dependencies.js';
+import { isInherited } from './contracts.js';
 import { traceOf } from './finding-trace.js';
-import type { Finding, RemoteLocation } from './result.js';
+import type { Analysis, Finding, RemoteLocation } from './result.js';
 import type { Environment, Run } from './run-checks.js';
 
 export type Nodes = ReadonlyMap<Location, TSESTree.Node>;
@@ -34,16 +33,6 @@ export function remoteLocationOf(
   { file, line }: Pick<Location, 'file' | 'line'>,
 ): RemoteLocation | undefined {
   return file === linted ? undefined : { file: relative(dirname(linted), file).split(sep).join('/'), line };
-}
-
-/** Whether a report in another file also arises there alone, or in a file through which the calls lead there. */
-function belongsToDependency(report: Report, project: Project, environment: Environment): boolean {
-  const files = userSite(report.site).chain.map(({ at }) => at.file);
-  const after = files.slice(files.lastIndexOf(project.linted.file) + 1);
-  return [...new Set([userSite(report.site).at.file, ...after.reverse()])].some((file) => {
-    const module = project.moduleOf(file);
-    return module !== undefined && module !== project.linted && arisesIn(module, report, environment);
-  });
 }
 
 /** Reports that are one finding are merged: the variants of their errors add up. */
@@ -93,9 +82,18 @@ function findingOf(report: Report, nodes: Nodes, linted: string): Finding | unde
   );
 }
 
-export function findingsOf({ reports, project }: Run, nodes: Nodes, environment: Environment): Finding[] {
-  const own = reports.filter(
-    (report) => nodeOf(nodes, report.site) && !belongsToDependency(report, project, environment),
-  );
-  return merged(own, nodes).flatMap((report) => findingOf(report, nodes, project.linted.file) ?? []);
+/** The findings of the linted file, and those that it inherits from its imports. */
+export function findingsOf(
+  { reports, project }: Run,
+  nodes: Nodes,
+  environment: Environment,
+): Pick<Analysis, 'allFindings' | 'inherited'> {
+  const placed = reports.filter(({ site }) => nodeOf(nodes, site));
+  const inherited = new Set(placed.filter((report) => isInherited(report, project, environment)));
+  const findings = (some: readonly Report[]): Finding[] =>
+    merged(some, nodes).flatMap((report) => findingOf(report, nodes, project.linted.file) ?? []);
+  return {
+    allFindings: findings(placed.filter((report) => !inherited.has(report))),
+    inherited: findings([...inherited]),
+  };
 }

@@ -1,4 +1,5 @@
 /* Decides whether a file needs the engine, and says why not. Most files are turned away by their text alone. */
+import { loadCore } from '#load-core';
 import type { TSESLint } from '@typescript-eslint/utils';
 import { CLIENT_PACKAGES } from '../clients/packages.js';
 import { spellsSend, spellsTransactionApi, spellsTransactionUse } from '../modules/api-spelling.js';
@@ -8,7 +9,6 @@ import { namesClient, providersOf, reaches } from '../modules/source-files.js';
 import { isTestFile } from '../modules/test-files.js';
 import type { Settings } from '../settings.js';
 import { generatedKindOf, MAX_SOURCE_BYTES } from './generated-code.js';
-import { loadCore } from '#load-core';
 import type { Environment } from './run-checks.js';
 
 /** The reasons for which a file is not analysed. Each text completes "The file is not analysed, because". */
@@ -77,5 +77,7 @@ export function reasonToSkip(
   if (transacting.length === 0) return 'no-transaction';
   // It may send on a transaction whose type it imports.
   if (spellsSend(code)) return undefined;
-  return loadCore().usesOfferedName(code, transacting, root, parser) ? undefined : 'transaction-not-used';
+  return loadCore().mayUseTransaction(code, transacting, { settings, cwd, root, parser })
+    ? undefined
+    : 'transaction-not-used';
 }

@@ -1,15 +1,15 @@
 /* The entry to the analysis for rules, fixes and the handling map. */
 import { resolve } from 'node:path';
+import { loadCore } from '#load-core';
 import type { TSESLint } from '@typescript-eslint/utils';
 import { noteLint } from '../modules/epoch.js';
-import type { Parser } from '../modules/parse.js';
 import { realPathOf } from '../modules/file-system.js';
+import type { Parser } from '../modules/parse.js';
 import { projectRootOf } from '../modules/project-root.js';
 import { SETTINGS_KEY, settingsOf, type Settings } from '../settings.js';
 import type { Explanation } from './explanation.js';
 import { reasonToSkip, type SkipReason } from './gate.js';
-import { loadCore } from '#load-core';
-import { type Analysis, type Finding, type FindingKind } from './result.js';
+import type { Analysis, Finding, FindingKind } from './result.js';
 import type { Environment } from './run-checks.js';
 
 type Source = Readonly<TSESLint.SourceCode>;
@@ -66,7 +66,7 @@ function lintOf(sourceCode: Source, context: FileContext): Lint {
   const settings = settingsIn(context);
   let lint = lints.get(sourceCode);
   if (lint?.settings !== settings || lint.path !== context.filename) {
-    noteLint();
+    noteLint(context.filename);
     lint = {
       settings,
       path: context.filename,
@@ -111,8 +111,9 @@ export function switchOn(kinds: readonly FindingKind[], sourceCode: Source, cont
 /** What the rules that are switched on report: one finding for each mistake. A rule that is off silences no other. */
 export function reportedFindings(sourceCode: Source, context: FileContext): readonly Finding[] {
   const lint = lintOf(sourceCode, context);
-  const all = analysisOf(sourceCode, context)?.allFindings ?? [];
-  return (lint.findings ??= loadCore().reportedAmong(all.filter(({ kind }) => lint.kinds.has(kind))));
+  const { allFindings = [], inherited = [] } = analysisOf(sourceCode, context) ?? {};
+  const isOn = ({ kind }: Finding): boolean => lint.kinds.has(kind);
+  return (lint.findings ??= loadCore().reportedAmong(allFindings.filter(isOn), inherited.filter(isOn)));
 }
 
 export interface AnalyseOptions {

@@ -1,11 +1,11 @@
 /* Places the limits that an analysis has reached in the linted file. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
+import { userSite } from '../checks/places.js';
 import { rootOf } from '../domain/sites.js';
 import { MAX_CALL_DEPTH, MAX_STATES } from '../engine/limits.js';
-import { MAX_FILES, type FileLimit } from '../modules/project.js';
 import { MAX_FILE_BYTES } from '../modules/file-system.js';
+import { MAX_FILES, type FileLimit } from '../modules/project.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
 import { nodeOf, remoteLocationOf, type Nodes } from './findings.js';
-import { userSite } from '../checks/places.js';
 import type { ReachedLimit } from './result.js';
 import type { Run } from './run-checks.js';
 
@@ -26,12 +26,15 @@ export function limitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): Reached
   const found = new Map<string, ReachedLimit>();
   for (const { kind, site, mayHideMistake } of run.limits) {
     const entry = rootOf(site);
-    const key = `${kind} ${entry.at.file} ${entry.at.start}`;
-    if (found.has(key) || !mayHideMistake) continue;
-    const remote = remoteLocationOf(linted, userSite(site).at);
-    // Steps run out at no particular place, so only the call of another file is named.
-    const node = nodeOf(nodes, kind === 'steps' && !remote ? entry : site) ?? ast;
-    found.set(key, { kind, maximum: MAXIMA[kind], node, remote });
+    const key = `${entry.at.file} ${entry.at.start}`;
+    if (found.has(key)) continue;
+    // Where the work runs out depends on all the code before, so the entry point is reported, or else its first operation.
+    const first = transactional.find((call) => rootOf(call.site) === entry)?.site;
+    if (!mayHideMistake && !(kind === 'steps' && first)) continue;
+    const isFunction = nodes.has(entry.at) && nodes.get(entry.at) !== ast;
+    const place = kind === 'depth' ? site : isFunction ? entry : first;
+    const remote = kind === 'depth' ? remoteLocationOf(linted, userSite(site).at) : undefined;
+    found.set(key, { kind, maximum: MAXIMA[kind], node: nodeOf(nodes, place) ?? ast, remote });
   }
   const importOf = ({ file }: FileLimit): TSESTree.Node | undefined =>
     [...ast.body, ...nodes.values()].find((node) => {

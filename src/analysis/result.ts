@@ -187,6 +187,8 @@ export interface Analysis {
   readonly findings: readonly Finding[];
   /** The same, together with the findings that a more specific one supersedes. */
   readonly allFindings: readonly Finding[];
+  /** The mistakes on its paths that an imported file reports. They are not reported again, but supersede other findings. */
+  readonly inherited: readonly Finding[];
   /** False if a limit was reached, so that findings may be missing. */
   readonly complete: boolean;
   /** The steps that it has taken, and those that are left of the file's budget for verifying fixes. */

@@ -7,9 +7,9 @@ import type { Site } from '../domain/sites.js';
 import { Values, type Value } from '../domain/values.js';
 import { Budget } from '../engine/budget.js';
 import { Coverage } from '../engine/coverage.js';
-import type { Limit } from '../engine/machine.js';
+import type { Contracts, Limit } from '../engine/machine.js';
 import { runEngine } from '../engine/run.js';
-import type { IrFunction, IrModule, Location } from '../ir/instructions.js';
+import type { IrModule, Location } from '../ir/instructions.js';
 import { broadcast } from '../kafka/broadcast.js';
 import { ErrorTests } from '../kafka/error-tests.js';
 import type { Observer } from '../kafka/events.js';
@@ -19,6 +19,7 @@ import { requeues } from '../kafka/records.js';
 import { modelsFor } from '../models/index.js';
 import type { Parser } from '../modules/parse.js';
 import { Project } from '../modules/project.js';
+import { namesBegin } from '../modules/relevance.js';
 import type { Settings } from '../settings.js';
 import { producerFates, type FateRecord } from './producer-fates.js';
 
@@ -29,8 +30,8 @@ export interface Environment {
   readonly root: string | undefined;
   readonly parser: Parser | undefined;
   readonly traces?: boolean;
-  /** Whether a function of a dependency need not be executed if it gets only plain data. */
-  readonly isInert?: (module: IrModule, fn: IrFunction) => boolean;
+  /** What is known of the imports. Without it, they are executed in full. */
+  readonly contractsIn?: (project: Project) => Contracts;
   /** Whether to leave out the entry point of the function at a location. */
   readonly isSkipped?: ((at: Location) => boolean) | undefined;
 }
@@ -57,11 +58,13 @@ export interface Run {
 
 function runOnce(
   module: IrModule,
-  environment: Environment & { readonly budget: Budget; readonly followsAll?: boolean },
+  environment: Environment,
   further: Check | undefined,
   assumptions: Assumptions,
 ): Run & { readonly inferred: Assumptions } {
-  const { settings, cwd, root, parser, isSkipped, isInert, budget, followsAll = false } = environment;
+  const { settings, cwd, root, parser, isSkipped, contractsIn } = environment;
+  // An origin is unknown only if no import tells it, including those that lead to no client.
+  const followsAll = assumptions.size > 0;
   const seeds = settings.modules.flatMap(({ exports }) =>
     [...exports].flatMap(([name, setting]) => [
       name,
@@ -69,6 +72,13 @@ function runOnce(
     ]),
   );
   const project = new Project(module, { root, parser, seeds, followsAll });
+  const mayHaveClient =
+    followsAll ||
+    settings.types ||
+    settings.modules.length > 0 ||
+    namesBegin(module.main) ||
+    project.hasClient;
+  const budget = new Budget(module, !mayHaveClient);
   const reports: Report[] = [];
   const operations = new Map<Site, OperationCall>();
   const tests = new Map<Location, TestRecord>();
@@ -90,10 +100,7 @@ function runOnce(
     models: modelsFor(settings),
     coverage,
     budget,
-    isInert(fn) {
-      const owner = project.moduleOf(fn.at.file);
-      return owner !== undefined && owner !== module && isInert?.(owner, fn) === true;
-    },
+    contracts: contractsIn?.(project) ?? { isInert: () => false, isWhole: () => false },
     createHost(m) {
       const errorTests = new ErrorTests(settings);
       const context: CheckContext = { m, tests: errorTests, report: (report) => reports.push(report) };
@@ -132,11 +139,10 @@ const NEED_EXACT_CLIENT: ReadonlySet<Report['kind']> = new Set([
 ]);
 
 export function runChecks(module: IrModule, environment: Environment, further?: Check): Run {
-  const budget = new Budget(module);
-  const first = runOnce(module, { ...environment, budget }, further, new Map());
+  const first = runOnce(module, environment, further, new Map());
   if (first.inferred.size === 0) return first;
-  // An origin is unknown only if no import tells it, including those that lead to no client.
-  const second = runOnce(module, { ...environment, budget, followsAll: true }, further, first.inferred);
+  const second = runOnce(module, environment, further, first.inferred);
+  second.budget.spent += first.budget.spent;
   const clients = new Set(
     [...first.inferred.values()].flatMap((shape) => (shape.is === 'client' ? [shape.client] : [])),
   );

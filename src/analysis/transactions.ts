@@ -18,7 +18,7 @@ import { errorIdOf, nodeOf, type Nodes } from './findings.js';
 import { userSite } from '../checks/places.js';
 import { limitsOf } from './limits.js';
 import type { Analysis, Finding, ReachedLimit } from './result.js';
-import { runInProject } from './dependencies.js';
+import { runInProject } from './contracts.js';
 import type { Environment, Run } from './run-checks.js';
 import type { Coverage, Position, Step, Trace, TracedTransaction, Traces } from './trace-result.js';
 import { TraceRecorder, type TraceNode } from './traces.js';

@@ -17,7 +17,7 @@ export const abortAfterCommit: Check = (context) => {
     operation(event) {
       const { state, site, operation, session, client } = event;
       if (operation !== 'abort' || session.isEscaped || session.isClosed) return;
-      const earlier = state.errors[0]?.faults[0];
+      const earlier = state.errors.findLast(({ table }) => table?.operation !== 'abort')?.faults[0];
       const parts = {
         kind: 'abort-after-commit',
         site: callFrom(earlier?.handler, site),

@@ -72,8 +72,8 @@ export function isSameMistake(a: Finding, b: Finding): boolean {
 const isPreferred = ({ detail }: Finding): boolean =>
   detail === 'doubt' || detail === 'loop' || detail === 'stranded';
 
-/** The findings that are reported. */
-export function reportedAmong(findings: readonly Finding[]): Finding[] {
+/** The findings that are reported. Those that other files report are `inherited`, and supersede a finding whose cause is there too. */
+export function reportedAmong(findings: readonly Finding[], inherited: readonly Finding[] = []): Finding[] {
   // Findings that supersede each other share an error, a call or a node, except for a handler inside of another finding.
   const related = new Map<unknown, Finding[]>();
   const keysOf = ({ error, node, call, offender, producer, related: place, kind }: Finding): unknown[] =>
@@ -94,6 +94,7 @@ export function reportedAmong(findings: readonly Finding[]): Finding[] {
   const reported = new Set<Finding>();
   const nodes = new Map<TSESTree.Node, Finding[]>();
   for (const finding of [...findings.filter(isPreferred), ...findings.filter((one) => !isPreferred(one))]) {
+    if (finding.remote && inherited.some((other) => supersedes(other, finding))) continue;
     if (nodes.get(finding.node)?.some((other) => isSameMistake(other, finding))) continue;
     if (
       othersOf(finding).some(

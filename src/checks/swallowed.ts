@@ -6,11 +6,11 @@
 import { Reason } from '../domain/doubts.js';
 import { has, Status, variantsOf, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { sharedContents } from '../domain/reachability.js';
-import { isWithin, rootOf, type Site } from '../domain/sites.js';
+import { contains, isWithin, rootOf, type Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import { Flag, hasFlag, PROGRESS } from '../domain/values.js';
 import { maskOf } from '../domain/variants.js';
-import type { Exit } from '../engine/machine.js';
+import type { Exit, Frame } from '../engine/machine.js';
 import { reactionsTo } from '../engine/reactions.js';
 import type { Location } from '../ir/instructions.js';
 import { lastingVariants } from '../kafka/effects.js';
@@ -37,6 +37,16 @@ const isDropped = (error: ErrorRecord): boolean =>
   has(error, Status.Caught) &&
   !has(error, Status.Surfaced | Status.Recovered | Status.Returned | Status.Reused);
 
+/** With callbacks, a handler passes its error on to a function that tests it and starts the next round. That function has swallowed it. */
+function withDecidingHandler(fault: Fault, frame: Frame | undefined): Fault {
+  const { handler, choices } = fault;
+  const test = choices.at(-1)?.site;
+  if (!handler || !test || contains(handler.at, test.at) || !isWithin(test, handler)) return fault;
+  for (let at = frame; at; at = at.parent)
+    if (at.site === test.caller) return { ...fault, handler: at.site.beside(at.closure.fn.at) };
+  return fault;
+}
+
 interface Suspect {
   readonly fault: Fault;
   /** What its path has left in shared state, if it has ended. */
@@ -48,6 +58,8 @@ interface Suspect {
 export const swallowed: Check = (context) => {
   const cleanUps = new Set<Location>();
   const suspects: Suspect[] = [];
+  /** The activation of the last operation. */
+  let frame: Frame | undefined;
   /** What every path of an entry point that has committed leaves in shared state. */
   const afterSuccess = new Map<Site, readonly string[]>();
   /** The variants of each operation that a path surfaces or recovers from, if that path may be the only real one. */
@@ -66,7 +78,8 @@ export const swallowed: Check = (context) => {
           !has(other, Status.Stored) &&
           !(variantsOf(other) & lastingVariants(other.table)),
       );
-    for (const fault of fatalFaults(error)) suspects.push({ fault, left, isOnlyFatal });
+    for (const fault of fatalFaults(error))
+      suspects.push({ fault: left ? fault : withDecidingHandler(fault, frame), left, isOnlyFatal });
   };
   const noteSuccess = ({ state, site, kind }: Exit): void => {
     if (kind !== 'return' || !state.sessions.some(({ phase }) => phase === 'committed')) return;
@@ -83,7 +96,8 @@ export const swallowed: Check = (context) => {
     return reactionsTo(context.m, fault).some(({ kind }) => kind !== 'store' || !isAsAfterSuccess);
   };
   return {
-    operation({ operation, state, site, session }) {
+    operation({ operation, state, site, session, invocation }) {
+      ({ frame } = invocation);
       if (
         operation === 'abort' &&
         (state.errors.some(({ table }) => table?.operation !== 'abort') ||

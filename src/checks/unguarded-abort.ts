@@ -33,7 +33,8 @@ export const unguardedAbort: Check = ({ m, report }) => {
       for (const error of state.errors) {
         const { abort } = error;
         const [original] = certainFaults(error);
-        if (!abort || !original || error === failure) continue;
+        // An error from before the transaction has not led to its abort.
+        if (!abort || !original || error === failure || has(error, Status.Restarted)) continue;
         const own = sinkOf(error);
         if (!failure && own && (kind !== 'return' || own === 'caller' || has(error, Status.Surfaced)))
           destinations.set(abort, (destinations.get(abort) ?? new Set<Sink>()).add(own));

@@ -37,6 +37,7 @@ const REASONS: Readonly<Record<StopReason, (callee: string | undefined) => strin
   recursion: (callee) => `the path ends at ${callee ?? 'a call'}, because recursion is followed only once`,
   nullish: () => 'the path ends, because it uses a value that seems to be null or undefined',
   'out-of-scope': () => 'the path ends with a ReferenceError',
+
   refused: () => 'the path ends, because the client refuses this call',
   model: (callee) => `the path ends in ${callee ?? 'a library'}, which is not followed further`,
 };

@@ -34,6 +34,9 @@ export interface Written {
   readonly valueAt: Location;
 }
 
+/** Going through this many entries of a heap takes about as long as one instruction. */
+export const ENTRIES_PER_STEP = 64;
+
 const NO_FIELDS: ReadonlyMap<string, Value> = new Map();
 const NO_ITEMS: readonly Value[] = [];
 

@@ -4,11 +4,23 @@
  */
 import { joinDoubts } from './doubts.js';
 import { joinErrors, joinPayloads } from './errors.js';
-import type { HeapObject } from './heap.js';
+import { ENTRIES_PER_STEP, type HeapObject } from './heap.js';
 import { digest, isTracked, isTrackedIn, reachable } from './reachability.js';
+import { isActive } from './sessions.js';
 import type { Site } from './sites.js';
 import type { State } from './state.js';
-import { Flag, rootsOf, union, type Completion, type Value, type Values } from './values.js';
+import {
+  Flag,
+  hasFlag,
+  isNullish,
+  libraryNameOf,
+  rootsOf,
+  union,
+  type Completion,
+  type Term,
+  type Value,
+  type Values,
+} from './values.js';
 
 /** How many states with one key are kept apart by their constants: during a transaction or a failure, and otherwise. */
 const PRECISE_STATES = { busy: 8, idle: 2 };
@@ -23,10 +35,32 @@ type Loss = (typeof Loss)[keyof typeof Loss];
 /** Whether a value stands for the different values of joined states. */
 export const isJoined = (value: Value): boolean => value.kind === 'term' && value.op === 'join';
 
+const isSameStep = (a: Term, b: Term): boolean =>
+  a.op === 'counter' && b.op === a.op && a.site === b.site && a.args[0] === b.args[0] && a.flags === b.flags;
+
+/** Whether nothing is known of a value that a join would lose. A constant of a library is as good as unknown. */
+const isUnknown = (value: Value): boolean =>
+  value.kind === 'term' &&
+  !isTracked(value) &&
+  (value.shape === undefined || /\.[A-Z]\w*$/.test(libraryNameOf(value) ?? ''));
+
+/** Whether the same calls have failed in the same ways on two paths, so that no value can record a difference between them. */
+const haveSameFailures = (a: State, b: State): boolean =>
+  a.hasCaught === b.hasCaught &&
+  a.errors.every(({ faults }, index) => {
+    const others = b.errors[index]?.faults ?? [];
+    return (
+      faults.length === others.length &&
+      faults.every(({ site, mask }, at) => site === others[at]?.site && mask === others[at].mask)
+    );
+  });
+
 /** Joins two states. Its methods give undefined where the join would lose something. */
 class Join {
   /** Whether the second state adds anything to the first. */
   isChanged = false;
+  /** The number of heap entries and fields that it has compared. */
+  size = 0;
 
   constructor(
     private readonly values: Values,
@@ -41,9 +75,23 @@ class Join {
   }
 
   #canForget(value: Value, state: State): boolean {
-    if (this.#isPrecise) return value.kind === 'term' && !isTracked(value) && value.shape === undefined;
+    if (this.#isPrecise) return isUnknown(value);
     const parts = value.kind === 'object' ? [...reachable(this.values, state, [value], 'data')] : [value];
     return !parts.some((part) => (this.loss === Loss.Control ? isTrackedIn(state, part) : isTracked(part)));
+  }
+
+  /** Whether an unknown value can stand for the text, number or empty object that the other path has, as after `name ?? 'orders'`. */
+  #covers(unknown: Value, other: Value, state: State): boolean {
+    if (!isUnknown(unknown) || hasFlag(unknown, Flag.Counter | Flag.Shared)) return false;
+    const object = other.kind === 'object' ? state.heap.get(other) : undefined;
+    const isLiteral =
+      other.kind === 'constant'
+        ? typeof other.value === 'string' || typeof other.value === 'number'
+        : object !== undefined &&
+          object.kind !== 'deferred' &&
+          !object.prototype &&
+          object.fields.size + object.items.length === 0;
+    return isLiteral && haveSameFailures(this.a, this.b);
   }
 
   /** Paths that leave a `finally` block by different exits are joined if nothing is at stake, or if all of them return. */
@@ -57,23 +105,19 @@ class Join {
     if (a === b) return a;
     if (a.kind === 'completion' && b.kind === 'completion') return this.#completions(a, b);
     if (a.kind === 'cursor' && b.kind === 'cursor') {
-      const source =
-        a.index === b.index && !this.#isPrecise ? this.#value(a.source, b.source, slot) : undefined;
+      const source = a.index === b.index ? this.#value(a.source, b.source, slot) : undefined;
       return source && this.values.cursor(a.index, source);
     }
     // The values that one step gives a counter keep their common minimum.
-    if (
-      a.kind === 'term' &&
-      b.kind === 'term' &&
-      a.op === 'counter' &&
-      b.op === a.op &&
-      a.site === b.site &&
-      a.args[0] === b.args[0] &&
-      a.flags === b.flags
-    ) {
-      this.isChanged ||= b.args.length < a.args.length;
-      return b.args.length < a.args.length ? b : a;
-    }
+    if (a.kind === 'term' && b.kind === 'term' && isSameStep(a, b))
+      return this.#keep(a, b.args.length < a.args.length ? b : a);
+    return this.#forget(a, b, slot);
+  }
+
+  /** An unknown value that stands for both. */
+  #forget(a: Value, b: Value, slot: string | number): Value | undefined {
+    if (this.#covers(a, b, this.b)) return a;
+    if (this.#covers(b, a, this.a)) return this.#keep(a, b);
     if (!this.#canForget(a, this.a) || !this.#canForget(b, this.b)) return undefined;
     const roots = union(rootsOf(digest(this.values, this.a, a)), rootsOf(digest(this.values, this.b, b)));
     const joined = this.values.summary('join', roots, {
@@ -94,9 +138,20 @@ class Join {
     let fields: Map<string, Value> | undefined;
     for (const names of [a.fields, b.fields])
       for (const name of names.keys()) {
+        this.size++;
         const left = a.fields.get(name);
         const right = b.fields.get(name);
         if (left === right || (left && names !== a.fields)) continue;
+        // A location that one path has found empty and the other has not read is read again.
+        if (
+          a.kind === 'patch' &&
+          (!this.#isPrecise || haveSameFailures(this.a, this.b)) &&
+          !(left && right) &&
+          isNullish(left ?? right ?? absent)
+        ) {
+          this.isChanged = (fields ??= new Map(a.fields)).delete(name) || this.isChanged;
+          continue;
+        }
         const value = this.#value(left ?? absent, right ?? absent, `${address.id}.${name}`);
         if (!value) return undefined;
         if (value !== left) (fields ??= new Map(a.fields)).set(name, value);
@@ -119,15 +174,23 @@ class Join {
       a.items.every((item, at) => item === b.items[at])
     )
       return joined;
-    if (a.kind === 'list' || a.kind === 'map') {
-      if (this.#isPrecise && a.isNonEmpty !== b.isNonEmpty) return undefined;
-      const items = union(a.items, b.items);
-      const isNonEmpty = a.isNonEmpty && b.isNonEmpty;
-      this.isChanged ||= a.isExact || items !== a.items || isNonEmpty !== a.isNonEmpty;
-      return { ...joined, items, isExact: false, isNonEmpty, isProgress: a.isProgress || b.isProgress };
-    }
+    if (a.kind === 'list' || a.kind === 'map') return this.#elements(joined, b);
     const item = a.items[0] && b.items[0] && this.#value(a.items[0], b.items[0], address.id);
     return item && { ...joined, items: [item] };
+  }
+
+  #elements(a: HeapObject, b: HeapObject): HeapObject | undefined {
+    const items = union(a.items, b.items);
+    const isProgress = a.isProgress || b.isProgress;
+    if (
+      this.#isPrecise &&
+      a.isNonEmpty !== b.isNonEmpty &&
+      (items.some(isTracked) || this.a.sessions.some(isActive) || !haveSameFailures(this.a, this.b))
+    )
+      return undefined;
+    const isNonEmpty = a.isNonEmpty && b.isNonEmpty;
+    this.isChanged ||= a.isExact || items !== a.items || isNonEmpty !== a.isNonEmpty;
+    return { ...a, items, isExact: false, isNonEmpty, isProgress };
   }
 
   /** The other side of an object that only one path has changed; undefined if that path has allocated it. */
@@ -144,6 +207,7 @@ class Join {
     const changes: [Value, HeapObject][] = [];
     for (const heap of first === second ? [] : [second, first])
       for (const address of heap.keys()) {
+        this.size++;
         const own = first.get(address);
         const other = second.get(address);
         if (own === other || (other && heap === first)) continue;
@@ -160,7 +224,7 @@ class Join {
   #conflict(a: Value | undefined, b: Value | undefined): boolean {
     if (a === b || !a || !b) return false;
     if (a.kind === 'cursor' && b.kind === 'cursor') return a.index !== b.index;
-    return a.kind === 'closure' || (this.#isPrecise && (a.kind !== 'term' || b.kind !== 'term'));
+    return a.kind === 'closure' || (this.#isPrecise && a.kind !== 'term' && b.kind !== 'term');
   }
 
   #keep<T>(before: T, after: T): T {
@@ -229,7 +293,7 @@ export class StateSet {
   /** The states that were added or have grown since the last {@link take}. */
   readonly #fresh = new Set<State>();
   size = 0;
-  /** The pairs of states and of faults that have been compared. */
+  /** The steps that comparing states, their heaps and their faults has taken. */
   work = 0;
 
   constructor(
@@ -263,7 +327,7 @@ export class StateSet {
     for (const [index, known] of group.entries()) {
       const join = new Join(this.values, this.site, loss, known, state);
       const joined = join.states(this.live);
-      this.work++;
+      this.work += 1 + Math.floor(join.size / ENTRIES_PER_STEP);
       if (!joined) continue;
       for (const { faults } of state.errors) this.work += faults.length;
       group[index] = joined;

@@ -1,8 +1,10 @@
-/* The work that the analysis of one file may do, counted in steps: executed instructions, and states and faults that joins compare. */
+/* The work that the analysis of one file may do, counted in steps: executed instructions, and the states, heaps and faults that joins compare. */
 import type { IrModule } from '../ir/instructions.js';
 
 /** The steps of a file: a base, and a share for each of its instructions. */
 const STEPS = { base: 300_000, perInstruction: 200 };
+
+const SEARCH_SHARE = 0.1;
 
 /** What an entry point gets even after others have used up the budget. */
 const MIN_GRANT = 2_000;
@@ -11,9 +13,10 @@ export class Budget {
   readonly #total: number;
   spent = 0;
 
-  constructor({ functions }: IrModule) {
-    this.#total =
-      STEPS.base + STEPS.perInstruction * functions.reduce((sum, fn) => sum + fn.instructionCount, 0);
+  /** @param isSearch - The run only looks for a producer of unknown origin in the imports. */
+  constructor({ functions }: IrModule, isSearch: boolean) {
+    const instructions = functions.reduce((sum, fn) => sum + fn.instructionCount, 0);
+    this.#total = (STEPS.base + STEPS.perInstruction * instructions) * (isSearch ? SEARCH_SHARE : 1);
   }
 
   get left(): number {

@@ -1,5 +1,4 @@
 /* Resolves a call: to a client, to the settings, to the project's source, to a library model, to a logger, or to unknown code. */
-import { holdsTracked } from '../domain/reachability.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
 import { isNullish, libraryNameOf, shapeOf, type Term, type Value } from '../domain/values.js';
 import { callClosure, construct } from './closure-calls.js';
@@ -13,6 +12,7 @@ import { memberName } from './shapes.js';
 import {
   callThrough,
   callUnknown,
+  getsTracked,
   isRelevant,
   isTransparent,
   mayReact,
@@ -45,7 +45,7 @@ function callTerm(m: Machine, callee: Term, call: Invocation): Outcome[] {
   if (isLogger && !wrapsOperation(m, call)) return callLogger(m, callee, call);
 
   const resolved =
-    (mayReact(m, call) && !wasSkipped(m, callee, call)) || holdsTracked(m.values, state, call.args, 'local')
+    (mayReact(m, call) && !wasSkipped(m, callee, call)) || getsTracked(m, call)
       ? m.force(state, callee)
       : callee;
   if (resolved !== callee)

@@ -8,6 +8,7 @@ import { isModelCode } from '../modules/project.js';
 import { allocate } from './collections.js';
 import { caughtErrors, errorsIn, setHandler } from './error-flow.js';
 import { execute, LONG_FUNCTION } from './execute.js';
+import { isDetachedAgain } from './imported-calls.js';
 import { endPath, MAX_CALL_DEPTH, noteLimit } from './limits.js';
 import { applySurfaceSetting, callLogger, writtenPath } from './logger-calls.js';
 import type { Invocation, Machine } from './machine.js';
@@ -15,7 +16,14 @@ import { load, outcomesOf } from './objects.js';
 import { runAsync } from './promises.js';
 import { isRecursive } from './recursion.js';
 import { summarised } from './summaries.js';
-import { callUnknown, isRelevant, mayReact, wasSkipped, wrapsOperation } from './unknown-calls.js';
+import {
+  callUnknown,
+  getsTracked,
+  isRelevant,
+  mayReact,
+  wasSkipped,
+  wrapsOperation,
+} from './unknown-calls.js';
 
 /** A function that has nothing to do with transactions is entered for the values that it makes, if it is this small and this shallow. */
 const PLAIN = { size: 120, depth: 2, depthInHandler: 4 };
@@ -28,7 +36,7 @@ const isInertImport = (m: Machine, { fn }: Closure, { state, frame, receiver, ar
   isNullish(receiver) &&
   !state.isBusy &&
   !holdsTracked(m.values, state, args, 'data') &&
-  m.isInert(fn);
+  m.contracts.isInert(fn);
 
 /** Whether a function of the project is a logger. One from another file is a logger whether or not its module has been loaded. */
 function isProjectLogger(m: Machine, { fn }: Closure, call: Invocation, path: readonly string[]): boolean {
@@ -57,13 +65,11 @@ function markAsHandler(m: Machine, { fn }: Closure, { state, site, args }: Invoc
 }
 
 /** How many activations in a row have nothing to do with transactions, this one included. Zero for a function that is needed. */
-function plainDepthOf(m: Machine, { fn }: Closure, { state, frame, args }: Invocation): number {
-  const isNeeded =
-    !frame ||
-    fn.kind === 'constructor' ||
-    m.project.isRelevant(fn) ||
-    holdsTracked(m.values, state, args, 'local');
-  return isNeeded ? 0 : frame.plainDepth + 1;
+function plainDepthOf(m: Machine, { fn }: Closure, call: Invocation): number {
+  const { frame } = call;
+  return !frame || fn.kind === 'constructor' || m.project.isRelevant(fn) || getsTracked(m, call)
+    ? 0
+    : frame.plainDepth + 1;
 }
 
 /** A path ends at a recursive call that may lead to an operation: what follows that call cannot be known without it. */
@@ -92,7 +98,8 @@ function passOver(m: Machine, closure: Closure, call: Invocation, plainDepth: nu
   }
   if (plainDepth > 0 && !isWorthEntering(closure, state, plainDepth, mayReact(m, call)))
     return callUnknown(m, closure, call, mayReact(m, call));
-  if (isInertImport(m, closure, call)) return callUnknown(m, closure, call, false);
+  if (isInertImport(m, closure, call) || isDetachedAgain(m, closure, call))
+    return callUnknown(m, closure, call, false);
   return isRecursive(m, closure, call) ? cutRecursion(m, closure, call) : undefined;
 }
 

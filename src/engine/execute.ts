@@ -2,6 +2,7 @@
  * Executes one function over its control-flow graph. Blocks are taken in source order, so that all states of an acyclic region reach a block
  * before it runs and are joined there. Loop headers keep their states, and a loop runs until they no longer grow.
  */
+import { ENTRIES_PER_STEP } from '../domain/heap.js';
 import { StateSet } from '../domain/join.js';
 import { collectGarbage } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
@@ -21,6 +22,7 @@ import { isModelCode } from '../modules/project.js';
 import { branch } from './branches.js';
 import { advance, allocate, listOf } from './collections.js';
 import { onBackEdge, onThrow } from './error-flow.js';
+import { applyContract, originOf } from './imported-calls.js';
 import { MAX_STATES, noteLimit } from './limits.js';
 import type { Frame, Invocation, Machine, Position } from './machine.js';
 import { classified, noteResult } from './results.js';
@@ -65,6 +67,7 @@ class Execution {
   #collect(state: State, live: readonly number[], keepsCells: boolean): void {
     const { site, inherited } = this.frame;
     const roots = live.map((register) => valueOf(this.m, state, register));
+    this.m.fuel -= Math.floor(state.heap.size / ENTRIES_PER_STEP);
     collectGarbage(this.m.values, state, roots, inherited, keepsCells ? site : undefined);
   }
 
@@ -85,7 +88,8 @@ class Execution {
     for (const state of states) {
       if (block.isLoopHeader || state.heap !== first?.heap || state === first)
         this.#collect(state, live, true);
-      if (set.size < MAX_STATES) set.add(state);
+      if (set.work > this.m.fuel) noteLimit(this.m, 'steps', site, state, fn);
+      else if (set.size < MAX_STATES) set.add(state);
       else noteLimit(this.m, 'states', site, state, fn);
     }
     this.m.fuel -= set.work;
@@ -96,9 +100,10 @@ class Execution {
 
   #finish(states: State[], isThrow: boolean): Outcome[] {
     let joined = states;
+    for (const state of states) applyContract(this.m, state, this.frame);
     if (this.frame.closure.fn.kind !== 'module')
       for (const state of states) this.#collect(state, RESULT, false);
-    if (states.length > 1) {
+    if (states.length > 1 && this.m.fuel > 0) {
       const set = this.#newSet(this.frame.site, RESULT);
       for (const state of states) set.add(state);
       this.m.fuel -= set.work;
@@ -241,6 +246,7 @@ export function execute(m: Machine, closure: Closure, call: Invocation, plainDep
     inherited: state.snapshot(),
     depth: (parent?.depth ?? 0) + 1,
     plainDepth,
+    origin: originOf(m, closure, call),
     isInTry,
     isInLoop,
   };

@@ -23,6 +23,11 @@ export interface Frame {
   readonly depth: number;
   /** How many of the activations on the stack in a row have nothing to do with transactions. */
   readonly plainDepth: number;
+  /**
+   * `imported`: it is part of a call into another file that has started outside of any transaction, and has not come back to the linted file.
+   * `detached`: imported code has also dropped its promise.
+   */
+  readonly origin: 'linted' | 'imported' | 'detached';
   /** Whether a caller is inside a `try` block, or a loop. */
   readonly isInTry: boolean;
   readonly isInLoop: boolean;
@@ -97,6 +102,7 @@ export type PathEnd =
   | 'out-of-scope'
   /** The client refuses the call, or understands it otherwise than it is meant. */
   | 'refused'
+
   /** A library's model does not say what happens next. */
   | 'model';
 
@@ -171,6 +177,14 @@ export interface Models {
   isSurfacing(path: readonly string[]): boolean;
 }
 
+/** What the analysis of an imported file by itself has shown. */
+export interface Contracts {
+  /** Whether a function has nothing to do with clients, if it gets only plain data. */
+  isInert(fn: IrFunction): boolean;
+  /** Whether the file of a begin has analysed that transaction, and ends it itself. */
+  isWhole(begin: Site): boolean;
+}
+
 /** The engine's global data, and the entry points of its mutually recursive parts. */
 export interface Machine {
   readonly values: Values;
@@ -204,8 +218,7 @@ export interface Machine {
   isMuted: boolean;
   /** While an entry point runs for the second time: the errors that its first call has left behind. Nothing fails then. */
   previous: readonly ErrorRecord[] | undefined;
-  /** Whether a function of another file is known to have nothing to do with clients, if it gets only plain data. */
-  readonly isInert: (fn: IrFunction) => boolean;
+  readonly contracts: Contracts;
   call(callee: Value, call: Invocation): Outcome[];
   callMethod(key: Value, call: Invocation): Outcome[];
   /** The value of an import. One of the project stays unresolved unless its module reaches a client. */

@@ -2,7 +2,6 @@
 import { capturedCells } from '../domain/reachability.js';
 import type { Heap } from '../domain/state.js';
 import { fieldNameOf, shapeOf, type Closure, type Value } from '../domain/values.js';
-import { isModelCode } from '../modules/project.js';
 import type { Frame, Invocation, Machine } from './machine.js';
 
 /** How far the callbacks inside of callbacks are compared. */
@@ -23,27 +22,16 @@ function codeIn(m: Machine, heap: Heap, value: Value, depth: number): string {
   return `${fn.at.start}(${inner.join('')})`;
 }
 
-/** The activations on the stack that the same call has made of the same function, with the same callbacks. */
-function repeatedBy(m: Machine, closure: Closure, { site, frame, state, args }: Invocation): Frame[] {
+/**
+ * Whether a function is already running twice with the same callbacks. Following recursion once shows what it repeats, and no arithmetic is
+ * folded, so that the inner call takes every branch.
+ */
+export function isRecursive(m: Machine, closure: Closure, { frame, state, args }: Invocation): boolean {
+  const running: Frame[] = [];
+  for (let at = frame; at; at = at.parent) if (at.closure.fn === closure.fn) running.push(at);
+  if (running.length < 2) return false;
   const codeOf = (heap: Heap, callee: Closure, given: readonly Value[]): string =>
     codeIn(m, heap, callee, DEPTH) + given.map((arg) => codeIn(m, heap, arg, DEPTH - 1)).join('');
-  const found: Frame[] = [];
-  for (let at = frame; at?.parent; at = at.parent)
-    if (
-      at.closure.fn === closure.fn &&
-      at.site.at === site.at &&
-      codeOf(at.inherited, at.closure, at.args) === codeOf(state.heap, closure, args)
-    )
-      found.push(at);
-  return found;
-}
-
-/** Recursion is followed once. That shows what it repeats, and no arithmetic is folded, so that the inner call takes every branch. */
-export function isRecursive(m: Machine, closure: Closure, call: Invocation): boolean {
-  const [earlier, another] = repeatedBy(m, closure, call);
-  if (!earlier || another) return another !== undefined;
-  const { frame, site } = call;
-  // The cycle that is being followed may pass through a function that is already running.
-  const isOnCycle = closure.fn !== frame?.closure.fn && earlier.parent?.site.at !== frame?.site.at;
-  return earlier.closure === closure && !isOnCycle && !isModelCode(site.at);
+  const code = codeOf(state.heap, closure, args);
+  return running.filter((at) => codeOf(at.inherited, at.closure, at.args) === code).length >= 2;
 }

@@ -9,7 +9,7 @@ import type { Coverage } from './coverage.js';
 import { EntryPoints } from './entry-points.js';
 import { force, importValue, isEager, moduleVariable } from './imports.js';
 import { invoke, muted } from './invoke.js';
-import type { Host, Machine, Models } from './machine.js';
+import type { Contracts, Host, Machine, Models } from './machine.js';
 
 export interface Setup {
   readonly module: IrModule;
@@ -18,7 +18,7 @@ export interface Setup {
   readonly models: Models;
   readonly coverage: Coverage;
   readonly budget: Budget;
-  readonly isInert: Machine['isInert'];
+  readonly contracts: Contracts;
   readonly createHost: (machine: Machine) => Host;
 }
 
@@ -30,7 +30,7 @@ export function runEngine({
   models,
   coverage,
   budget,
-  isInert,
+  contracts,
   createHost,
 }: Setup): Machine {
   const m: Machine = {
@@ -53,7 +53,7 @@ export function runEngine({
     returned: new Set(),
     entered: new Set(),
     coverage,
-    isInert,
+    contracts,
     limits: [],
     entry: undefined,
     fuel: 0,

@@ -5,7 +5,7 @@
 import { oncePer } from '../cache/memoize.js';
 import { Reason } from '../domain/doubts.js';
 import { opened } from '../domain/heap.js';
-import { digest, reachable, taintOf } from '../domain/reachability.js';
+import { digest, isTrackedIn, reachable, taintOf } from '../domain/reachability.js';
 import { isWithin, type Site } from '../domain/sites.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
 import type { TermOperator } from '../domain/term-operators.js';
@@ -95,6 +95,16 @@ export function isRelevant(m: Machine, value: Value): boolean {
   if (value.kind === 'bound')
     return isRelevant(m, value.target) || value.args.some((arg) => isRelevant(m, arg));
   return value.kind === 'closure' ? m.project.isRelevant(value.fn) : shapeOf(value)?.is === 'member';
+}
+
+/** Whether the arguments of a call hold an error, a client's value, a promise, or a function that may lead to an operation. */
+export function getsTracked(m: Machine, { state, args }: Pick<Invocation, 'state' | 'args'>): boolean {
+  for (const value of reachable(m.values, state, args, 'local'))
+    if (
+      value.kind === 'closure' ? state.errors.length > 0 || isRelevant(m, value) : isTrackedIn(state, value)
+    )
+      return true;
+  return false;
 }
 
 /** Whether a call is given a function that may perform an operation, or the promise of one. */

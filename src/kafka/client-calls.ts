@@ -136,8 +136,19 @@ export class ClientCalls {
   }
 
   /** Whether the failure of an operation can show anything. A replacement fails in the same ways as the producer before it. */
-  #isFailureNew({ site, producer, state, operation, runner }: OperationEvent): boolean {
-    if (operation === 'abort' && runner) return false;
+  #isFailureNew({
+    site,
+    producer,
+    state,
+    operation,
+    runner,
+    invocation: { frame },
+    call: { begin },
+  }: OperationEvent): boolean {
+    const isCleanUp = operation === 'abort' && state.errors.length > 0;
+    if (runner && operation === 'abort') return false;
+    const isSettled = frame?.origin === 'detached' || (frame?.origin === 'imported' && isCleanUp);
+    if (isSettled && begin && this.m.contracts.isWhole(begin)) return false;
     const first = this.#routine.get(site) ?? producer;
     return (
       first === producer || !state.hasCaught || state.errors.some((error) => error.producer === producer)

@@ -7,6 +7,7 @@ function forEach(callback) {
 }
 function map(callback) {
   if (isIdle(this, callback)) return this.concat(callback);
+  if (isConversion(this, callback)) for (const item of this) return sizedLike([callback(item, indexOf(item))], this);
   const results = [];
   for (const item of this) append(results, callback(item, indexOf(item)));
   return sizedLike(results, this);

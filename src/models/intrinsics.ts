@@ -3,7 +3,7 @@ import { cell } from '../domain/heap.js';
 import { digest, isTracked, reachable } from '../domain/reachability.js';
 import { returning } from '../domain/state.js';
 import { Flag, isNullish, rootsOf, type Value } from '../domain/values.js';
-import { append } from '../engine/collections.js';
+import { append, elementsOf } from '../engine/collections.js';
 import { endPath } from '../engine/limits.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
 import { forgetAssignedFlags } from '../engine/shared-state.js';
@@ -97,6 +97,24 @@ export const INTRINSICS: ReadonlyMap<string, Native> = new Map<string, Native>([
           !m.project.isRelevant(callback.fn),
       ),
     ),
+  ],
+  // Whether a callback only converts the one element that stands for all of a collection, so that one call shows all that it does.
+  [
+    'isConversion',
+    computing((m, { state }, items, callback) => {
+      const elements = elementsOf(m, state, items);
+      const isPure =
+        callback.kind === 'closure' &&
+        !callback.fn.isAsync &&
+        ![...callback.fn.captures].some(({ writers }) => writers.length > 0) &&
+        !callback.fn.names.has('push');
+      return m.values.constant(
+        isPure &&
+          !elements.isExact &&
+          elements.items.length === 1 &&
+          ![...reachable(m.values, state, [callback, items], 'local')].some((part) => isRelevant(m, part)),
+      );
+    }),
   ],
   // Gives up what a callback that is not run may change.
   [

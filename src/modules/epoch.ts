@@ -1,7 +1,7 @@
 /*
  * Keeps what is known of the file system up to date. Everything that is read from it is recorded as an observation, and everything that is
  * derived from observations is kept for one epoch. Before a lint the observations are repeated; the epoch ends if one of them has changed.
- * The lints of one run of the linter share that check, or its cost would be quadratic in the size of the project.
+ * In a large project that check has a short lifetime, or the cost of linting all files would be quadratic in their number.
  */
 
 import { cachedIn, onceByKey } from '../cache/memoize.js';
@@ -9,8 +9,14 @@ import { cachedIn, onceByKey } from '../cache/memoize.js';
 /** More observations than this end the epoch, so that a long-lived process does not collect every project that it has seen. */
 const MAX_OBSERVATIONS = 100_000;
 
+/** Up to this many observations are repeated before every lint. */
+const FEW_OBSERVATIONS = 200;
+
+/** How long a check of more observations holds for the files that have not been linted since. */
+const LIFETIME_MS = 2000;
+
 /** The command lines of ESLint and oxlint, and ESLint's workers, lint each file once and exit. */
-const IS_SINGLE_RUN =
+const SEEMS_SINGLE_RUN =
   /[\\/](?:(?:\.bin|bin)[\\/](?:eslint|oxlint)(?:\.js)?|lib[\\/]eslint[\\/]worker\.js)$/.test(
     process.argv[1] ?? '',
   ) && !process.argv.includes('--lsp');
@@ -19,31 +25,16 @@ const caches: Map<string, unknown>[] = [];
 /** Each repeats one observation, and says whether it still holds. */
 let checks: (() => boolean)[] = [];
 
+let checkedAt = 0;
+const lintedSinceCheck = new Set<string>();
+
 /** Ends the epoch if the file system has changed. */
 export function refresh(): void {
+  checkedAt = performance.now();
+  lintedSinceCheck.clear();
   if (checks.length <= MAX_OBSERVATIONS && checks.every((holds) => holds())) return;
   for (const cache of caches) cache.clear();
   checks = [];
-}
-
-/** The number of callbacks in this turn of the event loop that have linted a file. */
-let callbacks = 0;
-let isInCallback = false;
-
-/**
- * Whether a lint was requested before the last check. `lintFiles()` reads its files concurrently and lints each in the callback of its read,
- * so that one turn of the event loop runs many. A caller that lints, changes a file and lints again either stays in one callback, or waits
- * for I/O, which ends the turn by the second time.
- */
-function continuesBatch(): boolean {
-  if (isInCallback) return false;
-  isInCallback = true;
-  // A tick that a microtask schedules runs after all microtasks.
-  queueMicrotask(() => {
-    process.nextTick(() => (isInCallback = false));
-  });
-  if (callbacks === 0) setImmediate(() => (callbacks = 0));
-  return ++callbacks > 2;
 }
 
 let runs = 0;
@@ -60,8 +51,12 @@ export async function asOneRun<T>(command: () => T | Promise<T>): Promise<T> {
 }
 
 /** Notes that a file is about to be linted. */
-export function noteLint(): void {
-  if (!IS_SINGLE_RUN && runs === 0 && !continuesBatch()) refresh();
+export function noteLint(file: string): void {
+  const stated = process.env['KAFKA_TRANSACTIONS_SINGLE_RUN'];
+  if (runs > 0 || (stated ? stated === 'true' : SEEMS_SINGLE_RUN)) return;
+  const isExpired = lintedSinceCheck.has(file) || performance.now() - checkedAt > LIFETIME_MS;
+  if (stated || isExpired || checks.length <= FEW_OBSERVATIONS) refresh();
+  lintedSinceCheck.add(file);
 }
 
 /** Computes a value for a key once in each epoch. It may read the file system only through observations. */

@@ -3,13 +3,22 @@
  * name that an import offers. The result is a least fixpoint over the import graph, so it does not depend on which file asks first.
  * Only the files that mention such a name are parsed.
  */
-import type { IrModule } from '../ir/instructions.js';
+import type { IrFunction, IrModule } from '../ir/instructions.js';
 import { perEpoch } from './epoch.js';
 import { readSource } from './file-system.js';
 import { loadModule, type Parser } from './parse.js';
 import { relevanceOf, TRANSACTION_METHODS } from './relevance.js';
 import { codeOf, mayCall, mentions } from './scan.js';
 import { dependenciesOf, providersOf, reaches, spellsOperation } from './source-files.js';
+
+/** Whether a function that names a transaction's method is known not to reach one. The same test must be the same object. */
+export type InertTest = (module: IrModule, fn: IrFunction) => boolean;
+
+export interface Search {
+  readonly root: string;
+  readonly parser: Parser | undefined;
+  readonly isInert?: InertTest;
+}
 
 interface Offer {
   readonly exports: ReadonlySet<string>;
@@ -58,9 +67,15 @@ function localNames(module: IrModule, root: string, offerOf: (file: string) => O
   });
 }
 
-function offerOfModule(module: IrModule, seeds: readonly string[]): Offer {
+function offerOfModule(module: IrModule, seeds: readonly string[], isInert: InertTest | undefined): Offer {
   const { names, functions } = relevanceOf(module, seeds);
-  const isOffered = (name: string): boolean => names.has(name) || seeds.includes(name);
+  const isOffered = (name: string): boolean => {
+    const [fn, another] = [...functions].filter((one) => one.name === name);
+    return (
+      (names.has(name) || seeds.includes(name)) &&
+      !(fn?.depth === 1 && fn.kind !== 'constructor' && !another && isInert?.(module, fn))
+    );
+  };
   const methods = [...functions].flatMap(({ name, kind, depth }) =>
     name === undefined || kind === 'module' || (depth === 1 && module.variables.has(name)) ? [] : name,
   );
@@ -82,8 +97,7 @@ function offerOfModule(module: IrModule, seeds: readonly string[]): Offer {
 /** What a file offers, given what its dependencies are known to offer so far. */
 function offerOfFile(
   file: string,
-  root: string,
-  parser: Parser | undefined,
+  { root, parser, isInert }: Search,
   offerOf: (file: string) => Offer,
 ): Offer {
   const imported = dependenciesOf(file, root).map(offerOf);
@@ -94,7 +108,13 @@ function offerOfFile(
   const code = codeOf(text);
   const seeds = [...methods.filter((name) => mentions(code, name)), ...namesUsedIn(code, imported)];
   const module = seeds.length > 0 || imported.some(hasUnnamed) ? loadModule(file, parser) : undefined;
-  const own = module ? offerOfModule(module, [...seeds, ...localNames(module, root, offerOf)]) : NOTHING;
+  const own = module
+    ? offerOfModule(
+        module,
+        [...seeds, ...localNames(module, root, offerOf)],
+        methods.length === 0 ? isInert : undefined,
+      )
+    : NOTHING;
   return {
     exports: union([own, ...(REEXPORTS.test(text) ? imported : [])].map(({ exports }) => exports)),
     methods: union([own, ...imported].map(({ methods }) => methods)),
@@ -106,9 +126,11 @@ const solvedIn = perEpoch(() => new WeakMap<object, Map<string, Offer>>());
 const NO_PARSER = {};
 
 /** Solves the offers of some files and of all their dependencies, and returns a look-up. */
-function solve(files: readonly string[], root: string, parser: Parser | undefined): (file: string) => Offer {
-  const solved = solvedIn(root).get(parser ?? NO_PARSER) ?? new Map<string, Offer>();
-  solvedIn(root).set(parser ?? NO_PARSER, solved);
+function solve(files: readonly string[], search: Search): (file: string) => Offer {
+  const { root } = search;
+  const key = search.isInert ?? search.parser ?? NO_PARSER;
+  const solved = solvedIn(root).get(key) ?? new Map<string, Offer>();
+  solvedIn(root).set(key, solved);
   const isOpen = (file: string): boolean => !solved.has(file) && reaches(file, root, 'spellsOperation');
   const importers = new Map(files.filter(isOpen).map((file): [string, string[]] => [file, []]));
   for (const [file] of importers)
@@ -120,7 +142,7 @@ function solve(files: readonly string[], root: string, parser: Parser | undefine
   for (const file of work) {
     work.delete(file);
     const before = offerOf(file);
-    solved.set(file, offerOfFile(file, root, parser, offerOf));
+    solved.set(file, offerOfFile(file, search, offerOf));
     if (sizeOf(offerOf(file)) > sizeOf(before))
       for (const importer of importers.get(file) ?? []) work.add(importer);
   }
@@ -128,13 +150,8 @@ function solve(files: readonly string[], root: string, parser: Parser | undefine
 }
 
 /** Whether a text may use a function that one of its imported files offers. */
-export function usesOfferedName(
-  code: string,
-  files: readonly string[],
-  root: string,
-  parser: Parser | undefined,
-): boolean {
-  const offers = files.map(solve(files, root, parser));
+export function usesOfferedName(code: string, files: readonly string[], search: Search): boolean {
+  const offers = files.map(solve(files, search));
   return offers.some(hasUnnamed) || namesUsedIn(code, offers).length > 0;
 }
 
@@ -145,6 +162,6 @@ export function offeredNames(
   root: string,
   parser: Parser | undefined,
 ): string[] {
-  const offerOf = solve(files, root, parser);
+  const offerOf = solve(files, { root, parser });
   return [...namesIn(files.map(offerOf)), ...localNames(module, root, offerOf)];
 }

@@ -4,8 +4,8 @@ import { parse } from 'acorn';
 import { oncePer } from '../cache/memoize.js';
 import type { IrModule } from '../ir/instructions.js';
 import { lowerModule } from '../ir/lower.js';
-import { typescriptParser } from './typescript-parser.js';
 import { MAX_FILE_BYTES, readSource, versionOf } from './file-system.js';
+import { typescriptParser } from './typescript-parser.js';
 
 /** The part of an ESLint parser that gives a syntax tree. */
 export interface Parser {
@@ -85,15 +85,19 @@ function lowerFile(file: string, parser: Parser | undefined): IrModule | undefin
 let parserCount = 0;
 const idOf = oncePer<Parser, [], number>(() => ++parserCount);
 
-/** The IR of a file as it is on disk now; undefined if it cannot be read or parsed. */
-export function loadModule(file: string, parser: Parser | undefined): IrModule | undefined {
+/** The IR of a file as it is on disk now; undefined if it cannot be read or parsed. `lowered` is that IR, if the caller has it already. */
+export function loadModule(
+  file: string,
+  parser: Parser | undefined,
+  lowered?: IrModule,
+): IrModule | undefined {
   // What one file's parser can read must not change the results of a file with another parser.
   const key = `${parser ? idOf(parser) : 0} ${file}`;
   const version = versionOf(file);
   const known = cache.get(key);
   if (cache.delete(key)) cachedBytes -= known?.size ?? 0;
   if (!version || version.size > MAX_FILE_BYTES) return undefined;
-  const module = known?.stamp === version.stamp ? known.module : lowerFile(file, parser);
+  const module = known?.stamp === version.stamp ? known.module : (lowered ?? lowerFile(file, parser));
   cache.set(key, { ...version, module });
   cachedBytes += version.size;
   for (const [oldest, { size }] of cache) {

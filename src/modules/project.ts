@@ -6,8 +6,8 @@ import { MAX_FILE_BYTES, versionOf } from './file-system.js';
 import { offeredNames } from './offered-names.js';
 import { loadModule, type Parser } from './parse.js';
 import {
-  BEGIN_METHODS,
   CLIENT_METHODS,
+  namesBegin,
   OFFSET_METHODS,
   relevanceOf,
   TRANSACTION_METHODS,
@@ -191,12 +191,16 @@ export class Project {
   }
 
   /** Whether a function of the linted module names a method that begins a transaction, and may have a client to call it on. */
-  mayBegin({ at, names }: IrFunction): boolean {
+  mayBegin(fn: IrFunction): boolean {
+    return fn.at.file === this.linted.file && namesBegin(fn) && this.hasClient;
+  }
+
+  /** Whether the linted module, or one that it depends on, imports a client. */
+  get hasClient(): boolean {
     const {
       linted,
       options: { root },
     } = this;
-    if (at.file !== linted.file || !BEGIN_METHODS.some((name) => names.has(name))) return false;
     const imports = importsOf(linted);
     if (imports.some(({ specifier }) => moduleShapeOf(this.withoutAlias(specifier, linted.file))))
       return true;

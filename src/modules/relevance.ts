@@ -34,6 +34,8 @@ export const CLIENT_METHODS: readonly string[] = [
   'commitOffsets',
 ];
 
+export const namesBegin = ({ names }: IrFunction): boolean => BEGIN_METHODS.some((name) => names.has(name));
+
 export interface Relevance {
   readonly functions: ReadonlySet<IrFunction>;
   /** The names under which other code can call them. */

@@ -1,18 +1,17 @@
-import { AST_NODE_TYPES as T } from '../syntax/estree.js';
 import { analysisOf, isWithoutClient } from '../analysis/index.js';
 import type { ReachedLimit } from '../analysis/result.js';
 import { documentationUrl } from '../documentation-url.js';
+import { AST_NODE_TYPES as T } from '../syntax/estree.js';
 import { headOf, type Rule } from './create-rule.js';
 
 const name = 'require-complete-analysis';
 
-/** What helps against a limit that the linted file's own code reaches. */
+/** What helps against each limit. */
 const ADVICE: Partial<Record<ReachedLimit['kind'], string>> = {
   states: 'Give each producer a function of its own.',
   depth: 'Shorten the chain of helpers.',
-  steps: 'Move the work that needs no transaction out of it, or split the file.',
+  steps: 'Move other work out of the transaction, or let `kafka-transactions runner` handle its errors.',
 };
-const REMOTE_ADVICE = 'Describe the imported wrapper in the `modules` setting.';
 
 export const requireCompleteAnalysis: Rule = {
   name,
@@ -53,7 +52,7 @@ export const requireCompleteAnalysis: Rule = {
                   maximum: maximum?.toLocaleString('en-US'),
                   place: remote ? `in ${remote.file}:${remote.line}` : 'here',
                   file: remote?.file,
-                  advice: remote ? REMOTE_ADVICE : ADVICE[kind],
+                  advice: ADVICE[kind],
                 },
               });
           },

@@ -62,7 +62,7 @@ describe('reports the limit of', () => {
 
     expect(limit?.line).toBe(6);
     expect(limit?.message).toBe(
-      'Calls nest more than 64 deep in steps.js:63, so mistakes in this transaction may go unreported. Describe the imported wrapper in the `modules` setting.',
+      'Calls nest more than 64 deep in steps.js:63, so mistakes in this transaction may go unreported. Shorten the chain of helpers.',
     );
   });
 
@@ -83,7 +83,7 @@ describe('reports the limit of', () => {
         messageId: 'steps',
         line: 3,
         message:
-          'The analysis reached its limit of steps here, so mistakes in this transaction may go unreported. Move the work that needs no transaction out of it, or split the file.',
+          'The analysis reached its limit of steps here, so mistakes in this transaction may go unreported. Move other work out of the transaction, or let `kafka-transactions runner` handle its errors.',
       },
     ]);
   });
