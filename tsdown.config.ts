@@ -47,7 +47,16 @@ export default defineConfig([
     target: 'es2022',
     format: 'cjs',
     inputOptions: { resolve: { conditionNames: ['bundled', 'node', 'import', 'require', 'default'] } },
-    outputOptions: { strict: true },
+    outputOptions: {
+      strict: true,
+      // What every lint loads is one chunk, apart from the little that `./taxonomy` shares with it.
+      codeSplitting: {
+        groups: [
+          { name: 'shared', test: /src[\\/](?:taxonomy[\\/]categories|cache[\\/]memoize)\.ts$/ },
+          { name: 'plugin', test: /src[\\/]index\.ts$/ },
+        ],
+      },
+    },
     deps: { neverBundle: ['@typescript-eslint/utils'], onlyBundle: false },
     plugins: [licences('index')],
     dts: { entry: Object.values(exported) },

@@ -34,11 +34,19 @@ describe('the built package', () => {
     expect(plugin.configs).toBeTypeOf('object');
   });
 
-  it.each(['require', 'import'])('loads nothing of typescript-eslint by %s', (load) => {
+  it.each(['require', 'import'])('loads neither typescript-eslint nor a deferred part by %s', (load) => {
     const script = `Promise.resolve(${load}('${name}')).then(() => console.log(Object.keys(require.cache).join()))`;
 
-    expect(execFileSync(process.execPath, ['--eval', script], { encoding: 'utf8' })).not.toContain(
-      '@typescript-eslint',
+    expect(execFileSync(process.execPath, ['--eval', script], { encoding: 'utf8' })).not.toMatch(
+      /@typescript-eslint|dist[\\/](?:clients|core|rules)\b/,
+    );
+  });
+
+  it('loads the taxonomy without the plugin, so that an application can bundle it', () => {
+    const script = `require('${name}/taxonomy'); Object.keys(require.cache).join()`;
+
+    expect(execFileSync(process.execPath, ['--print', script], { encoding: 'utf8' })).not.toContain(
+      'rule-metadata',
     );
   });
 

@@ -8,7 +8,8 @@ for (const options of [[], ['--diff']]) {
   console.log(`\n$ kafka-transactions ${args.join(' ')}\n`);
   const { status } = spawnSync(process.execPath, ['dist/kafka-transactions.js', ...args], {
     cwd: root,
-    stdio: 'inherit',
+    // The notes of `--diff` would repeat those of the first run.
+    stdio: ['ignore', 'inherit', options.length > 0 ? 'ignore' : 'inherit'],
   });
   if (status !== 1) process.exitCode = 1;
 }
