@@ -6,6 +6,7 @@ export default {
     'runners/*/transaction-runner.ts',
     'tests/**/*.test.ts',
     'tests/broker/*.broker.ts',
+    'tests/cluster/service.ts',
     'tests/programs/**/*.{js,cjs,mjs,ts}',
     'scripts/bench/*-process.ts',
     'src/deferred.ts',

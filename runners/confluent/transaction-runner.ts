@@ -1,6 +1,7 @@
 // Runs Kafka transactions with the KafkaJS API of Confluent's client, one at a time, and replaces the producer after every Kafka failure.
-// Printed by `kafka-transactions runner`. It is yours to keep and to change.
+// Printed by `kafka-transactions runner` 0.0.0-source. It is yours to keep and to change.
 
+import { AsyncLocalStorage } from 'node:async_hooks';
 import type { KafkaJS } from '@confluentinc/kafka-javascript';
 
 type Producer = KafkaJS.Producer;
@@ -15,7 +16,7 @@ export type Category =
   | 'application-recoverable'
   | 'invalid-configuration';
 
-type Operation = 'begin' | 'send' | 'sendOffsets' | 'commit';
+type Operation = 'begin' | 'send' | 'sendOffsets' | 'commit' | 'abort';
 
 /** A Kafka failure. `cause` is the client's error. */
 export class TransactionError extends Error {
@@ -24,6 +25,8 @@ export class TransactionError extends Error {
   readonly operation: Operation;
   /** `aborted`: nothing is committed. `in-doubt`: everything or nothing is, so running the work again may duplicate it. */
   readonly outcome: 'aborted' | 'in-doubt';
+  /** Set if the abort failed too. The next `run`, or the broker's time-out, then ends the transaction. */
+  declare readonly abortError?: unknown;
 
   constructor(operation: Operation, cause: unknown, outcome: 'aborted' | 'in-doubt') {
     super(`Kafka ${operation} failed, transaction ${outcome}: ${String(cause)}`);
@@ -53,11 +56,22 @@ export function createTransactionRunner(createProducer: () => Producer): Transac
   let previous: Producer | undefined;
   let queue: Promise<unknown> = Promise.resolve();
   let isClosed = false;
+  const scopes = new AsyncLocalStorage<{ isOpen: boolean }>();
 
   function enqueue<T>(task: () => Promise<T>): Promise<T> {
-    const result = queue.then(task);
-    queue = result.catch(() => undefined);
-    return result;
+    const caller = scopes.getStore();
+    return new Promise((resolve, reject) => {
+      let isDeadlocked = false;
+      // Work may start another call, but cannot end while it waits for that call.
+      if (caller?.isOpen) {
+        setTimeout(() => {
+          isDeadlocked = caller.isOpen;
+          if (isDeadlocked)
+            reject(new Error('The work of a transaction must not wait for run() or close() of its runner'));
+        }, 1000);
+      }
+      queue = queue.then(() => (isDeadlocked ? undefined : task().then(resolve, reject)));
+    });
   }
 
   /** The next producer ends whatever transaction this one leaves open, so a failure to close loses nothing. */
@@ -83,51 +97,57 @@ export function createTransactionRunner(createProducer: () => Producer): Transac
 
   async function transact<T>(work: Work<T>): Promise<T> {
     const transaction = await begin();
-    const calls: Promise<unknown>[] = [];
+    let calls: Promise<unknown> | undefined;
     let failure: TransactionError | undefined;
-    let isOpen = true;
+    const scope = { isOpen: true };
 
     /** Remembers a failure, whether or not `work` catches it. */
     async function attempt<R>(operation: Operation, call: () => Promise<R>): Promise<R> {
-      try {
-        if (!isOpen) throw new Error('The transaction was used after its work had ended');
-        const promise = call();
-        calls.push(promise);
-        return await promise;
-      } catch (cause) {
-        failure ??= new TransactionError(operation, cause, 'aborted');
-        throw cause;
-      }
+      if (!scope.isOpen) throw new Error('The transaction was used after its work had ended');
+      const result = (async () => call())();
+      const settled = result.catch(
+        (cause: unknown) => (failure ??= new TransactionError(operation, cause, 'aborted')),
+      );
+      calls = Promise.all([calls, settled]);
+      return result;
     }
 
     let result: T;
     try {
       try {
-        result = await work({
-          send: (record) => attempt('send', () => transaction.send(record)),
-          sendBatch: (batch) => attempt('send', () => transaction.sendBatch(batch)),
+        result = await scopes.run(scope, work, {
+          send: (record) => attempt('send', () => transaction.send(copyOf(record))),
+          sendBatch: (batch) =>
+            attempt('send', () =>
+              transaction.sendBatch({ ...batch, topicMessages: (batch.topicMessages ?? []).map(copyOf) }),
+            ),
           sendOffsets: (offsets) => attempt('sendOffsets', () => transaction.sendOffsets(offsets)),
         });
       } finally {
         // A call that is still under way must not reach the next transaction.
-        isOpen = false;
-        await Promise.allSettled(calls);
+        scope.isOpen = false;
+        scopes.disable();
+        await calls;
       }
       if (failure) throw failure;
     } catch (error) {
-      const isAborted = await succeeds(resuming(() => transaction.abort()));
+      const abortError = await errorOf(resuming(() => transaction.abort()));
       // The error of a send often hides its reason, which may be that the producer is fenced.
-      if (failure || !isAborted) await discardProducer();
-      throw failure ?? error;
+      // librdkafka also repeats an abort unseen, and a delayed copy would abort this producer's next records.
+      if (failure || abortError || calls) await discardProducer();
+      throw withAbortError(failure ?? error, abortError);
     }
 
     try {
       await resuming(() => transaction.commit());
     } catch (cause) {
       const hasFailed = ABORTABLE.includes(codeOf(cause));
-      if (hasFailed) await succeeds(resuming(() => transaction.abort()));
+      const abortError = hasFailed && (await errorOf(resuming(() => transaction.abort())));
       await discardProducer();
-      throw new TransactionError('commit', cause, hasFailed ? 'aborted' : 'in-doubt');
+      throw withAbortError(
+        new TransactionError('commit', cause, hasFailed ? 'aborted' : 'in-doubt'),
+        abortError,
+      );
     }
     return result;
   }
@@ -144,11 +164,30 @@ export function createTransactionRunner(createProducer: () => Producer): Transac
   };
 }
 
-const succeeds = (call: Promise<unknown>): Promise<boolean> =>
+const errorOf = (call: Promise<unknown>): Promise<unknown> =>
   call.then(
-    () => true,
-    () => false,
+    () => undefined,
+    (error: unknown) => error,
   );
+
+/** Adds the failure of an abort to the error that led to the abort. */
+function withAbortError(error: unknown, abortError: unknown): unknown {
+  if (!abortError) return error;
+  // Unless another failure explains the refusal, a delayed commit of an earlier transaction has committed this one (KAFKA-17754).
+  const known = error instanceof TransactionError ? error : undefined;
+  if (codeOf(abortError) === INVALID_TXN_STATE && (!known || codeOf(known.cause) === codeOf(abortError))) {
+    const inDoubt = new TransactionError(known?.operation ?? 'abort', known?.cause ?? error, 'in-doubt');
+    return Object.assign(inDoubt, { abortError });
+  }
+  const target = Object.isExtensible(error) ? error : new TransactionError('abort', error, 'aborted');
+  return Object.assign(target as object, { abortError });
+}
+
+/** The client rewrites the messages that it is given, after which their headers cannot be sent again. */
+const copyOf = <R extends KafkaJS.TopicMessages>(record: R): R => ({
+  ...record,
+  messages: record.messages.map((message) => ({ ...message })),
+});
 
 /** A commit or abort that has timed out is resumed by the same call. */
 async function resuming(call: () => Promise<unknown>): Promise<void> {
@@ -162,12 +201,6 @@ async function resuming(call: () => Promise<unknown>): Promise<void> {
   }
 }
 
-// Error codes of Kafka's protocol; the negative ones are librdkafka's.
-const RETRIABLE = [2, 7, 14, 19, 20, 51, 75, 88, 89, -185, -192];
-const REFRESH_RETRIABLE = [3, 5, 6, 9, 13, 15, 16, 56, 74, 100, -181, -187, -188, -190, -193, -195];
-const INVALID_CONFIGURATION = [17, 18, 21, 29, 30, 31, 33, 34, 35, 43, 53, 58, 87, -165, -169];
-const ABORTABLE = [120, -149];
-const ABORTABLE_FROM_SEND = [48, -151, -152];
 const TIMED_OUT = -185;
 
 const codeOf = (error: unknown): number => (error as { code?: number } | undefined)?.code ?? 0;
@@ -181,3 +214,64 @@ function categoryOf(error: unknown, operation: Operation): Category {
     ? 'producer-abortable'
     : 'application-recoverable';
 }
+
+// Error codes by category, generated from the table of `kafka-transactions taxonomy`. All others are application-recoverable.
+const RETRIABLE = [
+  2, // CORRUPT_MESSAGE
+  7, // REQUEST_TIMED_OUT
+  14, // COORDINATOR_LOAD_IN_PROGRESS
+  19, // NOT_ENOUGH_REPLICAS
+  20, // NOT_ENOUGH_REPLICAS_AFTER_APPEND
+  51, // CONCURRENT_TRANSACTIONS
+  75, // UNKNOWN_LEADER_EPOCH
+  88, // UNSTABLE_OFFSET_COMMIT
+  89, // THROTTLING_QUOTA_EXCEEDED
+  -185, // ERR__TIMED_OUT
+  -192, // ERR__MSG_TIMED_OUT
+];
+const REFRESH_RETRIABLE = [
+  3, // UNKNOWN_TOPIC_OR_PARTITION
+  5, // LEADER_NOT_AVAILABLE
+  6, // NOT_LEADER_OR_FOLLOWER
+  9, // REPLICA_NOT_AVAILABLE
+  13, // NETWORK_EXCEPTION
+  15, // COORDINATOR_NOT_AVAILABLE
+  16, // NOT_COORDINATOR
+  56, // KAFKA_STORAGE_ERROR
+  74, // FENCED_LEADER_EPOCH
+  100, // UNKNOWN_TOPIC_ID
+  -181, // ERR__SSL
+  -187, // ERR__ALL_BROKERS_DOWN
+  -188, // ERR__UNKNOWN_TOPIC
+  -190, // ERR__UNKNOWN_PARTITION
+  -193, // ERR__RESOLVE
+  -195, // ERR__TRANSPORT
+];
+const ABORTABLE = [
+  120, // TRANSACTION_ABORTABLE
+  -149, // ERR__INCONSISTENT
+];
+const ABORTABLE_FROM_SEND = [
+  48, // INVALID_TXN_STATE
+  -151, // ERR__PURGE_INFLIGHT
+  -152, // ERR__PURGE_QUEUE
+];
+const INVALID_CONFIGURATION = [
+  17, // INVALID_TOPIC_EXCEPTION
+  18, // RECORD_LIST_TOO_LARGE
+  21, // INVALID_REQUIRED_ACKS
+  29, // TOPIC_AUTHORIZATION_FAILED
+  30, // GROUP_AUTHORIZATION_FAILED
+  31, // CLUSTER_AUTHORIZATION_FAILED
+  33, // UNSUPPORTED_SASL_MECHANISM
+  34, // ILLEGAL_SASL_STATE
+  35, // UNSUPPORTED_VERSION
+  43, // UNSUPPORTED_FOR_MESSAGE_FORMAT
+  53, // TRANSACTIONAL_ID_AUTHORIZATION_FAILED
+  58, // SASL_AUTHENTICATION_FAILED
+  87, // INVALID_RECORD
+  -165, // ERR__UNSUPPORTED_FEATURE
+  -169, // ERR__AUTHENTICATION
+];
+/** Abortable only from a send. */
+const INVALID_TXN_STATE = 48;

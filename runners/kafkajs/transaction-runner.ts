@@ -1,7 +1,8 @@
 // Runs Kafka transactions with kafkajs, one at a time, and replaces the producer after every Kafka failure.
-// Printed by `kafka-transactions runner`. It is yours to keep and to change.
+// Printed by `kafka-transactions runner` 0.0.0-source. It is yours to keep and to change.
 
-import type { Producer, Transaction } from 'kafkajs';
+import { AsyncLocalStorage } from 'node:async_hooks';
+import type { Message, Producer, RecordMetadata, TopicMessages, Transaction } from 'kafkajs';
 
 export type Work<T> = (
   transaction: Pick<Transaction, 'send' | 'sendBatch' | 'sendOffsets'>,
@@ -15,7 +16,7 @@ export type Category =
   | 'application-recoverable'
   | 'invalid-configuration';
 
-type Operation = 'begin' | 'send' | 'sendOffsets' | 'commit';
+type Operation = 'begin' | 'send' | 'sendOffsets' | 'commit' | 'abort';
 
 /** A Kafka failure. `cause` is the client's error. */
 export class TransactionError extends Error {
@@ -24,6 +25,8 @@ export class TransactionError extends Error {
   readonly operation: Operation;
   /** `aborted`: nothing is committed. `in-doubt`: everything or nothing is, so running the work again may duplicate it. */
   readonly outcome: 'aborted' | 'in-doubt';
+  /** Set if the abort failed too. The next `run`, or the broker's time-out, then ends the transaction. */
+  declare readonly abortError?: unknown;
 
   constructor(operation: Operation, cause: unknown, outcome: 'aborted' | 'in-doubt') {
     super(`Kafka ${operation} failed, transaction ${outcome}: ${String(cause)}`);
@@ -53,18 +56,32 @@ export function createTransactionRunner(createProducer: () => Producer): Transac
   let previous: Producer | undefined;
   let queue: Promise<unknown> = Promise.resolve();
   let isClosed = false;
+  const scopes = new AsyncLocalStorage<{ isOpen: boolean }>();
 
   function enqueue<T>(task: () => Promise<T>): Promise<T> {
-    const result = queue.then(task);
-    queue = result.catch(() => undefined);
-    return result;
+    const caller = scopes.getStore();
+    return new Promise((resolve, reject) => {
+      let isDeadlocked = false;
+      // Work may start another call, but cannot end while it waits for that call.
+      if (caller?.isOpen) {
+        setTimeout(() => {
+          isDeadlocked = caller.isOpen;
+          if (isDeadlocked)
+            reject(new Error('The work of a transaction must not wait for run() or close() of its runner'));
+        }, 1000);
+      }
+      queue = queue.then(() => (isDeadlocked ? undefined : task().then(resolve, reject)));
+    });
   }
 
   /** The next producer ends whatever transaction this one leaves open, so a failure to close loses nothing. */
   async function discardProducer(): Promise<void> {
     const producer = current;
     current = undefined;
-    await producer?.disconnect().catch(() => undefined);
+    if (!producer) return;
+    // The remaining requests of a failed send can connect again, which would keep the process alive.
+    producer.on('producer.network.request', () => void errorOf(producer.disconnect()));
+    await errorOf(producer.disconnect());
   }
 
   async function begin(): Promise<Transaction> {
@@ -83,42 +100,49 @@ export function createTransactionRunner(createProducer: () => Producer): Transac
 
   async function transact<T>(work: Work<T>): Promise<T> {
     const transaction = await begin();
-    const calls: Promise<unknown>[] = [];
+    let calls: Promise<unknown> | undefined;
     let failure: TransactionError | undefined;
-    let isOpen = true;
+    const scope = { isOpen: true };
 
-    /** Remembers a failure, whether or not `work` catches it. */
+    /** Starts each call after the one before: overlapping sends can take each other's sequence numbers. */
     async function attempt<R>(operation: Operation, call: () => Promise<R>): Promise<R> {
-      try {
-        if (!isOpen) throw new Error('The transaction was used after its work had ended');
-        const promise = call();
-        calls.push(promise);
-        return await promise;
-      } catch (cause) {
-        failure ??= new TransactionError(operation, cause, 'aborted');
-        throw cause;
-      }
+      if (!scope.isOpen) throw new Error('The transaction was used after its work had ended');
+      const result = Promise.resolve(calls).then(() => {
+        if (failure) throw failure.cause;
+        return call();
+      });
+      // A failure counts whether or not `work` catches it.
+      calls = result.catch(
+        (cause: unknown) => (failure ??= new TransactionError(operation, cause, 'aborted')),
+      );
+      return result;
     }
 
     let result: T;
     try {
       try {
-        result = await work({
-          send: (record) => attempt('send', () => transaction.send(record)),
-          sendBatch: (batch) => attempt('send', () => transaction.sendBatch(batch)),
+        result = await scopes.run(scope, work, {
+          send: (record) => attempt('send', () => verified((watch) => transaction.send(watch(record)))),
+          sendBatch: (batch) =>
+            attempt('send', () =>
+              verified((watch) =>
+                transaction.sendBatch({ ...batch, topicMessages: byTopic(batch.topicMessages).map(watch) }),
+              ),
+            ),
           sendOffsets: (offsets) => attempt('sendOffsets', () => transaction.sendOffsets(offsets)),
         });
       } finally {
         // A call that is still under way must not reach the next transaction.
-        isOpen = false;
-        await Promise.allSettled(calls);
+        scope.isOpen = false;
+        scopes.disable();
+        await calls;
       }
       if (failure) throw failure;
     } catch (error) {
-      const isAborted = await succeeds(transaction.abort());
+      const abortError = await errorOf(transaction.abort());
       // After a failed send, kafkajs reuses sequence numbers, and the broker would drop the next records as duplicates.
-      if (failure || !isAborted) await discardProducer();
-      throw failure ?? error;
+      if (failure || abortError) await discardProducer();
+      throw withAbortError(failure ?? error, abortError);
     }
 
     try {
@@ -143,26 +167,128 @@ export function createTransactionRunner(createProducer: () => Producer): Transac
   };
 }
 
-const succeeds = (call: Promise<unknown>): Promise<boolean> =>
+const errorOf = (call: Promise<unknown>): Promise<unknown> =>
   call.then(
-    () => true,
-    () => false,
+    () => undefined,
+    (error: unknown) => error,
   );
 
-// Error codes of Kafka's protocol.
-const RETRIABLE = [2, 7, 14, 19, 20, 51, 75, 88, 89];
-const REFRESH_RETRIABLE = [3, 5, 6, 9, 13, 15, 16, 56, 74, 100];
-const INVALID_CONFIGURATION = [17, 18, 21, 29, 30, 31, 33, 34, 35, 43, 53, 58, 87];
+/** Adds the failure of an abort to the error that led to the abort. */
+function withAbortError(error: unknown, abortError: unknown): unknown {
+  if (!abortError) return error;
+  const target = Object.isExtensible(error) ? error : new TransactionError('abort', error, 'aborted');
+  return Object.assign(target as object, { abortError });
+}
+
+type Groups = Record<string, [Message, ...Message[]]>;
+
+class UnsafeRetryError extends Error {}
+
+/**
+ * Makes the retries of kafkajs safe. Each retry partitions the messages anew, skips a partition that has moved to a broker which has
+ * answered, and writes again to a broker that is only slow. No public API shows this, so `watch` relies on how kafkajs reads messages:
+ * it groups them by partition with `reduce`, and reads `headers` when it writes a request.
+ */
+async function verified(
+  send: (watch: <R extends TopicMessages>(record: R) => R) => Promise<RecordMetadata[]>,
+): Promise<RecordMetadata[]> {
+  const batches: { topic: string; partition: number; writes: number }[] = [];
+
+  function countWrites(topic: string, groups: Groups): Groups {
+    for (const [partition, messages] of Object.entries(groups)) {
+      const batch = { topic, partition: Number(partition), writes: 0 };
+      const [first] = messages;
+      const get = () => {
+        batch.writes += 1;
+        return first.headers;
+      };
+      messages[0] = Object.defineProperty({ ...first }, 'headers', { get, enumerable: true });
+      batches.push(batch);
+    }
+    return groups;
+  }
+
+  const results = await send((record) => {
+    let groups: Groups | undefined;
+    const groupOnce = (add: (groups: Groups, message: Message) => Groups) =>
+      (groups ??= countWrites(record.topic, record.messages.reduce(add, {})));
+    return {
+      ...record,
+      messages: Object.defineProperty([...record.messages], 'reduce', { value: groupOnce }),
+    };
+  });
+  for (const { topic, partition, writes } of batches) {
+    const isAcknowledged = results.some((one) => one.topicName === topic && one.partition === partition);
+    // A lone batch is repeated with its sequence number, so the broker stores it once.
+    if (!isAcknowledged || (writes > 1 && batches.length > 1))
+      throw new UnsafeRetryError(`A retry may have lost or doubled records of ${topic}-${partition}`);
+  }
+  return results;
+}
+
+/** kafkajs would merge the entries of a topic itself, into an array that is not watched. */
+function byTopic(entries: TopicMessages[] = []): TopicMessages[] {
+  const merged = new Map<string, Message[]>();
+  for (const { topic, messages } of entries) merged.set(topic, [...(merged.get(topic) ?? []), ...messages]);
+  return Array.from(merged, ([topic, messages]) => ({ topic, messages }));
+}
 
 function categoryOf(error: unknown, operation: Operation): Category {
-  const { cause, name = '', code = 0 } = Object(error) as { cause?: unknown; name?: string; code?: number };
-  // The retrier of kafkajs wraps the real error.
-  if (cause) return categoryOf(cause, operation);
+  const { cause, originalError } = Object(error) as { cause?: unknown; originalError?: unknown };
+  // The retrier of kafkajs wraps the real error, in version 1 as `originalError`.
+  if (cause ?? originalError) return categoryOf(cause ?? originalError, operation);
+  if (error instanceof UnsafeRetryError) return 'producer-abortable';
+  const { name = '', code = 0 } = Object(error) as { name?: string; code?: number };
   if (RETRIABLE.includes(code) || /^KafkaJS\w*Timeout/.test(name)) return 'producer-retriable';
-  if (REFRESH_RETRIABLE.includes(code) || /^KafkaJS\w*(Connection|NotFound|NotLoaded)/.test(name))
+  // Not KafkaJSGroupCoordinatorNotFound, which also stands for a denied transactional id.
+  if (REFRESH_RETRIABLE.includes(code) || /^KafkaJS\w*(Connection|BrokerNotFound|NotLoaded)/.test(name))
     return 'producer-refresh-retriable';
   if (INVALID_CONFIGURATION.includes(code) || /^KafkaJS(SASL|ServerDoesNotSupport)/.test(name))
     return 'invalid-configuration';
-  // INVALID_TXN_STATE, which kafkajs also gets in place of TRANSACTION_ABORTABLE.
-  return code === 48 && operation === 'send' ? 'producer-abortable' : 'application-recoverable';
+  // kafkajs also gets this code in place of TRANSACTION_ABORTABLE.
+  return code === INVALID_TXN_STATE && operation === 'send'
+    ? 'producer-abortable'
+    : 'application-recoverable';
 }
+
+// Error codes by category, generated from the table of `kafka-transactions taxonomy`. All others are application-recoverable.
+const RETRIABLE = [
+  2, // CORRUPT_MESSAGE
+  7, // REQUEST_TIMED_OUT
+  14, // COORDINATOR_LOAD_IN_PROGRESS
+  19, // NOT_ENOUGH_REPLICAS
+  20, // NOT_ENOUGH_REPLICAS_AFTER_APPEND
+  51, // CONCURRENT_TRANSACTIONS
+  75, // UNKNOWN_LEADER_EPOCH
+  88, // UNSTABLE_OFFSET_COMMIT
+  89, // THROTTLING_QUOTA_EXCEEDED
+];
+const REFRESH_RETRIABLE = [
+  3, // UNKNOWN_TOPIC_OR_PARTITION
+  5, // LEADER_NOT_AVAILABLE
+  6, // NOT_LEADER_OR_FOLLOWER
+  9, // REPLICA_NOT_AVAILABLE
+  13, // NETWORK_EXCEPTION
+  15, // COORDINATOR_NOT_AVAILABLE
+  16, // NOT_COORDINATOR
+  56, // KAFKA_STORAGE_ERROR
+  74, // FENCED_LEADER_EPOCH
+  100, // UNKNOWN_TOPIC_ID
+];
+const INVALID_CONFIGURATION = [
+  17, // INVALID_TOPIC_EXCEPTION
+  18, // RECORD_LIST_TOO_LARGE
+  21, // INVALID_REQUIRED_ACKS
+  29, // TOPIC_AUTHORIZATION_FAILED
+  30, // GROUP_AUTHORIZATION_FAILED
+  31, // CLUSTER_AUTHORIZATION_FAILED
+  33, // UNSUPPORTED_SASL_MECHANISM
+  34, // ILLEGAL_SASL_STATE
+  35, // UNSUPPORTED_VERSION
+  43, // UNSUPPORTED_FOR_MESSAGE_FORMAT
+  53, // TRANSACTIONAL_ID_AUTHORIZATION_FAILED
+  58, // SASL_AUTHENTICATION_FAILED
+  87, // INVALID_RECORD
+];
+/** Abortable only from a send. */
+const INVALID_TXN_STATE = 48;

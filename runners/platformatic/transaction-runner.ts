@@ -1,6 +1,7 @@
 // Runs Kafka transactions with @platformatic/kafka, one at a time, and replaces the producer after every Kafka failure.
-// Printed by `kafka-transactions runner`. It is yours to keep and to change.
+// Printed by `kafka-transactions runner` 0.0.0-source. It is yours to keep and to change.
 
+import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Consumer, Message, Producer, ProduceResult, SendOptions } from '@platformatic/kafka';
 
 type Transaction<K, V, HK, HV> = NonNullable<Producer<K, V, HK, HV>['transaction']>;
@@ -19,7 +20,7 @@ export type Category =
   | 'application-recoverable'
   | 'invalid-configuration';
 
-type Operation = 'begin' | 'send' | 'sendOffsets' | 'commit';
+type Operation = 'begin' | 'send' | 'sendOffsets' | 'commit' | 'abort';
 
 /** A Kafka failure. `cause` is the client's error. */
 export class TransactionError extends Error {
@@ -28,6 +29,8 @@ export class TransactionError extends Error {
   readonly operation: Operation;
   /** `aborted`: nothing is committed. `in-doubt`: everything or nothing is, so running the work again may duplicate it. */
   readonly outcome: 'aborted' | 'in-doubt';
+  /** Set if the abort failed too. The next `run`, or the broker's time-out, then ends the transaction. */
+  declare readonly abortError?: unknown;
 
   constructor(operation: Operation, cause: unknown, outcome: 'aborted' | 'in-doubt') {
     super(`Kafka ${operation} failed, transaction ${outcome}: ${String(cause)}`);
@@ -59,11 +62,24 @@ export function createTransactionRunner<K, V, HK, HV>(
   let previous: Producer<K, V, HK, HV> | undefined;
   let queue: Promise<unknown> = Promise.resolve();
   let isClosed = false;
+  /** How often the transaction's commit or abort was sent. A delayed copy would end this producer's next one (KAFKA-17754). */
+  let endRequests = 0;
+  const scopes = new AsyncLocalStorage<{ isOpen: boolean }>();
 
   function enqueue<T>(task: () => Promise<T>): Promise<T> {
-    const result = queue.then(task);
-    queue = result.catch(() => undefined);
-    return result;
+    const caller = scopes.getStore();
+    return new Promise((resolve, reject) => {
+      let isDeadlocked = false;
+      // Work may start another call, but cannot end while it waits for that call.
+      if (caller?.isOpen) {
+        setTimeout(() => {
+          isDeadlocked = caller.isOpen;
+          if (isDeadlocked)
+            reject(new Error('The work of a transaction must not wait for run() or close() of its runner'));
+        }, 1000);
+      }
+      queue = queue.then(() => (isDeadlocked ? undefined : task().then(resolve, reject)));
+    });
   }
 
   /** The next producer ends whatever transaction this one leaves open, so a failure to close loses nothing. */
@@ -74,10 +90,17 @@ export function createTransactionRunner<K, V, HK, HV>(
   }
 
   async function begin(): Promise<Transaction<K, V, HK, HV>> {
+    if (current && !(await hasCoordinator(current))) await discardProducer();
     const producer = current ?? createProducer();
-    if (producer !== current && producer === previous)
-      throw new Error('createProducer must return a new producer');
+    const isNew = producer !== current;
+    if (isNew && producer === previous) throw new Error('createProducer must return a new producer');
     current = previous = producer;
+    endRequests = 0;
+    if (isNew) {
+      producer.on('client:performWithRetry', (request: string) => {
+        if (request === 'endTransaction') endRequests += 1;
+      });
+    }
     try {
       return await producer.beginTransaction();
     } catch (cause) {
@@ -88,53 +111,60 @@ export function createTransactionRunner<K, V, HK, HV>(
 
   async function transact<T>(work: Work<T, K, V, HK, HV>): Promise<T> {
     const transaction = await begin();
-    const calls: Promise<unknown>[] = [];
+    let calls: Promise<unknown> | undefined;
     let failure: TransactionError | undefined;
-    let isOpen = true;
+    const scope = { isOpen: true };
 
-    /** Remembers a failure, whether or not `work` catches it. */
+    /** Starts each call after the one before: overlapping calls lose offsets, and before 2.4.0 records. */
     async function attempt<R>(operation: Operation, call: () => Promise<R>): Promise<R> {
-      try {
-        if (!isOpen) throw new Error('The transaction was used after its work had ended');
-        const promise = call();
-        calls.push(promise);
-        return await promise;
-      } catch (cause) {
-        failure ??= new TransactionError(operation, cause, 'aborted');
-        throw cause;
-      }
+      if (!scope.isOpen) throw new Error('The transaction was used after its work had ended');
+      const result = Promise.resolve(calls).then(() => {
+        if (failure) throw failure.cause;
+        return call();
+      });
+      // A failure counts whether or not `work` catches it.
+      calls = result.catch(
+        (cause: unknown) => (failure ??= new TransactionError(operation, cause, 'aborted')),
+      );
+      return result;
     }
 
     let result: T;
     try {
       try {
-        result = await work({
-          send: (options) => attempt('send', () => transaction.send(options)),
+        result = await scopes.run(scope, work, {
+          send: ({ messages: [...messages], ...options }) =>
+            attempt('send', () => transaction.send({ ...options, messages })),
           addConsumer: (consumer) => attempt('sendOffsets', () => transaction.addConsumer(consumer)),
           addOffset: (message) => attempt('sendOffsets', () => transaction.addOffset(message)),
         });
       } finally {
         // A call that is still under way must not reach the next transaction.
-        isOpen = false;
-        await Promise.allSettled(calls);
+        scope.isOpen = false;
+        scopes.disable();
+        await calls;
       }
       if (failure) throw failure;
     } catch (error) {
-      const isAborted = await succeeds(calls.length > 0 ? transaction.abort() : transaction.cancel());
+      const abortError = await errorOf(calls ? transaction.abort() : transaction.cancel());
       // After a failed send, the client's sequence numbers are wrong, and the broker would drop or refuse the next records.
-      if (failure || !isAborted) await discardProducer();
-      throw failure ?? error;
+      if (failure || abortError || endRequests > 1) await discardProducer();
+      throw withAbortError(failure ?? error, abortError);
     }
 
     try {
       // The broker refuses to end a transaction that it has not heard of.
-      await (calls.length > 0 ? resuming(() => transaction.commit()) : transaction.cancel());
+      await (calls ? resuming(() => transaction.commit()) : transaction.cancel());
     } catch (cause) {
-      const hasFailed = hasCode(cause, [TRANSACTION_ABORTABLE]);
-      if (hasFailed) await succeeds(transaction.abort());
+      const hasFailed = hasCode(cause, ABORTABLE);
+      const abortError = hasFailed && (await errorOf(transaction.abort()));
       await discardProducer();
-      throw new TransactionError('commit', cause, hasFailed ? 'aborted' : 'in-doubt');
+      throw withAbortError(
+        new TransactionError('commit', cause, hasFailed ? 'aborted' : 'in-doubt'),
+        abortError,
+      );
     }
+    if (endRequests > 1) await discardProducer();
     return result;
   }
 
@@ -150,9 +180,23 @@ export function createTransactionRunner<K, V, HK, HV>(
   };
 }
 
-const succeeds = (call: Promise<unknown>): Promise<boolean> =>
+const errorOf = (call: Promise<unknown>): Promise<unknown> =>
   call.then(
-    () => true,
+    () => undefined,
+    (error: unknown) => error,
+  );
+
+/** Adds the failure of an abort to the error that led to the abort. */
+function withAbortError(error: unknown, abortError: unknown): unknown {
+  if (!abortError) return error;
+  const target = Object.isExtensible(error) ? error : new TransactionError('abort', error, 'aborted');
+  return Object.assign(target as object, { abortError });
+}
+
+/** Version 1 throws an uncaught TypeError when it uses a coordinator that has left the cluster. */
+const hasCoordinator = <K, V, HK, HV>(producer: Producer<K, V, HK, HV>): Promise<boolean> =>
+  producer.metadata({ topics: [], forceUpdate: true }).then(
+    ({ brokers }) => brokers.has(producer.coordinatorId),
     () => false,
   );
 
@@ -168,12 +212,6 @@ async function resuming(call: () => Promise<unknown>): Promise<void> {
   }
 }
 
-// Error codes of Kafka's protocol.
-const RETRIABLE = [2, 7, 14, 19, 20, 51, 75, 88, 89];
-const REFRESH_RETRIABLE = [3, 5, 6, 9, 13, 15, 16, 56, 74, 100];
-const INVALID_CONFIGURATION = [17, 18, 21, 29, 30, 31, 33, 34, 35, 43, 53, 58, 87];
-const TRANSACTION_ABORTABLE = 120;
-
 /** Searches an error and those nested in it. */
 const find = (error: unknown, field: string, value: unknown): Error | null | undefined =>
   (error as { findBy?: (field: string, value: unknown) => Error | null } | undefined)?.findBy?.(field, value);
@@ -182,8 +220,7 @@ const hasCode = (error: unknown, codes: number[]): boolean =>
   codes.some((code) => find(error, 'apiCode', code));
 
 function categoryOf(error: unknown, operation: Operation): Category {
-  // 48 is INVALID_TXN_STATE.
-  if (hasCode(error, [TRANSACTION_ABORTABLE]) || (operation === 'send' && hasCode(error, [48])))
+  if (hasCode(error, ABORTABLE) || (operation === 'send' && hasCode(error, [INVALID_TXN_STATE])))
     return 'producer-abortable';
   if (hasCode(error, INVALID_CONFIGURATION) || find(error, 'code', 'PLT_KFK_UNSUPPORTED_API'))
     return 'invalid-configuration';
@@ -196,3 +233,48 @@ function categoryOf(error: unknown, operation: Operation): Category {
     return 'invalid-configuration';
   return network.constructor.name === 'TimeoutError' ? 'producer-retriable' : 'producer-refresh-retriable';
 }
+
+// Error codes by category, generated from the table of `kafka-transactions taxonomy`. All others are application-recoverable.
+const RETRIABLE = [
+  2, // CORRUPT_MESSAGE
+  7, // REQUEST_TIMED_OUT
+  14, // COORDINATOR_LOAD_IN_PROGRESS
+  19, // NOT_ENOUGH_REPLICAS
+  20, // NOT_ENOUGH_REPLICAS_AFTER_APPEND
+  51, // CONCURRENT_TRANSACTIONS
+  75, // UNKNOWN_LEADER_EPOCH
+  88, // UNSTABLE_OFFSET_COMMIT
+  89, // THROTTLING_QUOTA_EXCEEDED
+];
+const REFRESH_RETRIABLE = [
+  3, // UNKNOWN_TOPIC_OR_PARTITION
+  5, // LEADER_NOT_AVAILABLE
+  6, // NOT_LEADER_OR_FOLLOWER
+  9, // REPLICA_NOT_AVAILABLE
+  13, // NETWORK_EXCEPTION
+  15, // COORDINATOR_NOT_AVAILABLE
+  16, // NOT_COORDINATOR
+  56, // KAFKA_STORAGE_ERROR
+  74, // FENCED_LEADER_EPOCH
+  100, // UNKNOWN_TOPIC_ID
+];
+const ABORTABLE = [
+  120, // TRANSACTION_ABORTABLE
+];
+const INVALID_CONFIGURATION = [
+  17, // INVALID_TOPIC_EXCEPTION
+  18, // RECORD_LIST_TOO_LARGE
+  21, // INVALID_REQUIRED_ACKS
+  29, // TOPIC_AUTHORIZATION_FAILED
+  30, // GROUP_AUTHORIZATION_FAILED
+  31, // CLUSTER_AUTHORIZATION_FAILED
+  33, // UNSUPPORTED_SASL_MECHANISM
+  34, // ILLEGAL_SASL_STATE
+  35, // UNSUPPORTED_VERSION
+  43, // UNSUPPORTED_FOR_MESSAGE_FORMAT
+  53, // TRANSACTIONAL_ID_AUTHORIZATION_FAILED
+  58, // SASL_AUTHENTICATION_FAILED
+  87, // INVALID_RECORD
+];
+/** Abortable only from a send. */
+const INVALID_TXN_STATE = 48;

@@ -50,6 +50,7 @@ export function runnerCommand(args: readonly string[], io: Io): number {
   if (values.js && values.cjs) throw new UsageError('Choose one of --js and --cjs.');
   const { client, original, installed } = chooseRunner(values.client, io.cwd);
   const form = values.js ? 'js' : values.cjs ? 'cjs' : 'ts';
-  io.stdout.write(runnerText(`${client}.${form}`).replace(`from '${original}'`, `from '${installed}'`));
+  const text = runnerText(`${client}.${form}`).replace('0.0.0-source', manifest.version);
+  io.stdout.write(text.replace(`from '${original}'`, `from '${installed}'`));
   return 0;
 }

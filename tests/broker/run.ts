@@ -24,6 +24,10 @@ if (missing !== undefined) {
 for (const name of ['SIGINT', 'SIGTERM']) process.once(name, () => process.exit(1));
 
 const args = process.argv.slice(2);
+if (args.includes('--extra-clients') && !('withResolvers' in Promise)) {
+  console.error(`@platformatic/kafka 2 needs Node.js 22 or later; this is ${process.version}.`);
+  process.exit(1);
+}
 const broker = await startBroker();
 const env: NodeJS.ProcessEnv = {
   ...process.env,

@@ -33,6 +33,7 @@ const callsOf = ({ events }: Trace): string[] =>
 describe.each(RUNNER_CLIENTS)('the runner for %s', async (client) => {
   const { head, send, sendOffsets } = DIALECTS[client];
   const profile = profileOf(client);
+  const isLibrdkafka = client === 'confluent' || client === 'rdkafka';
   const runner = exportsOf(plainProgram('runner.cjs', await printed(client, 'cjs')));
 
   /** A program that starts the calls all at once; the result is how each of them settled. */
@@ -90,20 +91,79 @@ describe.each(RUNNER_CLIENTS)('the runner for %s', async (client) => {
     expect((await calling(working(`return 'done';`), PUBLISH)()).results).toEqual([DONE, DONE]);
   });
 
-  it('aborts after an error of the work, rejects with that error, and keeps the producer', async () => {
+  it('aborts after an error of the work, rejects with that error, and keeps the producer unless it retries unseen', async () => {
     const { calls, results } = await calling(working(`await ${send}; throw 'own';`), PUBLISH)();
 
-    expect(calls).toEqual(['begin 1', 'send 1', 'abort 1', 'begin 1', 'send 1', 'commit 1']);
+    const next = isLibrdkafka
+      ? ['close 1', 'begin 2', 'send 2', 'commit 2']
+      : ['begin 1', 'send 1', 'commit 1'];
+
+    expect(calls).toEqual(['begin 1', 'send 1', 'abort 1', ...next]);
     expect(results).toEqual([{ status: 'rejected', reason: 'own' }, DONE]);
   });
 
-  it('rejects with the error of the work and goes on, whatever the abort raises', async () => {
-    const program = calling(working(`await ${send}; throw 'own';`), PUBLISH);
+  it('shows a failed abort on the error of the work and goes on, whatever the abort raises', async () => {
+    const program = calling(working(`await ${send}; throw new Error('own');`), PUBLISH);
     for (const variant of variantsOf('abort')) {
-      const { results } = await program(once('abort', variant));
+      const { trace, results } = await program(once('abort', variant));
+      const abort = trace.events.findLast(({ operation }) => operation === 'abort');
+      const reason = reasonOf(results[0]) as { abortError?: unknown };
+      const mayBeCommitted = isLibrdkafka && variant.row === 'InvalidTxnStateException';
 
-      expect(results, variant.row).toEqual([{ status: 'rejected', reason: 'own' }, DONE]);
+      expect(reason, variant.row).toMatchObject(
+        mayBeCommitted ? { outcome: 'in-doubt', cause: { message: 'own' } } : { message: 'own' },
+      );
+      expect(reason.abortError, variant.row).toBe(abort?.error);
+      expect(results[1], variant.row).toEqual(DONE);
     }
+  });
+
+  it.each([`'own'`, `Object.freeze(new Error('own'))`])('wraps %s to show a failed abort', async (thrown) => {
+    const { results } = await calling(working(`await ${send}; throw ${thrown};`))(
+      fault('abort', 'InvalidProducerEpochException'),
+    );
+
+    expect(reasonOf(results[0])).toMatchObject({ operation: 'abort', outcome: 'aborted' });
+    expect(reasonOf(results[0])).toHaveProperty('abortError');
+  });
+
+  it('leaves the failure of a call that nobody awaits unhandled', async () => {
+    const { trace, results } = await calling(`void ${working(`throw 'own';`)}`, PUBLISH)();
+
+    expect(trace.unhandled).toEqual(['own']);
+    expect(results[1]).toEqual(DONE);
+  });
+
+  if (client === 'confluent') {
+    it('leaves the messages as they are, to be sent again', async () => {
+      const messages = [{ value: 'an order', headers: { source: 'web' } }];
+      const { results } = await calling(
+        working(`const record = { topic: 'orders', messages: ${JSON.stringify(messages)} };
+          await transaction.send(record);
+          await transaction.sendBatch({ topicMessages: [record] });
+          return record.messages;`),
+      )();
+
+      expect(results).toEqual([{ status: 'fulfilled', value: messages }]);
+    });
+  }
+
+  if (client === 'kafkajs') {
+    it('finds the error that version 1 has wrapped', () => {
+      const TransactionError = runner['TransactionError'] as new (...args: unknown[]) => { category: string };
+
+      expect(new TransactionError('send', { originalError: { code: 29 } }).category).toBe(
+        'invalid-configuration',
+      );
+    });
+  }
+
+  it('calls a record that is too large application-recoverable', async () => {
+    const { results } = await calling(PUBLISH)(
+      fault(client === 'rdkafka' ? 'commit' : 'send', 'RecordTooLargeException'),
+    );
+
+    expect(reasonOf(results[0])).toMatchObject({ category: 'application-recoverable', outcome: 'aborted' });
   });
 
   it.each([
@@ -174,7 +234,10 @@ describe.each(RUNNER_CLIENTS)('the runner for %s', async (client) => {
       expect(trace.unhandled, variant.row).toEqual([]);
       if (isCommitted) expect(results[0], variant.row).toEqual(DONE);
       else {
-        const isAborted = operation !== 'commit' || calls.some((call) => call.startsWith('abort'));
+        const { abortError, cause } = reasonOf(results[0]) as Record<string, { code?: number } | undefined>;
+        const mayBeCommitted = isLibrdkafka && abortError?.code === 48 && cause?.code === 48;
+        const isAborted =
+          !mayBeCommitted && (operation !== 'commit' || calls.some((call) => call.startsWith('abort')));
 
         expect(calls.at(-1), variant.row).toBe('commit 2');
         expect(reasonOf(results[0]), variant.row).toMatchObject({
@@ -200,6 +263,9 @@ describe.each(RUNNER_CLIENTS)('the runner for %s', async (client) => {
             categoryOfVariant(profile, other, operation),
             categoryOf(other.row === 'local' ? 'unknown' : other.row, operation),
           ]);
+        // Neither a missing coordinator nor denied access can be assumed.
+        if (looksOf(variant).includes('GroupCoordinatorNotFound'))
+          return category === 'application-recoverable' ? [] : [variant.row];
         return allowed.includes(category) ? [] : [`${variant.row}: ${category}`];
       });
 

@@ -3,16 +3,20 @@ import path from 'node:path';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
 import { CLIENT_TYPES } from '../client-types.js';
+import ownManifest from '../../package.json' with { type: 'json' };
 import { invoked } from '../cli/invoked.js';
 import { project } from '../cli/project.js';
-import { printed } from './printed.js';
-import { RUNNER_CLIENTS, runnerSource } from './runners.js';
+import { FORMS, printed } from './printed.js';
+import { RUNNER_CLIENTS, runnerSource, type RunnerClient } from './runners.js';
 
 const manifest = (...names: readonly string[]): string =>
   JSON.stringify({ dependencies: Object.fromEntries(names.map((name) => [name, '*'])) });
 
 const inProject = (text: string, ...args: readonly string[]) =>
   invoked(['runner', ...args], project({ 'package.json': text, '.git': '' }));
+
+const versioned = (client: RunnerClient): string =>
+  runnerSource(client).replace('0.0.0-source', ownManifest.version);
 
 describe('kafka-transactions runner', () => {
   it.each([
@@ -23,7 +27,7 @@ describe('kafka-transactions runner', () => {
   ] as const)('prints the TypeScript module for %s in package.json', async (name, client) => {
     expect(await inProject(manifest('express', name))).toEqual({
       code: 0,
-      out: runnerSource(client),
+      out: versioned(client),
       err: '',
     });
   });
@@ -41,7 +45,7 @@ describe('kafka-transactions runner', () => {
   it('finds the client at the root of a workspace', async () => {
     const root = project({ 'package.json': manifest('node-rdkafka'), 'orders/package.json': manifest() });
 
-    expect((await invoked(['runner'], path.join(root, 'orders'))).out).toBe(runnerSource('rdkafka'));
+    expect((await invoked(['runner'], path.join(root, 'orders'))).out).toBe(versioned('rdkafka'));
   });
 
   it.each([
@@ -68,6 +72,25 @@ describe('kafka-transactions runner', () => {
 
     expect({ code, out }).toEqual({ code: 2, out: '' });
     expect(err).toContain(`kafka-transactions: ${message}`);
+  });
+
+  it.each(FORMS)('is named in the note of check on a copy from 0.3.0, as %s', async (form) => {
+    const current = await printed('kafkajs', form);
+    const root = project({
+      'package.json': manifest('kafkajs'),
+      [`new.${form}`]: current,
+      [`old.${form}`]: current.replace(` ${ownManifest.version}`, ''),
+    });
+    const { out } = await invoked(['check', '--format', 'json'], root);
+    const { notes } = JSON.parse(out) as { notes: { kind: string }[] };
+
+    expect(notes.filter(({ kind }) => kind === 'outdated-runner')).toEqual([
+      {
+        kind: 'outdated-runner',
+        file: `old.${form}`,
+        message: `This runner is from 0.3.0, and can lose records or commit work that it rejected. Print it again with \`kafka-transactions runner --client kafkajs${form === 'ts' ? '' : ` --${form}`}\`.`,
+      },
+    ]);
   });
 
   it('has help', async () => {
@@ -97,18 +120,22 @@ describe('kafka-transactions runner', () => {
   });
 
   // `npm run types` checks them with this project's stricter options.
-  it('prints TypeScript that compiles under `strict` for ES2021, which has no `cause`', () => {
+  it('prints TypeScript that compiles under `strict` for ES2017', () => {
+    // The types of Node.js would bring a newer library with them.
+    const host = ts.createCompilerHost({});
+    host.readFile = (file) => (/lib\.es(?:201[89]|202|next)/.test(file) ? '' : ts.sys.readFile(file));
     const program = ts.createProgram(
       RUNNER_CLIENTS.map((client) => `runners/${client}/transaction-runner.ts`),
       {
         strict: true,
-        target: ts.ScriptTarget.ES2021,
-        lib: ['lib.es2021.d.ts'],
+        target: ts.ScriptTarget.ES2017,
+        lib: ['lib.es2017.d.ts'],
         module: ts.ModuleKind.NodeNext,
         types: ['node'],
         skipLibCheck: true,
         ...CLIENT_TYPES,
       },
+      host,
     );
 
     expect(ts.getPreEmitDiagnostics(program).map(({ messageText }) => messageText)).toEqual([]);

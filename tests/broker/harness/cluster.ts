@@ -60,6 +60,23 @@ export class Cluster {
     });
   }
 
+  async partitionsOf(topic: string): Promise<kafkajs.PartitionMetadata[]> {
+    const { topics } = await this.administer((admin) => admin.fetchTopicMetadata({ topics: [topic] }));
+    return topics.flatMap(({ partitions }) => partitions);
+  }
+
+  /** Reassigns a partition to the brokers that do not lead it, and waits for the new leader. */
+  async moveLeader(topic: string, partition: number, brokerIds: readonly number[]): Promise<void> {
+    const leader = async () =>
+      (await this.partitionsOf(topic)).find(({ partitionId }) => partitionId === partition)?.leader;
+    const old = await leader();
+    const partitionAssignment = [{ partition, replicas: brokerIds.filter((id) => id !== old) }];
+    await this.administer((admin) =>
+      admin.alterPartitionReassignments({ topics: [{ topic, partitionAssignment }] }),
+    );
+    await waitUntil(`${topic}-${partition} has a new leader`, async () => (await leader()) !== old);
+  }
+
   async liftRecordLimit(topic: string): Promise<void> {
     const resources = [{ type: ConfigResourceTypes.TOPIC, name: topic, configEntries: [] }];
     await this.administer((admin) => admin.alterConfigs({ validateOnly: false, resources }));

@@ -30,6 +30,8 @@ export type Interference =
   | { readonly kind: 'delay-response'; readonly until: Promise<void> }
   /** The connection closes, and the broker never sees the request. */
   | { readonly kind: 'lose-request' }
+  /** The client's connection closes, and the broker gets the request after the promise. */
+  | { readonly kind: 'delay-request'; readonly until: Promise<void>; readonly onAnswer: () => void }
   /** The proxy answers InitProducerId or EndTxn itself, for errors that a broker cannot be made to return. */
   | { readonly kind: 'inject-error'; readonly code: number };
 
@@ -95,6 +97,17 @@ export async function startProxy(brokerPort: number, intercept: Interceptor): Pr
       const api = API_BY_KEY.get(request.readInt16BE(4));
       const interference = api && intercept(api, request);
       if (interference?.kind === 'lose-request') client.destroy();
+      if (interference?.kind === 'delay-request') {
+        client.destroy();
+        void interference.until.then(() => {
+          const late = connect(brokerPort, HOST).unref();
+          late.on('close', interference.onAnswer);
+          late
+            .on('error', () => late.destroy())
+            .on('data', () => late.destroy())
+            .write(request);
+        });
+      }
       if (client.destroyed) return;
 
       const correlationId = request.readInt32BE(8);
