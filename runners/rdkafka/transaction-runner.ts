@@ -199,7 +199,7 @@ function withAbortError(error: unknown, abortError: unknown): unknown {
   if (!abortError) return error;
   // Unless another failure explains the refusal, a delayed commit of an earlier transaction has committed this one (KAFKA-17754).
   const known = error instanceof TransactionError ? error : undefined;
-  if (codeOf(abortError) === INVALID_TXN_STATE && (!known || codeOf(known.cause) === codeOf(abortError))) {
+  if ([abortError, known?.cause ?? abortError].every((one) => codeOf(one) === INVALID_TXN_STATE)) {
     const inDoubt = new TransactionError(known?.operation ?? 'abort', known?.cause ?? error, 'in-doubt');
     return Object.assign(inDoubt, { abortError });
   }
