@@ -30,8 +30,6 @@ const zones = LAYERS.flatMap((layer, index) =>
     .map((from) => ({
       target: inSrc(layer),
       from: `src/${from}`,
-      // The result type is the contract between the checks and their readers.
-      ...(from === 'analysis' && layer.includes('checks') && { except: ['result.ts'] }),
     })),
 );
 

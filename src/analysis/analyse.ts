@@ -1,6 +1,6 @@
 /* Analyses one file. */
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
-import { reportedAmong } from '../checks/precedence.js';
+import { reportedAmong } from './precedence.js';
 import type { OperationCall } from '../domain/errors.js';
 import { fieldNameOf, libraryNameOf, shapeOf } from '../domain/values.js';
 import type { Location } from '../ir/instructions.js';

@@ -1,6 +1,7 @@
 /* What the analysis of a dependency alone tells its importers. Each result is computed once, until a file changes. */
 import { onceByKey, oncePer } from '../cache/memoize.js';
 import type { Check, Report } from '../checks/check.js';
+import type { FindingKind } from '../checks/finding-kind.js';
 import { userSite } from '../checks/places.js';
 import { holdsTracked, reachable, sharedAddresses } from '../domain/reachability.js';
 import { contains, type Site } from '../domain/sites.js';
@@ -15,7 +16,6 @@ import { loadModule, type Parser } from '../modules/parse.js';
 import type { Project } from '../modules/project.js';
 import { BEGIN_METHODS } from '../modules/relevance.js';
 import type { Settings } from '../settings.js';
-import type { FindingKind } from './result.js';
 import { runChecks, type Environment, type Run } from './run-checks.js';
 
 /** What a file has settled by itself, in terms that hold for every caller. */

@@ -1,5 +1,5 @@
 /* The parts of the analysis that parse and execute code. The build makes this a file of its own; see load-core.ts. */
-export { reportedAmong } from '../checks/precedence.js';
+export { reportedAmong } from './precedence.js';
 
 export { checkedTypesOf } from '../modules/type-checker.js';
 export { analyseSource } from './analyse.js';

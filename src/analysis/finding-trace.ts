@@ -1,11 +1,12 @@
 /* The steps that lead to a finding, each at its real place. They come from the sites of the report, and need no further run. */
 import type { Report } from '../checks/check.js';
+import type { FindingKind } from '../checks/finding-kind.js';
 import { userSite } from '../checks/places.js';
 import type { Choice, Fault } from '../domain/errors.js';
 import { contains, isWithin, type Site } from '../domain/sites.js';
 import type { Location } from '../ir/instructions.js';
 import { isModelCode } from '../modules/project.js';
-import type { FindingKind, TraceStep } from './result.js';
+import type { TraceStep } from './result.js';
 
 type Step = readonly [site: Site | undefined, message: string];
 

@@ -2,6 +2,7 @@
 import { resolve } from 'node:path';
 import { loadCore } from '#load-core';
 import type { TSESLint } from '@typescript-eslint/utils';
+import type { FindingKind } from '../checks/finding-kind.js';
 import { noteLint } from '../modules/epoch.js';
 import { realPathOf } from '../modules/file-system.js';
 import type { Parser } from '../modules/parse.js';
@@ -9,7 +10,7 @@ import { projectRootOf } from '../modules/project-root.js';
 import { SETTINGS_KEY, settingsOf, type Settings } from '../settings.js';
 import type { Explanation } from './explanation.js';
 import { reasonToSkip, type SkipReason } from './gate.js';
-import type { Analysis, Finding, FindingKind } from './result.js';
+import type { Analysis, Finding } from './result.js';
 import type { Environment } from './run-checks.js';
 
 type Source = Readonly<TSESLint.SourceCode>;

@@ -3,34 +3,10 @@
  * node belongs to the linted file.
  */
 import type { TSESTree } from '@typescript-eslint/utils';
+import type { FindingKind } from '../checks/finding-kind.js';
 import type { CallStyle, ClientId, ErrorVariant } from '../clients/index.js';
 import type { Operation, RowId } from '../taxonomy/index.js';
 import type { Traces } from './trace-result.js';
-
-/** The kind of a mistake. Each kind belongs to one rule. */
-export type FindingKind =
-  | 'resend'
-  | 'abortable-test'
-  | 'abort-loop'
-  | 'swallowed'
-  | 'abort-after-commit'
-  | 'replay'
-  | 'commit-after-failed-send'
-  | 'left-open'
-  | 'futile-retry'
-  | 'defunct-reuse'
-  | 'floating'
-  | 'outside'
-  | 'unguarded-abort'
-  | 'dead-test'
-  | 'invalid-call'
-  | 'invalid-producer'
-  | 'raw-offset'
-  | 'missing-rewind'
-  | 'concurrent'
-  | 'parallel-sends'
-  | 'invalid-order'
-  | 'auto-commit';
 
 /** A position in another file of the project. */
 export interface RemoteLocation {

@@ -6,7 +6,7 @@
  */
 import type { TSESLint } from '@typescript-eslint/utils';
 import type { Report } from '../checks/check.js';
-import { isSameMistake, supersedes } from '../checks/precedence.js';
+import { isSameMistake, supersedes } from './precedence.js';
 import type { OperationCall } from '../domain/errors.js';
 import { rootOf, type Site } from '../domain/sites.js';
 import { maskOf, type VariantTable } from '../domain/variants.js';

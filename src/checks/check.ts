@@ -1,5 +1,4 @@
 /* What a check is, and what the checks have in common. */
-import type { FindingKind } from '../analysis/result.js';
 import type { ClientId } from '../clients/index.js';
 import type { ErrorRecord, Fault } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
@@ -7,6 +6,7 @@ import type { Machine } from '../engine/machine.js';
 import type { ErrorTests } from '../kafka/error-tests.js';
 import type { Observer } from '../kafka/events.js';
 import type { Operation } from '../taxonomy/index.js';
+import type { FindingKind } from './finding-kind.js';
 
 /** A finding in terms of sites; `analysis/` maps them to the linted file's nodes. */
 export interface Report {

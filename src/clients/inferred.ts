@@ -46,6 +46,7 @@ const javaVariantsOf = onceByKey((operation: Operation): readonly ErrorVariant[]
 const kip1050: ClientProfile = {
   ...UNPACKAGED,
   id: 'kip-1050',
+  isJavaPort: true,
   label: 'the producer',
   types: {
     producer: {

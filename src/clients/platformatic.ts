@@ -364,6 +364,7 @@ const TYPES = {
 
 export const platformatic: ClientProfile = {
   id: 'platformatic',
+  errorSearch: 'findErrorBy',
   label: '@platformatic/kafka',
   versions: ['1.35.0', '2.15.0'],
   modules: {

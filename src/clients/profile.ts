@@ -255,6 +255,12 @@ export interface ClientProfile {
   readonly transactional: TransactionalConfig;
   /** How each row that the operation can raise shows up. Includes the unknown error's and the local ones'. */
   variantsOf(operation: Operation, style: CallStyle): readonly ErrorVariant[];
+  /** The positions of a send's topic, value and key, if it does not take one object. */
+  readonly recordArguments?: readonly number[];
+  /** The exported function that searches nested errors, as their method `findBy` does. */
+  readonly errorSearch?: string;
+  /** It stands for ports of the Java client: every producer that is recognised is transactional, and a call may be synchronous. */
+  readonly isJavaPort?: true;
   /** Errors of rows that only the client's consumer raises. A predicate that serves both producer and consumer may test for them. */
   readonly consumerVariants?: readonly ErrorVariant[];
   /**

@@ -473,6 +473,7 @@ const MODULE: ModuleShape = { namespace: 'namespace', types: RDKAFKA_TYPE_EXPORT
 
 export const rdkafka: ClientProfile = {
   id: 'rdkafka',
+  recordArguments: [0, 2, 3],
   label: 'node-rdkafka',
   versions: ['node-rdkafka 3.6.1', '@confluentinc/kafka-javascript 1.10.1'],
   modules: withForks({ 'node-rdkafka': MODULE, '@platformatic/rdkafka': MODULE }),

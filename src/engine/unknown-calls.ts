@@ -181,13 +181,13 @@ function runCallbacks(m: Machine, call: Invocation, registration: Registration |
   const isFailing = mayReact(m, call);
   const { isBusy } = state;
   for (const arg of call.args) {
-    if (!isFunction(arg) || !(isFailing || (isBusy && isRelevant(m, arg)))) {
-      forgetAssignedFlags(m, state, arg);
-      const isHandler = registration && arg === call.args.findLast(isFunction);
-      if (isHandler && !m.isMuted && !m.previous) publish(m, state, registration.middleware ?? []);
+    const isHandler = registration && arg === call.args.findLast(isFunction);
+    const runsNow = isFunction(arg) && (isFailing || (isBusy && isRelevant(m, arg)));
+    if (!runsNow) forgetAssignedFlags(m, state, arg);
+    if (isHandler && !m.isMuted && !m.previous) publish(m, state, registration.middleware ?? []);
+    if (!runsNow || (isHandler && !isFailing))
       m.expose(state, arg, isHandler ? registration : { kind: 'callback' });
-      continue;
-    }
+    if (!runsNow) continue;
     const inner = callbackInvocation(m, arg, call);
     outcomes = outcomes.flatMap((before) => {
       if (before.isThrow) return [before];

@@ -1,5 +1,6 @@
 import type { TSESLint } from '@typescript-eslint/utils';
-import type { Analysis, Finding, FindingKind } from '../analysis/result.js';
+import type { Analysis, Finding } from '../analysis/result.js';
+import type { FindingKind } from '../checks/finding-kind.js';
 import type { Change } from './editing/change.js';
 import type { Target } from './target.js';
 

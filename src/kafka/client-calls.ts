@@ -46,6 +46,23 @@ export function callbackOf({ method, invocation: { args } }: ClientCall): Value 
     : undefined;
 }
 
+/** How a call completes. */
+function styleOf(event: ClientCall): CallStyle {
+  const {
+    client,
+    method,
+    invocation: { code },
+  } = event;
+  if (profileOf(client).isJavaPort && code?.isDiscarded && !code.isAwaited) return 'sync';
+  if (method.style !== 'either') return method.style;
+  return callbackOf(event) ? 'callback' : 'promise';
+}
+
+/** Whether a call passes a callback where the client takes none. That is reported as such; what follows from it is not. */
+const isMisunderstood = ({ method, invocation: { args } }: ClientCall): boolean =>
+  (method.style === 'promise' && args.some(isFunction)) ||
+  (method.takes?.[0]?.is === 'options' && isFunction(args[0]));
+
 /** The methods with which a consumer is told to deliver no more records. */
 const STOPPING: ReadonlySet<string> = new Set(['disconnect', 'close', 'stop', 'pause', 'unsubscribe']);
 
@@ -97,7 +114,7 @@ export class ClientCalls {
   #isTransactional({ method, producer, receiver, client, invocation: { state } }: ClientCall): boolean {
     if (method.operation !== 'send' && method.operation !== 'init') return true;
     if (method.membership === 'outside' || method.membership === 'rejects') return false;
-    const { behaviour, types } = profileOf(client);
+    const { behaviour, types, isJavaPort } = profileOf(client);
     if (behaviour.operationsOn === 'handle') return method.operation === 'send';
     if (method.operation === 'init' && behaviour.initialisedBy === 'init') return true;
     if (
@@ -105,7 +122,7 @@ export class ClientCalls {
       (receiver.shape?.is === 'client' && receiver.shape.isInTransaction)
     )
       return true;
-    if (client === 'kip-1050') return true;
+    if (isJavaPort) return true;
     const { names } = this.m.project.linted.main;
     const members = Object.entries(types['producer']?.members ?? {});
     return (
@@ -162,7 +179,7 @@ export class ClientCalls {
   ): { call: OperationCall; outcomes: Outcome[] } {
     const { m } = this;
     const { client, producer, invocation } = event;
-    const { state, site, args } = invocation;
+    const { state, site } = invocation;
     const session = this.#sessionOf(event);
     const table = (this.lastTable = variantTable(client, operation, style));
     const call: OperationCall = {
@@ -171,15 +188,7 @@ export class ClientCalls {
       producer,
       begin: operation === 'begin' ? site : session.begin,
     };
-    const payload =
-      operation === 'send'
-        ? payloadOf(
-            m.values,
-            state,
-            invocation.rest ? [invocation.rest] : args,
-            client === 'rdkafka' && !invocation.rest,
-          )
-        : undefined;
+    const payload = operation === 'send' ? payloadOf(m.values, event) : undefined;
     if (payload) this.#sends.add(site);
     const full: OperationEvent = {
       ...event,
@@ -268,24 +277,35 @@ export class ClientCalls {
     return outcomes;
   }
 
+  /** What a method that is no operation does to the transaction, to the consumer or to failed deliveries. */
+  #applyEffects(event: ClientCall): void {
+    const { m } = this;
+    const {
+      method,
+      producer,
+      receiver,
+      name,
+      invocation: { state },
+    } = event;
+    if (method.role === 'local-end') {
+      const session = state.sessionOf(producer);
+      mark(state, caughtErrors(state), Status.Cancelled);
+      if (session) state.putSession({ ...session, phase: 'aborted' });
+    }
+    if (kindOf(receiver) === 'consumer' && STOPPING.has(name)) state.marks |= STOPPED;
+    const onDelivery = state.errors.length === 0 ? listenerOf(event, 'delivery-report') : undefined;
+    if (onDelivery && (this.creations.hasId(producer) ?? m.project.mayTransact(m.project.linted.main)))
+      reportFailedDelivery(m, event, onDelivery, (table) => this.#bitOf(table));
+  }
+
   #callOther(event: ClientCall, callback: Value | undefined): Outcome[] {
     const { m } = this;
-    const { method, invocation, producer } = event;
+    const { method, invocation } = event;
     const { state, site, args } = invocation;
     if (method.role === 'is-active') return [returning(state, this.#isActive(event))];
-    const session = state.sessionOf(producer);
-    if (method.role === 'local-end') mark(state, caughtErrors(state), Status.Cancelled);
-    if (method.role === 'local-end' && session) state.putSession({ ...session, phase: 'aborted' });
     const result = this.#resultOf(event);
     this.creations.noteResult(event, result);
-    if (kindOf(event.receiver) === 'consumer' && STOPPING.has(event.name)) state.marks |= STOPPED;
-    const onDelivery = listenerOf(event, 'delivery-report');
-    if (
-      onDelivery &&
-      state.errors.length === 0 &&
-      (this.creations.hasId(producer) ?? m.project.mayTransact(m.project.linted.main))
-    )
-      reportFailedDelivery(m, event, onDelivery, (table) => this.#bitOf(table));
+    this.#applyEffects(event);
     const waiting = awaitReady(m, event);
     if (waiting) return waiting;
     registerHandlers(m, event);
@@ -308,7 +328,7 @@ export class ClientCalls {
   call(event: ClientCall): Outcome[] {
     const { m } = this;
     const { method, invocation } = event;
-    const { state, site, args } = invocation;
+    const { state, site } = invocation;
     this.observer.called(event);
     const callback = callbackOf(event);
     const { operation } = method;
@@ -316,22 +336,8 @@ export class ClientCalls {
       const session = event.name === 'connect' ? state.sessionOf(event.producer) : undefined;
       return session ? this.#connect(event, session, callback) : this.#callOther(event, callback);
     }
-    // A call that the client understands otherwise than it is meant is reported as such; what follows from it is not.
-    if (
-      (method.style === 'promise' && args.some(isFunction)) ||
-      (method.takes?.[0]?.is === 'options' && isFunction(args[0]))
-    )
-      return endPath(m, invocation, 'refused');
-    // A port of the Java client may well be synchronous.
-    const isSynchronous =
-      event.client === 'kip-1050' && invocation.code?.isDiscarded === true && !invocation.code.isAwaited;
-    const style = isSynchronous
-      ? 'sync'
-      : method.style === 'either'
-        ? callback
-          ? 'callback'
-          : 'promise'
-        : method.style;
+    if (isMisunderstood(event)) return endPath(m, invocation, 'refused');
+    const style = styleOf(event);
     const before = state.last;
     const { call, outcomes } = this.#operate(event, operation, style);
     if (callback) {

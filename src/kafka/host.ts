@@ -1,5 +1,5 @@
 /* Connects the engine with the clients' profiles and with the checks. */
-import { foreignOperationOf, moduleShapeOf, profileOf, typeOf } from '../clients/index.js';
+import { foreignOperationOf, moduleShapeOf, profileOf, profiles, typeOf } from '../clients/index.js';
 import { has, Status, type ErrorRecord } from '../domain/errors.js';
 import { reachable } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
@@ -95,7 +95,7 @@ export class KafkaHost implements Host {
       return name === 'default'
         ? object
         : this.member(state, values.term('resource', [], { shape: shape.rest }), name);
-    if (shape?.is === 'client' && shape.client === 'platformatic' && name === 'findErrorBy')
+    if (shape?.is === 'client' && name === profileOf(shape.client).errorSearch)
       return values.library('findErrorBy');
     const member = memberValue(values, state, object, name);
     if (member || shape?.is !== 'client') return member;
@@ -195,10 +195,13 @@ export class KafkaHost implements Host {
     const receiver = callee.op === 'field' ? callee.args[0] : call.receiver;
     const shape = shapeOf(receiver);
     if (receiver?.kind !== 'term' || shape?.is !== 'client') return undefined;
-    const type = kindOf(receiver) === 'consumer' && name.includes('Transaction') ? 'transaction' : shape.type;
+    // No consumer has a method of transactions.
+    const isOnConsumer = kindOf(receiver) === 'consumer' && name.includes('Transaction');
     const operation =
       foreignOperationOf(shape.client, shape.type, name) ??
-      (type === shape.type ? undefined : foreignOperationOf('kafkajs', type, name));
+      (isOnConsumer
+        ? profiles.map(({ id }) => foreignOperationOf(id, 'producer', name)).find(Boolean)
+        : undefined);
     if (operation === undefined) return undefined;
     this.resolved(call.site, callee, 'library');
     this.options.observer.calledForeign(

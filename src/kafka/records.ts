@@ -1,5 +1,6 @@
 /* The identity of what is sent. Two sends carry the same records if their identities are equal and no root of it has changed in between. */
 import { oncePer } from '../cache/memoize.js';
+import { profileOf } from '../clients/index.js';
 import { has, hasAged, newStatus, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { digest } from '../domain/reachability.js';
 import { isRecursion, isWithin } from '../domain/sites.js';
@@ -9,7 +10,7 @@ import { Flag, hasFlag, rootsOf, union, type Term, type Value, type Values } fro
 import { caughtErrors, mark } from '../engine/error-flow.js';
 import type { Machine } from '../engine/machine.js';
 import { isModelCode } from '../modules/project.js';
-import type { Observer, OperationEvent } from './events.js';
+import type { ClientCall, Observer, OperationEvent } from './events.js';
 
 type Send = Pick<OperationEvent, 'm' | 'payload' | 'site'>;
 
@@ -21,8 +22,6 @@ const IGNORED_FIELDS: ReadonlySet<string> = new Set([
   'timeout',
   'compression',
 ]);
-/** The arguments of rdkafka's `produce`: topic, value and key. */
-const POSITIONAL = [0, 2, 3];
 
 function contentOf(values: Values, state: State, value: Value, depth: number): Value {
   const object = value.kind === 'object' && depth > 0 ? state.get(value) : undefined;
@@ -62,8 +61,10 @@ const timeless = oncePer((value: Value, values: Values): Value => {
   );
 });
 
-export function payloadOf(values: Values, state: State, args: readonly Value[], isPositional: boolean): Term {
-  const parts = isPositional ? POSITIONAL.flatMap((index) => args[index] ?? []) : args.slice(0, 1);
+export function payloadOf(values: Values, { client, invocation: { state, args, rest } }: ClientCall): Term {
+  const parts = rest
+    ? [rest]
+    : (profileOf(client).recordArguments ?? [0]).flatMap((index) => args[index] ?? []);
   const contents = parts.map((part) => contentOf(values, state, part, 5));
   return values.term(
     'payload',

@@ -1,7 +1,8 @@
 /* The modules that the settings declare to wrap or re-export a client. */
 import { posix, resolve, win32 } from 'node:path';
-import type { LazyShape, Shape } from '../domain/values.js';
 import { oncePer } from '../cache/memoize.js';
+import type { LazyShape, Shape } from '../domain/values.js';
+import { loadLibrary } from '../modules/load-library.js';
 import {
   typeOfKind,
   type ExportSetting,
@@ -16,11 +17,12 @@ const withoutExtension = (path: string): string =>
   path.replace(/(\.d)?\.[cm]?[jt]sx?$/, '').replace(/(?<=.)\/index$/, '');
 const normalised = (path: string): string => withoutExtension(path.split(win32.sep).join(posix.sep));
 
-const GLOB_PARTS: Readonly<Record<string, string>> = { '**/': '(?:.*/)?', '**': '.*', '*': '[^/]*' };
-
-/** `**` is any number of folders, `*` any part of one name. */
-const globSource = (glob: string): string =>
-  glob.replace(/\*\*\/|\*\*|[*\\^$.|?+()[\]{}]/g, (part) => GLOB_PARTS[part] ?? `\\${part}`);
+/** Only `*` and `**` have a meaning in a key. */
+function matches(name: string, key: string): boolean {
+  const { minimatch, escape } = loadLibrary('minimatch');
+  const pattern = withoutExtension(key).replaceAll(/[^*]+/g, (text) => escape(text));
+  return minimatch(name, pattern, { dot: true, nobrace: true, nocomment: true, nonegate: true });
+}
 
 export function findWrapper(
   { modules }: Settings,
@@ -33,7 +35,7 @@ export function findWrapper(
     ? normalised(resolve(file, '..', specifier))
     : withoutExtension(specifier);
   return modules.find(({ key }) => {
-    if (key.includes('*')) return new RegExp(`^${globSource(withoutExtension(key))}$`).test(name);
+    if (key.includes('*')) return matches(name, key);
     return isRelative(key)
       ? isRelative(specifier) && normalised(resolve(cwd, key)) === name
       : specifier === key;

@@ -3,6 +3,7 @@ import { createRequire } from 'node:module';
 import type * as GetTsconfig from 'get-tsconfig';
 import type * as JsYaml from 'js-yaml';
 import type * as JsoncParser from 'jsonc-parser';
+import type * as Minimatch from 'minimatch';
 import type * as ResolvePkgMaps from 'resolve-pkg-maps';
 import type * as Tinyglobby from 'tinyglobby';
 
@@ -10,6 +11,7 @@ interface Libraries {
   'get-tsconfig': typeof GetTsconfig;
   'js-yaml': typeof JsYaml;
   'jsonc-parser': typeof JsoncParser;
+  minimatch: typeof Minimatch;
   'resolve-pkg-maps': typeof ResolvePkgMaps;
   tinyglobby: typeof Tinyglobby;
 }

@@ -94,7 +94,11 @@ const LENGTH = 16;
 /** Twice the code takes twice the work if growth is linear, and four times if it is quadratic. */
 const MAX_GROWTH = 3;
 
-function expectLinear(pattern: readonly string[], bodyOf: (pieces: string[]) => string): void {
+function expectGrowth(
+  pattern: readonly string[],
+  bodyOf: (pieces: string[]) => string,
+  maximum = MAX_GROWTH,
+): void {
   const workFor = (count: number): ReturnType<typeof workOn> =>
     workOn(
       bodyOf(
@@ -106,30 +110,30 @@ function expectLinear(pattern: readonly string[], bodyOf: (pieces: string[]) => 
     );
   const [short, long] = [workFor(LENGTH), workFor(2 * LENGTH)];
 
-  expect(long.steps / short.steps).toBeLessThan(MAX_GROWTH);
-  expect(long.faults / short.faults).toBeLessThan(MAX_GROWTH);
+  expect(long.steps / short.steps).toBeLessThan(maximum);
+  expect(long.faults / short.faults).toBeLessThan(maximum);
 }
 
-/** Independent branches that pass the error to unknown code take quadratic work, as a failing test below shows. */
-const isKnownToFail = (pattern: readonly string[]): boolean =>
+/** Independent branches that pass the error to unknown code take quadratic work, and have a test of their own. */
+const isQuadratic = (pattern: readonly string[]): boolean =>
   pattern.some((piece) => piece.includes('notify'));
 
 it.each(SHAPES)('the work grows about linearly with the %s', (name, piece, bodyOf) => {
   fc.assert(
     fc.property(fc.array(piece, { minLength: 1, maxLength: 4 }), (pattern) => {
-      fc.pre(name !== 'independent branches' || !isKnownToFail(pattern));
-      expectLinear(pattern, bodyOf);
+      fc.pre(name !== 'independent branches' || !isQuadratic(pattern));
+      expectGrowth(pattern, bodyOf);
     }),
     { seed: 1050, numRuns: 10, endOnFailure: true },
   );
 });
 
-it.fails('the work grows about linearly with independent branches that call unknown code', () => {
-  expectLinear(['if (options.flag#) policy.notify#(e);'], (pieces) => handler(pieces.join('\n')));
+it('the work grows at most quadratically with independent branches that call unknown code', () => {
+  expectGrowth(['if (options.flag#) policy.notify#(e);'], (pieces) => handler(pieces.join('\n')), 4.5);
 });
 
 it('the work grows about linearly with the returns that pass one finally', () => {
-  expectLinear(
+  expectGrowth(
     ["if (options.flag# || e.message.startsWith('text#')) return false;"],
     (pieces) => `try { ${handler(pieces.join('\n'))} } finally { console.info(hint); }`,
   );

@@ -36,6 +36,7 @@ describe('stops', () => {
   Client: kafkajs (the producer is made at orders.js:3)
   Reports: none
   Not followed further:
+    orders.js:5  errors of send, commit: the producer is left unusable, and it is not known whether the callers use it again
     orders.js:10  errors of send: passed to \`notify\`, which is unknown code
 
 Configuration: the defaults.
@@ -48,7 +49,13 @@ Configuration: the defaults.
     ['hooks.onFailure();', /:10 .*depends on `hooks.onFailure`, which is unknown code/],
     ['notify(producer);', /:10 .*the producer or its transaction is passed to `notify`/],
     ['return false;', /returns a value that may tell its caller/],
-    ['throw error;', /Nothing stopped the analysis/],
+    ['throw error;', /:5 .*not known whether the callers use it again/],
+    [
+      'await publish(other, hooks);',
+      /:10 .*the path ends at `publish`, because recursion is followed only once/,
+    ],
+    ['const none = null; none.close();', /:10 .*a value that seems to be null or undefined/],
+    ['await tx.commit();', /:10 .*the client refuses this call/],
   ])('explains %s', async (handler, reason) => {
     expect((await explained(program(handler))).out).toMatch(reason);
   });
@@ -59,6 +66,18 @@ Configuration: the defaults.
   ])('explains a transaction after %s', async (statement, reason) => {
     const text = program('').replace(/\n {2}try[^]*/, ` ${statement}\n}`);
     expect((await explained(text)).out).toContain(reason);
+  });
+
+  it('says when nothing has stopped the analysis', async () => {
+    const text = program('process.exit(1);').replace('tx.commit()', '$&.catch(() => process.exit(1))');
+    expect((await explained(text)).out).toContain('Nothing stopped the analysis');
+  });
+
+  it('names a producer that the next call is not seen to get', async () => {
+    const text =
+      `${program('throw error;', "import type { Producer } from 'kafkajs'; import express from 'express';")}
+  express().post('/', publish);`.replace('const tx', 'const producer: Producer = await other(); $&');
+    expect((await explained(text, 'orders.ts')).out).toContain('the next call was not seen to begin');
   });
 
   it('gives the same reason in the map', async () => {

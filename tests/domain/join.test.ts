@@ -95,7 +95,7 @@ describe('StateSet', () => {
     );
     const [joined] = setOf(...states).take();
 
-    expect(joined?.facts.map(({ term }) => term.op)).toEqual(['both']);
+    expect(joined?.facts.map(({ term }) => term.name)).toEqual(['both']);
     expect(joined?.marks).toBe(0b11);
   });
 

@@ -3,9 +3,9 @@ import { rename } from 'node:fs/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { ESLint } from 'eslint';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import plugin from '../../src/index.js';
-import { observed } from '../../src/modules/epoch.js';
+import { noteLint, observed, refresh } from '../../src/modules/epoch.js';
 import { invoked } from '../cli/invoked.js';
 import { ATOMICALLY, caller, FLOATING, KAFKA_MODULE, MANIFEST, TestProject, type Files } from './project.js';
 
@@ -94,21 +94,60 @@ describe('the next lint sees', () => {
   });
 });
 
-it('the files of a batch share the check for changes', async () => {
-  const project = new TestProject(
-    Object.fromEntries(Array.from({ length: 100 }, (_, index) => [`${index}.js`, ''])),
+it('callbacks in one turn of the event loop each see their own change', async () => {
+  const project = projectOf({});
+  const helpers = [HELPER, HARMLESS, HELPER, HARMLESS, HELPER, HARMLESS];
+  const results = helpers.map(
+    (text, index) =>
+      new Promise((resolve) =>
+        setImmediate(() => {
+          project.write({ 'lib/helper.js': text });
+          resolve(project.lint(`${index}.js`));
+        }),
+      ),
   );
-  const eslint = eslintIn(project);
-  await eslint.lintFiles('.');
-  let reads = 0;
-  observed(
-    () => ++reads,
-    () => 'unchanged',
-  )('probe');
-  await eslint.lintFiles('.');
 
-  expect(reads).toBeGreaterThan(1);
-  expect(reads).toBeLessThan(50);
+  expect(await Promise.all(results)).toEqual([FLOATING, [], FLOATING, [], FLOATING, []]);
+});
+
+describe('in a large project, the check for changes', () => {
+  /** The number of checks that `lint` causes after a.js was linted. */
+  function checksBy(lint: () => void): number {
+    vi.useFakeTimers({ toFake: ['performance'] });
+    let [reads, stamp] = [0, 'before'];
+    onTestFinished(() => {
+      vi.useRealTimers();
+      vi.unstubAllEnvs();
+      stamp = 'after';
+      refresh();
+    });
+    refresh();
+    const probe = observed(
+      () => ++reads,
+      () => stamp,
+    );
+    for (let index = 0; index < 300; index++) probe(String(index));
+    noteLint('a.js');
+    reads = 0;
+    lint();
+    return reads / 300;
+  }
+
+  it.each([
+    ['is shared by the next file', 'b.js', 0, '', 0],
+    ['is repeated for the same file', 'a.js', 0, '', 1],
+    ['is repeated after its lifetime', 'b.js', 2001, '', 1],
+    ['is repeated for every file on request', 'b.js', 0, 'false', 1],
+    ['is not repeated in a declared single run', 'a.js', 2001, 'true', 0],
+  ])('%s', (_, file, delay, setting, expected) => {
+    const checks = checksBy(() => {
+      vi.stubEnv('KAFKA_TRANSACTIONS_SINGLE_RUN', setting);
+      vi.advanceTimersByTime(delay);
+      noteLint(file);
+    });
+
+    expect(checks).toBe(expected);
+  });
 });
 
 it.each(['check', 'map'])('`%s` checks for changes once, however many files it reads', async (command) => {

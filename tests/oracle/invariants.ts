@@ -1,5 +1,5 @@
 /* What must hold in every run, stated over its trace. Nothing here depends on the analysis. */
-import type { FindingKind } from '../../src/analysis/result.js';
+import type { FindingKind } from '../../src/checks/finding-kind.js';
 import { profileOf, type Behaviour, type ClientId, type ErrorVariant } from '../../src/clients/index.js';
 import { categoryOf, type Category, type Operation } from '../../src/taxonomy/index.js';
 import type { OperationEvent, Fault, Trace } from './trace.js';

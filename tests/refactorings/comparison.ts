@@ -5,6 +5,7 @@ import { crc32 } from 'node:zlib';
 import type { TSESLint } from '@typescript-eslint/utils';
 import { analysisOf, type FileContext } from '../../src/analysis/index.js';
 import { sourceOf } from '../source-of.js';
+import { IS_EXHAUSTIVE } from '../thoroughness.js';
 import { REFACTORINGS } from './refactorings.js';
 import { rename } from './renaming.js';
 import { Rewriter, type Refactoring } from './rewriter.js';
@@ -16,7 +17,9 @@ const folder = path.join(import.meta.dirname, '../programs');
 export const programsOneIn = (every: number): string[] =>
   readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .map((file) => file.replaceAll('\\', '/'))
-    .filter((file) => /\.[cm]?[jt]sx?$/.test(file) && crc32(path.basename(file)) % every === 0)
+    .filter(
+      (file) => /\.[cm]?[jt]sx?$/.test(file) && (IS_EXHAUSTIVE || crc32(path.basename(file)) % every === 0),
+    )
     .sort();
 
 export const programAt = (file: string): TSESLint.SourceCode =>

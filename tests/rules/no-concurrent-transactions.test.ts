@@ -62,7 +62,10 @@ new RuleTester().run('no-concurrent-transactions', noConcurrentTransactions, {
     'chains on the previous promise': `let last = Promise.resolve(); ${route('const result = last.then(() => publish(request.body)); last = result.catch(() => {}); await result;')}`,
     'has a busy flag': `let busy = false; ${route('if (busy) return; busy = true; try { await publish(request.body); } finally { busy = false; }')}`,
     'runs in an unknown wrapper': `import { serially } from 'scheduling'; ${route('await serially(() => publish(request.body));')}`,
-    'has a producer per request': route(`await publish(request.body, ${NEW_PRODUCER});`),
+    'has a producer and an id per request': route(
+      `await publish(request.body, ${NEW_PRODUCER.replace("'orders'", 'request.id')});`,
+    ),
+    'starts one of two consumers': `if (process.env.MODE) { ${consume('1')} } else { ${consume('1')} }`,
     'has a producer per call': exported(
       `await Promise.all(records.map((record) => publish(record, ${NEW_PRODUCER})));`,
     ),
@@ -149,4 +152,34 @@ it('reports at the route when its handler is imported', () => {
     { line: 3, message: `${MESSAGES.requests} (cause: controller.js:4)` },
     { line: 3, ruleId: 'kafka-transactions/no-defunct-producer-reuse' },
   ]);
+});
+
+new RuleTester().run('no-concurrent-transactions across producers and consumers', noConcurrentTransactions, {
+  valid: [],
+  invalid: [
+    {
+      name: 'has a producer per request, all with one id',
+      code: PUBLISHERS.kafkajs + route(`await publish(request.body, ${NEW_PRODUCER});`),
+      errors: [
+        {
+          messageId: 'sameId',
+          line: 3,
+          message:
+            'Overlapping calls each create a producer or runner with the same transactional id, so they fence each other. Share one runner, or give each call its own id.',
+        },
+      ],
+    },
+    {
+      name: 'starts two consumers',
+      code: PUBLISHERS.kafkajs + consume('1') + consume('1'),
+      errors: [
+        {
+          messageId: 'consumers',
+          line: 3,
+          message:
+            'Two consumers share this producer, which allows one open transaction at a time. Give each a producer with its own transactional id, or queue the transactions.',
+        },
+      ],
+    },
+  ],
 });

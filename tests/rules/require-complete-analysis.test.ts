@@ -134,6 +134,12 @@ describe('is silent', () => {
       { 'orders.js': `${helpers(50)}\n${inTransaction('await step0(tx, record);')}` },
     ],
     ['below the limit of states', { 'orders.js': inTransaction(branches(3)) }],
+    [
+      'on the abort of an AbortController',
+      {
+        'orders.js': `${KAFKA_MODULE}\nexport async function reply(options) { ${branches(10)} new AbortController().abort(); }`,
+      },
+    ],
     ['below the limit of files', manyFiles(100)],
     [
       'on a function without a transaction',

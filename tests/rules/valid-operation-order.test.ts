@@ -212,3 +212,44 @@ new RuleTester().run('valid-operation-order with callbacks', validOperationOrder
     },
   ],
 });
+
+const routeAfterBegin = (body: string): string => `${KAFKA_MODULE}
+import express from 'express';
+await producer.connect();
+let tx = await producer.transaction();
+express().post('/', async ({ body: record }) => { ${body} });`;
+
+new RuleTester().run('valid-operation-order on one of several paths', validOperationOrder, {
+  valid: [
+    {
+      name: 'begins again for the next call',
+      code: routeAfterBegin(`${SEND} await tx.commit(); tx = await producer.transaction();`),
+    },
+    {
+      name: 'chooses the end by two tests',
+      code: routeAfterBegin(
+        'const tx = await producer.transaction(); if (record.isEmpty()) await tx.abort(); if (record.hasItems()) await tx.commit();',
+      ),
+    },
+    {
+      name: 'commits after the last record',
+      code: routeAfterBegin(
+        'const tx = await producer.transaction(); for (const one of record) { await tx.send(one); if (one.isLast) await tx.commit(); }',
+      ),
+    },
+  ],
+  invalid: [
+    {
+      name: 'uses one transaction for every request',
+      code: routeAfterBegin(`${SEND} await tx.commit();`),
+      errors: [
+        {
+          messageId: 'endedBefore',
+          line: 6,
+          message:
+            'The next call uses this transaction, which the call before has ended on line 6. Begin a new transaction in each call.',
+        },
+      ],
+    },
+  ],
+});

@@ -1,7 +1,8 @@
 /* Compares the findings before and after a change. */
 import type { TSESTree } from '@typescript-eslint/utils';
-import type { Analysis, Finding, FindingKind } from '../../analysis/result.js';
-import { ChangedText } from '../editing/change.js';
+import type { Analysis, Finding } from '../../analysis/result.js';
+import type { FindingKind } from '../../checks/finding-kind.js';
+import type { ChangedText } from '../editing/change.js';
 
 interface Comparison {
   /** The findings that the change is for are gone. */

@@ -3,7 +3,8 @@
  * them or share an error test with them. The others would give the same results again.
  */
 import type { TSESTree } from '@typescript-eslint/utils';
-import type { Analysis, EntryPoint, FindingKind } from '../../analysis/result.js';
+import type { Analysis, EntryPoint } from '../../analysis/result.js';
+import type { FindingKind } from '../../checks/finding-kind.js';
 import type { Proposal } from '../candidate.js';
 
 /** The part of a file that is analysed again. */

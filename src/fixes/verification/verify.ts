@@ -2,8 +2,9 @@
  * Checks changes by applying them, analysing the new text and comparing the findings. Several changes can be checked with one analysis.
  */
 import { analyse, usesTypes } from '../../analysis/index.js';
-import type { Analysis, EntryPoint, FindingKind } from '../../analysis/result.js';
+import type { Analysis, EntryPoint } from '../../analysis/result.js';
 import { oncePer } from '../../cache/memoize.js';
+import type { FindingKind } from '../../checks/finding-kind.js';
 import type { Context, Proposal, Source } from '../candidate.js';
 import { isConsistent } from '../editing/change.js';
 import { compareFindings } from './compare-findings.js';

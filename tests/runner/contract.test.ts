@@ -1,0 +1,110 @@
+/* What the rules and commands say about the callers of a printed runner. */
+import { describe, expect, it } from 'vitest';
+import { invoked } from '../cli/invoked.js';
+import { NEW_PRODUCER, TestProject } from '../modules/project.js';
+import { printed } from './printed.js';
+
+const RUN = 'runner.run((tx) => tx.send(record))';
+const RUN_WITH_OFFSETS =
+  "runner.run(async (tx) => { await tx.send(record); await tx.sendOffsets({ consumerGroupId: 'g', topics }); })";
+
+/** The body is on line 4. */
+const projectWith = async (body: string, factory = NEW_PRODUCER): Promise<TestProject> =>
+  new TestProject({
+    'runner.ts': await printed('kafkajs', 'ts'),
+    'orders.ts': `import express from 'express'; import { Kafka } from 'kafkajs';
+import { createTransactionRunner, TransactionError, type TransactionRunner } from './runner.js';
+const producer = ${NEW_PRODUCER}; const create = () => createTransactionRunner(() => ${factory}); const runner = create();
+${body}`,
+  });
+
+const messagesOn = async (body: string, factory?: string): Promise<string[]> =>
+  (await projectWith(body, factory)).messages('orders.ts').map(({ message }) => message);
+
+const consuming = (body: string): string =>
+  `await new Kafka({}).consumer({ groupId: 'g' }).run({ autoCommit: false, eachMessage: async ({ message: record }) => { ${body} } });`;
+const retryingIf = (test: string, parameters = 'record', after = ''): string =>
+  `export async function publish(${parameters}) { for (let n = 1; ; n++) try { await ${RUN}; ${after} return; } catch (error) { if (!(${test}) || n === 3) throw error; } }`;
+
+const IN_DOUBT =
+  "This can duplicate records: `run()` (line 4) may have committed despite a producer-retriable error such as REQUEST_TIMED_OUT. Retry only if the error's `outcome` is 'aborted'.";
+
+describe('a caller is reported if it', () => {
+  it.each([
+    [
+      'only logs the rejection in a consumer',
+      consuming(`await ${RUN_WITH_OFFSETS}.catch((error) => console.error(error));`),
+      'This handler goes on to the next record after an abort, so the next commit skips the aborted input. Whatever the `outcome`, rethrow or rewind the consumer to its committed offsets.',
+    ],
+    [
+      'does not await the run',
+      consuming(`${RUN_WITH_OFFSETS};`),
+      'This drops the promise from `run()` (line 4), so the code continues even if it fails. Await or return it.',
+    ],
+    ['retries by category', retryingIf("error.category === 'producer-retriable'"), IN_DOUBT],
+    [
+      'retries any failure of a runner that it receives',
+      retryingIf('error instanceof TransactionError', 'record, runner: TransactionRunner'),
+      IN_DOUBT,
+    ],
+    [
+      'retries what follows the run',
+      retryingIf("error.outcome !== 'in-doubt'", 'record, save', 'await save();'),
+      'This can duplicate records: it resends them after the run on line 4 has committed. Move the code that follows the run out of the retry.',
+    ],
+    [
+      "tests for the client's error",
+      retryingIf("error.type === 'INVALID_PRODUCER_EPOCH'"),
+      "`run()` rejects with a TransactionError, so this check is never true. Check its `outcome` or `category`, or the client's error in its `cause`.",
+    ],
+    [
+      'makes a runner for each request',
+      `express().post('/', async (record) => { const runner = create(); await ${RUN}; });`,
+      'Overlapping calls each create a producer or runner with the same transactional id, so they fence each other. Share one runner, or give each call its own id.',
+    ],
+  ])('%s', async (_, body, message) => {
+    expect(await messagesOn(body)).toEqual([message]);
+  });
+
+  it('returns one producer from the factory', async () => {
+    expect(await messagesOn(consuming(`await ${RUN};`), 'producer')).toEqual([
+      'This factory returns the same producer each time, so every `run()` after the first Kafka failure rejects. Create the producer inside the factory.',
+    ]);
+  });
+});
+
+it.each([
+  ['lets the rejection reach the consumer', consuming(`await ${RUN_WITH_OFFSETS};`)],
+  ['retries by outcome', retryingIf("error instanceof TransactionError && error.outcome === 'aborted'")],
+  [
+    'tests the cause',
+    `export const publish = (record) => ${RUN}.catch((error) => { if (error.cause?.type === 'INVALID_PRODUCER_EPOCH') process.exit(1); throw error; });`,
+  ],
+  [
+    'makes its runner on first use',
+    `let lazy; express().post('/', async (record) => { const runner = (lazy ??= create()); await ${RUN}; });`,
+  ],
+  [
+    'keeps a runner in a field',
+    `export class Orders { start() { this.runner = create(); } async publish(record) { await this.${RUN}; } }`,
+  ],
+  [
+    'sends in parallel',
+    'export const publish = (records) => runner.run((tx) => Promise.all(records.map((record) => tx.send(record))));',
+  ],
+  [
+    'sends a dead letter after failed work',
+    consuming(
+      `try { await runner.run(async (tx) => tx.send(await convert(record))); } catch (error) { if (error instanceof TransactionError) throw error; await ${RUN_WITH_OFFSETS}; }`,
+    ),
+  ],
+])('a caller is clean if it %s', async (_, body) => {
+  expect(await messagesOn(body)).toEqual([]);
+});
+
+it.each(['map', 'explain'])('`%s` shows the run and no line of the runner', async (command) => {
+  const { out } = await invoked([command, 'orders.ts'], (await projectWith(consuming(`await ${RUN};`))).root);
+
+  expect(out).toContain('orders.ts:4');
+  expect(out).not.toContain('runner.ts');
+});
