@@ -65,9 +65,15 @@ export function isSameMistake(a: Finding, b: Finding): boolean {
   if (a.node === b.node) return a.kind !== 'invalid-producer' || a.detail === b.detail;
   return (
     (a.kind === 'resend' && a.error === b.error) ||
-    (a.kind === 'defunct-reuse' && a.offender !== undefined && a.offender === b.offender)
+    ((a.kind === 'defunct-reuse' || (a.kind === 'resend' && a.remoteCall !== undefined)) &&
+      a.offender !== undefined &&
+      a.offender === b.offender)
   );
 }
+
+/** All places in another file have the node of the call that leads there, so only the traces tell two failures apart. */
+const isSameFailure = ({ trace: [a] }: Finding, { trace: [b] }: Finding): boolean =>
+  a?.file === b?.file && a?.line === b?.line && a?.column === b?.column;
 
 /** Of findings that are one mistake, these are reported: a commit in doubt is the likelier and the worse case. */
 const isPreferred = ({ detail }: Finding): boolean =>
@@ -95,7 +101,11 @@ export function reportedAmong(findings: readonly Finding[], inherited: readonly 
   const reported = new Set<Finding>();
   const nodes = new Map<TSESTree.Node, Finding[]>();
   for (const finding of [...findings.filter(isPreferred), ...findings.filter((one) => !isPreferred(one))]) {
-    if (finding.remote && inherited.some((other) => supersedes(other, finding))) continue;
+    if (
+      finding.remote &&
+      inherited.some((other) => isSameFailure(other, finding) && supersedes(other, finding))
+    )
+      continue;
     if (nodes.get(finding.node)?.some((other) => isSameMistake(other, finding))) continue;
     if (
       othersOf(finding).some(

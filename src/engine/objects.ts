@@ -136,9 +136,9 @@ interface Field extends ReturnType<typeof lookUp> {
 function loadShared(
   m: Machine,
   state: State,
-  { address, name, value, shape }: Field,
+  { address, object, name, value, shape }: Field,
 ): Value | Outcome[] | undefined {
-  const isMethod = value?.kind === 'closure' && value.fn.kind !== 'arrow';
+  const isMethod = value?.kind === 'closure' && value.fn.kind !== 'arrow' && !object.fields.has(name);
   const writers = isMethod ? [] : m.project.propertyWriters(name);
   if (isMethod || (writers.length === 0 && !shape)) return undefined;
   if (value && writers.length > 0) m.events.readShared(value);

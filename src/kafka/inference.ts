@@ -78,7 +78,9 @@ export class Inference {
     const { functions, variables } = this.m.project.linted;
     return (
       !variables.has('transaction') &&
-      functions.some(({ name, kind, depth }) => name === 'transaction' && kind === 'function' && depth === 1)
+      functions.some(
+        ({ name, kind, depth }) => name === 'transaction' && depth === (kind === 'arrow' ? 2 : 1),
+      )
     );
   }
 

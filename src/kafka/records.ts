@@ -3,7 +3,7 @@ import { oncePer } from '../cache/memoize.js';
 import { profileOf } from '../clients/index.js';
 import { has, hasAged, newStatus, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { digest } from '../domain/reachability.js';
-import { isRecursion, isWithin } from '../domain/sites.js';
+import { isWithin } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import type { TermOperator } from '../domain/term-operators.js';
 import { Flag, hasFlag, rootsOf, union, type Term, type Value, type Values } from '../domain/values.js';
@@ -173,8 +173,7 @@ export function isResent(send: Send, error: ErrorRecord, fault: Fault): boolean 
     !failed ||
     !fault.handler ||
     !isWithin(site, fault.handler) ||
-    isWithin(fault.site, fault.handler) ||
-    isRecursion(fault.site, site)
+    isWithin(fault.site, fault.handler)
   )
     return false;
   const leaves = leavesOf(failed);

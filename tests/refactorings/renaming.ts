@@ -45,6 +45,8 @@ const renamedIn = oncePer((source: TSESLint.SourceCode): ReadonlySet<Node> => {
   const kept = new Set(
     members.map(({ name }) => name).filter((name) => hasBase || foreign.has(name) || !declared.has(name)),
   );
+  // TypeScript's `this` parameter is none.
+  kept.add('this');
   // JSDoc refers to parameters and types by name.
   for (const { value } of source.getAllComments())
     for (const word of value.startsWith('*') && value.includes('@') ? (value.match(/[\w$]+/g) ?? []) : [])

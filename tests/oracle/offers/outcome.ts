@@ -1,5 +1,6 @@
 import { diffChars } from 'diff';
-import type { Analysis, Finding, FindingKind } from '../../../src/analysis/result.js';
+import type { Analysis, Finding } from '../../../src/analysis/result.js';
+import type { FindingKind } from '../../../src/checks/finding-kind.js';
 import { rules } from '../../../src/rules/index.js';
 import type { Offer } from './offers.js';
 
