@@ -8,7 +8,7 @@ import { codeOf, importsIn } from '../modules/scan.js';
 import { namesClient, providersOf, reaches } from '../modules/source-files.js';
 import { isTestFile } from '../modules/test-files.js';
 import type { Settings } from '../settings.js';
-import { generatedKindOf, MAX_SOURCE_BYTES } from './generated-code.js';
+import { generatedKindOf, MAX_SOURCE_BYTES } from '../modules/generated-code.js';
 import type { Environment } from './run-checks.js';
 
 /** The reasons for which a file is not analysed. Each text completes "The file is not analysed, because". */

@@ -8,7 +8,7 @@ import { dirname, extname } from 'node:path';
 import type { TSESLint } from '@typescript-eslint/utils';
 import type { Linter, Rule } from 'eslint';
 import { SKIP_REASONS } from '../analysis/gate.js';
-import { generatedKindOf, MAX_SOURCE_BYTES, type GeneratedKind } from '../analysis/generated-code.js';
+import { generatedKindOf, MAX_SOURCE_BYTES, type GeneratedKind } from '../modules/generated-code.js';
 import type { FileContext } from '../analysis/index.js';
 import { ConfigurationError } from '../configuration-error.js';
 import { isInside } from '../modules/file-system.js';

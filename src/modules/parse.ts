@@ -5,6 +5,7 @@ import { oncePer } from '../cache/memoize.js';
 import type { IrModule } from '../ir/instructions.js';
 import { lowerModule } from '../ir/lower.js';
 import { MAX_FILE_BYTES, readSource, versionOf } from './file-system.js';
+import { generatedKindOf } from './generated-code.js';
 import { typescriptParser } from './typescript-parser.js';
 
 /** The part of an ESLint parser that gives a syntax tree. */
@@ -72,7 +73,7 @@ let cachedBytes = 0;
 
 function lowerFile(file: string, parser: Parser | undefined): IrModule | undefined {
   const text = readSource(file);
-  const ast = text === undefined ? undefined : parseSource(text, file, parser);
+  const ast = text === undefined || generatedKindOf(text) ? undefined : parseSource(text, file, parser);
   try {
     return text !== undefined && ast ? lowerModule({ file, text, ast }) : undefined;
   } catch (error) {

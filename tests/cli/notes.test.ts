@@ -29,6 +29,20 @@ describe('generated files', () => {
     }
   });
 
+  it('are not followed as imports', async () => {
+    const coverageWith = async (head: string): Promise<readonly object[]> => {
+      const folder = project({
+        'package.json': '{ "dependencies": { "kafkajs": "2" } }',
+        'lib.js': head + FLOATING,
+        'a.js': "import { publish } from './lib.js'; try { await publish(); } catch {}",
+      });
+      return (await checked(folder, 'a.js')).coverage;
+    };
+
+    expect(await coverageWith('')).toHaveLength(1);
+    expect(await coverageWith('var __commonJS = () => {};\n')).toEqual([]);
+  });
+
   it.each([
     ['a source map', `//# sourceMappingURL=data:application/json;base64,${'A'.repeat(9000)}`],
     ['a long line of data', `const rows = [${'{a:1},'.repeat(900)}];`],
