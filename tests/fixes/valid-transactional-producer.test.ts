@@ -24,7 +24,8 @@ export const begin = () => producer.transaction();
 import { Kafka } from 'kafkajs';
 const producer = new Kafka({ brokers: [] }).producer({
   transactionalId: 'orders',
-  idempotent: true, maxInFlightRequests: 1,
+  idempotent: true,
+  maxInFlightRequests: 1,
 });
 export const begin = () => producer.transaction();
 `,

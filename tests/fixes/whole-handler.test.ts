@@ -111,3 +111,17 @@ it('does not let an abort that is now awaited skip a rollback', () => {
     { desc: 'Add `await`.', output: program('await tx.abort().catch(console.error)') },
   ]);
 });
+
+it('only suggests a change after which a failed commit throws another error, which a caller may retry', () => {
+  const [offer] = offersIn(
+    kafkajs(publishing("await tx.abort(); throw new Error('Try again', { cause: error });")),
+  );
+
+  expect(offer?.desc).toBe(`Abort only if \`tx.isActive()\`. ${REMAINING}`);
+});
+
+it('gives each new setting a line where the others have one', () => {
+  const code = kafkajs(MENDED).replace(/\{ transactionalId.*?\}/, "{\n  transactionalId: 'orders',\n}");
+
+  expect(offersIn(code)[0]?.output).toContain("'orders',\n  idempotent: true,\n  maxInFlightRequests: 1,\n}");
+});

@@ -14,12 +14,16 @@ export const propertyNamed = (
       property.type === T.Property && staticName(property.key, property.computed) === name,
   );
 
-/** Adds a property at the end of an object literal, in the layout of the last one. */
-export function appendedProperty(source: Source, object: TSESTree.ObjectExpression, property: string): Edit {
+/** Adds properties at the end of an object literal, in the layout of the last one. */
+export function appendedProperty(
+  source: Source,
+  object: TSESTree.ObjectExpression,
+  ...properties: readonly string[]
+): Edit {
   const last = object.properties.at(-1);
-  if (!last) return replaced(object.range, `{ ${property} }`);
+  if (!last) return replaced(object.range, `{ ${properties.join(', ')} }`);
   const separator = isFirstOnLine(source, last.range[0])
     ? `,${layoutOf(source).newline}${indentAt(source, last.range[0])}`
     : ', ';
-  return inserted(last.range[1], `${separator}${property}`);
+  return inserted(last.range[1], separator + properties.join(separator));
 }

@@ -1,5 +1,4 @@
 /* What a handler does with its error, as far as a fix must preserve it. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import {
   contains,
   enclosingCatch,
@@ -7,6 +6,7 @@ import {
   enclosingTry,
   isInLoop,
 } from '../../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { alwaysLeaves, exitsOf, isProcessExit, type Exit } from '../../syntax/exits.js';
 import type { FunctionNode } from '../../syntax/node-kinds.js';
 import { calledMethod, lastNameOf } from '../../syntax/static-name.js';
@@ -21,11 +21,16 @@ import { isConsumerCallback } from './rejection.js';
 type Handler = TSESTree.CatchClause | FunctionNode;
 
 /** Whether a handler only aborts, logs and rethrows, so that an error takes the same path without it. */
-export function isPlainHandler(context: FixContext, handler: TSESTree.CatchClause): boolean {
-  const { param, body } = handler;
-  if (param?.type !== T.Identifier || !isInert(context, body)) return false;
-  return exitsOf(body.body).every((exit) => isThrowOf(exit, param.name) || throwsBoth(exit));
-}
+export const isPlainHandler = (context: FixContext, handler: TSESTree.CatchClause): boolean =>
+  onlyRethrows(handler) && isInert(context, handler.body);
+
+/** Whether each exit of a handler throws its error, alone or together with that of the abort. */
+export const onlyRethrows = ({
+  param,
+  body,
+}: Pick<TSESTree.CatchClause, 'body'> & { readonly param: TSESTree.Node | null | undefined }): boolean =>
+  param?.type === T.Identifier &&
+  exitsOf(body.body).every((exit) => isThrowOf(exit, param.name) || throwsBoth(exit));
 
 const throwsBoth = (exit: Exit): boolean =>
   exit.type === T.ThrowStatement &&

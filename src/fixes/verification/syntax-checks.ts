@@ -4,7 +4,7 @@ import { oncePer } from '../../cache/memoize.js';
 import { alwaysLeaves } from '../../syntax/exits.js';
 import { walk } from '../../syntax/walk.js';
 import type { Source } from '../candidate.js';
-import { ChangedText } from '../editing/change.js';
+import type { ChangedText } from '../editing/change.js';
 import { isCommonJsExport, topLevelOf } from './relevant-text.js';
 
 /** Whether a statement is unreachable that is new or was reachable before. */

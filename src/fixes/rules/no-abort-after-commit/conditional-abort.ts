@@ -1,7 +1,7 @@
 /* Leaves the commit where it is, so that the handler still gets its errors, and makes the abort depend on a condition. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../../syntax/estree.js';
 import type { Finding } from '../../../analysis/result.js';
 import { contains, enclosingCatch, enclosingTry } from '../../../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../../syntax/estree.js';
 import { alwaysLeaves, exitsOf } from '../../../syntax/exits.js';
 import { chainEnd, discardOf } from '../../../syntax/promise-chain.js';
 import { someNode } from '../../../syntax/walk.js';
@@ -12,7 +12,7 @@ import { errorNameOf } from '../../editing/names.js';
 import { rethrown } from '../../editing/rethrow.js';
 import { awaitingStatement, inBlock, listOf, prepended } from '../../editing/statements.js';
 import { endsProcess, isInert } from '../../preconditions/effects.js';
-import { alwaysThrows, isParameter, isUnguarded } from '../../preconditions/handlers.js';
+import { alwaysThrows, isParameter, isUnguarded, onlyRethrows } from '../../preconditions/handlers.js';
 import { abortConditionOf, type AbortCondition } from './abort-condition.js';
 
 /** An abort that can be skipped without skipping anything else. */
@@ -99,7 +99,8 @@ export function conditionalAbort(
   const handler = handlerOf(finding);
   const endsHandler = handler && isUnguarded(finding.offender ?? finding.node) && isUnguarded(finding.node);
   if (endsHandler && !reportsFailure(context, handler)) return throwing(sourceCode, abort, handler);
-  const isSafe = isInertUntilThrow(context, handler);
+  // A caller may retry on a wrapped error, which a failed commit did not cause so far.
+  const isSafe = isInertUntilThrow(context, handler) && (!endsHandler || onlyRethrows(handler));
   if (!resumes)
     return [{ change: skipping(sourceCode, abort), isSafe, messageId: 'checkActive', data: { test } }];
   // A refused commit is still aborted, and the abort's failure must not hide it.

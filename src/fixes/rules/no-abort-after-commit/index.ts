@@ -1,6 +1,6 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../../../syntax/estree.js';
 import { profileOf } from '../../../clients/index.js';
 import { contains, enclosingFunction, enclosingTry } from '../../../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../../syntax/estree.js';
 import { isFunction } from '../../../syntax/node-kinds.js';
 import { discardOf, nextInChain, rejectionHandlerOf } from '../../../syntax/promise-chain.js';
 import { alternatives, type Candidate, type FixContext, type Source } from '../../candidate.js';
@@ -22,7 +22,7 @@ import {
 } from '../../editing/statements.js';
 import { isRethrow, unwrappedTry } from '../../editing/unwrapped-try.js';
 import { ENDS, endsProcess, isInert } from '../../preconditions/effects.js';
-import { alwaysThrows } from '../../preconditions/handlers.js';
+import { alwaysThrows, onlyRethrows } from '../../preconditions/handlers.js';
 import { conditionalAbort, wholeHandler } from './conditional-abort.js';
 
 type MessageIds =
@@ -132,7 +132,7 @@ function withoutAbort(context: FixContext, commit: TSESTree.Node): Candidate<Mes
   const statement = enclosingStatement(finding.node);
   if (statement?.type !== T.ExpressionStatement || statement.parent !== body) return [];
   if (!isInert(context, statement)) return [];
-  const isSafe = isInert(context, body) && alwaysThrows(body);
+  const isSafe = isInert(context, body) && alwaysThrows(body) && onlyRethrows({ param: error, body });
   return [{ change: [removedWithLine(sourceCode, statement.range)], isSafe, messageId: 'removeAbort' }];
 }
 
