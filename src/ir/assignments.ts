@@ -81,6 +81,15 @@ function lowerAssigned(b: Builder, assign: () => void): void {
 
 export function lowerAssignment(b: Builder, node: TSESTree.AssignmentExpression): Operand {
   const right = (): Operand => b.expression(node.right, { name: pathOf(node.left).at(-1) });
+  // `n = n + 1` is a counter like `n += 1`.
+  const { left, right: sum } = node;
+  const isSum =
+    sum.type === T.BinaryExpression &&
+    (sum.operator === '+' || sum.operator === '-') &&
+    sum.right.type === T.Literal &&
+    typeof sum.right.value === 'number';
+  if (node.operator === '=' && isSum && left.type === T.Identifier && pathOf(sum.left).join() === left.name)
+    return lowerStep(b, node, left, sum.operator, () => b.expression(sum.right)).value;
   if (node.operator === '=') {
     const value = right();
     lowerAssigned(b, () => {
@@ -88,9 +97,9 @@ export function lowerAssignment(b: Builder, node: TSESTree.AssignmentExpression)
     });
     return value;
   }
-  const place = placeOf(b, node.left);
   const operator = node.operator.slice(0, -1);
   if (operator === '&&' || operator === '||' || operator === '??') {
+    const place = placeOf(b, node.left);
     return lowerShortCircuit(b, operator, place.get(), node.left, () => {
       const value = right();
       lowerAssigned(b, () => {
@@ -99,22 +108,24 @@ export function lowerAssignment(b: Builder, node: TSESTree.AssignmentExpression)
       return value;
     });
   }
+  return lowerStep(b, node, left, operator, right).value;
+}
+
+function lowerStep(
+  b: Builder,
+  node: TSESTree.Node,
+  target: TSESTree.Node,
+  operator: string,
+  by: () => Operand,
+): Record<'from' | 'value', Operand> {
+  const place = placeOf(b, target);
   const from = place.get();
-  const value = b.value({ op: 'step', from, operator, by: right(), at: b.at(node) });
+  const value = b.value({ op: 'step', from, operator, by: by(), at: b.at(node) });
   place.set(value, true);
-  return value;
+  return { from, value };
 }
 
 export function lowerUpdate(b: Builder, node: TSESTree.UpdateExpression): Operand {
-  const place = placeOf(b, node.argument);
-  const from = place.get();
-  const value = b.value({
-    op: 'step',
-    from,
-    operator: node.operator.charAt(0),
-    by: { constant: 1 },
-    at: b.at(node),
-  });
-  place.set(value, true);
+  const { from, value } = lowerStep(b, node, node.argument, node.operator.charAt(0), () => ({ constant: 1 }));
   return node.prefix ? value : from;
 }
