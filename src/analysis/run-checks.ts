@@ -4,7 +4,7 @@ import type { TestRecord } from '../checks/error-checks.js';
 import { startChecks } from '../checks/index.js';
 import type { OperationCall } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
-import { Values, type Value } from '../domain/values.js';
+import type { Value } from '../domain/values.js';
 import { Budget } from '../engine/budget.js';
 import { Coverage } from '../engine/coverage.js';
 import type { Contracts, Limit } from '../engine/machine.js';
@@ -94,9 +94,7 @@ function runOnce(
   let host: KafkaHost | undefined;
   let observer: Required<Observer> | undefined;
   const { limits } = runEngine({
-    module,
     project,
-    values: new Values(),
     models: modelsFor(settings),
     coverage,
     budget,

@@ -3,15 +3,14 @@
  * calls whose promises are not awaited in turn. Producers with one transactional id count as one. Silent if the path has passed anything
  * that may serialise them.
  */
-import { profileOf } from '../clients/index.js';
 import { reachable, sharedAddresses } from '../domain/reachability.js';
 import { isWithin, rootOf, type Site } from '../domain/sites.js';
 import { newMark } from '../domain/state.js';
 import { rootsOf, textOf, union, type Value } from '../domain/values.js';
 import { traitsOf } from '../engine/entry-kinds.js';
 import { STOPPED } from '../engine/second-call.js';
+import { idsOf } from '../kafka/creations.js';
 import type { ClientCall, OperationEvent } from '../kafka/events.js';
-import { firstSetting } from '../kafka/settings-reader.js';
 import { isLibraryModel } from '../models/index.js';
 import type { Check, Report } from './check.js';
 import { GUARDED, Guards } from './guards.js';
@@ -106,11 +105,9 @@ export const concurrent: Check = ({ m, report }) => {
   };
   return {
     ...guards.observer,
-    created({ client, state, created, settings, path }) {
-      const given = profileOf(client).transactional.idKeys.map((key) =>
-        firstSetting(m, state, settings, [...path, ...key]),
-      );
-      const id = textOf(given.find((setting) => typeof setting === 'object')?.value);
+    created(creation) {
+      const { created } = creation;
+      const id = textOf(idsOf(m, creation).find((setting) => typeof setting === 'object')?.value);
       ids.set(created, !ids.has(created) || ids.get(created) === id ? id : undefined);
     },
     called(event) {

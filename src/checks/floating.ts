@@ -5,9 +5,36 @@ import { isWithin, type Site } from '../domain/sites.js';
 import type { Pending } from '../domain/state.js';
 import { traitsOf } from '../engine/entry-kinds.js';
 import { errorsIn } from '../engine/error-flow.js';
+import type { Exit, Machine } from '../engine/machine.js';
 import { certainFaults, type Check } from './check.js';
 import { outliving } from './exits.js';
 import { userSite } from './places.js';
+
+const isDirect = ({ site, call }: Pending): boolean => site === call.site;
+
+/** Whether the promise covers a whole transaction, from its begin on. */
+const isWhole = (pending: Pending): boolean =>
+  !isDirect(pending) &&
+  (!pending.call.begin ||
+    isWithin(pending.call.begin, pending.site) ||
+    pending.call.table.operation === 'init');
+
+/** Whether a promise that is pending at an exit is rejected with an error of which nobody learns. */
+function isDropped(m: Machine, { state, kind, entry }: Exit, pending: Pending): boolean {
+  const { promise, call, site } = pending;
+  const held = promise.kind === 'promise' && promise.isRejected ? errorsIn(m, state, [promise]) : 0;
+  // An unhandled rejection of a program's main function ends the process.
+  const isMain = entry.kind === 'module' && site.chain.length === 1;
+  // Another module's function that runs a whole transaction may be meant to be started and left alone.
+  if (isWhole(pending) && (isMain || userSite(call.site).at.file !== userSite(site).at.file)) return false;
+  // A path that throws for another reason leaves early, and need not wait for its sends.
+  if (kind === 'throw' && call.table.operation !== 'abort' && state.errors.some(({ bit }) => !(bit & held)))
+    return false;
+  return state.errors.some(
+    (error) =>
+      error.bit & held && error.table && !has(error, Status.Surfaced) && certainFaults(error).length > 0,
+  );
+}
 
 export const floating: Check = ({ m, report }) => {
   const note = (
@@ -26,13 +53,7 @@ export const floating: Check = ({ m, report }) => {
       related,
     });
   };
-  const isDirect = ({ site, call }: Pending): boolean => site === call.site;
-  /** Whether the promise covers a whole transaction, from its begin on. */
-  const isWhole = (pending: Pending): boolean =>
-    !isDirect(pending) &&
-    (!pending.call.begin ||
-      isWithin(pending.call.begin, pending.site) ||
-      pending.call.table.operation === 'init');
+
   return {
     operation({ state, site, operation, producer, client }) {
       if (operation !== 'commit' || state.errors.length > 0 || profileOf(client).behaviour.commitFlushes)
@@ -43,40 +64,14 @@ export const floating: Check = ({ m, report }) => {
     },
     exit(exit) {
       const { state, kind, entry, value } = exit;
-      if (kind === 'throw' && traitsOf(entry).isDetached) {
-        const leaving = errorsIn(m, state, [value]);
-        for (const error of state.errors)
-          for (const { call } of leaving & error.bit &&
-          !has(error, Status.Surfaced | Status.Recovered) &&
-          exit.isRejection
-            ? certainFaults(error)
-            : [])
+      const leaving = exit.isRejection && traitsOf(entry).isDetached ? errorsIn(m, state, [value]) : 0;
+      for (const error of state.errors)
+        if (leaving & error.bit && !has(error, Status.Surfaced | Status.Recovered))
+          for (const { call } of certainFaults(error))
             if (call) note({ site: exit.site, call }, 'unheard', call.site);
-      }
-      if (state.pending.length === 0 || kind === 'exit') return;
-      const kept = outliving(m, exit);
-      for (const pending of state.pending) {
-        const { promise, call, site } = pending;
-        const held = promise.kind === 'promise' && promise.isRejected ? errorsIn(m, state, [promise]) : 0;
-        const isUnheard = state.errors.some(
-          (error) =>
-            error.bit & held &&
-            error.table &&
-            !has(error, Status.Surfaced) &&
-            certainFaults(error).length > 0,
-        );
-        // An unhandled rejection of a program's main function ends the process.
-        const isMain = entry.kind === 'module' && site.chain.length === 1 && isWhole(pending);
-        // A path that throws for another reason leaves early, and need not wait for its sends.
-        const isLeftEarly =
-          kind === 'throw' &&
-          call.table.operation !== 'abort' &&
-          state.errors.some(({ bit }) => !(bit & held));
-        // Another module's function that runs a whole transaction may be meant to be started and left alone.
-        const isStarted = isWhole(pending) && userSite(call.site).at.file !== userSite(site).at.file;
-        if (isUnheard && !isMain && !isLeftEarly && !isStarted && !kept.has(promise))
-          note(pending, isDirect(pending) ? 'never-awaited' : 'dropped', call.site);
-      }
+      for (const pending of kind === 'exit' ? [] : state.pending)
+        if (isDropped(m, exit, pending) && !outliving(m, exit).has(pending.promise))
+          note(pending, isDirect(pending) ? 'never-awaited' : 'dropped', pending.call.site);
     },
   };
 };

@@ -3,7 +3,7 @@ import { profileOf } from '../clients/index.js';
 import { reachable } from '../domain/reachability.js';
 import { State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
-import { firstSetting } from '../kafka/settings-reader.js';
+import { idsOf } from '../kafka/creations.js';
 import type { Check, Report } from './check.js';
 
 /** Whether a setting is certainly there, as opposed to a variable that may be unset. */
@@ -21,11 +21,10 @@ export const neverBegins: Check = ({ m, report }) => {
         [...fields].some(([name, value]) => value === producer && !linted.privateFields.has(name)),
     );
   return {
-    created({ client, state, site, created, settings, path }) {
-      const { behaviour, transactional } = profileOf(client);
-      if (behaviour.operationsOn !== 'producer' || site.at.file !== linted.file) return;
-      const ids = transactional.idKeys.map((key) => firstSetting(m, state, settings, [...path, ...key]));
-      if (ids.some((id) => typeof id === 'object' && isText(id.value))) sends.set(created, []);
+    created(creation) {
+      const { client, site, created } = creation;
+      if (profileOf(client).behaviour.operationsOn !== 'producer' || site.at.file !== linted.file) return;
+      if (idsOf(m, creation).some((id) => typeof id === 'object' && isText(id.value))) sends.set(created, []);
     },
     operation({ operation, producer, site, client }) {
       if (operation === 'begin') sends.delete(producer);

@@ -132,6 +132,12 @@ class Join {
     return joined;
   }
 
+  /** A shared location that one path has found empty, and the other has not read, counts as not read. */
+  #isReadAgain(left: Value | undefined, right: Value | undefined): boolean {
+    const only = left && right ? undefined : (left ?? right);
+    return only !== undefined && isNullish(only) && (!this.#isPrecise || haveSameFailures(this.a, this.b));
+  }
+
   #fields(a: HeapObject, b: HeapObject, address: Value): HeapObject | undefined {
     const absent =
       a.kind === 'patch' || a.kind === 'map' ? this.values.term('unread') : this.values.undefined;
@@ -142,13 +148,7 @@ class Join {
         const left = a.fields.get(name);
         const right = b.fields.get(name);
         if (left === right || (left && names !== a.fields)) continue;
-        // A location that one path has found empty and the other has not read is read again.
-        if (
-          a.kind === 'patch' &&
-          (!this.#isPrecise || haveSameFailures(this.a, this.b)) &&
-          !(left && right) &&
-          isNullish(left ?? right ?? absent)
-        ) {
+        if (a.kind === 'patch' && this.#isReadAgain(left, right)) {
           this.isChanged = (fields ??= new Map(a.fields)).delete(name) || this.isChanged;
           continue;
         }

@@ -222,26 +222,21 @@ export class Values {
   readonly #terms = new Map<number, TermEntry>();
   readonly undefined = this.constant(undefined);
 
-  #intern<V extends Value>(key: string, make: (id: number) => V): V {
+  #intern<V extends Value>(key: string, parts: Omit<V, keyof Base>, flags = 0): V {
     let value = this.#interned.get(key) as V | undefined;
-    if (!value) this.#interned.set(key, (value = make(this.#count++)));
+    if (!value)
+      this.#interned.set(key, (value = Object.assign(parts, { id: this.#count++, taint: 0, flags }) as V));
     return value;
   }
 
   constant(value: Primitive, flags = 0): Constant {
     if (flags !== 0)
-      return this.#intern(`${String(value)}!${flags}`, (id) => ({
-        kind: 'constant',
-        id,
-        taint: 0,
-        flags,
-        value,
-      }));
+      return this.#intern<Constant>(`${String(value)}!${flags}`, { kind: 'constant', value }, flags);
     let constant = this.#constants.get(value);
     if (!constant)
       this.#constants.set(
         value,
-        (constant = { kind: 'constant', id: this.#count++, taint: 0, flags, value }),
+        (constant = { kind: 'constant', value, id: this.#count++, taint: 0, flags }),
       );
     return constant;
   }
@@ -348,51 +343,28 @@ export class Values {
   }
 
   closure(fn: IrFunction, scopes: readonly Site[], site: Site): Closure {
-    return this.#intern(`closure ${site.id}`, (id) => ({
-      kind: 'closure',
-      id,
-      taint: 0,
-      flags: 0,
-      fn,
-      scopes,
-    }));
+    return this.#intern<Closure>(`closure ${site.id}`, { kind: 'closure', fn, scopes });
   }
 
   bound(target: Value, receiver: Value, args: readonly Value[] = []): Bound {
     const key = `bound ${[target, receiver, ...args].map(({ id }) => id).join()}`;
-    return this.#intern(key, (id) => ({ kind: 'bound', id, taint: 0, flags: 0, target, receiver, args }));
+    return this.#intern<Bound>(key, { kind: 'bound', target, receiver, args });
   }
 
   settled(site: Site, isRejected: boolean, value: Value): Settled {
-    return this.#intern(`promise ${site.id} ${String(isRejected)} ${value.id}`, (id) => ({
-      kind: 'promise',
-      id,
-      taint: 0,
-      flags: 0,
-      isRejected,
-      value,
-    }));
+    const key = `promise ${site.id} ${String(isRejected)} ${value.id}`;
+    return this.#intern<Settled>(key, { kind: 'promise', isRejected, value });
   }
 
   cursor(index: number, source: Value): Cursor {
-    return this.#intern(`cursor ${index} ${source.id}`, (id) => ({
-      kind: 'cursor',
-      id,
-      taint: 0,
-      flags: 0,
-      index,
-      source,
-    }));
+    return this.#intern<Cursor>(`cursor ${index} ${source.id}`, { kind: 'cursor', index, source });
   }
 
   completion(exits: bigint, isReturn: boolean): Completion {
-    return this.#intern(`completion ${exits} ${isReturn}`, (id) => ({
+    return this.#intern<Completion>(`completion ${exits} ${isReturn}`, {
       kind: 'completion',
-      id,
-      taint: 0,
-      flags: 0,
       exits,
       isReturn,
-    }));
+    });
   }
 }

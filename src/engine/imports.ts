@@ -8,7 +8,7 @@ import { State, type Outcome } from '../domain/state.js';
 import { fieldNameOf, isNullish, type Term, type Value } from '../domain/values.js';
 import type { Import, IrModule } from '../ir/instructions.js';
 import { muted } from './invoke.js';
-import type { Machine } from './machine.js';
+import { outermost, type Machine } from './machine.js';
 import { load, outcomesOf } from './objects.js';
 import { publish } from './shared-state.js';
 import { readVariable } from './variables.js';
@@ -23,15 +23,7 @@ export function runModule(m: Machine, module: IrModule): { site: Site; outcomes:
   scopes(m).set(module, site);
   const closure = m.values.closure(module.main, [], site);
   const state = new State(m.shared);
-  const outcomes = m.call(closure, {
-    site,
-    frame: undefined,
-    isInTry: false,
-    isInLoop: false,
-    state,
-    receiver: m.values.undefined,
-    args: [],
-  });
+  const outcomes = m.call(closure, { ...outermost(site), state, receiver: m.values.undefined, args: [] });
   const rank = ({ state: { errors }, isThrow }: Outcome): number => errors.length + (isThrow ? 2 : 0);
   const ranked = outcomes.toSorted((a, b) => rank(a) - rank(b) || b.state.heap.size - a.state.heap.size);
   const finals = ranked
@@ -55,15 +47,7 @@ export function moduleVariable(m: Machine, state: State, module: IrModule, name:
 }
 
 function field(m: Machine, state: State, object: Value, name: string, site: Site): Value | undefined {
-  return firstOf(
-    state,
-    load(m, state.fork(), object, m.values.constant(name), {
-      site,
-      frame: undefined,
-      isInTry: false,
-      isInLoop: false,
-    }),
-  );
+  return firstOf(state, load(m, state.fork(), object, m.values.constant(name), outermost(site)));
 }
 
 const bindingValue = (

@@ -2,7 +2,7 @@
 import { rootOf, type Site } from '../domain/sites.js';
 import { State, type Outcome } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
-import type { Entry, Machine } from './machine.js';
+import { outermost, type Entry, type Machine } from './machine.js';
 import { awaitValue } from './promises.js';
 
 export interface Result extends Outcome {
@@ -26,7 +26,7 @@ export function invoke(
   { isNew = false, state = new State(m.shared), argumentsAt = site } = {},
 ): Result[] {
   const { values } = m;
-  const position = { site, frame: undefined, isInTry: false, isInLoop: false };
+  const position = outermost(site);
   const rest = values.term('arguments', [], { site: argumentsAt });
   const args = shapes.map((shape, index) => values.term('parameter', [rest], { name: String(index), shape }));
   const self = receiver ?? values.term('this', [rest]);

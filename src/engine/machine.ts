@@ -41,6 +41,14 @@ export interface Position {
   readonly isInLoop: boolean;
 }
 
+/** The position of code that no analysed function calls. */
+export const outermost = (site: Site): Position => ({
+  site,
+  frame: undefined,
+  isInTry: false,
+  isInLoop: false,
+});
+
 export interface Invocation extends Position {
   readonly state: State;
   readonly receiver: Value;

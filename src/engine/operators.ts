@@ -105,21 +105,17 @@ function isInstance(m: Machine, state: State, value: Value, constructor: Value):
   let at = value.kind === 'object' ? state.get(value)?.prototype : undefined;
   for (; at?.kind === 'object'; at = state.get(at)?.prototype)
     if (at === prototype) return m.values.constant(true);
-  const base = libraryNameOf(at);
-  const name = libraryNameOf(constructor);
-  if (
-    base !== undefined &&
-    name !== undefined &&
-    (base === `${name}.prototype` || (name === 'Error' && base.endsWith('Error.prototype')))
-  )
-    return m.values.constant(true);
-  // An unknown base class may extend an unknown class.
-  const isUndecided =
-    at !== undefined &&
-    prototype === undefined &&
-    shapeOf(constructor)?.is !== 'member' &&
-    base?.includes(':') !== false;
-  return isUndecided ? m.values.term('instanceof', [value, constructor]) : m.values.constant(false);
+  const verdict = at ? extendsClass(at, constructor) : false;
+  return verdict === undefined && !prototype
+    ? m.values.term('instanceof', [value, constructor])
+    : m.values.constant(verdict === true);
+}
+
+/** Whether a prototype that is not the project's inherits from a class. An unknown one may extend an unknown class. */
+function extendsClass(prototype: Value, constructor: Value): boolean | undefined {
+  const [base, name] = [libraryNameOf(prototype), libraryNameOf(constructor) ?? ''];
+  if (base === `${name}.prototype` || (name === 'Error' && base?.endsWith('Error.prototype'))) return true;
+  return shapeOf(constructor)?.is === 'member' || base?.includes(':') === false ? false : undefined;
 }
 
 function typeOf(m: Machine, value: Value): Value {

@@ -1,42 +1,24 @@
 /* Wires the parts of the engine together. */
 import { Site } from '../domain/sites.js';
-import type { Values } from '../domain/values.js';
-import type { IrModule } from '../ir/instructions.js';
-import type { Project } from '../modules/project.js';
+import { Values } from '../domain/values.js';
 import type { Budget } from './budget.js';
 import { callMethod, callValue } from './calls.js';
-import type { Coverage } from './coverage.js';
 import { EntryPoints } from './entry-points.js';
 import { force, importValue, isEager, moduleVariable } from './imports.js';
 import { invoke, muted } from './invoke.js';
-import type { Contracts, Host, Machine, Models } from './machine.js';
+import type { Host, Machine } from './machine.js';
 
-export interface Setup {
-  readonly module: IrModule;
-  readonly values: Values;
-  readonly project: Project;
-  readonly models: Models;
-  readonly coverage: Coverage;
+export interface Setup extends Pick<Machine, 'project' | 'models' | 'coverage' | 'contracts'> {
   readonly budget: Budget;
-  readonly contracts: Contracts;
   readonly createHost: (machine: Machine) => Host;
 }
 
 /** Executes a module and all its entry points. The host learns what happens; the result says how far the analysis came. */
-export function runEngine({
-  module,
-  values,
-  project,
-  models,
-  coverage,
-  budget,
-  contracts,
-  createHost,
-}: Setup): Machine {
+export function runEngine({ budget, createHost, ...parts }: Setup): Machine {
+  const module = parts.project.linted;
   const m: Machine = {
-    values,
-    project,
-    models,
+    ...parts,
+    values: new Values(),
     get host() {
       return host;
     },
@@ -52,8 +34,6 @@ export function runEngine({
     exported: [],
     returned: new Set(),
     entered: new Set(),
-    coverage,
-    contracts,
     limits: [],
     entry: undefined,
     fuel: 0,

@@ -7,6 +7,7 @@ import { EXCEPTION, type Call, type Instruction, type Operand } from '../ir/inst
 import { isModelCode } from '../modules/project.js';
 import { allocate, elementsOf, listOf } from './collections.js';
 import { errorsIn, mark, onCatch } from './error-flow.js';
+import { nameOf } from './keys.js';
 import { endPath } from './limits.js';
 import type { Frame, Invocation, Machine, Position } from './machine.js';
 import { objectOf } from './object-literals.js';
@@ -71,18 +72,17 @@ function primitive(
   args: readonly Value[],
   { site }: Position,
 ): Value {
-  const [first = m.values.undefined, second] = args;
+  const [first = m.values.undefined, second = first] = args;
   const object = state.get(first);
   if (operator === 'yield') escape(m, state, args, site);
-  if (operator === 'tail' && object?.isExact === false) return first;
   if (operator === 'rest') return object ? allocate(m, state, site, object) : first;
-  if (operator === 'tail' && object?.kind === 'list' && object.isExact && second?.kind === 'constant')
-    return allocate(m, state, site, heapObject('list', { items: object.items.slice(Number(second.value)) }));
-  if (operator === 'in' && second && first.kind === 'constant') {
-    const record = state.get(second);
-    if (record?.kind === 'record' && !record.prototype && !record.isOpen)
-      return m.values.constant(record.fields.has(String(first.value)));
-  }
+  if (operator === 'tail' && object?.kind === 'list')
+    return object.isExact
+      ? allocate(m, state, site, heapObject('list', { items: object.items.slice(Number(nameOf(second))) }))
+      : first;
+  const record = operator === 'in' && first.kind === 'constant' ? state.get(second) : undefined;
+  if (record?.kind === 'record' && !record.prototype && !record.isOpen)
+    return m.values.constant(record.fields.has(nameOf(first)));
   const value = evaluate(m, state, operator, args, site);
   const hidden =
     value.kind === 'term' && args.some(({ kind }) => kind === 'object') ? errorsIn(m, state, args) : 0;

@@ -8,7 +8,11 @@ import { caughtErrors, mark } from '../engine/error-flow.js';
 import type { Invocation, Machine } from '../engine/machine.js';
 import { clientShape, kindOf, partOf } from './api.js';
 import type { ClientCall, Creation, Observer } from './events.js';
-import { firstSetting } from './settings-reader.js';
+import { firstSetting, type Setting } from './settings-reader.js';
+
+/** What a producer's settings have under each key that can hold its transactional id. */
+export const idsOf = (m: Machine, { client, state, settings, path }: Creation): Setting[] =>
+  profileOf(client).transactional.idKeys.map((key) => firstSetting(m, state, settings, [...path, ...key]));
 
 export class Creations {
   /** The settings of each object that makes producers. */
@@ -27,10 +31,8 @@ export class Creations {
 
   /** A new producer replaces that of the errors being handled. */
   #create(creation: Creation, producer: Value): void {
-    const { state, client, settings, path } = creation;
-    const ids = profileOf(client).transactional.idKeys.map((key) =>
-      firstSetting(this.m, state, settings, [...path, ...key]),
-    );
+    const { state, client, path } = creation;
+    const ids = idsOf(this.m, creation);
     if (ids.some((id) => typeof id === 'object')) this.#hasId.set(producer, true);
     else if (ids.every((id) => id === 'absent') && !this.#hasId.has(producer))
       this.#hasId.set(producer, false);
@@ -54,33 +56,21 @@ export class Creations {
     const created = values.term('resource', [], { site, shape });
     const settings = args[0] ?? values.undefined;
     this.#inherited.set(created, settings);
-    if (shape.is === 'client' && kindOf(created) === 'consumer')
-      this.observer.createdConsumer({
-        client: shape.client,
-        state,
-        site,
-        created,
-        settings: [settings],
-        path: [],
-        at: code?.args[0]?.at ?? site.at,
-      });
-    if (shape.is === 'client' && (member.operation ?? member.producerSettings)) {
-      const producer = member.producerSettings
-        ? partOf(values, created, clientShape(client, 'producer'))
-        : created;
-      this.#create(
-        {
-          client: shape.client,
-          state,
-          site,
-          created,
-          settings: [settings],
-          path: member.producerSettings ?? [],
-          at: code?.args[0]?.at ?? site.at,
-        },
-        producer,
-      );
-    }
+    if (shape.is !== 'client') return [returning(state, created)];
+    const { operation, producerSettings: path } = member;
+    const at = code?.args[0]?.at ?? site.at;
+    const creation = {
+      client: shape.client,
+      state,
+      site,
+      created,
+      settings: [settings],
+      path: path ?? [],
+      at,
+    };
+    if (kindOf(created) === 'consumer') this.observer.createdConsumer(creation);
+    if (operation ?? path)
+      this.#create(creation, path ? partOf(values, created, clientShape(client, 'producer')) : created);
     return [returning(state, created)];
   }
 

@@ -1,7 +1,7 @@
 /* Reads the settings that a producer or a consumer is made with. */
-import type { Written } from '../domain/heap.js';
+import type { HeapObject, Written } from '../domain/heap.js';
 import type { State } from '../domain/state.js';
-import { isNullish, type Value } from '../domain/values.js';
+import { isNullish, textOf, type Value } from '../domain/values.js';
 import type { Machine } from '../engine/machine.js';
 import { spreadsOf } from '../engine/object-literals.js';
 
@@ -12,6 +12,20 @@ export interface Given {
 
 /** `unknown` if the analysis cannot see whether the setting is given. */
 export type Setting = Given | 'absent' | 'unknown';
+
+/** Whether an object may have a field that its literal lacks: from its class, under a computed key, or from other code. */
+function mayHaveField(
+  m: Machine,
+  { shared }: State,
+  address: Value,
+  object: HeapObject,
+  name: string,
+): boolean {
+  if (object.prototype || [...object.fields.keys()].some((key) => /^\[\d/.test(key))) return true;
+  return shared.has(address)
+    ? m.project.propertyWriters(name).length > 0
+    : object.isOpen && object.fields.size === 0;
+}
 
 export function settingIn(
   m: Machine,
@@ -34,19 +48,11 @@ export function settingIn(
       .map((source) => settingIn(m, state, source, [name, ...rest]))
       .findLast((found) => found !== 'absent' && !(field && found === 'unknown'));
     if (spread) return spread;
-    if (!field)
-      return object.prototype ||
-        (object.isOpen && names.length === 0 && !state.shared.has(address)) ||
-        (state.shared.has(address) && m.project.propertyWriters(name).length > 0) ||
-        names.some((other) => /^\[\d/.test(other))
-        ? 'unknown'
-        : 'absent';
+    if (!field) return mayHaveField(m, state, address, object, name) ? 'unknown' : 'absent';
   }
   const value = m.force(state, field);
   if (rest.length > 0) return settingIn(m, state, value, rest);
-  return isNullish(value) || (value.kind === 'constant' && value.value === '')
-    ? 'absent'
-    : { value, written: object.written?.get(name) };
+  return isNullish(value) || textOf(value) === '' ? 'absent' : { value, written: object.written?.get(name) };
 }
 
 /** The setting that counts: that of the first object that has it. */
