@@ -6,15 +6,14 @@ import { userSite } from '../checks/places.js';
 import { holdsTracked, reachable, sharedAddresses } from '../domain/reachability.js';
 import { contains, type Site } from '../domain/sites.js';
 import { fieldNameOf, libraryNameOf } from '../domain/values.js';
-import type { Contracts } from '../engine/machine.js';
-import type { IrFunction, IrModule, Location } from '../ir/instructions.js';
+import type { IrFunction, IrModule } from '../ir/instructions.js';
 import { kindOf } from '../kafka/api.js';
 import { perEpoch } from '../modules/epoch.js';
 import { readSource } from '../modules/file-system.js';
 import { usesOfferedName, type InertTest } from '../modules/offered-names.js';
 import { loadModule, type Parser } from '../modules/parse.js';
 import type { Project } from '../modules/project.js';
-import { BEGIN_METHODS } from '../modules/relevance.js';
+import { TRANSACTION_METHODS } from '../modules/relevance.js';
 import type { Settings } from '../settings.js';
 import { runChecks, type Environment, type Run } from './run-checks.js';
 
@@ -101,6 +100,9 @@ export function keepContract(run: Run, text: string, environment: Environment): 
   resultsOf(file, environment).contract ??= contractFrom(run);
 }
 
+/** On an unknown receiver, these may be operations on what a caller passes. Many other things have a `commit`, and its caller must have begun. */
+const KAFKA_METHODS = TRANSACTION_METHODS.filter((name) => name !== 'commit');
+
 function findInert(module: IrModule, fn: IrFunction, environment: Environment): boolean {
   let isInvolved = false;
   const watch: Check = ({ m }) => {
@@ -114,7 +116,7 @@ function findInert(module: IrModule, fn: IrFunction, environment: Environment): 
         note(operation !== 'close');
       },
       calledUnknown(callee) {
-        note(libraryNameOf(callee) === undefined && BEGIN_METHODS.includes(fieldNameOf(callee) ?? ''));
+        note(libraryNameOf(callee) === undefined && KAFKA_METHODS.includes(fieldNameOf(callee) ?? ''));
       },
       exit({ state, value }) {
         const stored = [...reachable(m.values, state, sharedAddresses(state), 'local')].map(kindOf);
@@ -149,22 +151,12 @@ function isInert(module: IrModule, fn: IrFunction, environment: Environment): bo
 
 /** Runs the checks on a module, with what is known of its dependencies. */
 export function runInProject(module: IrModule, environment: Environment, further?: Check): Run {
-  const contractsIn = (project: Project): Contracts => {
-    const imported = ({ file }: Location): IrModule | undefined =>
-      file === module.file ? undefined : project.moduleOf(file);
-    return {
-      isInert(fn) {
-        const owner = imported(fn.at);
-        return owner !== undefined && isInert(owner, fn, environment);
-      },
-      isWhole: onceByKey((begin: Site) => {
-        const { at } = userSite(begin);
-        const owner = imported(at);
-        return owner !== undefined && (contractOf(owner, environment)?.transactions.has(at.start) ?? true);
-      }),
-    };
+  const isWhole = (begin: Site, project: Project): boolean => {
+    const { file, start } = userSite(begin).at;
+    const owner = file === module.file ? undefined : project.moduleOf(file);
+    return owner !== undefined && (contractOf(owner, environment)?.transactions.has(start) ?? true);
   };
-  return runChecks(module, { ...environment, contractsIn }, further);
+  return runChecks(module, { ...environment, isWhole }, further);
 }
 
 const inertTests = oncePer((settings: Settings) =>

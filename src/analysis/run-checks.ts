@@ -1,4 +1,5 @@
 /* Runs the engine and all checks on one module. */
+import { onceByKey } from '../cache/memoize.js';
 import type { Check, CheckContext, Report } from '../checks/check.js';
 import type { TestRecord } from '../checks/error-checks.js';
 import { startChecks } from '../checks/index.js';
@@ -7,7 +8,7 @@ import type { Site } from '../domain/sites.js';
 import type { Value } from '../domain/values.js';
 import { Budget } from '../engine/budget.js';
 import { Coverage } from '../engine/coverage.js';
-import type { Contracts, Limit } from '../engine/machine.js';
+import type { Limit } from '../engine/machine.js';
 import { runEngine } from '../engine/run.js';
 import type { IrModule, Location } from '../ir/instructions.js';
 import { broadcast } from '../kafka/broadcast.js';
@@ -30,8 +31,8 @@ export interface Environment {
   readonly root: string | undefined;
   readonly parser: Parser | undefined;
   readonly traces?: boolean;
-  /** What is known of the imports. Without it, they are executed in full. */
-  readonly contractsIn?: (project: Project) => Contracts;
+  /** Whether an imported file's contract has the transaction of a begin. Without this, imports are executed in full. */
+  readonly isWhole?: (begin: Site, project: Project) => boolean;
   /** Whether to leave out the entry point of the function at a location. */
   readonly isSkipped?: ((at: Location) => boolean) | undefined;
 }
@@ -62,7 +63,7 @@ function runOnce(
   further: Check | undefined,
   assumptions: Assumptions,
 ): Run & { readonly inferred: Assumptions } {
-  const { settings, cwd, root, parser, isSkipped, contractsIn } = environment;
+  const { settings, cwd, root, parser, isSkipped, isWhole } = environment;
   // An origin is unknown only if no import tells it, including those that lead to no client.
   const followsAll = assumptions.size > 0;
   const seeds = settings.modules.flatMap(({ exports }) =>
@@ -98,7 +99,7 @@ function runOnce(
     models: modelsFor(settings),
     coverage,
     budget,
-    contracts: contractsIn?.(project) ?? { isInert: () => false, isWhole: () => false },
+    isWhole: onceByKey((begin: Site) => isWhole?.(begin, project) ?? false),
     createHost(m) {
       const errorTests = new ErrorTests(settings);
       const context: CheckContext = { m, tests: errorTests, report: (report) => reports.push(report) };

@@ -1,13 +1,13 @@
 /* Decides whether a function with a known source is executed, and enters it. */
 import { heapObject } from '../domain/heap.js';
-import { holdsTracked, reachable } from '../domain/reachability.js';
+import { reachable } from '../domain/reachability.js';
 import { isActive } from '../domain/sessions.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
-import { isNullish, type Closure } from '../domain/values.js';
+import type { Closure } from '../domain/values.js';
 import { isModelCode } from '../modules/project.js';
 import { allocate } from './collections.js';
 import { caughtErrors, errorsIn, setHandler } from './error-flow.js';
-import { execute, LONG_FUNCTION } from './execute.js';
+import { execute } from './execute.js';
 import { isDetachedAgain } from './imported-calls.js';
 import { endPath, MAX_CALL_DEPTH, noteLimit } from './limits.js';
 import { applySurfaceSetting, callLogger, writtenPath } from './logger-calls.js';
@@ -27,16 +27,6 @@ import {
 
 /** A function that has nothing to do with transactions is entered for the values that it makes, if it is this small and this shallow. */
 const PLAIN = { size: 120, depth: 2, depthInHandler: 4 };
-
-/** Whether a long function of another file need not be executed: nothing is at stake, and analysed alone it has reached no client. */
-const isInertImport = (m: Machine, { fn }: Closure, { state, frame, receiver, args }: Invocation): boolean =>
-  fn.instructionCount > LONG_FUNCTION &&
-  fn.depth === 1 &&
-  frame !== undefined &&
-  isNullish(receiver) &&
-  !state.isBusy &&
-  !holdsTracked(m.values, state, args, 'data') &&
-  m.contracts.isInert(fn);
 
 /** Whether a function of the project is a logger. One from another file is a logger whether or not its module has been loaded. */
 function isProjectLogger(m: Machine, { fn }: Closure, call: Invocation, path: readonly string[]): boolean {
@@ -98,8 +88,7 @@ function passOver(m: Machine, closure: Closure, call: Invocation, plainDepth: nu
   }
   if (plainDepth > 0 && !isWorthEntering(closure, state, plainDepth, mayReact(m, call)))
     return callUnknown(m, closure, call, mayReact(m, call));
-  if (isInertImport(m, closure, call) || isDetachedAgain(m, closure, call))
-    return callUnknown(m, closure, call, false);
+  if (isDetachedAgain(m, closure, call)) return callUnknown(m, closure, call, false);
   return isRecursive(m, closure, call) ? cutRecursion(m, closure, call) : undefined;
 }
 

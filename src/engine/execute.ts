@@ -29,7 +29,7 @@ import { classified, noteResult } from './results.js';
 import { transfer, valueOf } from './transfer.js';
 
 /** In a function with more instructions, paths on which nothing is at stake are joined at once. */
-export const LONG_FUNCTION = 150;
+const LONG_FUNCTION = 150;
 const RESULT = [EXCEPTION];
 
 /** Paths without an error run first: what they do is the routine that the others are compared with. */

@@ -31,7 +31,7 @@ export function isDetachedAgain(m: Machine, closure: Closure, call: Invocation):
 export function isUnderContract(m: Machine, { sessions }: State, frame: Frame | undefined): boolean {
   if (!frame || frame.origin === 'linted') return false;
   const begun = sessions.filter(({ phase }) => phase !== 'unknown');
-  return begun.length > 0 && begun.every(({ begin }) => begin && m.contracts.isWhole(begin));
+  return begun.length > 0 && begun.every(({ begin }) => begin && m.isWhole(begin));
 }
 
 /** Reduces a state that leaves an imported function to what its caller can tell: the failure of Kafka, or else the last commit. */

@@ -185,14 +185,6 @@ export interface Models {
   isSurfacing(path: readonly string[]): boolean;
 }
 
-/** What the analysis of an imported file by itself has shown. */
-export interface Contracts {
-  /** Whether a function has nothing to do with clients, if it gets only plain data. */
-  isInert(fn: IrFunction): boolean;
-  /** Whether the file of a begin has analysed that transaction, and ends it itself. */
-  isWhole(begin: Site): boolean;
-}
-
 /** The engine's global data, and the entry points of its mutually recursive parts. */
 export interface Machine {
   readonly values: Values;
@@ -226,7 +218,8 @@ export interface Machine {
   isMuted: boolean;
   /** While an entry point runs for the second time: the errors that its first call has left behind. Nothing fails then. */
   previous: readonly ErrorRecord[] | undefined;
-  readonly contracts: Contracts;
+  /** Whether the contract of an imported file has the transaction of a begin. */
+  readonly isWhole: (begin: Site) => boolean;
   call(callee: Value, call: Invocation): Outcome[];
   callMethod(key: Value, call: Invocation): Outcome[];
   /** The value of an import. One of the project stays unresolved unless its module reaches a client. */

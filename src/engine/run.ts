@@ -8,7 +8,7 @@ import { force, importValue, isEager, moduleVariable } from './imports.js';
 import { invoke, muted } from './invoke.js';
 import type { Host, Machine } from './machine.js';
 
-export interface Setup extends Pick<Machine, 'project' | 'models' | 'coverage' | 'contracts'> {
+export interface Setup extends Pick<Machine, 'project' | 'models' | 'coverage' | 'isWhole'> {
   readonly budget: Budget;
   readonly createHost: (machine: Machine) => Host;
 }

@@ -165,7 +165,7 @@ export class ClientCalls {
     const isCleanUp = operation === 'abort' && state.errors.length > 0;
     if (runner && operation === 'abort') return false;
     const isSettled = frame?.origin === 'detached' || (frame?.origin === 'imported' && isCleanUp);
-    if (isSettled && begin && this.m.contracts.isWhole(begin)) return false;
+    if (isSettled && begin && this.m.isWhole(begin)) return false;
     const first = this.#routine.get(site) ?? producer;
     return (
       first === producer || !state.hasCaught || state.errors.some((error) => error.producer === producer)

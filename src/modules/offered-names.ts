@@ -7,7 +7,7 @@ import type { IrFunction, IrModule } from '../ir/instructions.js';
 import { perEpoch } from './epoch.js';
 import { readSource } from './file-system.js';
 import { loadModule, type Parser } from './parse.js';
-import { relevanceOf, TRANSACTION_METHODS } from './relevance.js';
+import { namesBegin, relevanceOf, TRANSACTION_METHODS } from './relevance.js';
 import { codeOf, mayCall, mentions } from './scan.js';
 import { dependenciesOf, providersOf, reaches, spellsOperation } from './source-files.js';
 
@@ -112,7 +112,7 @@ function offerOfFile(
     ? offerOfModule(
         module,
         [...seeds, ...localNames(module, root, offerOf)],
-        methods.length === 0 ? isInert : undefined,
+        methods.length > 0 && namesBegin(module.main) ? undefined : isInert,
       )
     : NOTHING;
   return {

@@ -16,7 +16,7 @@ function methodNames(operations: readonly Operation[]): string[] {
   );
 }
 
-export const BEGIN_METHODS: readonly string[] = methodNames(['begin']);
+const BEGIN_METHODS: readonly string[] = methodNames(['begin']);
 export const OFFSET_METHODS: readonly string[] = methodNames(['sendOffsets']);
 
 /** The methods that only transactions have. */

@@ -1,7 +1,7 @@
 /* What keeps the analysis cheap, and what that must not change. Work is counted, not timed. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { analyse } from '../../src/analysis/index.js';
+import { analyse, skipReasonOf } from '../../src/analysis/index.js';
 import type { Analysis } from '../../src/analysis/result.js';
 import { KAFKA_MODULE, TestProject } from '../modules/project.js';
 import { sourceOf } from '../source-of.js';
@@ -111,6 +111,15 @@ describe('the budget of a file', () => {
   });
 });
 
+it('the size of the states that are joined counts as work', () => {
+  const joining = (objects: number, branches: number): number =>
+    stepsOf(
+      `export function run(input) { const all = [${times(objects, () => '{ input },')}]; ${times(branches, (n) => `if (input.is${n}) all[0].input = input.value${n};`)} producer.send(all); }`,
+    );
+
+  expect((joining(1000, 20) - joining(1000, 0)) / (joining(1, 20) - joining(1, 0))).toBeGreaterThan(3);
+});
+
 describe('a long imported function', () => {
   const projectWith = (body: string): TestProject =>
     new TestProject({
@@ -123,12 +132,12 @@ describe('a long imported function', () => {
     `import { producer } from './kafka.js';\nexport async function serve(input) { ${busywork(200)} ${body} }`;
   const DATABASE = 'await input.database.commit();';
 
-  it('that reaches no client is not executed for its importers', () => {
+  it('that reaches no client keeps its importers from being analysed', () => {
     const project = projectWith(DATABASE);
     const filename = project.path('orders.js');
     const context = { filename, cwd: project.root, settings: {} };
 
-    expect(analyse(sourceOf(readFileSync(filename, 'utf8')), context).budget.spent).toBeLessThan(200);
+    expect(skipReasonOf(sourceOf(readFileSync(filename, 'utf8')), context)).toBe('transaction-not-used');
   });
 
   it('is executed once it has a transaction', () => {
