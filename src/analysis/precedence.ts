@@ -63,11 +63,11 @@ export function isSameMistake(a: Finding, b: Finding): boolean {
   if (a.kind !== b.kind) return false;
   if (a.producer !== undefined && a.producer === b.producer) return true;
   if (a.node === b.node) return a.kind !== 'invalid-producer' || a.detail === b.detail;
+  const isSameOffender = a.offender !== undefined && a.offender === b.offender;
+  if (a.kind === 'resend') return a.error === b.error || (isSameOffender && a.remoteCall !== undefined);
   return (
-    (a.kind === 'resend' && a.error === b.error) ||
-    ((a.kind === 'defunct-reuse' || (a.kind === 'resend' && a.remoteCall !== undefined)) &&
-      a.offender !== undefined &&
-      a.offender === b.offender)
+    isSameOffender &&
+    (a.kind === 'defunct-reuse' || (a.kind === 'abort-after-commit' && a.related === b.related))
   );
 }
 

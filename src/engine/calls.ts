@@ -40,7 +40,9 @@ function callTerm(m: Machine, callee: Term, call: Invocation): Outcome[] {
     m.host.resolved(site, callee, 'library');
     return callModel(m, model, call);
   }
-  const isLogger = m.models.isLogger(path, library);
+  const isLogger =
+    m.models.isLogger(path, library) ||
+    (!m.models.isSurfacing(path) && m.models.isLogger(pathOfTerm(callee), library));
   // A span or a timer that wraps an operation does more than record.
   if (isLogger && !wrapsOperation(m, call)) return callLogger(m, callee, call);
 
@@ -58,7 +60,7 @@ function callTerm(m: Machine, callee: Term, call: Invocation): Outcome[] {
     : callUnknown(m, callee, call, library === undefined);
 }
 
-/** The names that spell a function that is passed as a value, as far as its term has them. */
+/** The names that spell a function that is passed as a value or called through an alias, as far as its term has them. */
 function pathOfTerm(term: Value | undefined): readonly string[] {
   if (term?.kind !== 'term') return [];
   if (term.op === 'typed') return pathOfTerm(term.args[0]);

@@ -1,28 +1,123 @@
-/**
- * The known limits of the analysis: where a change alters the findings, by program and change. A kind with + is newly reported, and one
- * with - is lost.
- */
-export const DIFFERENCES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-  'correct/collections/listeners-get-the-error.ts': {
-    rename: '+swallowed',
+interface Difference {
+  /** By change: a kind with + is newly reported, and one with - is lost. */
+  readonly changes: Readonly<Record<string, string>>;
+  readonly cause: string;
+}
+
+/** The known limits of the analysis: the programs whose findings a change alters. */
+export const DIFFERENCES: Readonly<Record<string, Difference>> = {
+  'correct/disposal/confluent-state.ts': {
+    changes: { 'for-of-to-index': '+abort-loop' },
+    cause:
+      'An indexed loop is not known to visit each element once, so the one undo function seems to run twice.',
+  },
+  'correct/error-tests/check-for-consumer-error.ts': {
+    changes: { 'try-to-chain': '+dead-test' },
+    cause:
+      'Outside of a `try` block, the call that makes the input is not taken to throw, so only errors of the producer reach the test.',
+  },
+  'correct/libraries/crop-yields-async-retry-bail-kafkajs.ts': {
+    changes: { 'normalise-error': '+left-open' },
+    cause: 'The promise of async-retry is taken to reject although a later attempt has opened a transaction.',
+  },
+  'correct/libraries/observables.mjs': {
+    changes: { 'log-and-rethrow': '+left-open' },
+    cause: 'Inside of a `try` block, a call that is not awaited is taken to throw.',
+  },
+  'correct/promises/util-callbackify-promise-with-resolvers-abortsig.ts': {
+    changes: { 'log-and-rethrow': '+left-open' },
+    cause: 'Inside of a `try` block, a call that is not awaited is taken to throw.',
   },
   'correct/unknown-code/hooks.ts': {
-    'move-helpers': '+swallowed',
+    changes: { 'move-helpers': '+swallowed' },
+    cause: 'The move exports the base object, whose own hook does swallow the error.',
   },
-  'incorrect/no-transactional-send-retry/mail-merge.ts': {
-    'move-helpers': '+swallowed',
+  'incorrect/no-concurrent-transactions/sail-loft.js': {
+    changes: { 'move-variables': '-concurrent -defunct-reuse' },
+    cause: 'An import that leads to no client is not resolved, so the router is not known to be one.',
+  },
+  'incorrect/no-concurrent-transactions/two-consumers-one-producer.js': {
+    changes: { 'move-helpers': '-concurrent' },
+    cause: 'The file that starts both consumers does not enter the handlers of another file.',
+  },
+  'incorrect/no-dead-error-check/seat-upgrades.service.ts': {
+    changes: { 'move-variables': '-dead-test', 'move-helpers': '-dead-test' },
+    cause: 'An imported set is not resolved for a call of `has`.',
+  },
+  'incorrect/no-floating-transaction-call/photo-tagger.ts': {
+    changes: { 'if-to-switch': '-floating' },
+    cause: 'A `switch` without a default on an unknown value is taken to match one of its cases.',
+  },
+  'incorrect/no-futile-retry/marble-runs.js': {
+    changes: { 'move-helpers': '-futile-retry' },
+    cause: 'A function that only initialises a producer does not make its importer pass the gate.',
+  },
+  'incorrect/no-unguarded-abort/cargo-seals.ts': {
+    changes: { rename: '-unguarded-abort' },
+    cause: 'A function that calls the client under a computed name is found only by the name `producer`.',
   },
   'incorrect/no-unguarded-abort/ski-lifts.js': {
-    'move-helpers': '-unguarded-abort',
-  },
-  'incorrect/require-application-recoverable-path/notification-dispatch.js': {
-    'name-receiver': '-swallowed',
+    changes: { 'move-helpers': '-unguarded-abort' },
+    cause:
+      'Methods that are assigned to the prototype of an imported constructor are not entered on an instance.',
   },
   'incorrect/require-application-recoverable-path/waste-pickups.js': {
-    'move-helpers': '-swallowed',
+    changes: { 'move-helpers': '-swallowed' },
+    cause:
+      'Methods that are assigned to the prototype of an imported constructor are not entered on an instance.',
+  },
+  'incorrect/require-next-offset/clickstream-sessions.ts': {
+    changes: { 'for-of-to-index': '-raw-offset' },
+    cause: 'An element that is read by its index from a copied list is not known to be a consumed record.',
+  },
+  'incorrect/require-next-offset/kiln-firings.ts': {
+    changes: { 'for-of-to-index': '-raw-offset' },
+    cause: 'An element that is read by its index from a copied list is not known to be a consumed record.',
+  },
+  'incorrect/require-next-offset/shipment-projector.js': {
+    changes: { 'name-argument': '-swallowed' },
+    cause: 'An unknown call that is no argument of a logger may be the recovery.',
+  },
+  'incorrect/require-next-offset/survey-answers.mjs': {
+    changes: { 'for-of-to-index': '-raw-offset' },
+    cause: 'An element that is read by its index from a copied list is not known to be a consumed record.',
+  },
+  'incorrect/require-transaction-end/airline-seats.js': {
+    changes: { 'move-variables': '-left-open', 'move-helpers': '-left-open' },
+    cause: 'The move exports the producer, so other code may end the transaction.',
+  },
+  'incorrect/require-transaction-end/parcel-lockers.ts': {
+    changes: { 'move-variables': '-left-open', 'move-helpers': '-left-open' },
+    cause: 'The move exports the producer, so other code may end the transaction.',
   },
   'incorrect/require-transaction-end/water-meters.ts': {
-    'move-variables': '-left-open',
-    'move-helpers': '-left-open',
+    changes: { 'move-variables': '-left-open', 'move-helpers': '-left-open' },
+    cause: 'The move exports the producer, so other code may end the transaction.',
+  },
+  'incorrect/valid-transaction-call/coat-check.controller.ts': {
+    changes: { 'name-promise': '+outside -invalid-call', 'assert-non-null': '+outside -invalid-call' },
+    cause:
+      'A discarded handle is recognised only in an awaited call that is a statement. Its consequences are reported instead.',
+  },
+  'incorrect/valid-transaction-call/tailor-orders.ts': {
+    changes: {
+      'name-promise': '+left-open +outside -invalid-call',
+      'assert-non-null': '+left-open +outside -invalid-call',
+    },
+    cause:
+      'A discarded handle is recognised only in an awaited call that is a statement. Its consequences are reported instead.',
+  },
+  'incorrect/valid-transaction-call/tree-inventory.js': {
+    changes: { 'extract-handler': '+invalid-call' },
+    cause:
+      'The path ends at the wrong begin. The extracted handler is entered by itself, and shows a second real mistake.',
+  },
+  'known-misses/regatta-results.js': {
+    changes: { 'method-to-field': '+swallowed' },
+    cause: 'The field is entered by itself, where the known miss shows as a swallowed error.',
+  },
+  'known-misses/sensor-fusion.ts': {
+    changes: { 'log-and-rethrow': '+left-open' },
+    cause: 'Inside of a `try` block, a call that is not awaited is taken to throw.',
   },
 };

@@ -128,9 +128,15 @@ async function alwaysFalseOf(use: ClientInUse): Promise<readonly string[]> {
 }
 
 /** The fakes have no sequence numbers and follow KIP-1050 on refused aborts; tests/broker checks these flags on the real clients. */
-const NOT_FAKED = ['reusableAfterFailedSend', 'parallelSends', 'secondAbortCuresRefusedAbort'] as const;
+const NOT_FAKED = [
+  'reusableAfterFailedSend',
+  'parallelSends',
+  'secondAbortCuresRefusedAbort',
+  // The generated programs always connect first.
+  'needsConnect',
+] as const;
 
-type FakedFlag = Exclude<keyof Behaviour, 'needsConnect' | (typeof NOT_FAKED)[number]>;
+type FakedFlag = Exclude<keyof Behaviour, (typeof NOT_FAKED)[number]>;
 
 /** A commit error after which the transaction is not committed. kafkajs gets no abortable one. */
 const refusedCommit = (use: ClientInUse): Fault =>
