@@ -38,6 +38,8 @@ async function publish(number: number): Promise<void> {
   const keyed = ['a', 'b', 'c', 'd', 'e', 'f'].map((key) => ({ key, value: `${name} ${number} ${key}` }));
   const keyless = [1, 2, 3, 4].map((index) => ({ value: `${name} ${number} ${index}` }));
   const sends = number % 2 === 0 ? [keyed, keyless] : [[...keyless, ...keyed]];
+  // Read first: Confluent's client changes the messages that it gets.
+  const values = sends.flat().map(({ value }) => value);
   const own = new Error('The work fails');
   let outcome: Call['outcome'] = 'committed';
   try {
@@ -49,7 +51,7 @@ async function publish(number: number): Promise<void> {
     if (error !== own && (error as Error).name !== 'TransactionError') throw error;
     outcome = error === own ? 'thrown' : (error as Call).outcome;
   }
-  console.log(JSON.stringify({ values: sends.flat().map(({ value }) => value), outcome } satisfies Call));
+  console.log(JSON.stringify({ values, outcome } satisfies Call));
 }
 
 process.stdin.resume();
