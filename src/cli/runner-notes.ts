@@ -2,7 +2,7 @@ import { runnerCommentIn } from '../modules/runner-comment.js';
 import type { Note } from './check/result.js';
 import type { SourceFile } from './source-file.js';
 
-/** Notes a runner that 0.3.0 has printed. */
+/** Notes a runner that 0.3.0 has printed. In JavaScript it imports no client, so it may not be analysed. */
 export function outdatedRunnerNotes({ name, text }: SourceFile): Note[] {
   const comment = runnerCommentIn(text);
   if (!comment || comment.version !== undefined) return [];

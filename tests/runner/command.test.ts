@@ -93,6 +93,13 @@ describe('kafka-transactions runner', () => {
     ]);
   });
 
+  it('is named in that note even if nothing in the copy is analysed', async () => {
+    const [head = ''] = runnerSource('rdkafka').replace(' 0.0.0-source', '').split('\n\n');
+    const { out } = await invoked(['check', '--format', 'json'], project({ 'old.js': head }));
+
+    expect(JSON.parse(out)).toMatchObject({ notes: [{ kind: 'outdated-runner', file: 'old.js' }] });
+  });
+
   it('has help', async () => {
     expect((await invoked(['runner', '--help'], '.')).out).toContain('--client NAME');
   });

@@ -4,6 +4,7 @@ import { analysisOf, skipReasonOf, usesTypes } from '../../analysis/index.js';
 import plugin from '../../index.js';
 import type { Configuration } from '../configuration.js';
 import type { Progress } from '../progress.js';
+import { outdatedRunnerNotes } from '../runner-notes.js';
 import { selectedFiles, type Selection } from '../selected-files.js';
 import {
   contextOf,
@@ -59,6 +60,7 @@ export async function checkFiles(
     else
       try {
         const reason = reasonNotToParse(file);
+        notes.push(...outdatedRunnerNotes(file));
         if (reason) count(file, reason);
         else relevant.push(file);
       } catch (error) {
