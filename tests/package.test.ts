@@ -75,6 +75,15 @@ describe('the built package', () => {
 });
 
 describe('an install from git', () => {
+  it('gives Yarn 1, which reads no lock file and cannot link two, one version of vite', () => {
+    const { devDependencies, resolutions } = require('./package.json') as Record<
+      'devDependencies' | 'resolutions',
+      { vite: string }
+    >;
+
+    expect(resolutions.vite).toBe(devDependencies.vite);
+  });
+
   it('runs no install script', () => {
     const { packages } = require('./package-lock.json') as {
       packages: Record<string, { hasInstallScript?: true; optional?: true }>;
