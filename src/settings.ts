@@ -1,4 +1,4 @@
-import type { ClientId, ModuleShape } from './clients/index.js';
+import type { ClientId, ClientModule, ModuleShape } from './clients/index.js';
 import { loadClients } from '#load-clients';
 import { ConfigurationError } from './configuration-error.js';
 import { CATEGORIES, type Category } from './taxonomy/categories.js';
@@ -76,11 +76,9 @@ export interface KafkaTransactionsSettings {
 }
 
 /** A module of the settings, checked. */
-export interface WrapperModule {
+export interface WrapperModule extends ClientModule {
   /** The key in the settings. */
   readonly key: string;
-  readonly client: ClientId;
-  readonly shape: ModuleShape;
   readonly exports: ReadonlyMap<string, ExportSetting>;
 }
 
@@ -95,17 +93,6 @@ export interface Settings {
   readonly crossFile: boolean;
   readonly testFiles: boolean;
 }
-
-export const NO_SETTINGS: Settings = {
-  modules: [],
-  errorClasses: new Map(),
-  errorCodes: new Map(),
-  surface: [],
-  log: [],
-  types: false,
-  crossFile: true,
-  testFiles: false,
-};
 
 const checked = new WeakMap<object, Settings>();
 
@@ -222,12 +209,7 @@ function moduleAt(at: string, key: string, value: unknown): WrapperModule {
 const isClientModule = (value: unknown): value is ClientModuleName =>
   (CLIENT_MODULES as readonly unknown[]).includes(value);
 
-interface ClientOf {
-  readonly client: ClientId;
-  readonly shape: ModuleShape;
-}
-
-function clientModule(name: ClientModuleName): ClientOf {
+function clientModule(name: ClientModuleName): ClientModule {
   const found = loadClients().moduleShapeOf(name);
   if (!found) throw new Error(`No client has the module ${name}.`);
   return found;
@@ -235,7 +217,7 @@ function clientModule(name: ClientModuleName): ClientOf {
 
 const MEMBER_KEYS = ['is', 'returns', 'resolves', 'passes'] as const;
 
-function exportAt(at: string, value: unknown, client: ClientOf): ExportSetting {
+function exportAt(at: string, value: unknown, client: ClientModule): ExportSetting {
   const key = onlyKeyAt(at, value, [...MEMBER_KEYS, 'type', 'class']);
   if (key !== 'class') return kindAt(at, key, value, client) as ExportSetting;
   const { members } = objectAt(`${at}.class`, (value as Record<string, unknown>)['class'], ['members']);
@@ -255,7 +237,7 @@ function onlyKeyAt(at: string, value: unknown, keys: readonly string[]): string 
   return key;
 }
 
-function kindAt(at: string, key: string, value: unknown, { client, shape }: ClientOf): unknown {
+function kindAt(at: string, key: string, value: unknown, { client, shape }: ClientModule): unknown {
   const kind = (value as Record<string, unknown>)[key];
   const kinds = VALUE_KINDS.filter((name) => typeOfKind(client, shape, name) !== undefined);
   if (typeof kind !== 'string' || typeOfKind(client, shape, kind) === undefined) {
@@ -293,3 +275,5 @@ function booleanAt(at: string, value: unknown): boolean | undefined {
   if (value !== undefined && typeof value !== 'boolean') fault(at, value, 'true or false');
   return value;
 }
+
+export const NO_SETTINGS: Settings = settingsOf({});

@@ -14,9 +14,7 @@ import type { Analysis } from './result.js';
 import { runInProject } from './contracts.js';
 import type { Environment } from './run-checks.js';
 import { newRecording, recordStops, type RecordedStop } from './stops.js';
-import { reportedFor } from './transactions.js';
-
-const locationKey = ({ file, start, end }: Location): string => `${file}:${start}-${end}`;
+import { locationKey, reportedFor } from './transactions.js';
 
 /** One stop for each place and reason, without those that another one accounts for. */
 function merged(recorded: readonly RecordedStop[], calleeAt: (site: Site) => string | undefined): Stop[] {

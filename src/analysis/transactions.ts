@@ -34,9 +34,7 @@ interface Group extends Omit<TracedTransaction<Finding>, 'calls'> {
   readonly withoutError: Coverage<Finding>[];
 }
 
-const LINE_BREAK = /[\n\r\u2028\u2029]/;
-
-const locationKey = ({ file, start, end }: Location): string => `${file}:${start}-${end}`;
+export const locationKey = ({ file, start, end }: Location): string => `${file}:${start}-${end}`;
 const siteKey = (site: Site): string => `${site.caller ? siteKey(site.caller) : ''} ${locationKey(site.at)}`;
 
 const nodesUnder = (node: TraceNode): TraceNode[] => [node, ...node.children.flatMap(nodesUnder)];
@@ -115,11 +113,8 @@ class Transactions {
   }
 
   readonly #positionOf = (site: Site): Position => {
-    const { file, start, line } = userSite(site).at;
-    const text = this.#textOf(file);
-    let column = 1;
-    while (column <= start && !LINE_BREAK.test(text[start - column] ?? '\n')) column++;
-    return file === this.linted.file ? { line, column } : { file, line, column };
+    const { file, line, column } = userSite(site).at;
+    return { ...(file !== this.linted.file && { file }), line, column: column + 1 };
   };
 
   /** A helper in another file begins a transaction of its own for each call in the analysed file. */

@@ -1,7 +1,7 @@
 import type { Operation, RowId } from '../taxonomy/index.js';
 import { OPERATIONS } from '../taxonomy/index.js';
-import { profileOf } from './index.js';
-import type { CallStyle, ClientId, ErrorLayer } from './profile.js';
+import { variantsInAnyStyle } from './index.js';
+import type { ClientId, ErrorLayer } from './profile.js';
 
 /** One form in which an error reaches a program: the error itself, its causes, and the errors inside of it. */
 export interface Appearance {
@@ -17,8 +17,6 @@ export interface Appearances {
   readonly forms: readonly Appearance[];
 }
 
-const STYLES: readonly CallStyle[] = ['promise', 'callback', 'sync'];
-
 /**
  * How a row's error reaches a program after each operation of a client. Source: the client's profile.
  *
@@ -30,12 +28,10 @@ export function appearancesOf(row: RowId, client: ClientId): readonly Appearance
   const groups = new Map<string, { operations: Operation[]; forms: readonly Appearance[] }>();
   for (const operation of OPERATIONS) {
     const forms = new Map<string, Appearance>();
-    for (const style of STYLES) {
-      for (const variant of profileOf(client).variantsOf(operation, style)) {
-        if (variant.row !== row) continue;
-        const { layers, inner = [] } = variant;
-        forms.set(JSON.stringify([layers, inner]), { layers, inner });
-      }
+    for (const variant of variantsInAnyStyle(client, operation)) {
+      if (variant.row !== row) continue;
+      const { layers, inner = [] } = variant;
+      forms.set(JSON.stringify([layers, inner]), { layers, inner });
     }
     if (forms.size === 0) continue;
     const key = [...forms.keys()].sort().join();

@@ -6,7 +6,7 @@ import {
   rowsUnder,
   type RowId,
 } from '../taxonomy/index.js';
-import { profiles, spellingsOf } from './index.js';
+import { constantsOf, profiles, spellingsOf } from './index.js';
 import type { ClientId } from './profile.js';
 
 /** A row that an error name or code refers to. */
@@ -18,18 +18,6 @@ export interface Called {
 }
 
 const sameName = (a: string, b: string): boolean => a.toLowerCase() === b.toLowerCase();
-
-/** The named constants of a client and their values (`ERR__TIMED_OUT` is -185). */
-function constantsOf(client: ClientId): ReadonlyMap<string, string | number> {
-  const types = Object.values(profiles.find((p) => p.id === client)?.types ?? {});
-  return new Map(
-    types.flatMap(({ members }) =>
-      Object.values(members).flatMap((member) =>
-        member.is === 'codes' ? Object.entries(member.values) : [],
-      ),
-    ),
-  );
-}
 
 const FIELDS = {
   classes: 'class',
@@ -63,7 +51,7 @@ export function rowsCalled(text: string): readonly Called[] {
   const coded = number === undefined ? undefined : rowByProtocolCode(number);
   if (coded) found.push({ row: coded.id, as: 'protocol code', field: undefined });
   for (const { id: client } of profiles) {
-    const constant = [...constantsOf(client)].find(([name]) => sameName(name, asked))?.[1];
+    const constant = constantsOf(client).find(([name]) => sameName(name, asked))?.[1];
     for (const { id: row } of rows) {
       const spellings = spellingsOf(row, client);
       for (const key of ['classes', 'names', 'types', 'codes', 'apiIds'] as const) {
@@ -97,7 +85,7 @@ export function knownNames(): readonly string[] {
     }
   }
   for (const { id } of profiles)
-    for (const name of constantsOf(id).keys()) if (rowsCalled(name).length > 0) names.add(name);
+    for (const [name] of constantsOf(id)) if (rowsCalled(name).length > 0) names.add(name);
   // A number is close to other numbers by chance.
   return [...names].filter((name) => !/^-?\d+$/.test(name));
 }

@@ -4,6 +4,8 @@ import { TOPIC_OFFSETS, objectOf } from './argument-shapes.js';
 import { LIBRDKAFKA_CODES } from './codes/librdkafka.js';
 import { ANY_ERROR, chainsOf, UNKNOWN_VARIANT, withoutDoubles } from './error-shapes.js';
 import { withForks } from './forks.js';
+import { KAFKAJS_TYPES } from './kafkajs.js';
+import { errorClassesOf, other, promise, sync } from './members.js';
 import type {
   ApiType,
   ArgumentShape,
@@ -11,7 +13,6 @@ import type {
   ErrorLayer,
   ErrorVariant,
   Member,
-  MethodMember,
   TypeExports,
 } from './profile.js';
 import { librdkafkaVariants, rdkafka, RDKAFKA_TYPE_EXPORTS, saysFatal } from './rdkafka.js';
@@ -137,15 +138,6 @@ const VARIANTS: Readonly<Record<Operation, () => readonly ErrorVariant[]>> = {
 
 const variantsOfOperation = onceByKey((operation: Operation) => withoutDoubles(VARIANTS[operation]()));
 
-const promise = (operation?: Operation, returns?: string): MethodMember => ({
-  is: 'method',
-  style: 'promise',
-  ...(operation && { operation }),
-  ...(returns && { returns }),
-});
-const sync: MethodMember = { is: 'method', style: 'sync' };
-const other = { is: 'value', type: 'other' } as const;
-
 /** A member of another profile, with its type names qualified. */
 function foreign(member: Member): Member {
   const abroad = (name: string) => (name === 'this' ? name : `rdkafka:${name}`);
@@ -156,16 +148,10 @@ function foreign(member: Member): Member {
       return { ...member, type: abroad(member.type) };
     case 'class':
       return { ...member, constructs: abroad(member.constructs) };
-    case 'error-class':
-    case 'codes':
-    case 'error-predicate':
+    default:
       return member;
   }
 }
-
-const ERROR_CLASSES: Readonly<Record<string, Member>> = Object.fromEntries(
-  Object.keys(SUPERS).map((name) => [name, { is: 'error-class', name }]),
-);
 
 const OFFSETS: ArgumentShape = {
   is: 'object',
@@ -198,7 +184,7 @@ const TYPES = {
     kind: 'namespace',
     members: {
       Kafka: { is: 'class', constructs: 'kafka' },
-      ...ERROR_CLASSES,
+      ...errorClassesOf(SUPERS),
       ErrorCodes: { is: 'codes', values: LIBRDKAFKA_CODES },
       isKafkaJSError: { is: 'error-predicate', classes: ['KafkaJSError'] },
       isRebalancing: sync,
@@ -267,10 +253,7 @@ const TYPES = {
     },
   },
   // types/kafkajs.d.ts, EachBatchPayload
-  batchPayload: {
-    kind: 'other',
-    members: { commitOffsetsIfNecessary: { ...promise(), role: 'consumer-commit' } },
-  },
+  batchPayload: KAFKAJS_TYPES.batchPayload,
   other: { kind: 'other', members: {} },
 } as const satisfies Readonly<Record<string, ApiType>>;
 
@@ -325,7 +308,6 @@ export const confluent: ClientProfile = {
     needsConnect: 'begin',
     // types/kafkajs.d.ts, MessageSetEntry
     offsets: 'string',
-    retriableFlag: undefined,
     // lib/kafkajs/_common.js, createKafkaJsErrorFromLibRdKafkaError
     alwaysFalse: ['retriable', 'fatal', 'abortable'],
   },

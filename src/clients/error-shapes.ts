@@ -23,10 +23,5 @@ export const TYPE_ERROR: ErrorLayer = { classes: ['TypeError', 'Error'], fields:
 
 /** Keeps one of several variants that a program cannot tell apart and that belong to the same row. */
 export function withoutDoubles(variants: readonly ErrorVariant[]): readonly ErrorVariant[] {
-  const seen = new Map<string, ErrorVariant>();
-  for (const variant of variants) {
-    const key = JSON.stringify(variant);
-    if (!seen.has(key)) seen.set(key, variant);
-  }
-  return [...seen.values()];
+  return [...new Map(variants.map((variant) => [JSON.stringify(variant), variant])).values()];
 }

@@ -9,6 +9,7 @@ import type {
   CallStyle,
   ClientId,
   ClientProfile,
+  ErrorLayer,
   ErrorVariant,
   ModuleShape,
   TypeName,
@@ -67,7 +68,20 @@ export function typeOf(client: ClientId, name: TypeName): ApiType {
   return profileOf(resolved.client).types[resolved.name] ?? NOTHING_KNOWN;
 }
 
-const isTransactional = ({ kind }: ApiType): boolean => kind === 'producer' || kind === 'transaction';
+/** The members of all of a client's types, each with the kind of its type. */
+export const membersOf = onceByKey((client: ClientId) =>
+  Object.values(profileOf(client).types).flatMap(({ kind, members }) =>
+    Object.entries(members).map(([name, member]) => ({ kind, name, member })),
+  ),
+);
+
+export const ALL_MEMBERS = profiles.flatMap(({ id }) => membersOf(id));
+
+/** The named constants of a client and their values (`ERR__TIMED_OUT` is -185). */
+export const constantsOf = (client: ClientId): readonly (readonly [string, string | number])[] =>
+  membersOf(client).flatMap(({ member }) => (member.is === 'codes' ? Object.entries(member.values) : []));
+
+const isTransactional = (kind: ApiType['kind']) => kind === 'producer' || kind === 'transaction';
 
 /** Operation names of database libraries (Knex, Sequelize, TypeORM, MongoDB) that no Kafka client uses. */
 const OF_DATABASES: ReadonlyMap<string, Operation> = new Map([
@@ -82,13 +96,10 @@ const OF_DATABASES: ReadonlyMap<string, Operation> = new Map([
  */
 export function foreignOperationOf(client: ClientId, type: TypeName, method: string): Operation | undefined {
   const own = typeOf(client, type);
-  if (!isTransactional(own) || own.members[method]?.is === 'method') return undefined;
-  for (const profile of profiles) {
-    for (const other of Object.values(profile.types)) {
-      const found = isTransactional(other) ? other.members[method] : undefined;
-      if (found?.is === 'method' && found.operation !== undefined) return found.operation;
-    }
-  }
+  if (!isTransactional(own.kind) || own.members[method]?.is === 'method') return undefined;
+  for (const { kind, name, member } of ALL_MEMBERS)
+    if (name === method && isTransactional(kind) && member.is === 'method' && member.operation)
+      return member.operation;
   const [, meant] = Object.entries(own.members).find(([name]) => slipsOf(name).includes(method)) ?? [];
   return meant?.is === 'method' ? meant.operation : OF_DATABASES.get(method);
 }
@@ -106,11 +117,9 @@ export function methodsOf(
   client: ClientId,
   operation: Operation,
 ): readonly { readonly on: 'producer' | 'transaction'; readonly name: string }[] {
-  return Object.values(profileOf(client).types).flatMap(({ kind, members }) =>
-    kind === 'producer' || kind === 'transaction'
-      ? Object.entries(members).flatMap(([name, member]) =>
-          member.is === 'method' && member.operation === operation ? [{ on: kind, name }] : [],
-        )
+  return membersOf(client).flatMap(({ kind, name, member }) =>
+    isTransactional(kind) && member.is === 'method' && member.operation === operation
+      ? { on: kind, name }
       : [],
   );
 }
@@ -130,21 +139,19 @@ export interface Spellings {
 
 const STYLES: readonly CallStyle[] = ['promise', 'callback', 'sync'];
 
-function everyVariant(client: ClientId): readonly ErrorVariant[] {
-  const profile = profileOf(client);
-  return [
-    ...OPERATIONS.flatMap((operation) => STYLES.flatMap((style) => profile.variantsOf(operation, style))),
-    ...(profile.consumerVariants ?? []),
-  ];
-}
+/** The errors of an operation, in whatever style it is called. */
+export const variantsInAnyStyle = (client: ClientId, operation: Operation): readonly ErrorVariant[] =>
+  STYLES.flatMap((style) => profileOf(client).variantsOf(operation, style));
 
-const variantsByRow = onceByKey((client: ClientId): ReadonlyMap<ErrorVariant['row'], ErrorVariant[]> => {
-  const byRow = new Map<ErrorVariant['row'], ErrorVariant[]>();
-  for (const variant of everyVariant(client)) {
-    byRow.set(variant.row, [...(byRow.get(variant.row) ?? []), variant]);
-  }
-  return byRow;
-});
+const everyVariant = onceByKey((client: ClientId): readonly ErrorVariant[] => [
+  ...OPERATIONS.flatMap((operation) => variantsInAnyStyle(client, operation)),
+  ...(profileOf(client).consumerVariants ?? []),
+]);
+
+const layersOf = ({ layers, inner = [] }: ErrorVariant): readonly ErrorLayer[] => [...layers, ...inner];
+
+const layersOfRow = (row: RowId, client: ClientId): readonly ErrorLayer[] =>
+  everyVariant(client).flatMap((variant) => (variant.row === row ? layersOf(variant) : []));
 
 /**
  * How a row shows up in a client. Source: the profile's variants, so that a spelling that is not among them never occurs
@@ -155,10 +162,7 @@ export const spellingsOf = (row: RowId, client: ClientId): Spellings => spelling
 const spellingsByClient = onceByKey((client: ClientId) => onceByKey((row: RowId) => spelled(row, client)));
 
 function spelled(row: RowId, client: ClientId): Spellings {
-  const layers = (variantsByRow(client).get(row) ?? []).flatMap((variant) => [
-    ...variant.layers,
-    ...(variant.inner ?? []),
-  ]);
+  const layers = layersOfRow(row, client);
   const valuesOf = (field: string) => [
     ...new Set(layers.map(({ fields }) => fields[field]).filter((value) => value !== undefined)),
   ];
@@ -179,25 +183,17 @@ export function rowsSpelled(
   field: string,
   value: string | number | boolean,
 ): readonly RowId[] {
-  return [...variantsByRow(client)]
-    .filter(([, variants]) =>
-      variants.some((variant) =>
-        [...variant.layers, ...(variant.inner ?? [])].some(({ fields }) => fields[field] === value),
-      ),
-    )
-    .map(([row]) => row)
-    .filter(isRowId);
+  const rows = [...new Set(everyVariant(client).map(({ row }) => row))].filter(isRowId);
+  return rows.filter((row) => layersOfRow(row, client).some(({ fields }) => fields[field] === value));
 }
 
 /** Is there no error of the client that has that value in that field? */
 export function neverOccurs(client: ClientId, field: string, value: string | number | boolean): boolean {
-  return ![...variantsByRow(client).values()]
-    .flat()
-    .some(
-      (variant) =>
-        variant.open?.includes(field) === true ||
-        [...variant.layers, ...(variant.inner ?? [])].some(({ fields }) => fields[field] === value),
-    );
+  return !everyVariant(client).some(
+    (variant) =>
+      variant.open?.includes(field) === true ||
+      layersOf(variant).some(({ fields }) => fields[field] === value),
+  );
 }
 
 /** The boolean fields of a client's errors. */

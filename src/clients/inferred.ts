@@ -4,10 +4,10 @@ import { rowsRaisedBy, supersOf, type Operation, type RowId } from '../taxonomy/
 import { confluent } from './confluent.js';
 import { UNKNOWN_VARIANT } from './error-shapes.js';
 import { kafkajs } from './kafkajs.js';
+import { promise } from './members.js';
 import type { ClientProfile, ErrorLayer, ErrorVariant, MethodMember } from './profile.js';
 
-const method = (operation: Operation): MethodMember => ({ is: 'method', style: 'promise', operation });
-const send: MethodMember = { ...method('send'), membership: 'join' };
+const send: MethodMember = { ...promise('send'), membership: 'join' };
 
 /** Nothing is known of such a producer's package or settings. */
 const UNPACKAGED = {
@@ -52,14 +52,14 @@ const kip1050: ClientProfile = {
     producer: {
       kind: 'producer',
       members: {
-        initTransactions: method('init'),
-        beginTransaction: method('begin'),
+        initTransactions: promise('init'),
+        beginTransaction: promise('begin'),
         send,
-        sendOffsetsToTransaction: method('sendOffsets'),
-        commitTransaction: method('commit'),
-        abortTransaction: method('abort'),
-        close: method('close'),
-        disconnect: method('close'),
+        sendOffsetsToTransaction: promise('sendOffsets'),
+        commitTransaction: promise('commit'),
+        abortTransaction: promise('abort'),
+        close: promise('close'),
+        disconnect: promise('close'),
       },
     },
   },
@@ -83,16 +83,16 @@ const kafkajsLike: ClientProfile = {
   types: {
     producer: {
       kind: 'producer',
-      members: { transaction: { ...method('begin'), returns: 'transaction' }, disconnect: method('close') },
+      members: { transaction: { ...promise('begin'), returns: 'transaction' }, disconnect: promise('close') },
     },
     transaction: {
       kind: 'transaction',
       members: {
         send,
         sendBatch: send,
-        sendOffsets: method('sendOffsets'),
-        commit: method('commit'),
-        abort: method('abort'),
+        sendOffsets: promise('sendOffsets'),
+        commit: promise('commit'),
+        abort: promise('abort'),
         isActive: { is: 'method', style: 'sync', role: 'is-active' },
       },
     },

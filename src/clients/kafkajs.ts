@@ -4,6 +4,7 @@ import { TOPIC_OFFSETS, objectOf } from './argument-shapes.js';
 import { KAFKAJS_ERRORS, UNKNOWN_CODE } from './codes/kafkajs.js';
 import { chainsOf, TYPE_ERROR, UNKNOWN_VARIANT, withoutDoubles } from './error-shapes.js';
 import { withForks } from './forks.js';
+import { errorClassesOf, other, promise, sync } from './members.js';
 import { NEST_MODULES, NEST_TYPES } from './nestjs.js';
 import type {
   ApiType,
@@ -11,8 +12,6 @@ import type {
   ClientProfile,
   ErrorLayer,
   ErrorVariant,
-  Member,
-  MethodMember,
   ModuleShape,
 } from './profile.js';
 
@@ -72,24 +71,16 @@ function errorOf(name: KafkaJSClass, retriable: boolean, more: ErrorLayer['field
   return { classes: CHAINS[name] ?? [name], fields: { name, retriable, ...more } };
 }
 
-function protocolError({
-  code,
-  type,
-  retriable,
-}: {
-  code: number;
-  type: string;
-  retriable: boolean;
-}): ErrorLayer {
+function protocolError(code: number, { type, retriable }: (typeof KAFKAJS_ERRORS)[number]): ErrorLayer {
   return errorOf('KafkaJSProtocolError', retriable, { type, code });
 }
 
 /** src/retry/index.js: wraps a retriable error once the retries are used up. */
 const SPENT = errorOf('KafkaJSNumberOfRetriesExceeded', false);
 /** src/retry/index.js: wraps a non-retriable error that is thrown inside the retrier without `bail`. */
-const WRAPPED = errorOf('KafkaJSNonRetriableError', false);
+const NON_RETRIABLE = errorOf('KafkaJSNonRetriableError', false);
 
-const UNKNOWN_CODE_ERROR = protocolError(UNKNOWN_CODE);
+const UNKNOWN_CODE_ERROR = protocolError(UNKNOWN_CODE.code, UNKNOWN_CODE);
 
 /** Codes of Node.js connection errors (`net`, `dns`, `tls`), which kafkajs passes on as `code`. */
 const CONNECTION_CODES = [
@@ -169,7 +160,7 @@ function originalsOf(row: Row): readonly ErrorLayer[] {
   const code = rowOf(DOWNGRADED_TO[row.id] ?? row.id).protocolCode;
   if (code === null) return own;
   const known = KAFKAJS_ERRORS[code];
-  return [known ? protocolError({ ...known, code }) : UNKNOWN_CODE_ERROR, ...own];
+  return [known ? protocolError(code, known) : UNKNOWN_CODE_ERROR, ...own];
 }
 
 function variant(row: ErrorVariant['row'], ...layers: readonly [ErrorLayer, ...ErrorLayer[]]): ErrorVariant {
@@ -193,10 +184,10 @@ function fromSend(row: Row, error: ErrorLayer): readonly ErrorVariant[] {
   if (error === TYPE_ERROR) return [variant(row.id, error)];
   if (error.fields['retriable'] === true) {
     const spent = variant(row.id, SPENT, error);
-    return SPENT_BY_METADATA.includes(row.id) ? [spent, variant(row.id, WRAPPED, error)] : [spent];
+    return SPENT_BY_METADATA.includes(row.id) ? [spent, variant(row.id, NON_RETRIABLE, error)] : [spent];
   }
   // Wrapped when the cluster has disconnected meanwhile, or when the metadata refresh raised it.
-  return [variant(row.id, error), variant(row.id, WRAPPED, error)];
+  return [variant(row.id, error), variant(row.id, NON_RETRIABLE, error)];
 }
 
 /** src/cluster/index.js, findGroupCoordinator: it retries only these errors; the others propagate unwrapped. */
@@ -261,8 +252,6 @@ function isPossible(operation: Operation, row: Row, error: ErrorLayer): boolean 
   return true;
 }
 
-const NON_RETRIABLE = errorOf('KafkaJSNonRetriableError', false);
-
 /** State errors of the client itself. Source: src/producer/index.js, src/producer/eosManager. */
 const LOCAL: Partial<Record<Operation, readonly ErrorVariant[]>> = {
   // src/producer/index.js: an idempotent producer without retries
@@ -291,7 +280,7 @@ function unknownsOf(operation: Operation): readonly ErrorVariant[] {
   if (operation === 'create' || operation === 'close') return [UNKNOWN_VARIANT];
   const alone = variant('unknown', UNKNOWN_CODE_ERROR);
   return operation === 'send'
-    ? [UNKNOWN_VARIANT, alone, variant('unknown', WRAPPED, UNKNOWN_CODE_ERROR)]
+    ? [UNKNOWN_VARIANT, alone, variant('unknown', NON_RETRIABLE, UNKNOWN_CODE_ERROR)]
     : [UNKNOWN_VARIANT, alone];
 }
 
@@ -307,27 +296,12 @@ const variantsOfOperation = onceByKey((operation: Operation): readonly ErrorVari
   ]),
 );
 
-const promise = (operation?: Operation, returns?: string): MethodMember => ({
-  is: 'method',
-  style: 'promise',
-  ...(operation && { operation }),
-  ...(returns && { returns }),
-});
-const sync: MethodMember = { is: 'method', style: 'sync' };
-const other = { is: 'value', type: 'other' } as const;
-
-const ERROR_CLASSES: Readonly<Record<string, Member>> = Object.fromEntries(
-  Object.keys(SUPERS).map((name) => [name, { is: 'error-class', name }]),
-);
-
 const OFFSETS: ArgumentShape = {
   is: 'object',
   fields: { consumerGroupId: { is: 'any' }, topics: TOPIC_OFFSETS },
 };
 
-const OTHER: ApiType = { kind: 'other', members: {} };
-
-const TYPES = {
+export const KAFKAJS_TYPES = {
   namespace: {
     kind: 'namespace',
     members: {
@@ -344,7 +318,7 @@ const TYPES = {
       AclPermissionTypes: other,
       ResourcePatternTypes: other,
       ConfigSource: other,
-      ...ERROR_CLASSES,
+      ...errorClassesOf(SUPERS),
     },
   },
   // src/index.js
@@ -412,7 +386,7 @@ const TYPES = {
     kind: 'other',
     members: { commitOffsetsIfNecessary: { ...promise(), role: 'consumer-commit' } },
   },
-  other: OTHER,
+  other: { kind: 'other', members: {} },
 } as const satisfies Readonly<Record<string, ApiType>>;
 
 /** Exported by types/index.d.ts; error classes stand for instances of them. */
@@ -439,7 +413,7 @@ export const kafkajs: ClientProfile = {
     'kafkajs/types/index': MODULE,
     ...NEST_MODULES,
   }),
-  types: { ...TYPES, ...NEST_TYPES },
+  types: { ...KAFKAJS_TYPES, ...NEST_TYPES },
   errorClasses: CHAINS,
   behaviour: {
     operationsOn: 'handle',
@@ -463,8 +437,6 @@ export const kafkajs: ClientProfile = {
     parallelSends: 'unsafe',
     // types/index.d.ts, MessageSetEntry
     offsets: 'string',
-    // src/producer/eosManager: a commit or abort cannot be repeated.
-    retriableFlag: undefined,
     alwaysFalse: [],
   },
   transactional: {

@@ -64,3 +64,5 @@ export const READ_AS: Partial<Record<RowId, LibrdkafkaConstant>> = {
   InvalidProducerEpochException: 'ERR__FENCED',
   ProducerFencedException: 'ERR__FENCED',
 };
+
+export const canBeFatal = (row: RowId): boolean => Object.values(HANDLINGS[row] ?? {}).includes('fatal');

@@ -1,12 +1,10 @@
-import type { ApiType, MethodMember, ModuleShape, TypeExports } from './profile.js';
+import { promise, sync } from './members.js';
+import type { ApiType, ModuleShape, TypeExports } from './profile.js';
 
 /*
  * NestJS wraps kafkajs: its modules are modules of the kafkajs profile, and the types below name that profile's.
  * Sources: paths in @nestjs/microservices 12.1.1.
  */
-
-const promise: MethodMember = { is: 'method', style: 'promise' };
-const sync: MethodMember = { is: 'method', style: 'sync' };
 
 /** client/client-kafka.js. Closing it closes its producer. */
 const CLIENT = {
@@ -14,11 +12,11 @@ const CLIENT = {
   members: {
     producer: { is: 'value', type: 'producer', optional: true },
     consumer: { is: 'value', type: 'consumer', optional: true },
-    connect: { ...promise, returns: 'producer' },
-    close: { ...promise, operation: 'close' },
-    createClient: { ...promise, returns: 'kafka' },
+    connect: { ...promise(), returns: 'producer' },
+    close: { ...promise(), operation: 'close' },
+    createClient: { ...promise(), returns: 'kafka' },
     unwrap: { ...sync, returns: 'kafka' },
-    commitOffsets: { ...promise, role: 'consumer-commit' },
+    commitOffsets: { ...promise(), role: 'consumer-commit' },
     subscribeToResponseOf: sync,
     // client/client-kafka.js, dispatchEvent: sends through its producer at once.
     emit: { ...sync, role: 'outside-send' },
@@ -38,7 +36,6 @@ export const NEST_TYPES = {
         is: 'class',
         constructs: 'nestClient',
         producerSettings: ['options', 'producer'],
-        isDecorator: true,
       },
       ServerKafka: { is: 'class', constructs: 'nestServer' },
       KafkaContext: { is: 'class', constructs: 'nestContext' },
@@ -48,7 +45,7 @@ export const NEST_TYPES = {
   // server/server-kafka.js: unwrap gives [client, consumer, producer].
   nestServer: {
     kind: 'context',
-    members: { unwrap: { ...sync, returns: 'nestServerParts' }, close: promise },
+    members: { unwrap: { ...sync, returns: 'nestServerParts' }, close: promise() },
   },
   nestServerParts: {
     kind: 'context',

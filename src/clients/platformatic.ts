@@ -3,6 +3,7 @@ import { rowsRaisedBy, type Operation, type Row, type RowId } from '../taxonomy/
 import { objectOf } from './argument-shapes.js';
 import { PLATFORMATIC_ERRORS } from './codes/platformatic.js';
 import { chainsOf, TYPE_ERROR, UNKNOWN_VARIANT, withoutDoubles } from './error-shapes.js';
+import { either, other, sync } from './members.js';
 import type {
   ApiType,
   ArgumentShape,
@@ -11,7 +12,6 @@ import type {
   ErrorLayer,
   ErrorPredicateMember,
   ErrorVariant,
-  MethodMember,
 } from './profile.js';
 
 /* Sources: paths in @platformatic/kafka 1.35.0; 2.15.0 has the same protocol table and classes. */
@@ -39,26 +39,15 @@ type PlatformaticClass = Exclude<keyof typeof SUPERS, 'AggregateError'>;
 
 const CHAINS = chainsOf(SUPERS);
 
-/** `static code` of each class; GenericError has none. Source: dist/errors.js. */
-const STATIC_CODES: Readonly<Record<Exclude<PlatformaticClass, 'GenericError'>, string>> = {
-  MultipleErrors: 'PLT_KFK_MULTIPLE',
-  ResponseError: 'PLT_KFK_RESPONSE',
-  AuthenticationError: 'PLT_KFK_AUTHENTICATION',
-  NetworkError: 'PLT_KFK_NETWORK',
-  ProtocolError: 'PLT_KFK_PROTOCOL',
-  TimeoutError: 'PLT_KFK_TIMEOUT',
-  UnexpectedCorrelationIdError: 'PLT_KFK_UNEXPECTED_CORRELATION_ID',
-  UnfinishedWriteBufferError: 'PLT_KFK_UNFINISHED_WRITE_BUFFER',
-  UnsupportedApiError: 'PLT_KFK_UNSUPPORTED_API',
-  UnsupportedCompressionError: 'PLT_KFK_UNSUPPORTED_COMPRESSION',
-  UnsupportedFormatError: 'PLT_KFK_UNSUPPORTED_FORMAT',
-  UnsupportedError: 'PLT_KFK_UNSUPPORTED',
-  UserError: 'PLT_KFK_USER',
+/** `static code` of a class, such as `PLT_KFK_UNSUPPORTED_API`; GenericError has none. Source: dist/errors.js. */
+const staticCodeOf = (name: Exclude<PlatformaticClass, 'GenericError'>): string => {
+  const words = name.replace(/Errors?$/, '').split(/(?=[A-Z])/);
+  return `PLT_KFK_${words.join('_').toUpperCase()}`;
 };
 
 /** The code of instances: TimeoutError passes NetworkError's code to its superclass. */
 function codeOf(name: Exclude<PlatformaticClass, 'GenericError'>): string {
-  return STATIC_CODES[name === 'TimeoutError' ? 'NetworkError' : name];
+  return staticCodeOf(name === 'TimeoutError' ? 'NetworkError' : name);
 }
 
 /** An error before retries or concurrent sends aggregate it with others. */
@@ -223,15 +212,6 @@ const variantsOfOperation = onceByKey((operation: Operation): readonly ErrorVari
   ]);
 });
 
-const either = (operation?: Operation, returns?: string): MethodMember => ({
-  is: 'method',
-  style: 'either',
-  ...(operation && { operation }),
-  ...(returns && { returns }),
-});
-const sync: MethodMember = { is: 'method', style: 'sync' };
-const other = { is: 'value', type: 'other' } as const;
-
 /** True for every error of the client, including aggregates: a symbol marks them, not their class. */
 const IS_GENERIC: ErrorPredicateMember = {
   is: 'error-predicate',
@@ -247,7 +227,7 @@ function errorClass(name: PlatformaticClass): ErrorClassMember {
     statics: many
       ? { isGenericError: IS_GENERIC, isMultipleErrors: IS_MULTIPLE }
       : { isGenericError: IS_GENERIC },
-    ...(name !== 'GenericError' && { constants: { code: STATIC_CODES[name] } }),
+    ...(name !== 'GenericError' && { constants: { code: staticCodeOf(name) } }),
   };
 }
 
@@ -405,8 +385,6 @@ export const platformatic: ClientProfile = {
     parallelSends: { package: '@platformatic/kafka', safeSince: '2.4.0' },
     // dist/protocol/records.d.ts, Message
     offsets: 'bigint',
-    // dist/errors.js: `canRetry` is set only on the errors nested in MultipleErrors
-    retriableFlag: undefined,
     alwaysFalse: [],
   },
   transactional: {

@@ -6,22 +6,8 @@ export type ClientId = 'kafkajs' | 'confluent' | 'rdkafka' | 'platformatic' | In
 /** A profile for producers whose origin is unknown, chosen by the methods that are called on them. */
 export type InferredClientId = 'kip-1050' | 'kafkajs-like';
 
-/**
- * The kind of a value in a client's API.
- * `namespace` is a module or an object of exports, `codes` a table of error constants,
- * `error-class` a class of errors, `class` any other constructor.
- */
-export type ApiKind =
-  | 'namespace'
-  | 'class'
-  | 'error-class'
-  | 'codes'
-  | 'kafka'
-  | 'producer'
-  | 'transaction'
-  | 'consumer'
-  | 'context'
-  | 'other';
+/** The kind of a value in a client's API. `namespace` is a module or an object of exports. */
+export type ApiKind = 'namespace' | 'kafka' | 'producer' | 'transaction' | 'consumer' | 'context' | 'other';
 
 /** How a call delivers its result. `either` returns a promise unless a callback is passed last. */
 export type CallStyle = 'promise' | 'callback' | 'either' | 'sync';
@@ -82,8 +68,6 @@ export interface ValueMember {
   readonly type: TypeName;
   /** Whether the value may be undefined or null, like the getter of the current transaction. */
   readonly optional?: boolean;
-  /** The value is a promise of the type. */
-  readonly promised?: boolean;
   /** A getter for whether the transaction is active, or whether it has ended successfully (Platformatic's `completed`). */
   readonly role?: 'is-active' | 'is-ended';
 }
@@ -95,8 +79,6 @@ export interface ClassMember {
   readonly operation?: 'create';
   /** The path to the producer's settings in the first argument. */
   readonly producerSettings?: readonly string[];
-  /** It is a decorator that injects a field of that type, not a class. */
-  readonly isDecorator?: boolean;
   /** Methods of the class itself. */
   readonly statics?: Readonly<Record<string, MethodMember>>;
 }
@@ -201,8 +183,6 @@ export interface Behaviour {
   readonly parallelSends: 'safe' | 'unsafe' | { readonly package: string; readonly safeSince: string };
   /** The type of the offset of a consumed record. */
   readonly offsets: 'string' | 'number' | 'bigint';
-  /** The error field that marks the failed call as repeatable. */
-  readonly retriableFlag: string | undefined;
   /** Fields of an error that this client defines but that are always false. */
   readonly alwaysFalse: readonly string[];
 }
@@ -213,8 +193,6 @@ export type TypeExports = Readonly<Record<string, TypeName>>;
 export interface ModuleShape {
   /** The name of the `namespace` type that `require(module)` and `import * as` give. */
   readonly namespace: TypeName;
-  /** What `import x from` gives, when it is not the namespace. */
-  readonly defaultExport?: TypeName;
   /** Types by exported name, dotted for nested namespaces (`KafkaJS.Producer`). Classes are in the namespace, too, and must be here as instance types. */
   readonly types: TypeExports;
   /** The exported types of a record that a consumer gives. */

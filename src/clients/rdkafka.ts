@@ -4,7 +4,15 @@ import { objectOf } from './argument-shapes.js';
 import { LIBRDKAFKA_CODES, type LibrdkafkaConstant } from './codes/librdkafka.js';
 import { TYPE_ERROR, UNKNOWN_VARIANT, withoutDoubles } from './error-shapes.js';
 import { withForks } from './forks.js';
-import { handlingOf, HEALED_BY_ABORT, READ_AS, type Handling, type Request } from './librdkafka-handling.js';
+import {
+  canBeFatal,
+  handlingOf,
+  HEALED_BY_ABORT,
+  READ_AS,
+  type Handling,
+  type Request,
+} from './librdkafka-handling.js';
+import { callback, other, sync } from './members.js';
 import type {
   ApiType,
   ArgumentShape,
@@ -74,23 +82,17 @@ function rawCodesOf(row: Row): readonly number[] {
 }
 
 /** librdkafka's own codes that correspond to a row in the transactional calls. Source: librdkafka/src/rdkafka_txnmgr.c. */
-const OWN_CODES: Partial<
-  Record<RowId, { readonly constant: LibrdkafkaConstant; readonly handling: Exclude<Handling, 'none'> }[]>
-> = {
-  TimeoutException: [{ constant: 'ERR__TIMED_OUT', handling: 'retry' }],
-  NetworkException: [{ constant: 'ERR__TRANSPORT', handling: 'retry' }],
+const OWN_CODES: Partial<Record<RowId, LibrdkafkaConstant>> = {
+  TimeoutException: 'ERR__TIMED_OUT',
+  NetworkException: 'ERR__TRANSPORT',
 };
 
 function answeredVariants(row: Row, request: Request): readonly ErrorVariant[] {
   const handling = lastHandlingOf(row, request);
   if (handling === 'none') return [];
-  const own = (OWN_CODES[row.id] ?? []).map((code) =>
-    variant(
-      row.id,
-      LIBRDKAFKA_CODES[code.constant],
-      FLAGS[request === 'txnOffsetCommit' ? 'abortable' : code.handling],
-    ),
-  );
+  const constant = OWN_CODES[row.id];
+  const flags = request === 'txnOffsetCommit' ? FLAGS.abortable : FLAGS.retry;
+  const own = constant ? [variant(row.id, LIBRDKAFKA_CODES[constant], flags)] : [];
   const answered = codesOf(row).map((code) => variant(row.id, code, FLAGS[handling]));
   // The call often times out first (rd_kafka_txn_op_req0); init names what it was waiting for instead
   // (rd_kafka_init_transactions, txn_init_err).
@@ -124,11 +126,16 @@ function codelessVariants(row: Row, flags?: Flags): readonly ErrorVariant[] {
   }
 }
 
+/** The errors of an operation that sends these requests. */
+const ownErrors = (operation: Operation, ...requests: readonly Request[]): readonly ErrorVariant[] =>
+  rowsRaisedBy(operation).flatMap((row) => [
+    ...requests.flatMap((request) => answeredVariants(row, request)),
+    ...codelessVariants(row, PLAIN),
+  ]);
+
 /** Errors of earlier sends or offsets that an open transaction reports on the next call: rd_kafka_txn_require_states0. */
-function earlierErrors(
-  requests: readonly { operation: Operation; request: Request }[],
-): readonly ErrorVariant[] {
-  return requests.flatMap(({ operation, request }) =>
+function earlierErrors(operation: Operation, ...requests: readonly Request[]): readonly ErrorVariant[] {
+  return requests.flatMap((request) =>
     rowsRaisedBy(operation)
       .filter((row) => handlingOf(row.id, request) === 'abortable' && canAnswer(row, request))
       .flatMap((row) => codesOf(row).map((code) => variant(row.id, code, FLAGS.abortable))),
@@ -142,15 +149,6 @@ function canAnswer(row: Row, request: Request): boolean {
 
 /** Records that were not delivered in time fail the transaction: librdkafka/src/rdkafka_broker.c (rd_kafka_toppar_producer_serve). */
 const TIMED_OUT_EARLIER = variant('TimeoutException', LIBRDKAFKA_CODES.ERR__TIMED_OUT, FLAGS.abortable);
-
-const EARLIER_SENDS = [
-  { operation: 'send', request: 'produce' },
-  { operation: 'send', request: 'addPartitionsToTxn' },
-] as const;
-const EARLIER_OFFSETS = [
-  { operation: 'sendOffsets', request: 'addOffsetsToTxn' },
-  { operation: 'sendOffsets', request: 'txnOffsetCommit' },
-] as const;
 
 /** rd_kafka_txn_curr_api_begin and rd_kafka_ensure_transactional. `Flags` only where the call carries them. */
 function localErrors(flagged: boolean): readonly ErrorVariant[] {
@@ -167,10 +165,7 @@ function localErrors(flagged: boolean): readonly ErrorVariant[] {
 
 function initVariants(): readonly ErrorVariant[] {
   return [
-    ...rowsRaisedBy('init').flatMap((row) => [
-      ...answeredVariants(row, 'initProducerId'),
-      ...codelessVariants(row, PLAIN),
-    ]),
+    ...ownErrors('init', 'initProducerId'),
     // A broker without transactions: librdkafka/src/rdkafka_idempotence.c
     variant('UnsupportedVersionException', LIBRDKAFKA_CODES.ERR__UNSUPPORTED_FEATURE, FLAGS.fatal),
     variant('unknown', LIBRDKAFKA_CODES.ERR_UNKNOWN, PLAIN),
@@ -179,20 +174,11 @@ function initVariants(): readonly ErrorVariant[] {
   ];
 }
 
-const REQUESTS: readonly Request[] = [
-  'produce',
-  'addPartitionsToTxn',
-  'addOffsetsToTxn',
-  'txnOffsetCommit',
-  'endTxn',
-  'initProducerId',
-];
-
 /** rd_kafka_begin_transaction sends nothing: it reports its own state and a fatal error raised earlier, without flags. */
 function beginVariants(): readonly ErrorVariant[] {
   return [
     ...rows
-      .filter((row) => REQUESTS.some((request) => handlingOf(row.id, request) === 'fatal'))
+      .filter((row) => canBeFatal(row.id))
       .flatMap((row) => codesOf(row).map((code) => variant(row.id, code))),
     UNKNOWN_VARIANT,
     ...localErrors(false),
@@ -254,12 +240,8 @@ function deliveryVariants(): readonly ErrorVariant[] {
 
 function sendOffsetsVariants(): readonly ErrorVariant[] {
   return [
-    ...rowsRaisedBy('sendOffsets').flatMap((row) => [
-      ...answeredVariants(row, 'addOffsetsToTxn'),
-      ...answeredVariants(row, 'txnOffsetCommit'),
-      ...codelessVariants(row, PLAIN),
-    ]),
-    ...earlierErrors(EARLIER_SENDS),
+    ...ownErrors('sendOffsets', 'addOffsetsToTxn', 'txnOffsetCommit'),
+    ...earlierErrors('send', 'produce', 'addPartitionsToTxn'),
     TIMED_OUT_EARLIER,
     variant('unknown', LIBRDKAFKA_CODES.ERR_UNKNOWN, FLAGS.abortable),
     UNKNOWN_VARIANT,
@@ -269,11 +251,9 @@ function sendOffsetsVariants(): readonly ErrorVariant[] {
 
 function commitVariants(): readonly ErrorVariant[] {
   return [
-    ...rowsRaisedBy('commit').flatMap((row) => [
-      ...answeredVariants(row, 'endTxn'),
-      ...codelessVariants(row, PLAIN),
-    ]),
-    ...earlierErrors([...EARLIER_SENDS, ...EARLIER_OFFSETS]),
+    ...ownErrors('commit', 'endTxn'),
+    ...earlierErrors('send', 'produce', 'addPartitionsToTxn'),
+    ...earlierErrors('sendOffsets', 'addOffsetsToTxn', 'txnOffsetCommit'),
     TIMED_OUT_EARLIER,
     // Some records were not delivered: rd_kafka_txn_op_commit_transaction.
     variant('TransactionAbortableException', LIBRDKAFKA_CODES.ERR__INCONSISTENT, FLAGS.abortable),
@@ -289,9 +269,8 @@ function commitVariants(): readonly ErrorVariant[] {
  */
 function abortVariants(): readonly ErrorVariant[] {
   return [
-    ...rowsRaisedBy('abort')
-      .filter((row) => !HEALED_BY_ABORT.includes(row.id))
-      .flatMap((row) => [...answeredVariants(row, 'endTxn'), ...codelessVariants(row, PLAIN)])
+    ...ownErrors('abort', 'endTxn')
+      .filter(({ row }) => !HEALED_BY_ABORT.some((healed) => healed === row))
       .map(withoutAbortFlag),
     variant('unknown', LIBRDKAFKA_CODES.ERR_UNKNOWN, PLAIN),
     UNKNOWN_VARIANT,
@@ -338,12 +317,6 @@ export function librdkafkaVariants(operation: Operation, style: CallStyle): read
 export const saysFatal = ({ layers: [{ fields }] }: ErrorVariant): boolean =>
   fields['code'] === LIBRDKAFKA_CODES.ERR__FATAL;
 
-const callback = (operation?: Operation): MethodMember => ({
-  is: 'method',
-  style: 'callback',
-  ...(operation && { operation }),
-});
-const sync: MethodMember = { is: 'method', style: 'sync' };
 const chained: MethodMember = { ...sync, returns: 'this' };
 
 /** lib/client.js */
@@ -383,8 +356,6 @@ const PRODUCER = {
   setPollInterval: chained,
   setPollInBackground: sync,
 } as const satisfies ApiType['members'];
-
-const other = { is: 'value', type: 'other' } as const;
 
 /** lib/kafka-consumer.js; the module exports the same function by itself. */
 const createReadStream = { is: 'method', style: 'sync', returns: 'consumerStream' } as const;
@@ -503,8 +474,6 @@ export const rdkafka: ClientProfile = {
     parallelSends: 'safe',
     // index.d.ts, TopicPartitionOffset
     offsets: 'number',
-    // lib/error.js, LibrdKafkaError
-    retriableFlag: 'isRetriable',
     alwaysFalse: [],
   },
   transactional: {

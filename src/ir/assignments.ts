@@ -1,9 +1,10 @@
 /* Lowers assignments and destructuring patterns. */
 import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
+import { withoutWrappers } from '../syntax/unwrapped.js';
 import type { Builder } from './builder.js';
 import { lowerShortCircuit } from './conditions.js';
 import type { Operand } from './instructions.js';
-import { keyName, pathOf, withoutWrappers } from './names.js';
+import { keyName, pathOf } from './names.js';
 
 export function lowerKey(b: Builder, key: TSESTree.Node, computed: boolean): Operand {
   const name = keyName(key, computed);

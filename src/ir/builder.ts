@@ -34,8 +34,7 @@ export interface FunctionOptions {
   readonly tags?: readonly TypeTag[];
 }
 
-/** What all functions of a module share. The `lower` members break the recursion between the lowering modules. */
-export interface ModuleContext {
+export interface ModuleTables {
   readonly functions: IrFunction[];
   readonly imports: Map<string, Import>;
   readonly exports: Map<string, string | Import>;
@@ -44,6 +43,10 @@ export interface ModuleContext {
   readonly propertyWriters: Map<string, Writer[]>;
   readonly aliases: Map<string, Set<string>>;
   readonly privateFields: Set<string>;
+}
+
+/** What all functions of a module share. The `lower` members break the recursion between the lowering modules. */
+export interface ModuleContext extends ModuleTables {
   /** The names that the expression being lowered is assigned to. */
   readonly targets: string[];
   locate(node: TSESTree.Node): Location;
@@ -196,6 +199,12 @@ export class Builder {
 
   store(object: Operand, key: Operand, from: Operand, node: TSESTree.Node): void {
     this.emit({ op: 'store', object, key, from, at: this.at(node) });
+  }
+
+  /** An object whose properties have no nodes of their own. */
+  record(entries: readonly (readonly [string, Operand])[], at: Location): Register {
+    const properties = entries.map(([name, value]) => ({ key: { constant: name }, value, at, valueAt: at }));
+    return this.value({ op: 'object', properties, at });
   }
 
   typed(from: Operand, type: TypeExpression | undefined, node: TSESTree.Node): Operand {

@@ -1,10 +1,11 @@
 /* Lowers calls, member accesses and optional chains. */
 import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
+import { withoutWrappers } from '../syntax/unwrapped.js';
 import { lowerKey } from './assignments.js';
 import { UNDEFINED, type Builder } from './builder.js';
 import { BASE_CLASS } from './classes.js';
 import type { Block, Item, Operand } from './instructions.js';
-import { pathOf, withoutWrappers } from './names.js';
+import { pathOf } from './names.js';
 import { typeArgumentsOf } from './type-expression.js';
 
 /** What surrounds a link of a chain. `skip` is where an optional link goes if its object is nullish. */

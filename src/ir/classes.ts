@@ -1,5 +1,6 @@
 /* Lowers a class into a constructor function and a prototype object. */
 import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
+import type { ClassNode } from '../syntax/node-kinds.js';
 import { lowerKey } from './assignments.js';
 import { UNDEFINED, type Builder, type FunctionOptions } from './builder.js';
 import { annotationOf, beginFunction, declareTypeParameters, lowerFunction } from './functions.js';
@@ -7,7 +8,6 @@ import { REST, type Operand, type Property } from './instructions.js';
 import { boundNames, keyName, pathOf } from './names.js';
 import type { TypeExpression } from './type-expression.js';
 
-type ClassNode = TSESTree.ClassDeclaration | TSESTree.ClassExpression;
 type Member = TSESTree.MethodDefinition | TSESTree.PropertyDefinition;
 
 /** The hidden variable that holds the base class. */

@@ -1,8 +1,8 @@
 /* Lowers short-circuit operators into branches. */
 import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
+import { withoutWrappers } from '../syntax/unwrapped.js';
 import type { Builder } from './builder.js';
 import type { Block, Operand, Register } from './instructions.js';
-import { withoutWrappers } from './names.js';
 
 /** Where a condition leads. Lowering continues in `next`, which is one of the two or a later block. */
 export interface Targets {

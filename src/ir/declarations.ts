@@ -156,16 +156,8 @@ export function lowerNamespace(b: Builder, node: TSESTree.TSModuleDeclaration): 
   b.inScope(() => {
     b.module.lowerStatements(b, body.map(declarationOf));
     const names = body.filter(({ type }) => type === T.ExportNamedDeclaration).flatMap(lexicalNames);
-    object = b.value({
-      op: 'object',
-      properties: names.map((name) => ({
-        key: { constant: name },
-        value: b.read(name, node),
-        at,
-        valueAt: at,
-      })),
-      at,
-    });
+    const entries = names.map((name) => [name, b.read(name, node)] as const);
+    object = b.record(entries, at);
   });
   b.write(node.id.name, object, node);
 }

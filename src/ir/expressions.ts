@@ -1,4 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
+import { withoutWrappers } from '../syntax/unwrapped.js';
 import { lowerAssignment, lowerBinding, lowerKey, lowerUpdate } from './assignments.js';
 import { UNDEFINED, type Builder, type FunctionOptions } from './builder.js';
 import { lowerItems, lowerLink } from './calls.js';
@@ -7,7 +8,7 @@ import { lowerConditional, lowerShortCircuit } from './conditions.js';
 import { lowerReturn } from './control.js';
 import { lowerFunctionExpression } from './functions.js';
 import type { Operand, Property } from './instructions.js';
-import { keyName, withoutWrappers } from './names.js';
+import { keyName } from './names.js';
 import { typeExpressionOf } from './type-expression.js';
 
 function lowerProperty(b: Builder, node: TSESTree.ObjectLiteralElement): Property[] {

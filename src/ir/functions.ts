@@ -1,14 +1,13 @@
 /* Lowers functions: parameters, `this`, hoisting and the implicit return. */
 import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
+import type { FunctionNode } from '../syntax/node-kinds.js';
+import { parametersOf } from '../syntax/parameters.js';
 import { lowerBinding } from './assignments.js';
 import { Builder, UNDEFINED, type FunctionOptions, type ModuleContext, type Scope } from './builder.js';
 import { EXCEPTION, RECEIVER, REST, type IrFunction, type Operand } from './instructions.js';
 import type { TypeTag } from './jsdoc.js';
 import { boundNames, hoistedNames } from './names.js';
 import { typeExpressionOf, type TypeExpression } from './type-expression.js';
-
-type FunctionNode =
-  TSESTree.FunctionDeclaration | TSESTree.FunctionExpression | TSESTree.ArrowFunctionExpression;
 
 type Header = Pick<IrFunction, 'name' | 'kind' | 'at'> &
   Partial<Pick<IrFunction, 'isAsync' | 'isGenerator' | 'isPrivate' | 'decorators'>>;
@@ -76,9 +75,7 @@ function documentedType(
 }
 
 function lowerParameters(b: Builder, node: FunctionNode, tags: readonly TypeTag[]): void {
-  const parameters = node.params.filter(
-    (parameter) => parameter.type !== T.Identifier || parameter.name !== 'this',
-  );
+  const parameters = parametersOf(node);
   for (const name of parameters.flatMap(boundNames)) b.declare(name);
   for (const parameter of parameters)
     if (parameter.type !== T.RestElement) b.fn.parameters.push(b.register());

@@ -47,23 +47,17 @@ function parseTypeText(text: string): TypeExpression {
       take('}');
       return { is: 'object', fields };
     }
-    const token = peek();
-    if (token === 'import') {
-      at++;
+    if (take('import')) {
       take('(');
       const module = tokens[at++]?.slice(1, -1) ?? '';
       take(')');
       return { is: 'import', module, path: take('.') ? path() : [] };
     }
-    if (token === 'typeof') {
-      at++;
+    if (take('typeof')) {
       return peek() === 'import' ? asValue(primary()) : { is: 'typeof', path: path() };
     }
-    if (token === 'null' || token === 'undefined' || token === 'void') {
-      at++;
-      return { is: 'nothing' };
-    }
-    if (isName(token)) return { is: 'name', path: path(), args: args() };
+    if (take('null') || take('undefined') || take('void')) return { is: 'nothing' };
+    if (isName(peek())) return { is: 'name', path: path(), args: args() };
     at++;
     return OTHER_TYPE;
   };
@@ -71,8 +65,7 @@ function parseTypeText(text: string): TypeExpression {
     const optional = take('?');
     take('!');
     let type = primary();
-    while (peek() === '[') {
-      at++;
+    while (take('[')) {
       if (take(']')) {
         type = { is: 'list', item: type };
         continue;

@@ -1,17 +1,11 @@
 /* Lowers the five loops. Each has one header and one back edge. */
 import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
+import type { LoopNode } from '../syntax/node-kinds.js';
 import { lowerBinding } from './assignments.js';
 import type { Builder } from './builder.js';
 import { lowerCondition } from './conditions.js';
 import type { Block } from './instructions.js';
 import { lexicalNames } from './names.js';
-
-export type LoopNode =
-  | TSESTree.ForStatement
-  | TSESTree.ForInStatement
-  | TSESTree.ForOfStatement
-  | TSESTree.WhileStatement
-  | TSESTree.DoWhileStatement;
 
 function lowerTest(b: Builder, test: TSESTree.Node | null, done: Block): void {
   const yes = b.newBlock();

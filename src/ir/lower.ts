@@ -1,6 +1,6 @@
 /* Lowers a syntax tree into the IR. This folder is the only part of the analysis that reads syntax. */
 import type { TSESTree } from '@typescript-eslint/utils';
-import type { ModuleContext } from './builder.js';
+import type { ModuleContext, ModuleTables } from './builder.js';
 import { lowerExpression } from './expressions.js';
 import { beginFunction } from './functions.js';
 import type { IrModule, Location } from './instructions.js';
@@ -32,7 +32,7 @@ function tagsByOffset(text: string): Map<number, readonly TypeTag[]> {
 export function lowerModule({ file, text, ast, checkedTypeOf, nodes }: Source): IrModule {
   const tags = tagsByOffset(text);
   const locations = new Map<TSESTree.Node, Location>();
-  const context: ModuleContext = {
+  const tables: ModuleTables = {
     functions: [],
     imports: new Map(),
     exports: new Map(),
@@ -41,6 +41,9 @@ export function lowerModule({ file, text, ast, checkedTypeOf, nodes }: Source): 
     propertyWriters: new Map(),
     privateFields: new Set(),
     aliases: new Map(),
+  };
+  const context: ModuleContext = {
+    ...tables,
     targets: [],
     locate(node) {
       let location = locations.get(node);
@@ -61,12 +64,8 @@ export function lowerModule({ file, text, ast, checkedTypeOf, nodes }: Source): 
     if (tag === 'typedef' && name !== undefined) context.types.set(name, type);
   const at = context.locate(ast);
   const b = beginFunction(context, undefined, { name: undefined, kind: 'module', at });
-  const exports = b.value({ op: 'object', properties: [], at });
-  const module = b.value({
-    op: 'object',
-    properties: [{ key: { constant: 'exports' }, value: exports, at, valueAt: at }],
-    at,
-  });
+  const exports = b.record([], at);
+  const module = b.record([['exports', exports]], at);
   for (const [name, value] of Object.entries({ exports, module }))
     b.emit({ op: 'write', variable: b.declare(name), from: value, at });
   for (const name of hoistedNames(ast)) b.declare(name);
@@ -74,18 +73,5 @@ export function lowerModule({ file, text, ast, checkedTypeOf, nodes }: Source): 
   b.end({ op: 'return', value: module, at });
   // Exports and `typeof` types read top-level variables after the top level has run.
   for (const variable of b.scope.variables.values()) variable.isCaptured = true;
-  const { functions, imports, reexports, types, aliases, propertyWriters, privateFields } = context;
-  return {
-    file,
-    main: b.fn,
-    functions,
-    variables: b.scope.variables,
-    imports,
-    exports: context.exports,
-    reexports,
-    types,
-    aliases,
-    propertyWriters,
-    privateFields,
-  };
+  return { file, main: b.fn, variables: b.scope.variables, ...tables };
 }

@@ -1,19 +1,7 @@
 /* What declarations and callees are called, read from the syntax alone. */
 import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
-
-/** An expression without the wrappers that do not change its value. */
-export function withoutWrappers(node: TSESTree.Node): TSESTree.Node {
-  switch (node.type) {
-    case T.TSAsExpression:
-    case T.TSSatisfiesExpression:
-    case T.TSTypeAssertion:
-    case T.TSNonNullExpression:
-    case T.TSInstantiationExpression:
-      return withoutWrappers(node.expression);
-    default:
-      return node;
-  }
-}
+import { nestedStatements } from '../syntax/nested-statements.js';
+import { unwrapped } from '../syntax/unwrapped.js';
 
 /** The name of a property key that is written out. */
 export function keyName(key: TSESTree.Node, computed: boolean): string | undefined {
@@ -24,7 +12,7 @@ export function keyName(key: TSESTree.Node, computed: boolean): string | undefin
 
 /** The names that spell an expression: `this.log().warn` is `['this', 'log', 'warn']`. */
 export function pathOf(expression: TSESTree.Node): string[] {
-  const node = withoutWrappers(expression);
+  const node = unwrapped(expression);
   switch (node.type) {
     case T.Identifier:
       return [node.name];
@@ -32,8 +20,6 @@ export function pathOf(expression: TSESTree.Node): string[] {
       return ['this'];
     case T.MemberExpression:
       return [...pathOf(node.object), keyName(node.property, node.computed) ?? ''];
-    case T.ChainExpression:
-      return pathOf(node.expression);
     case T.CallExpression:
       return pathOf(node.callee);
     default:
@@ -84,31 +70,7 @@ export function lexicalNames(statement: TSESTree.Node): string[] {
 }
 
 /** The names that a statement declares with `var`, in nested statements too. */
-export function hoistedNames(node: TSESTree.Node | null): string[] {
-  switch (node?.type) {
-    case T.VariableDeclaration:
-      return node.kind === 'var' ? node.declarations.flatMap(({ id }) => boundNames(id)) : [];
-    case T.ExportNamedDeclaration:
-      return hoistedNames(node.declaration);
-    case T.Program:
-    case T.BlockStatement:
-      return node.body.flatMap(hoistedNames);
-    case T.IfStatement:
-      return [node.consequent, node.alternate].flatMap(hoistedNames);
-    case T.ForStatement:
-      return [node.init, node.body].flatMap(hoistedNames);
-    case T.ForInStatement:
-    case T.ForOfStatement:
-      return [node.left, node.body].flatMap(hoistedNames);
-    case T.WhileStatement:
-    case T.DoWhileStatement:
-    case T.LabeledStatement:
-      return hoistedNames(node.body);
-    case T.TryStatement:
-      return [node.block, node.handler?.body ?? null, node.finalizer].flatMap(hoistedNames);
-    case T.SwitchStatement:
-      return node.cases.flatMap(({ consequent }) => consequent.flatMap(hoistedNames));
-    default:
-      return [];
-  }
+export function hoistedNames(node: TSESTree.Node): string[] {
+  if (node.type !== T.VariableDeclaration) return nestedStatements(node).flatMap(hoistedNames);
+  return node.kind === 'var' ? node.declarations.flatMap(({ id }) => boundNames(id)) : [];
 }

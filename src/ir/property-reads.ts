@@ -1,13 +1,12 @@
 import type { IrFunction } from './instructions.js';
+import { codeOf } from './uses.js';
 
 /** Whether some of the functions read a property of that name. A variable of that name does not count. */
 export const readsProperty = (functions: readonly IrFunction[], name: string): boolean =>
   functions.some(
-    ({ names, blocks }) =>
-      names.has(name) &&
-      blocks.some(({ instructions }) =>
-        instructions.some(
-          (code) => code.op === 'load' && typeof code.key === 'object' && code.key.constant === name,
-        ),
+    (fn) =>
+      fn.names.has(name) &&
+      codeOf(fn).some(
+        (code) => code.op === 'load' && typeof code.key === 'object' && code.key.constant === name,
       ),
   );

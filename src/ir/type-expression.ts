@@ -58,11 +58,26 @@ const pathOf = (name: TSESTree.EntityName | TSESTree.TSImportType): string[] | u
   }
 };
 /** `{ [key: string]: T }` is another way to say `Record<string, T>`. */
-const recordOf = (item: TypeExpression): TypeExpression => ({
-  is: 'name',
-  path: ['Record'],
-  args: [OTHER_TYPE, item],
-});
+function literalTypeOf(node: TSESTree.TSTypeLiteral): TypeExpression {
+  const [only] = node.members;
+  return only?.type === T.TSIndexSignature && node.members.length === 1
+    ? {
+        is: 'name',
+        path: ['Record'],
+        args: [OTHER_TYPE, typeExpressionOf(only.typeAnnotation?.typeAnnotation)],
+      }
+    : { is: 'object', fields: fieldsOf(node.members) };
+}
+
+function importTypeOf(node: TSESTree.TSImportType): TypeExpression {
+  // Older parsers have the specifier in `argument` or `parameter`. Newer ones print a warning when that is read.
+  const given = node as ImportType;
+  const source = given.source ?? (given.argument ?? given.parameter)?.literal;
+  const path = node.qualifier ? pathOf(node.qualifier) : [];
+  return source && typeof source.value === 'string' && path
+    ? { is: 'import', module: source.value, path }
+    : OTHER_TYPE;
+}
 
 /** What `typeof` makes of an `import(...)`. */
 export const asValue = (type: TypeExpression): TypeExpression =>
@@ -81,15 +96,8 @@ export function typeExpressionOf(node: TSESTree.TypeNode | undefined): TypeExpre
         args: typeArgumentsOf(node) ?? [],
       };
     }
-    case T.TSImportType: {
-      // Older parsers have the specifier in `argument` or `parameter`. Newer ones print a warning when that is read.
-      const given = node as ImportType;
-      const source = given.source ?? (given.argument ?? given.parameter)?.literal;
-      const path = node.qualifier ? pathOf(node.qualifier) : [];
-      return source && typeof source.value === 'string' && path
-        ? { is: 'import', module: source.value, path }
-        : OTHER_TYPE;
-    }
+    case T.TSImportType:
+      return importTypeOf(node);
     case T.TSUnionType:
     case T.TSIntersectionType:
       return { is: 'union', parts: node.types.map(typeExpressionOf) };
@@ -109,16 +117,11 @@ export function typeExpressionOf(node: TSESTree.TypeNode | undefined): TypeExpre
     }
     case T.TSTypeQuery: {
       if (node.exprName.type === T.TSImportType) return asValue(typeExpressionOf(node.exprName));
-      if (node.exprName.type === T.ThisExpression) return OTHER_TYPE;
       const path = pathOf(node.exprName);
       return path ? { is: 'typeof', path } : OTHER_TYPE;
     }
-    case T.TSTypeLiteral: {
-      const [only] = node.members;
-      return only?.type === T.TSIndexSignature && node.members.length === 1
-        ? recordOf(typeExpressionOf(only.typeAnnotation?.typeAnnotation))
-        : { is: 'object', fields: fieldsOf(node.members) };
-    }
+    case T.TSTypeLiteral:
+      return literalTypeOf(node);
     case T.TSFunctionType:
       return { is: 'function', returns: typeExpressionOf(node.returnType?.typeAnnotation) };
     case T.TSConstructorType:

@@ -5,7 +5,7 @@ import { operandsOf, targetOf } from './liveness.js';
 
 type Code = Instruction | Terminator;
 
-const codeOf = oncePer(({ blocks }: IrFunction): readonly Code[] =>
+export const codeOf = oncePer(({ blocks }: IrFunction): readonly Code[] =>
   blocks.flatMap(({ instructions, terminator }) => [...instructions, terminator]),
 );
 

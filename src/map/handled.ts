@@ -5,7 +5,7 @@
  * drops the records, so it counts only if the work is retried or the consumer is rewound. Errors of `init` and `abort` lose no records
  * of their own.
  */
-import type { Category, Operation } from '../taxonomy/index.js';
+import { isRetriable, type Category, type Operation } from '../taxonomy/index.js';
 import type { MapStep } from './handling-map.js';
 
 type Kind = MapStep['kind'];
@@ -19,6 +19,15 @@ export interface Failure {
 /** Steps that let a caller, a supervisor or other code learn of the error. */
 const PROPAGATING: readonly Kind[] = ['surfaces', 'replaced', 'returns', 'hands-on', 'stores', 'exits'];
 
+/** Steps that handle a retriable error of each operation. */
+const RETRIES: Readonly<Partial<Record<Failure['operation'], readonly Kind[]>>> = {
+  init: ['initialises'],
+  begin: ['replays', 'rewinds'],
+  sendOffsets: ['sends-again'],
+  commit: ['commits'],
+  abort: ['aborts'],
+};
+
 export function isHandled(
   steps: readonly { readonly kind: Kind }[],
   { operation, category }: Failure,
@@ -26,23 +35,12 @@ export function isHandled(
   const has = (...kinds: readonly Kind[]): boolean => steps.some(({ kind }) => kinds.includes(kind));
   // A path that repeats the failed call goes on as the repeated call does.
   if (has(...PROPAGATING, 'tries-again')) return true;
-  const isRetriable = category === 'producer-retriable' || category === 'producer-refresh-retriable';
+  const mayRetry = category !== undefined && isRetriable(category);
+  if (mayRetry && has(...(RETRIES[operation] ?? []))) return true;
   const dropsProducer = has('closes', 'replaces');
+  if (operation === 'init') return dropsProducer;
+  if (operation === 'abort') return dropsProducer || has('yields');
   const canAbort =
-    operation === 'own' || category === 'producer-abortable' || (isRetriable && operation !== 'commit');
-  const startsOver = (dropsProducer || (canAbort && has('aborts'))) && has('replays', 'rewinds');
-  switch (operation) {
-    case 'init':
-      return dropsProducer || (isRetriable && has('initialises'));
-    case 'abort':
-      return dropsProducer || has('yields') || (isRetriable && has('aborts'));
-    case 'begin':
-      return startsOver || (isRetriable && has('replays', 'rewinds'));
-    case 'sendOffsets':
-      return startsOver || (isRetriable && has('sends-again'));
-    case 'commit':
-      return startsOver || (isRetriable && has('commits'));
-    default:
-      return startsOver;
-  }
+    operation === 'own' || category === 'producer-abortable' || (mayRetry && operation !== 'commit');
+  return (dropsProducer || (canAbort && has('aborts'))) && has('replays', 'rewinds');
 }

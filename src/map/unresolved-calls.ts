@@ -2,18 +2,17 @@
  * Finds the calls that look like the begin of a Kafka transaction but that the analysis did not recognise as one, so that an empty map is
  * not mistaken for a clean one. Databases spell their transactions alike, so some sign of Kafka is required.
  */
-import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '../syntax/estree.js';
+import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../syntax/estree.js';
 import type { Analysis } from '../analysis/result.js';
 import { SETTINGS_KEY } from '../settings.js';
 import { enclosingFunction } from '../syntax/enclosing.js';
 import { calledMethod } from '../syntax/static-name.js';
 import { unwrapped } from '../syntax/unwrapped.js';
+import { assigneeOf } from '../syntax/usage.js';
 import { variableOf } from '../syntax/variables.js';
 import { walk } from '../syntax/walk.js';
 import type { UnresolvedCall } from './handling-map.js';
 import { placeOf, shortCode } from './places.js';
-
-type Source = Readonly<TSESLint.SourceCode>;
 
 const BEGINS: readonly string[] = ['transaction', 'beginTransaction'];
 const SENDS: readonly string[] = ['send', 'sendBatch', 'sendOffsets', 'sendOffsetsToTransaction', 'produce'];
@@ -50,13 +49,7 @@ function sendersIn(source: Source, scope: TSESTree.Node): Set<string> {
 
 /** Whether the function around a call sends on its receiver, or on the variable that takes its result. */
 function isSentOn(source: Source, call: TSESTree.Node, receiver: TSESTree.Node): boolean {
-  const { parent } = call.parent?.type === T.AwaitExpression ? call.parent : call;
-  const target =
-    parent?.type === T.VariableDeclarator
-      ? parent.id
-      : parent?.type === T.AssignmentExpression
-        ? parent.left
-        : receiver;
+  const target = assigneeOf(call) ?? receiver;
   const senders = sendersIn(source, enclosingFunction(call) ?? source.ast);
   return [receiver, target].some((node) =>
     senders.has(node.type === T.Identifier ? node.name : source.getText(node)),

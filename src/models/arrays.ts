@@ -1,3 +1,5 @@
+import { sameNames } from './libraries/library.js';
+
 /* The methods of arrays that take a callback. They apply to unknown receivers too. */
 
 export const ARRAY_SOURCE = `
@@ -49,12 +51,17 @@ function from(items, callback) {
 `;
 
 export const ARRAY_MODELS: Readonly<Record<string, string>> = {
-  ...Object.fromEntries(
-    ['forEach', 'map', 'flatMap', 'filter', 'find', 'some', 'every', 'reduce', 'entries'].map((name) => [
-      `unknown.${name}`,
-      name,
-    ]),
-  ),
+  ...sameNames('unknown.', [
+    'forEach',
+    'map',
+    'flatMap',
+    'filter',
+    'find',
+    'some',
+    'every',
+    'reduce',
+    'entries',
+  ]),
   'unknown.findLast': 'find',
   'Array.from': 'from',
 };

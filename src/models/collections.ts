@@ -13,13 +13,19 @@ import { observe } from '../engine/promises.js';
 import { itemShape } from '../engine/shapes.js';
 import { callUnknown, uninterpreted } from '../engine/unknown-calls.js';
 import { forkOver, onSharedStore } from '../engine/variables.js';
+import { computing } from './intrinsics.js';
 
-type Method = (m: Machine, call: Invocation, object: HeapObject) => Value | Outcome[];
+type Method = (m: Machine, call: Invocation, object: HeapObject, first: Value) => Value | Outcome[];
 
 const method =
   (run: Method): Native =>
   (m, call) => {
-    const result = run(m, call, call.state.get(call.receiver) ?? heapObject('list'));
+    const result = run(
+      m,
+      call,
+      call.state.get(call.receiver) ?? heapObject('list'),
+      call.args[0] ?? m.values.undefined,
+    );
     return Array.isArray(result) ? result : [returning(call.state, result)];
   };
 
@@ -143,11 +149,8 @@ const flat = method((m, { state, site }, list) => {
   });
 });
 
-const includes = method((m, call, list) => {
-  const {
-    state,
-    args: [value = m.values.undefined],
-  } = call;
+const includes = method((m, call, list, value) => {
+  const { state } = call;
   if (list.items.includes(value) && list.isExact) return m.values.constant(true);
   if (!list.isExact || list.isOpen)
     return uninterpreted(m, call.receiver, call, 'method', { name: 'includes' });
@@ -170,12 +173,8 @@ const at = method((m, call, list) => {
   return list.items.at(-1) ?? elementOf(m, call.receiver, list.shape);
 });
 
-const get = method((m, call, map) => {
-  const {
-    state,
-    receiver,
-    args: [key = m.values.undefined],
-  } = call;
+const get = method((m, call, map, key) => {
+  const { state, receiver } = call;
   const known = map.fields.get(nameOf(key));
   if (known) return known;
   if (isErrorPath(key) && hasConstantKeys(map)) return lookUpByError(m, state, map, key, call);
@@ -186,8 +185,7 @@ const get = method((m, call, map) => {
   return value;
 });
 
-const hasKey = method((m, call, map) => {
-  const [key = m.values.undefined] = call.args;
+const hasKey = method((m, call, map, key) => {
   if (map.fields.has(nameOf(key))) return m.values.constant(true);
   if (!map.isOpen && map.fields.size === 0) return m.values.constant(false);
   if (isErrorPath(key) && hasConstantKeys(map))
@@ -198,13 +196,9 @@ const hasKey = method((m, call, map) => {
   return m.values.term('method', [call.receiver, key], { name: 'has' });
 });
 
-const set = method((m, call, map) => {
-  const {
-    state,
-    receiver,
-    site,
-    args: [key = m.values.undefined, value = m.values.undefined],
-  } = call;
+const set = method((m, call, map, key) => {
+  const { state, receiver, site } = call;
+  const value = call.args[1] ?? m.values.undefined;
   const before = map.fields.get(nameOf(key));
   if (before && before !== value) {
     m.host.released(state, before, site);
@@ -231,15 +225,13 @@ export const valuesOf = (object: HeapObject): HeapObject =>
 const self = method((_, { receiver }) => receiver);
 
 /** A method of an unknown collection that gives some of its elements, or one of them. */
-const part =
-  (isElement: boolean): Native =>
-  (m, call) => {
+const part = (isElement: boolean): Native =>
+  computing((m, call) => {
     const shape = shapeOf(call.receiver);
-    const result = uninterpreted(m, call.receiver, call, isElement ? 'index' : 'part', {
+    return uninterpreted(m, call.receiver, call, isElement ? 'index' : 'part', {
       shape: isElement ? itemShape(m, shape) : shape,
     });
-    return [returning(call.state, result)];
-  };
+  });
 
 const takeUnknown: Native = (m, { state, site, receiver, method: name }) => {
   const shape = shapeOf(receiver);

@@ -150,18 +150,12 @@ const settle =
     return [returning(state, m.values.undefined)];
   };
 
-const settled =
-  (isRejected: boolean): Native =>
-  (m, { state, site, args: [value = m.values.undefined] }) => {
+const settled = (isRejected: boolean): Native =>
+  computing((m, { state, site }, value) => {
     if (isRejected) onThrow(m, state, value, site);
-    else if (value.kind === 'term' && value.op === 'call') return [returning(state, value)];
-    return [
-      returning(
-        state,
-        toPromise(m, isRejected ? throwing(state, value) : returning(state, value), site, undefined),
-      ),
-    ];
-  };
+    else if (value.kind === 'term' && value.op === 'call') return value;
+    return toPromise(m, isRejected ? throwing(state, value) : returning(state, value), site, undefined);
+  });
 
 export const PROMISE_NATIVES: ReadonlyMap<string, Native> = new Map([
   ['Promise', construct],

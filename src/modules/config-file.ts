@@ -11,9 +11,9 @@ export const fieldsOf = (value: unknown): Fields | undefined =>
 export const stringsOf = (value: unknown): string[] =>
   [value].flat().filter((item) => typeof item === 'string');
 
-function parseJson(text: string): unknown {
+function parsedBy(parse: (text: string) => unknown, text: string): unknown {
   try {
-    return JSON.parse(text);
+    return parse(text);
   } catch {
     return undefined;
   }
@@ -23,12 +23,8 @@ function parseJson(text: string): unknown {
 export function readConfig(file: string, format: 'json' | 'jsonc' | 'yaml'): Fields | undefined {
   const text = readSource(file);
   if (text === undefined) return undefined;
-  if (format === 'json') return fieldsOf(parseJson(text));
-  if (format === 'jsonc') return fieldsOf(parseJson(text) ?? loadLibrary('jsonc-parser').parse(text));
-  const { load } = loadLibrary('js-yaml');
-  try {
-    return fieldsOf(load(text));
-  } catch {
-    return undefined;
-  }
+  if (format === 'json') return fieldsOf(parsedBy(JSON.parse, text));
+  if (format === 'jsonc')
+    return fieldsOf(parsedBy(JSON.parse, text) ?? loadLibrary('jsonc-parser').parse(text));
+  return fieldsOf(parsedBy(loadLibrary('js-yaml').load, text));
 }

@@ -53,10 +53,13 @@ export function findPackage(name: string, folder: string, root: string): Package
   const installed = installedFolderOf(name, own, root);
   if (installed !== undefined) return at(installed);
   if (isInWorkspace) return { kind: 'missing' };
-  // A member is linked only if its version fits. Otherwise the published package is installed.
-  const wanted = majorVersionOf(range);
-  const present = member === undefined ? undefined : majorVersionOf(manifestIn(member)?.['version']);
-  return at(wanted === undefined || present === undefined || wanted === present ? member : undefined);
+  return at(member !== undefined && fits(member, range) ? member : undefined);
+}
+
+/** A member is linked only if its version fits. Otherwise the published package is installed. */
+function fits(member: string, range: string): boolean {
+  const [wanted, present] = [range, manifestIn(member)?.['version']].map(majorVersionOf);
+  return wanted === undefined || present === undefined || wanted === present;
 }
 
 const declaresClient = (folder: string): boolean =>

@@ -15,17 +15,14 @@ export interface Parser {
 }
 
 export function parseJavaScript(text: string): TSESTree.Program {
-  const options = {
+  return parse(text, {
+    ecmaVersion: 'latest',
+    sourceType: 'script',
     ranges: true,
     locations: true,
     allowReturnOutsideFunction: true,
     allowAwaitOutsideFunction: true,
     allowImportExportEverywhere: true,
-  };
-  return parse(text, {
-    ecmaVersion: 'latest',
-    sourceType: 'script',
-    ...options,
   }) as unknown as TSESTree.Program;
 }
 

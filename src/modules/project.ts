@@ -74,7 +74,9 @@ export class Project {
   readonly limits: FileLimit[] = [];
 
   readonly #modules = new Map<string, IrModule | undefined>();
-  readonly #relevance = new Map<string, Relevance>();
+  readonly #relevanceOf = oncePer((module: IrModule) =>
+    relevanceOf(module, [...CLIENT_METHODS, ...this.#seedsOf(module)]),
+  );
   #transacting: Relevance | undefined;
 
   constructor(
@@ -219,15 +221,7 @@ export class Project {
 
   /** Whether a function may lead to an operation. */
   isRelevant(fn: IrFunction): boolean {
-    const { file } = fn.at;
-    const module = this.#modules.get(file);
-    if (!module) return isModelCode(fn.at);
-    let relevance = this.#relevance.get(file);
-    if (!relevance)
-      this.#relevance.set(
-        file,
-        (relevance = relevanceOf(module, [...CLIENT_METHODS, ...this.#seedsOf(module)])),
-      );
-    return relevance.functions.has(fn);
+    const module = this.#modules.get(fn.at.file);
+    return module ? this.#relevanceOf(module).functions.has(fn) : isModelCode(fn.at);
   }
 }

@@ -2,17 +2,13 @@
  * Finds the functions that may lead to an operation, by the names that they use: a client's method, or the name of such a function. It only
  * decides what is worth executing; what a name stands for is decided by the engine.
  */
-import { profiles } from '../clients/index.js';
+import { ALL_MEMBERS } from '../clients/index.js';
 import type { IrFunction, IrModule } from '../ir/instructions.js';
 import type { Operation } from '../taxonomy/index.js';
 
 function methodNames(operations: readonly Operation[]): string[] {
-  return profiles.flatMap(({ types }) =>
-    Object.values(types).flatMap(({ members }) =>
-      Object.entries(members).flatMap(([name, member]) =>
-        'operation' in member && operations.includes(member.operation) ? [name, `${name}Async`] : [],
-      ),
-    ),
+  return ALL_MEMBERS.flatMap(({ name, member }) =>
+    'operation' in member && operations.includes(member.operation) ? [name, `${name}Async`] : [],
   );
 }
 

@@ -1,7 +1,7 @@
 /* Asks the type checker whether a value has a client's type. */
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '../syntax/estree.js';
 import type * as ts from 'typescript';
-import { moduleShapeOf, profiles, resolveTypeName, typeOf, type ClientModule } from '../clients/index.js';
+import { ALL_MEMBERS, moduleShapeOf, resolveTypeName, typeOf, type ClientModule } from '../clients/index.js';
 import type { TypeExpression } from '../ir/type-expression.js';
 import { oncePer } from '../cache/memoize.js';
 import { ConfigurationError } from '../configuration-error.js';
@@ -20,12 +20,8 @@ type ClientType = Extract<TypeExpression, { is: 'client' }>;
 export type CheckedTypeOf = (node: TSESTree.Node) => ClientType | undefined;
 
 const METHOD_NAMES: ReadonlySet<string | undefined> = new Set(
-  profiles.flatMap(({ types }) =>
-    Object.values(types).flatMap(({ kind, members }) =>
-      Object.entries(members).flatMap(([name, { is }]) =>
-        kind !== 'namespace' && is === 'method' ? name : [],
-      ),
-    ),
+  ALL_MEMBERS.flatMap(({ kind, name, member }) =>
+    kind !== 'namespace' && member.is === 'method' ? name : [],
   ),
 );
 

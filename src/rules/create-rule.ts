@@ -6,6 +6,7 @@ import { documentationUrl } from '../documentation-url.js';
 import type { Candidate, FixContext } from '../fixes/candidate.js';
 import { offersFor } from '../fixes/offers.js';
 import { targetOf } from '../fixes/target.js';
+import { wordsOf } from './wording.js';
 
 /** What a rule says of itself in its documentation. */
 export interface RuleDocs {
@@ -25,19 +26,21 @@ const filledIn = (template: string, data: Readonly<Record<string, string>>): str
 /** A finding in a rule's words. */
 export interface Message<MessageIds extends string> {
   readonly messageId: MessageIds;
-  readonly data: Readonly<Record<string, string>>;
+  /** Placeholders beside those of {@link wordsOf}, or in their place. */
+  readonly data?: Readonly<Record<string, string>>;
 }
 
 /** A rule's own part: which findings it takes, and what it says of each. */
 export interface RuleParts<MessageIds extends string> {
   readonly name: string;
-  readonly meta: Omit<TSESLint.RuleMetaData<MessageIds, RuleDocs, readonly []>, 'docs'> & {
+  readonly meta: Pick<TSESLint.RuleMetaData<MessageIds>, 'fixable' | 'messages'> & {
     readonly docs: RuleDocs;
   };
   readonly kinds: readonly FindingKind[];
-  readonly message: (finding: Finding) => Message<MessageIds>;
+  /** `ofDetail` is the message that is named after the finding's detail, if there is one: `noId` for `no-id`. */
+  readonly message: (finding: Finding, ofDetail: MessageIds | undefined) => Message<NoInfer<MessageIds>>;
   /** The changes that may resolve a finding, best first. A safe one becomes the autofix, the others suggestions. */
-  readonly candidates?: (context: FixContext) => readonly Candidate<MessageIds>[];
+  readonly candidates?: (context: FixContext) => readonly Candidate<NoInfer<MessageIds>>[];
 }
 
 /** A rule of this plugin, with what it takes of the analysis and what it says of it. */
@@ -59,22 +62,25 @@ export function createRule<MessageIds extends string>({
   message,
   candidates,
 }: RuleParts<MessageIds>): Rule {
-  const ownText = (finding: Finding): string => {
-    const { messageId, data } = message(finding);
-    return filledIn(meta.messages[messageId], data);
+  const templates = { ...meta.messages, remote: REMOTE };
+  const messageOf = (finding: Finding): Required<Message<MessageIds | 'remote'>> => {
+    const id = finding.detail.replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
+    const { messageId, data: own } = message(finding, id in meta.messages ? (id as MessageIds) : undefined);
+    const data = { ...wordsOf(finding), ...own };
+    if (!finding.remote) return { messageId, data };
+    const { file, line } = finding.remote;
+    const text = filledIn(templates[messageId], data);
+    return { messageId: 'remote', data: { message: text, file, line: String(line) } };
   };
-  const remoteData = (finding: Finding): Record<string, string> | undefined =>
-    finding.remote && {
-      message: ownText(finding),
-      file: finding.remote.file,
-      line: String(finding.remote.line),
-    };
   // Not by ESLintUtils.RuleCreator, which clones a rule's options for every file: there are none.
   return {
     name,
     meta: {
+      type: 'problem',
       ...meta,
-      messages: { ...meta.messages, remote: REMOTE },
+      ...(candidates && { hasSuggestions: true }),
+      schema: [],
+      messages: templates,
       docs: { ...meta.docs, url: documentationUrl(name) },
     },
     create(context) {
@@ -99,10 +105,9 @@ export function createRule<MessageIds extends string>({
             context,
           );
           for (const finding of findings) {
-            const data = remoteData(finding);
             context.report({
               loc: headOf(finding.node, sourceCode),
-              ...(data ? { messageId: 'remote', data } : message(finding)),
+              ...messageOf(finding),
               ...offers.get(finding),
             });
           }
@@ -111,8 +116,8 @@ export function createRule<MessageIds extends string>({
     },
     kinds,
     text: (finding: Finding) => {
-      const data = remoteData(finding);
-      return data ? filledIn(REMOTE, data) : ownText(finding);
+      const { messageId, data } = messageOf(finding);
+      return filledIn(templates[messageId], data);
     },
   };
 }

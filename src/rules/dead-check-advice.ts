@@ -1,6 +1,6 @@
 /* What to write instead of an error check that is never true. */
 import type { Finding } from '../analysis/result.js';
-import { neverOccurs, profileOf, type ErrorLayer, type ErrorVariant } from '../clients/index.js';
+import { neverOccurs, variantsInAnyStyle, type ErrorLayer } from '../clients/index.js';
 import { nearSpelling, rowNamed, similarTable } from '../fixes/rules/no-dead-error-check.js';
 import { categoryOf, type RowId } from '../taxonomy/index.js';
 import { errorSpellingOf, type ErrorSpelling } from './error-spelling.js';
@@ -10,14 +10,9 @@ const REMOVE = 'Check for an error that it raises, or remove the check.';
 /** Clients have different flags for the same question. Two that match one pattern mean the same. */
 const FLAG_MEANINGS = [/retr[iy]/i, /fatal/i, /abort/i];
 
-const variantsOf = ({ client, operation }: Finding): readonly ErrorVariant[] =>
-  (['promise', 'callback', 'sync'] as const).flatMap((style) =>
-    profileOf(client).variantsOf(operation, style),
-  );
-
 /** The flag with a meaning that the operation's errors can have set. */
 const flagMatching = (finding: Finding, meaning: RegExp | undefined): string | undefined =>
-  variantsOf(finding)
+  variantsInAnyStyle(finding.client, finding.operation)
     .flatMap(({ layers: [{ fields }] }) => Object.entries(fields))
     .find(([name, value]) => value === true && meaning?.test(name))?.[0];
 
@@ -55,7 +50,7 @@ export function valueAdvice(finding: Finding, property: string, value: string | 
   const matches = (layer: ErrorLayer | undefined): boolean =>
     layer !== undefined &&
     (isClass ? layer.classes.includes(String(value)) : layer.fields[property] === value);
-  const variants = variantsOf(finding);
+  const variants = variantsInAnyStyle(finding.client, finding.operation);
   // The spelling is right, but an earlier check has taken these errors.
   if (variants.some(({ layers }) => matches(layers[0])))
     return 'Move the check before the wider one, or remove it.';

@@ -1,7 +1,13 @@
 /* How a client spells the error of a taxonomy row, for messages that name one. */
 import { onceByKey } from '../cache/memoize.js';
 import { appearancesOf, type Appearance } from '../clients/appearances.js';
-import { profileOf, type ClientId, type ErrorLayer, type ErrorVariant } from '../clients/index.js';
+import {
+  constantsOf,
+  profileOf,
+  type ClientId,
+  type ErrorLayer,
+  type ErrorVariant,
+} from '../clients/index.js';
 import type { Operation, RowId } from '../taxonomy/index.js';
 
 /** An error as the user's code would test for it. */
@@ -21,14 +27,6 @@ const LOCAL_CODES: Readonly<Partial<Record<RowId, string>>> = {
   InvalidProducerEpochException: 'ERR__FENCED',
 };
 
-/** The client's name for a numeric error code. */
-function constantOf(client: ClientId, code: unknown): string | undefined {
-  return Object.values(profileOf(client).types)
-    .flatMap(({ members }) => Object.values(members))
-    .flatMap((member) => (member.is === 'codes' ? Object.entries(member.values) : []))
-    .find(([, value]) => value === code)?.[0];
-}
-
 function spellingsOn(
   on: ErrorSpelling['on'],
   { classes, fields }: ErrorLayer,
@@ -38,7 +36,7 @@ function spellingsOn(
   if (classes[0] === row) return [{ field: 'class', name: row, on }];
   // A profile without modules stands for several clients, which spell their errors differently.
   if (Object.keys(profileOf(client).modules).length === 0) return [];
-  const constant = constantOf(client, fields['code']);
+  const constant = constantsOf(client).find(([, value]) => value === fields['code'])?.[0];
   if (constant !== undefined)
     return constant === LOCAL_CODES[row] || constant === 'ERR__MSG_TIMED_OUT' || Number(fields['code']) > 0
       ? [{ field: 'code', name: constant, on }]

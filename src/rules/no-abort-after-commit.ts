@@ -4,7 +4,6 @@ import { breaksOnFailedEnd } from '../clients/possible-clients.js';
 import { withoutLateAbort } from '../fixes/rules/no-abort-after-commit/index.js';
 import { createRule } from './create-rule.js';
 import { WHOLE_HANDLER_MESSAGES } from './whole-handler-messages.js';
-import { wordsOf } from './wording.js';
 
 function messageIdOf({ detail, client }: Finding): 'done' | 'ended' | 'anyClient' | 'inDoubt' {
   if (detail === 'done') return 'done';
@@ -15,14 +14,11 @@ function messageIdOf({ detail, client }: Finding): 'done' | 'ended' | 'anyClient
 export const noAbortAfterCommit = createRule({
   name: 'no-abort-after-commit',
   meta: {
-    type: 'problem',
     docs: {
       description: 'disallow aborting a transaction after an attempt to commit it',
       preset: 'recommended',
     },
     fixable: 'code',
-    hasSuggestions: true,
-    schema: [],
     messages: {
       inDoubt:
         'This can abort while the commit {{at}} is in doubt after {{error}}. Retry a timed-out commit, abort a refused one, or else recreate the producer.',
@@ -40,9 +36,6 @@ export const noAbortAfterCommit = createRule({
     },
   },
   kinds: ['abort-after-commit'],
-  message: (finding) => ({
-    messageId: messageIdOf(finding),
-    data: wordsOf(finding),
-  }),
+  message: (finding) => ({ messageId: messageIdOf(finding) }),
   candidates: withoutLateAbort,
 });

@@ -18,14 +18,11 @@ function messageIdOf({
 export const noAbortableHandlingAroundAbort = createRule({
   name: 'no-abortable-handling-around-abort',
   meta: {
-    type: 'problem',
     docs: {
       description: 'disallow handling a failed abort as if another abort could fix it',
       preset: 'recommended',
     },
     fixable: 'code',
-    hasSuggestions: true,
-    schema: [],
     messages: {
       abortableTest:
         'This checks the error from {{call}} for `{{spelling}}`, but KIP-1050 rules out producer-abortable errors from an abort. Remove the branch and recreate the producer.',

@@ -1,19 +1,15 @@
 import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { surfacedSend } from '../fixes/rules/no-commit-after-failed-send.js';
 import { createRule } from './create-rule.js';
-import { wordsOf } from './wording.js';
 
 export const noCommitAfterFailedSend = createRule({
   name: 'no-commit-after-failed-send',
   meta: {
-    type: 'problem',
     docs: {
       description: 'disallow committing a transaction after a failed send of records or offsets',
       preset: 'recommended',
     },
     fixable: 'code',
-    hasSuggestions: true,
-    schema: [],
     messages: {
       records:
         'The commit {{at}} runs even if {{call}} fails with {{error}}, so records can be lost. {{advice}}',
@@ -32,7 +28,6 @@ export const noCommitAfterFailedSend = createRule({
   message: (finding) => ({
     messageId: finding.detail === 'offsets' ? 'offsets' : 'records',
     data: {
-      ...wordsOf(finding),
       advice: breaksOnFailedSend(finding.client)
         ? 'Abort instead, and recreate the producer.'
         : 'Abort the transaction instead.',

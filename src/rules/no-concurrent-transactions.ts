@@ -3,12 +3,10 @@ import { createRule } from './create-rule.js';
 export const noConcurrentTransactions = createRule({
   name: 'no-concurrent-transactions',
   meta: {
-    type: 'problem',
     docs: {
       description: 'disallow transactions that can overlap on one producer',
       preset: 'strict',
     },
-    schema: [],
     messages: {
       requests:
         'Concurrent requests share this producer, which allows one open transaction at a time. Queue the transactions; `kafka-transactions runner` prints a module that does.',
@@ -25,12 +23,5 @@ export const noConcurrentTransactions = createRule({
     },
   },
   kinds: ['concurrent'],
-  message: ({ detail }) => ({
-    messageId:
-      detail === 'same-id'
-        ? 'sameId'
-        : ((['requests', 'partitions', 'ticks', 'consumers'] as const).find((id) => id === detail) ??
-          'calls'),
-    data: {},
-  }),
+  message: (_, ofDetail) => ({ messageId: ofDetail ?? 'calls' }),
 });

@@ -4,13 +4,10 @@ import { createRule } from './create-rule.js';
 export const noConsumerAutoCommit = createRule({
   name: 'no-consumer-auto-commit',
   meta: {
-    type: 'problem',
     docs: {
       description: 'disallow auto-commit on a consumer whose offsets are sent to a transaction',
       preset: 'strict',
     },
-    hasSuggestions: true,
-    schema: [],
     messages: {
       enabled:
         'This consumer also commits its offsets automatically, outside the transaction, so an abort can lose input. Set `{{setting}}` in {{place}}.',

@@ -4,13 +4,11 @@ import { wordsOf } from './wording.js';
 export const noDefunctProducerReuse = createRule({
   name: 'no-defunct-producer-reuse',
   meta: {
-    type: 'problem',
     docs: {
       description: 'disallow reusing a producer that an error has made unusable',
       preset: 'recommended',
       warnsInRecommended: true,
     },
-    schema: [],
     messages: {
       reused:
         'This reuses a producer left unusable by {{error}} from {{call}}. Recreate the producer; an abort is not enough.',
@@ -25,7 +23,7 @@ export const noDefunctProducerReuse = createRule({
   kinds: ['defunct-reuse'],
   message(finding) {
     const words = wordsOf(finding, 'application-recoverable');
-    if (finding.detail === 'factory') return { messageId: 'factory', data: {} };
+    if (finding.detail === 'factory') return { messageId: 'factory' };
     if (finding.detail !== 'next-call')
       return { messageId: finding.detail === 'pooled' ? 'pooled' : 'reused', data: words };
     // The message of a remote finding already ends with a place in that file.

@@ -1,26 +1,15 @@
 import { profileOf } from '../clients/index.js';
 import { awaited } from '../fixes/rules/no-floating-transaction-call.js';
 import { createRule } from './create-rule.js';
-import { wordsOf } from './wording.js';
-
-const MESSAGES: Readonly<Record<string, 'neverAwaited' | 'beforeEnd' | 'dropped' | 'unheard'>> = {
-  'never-awaited': 'neverAwaited',
-  'before-end': 'beforeEnd',
-  dropped: 'dropped',
-  unheard: 'unheard',
-};
 
 export const noFloatingTransactionCall = createRule({
   name: 'no-floating-transaction-call',
   meta: {
-    type: 'problem',
     docs: {
       description: 'disallow transactional operations whose promise is not awaited',
       preset: 'recommended',
     },
     fixable: 'code',
-    hasSuggestions: true,
-    schema: [],
     messages: {
       neverAwaited:
         'The promise from {{method}} is never awaited, so the code continues even if it fails. Await or return it.',
@@ -40,16 +29,15 @@ export const noFloatingTransactionCall = createRule({
     },
   },
   kinds: ['floating'],
-  message(finding) {
+  message(finding, ofDetail) {
     const { client, operation, hasRunner } = finding;
     // The runner waits for the calls of its work before it commits.
-    const detail = hasRunner && finding.detail === 'before-end' ? 'dropped' : finding.detail;
+    const id = hasRunner && ofDetail === 'beforeEnd' ? 'dropped' : ofDetail;
     const advice = hasRunner ? 'and act on its `outcome`.' : 'then recreate the producer or exit.';
     const givesHandle = operation === 'begin' && profileOf(client).behaviour.operationsOn === 'handle';
     return {
-      messageId:
-        detail === 'never-awaited' && givesHandle ? 'notYetBegun' : (MESSAGES[detail] ?? 'neverAwaited'),
-      data: { ...wordsOf(finding), advice },
+      messageId: id === 'neverAwaited' && givesHandle ? 'notYetBegun' : (id ?? 'neverAwaited'),
+      data: { advice },
     };
   },
   candidates: awaited,

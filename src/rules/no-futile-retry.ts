@@ -4,12 +4,10 @@ import { wordsOf } from './wording.js';
 export const noFutileRetry = createRule({
   name: 'no-futile-retry',
   meta: {
-    type: 'problem',
     docs: {
       description: 'disallow retrying after errors that a retry cannot fix',
       preset: 'recommended',
     },
-    schema: [],
     messages: {
       sameWork:
         'This retry cannot succeed on the same producer after {{error}} from {{call}}. Retry with a new producer, or exit.',

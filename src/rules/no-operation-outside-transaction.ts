@@ -1,17 +1,13 @@
 import { insideTransaction } from '../fixes/rules/no-operation-outside-transaction.js';
 import { createRule } from './create-rule.js';
-import { wordsOf } from './wording.js';
 
 export const noOperationOutsideTransaction = createRule({
   name: 'no-operation-outside-transaction',
   meta: {
-    type: 'problem',
     docs: {
       description: 'disallow sends and offset commits that bypass an open transaction',
       preset: 'recommended',
     },
-    hasSuggestions: true,
-    schema: [],
     messages: {
       outside:
         '{{client}} sends these records outside the transaction begun {{at}}, so an abort does not undo them. Send through the transaction.',
@@ -23,9 +19,6 @@ export const noOperationOutsideTransaction = createRule({
     },
   },
   kinds: ['outside'],
-  message: (finding) => ({
-    messageId: finding.detail === 'rejects' || finding.detail === 'consumer' ? finding.detail : 'outside',
-    data: wordsOf(finding),
-  }),
+  message: (_, ofDetail) => ({ messageId: ofDetail ?? 'outside' }),
   candidates: insideTransaction,
 });

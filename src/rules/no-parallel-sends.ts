@@ -1,18 +1,14 @@
 import { profileOf } from '../clients/index.js';
 import { sentInTurn } from '../fixes/rules/no-parallel-sends.js';
 import { createRule } from './create-rule.js';
-import { wordsOf } from './wording.js';
 
 export const noParallelSends = createRule({
   name: 'no-parallel-sends',
   meta: {
-    type: 'problem',
     docs: {
       description: 'disallow overlapping sends with a client that then loses records',
       preset: 'strict',
     },
-    hasSuggestions: true,
-    schema: [],
     messages: {
       parallel:
         '{{client}} can lose or duplicate records when sends of one transaction overlap. Await each {{method}} before the next, or send all records in one call.',
@@ -25,8 +21,8 @@ export const noParallelSends = createRule({
   message(finding) {
     const { parallelSends } = profileOf(finding.client).behaviour;
     return typeof parallelSends === 'string'
-      ? { messageId: 'parallel', data: wordsOf(finding) }
-      : { messageId: 'parallelBefore', data: { ...wordsOf(finding), ...parallelSends } };
+      ? { messageId: 'parallel' }
+      : { messageId: 'parallelBefore', data: parallelSends };
   },
   candidates: sentInTurn,
 });

@@ -1,15 +1,12 @@
 import { createRule } from './create-rule.js';
-import { wordsOf } from './wording.js';
 
 export const noReplayAfterCommit = createRule({
   name: 'no-replay-after-commit',
   meta: {
-    type: 'problem',
     docs: {
       description: 'disallow resending records in a new transaction after a commit that may have succeeded',
       preset: 'strict',
     },
-    schema: [],
     messages: {
       inDoubt:
         'This can duplicate records: the commit {{at}} may have succeeded despite {{error}}. Recreate the producer, and resend only what was not committed.',
@@ -29,6 +26,5 @@ export const noReplayAfterCommit = createRule({
       : finding.detail === 'done'
         ? 'done'
         : 'inDoubt',
-    data: wordsOf(finding),
   }),
 });

@@ -1,19 +1,15 @@
 import { breaksOnFailedSend } from '../clients/possible-clients.js';
 import { singleSend } from '../fixes/rules/no-transactional-send-retry/index.js';
 import { createRule } from './create-rule.js';
-import { wordsOf } from './wording.js';
 
 export const noTransactionalSendRetry = createRule({
   name: 'no-transactional-send-retry',
   meta: {
-    type: 'problem',
     docs: {
       description: 'disallow resending records in the same transaction after a retriable error',
       preset: 'recommended',
     },
     fixable: 'code',
-    hasSuggestions: true,
-    schema: [],
     messages: {
       loop: 'This repeats {{call}} in the same transaction after {{error}}, which can duplicate records. {{advice}}',
       handler:
@@ -28,7 +24,6 @@ export const noTransactionalSendRetry = createRule({
   message: (finding) => ({
     messageId: finding.detail === 'loop' ? 'loop' : 'handler',
     data: {
-      ...wordsOf(finding),
       advice: finding.hasRunner
         ? "Retry `run()` if its `outcome` is 'aborted'."
         : breaksOnFailedSend(finding.client)

@@ -1,18 +1,14 @@
 import { guardedAbort } from '../fixes/rules/no-unguarded-abort.js';
 import { createRule } from './create-rule.js';
-import { wordsOf } from './wording.js';
 
 export const noUnguardedAbort = createRule({
   name: 'no-unguarded-abort',
   meta: {
-    type: 'problem',
     docs: {
       description: 'disallow an abort whose own failure replaces the error being handled',
       preset: 'strict',
     },
     fixable: 'code',
-    hasSuggestions: true,
-    schema: [],
     messages: {
       unguarded:
         "If this abort fails, its error replaces the original error from {{place}}. Catch the abort's error, or throw both in an AggregateError.",
@@ -20,6 +16,6 @@ export const noUnguardedAbort = createRule({
     },
   },
   kinds: ['unguarded-abort'],
-  message: (finding) => ({ messageId: 'unguarded', data: wordsOf(finding) }),
+  message: () => ({ messageId: 'unguarded' }),
   candidates: guardedAbort,
 });

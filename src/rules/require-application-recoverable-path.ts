@@ -1,20 +1,16 @@
 import { surfaced } from '../fixes/rules/require-application-recoverable-path.js';
 import { createRule } from './create-rule.js';
 import { WHOLE_HANDLER_MESSAGES } from './whole-handler-messages.js';
-import { wordsOf } from './wording.js';
 
 export const requireApplicationRecoverablePath = createRule({
   name: 'require-application-recoverable-path',
   meta: {
-    type: 'problem',
     docs: {
       description:
         'require application-recoverable errors to be rethrown, or the producer to be closed or recreated',
       preset: 'recommended',
     },
     fixable: 'code',
-    hasSuggestions: true,
-    schema: [],
     messages: {
       swallowed:
         'This handler swallows application-recoverable errors from {{call}}, which leave the producer unusable. Recreate the producer and rethrow, or exit.',
@@ -26,6 +22,6 @@ export const requireApplicationRecoverablePath = createRule({
     },
   },
   kinds: ['swallowed'],
-  message: (finding) => ({ messageId: 'swallowed', data: wordsOf(finding) }),
+  message: () => ({ messageId: 'swallowed' }),
   candidates: surfaced,
 });

@@ -1,18 +1,14 @@
 import { nextOffset } from '../fixes/rules/require-next-offset.js';
 import { createRule } from './create-rule.js';
-import { wordsOf } from './wording.js';
 
 export const requireNextOffset = createRule({
   name: 'require-next-offset',
   meta: {
-    type: 'problem',
     docs: {
       description: "require sending the next offset to read, not the processed record's offset",
       preset: 'recommended',
     },
     fixable: 'code',
-    hasSuggestions: true,
-    schema: [],
     messages: {
       rawOffset:
         'This is the offset of a record that was already processed, so a restart would process it again. Send the offset plus one.',
@@ -31,7 +27,6 @@ export const requireNextOffset = createRule({
         : finding.detail === 'appended'
           ? 'appendedDigit'
           : 'rawOffset',
-    data: wordsOf(finding),
   }),
   candidates: nextOffset,
 });

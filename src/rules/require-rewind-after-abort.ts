@@ -5,13 +5,10 @@ import { createRule } from './create-rule.js';
 export const requireRewindAfterAbort = createRule({
   name: 'require-rewind-after-abort',
   meta: {
-    type: 'problem',
     docs: {
       description: 'require the consumer to be rewound after an error aborts a transaction with its offsets',
       preset: 'strict',
     },
-    hasSuggestions: true,
-    schema: [],
     messages: {
       skipped:
         'This handler goes on to the next record after an abort, so the next commit skips the aborted input. {{advice}}',

@@ -5,13 +5,10 @@ import { wordsOf } from './wording.js';
 export const requireTransactionEnd = createRule({
   name: 'require-transaction-end',
   meta: {
-    type: 'problem',
     docs: {
       description: 'require every transaction to be committed or aborted on every path',
       preset: 'recommended',
     },
-    hasSuggestions: true,
-    schema: [],
     messages: {
       throws:
         'This transaction is still open when the function throws. Abort it before the error propagates.',
@@ -35,7 +32,7 @@ export const requireTransactionEnd = createRule({
   kinds: ['left-open'],
   message: (finding) => ({
     messageId: (['throws', 'stranded', 'again'] as const).find((id) => id === finding.detail) ?? 'returns',
-    data: { ...wordsOf(finding), where: finding.related ? ` ${wordsOf(finding).at}` : '' },
+    data: { where: finding.related ? ` ${wordsOf(finding).at}` : '' },
   }),
   candidates: transactionEnd,
 });

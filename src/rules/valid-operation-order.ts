@@ -1,26 +1,12 @@
 import { createRule } from './create-rule.js';
-import { wordsOf } from './wording.js';
-
-const MESSAGES: Readonly<
-  Record<string, 'notConnected' | 'notInitialised' | 'notBegun' | 'secondInit' | 'ended' | 'endedBefore'>
-> = {
-  'not-connected': 'notConnected',
-  'not-initialised': 'notInitialised',
-  'not-begun': 'notBegun',
-  'second-init': 'secondInit',
-  ended: 'ended',
-  'ended-before': 'endedBefore',
-};
 
 export const validOperationOrder = createRule({
   name: 'valid-operation-order',
   meta: {
-    type: 'problem',
     docs: {
       description: 'require operations to be called in an order that the producer accepts',
       preset: 'strict',
     },
-    schema: [],
     messages: {
       notConnected: '{{method}} is called before the producer is connected. Wait for `connect()` first.',
       notInitialised:
@@ -37,5 +23,5 @@ export const validOperationOrder = createRule({
     },
   },
   kinds: ['invalid-order'],
-  message: (finding) => ({ messageId: MESSAGES[finding.detail] ?? 'noTransaction', data: wordsOf(finding) }),
+  message: (_, ofDetail) => ({ messageId: ofDetail ?? 'noTransaction' }),
 });

@@ -1,31 +1,13 @@
 import { ownMethod } from '../fixes/rules/valid-transaction-call.js';
 import { createRule } from './create-rule.js';
-import { wordsOf } from './wording.js';
-
-const MESSAGES: Readonly<
-  Record<
-    string,
-    'discardedHandle' | 'uselessCallback' | 'ignoredCallback' | 'noPromise' | 'foreignMethod' | 'arguments'
-  >
-> = {
-  'discarded-handle': 'discardedHandle',
-  'useless-callback': 'uselessCallback',
-  'ignored-callback': 'ignoredCallback',
-  'no-promise': 'noPromise',
-  'foreign-method': 'foreignMethod',
-  arguments: 'arguments',
-};
 
 export const validTransactionCall = createRule({
   name: 'valid-transaction-call',
   meta: {
-    type: 'problem',
     docs: {
       description: "require transactional calls to match the client's API",
       preset: 'recommended',
     },
-    hasSuggestions: true,
-    schema: [],
     messages: {
       discardedHandle:
         '{{client}} returns the transaction from {{method}}, and this discards it. Keep the result, and send, commit and abort through it.',
@@ -43,12 +25,11 @@ export const validTransactionCall = createRule({
     },
   },
   kinds: ['invalid-call'],
-  message(finding) {
+  message(finding, ofDetail) {
     const { method, absent, advice } = finding.quoted ?? {};
     return {
-      messageId: absent === undefined ? (MESSAGES[finding.detail] ?? 'foreignMethod') : 'missingProperty',
+      messageId: absent === undefined ? (ofDetail ?? 'foreignMethod') : 'missingProperty',
       data: {
-        ...wordsOf(finding),
         ...(method !== undefined && { method: `\`${method}()\`` }),
         ...(advice === '' && { advice: 'Remove the call.' }),
       },

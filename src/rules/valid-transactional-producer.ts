@@ -1,28 +1,13 @@
 import { requiredSetting } from '../fixes/rules/valid-transactional-producer.js';
 import { createRule } from './create-rule.js';
-import { wordsOf } from './wording.js';
-
-const MESSAGES: Readonly<
-  Record<string, 'noId' | 'randomId' | 'randomByDefault' | 'misplacedId' | 'setting' | 'fencedOnRestart'>
-> = {
-  'no-id': 'noId',
-  'random-id': 'randomId',
-  'random-by-default': 'randomByDefault',
-  'misplaced-id': 'misplacedId',
-  setting: 'setting',
-  'fenced-on-restart': 'fencedOnRestart',
-};
 
 export const validTransactionalProducer = createRule({
   name: 'valid-transactional-producer',
   meta: {
-    type: 'problem',
     docs: {
       description: 'require a stable transactional id and the settings that transactions need',
       preset: 'strict',
     },
-    hasSuggestions: true,
-    schema: [],
     messages: {
       noId: 'This producer begins transactions but has no transactional id. Set one that stays the same across restarts.',
       randomId:
@@ -39,9 +24,6 @@ export const validTransactionalProducer = createRule({
     },
   },
   kinds: ['invalid-producer'],
-  message: (finding) => ({
-    messageId: MESSAGES[finding.detail] ?? 'noId',
-    data: wordsOf(finding),
-  }),
+  message: (_, ofDetail) => ({ messageId: ofDetail ?? 'noId' }),
   candidates: requiredSetting,
 });

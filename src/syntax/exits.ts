@@ -1,6 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from './estree.js';
-import { isFunction } from './node-kinds.js';
-import { memberName } from './static-name.js';
+import { nestedStatements } from './nested-statements.js';
+import { isLoop } from './node-kinds.js';
+import { calledMethod } from './static-name.js';
 import { unwrapped } from './unwrapped.js';
 
 /** Whether a statement never completes normally: every path throws, returns, jumps or exits the process. */
@@ -41,15 +42,9 @@ const leavesSwitch = (consequent: readonly TSESTree.Statement[]): boolean =>
   consequent.some(alwaysLeaves) && !exitsOf(consequent).some((exit) => exit.type === T.BreakStatement);
 
 export const isProcessExit = (node: TSESTree.Node): boolean => {
-  const call = unwrapped(node);
-  if (call.type !== T.CallExpression) return false;
-  const callee = unwrapped(call.callee);
-  return (
-    callee.type === T.MemberExpression &&
-    callee.object.type === T.Identifier &&
-    callee.object.name === 'process' &&
-    (memberName(callee) === 'exit' || memberName(callee) === 'abort')
-  );
+  const { receiver, name } = calledMethod(unwrapped(node)) ?? {};
+  const isProcess = receiver?.type === T.Identifier && receiver.name === 'process';
+  return isProcess && (name === 'exit' || name === 'abort');
 };
 
 /** A statement that completes abruptly. */
@@ -57,54 +52,20 @@ export type Exit =
   TSESTree.ThrowStatement | TSESTree.ReturnStatement | TSESTree.BreakStatement | TSESTree.ContinueStatement;
 
 /** The statements that transfer control out of a list of statements, not counting nested functions. */
-export function exitsOf(statements: readonly TSESTree.Statement[]): Exit[] {
-  const exits: Exit[] = [];
-  const visit = (node: TSESTree.Node, loops: number, breakables: number, labels: readonly string[]): void => {
-    if (isFunction(node)) return;
-    switch (node.type) {
-      case T.ThrowStatement:
-      case T.ReturnStatement:
-        exits.push(node);
-        return;
-      case T.BreakStatement:
-        if (node.label ? !labels.includes(node.label.name) : breakables === 0) exits.push(node);
-        return;
-      case T.ContinueStatement:
-        if (node.label ? !labels.includes(node.label.name) : loops === 0) exits.push(node);
-        return;
-      case T.BlockStatement:
-        for (const inner of node.body) visit(inner, loops, breakables, labels);
-        return;
-      case T.IfStatement:
-        visit(node.consequent, loops, breakables, labels);
-        if (node.alternate) visit(node.alternate, loops, breakables, labels);
-        return;
-      case T.LabeledStatement:
-        visit(node.body, loops, breakables, [...labels, node.label.name]);
-        return;
-      case T.TryStatement:
-        visit(node.block, loops, breakables, labels);
-        if (node.handler) visit(node.handler.body, loops, breakables, labels);
-        if (node.finalizer) visit(node.finalizer, loops, breakables, labels);
-        return;
-      case T.SwitchStatement:
-        for (const { consequent } of node.cases)
-          for (const inner of consequent) visit(inner, loops, breakables + 1, labels);
-        return;
-      case T.ForStatement:
-      case T.ForInStatement:
-      case T.ForOfStatement:
-      case T.WhileStatement:
-      case T.DoWhileStatement:
-        visit(node.body, loops + 1, breakables + 1, labels);
-        return;
-      default:
-    }
-  };
-  for (const statement of statements) visit(statement, 0, 0, []);
-  return exits;
+export function exitsOf(statements: readonly TSESTree.Node[]): Exit[] {
+  return statements.flatMap((node) =>
+    node.type === T.ThrowStatement || node.type === T.ReturnStatement || isJump(node)
+      ? [node]
+      : exitsOf(nestedStatements(node)).filter((exit) => !isTargetOf(exit, node)),
+  );
+}
+
+function isTargetOf(exit: Exit, node: TSESTree.Node): boolean {
+  if (!isJump(exit)) return false;
+  if (exit.label) return node.type === T.LabeledStatement && node.label.name === exit.label.name;
+  return isLoop(node) || (node.type === T.SwitchStatement && exit.type === T.BreakStatement);
 }
 
 /** Whether a statement is `break` or `continue`. */
-export const isJump = (node: TSESTree.Node): boolean =>
+export const isJump = (node: TSESTree.Node): node is TSESTree.BreakStatement | TSESTree.ContinueStatement =>
   node.type === T.ContinueStatement || node.type === T.BreakStatement;

@@ -1,11 +1,8 @@
 import { AST_NODE_TYPES as T, type TSESTree } from './estree.js';
+import type { FunctionNode } from './node-kinds.js';
 
 /** The parameters that receive arguments, which excludes TypeScript's `this` parameter. */
-export function parametersOf({
-  params,
-}: {
-  readonly params: TSESTree.Parameter[];
-}): readonly TSESTree.Parameter[] {
+export function parametersOf({ params }: FunctionNode): readonly TSESTree.Parameter[] {
   const [first] = params;
   return first?.type === T.Identifier && first.name === 'this' ? params.slice(1) : params;
 }

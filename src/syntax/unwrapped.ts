@@ -1,22 +1,23 @@
 import { AST_NODE_TYPES as T, type TSESTree } from './estree.js';
 
+/** An expression without TypeScript's wrappers, which do not change its value. */
+export function withoutWrappers(node: TSESTree.Node): TSESTree.Node {
+  switch (node.type) {
+    case T.TSAsExpression:
+    case T.TSSatisfiesExpression:
+    case T.TSTypeAssertion:
+    case T.TSNonNullExpression:
+    case T.TSInstantiationExpression:
+      return withoutWrappers(node.expression);
+    default:
+      return node;
+  }
+}
+
 /** The expression inside type assertions, `satisfies`, `!` and optional chains, which leave the value as it is. */
 export function unwrapped(node: TSESTree.Node): TSESTree.Node {
-  let inner = node;
-  for (;;) {
-    switch (inner.type) {
-      case T.TSAsExpression:
-      case T.TSSatisfiesExpression:
-      case T.TSNonNullExpression:
-      case T.TSTypeAssertion:
-      case T.TSInstantiationExpression:
-      case T.ChainExpression:
-        inner = inner.expression;
-        break;
-      default:
-        return inner;
-    }
-  }
+  const inner = withoutWrappers(node);
+  return inner.type === T.ChainExpression ? unwrapped(inner.expression) : inner;
 }
 
 /** An expression together with the type assertions around it, so that its parent is what uses the value. */

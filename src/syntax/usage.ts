@@ -25,10 +25,8 @@ export function isWritten(written: TSESTree.Node): boolean {
   }
 }
 
+/** The methods that mutate an array, a Set or a Map. */
 const MUTATORS = new Set(['push', 'unshift', 'add', 'set', 'splice', 'delete', 'clear', 'pop', 'shift']);
-
-/** Whether a method of an array, a Set or a Map mutates it. */
-export const isMutator = (name: string): boolean => MUTATORS.has(name);
 
 /** Whether the value of an expression is mutated there: `x.push(...)`, `x.y.z = ...`, `x[y]++`, `delete x.y`. */
 export function isAddedTo(expression: TSESTree.Node): boolean {
@@ -41,9 +39,12 @@ export function isAddedTo(expression: TSESTree.Node): boolean {
     access = at.parent;
   if (access === expression || access.type !== T.MemberExpression) return false;
   if (isWritten(access)) return true;
-  const { parent } = access;
-  const name = memberName(access);
-  return (
-    parent.type === T.CallExpression && parent.callee === access && name !== undefined && isMutator(name)
-  );
+  return isCalled(access) && MUTATORS.has(memberName(access) ?? '');
+}
+
+/** The variable, member or pattern that takes the result of a call, awaited or not. */
+export function assigneeOf(call: TSESTree.Node): TSESTree.Node | undefined {
+  const { parent } = call.parent?.type === T.AwaitExpression ? call.parent : call;
+  if (parent?.type === T.VariableDeclarator) return parent.id;
+  return parent?.type === T.AssignmentExpression ? parent.left : undefined;
 }

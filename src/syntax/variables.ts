@@ -1,7 +1,6 @@
-import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from './estree.js';
+import { AST_NODE_TYPES as T, type Source, type TSESLint, type TSESTree } from './estree.js';
 import { unwrapped } from './unwrapped.js';
 
-type Source = Readonly<TSESLint.SourceCode>;
 export type Variable = TSESLint.Scope.Variable;
 
 /** The variable that the file declares under a name, as seen from a node. */

@@ -1,5 +1,4 @@
-import type { Category } from './categories.js';
-import { CATEGORY_DOCS, type CategoryDoc } from './categories.js';
+import { CATEGORY_DOCS, type Category, type CategoryDoc } from './categories.js';
 import { BASE_EXCEPTIONS, type BaseException } from './hierarchy.js';
 import { KNOWN_ISSUES, type KnownIssue } from './known-issues.js';
 import { apiOf, type Api, type Operation } from './operations.js';
@@ -17,13 +16,8 @@ export const rows: readonly Row[] = ROWS;
 /** The broker defects that change the errors that a client sees. */
 export const knownIssues: readonly KnownIssue[] = KNOWN_ISSUES;
 
+const SENT_BY_BROKERS = ROWS.filter((row) => row.protocolCode !== null);
 const BY_ID: ReadonlyMap<string, Row> = new Map(ROWS.map((row) => [row.id, row]));
-const BY_NAME: ReadonlyMap<string, Row> = new Map(
-  ROWS.flatMap((row) => (row.protocolName === null ? [] : [[row.protocolName, row] as const])),
-);
-const BY_CODE: ReadonlyMap<number, Row> = new Map(
-  ROWS.flatMap((row) => (row.protocolCode === null ? [] : [[row.protocolCode, row] as const])),
-);
 
 /** The row of that name. */
 export function rowOf(id: RowId): Row {
@@ -34,12 +28,12 @@ export function rowOf(id: RowId): Row {
 
 /** The row with that name in Kafka's protocol (`REQUEST_TIMED_OUT`), if any. */
 export function rowByProtocolName(name: string): Row | undefined {
-  return BY_NAME.get(name);
+  return SENT_BY_BROKERS.find((row) => row.protocolName === name);
 }
 
 /** The row with that code in Kafka's protocol (`7`), if any. */
 export function rowByProtocolCode(code: number): Row | undefined {
-  return BY_CODE.get(code);
+  return SENT_BY_BROKERS.find((row) => row.protocolCode === code);
 }
 
 /** Whether a name is the simple name of a row's Java exception. */

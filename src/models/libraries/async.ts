@@ -1,12 +1,8 @@
-import type { Library } from './library.js';
+import { sameNames, type Library } from './library.js';
 
 const FUNCTIONS = {
-  retry: 'retry',
-  series: 'series',
-  waterfall: 'waterfall',
-  each: 'each',
+  ...sameNames('', ['retry', 'series', 'waterfall', 'each', 'eachLimit']),
   eachSeries: 'each',
-  eachLimit: 'eachLimit',
 };
 
 /** The package `async`. A task either takes a callback or returns a promise, and so does each function here. */

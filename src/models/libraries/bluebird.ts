@@ -1,4 +1,4 @@
-import type { Library } from './library.js';
+import { sameNames, type Library } from './library.js';
 
 /** The static functions. They give native promises, on which Bluebird's own methods are unknown calls. */
 export const BLUEBIRD: Library = {
@@ -33,12 +33,7 @@ async function delay(milliseconds, value) {
 }
 `,
   exports: {
-    ...Object.fromEntries(
-      ['resolve', 'reject', 'all', 'attempt', 'map', 'mapSeries', 'each', 'delay'].map((name) => [
-        `bluebird:${name}`,
-        name,
-      ]),
-    ),
+    ...sameNames('bluebird:', ['resolve', 'reject', 'all', 'attempt', 'map', 'mapSeries', 'each', 'delay']),
     'bluebird:try': 'attempt',
   },
 };

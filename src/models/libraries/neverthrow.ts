@@ -1,4 +1,4 @@
-import type { Library } from './library.js';
+import { sameNames, type Library } from './library.js';
 
 /** Awaiting a `ResultAsync` awaits its field `$promise`. */
 export const NEVERTHROW: Library = {
@@ -55,12 +55,7 @@ function fromPromise(promise, toError) {
 }
 `,
   exports: {
-    ...Object.fromEntries(
-      ['ok', 'err', 'okAsync', 'errAsync', 'fromPromise', 'ResultAsync'].map((name) => [
-        `neverthrow:${name}`,
-        name,
-      ]),
-    ),
+    ...sameNames('neverthrow:', ['ok', 'err', 'okAsync', 'errAsync', 'fromPromise', 'ResultAsync']),
     'neverthrow:ResultAsync.fromPromise': 'fromPromise',
   },
 };

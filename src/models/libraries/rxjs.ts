@@ -1,14 +1,10 @@
-import type { Library } from './library.js';
+import { sameNames, type Library } from './library.js';
 
 const OPERATORS = {
-  retry: 'retry',
-  catchError: 'catchError',
+  ...sameNames('', ['retry', 'catchError', 'map', 'tap', 'finalize']),
   mergeMap: 'flatMap',
   concatMap: 'flatMap',
   switchMap: 'flatMap',
-  map: 'map',
-  tap: 'tap',
-  finalize: 'finalize',
 };
 
 /**
@@ -151,9 +147,7 @@ function timer() {
 }
 `,
   exports: {
-    ...Object.fromEntries(
-      ['from', 'defer', 'of', 'throwError', 'timer'].map((name) => [`rxjs:${name}`, name]),
-    ),
+    ...sameNames('rxjs:', ['from', 'defer', 'of', 'throwError', 'timer']),
     ...Object.fromEntries(
       Object.entries(OPERATORS).flatMap(([name, model]) => [
         [`rxjs:${name}`, model],

@@ -1,4 +1,4 @@
-import type { Library } from './library.js';
+import { sameNames, type Library } from './library.js';
 
 /** The default timeout of a minute bounds the retries too. */
 export const TS_RETRY_PROMISE: Library = {
@@ -35,10 +35,5 @@ function retryDecorator(fn, config) {
   return (...args) => retry(() => fn(...args), config);
 }
 `,
-  exports: {
-    'ts-retry-promise:retry': 'retry',
-    'ts-retry-promise:retryDecorator': 'retryDecorator',
-    'ts-retry-promise:RetryError': 'RetryError',
-    'ts-retry-promise:NotRetryableError': 'NotRetryableError',
-  },
+  exports: sameNames('ts-retry-promise:', ['retry', 'retryDecorator', 'RetryError', 'NotRetryableError']),
 };

@@ -3,7 +3,6 @@ import { createRequire } from 'node:module';
 import { profileOf, type Behaviour, type CallStyle, type ErrorVariant } from '../../../src/clients/index.js';
 import type { Operation } from '../../../src/taxonomy/index.js';
 import type { ConsumedRecord } from '../back-end.js';
-import { effectOf } from '../invariants.js';
 import { plainProgram } from '../program.js';
 import { run, type Driver } from '../run.js';
 import type { Fault, Trace } from '../trace.js';
@@ -80,32 +79,6 @@ const resumes = (end: 'commit' | 'abort') => async (use: ClientInUse) => {
     );
   return isResumed.includes(true);
 };
-
-/** The flag of an error, if one flag is true of just those after which a commit is to be made again, and can be. */
-async function retriableFlagOf(use: ClientInUse): Promise<string | undefined> {
-  const shown: { readonly error: Record<string, unknown>; readonly isResumed: boolean }[] = [];
-  for (const variant of variantsOf(use, 'commit').filter(({ open }) => open?.includes('*') !== true)) {
-    const effect = effectOf(use.client, 'commit', variant);
-    const { events } = await runMain(
-      use,
-      `${BEGUN}
-  await attempt(one.commit);
-  await attempt(one.commit);`,
-      [failing('commit', variant)],
-    );
-    const [failed, again] = events.filter(({ operation }) => operation === 'commit');
-    shown.push({
-      error: failed?.error as Record<string, unknown>,
-      isResumed: again?.outcome === 'ok' && effect.endsWith('retriable'),
-    });
-  }
-  const flags = new Set(
-    shown.flatMap(({ error }) => Object.keys(error).filter((name) => error[name] === true)),
-  );
-  return [...flags].find((flag) =>
-    shown.every(({ error, isResumed }) => (error[flag] === true) === isResumed),
-  );
-}
 
 /** The truth values that errors have but that are never true. */
 async function alwaysFalseOf(use: ClientInUse): Promise<readonly string[]> {
@@ -231,7 +204,6 @@ const OBSERVED: Readonly<Record<FakedFlag, (use: ClientInUse) => Promise<unknown
   },
   offsets: (use) =>
     valueOf(use, 'return new Promise((resolve) => consume(({ offset }) => resolve(typeof offset)));'),
-  retriableFlag: retriableFlagOf,
   alwaysFalse: alwaysFalseOf,
 };
 
