@@ -10,8 +10,8 @@ import type { ApiType, ModuleShape, TypeExports } from './profile.js';
 const CLIENT = {
   kind: 'context',
   members: {
-    producer: { is: 'value', type: 'producer', optional: true },
-    consumer: { is: 'value', type: 'consumer', optional: true },
+    producer: { is: 'value', type: 'producer' },
+    consumer: { is: 'value', type: 'consumer' },
     connect: { ...promise(), returns: 'producer' },
     close: { ...promise(), operation: 'close' },
     createClient: { ...promise(), returns: 'kafka' },

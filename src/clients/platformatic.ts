@@ -285,7 +285,7 @@ const TYPES = {
       beginTransaction: { ...either('begin', 'transaction'), takes: [{ is: 'options' }] },
       send: { ...either('send'), membership: 'rejects' },
       asStream: { ...sync, returns: 'other' },
-      transaction: { is: 'value', type: 'transaction', optional: true },
+      transaction: { is: 'value', type: 'transaction' },
       getSendTopicPartitions: sync,
       getSendBrokers: either(),
       getSendConnections: either(),

@@ -66,8 +66,6 @@ export interface MethodMember {
 export interface ValueMember {
   readonly is: 'value';
   readonly type: TypeName;
-  /** Whether the value may be undefined or null, like the getter of the current transaction. */
-  readonly optional?: boolean;
   /** A getter for whether the transaction is active, or whether it has ended successfully (Platformatic's `completed`). */
   readonly role?: 'is-active' | 'is-ended';
 }
@@ -142,8 +140,6 @@ export interface ErrorVariant {
    * (an error of any shape, such as the unknown one's).
    */
   readonly open?: readonly string[];
-  /** Error classes and codes of the settings that stand for it. */
-  readonly declared?: readonly string[];
   /** The client raised it before anything was sent (back-pressure): no transaction error. */
   readonly beforeSend?: true;
 }

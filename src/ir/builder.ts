@@ -192,9 +192,9 @@ export class Builder {
     return this.value({ op: 'prim', operator, args, at: this.at(node) });
   }
 
-  load(object: Operand, key: Operand, node: TSESTree.Node, path: readonly string[] = []): Register {
+  load(object: Operand, key: Operand, node: TSESTree.Node): Register {
     this.mention(key);
-    return this.value({ op: 'load', object, key, path, at: this.at(node) });
+    return this.value({ op: 'load', object, key, at: this.at(node) });
   }
 
   store(object: Operand, key: Operand, from: Operand, node: TSESTree.Node): void {

@@ -112,7 +112,7 @@ export function lowerLink(b: Builder, node: TSESTree.Node, chain: Chain = {}): O
       return lowerCall(b, node, chain);
     case T.MemberExpression: {
       const object = lowerObject(b, node, chain);
-      return b.load(object, lowerKey(b, node.property, node.computed), node, pathOf(node));
+      return b.load(object, lowerKey(b, node.property, node.computed), node);
     }
     case T.TSNonNullExpression:
       return lowerLink(b, node.expression, chain);

@@ -87,13 +87,7 @@ export type Instruction = { readonly at: Location } & (
   /** Reads an undeclared name. `isOutOfScope` if a `try` block before it declares that name. */
   | { readonly op: 'global'; readonly to: Register; readonly name: string; readonly isOutOfScope: boolean }
   | { readonly op: 'import'; readonly to: Register; readonly specifier: string; readonly name?: string }
-  | {
-      readonly op: 'load';
-      readonly to: Register;
-      readonly object: Operand;
-      readonly key: Operand;
-      readonly path: readonly string[];
-    }
+  | { readonly op: 'load'; readonly to: Register; readonly object: Operand; readonly key: Operand }
   | { readonly op: 'store'; readonly object: Operand; readonly key: Operand; readonly from: Operand }
   | {
       readonly op: 'object';

@@ -86,11 +86,6 @@ export class Project {
     this.#modules.set(linted.file, linted);
   }
 
-  /** The files that have been consulted, the linted one first. */
-  get files(): readonly string[] {
-    return [...this.#modules.keys()];
-  }
-
   moduleOf(file: string): IrModule | undefined {
     return this.#modules.get(file);
   }
