@@ -17,6 +17,7 @@ import manifest from '../package.json' with { type: 'json' };
 import { editorPage } from '../scripts/docs/editor-picture.js';
 import plugin from '../src/index.js';
 import { CLIENT_MODULES } from '../src/settings.js';
+import { invoked } from './cli/invoked.js';
 import { parses } from './lint.js';
 import { exampleFile, RUNNER_SPECIFIER } from './runner/runners.js';
 
@@ -221,6 +222,14 @@ describe('README.md', () => {
   const [example, report, corrected] = blocks.slice(start);
   const text = textOf('README.md');
   const spaced = (words: string): string => words.replaceAll(/\s+/g, ' ').trim();
+
+  it('shows a report of its first command', async () => {
+    const [commands, output] = blocks;
+    const { out } = await invoked(/check \S+/.exec(commands?.code ?? '')?.[0].split(' ') ?? [], root);
+
+    expect(output?.code).toContain('1. the commit fails');
+    expect(spaced(out)).toContain(spaced(output?.code ?? ''));
+  });
 
   it('shows the output of ESLint for its example', async () => {
     const eslint = new ESLint({

@@ -131,7 +131,7 @@ function findInert(module: IrModule, fn: IrFunction, environment: Environment): 
   // It uses no other verdict, or the result would depend on which file of an import cycle is asked about first.
   const { coverage, limits } = runChecks(
     module,
-    { ...alone(environment), isSkipped: (at) => isInvolved || !contains(fn.at, at) },
+    { ...alone(environment), isSearch: true, isSkipped: (at) => isInvolved || !contains(fn.at, at) },
     watch,
   );
   const isComplete =
@@ -144,9 +144,13 @@ function findInert(module: IrModule, fn: IrFunction, environment: Environment): 
 /** Whether an exported function, whatever plain data it gets, keeps no client, performs no operation and returns only plain data. */
 function isInert(module: IrModule, fn: IrFunction, environment: Environment): boolean {
   const { inert } = resultsOf(module.file, environment);
-  const verdict = inert.get(fn.at.start) ?? findInert(module, fn, environment);
-  inert.set(fn.at.start, verdict);
-  return verdict;
+  try {
+    if (!inert.has(fn.at.start)) inert.set(fn.at.start, findInert(module, fn, environment));
+  } catch (error) {
+    // The analysis of the importer reports code that nests too deeply.
+    if (!(error instanceof RangeError)) throw error;
+  }
+  return inert.get(fn.at.start) === true;
 }
 
 /** Runs the checks on a module, with what is known of its dependencies. */

@@ -65,6 +65,7 @@ function findingOf(report: Report, nodes: Nodes, linted: string): Finding | unde
       client,
       operation,
       call: nodeOf(nodes, report.call) ?? node,
+      method: fault?.site === report.call ? fault.call?.method : undefined,
       offender: nodeOf(nodes, report.offender),
       related: nodeOf(nodes, report.related),
       handler: nodeOf(nodes, fault?.handler),

@@ -39,6 +39,8 @@ export interface Finding {
   readonly operation: Operation;
   /** The call of that operation. */
   readonly call: TSESTree.Node;
+  /** The method that it calls, if it has failed. */
+  readonly method: string | undefined;
   /** The operation that must not happen (the second send, the abort), however deep in helpers. */
   readonly offender?: TSESTree.Node | undefined;
   /** The rows of the errors that lead here. */

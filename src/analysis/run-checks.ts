@@ -31,6 +31,8 @@ export interface Environment {
   readonly root: string | undefined;
   readonly parser: Parser | undefined;
   readonly traces?: boolean;
+  /** The run only asks whether there is a transaction, and gives up early. */
+  readonly isSearch?: boolean;
   /** Whether an imported file's contract has the transaction of a begin. Without this, imports are executed in full. */
   readonly isWhole?: (begin: Site, project: Project) => boolean;
   /** Whether to leave out the entry point of the function at a location. */
@@ -79,7 +81,7 @@ function runOnce(
     settings.modules.length > 0 ||
     namesBegin(module.main) ||
     project.hasClient;
-  const budget = new Budget(module, !mayHaveClient);
+  const budget = new Budget(module, environment.isSearch ?? !mayHaveClient);
   const reports: Report[] = [];
   const operations = new Map<Site, OperationCall>();
   const tests = new Map<Location, TestRecord>();

@@ -12,7 +12,9 @@ import { isCallResult } from '../engine/promises.js';
 import type { OperationEvent } from '../kafka/events.js';
 import { isInRunner } from '../kafka/runner.js';
 import { isLibraryModel } from '../models/index.js';
+import { readSource } from '../modules/file-system.js';
 import { hasRelease } from '../modules/releases.js';
+import { runnerCommentIn } from '../modules/runner-comment.js';
 import type { Check, Report } from './check.js';
 import { userSite } from './places.js';
 
@@ -21,6 +23,10 @@ function losesParallelSends(client: ClientId, file: string): boolean {
   if (typeof parallelSends === 'string') return parallelSends === 'unsafe';
   return !hasRelease(file, parallelSends.package, parallelSends.safeSince);
 }
+
+/** The runners of 0.3.0, which name no version, start each send at once. */
+const isSerialisingRunner = (file: string): boolean =>
+  runnerCommentIn(readSource(file) ?? '')?.version !== undefined;
 
 /** A promise that also covers a begin is that of another transaction. */
 const isSendBeside = ({ promise, site, call }: Pending, event: OperationEvent): boolean =>
@@ -56,10 +62,10 @@ export const parallelSends: Check = ({ m, report }) => {
     },
     operation(event) {
       const { operation, state, site, client } = event;
-      if (operation !== 'send' || state.errors.length > 0 || found.has(site) || isInRunner(event.call.begin))
-        return;
+      if (operation !== 'send' || state.errors.length > 0 || found.has(site)) return;
       const earlier = state.pending.find((one) => isSendBeside(one, event));
       if (!earlier || !losesParallelSends(client, m.project.linted.file)) return;
+      if (isInRunner(event.call.begin) && m.project.files.some(isSerialisingRunner)) return;
       const start = userSite(earlier.site);
       const calls = site.chain.filter((step) => !start.caller?.chain.includes(step));
       const finding: Report = {

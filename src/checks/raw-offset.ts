@@ -45,11 +45,7 @@ class Consumed {
     if (shape?.is === 'record' || (shape?.is === 'client' && typeOf(shape.client, shape.type).isRecord))
       return true;
     if (value?.kind !== 'term') return false;
-    if (
-      this.#hasContent(value) ||
-      ((value.op === 'typed' || value.op === 'index') && this.isRecord(value.args[0]))
-    )
-      return true;
+    if (this.#hasContent(value) || (value.op === 'typed' && this.isRecord(value.args[0]))) return true;
     return value.op === 'element' || value.op === 'index' || /^\d/.test(fieldNameOf(value) ?? '')
       ? this.isList(value.args[0])
       : isField(value, 'message');

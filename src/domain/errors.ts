@@ -38,6 +38,8 @@ export const newStatus = (): number => (lastStatus *= 2);
 export interface OperationCall {
   readonly site: Site;
   readonly table: VariantTable;
+  /** The name of the client's method, if the code calls one. */
+  readonly method?: string;
   readonly producer: Value;
   /** Where its transaction began, if on this path. */
   readonly begin: Site | undefined;

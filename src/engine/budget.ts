@@ -13,7 +13,7 @@ export class Budget {
   readonly #total: number;
   spent = 0;
 
-  /** @param isSearch - The run only looks for a producer of unknown origin in the imports. */
+  /** @param isSearch - The run only looks for a transaction in the imports. */
   constructor({ functions }: IrModule, isSearch: boolean) {
     const instructions = functions.reduce((sum, fn) => sum + fn.instructionCount, 0);
     this.#total = (STEPS.base + STEPS.perInstruction * instructions) * (isSearch ? SEARCH_SHARE : 1);

@@ -8,6 +8,9 @@ import { force, importValue, isEager, moduleVariable } from './imports.js';
 import { invoke, muted } from './invoke.js';
 import type { Host, Machine } from './machine.js';
 
+/** A function that is run for a field's value may make an object whose field needs the same again. */
+const MAX_NESTED_PROBES = 4;
+
 export interface Setup extends Pick<Machine, 'project' | 'models' | 'coverage' | 'isWhole'> {
   readonly budget: Budget;
   readonly createHost: (machine: Machine) => Host;
@@ -16,6 +19,7 @@ export interface Setup extends Pick<Machine, 'project' | 'models' | 'coverage' |
 /** Executes a module and all its entry points. The host learns what happens; the result says how far the analysis came. */
 export function runEngine({ budget, createHost, ...parts }: Setup): Machine {
   const module = parts.project.linted;
+  let probes = 0;
   const m: Machine = {
     ...parts,
     values: new Values(),
@@ -47,7 +51,10 @@ export function runEngine({ budget, createHost, ...parts }: Setup): Machine {
     variable: (state, owner, name) => moduleVariable(m, state, owner, name),
     probe(callee, receiver, isNew = false) {
       const site = new Site(callee.kind === 'closure' ? callee.fn.at : module.main.at);
-      return muted(m, () => invoke(m, { callee, receiver }, site, { isNew }));
+      const outcomes =
+        ++probes > MAX_NESTED_PROBES ? [] : muted(m, () => invoke(m, { callee, receiver }, site, { isNew }));
+      probes--;
+      return outcomes;
     },
     expose: (state, value, registration) => {
       entryPoints.expose(state, value, registration);

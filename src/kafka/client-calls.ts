@@ -185,6 +185,7 @@ export class ClientCalls {
     const call: OperationCall = {
       site,
       table,
+      method: event.runner ? 'run' : event.name,
       producer,
       begin: operation === 'begin' ? site : session.begin,
     };

@@ -51,11 +51,12 @@ export class ErrorTests {
   /** The states in which a condition is true and false. Variants for which it is undecided take both sides, with a doubt. */
   split(state: State, condition: Term, site: Site, reference: VariantTable | undefined): Split {
     const side = (path: State, holds: boolean): State | undefined => {
-      // `?.` and `??` only read the error.
-      const chosen = condition.op === 'nullish' ? [] : [{ site, side: holds }];
       path.updateErrors((error) => {
         if (!(error.bit & condition.taint) || (!error.table && isOwnClassTest(condition))) return error;
         const { yes, no } = this.#answersOf(condition, error, reference);
+        // `?.`, `??` and `instanceof Error` only read the error.
+        const chosen =
+          condition.op === 'nullish' || yes === (error.table?.all ?? 1n) ? [] : [{ site, side: holds }];
         const faults = error.faults.flatMap((before) => {
           const fault = { ...before, choices: joinChoices(before.choices, chosen) };
           const [certain, undecided] = [fault.mask & (holds ? yes : no), fault.mask & ~(yes | no)];

@@ -108,12 +108,10 @@ function offerOfFile(
   const code = codeOf(text);
   const seeds = [...methods.filter((name) => mentions(code, name)), ...namesUsedIn(code, imported)];
   const module = seeds.length > 0 || imported.some(hasUnnamed) ? loadModule(file, parser) : undefined;
+  // Each test takes a run, so it is kept for the files between a transaction and its callers.
+  const isWrapper = module && !namesBegin(module.main) && reaches(file, root, 'importsClient');
   const own = module
-    ? offerOfModule(
-        module,
-        [...seeds, ...localNames(module, root, offerOf)],
-        methods.length > 0 && namesBegin(module.main) ? undefined : isInert,
-      )
+    ? offerOfModule(module, [...seeds, ...localNames(module, root, offerOf)], isWrapper ? isInert : undefined)
     : NOTHING;
   return {
     exports: union([own, ...(REEXPORTS.test(text) ? imported : [])].map(({ exports }) => exports)),

@@ -86,6 +86,11 @@ export class Project {
     this.#modules.set(linted.file, linted);
   }
 
+  /** The files that have been consulted. */
+  get files(): readonly string[] {
+    return [...this.#modules.keys()];
+  }
+
   moduleOf(file: string): IrModule | undefined {
     return this.#modules.get(file);
   }

@@ -25,7 +25,7 @@ export const noAbortAfterCommit = createRule({
       anyClient:
         'This can abort while the commit {{at}} is in doubt after {{error}}. Abort only before the commit, and recreate the producer if the commit fails.',
       ended:
-        '{{client}} cannot abort after the commit {{at}} fails, even with {{error}}. Abort only before it, and recreate the producer if it fails.',
+        '{{client}} cannot abort after the commit {{at}} fails, even with {{error}}. Abort only before the commit, and recreate the producer if it fails.',
       done: 'This abort can run after the commit {{at}} has succeeded, when there is nothing to abort. Abort only for errors before the commit.',
       moveCommit: 'Move the commit after the `try`.{{remaining}}',
       removeAbort: 'Remove the abort.{{remaining}}',

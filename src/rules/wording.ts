@@ -1,7 +1,7 @@
 /* The phrases that fill the placeholders of the rules' messages. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
 import type { Finding, RemoteLocation } from '../analysis/result.js';
 import { methodsOf, profileOf } from '../clients/index.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
 import { lastNameOf } from '../syntax/static-name.js';
 import { categoryOf, type Category, type RowId } from '../taxonomy/index.js';
 import { errorNameAmong } from './error-spelling.js';
@@ -35,11 +35,11 @@ export function errorPhrase(
 }
 
 /** The name by which the code calls an operation, which may be an alias such as a promisified method. Otherwise the client's own. */
-function methodOf({ client, operation, call, remoteCall }: Finding): string {
+function methodOf({ client, operation, call, remoteCall, method }: Finding): string {
   const called = call.type === T.CallExpression && !remoteCall ? lastNameOf(call.callee) : undefined;
   const isNamed =
     called !== undefined && !['call', 'apply', 'then', 'catch', 'map', 'forEach', 'on'].includes(called);
-  return isNamed ? called : (methodsOf(client, operation)[0]?.name ?? operation);
+  return isNamed ? called : (method ?? methodsOf(client, operation)[0]?.name ?? operation);
 }
 
 const placeOf = (node: TSESTree.Node, remote: RemoteLocation | undefined): string =>

@@ -94,6 +94,17 @@ export async function place(record) {
     ]);
   });
 
+  it('names the method that the other file calls, and no test that every error passes', () => {
+    const callee = `${KAFKA_MODULE}\n/** @param {import('kafkajs').Transaction} tx */ export const publish = (tx, batch) => tx.sendBatch(batch);`;
+    const project = projectOf(
+      callee,
+      'export const place = (transaction) => publish(transaction, {}).catch((e) => console.warn(e instanceof Error ? e.stack : e)).then(() => transaction.abort());',
+    );
+
+    expect(project.messages('orders.js')[0]?.message).toContain('`sendBatch()` (publish.js:3)');
+    expect(tracesIn(project, 'orders.js').join()).not.toContain('chooses');
+  });
+
   it('names the real place of the operation, and an error that is not handled', () => {
     expect(
       projectOf(CORRECT, RETRY)

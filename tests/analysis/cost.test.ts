@@ -177,3 +177,11 @@ it('a function that assigns a shared field is not run through its failures a sec
 
   expect(stepsOf(queue('this.draining')) / stepsOf(queue('inputs.result'))).toBeLessThan(1.4);
 });
+
+it('a lazy field that reads the same field of another instance does not overflow the stack', () => {
+  const text = `export class Link { #path; constructor(readonly next: Link) {}
+  get path() { return (this.#path ??= this.next.path); }
+  async publish(input) { console.info(this.path); ${LATE_ABORT} } }`;
+
+  expect(kindsOf(analyse(sourceOf(`${KAFKA_MODULE}\n${text}`, 'link.ts')))).toEqual(['abort-after-commit']);
+});

@@ -209,7 +209,7 @@ export async function publish(messages) {
         {
           messageId: 'ended',
           message:
-            'kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before it, and recreate the producer if it fails.',
+            'kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit, and recreate the producer if it fails.',
           line: 8,
           column: 11,
           endLine: 8,
@@ -233,7 +233,7 @@ export function publish(messages) {
         {
           messageId: 'ended',
           message:
-            'kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before it, and recreate the producer if it fails.',
+            'kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit, and recreate the producer if it fails.',
           line: 7,
           column: 25,
           endLine: 7,
@@ -274,7 +274,7 @@ export async function publish(messages) {
         {
           messageId: 'ended',
           message:
-            'kafkajs cannot abort after the commit on line 7 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before it, and recreate the producer if it fails.',
+            'kafkajs cannot abort after the commit on line 7 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit, and recreate the producer if it fails.',
           line: 10,
           column: 22,
           endLine: 10,
@@ -496,7 +496,7 @@ export class Orders {
         {
           messageId: 'ended',
           message:
-            'kafkajs cannot abort after the commit on line 9 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before it, and recreate the producer if it fails.',
+            'kafkajs cannot abort after the commit on line 9 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit, and recreate the producer if it fails.',
           line: 11,
           column: 13,
           endLine: 11,

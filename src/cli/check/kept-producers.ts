@@ -1,9 +1,9 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import type { Analysis, ErrorOutcome } from '../../analysis/result.js';
 import { breaksOnFailedEnd } from '../../clients/possible-clients.js';
 import { shortCode } from '../../map/places.js';
 import { runnerCommentIn } from '../../modules/runner-comment.js';
 import { enclosingFunction } from '../../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import type { SourceFile } from '../source-file.js';
 import type { Note } from './result.js';
 
@@ -42,7 +42,8 @@ export function keptProducerNotes({ name, text }: SourceFile, analysis: Analysis
   const lines = new Map<string, number>();
   const all = analysis.entryPoints.flatMap(({ outcomes }) => outcomes);
   for (const outcome of all) {
-    if (!keepsBrokenProducer(outcome, all)) continue;
+    const isImported = analysis.calleesAt(outcome.call).some((callee) => callee.kind === 'function');
+    if (isImported || !keepsBrokenProducer(outcome, all)) continue;
     const producer = producerAt(outcome.call);
     lines.set(producer, Math.min(outcome.call.loc.start.line, lines.get(producer) ?? Infinity));
   }
