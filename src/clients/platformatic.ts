@@ -20,7 +20,6 @@ import type {
 const SUPERS = {
   GenericError: 'Error',
   MultipleErrors: 'AggregateError',
-  AggregateError: 'Error',
   ResponseError: 'MultipleErrors',
   AuthenticationError: 'GenericError',
   NetworkError: 'GenericError',
@@ -35,9 +34,9 @@ const SUPERS = {
   UserError: 'GenericError',
 } as const;
 
-type PlatformaticClass = Exclude<keyof typeof SUPERS, 'AggregateError'>;
+type PlatformaticClass = keyof typeof SUPERS;
 
-const CHAINS = chainsOf(SUPERS);
+const CHAINS = chainsOf({ ...SUPERS, AggregateError: 'Error' });
 
 /** `static code` of a class, such as `PLT_KFK_UNSUPPORTED_API`; GenericError has none. Source: dist/errors.js. */
 const staticCodeOf = (name: Exclude<PlatformaticClass, 'GenericError'>): string => {
@@ -51,10 +50,7 @@ function codeOf(name: Exclude<PlatformaticClass, 'GenericError'>): string {
 }
 
 /** An error before retries or concurrent sends aggregate it with others. */
-interface Original {
-  readonly layers: readonly [ErrorLayer, ...ErrorLayer[]];
-  readonly inner?: readonly ErrorLayer[];
-}
+type Original = Pick<ErrorVariant, 'layers' | 'inner'>;
 
 /** No class sets a name: it is Error's, or AggregateError's. */
 function genericError(
@@ -231,9 +227,7 @@ function errorClass(name: PlatformaticClass): ErrorClassMember {
   };
 }
 
-const CLASS_NAMES = (Object.keys(SUPERS) as (keyof typeof SUPERS)[]).filter(
-  (name) => name !== 'AggregateError',
-);
+const CLASS_NAMES = Object.keys(SUPERS) as PlatformaticClass[];
 
 /** dist/clients/base/base.js */
 const BASE = {

@@ -74,12 +74,6 @@ export function lowerBinding(b: Builder, target: TSESTree.Node, value: Operand):
   }
 }
 
-function lowerAssigned(b: Builder, assign: () => void): void {
-  b.isAssigning = true;
-  assign();
-  b.isAssigning = false;
-}
-
 export function lowerAssignment(b: Builder, node: TSESTree.AssignmentExpression): Operand {
   const right = (): Operand => b.expression(node.right, { name: pathOf(node.left).at(-1) });
   // `n = n + 1` is a counter like `n += 1`.
@@ -93,9 +87,9 @@ export function lowerAssignment(b: Builder, node: TSESTree.AssignmentExpression)
     return lowerStep(b, node, left, sum.operator, () => b.expression(sum.right)).value;
   if (node.operator === '=') {
     const value = right();
-    lowerAssigned(b, () => {
-      lowerBinding(b, node.left, value);
-    });
+    b.isAssigning = true;
+    lowerBinding(b, node.left, value);
+    b.isAssigning = false;
     return value;
   }
   const operator = node.operator.slice(0, -1);
@@ -103,9 +97,9 @@ export function lowerAssignment(b: Builder, node: TSESTree.AssignmentExpression)
     const place = placeOf(b, node.left);
     return lowerShortCircuit(b, operator, place.get(), node.left, () => {
       const value = right();
-      lowerAssigned(b, () => {
-        place.set(value, typeof value === 'object');
-      });
+      b.isAssigning = true;
+      place.set(value, typeof value === 'object');
+      b.isAssigning = false;
       return value;
     });
   }

@@ -15,13 +15,11 @@ type Header = Pick<IrFunction, 'name' | 'kind' | 'at'> &
 /** Starts a function inside of `outer`, or a module's top level. */
 export function beginFunction(module: ModuleContext, outer: Builder | undefined, header: Header): Builder {
   const fn: IrFunction = {
-    name: header.name,
-    kind: header.kind,
-    at: header.at,
-    isAsync: header.isAsync ?? false,
-    isGenerator: header.isGenerator ?? false,
-    isPrivate: header.isPrivate ?? false,
-    decorators: header.decorators ?? [],
+    isAsync: false,
+    isGenerator: false,
+    isPrivate: false,
+    decorators: [],
+    ...header,
     parent: outer?.fn,
     depth: outer ? outer.fn.depth + 1 : 0,
     blocks: [],

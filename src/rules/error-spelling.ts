@@ -1,9 +1,9 @@
 /* How a client spells the error of a taxonomy row, for messages that name one. */
 import { onceByKey } from '../cache/memoize.js';
-import { appearancesOf, type Appearance } from '../clients/appearances.js';
 import {
   constantsOf,
   profileOf,
+  variantsInAnyStyle,
   type ClientId,
   type ErrorLayer,
   type ErrorVariant,
@@ -58,10 +58,9 @@ export const errorSpellingOf = (
   operation: Operation,
 ): ErrorSpelling | undefined => cache(client)(operation)(row);
 
-type Form = Appearance | ErrorVariant;
-
-function spellingsOf(forms: readonly Form[], row: RowId, client: ClientId): ErrorSpelling[] {
-  const collect = (on: ErrorSpelling['on'], layersOf: (form: Form) => readonly ErrorLayer[]) =>
+function spellingsOf(variants: Iterable<ErrorVariant>, row: RowId, client: ClientId): ErrorSpelling[] {
+  const forms = [...variants].filter((variant) => variant.row === row);
+  const collect = (on: ErrorSpelling['on'], layersOf: (form: ErrorVariant) => readonly ErrorLayer[]) =>
     forms.flatMap(layersOf).flatMap((layer) => spellingsOn(on, layer, row, client));
   return [
     ...collect('error', ({ layers }) => layers.slice(0, 1)),
@@ -71,8 +70,7 @@ function spellingsOf(forms: readonly Form[], row: RowId, client: ClientId): Erro
 }
 
 function findSpelling(row: RowId, client: ClientId, operation: Operation): ErrorSpelling | undefined {
-  const forms = appearancesOf(row, client).find(({ operations }) => operations.includes(operation))?.forms;
-  const spellings = spellingsOf(forms ?? [], row, client);
+  const spellings = spellingsOf(variantsInAnyStyle(client, operation), row, client);
   return spellings.find(({ name }) => name === LOCAL_CODES[row]) ?? spellings[0];
 }
 
@@ -84,8 +82,7 @@ export function errorNameAmong(
   operation: Operation,
 ): string | undefined {
   const usual = errorSpellingOf(row, client, operation);
-  const forms = [...variants].filter((variant) => variant.row === row);
-  const names = spellingsOf(forms, row, client).flatMap(({ name, on }) => (on === usual?.on ? name : []));
+  const names = spellingsOf(variants, row, client).flatMap(({ name, on }) => (on === usual?.on ? name : []));
   // Each kind of time-out is an error of its own. Another code for fencing would read like the one that is handled.
   return names.find((name) => name === usual?.name) ?? (row === 'TimeoutException' ? names[0] : undefined);
 }

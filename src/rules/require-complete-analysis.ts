@@ -1,17 +1,9 @@
 import { analysisOf, isWithoutClient } from '../analysis/index.js';
-import type { ReachedLimit } from '../analysis/result.js';
 import { documentationUrl } from '../documentation-url.js';
 import { AST_NODE_TYPES as T } from '../syntax/estree.js';
 import { headOf, type Rule } from './create-rule.js';
 
 const name = 'require-complete-analysis';
-
-/** What helps against each limit. */
-const ADVICE: Partial<Record<ReachedLimit['kind'], string>> = {
-  states: 'Give each producer a function of its own.',
-  depth: 'Shorten the chain of helpers.',
-  steps: 'Move other work out of the transaction, or let `kafka-transactions runner` handle its errors.',
-};
 
 export const requireCompleteAnalysis: Rule = {
   name,
@@ -26,11 +18,11 @@ export const requireCompleteAnalysis: Rule = {
     schema: [],
     messages: {
       states:
-        'More than {{maximum}} distinct states meet {{place}}, so mistakes in this transaction may go unreported. {{advice}}',
+        'More than {{maximum}} distinct states meet {{place}}, so mistakes in this transaction may go unreported. Give each producer a function of its own.',
       depth:
-        'Calls nest more than {{maximum}} deep {{place}}, so mistakes in this transaction may go unreported. {{advice}}',
+        'Calls nest more than {{maximum}} deep {{place}}, so mistakes in this transaction may go unreported. Shorten the chain of helpers.',
       steps:
-        'The analysis reached its limit of steps {{place}}, so mistakes in this transaction may go unreported. {{advice}}',
+        'The analysis reached its limit of steps {{place}}, so mistakes in this transaction may go unreported. Move other work out of the transaction, or let `kafka-transactions runner` handle its errors.',
       nesting:
         'The code nests deeper than the stack of the analysis allows, so this file was not checked. Move the deeply nested code to another file.',
       files:
@@ -52,7 +44,6 @@ export const requireCompleteAnalysis: Rule = {
                   maximum: maximum?.toLocaleString('en-US'),
                   place: remote ? `in ${remote.file}:${remote.line}` : 'here',
                   file: remote?.file,
-                  advice: ADVICE[kind],
                 },
               });
           },
