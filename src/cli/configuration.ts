@@ -24,7 +24,7 @@ export interface ConfigurationOptions {
   /** `--settings`: a JSON file, or a JSON object as text. It replaces the settings of the ESLint configuration. */
   readonly settings?: string | undefined;
   /** Whether the project's ESLint configuration applies if `config` names none. */
-  readonly findsConfig: boolean;
+  readonly 'config-lookup': boolean;
 }
 
 /** How one file is read. */
@@ -96,7 +96,7 @@ const unusedConfigWarnings = (cwd: string): string[] =>
 async function projectESLint({
   cwd,
   config,
-  findsConfig,
+  'config-lookup': findsConfig,
 }: ConfigurationOptions): Promise<{ eslint: ESLint; Linter: typeof Linter } | undefined> {
   if (config === undefined && !findsConfig) return undefined;
   const installed = installedESLint(join(cwd, 'package.json')) ?? installedESLint();
@@ -126,7 +126,7 @@ function fileConfigOf(config: Linter.Config, ownSettings: unknown): FileConfig {
 
 /** @throws UsageError if `settings` are wrong, or there is no ESLint to read `config`. */
 export async function loadConfiguration(options: ConfigurationOptions): Promise<Configuration> {
-  const { cwd, config, findsConfig } = options;
+  const { cwd, config, 'config-lookup': findsConfig } = options;
   const settings = options.settings === undefined ? undefined : readSettings(options.settings, cwd);
   const project = await projectESLint(options);
   const { Linter } = project ?? linterClasses();

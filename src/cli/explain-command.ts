@@ -13,7 +13,6 @@ import { UsageError } from './usage-error.js';
 const OPTIONS = {
   ir: { type: 'boolean' },
   ...CONFIGURATION_OPTIONS,
-  help: { type: 'boolean', short: 'h' },
 } as const;
 
 /** Splits `FILE:LINE`. A column is allowed, so that the place of a report can be pasted. */
@@ -28,20 +27,12 @@ function targetOf(argument: string, cwd: string): { path: string; line: number |
 
 /** `kafka-transactions explain`: returns the exit code. */
 export async function explainCommand(args: readonly string[], io: Io): Promise<number> {
-  const { values, positionals } = parsed(args, OPTIONS);
-  if (values.help) {
-    io.stdout.write(EXPLAIN_HELP);
-    return 0;
-  }
+  const { values, positionals } = parsed(args, OPTIONS, EXPLAIN_HELP);
   const [argument] = positionals;
   if (argument === undefined || positionals.length > 1)
     throw new UsageError('Name one file, as FILE or FILE:LINE.');
   const { path, line } = targetOf(argument, io.cwd);
-  const configuration = await loadConfiguration({
-    ...values,
-    cwd: io.cwd,
-    findsConfig: values['config-lookup'],
-  });
+  const configuration = await loadConfiguration({ ...values, cwd: io.cwd });
   const file = await readSourceFile(path, configuration);
   writeMessages([...configuration.warnings], io);
   if ('kind' in file) {

@@ -12,7 +12,7 @@ import { unresolvedCalls } from '../map/unresolved-calls.js';
 import { realPathOf } from '../modules/file-system.js';
 import { hasClientDependency } from '../modules/packages.js';
 import { projectRootOf } from '../modules/project-root.js';
-import { enclosingFunction } from '../syntax/enclosing.js';
+import { enclosingFunction, topLevelOf } from '../syntax/enclosing.js';
 import { crashOf, parseSourceFile, type Failure, type ParsedFile, type SourceFile } from './source-file.js';
 import { suppressedReports } from './suppressed-reports.js';
 import { UsageError } from './usage-error.js';
@@ -37,14 +37,11 @@ export interface ExplainedFile {
 const covers = ({ loc }: TSESTree.Node, line: number): boolean =>
   loc.start.line <= line && line <= loc.end.line;
 
-const topStatementOf = (node: TSESTree.Node): TSESTree.Node =>
-  node.parent?.parent ? topStatementOf(node.parent) : node;
-
 /** Whether a line is in a function that works on a transaction, or is one that its explanation names. */
 function concerns({ calls, findings, stops, evidence }: ExplainedTransaction, at: FileLine): boolean {
   const named = [...stops.map((stop) => stop.at), ...(evidence.kind === 'created' ? [evidence.at] : [])];
   return (
-    calls.some((call) => covers(enclosingFunction(call) ?? topStatementOf(call), at.line)) ||
+    calls.some((call) => covers(enclosingFunction(call) ?? topLevelOf(call), at.line)) ||
     findings.some(({ node }) => covers(node, at.line)) ||
     named.some(({ file, line }) => file === at.file && line === at.line)
   );

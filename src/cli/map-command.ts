@@ -21,24 +21,15 @@ const OPTIONS = {
   output: { type: 'string', short: 'o' },
   ...CONFIGURATION_OPTIONS,
   color: { type: 'boolean' },
-  help: { type: 'boolean', short: 'h' },
 } as const;
 
 /** `kafka-transactions map`: returns the exit code. */
 export async function mapCommand(args: readonly string[], io: Io): Promise<number> {
-  const { values, positionals } = parsed(args, OPTIONS);
-  if (values.help) {
-    io.stdout.write(MAP_HELP);
-    return 0;
-  }
+  const { values, positionals } = parsed(args, OPTIONS, MAP_HELP);
   const formats = (['json', 'markdown', 'html'] as const).filter((format) => values[format]);
   if (formats.length > 1) throw new UsageError(`--${formats.join(' and --')} cannot be combined.`);
   if (positionals.length === 0) throw new UsageError('No files given: name files, folders or globs.');
-  const configuration = await loadConfiguration({
-    ...values,
-    cwd: io.cwd,
-    findsConfig: values['config-lookup'],
-  });
+  const configuration = await loadConfiguration({ ...values, cwd: io.cwd });
   const progress = progressOn(io);
   const { maps, errors, skipped } = await mappedFiles(positionals, configuration, progress).finally(
     progress.clear,

@@ -3,10 +3,16 @@ import { UsageError } from './usage-error.js';
 
 type Options = NonNullable<ParseArgsConfig['options']>;
 
-/** Parses a command's arguments. Throws a {@link UsageError} that names an invalid one. */
-export function parsed<const O extends Options>(args: readonly string[], options: O) {
+/** Ends a command that was given `--help`. The message is its help. */
+export class HelpRequest extends Error {}
+
+/** Parses a command's arguments. Throws a {@link UsageError} that names an invalid one, or a {@link HelpRequest} with `help`. */
+export function parsed<const O extends Options>(args: readonly string[], own: O, help?: string) {
+  const options = { ...own, help: { type: 'boolean', short: 'h' } } as const;
   try {
-    return parseArgs({ args: [...args], options, allowPositionals: true, allowNegative: true });
+    const result = parseArgs({ args: [...args], options, allowPositionals: true, allowNegative: true });
+    if (help !== undefined && (result.values as { help?: boolean }).help) throw new HelpRequest(help);
+    return result;
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
     // Node's message ends with hints of its own.

@@ -7,9 +7,8 @@ import { UsageError } from './usage-error.js';
 
 /** `kafka-transactions rule`: returns the exit code. */
 export function ruleCommand(args: readonly string[], { stdout }: Io): number {
-  const { values, positionals } = parsed(args, { help: { type: 'boolean', short: 'h' } });
-  if (values.help) stdout.write(RULE_HELP);
-  else if (positionals.length > 1) throw new UsageError('Name one rule.');
+  const { positionals } = parsed(args, {}, RULE_HELP);
+  if (positionals.length > 1) throw new UsageError('Name one rule.');
   else if (positionals[0] !== undefined) stdout.write(pageOf(ruleNamed(positionals[0])));
   else
     for (const [name, { meta }] of Object.entries(plugin.rules))

@@ -4,7 +4,7 @@ import { checkCommand } from './check/command.js';
 import { explainCommand } from './explain-command.js';
 import { HELP } from './help.js';
 import { mapCommand } from './map-command.js';
-import { parsed } from './options.js';
+import { HelpRequest, parsed } from './options.js';
 import { writeMessages } from './output.js';
 import { ruleCommand } from './rule-command.js';
 import { runnerCommand } from './runner-command.js';
@@ -31,10 +31,7 @@ export async function run(args: readonly string[], io: Io): Promise<number> {
       throw new UsageError(
         `Unknown command '${first}'. The commands are ${new Intl.ListFormat('en-GB').format(Object.keys(COMMANDS))}.`,
       );
-    const { values } = parsed(args, {
-      help: { type: 'boolean', short: 'h' },
-      version: { type: 'boolean', short: 'v' },
-    });
+    const { values } = parsed(args, { version: { type: 'boolean', short: 'v' } });
     if (values.version) io.stdout.write(`${manifest.version}\n`);
     else if (values.help) io.stdout.write(HELP);
     else {
@@ -43,6 +40,10 @@ export async function run(args: readonly string[], io: Io): Promise<number> {
     }
     return 0;
   } catch (error) {
+    if (error instanceof HelpRequest) {
+      io.stdout.write(error.message);
+      return 0;
+    }
     if (!(error instanceof UsageError)) throw error;
     writeMessages(`kafka-transactions: ${error.message}`.split('\n'), io);
     const help = first !== undefined && Object.hasOwn(COMMANDS, first) ? `${first} --help` : '--help';

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { forksOf } from '../clients/forks.js';
+import type { Fields } from '../modules/config-file.js';
 import { UsageError } from './usage-error.js';
 
 const withForks = (name: string): readonly [string, ...string[]] => [name, ...forksOf(name)];
@@ -29,10 +30,7 @@ export interface RunnerChoice {
 
 function dependenciesIn(file: string): readonly string[] {
   try {
-    const manifest = JSON.parse(readFileSync(file, 'utf8').replace(/^\uFEFF/, '')) as Record<
-      string,
-      object | undefined
-    >;
+    const manifest = JSON.parse(readFileSync(file, 'utf8').replace(/^\uFEFF/, '')) as Fields;
     return DEPENDENCY_FIELDS.flatMap((field) => Object.keys(manifest[field] ?? {}));
   } catch (error) {
     throw new UsageError(`Cannot read ${file}: ${error instanceof Error ? error.message : String(error)}`);

@@ -33,16 +33,12 @@ function runnerText(file: string): string {
 }
 
 export function runnerCommand(args: readonly string[], io: Io): number {
-  const { values, positionals } = parsed(args, {
+  const options = {
     client: { type: 'string' },
     js: { type: 'boolean' },
     cjs: { type: 'boolean' },
-    help: { type: 'boolean', short: 'h' },
-  });
-  if (values.help) {
-    io.stdout.write(RUNNER_HELP);
-    return 0;
-  }
+  } as const;
+  const { values, positionals } = parsed(args, options, RUNNER_HELP);
   if (positionals[0] !== undefined)
     throw new UsageError(
       `Unexpected argument '${positionals[0]}'. Name the client with --client, and redirect the output to a file.`,

@@ -1,7 +1,6 @@
 import { appearancesOf, type Appearance, type Appearances } from '../clients/appearances.js';
 import { knownNames, rowsCalled, type Called } from '../clients/called.js';
-import { LIBRDKAFKA_CODES } from '../clients/codes/librdkafka.js';
-import { profileOf, profiles, type ClientId, type ErrorLayer } from '../clients/index.js';
+import { constantsOf, profileOf, profiles, type ClientId, type ErrorLayer } from '../clients/index.js';
 import type { Paint } from '../map/terminal.js';
 import { HEADINGS } from '../map/words.js';
 import { wrapped } from '../map/wrap.js';
@@ -31,15 +30,11 @@ export function taxonomyCommand(args: readonly string[], io: Io): number {
   // A negative error code is not an option.
   const code = args.findIndex((arg) => /^-\d+$/.test(arg));
   const given = code < 0 || args.includes('--') ? args : [...args.slice(0, code), '--', ...args.slice(code)];
-  const { values, positionals } = parsed(given, {
+  const options = {
     json: { type: 'boolean' },
     color: { type: 'boolean' },
-    help: { type: 'boolean', short: 'h' },
-  } as const);
-  if (values.help) {
-    io.stdout.write(TAXONOMY_HELP);
-    return 0;
-  }
+  } as const;
+  const { values, positionals } = parsed(given, options, TAXONOMY_HELP);
   const [asked, ...more] = positionals;
   if (more.length > 0) throw new UsageError(`Expected one error, but got ${positionals.join(', ')}.`);
   const paint = painter(wantsColor(values.color, io));
@@ -122,8 +117,7 @@ function tableText(width: number, paint: Paint): string {
 /** A field's value, with the name of its constant for the librdkafka clients. */
 function codeText(code: string | number | boolean, client: ClientId): string {
   if (typeof code === 'string') return `'${code}'`;
-  const isNamed = client === 'rdkafka' || client === 'confluent';
-  const [name] = Object.entries(LIBRDKAFKA_CODES).find(([, value]) => isNamed && value === code) ?? [];
+  const [name] = constantsOf(client).find(([, value]) => value === code) ?? [];
   return name === undefined ? String(code) : `${name} (${String(code)})`;
 }
 

@@ -1,17 +1,18 @@
 import type { TSESLint } from '@typescript-eslint/utils';
 import type { Analysis, Finding } from '../analysis/result.js';
 import type { FindingKind } from '../checks/finding-kind.js';
+import type { Source } from '../syntax/estree.js';
 import type { Change } from './editing/change.js';
 import type { Target } from './target.js';
 
-export type Source = Readonly<TSESLint.SourceCode>;
+export type { Source };
 export type Context = Readonly<TSESLint.RuleContext<string, readonly unknown[]>>;
 
 /** A change that may resolve a finding. */
 export interface Candidate<MessageIds extends string> {
   readonly change: Change;
   /** Whether its preconditions allow it as an autofix. Verification then checks that it removes the finding and adds none. */
-  readonly isSafe: boolean;
+  readonly isSafe?: boolean;
   /** The findings that it removes together, if there are several. */
   readonly resolves?: readonly Finding[];
   /** Its purpose is to make a name refer to another variable. */

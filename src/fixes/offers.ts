@@ -84,7 +84,7 @@ export function offersFor<MessageIds extends string>(
   context: Context,
 ): ReadonlyMap<Finding, Offer<MessageIds>> {
   const isSafe = (one: Candidate<string>): boolean =>
-    one.isSafe && !losesComment(context.sourceCode, one.change);
+    one.isSafe === true && !losesComment(context.sourceCode, one.change);
   const options = [...candidates].map(([finding, all]) =>
     all.map((one) => ({ resolves: [finding], ...one, finding, isSafe: isSafe(one) })),
   );

@@ -37,3 +37,6 @@ export function isInLoop(node: TSESTree.Node): boolean {
     if (isLoop(at)) return true;
   return false;
 }
+
+export const topLevelOf = (node: TSESTree.Node): TSESTree.ProgramStatement =>
+  node.parent?.parent ? topLevelOf(node.parent) : (node as TSESTree.ProgramStatement);

@@ -15,7 +15,7 @@ import {
   type SourceFile,
 } from '../source-file.js';
 import { coverageOf } from './coverage.js';
-import { notesOn } from './notes.js';
+import { keptProducerNotes } from './kept-producers.js';
 import { reportOf } from './reports.js';
 import type { CheckResult, FileCoverage, Note, Report } from './result.js';
 
@@ -83,7 +83,7 @@ export async function checkFiles(
     count(file, skipReasonOf(sourceCode, context));
     counts.suppressed += linted.suppressed.length;
     reports.push(...messages.map((message) => reportOf(message, file, linted)));
-    notes.push(...(analysis ? notesOn(file, analysis) : []));
+    notes.push(...(analysis ? keptProducerNotes(file, analysis) : []));
     coverage.push(...(analysis ? coverageOf(file.name, analysis) : []));
     if (messages.some(({ fix, suggestions }) => fix ?? (options.unsafeFixes && suggestions)))
       fixable.push(file);

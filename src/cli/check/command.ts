@@ -33,7 +33,6 @@ const OPTIONS = {
   quiet: { type: 'boolean' },
   'max-warnings': { type: 'string' },
   color: { type: 'boolean' },
-  help: { type: 'boolean', short: 'h' },
 } as const;
 
 const PRESETS = ['strict', 'recommended'] as const;
@@ -66,11 +65,7 @@ function severitiesOf(preset: string, rules: readonly string[] = []): CheckOptio
 
 /** `kafka-transactions check`: returns the exit code. */
 export async function checkCommand(args: readonly string[], io: Io): Promise<number> {
-  const { values, positionals } = parsed(args, OPTIONS);
-  if (values.help) {
-    io.stdout.write(CHECK_HELP);
-    return 0;
-  }
+  const { values, positionals } = parsed(args, OPTIONS, CHECK_HELP);
   const conflict = NOT_WITH_DIFF.find((name) => values.diff && values[name]);
   if (conflict) throw new UsageError(`--diff and --${conflict} cannot be combined.`);
   const format = values.diff ? 'diff' : choice('format', values.format ?? 'terminal', FORMATS);
@@ -91,7 +86,7 @@ export async function checkCommand(args: readonly string[], io: Io): Promise<num
     ),
     prunes: values['prune-suppressions'],
   });
-  const configuration = await loadConfiguration({ ...values, cwd: io.cwd, findsConfig: false });
+  const configuration = await loadConfiguration({ ...values, cwd: io.cwd, 'config-lookup': false });
   const progress = progressOn(io);
   const check = (): Promise<CheckRun> =>
     asOneRun(() => checkFiles(options, configuration, progress)).finally(progress.clear);

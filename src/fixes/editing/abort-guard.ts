@@ -1,5 +1,5 @@
 import type { TSESTree } from '@typescript-eslint/utils';
-import { profileOf, type ClientId } from '../../clients/index.js';
+import { methodsOf, type ClientId } from '../../clients/index.js';
 import { enclosingCatch } from '../../syntax/enclosing.js';
 import { isGlobalName } from '../../syntax/variables.js';
 import type { FixContext } from '../candidate.js';
@@ -9,10 +9,7 @@ import { namesIn } from './names.js';
 
 /** Whether a client has an `abort()` method. node-rdkafka has `abortTransaction`, which takes a callback. */
 export const hasAbortMethod = (client: ClientId): boolean =>
-  Object.values(profileOf(client).types).some(({ members }) => {
-    const member = members['abort'];
-    return member?.is === 'method' && member.operation === 'abort';
-  });
+  methodsOf(client, 'abort').some(({ name }) => name === 'abort');
 
 /** The guard for an abort after which the handler must go on. */
 export const LOGGING_GUARD = '.catch(console.error)';

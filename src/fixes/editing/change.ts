@@ -16,6 +16,8 @@ export const replaced = (range: TSESTree.Range, ...pieces: readonly Piece[]): Ed
 export const removed = (range: TSESTree.Range): Edit => ({ range, pieces: [] });
 export const inserted = (at: number, ...pieces: readonly Piece[]): Edit => ({ range: [at, at], pieces });
 
+export type ToOld = (offset: number) => number | undefined;
+
 /** A segment of the changed text, and its origin. */
 interface Segment {
   readonly start: number;

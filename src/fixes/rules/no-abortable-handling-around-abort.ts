@@ -27,7 +27,6 @@ function withoutRetry({ finding, sourceCode }: FixContext): Candidate<MessageIds
   return [
     {
       change: [...binding, appended(sourceCode, handler.body, `throw ${name}`)],
-      isSafe: false,
       messageId: 'throwInLoop',
       data: { name },
       followUps: { 'unguarded-abort': 'throwThenGuard' },

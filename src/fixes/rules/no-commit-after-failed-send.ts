@@ -61,7 +61,6 @@ function abortedSend(context: FixContext, handler: TSESTree.CatchClause): Candid
   return [
     {
       change: [...binding, appended(sourceCode, handler.body, `${abort}${newline}${inner}throw ${name}`)],
-      isSafe: false,
       messageId: 'abortAndThrow',
       data: { name },
     },

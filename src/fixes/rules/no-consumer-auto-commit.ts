@@ -46,7 +46,7 @@ export function autoCommitOff({ finding, sourceCode }: FixContext): Candidate<'s
       : given.shorthand
         ? replaced(given.range, setting)
         : replaced(given.value.range, 'false');
-    return [{ change: [edit], isSafe: false, messageId: 'switchOff', data: { setting } }];
+    return [{ change: [edit], messageId: 'switchOff', data: { setting } }];
   };
   const options = literalOf('arguments' in node ? node.arguments[0] : node);
   if (!options) return [];

@@ -1,6 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { oncePer } from '../../cache/memoize.js';
-import { profileOf, type ErrorVariant } from '../../clients/index.js';
+import { membersOf, type ErrorVariant } from '../../clients/index.js';
 import { variantsIn, variantTable, type VariantTable } from '../../domain/variants.js';
 import { closeNames } from '../../syntax/close-names.js';
 import { contains, enclosingCatch, enclosingFunction } from '../../syntax/enclosing.js';
@@ -70,7 +70,7 @@ function removal(context: FixContext): Candidate<MessageIds>[] {
   const recovers = (code: TSESTree.Node): boolean =>
     !isInert(context, code, NO_OPERATIONS) || endsProcess(context, code);
   return removed && !losesComment(context.sourceCode, removed.change) && !removed.dropped?.some(recovers)
-    ? [{ change: removed.change, isSafe: false, messageId: 'removeTest' }]
+    ? [{ change: removed.change, messageId: 'removeTest' }]
     : [];
 }
 
@@ -282,11 +282,7 @@ function renamed(source: Source, access: TSESTree.Node, name: string): Edit | un
 
 /** The only table of the client whose name is a prefix or an extension of a name. */
 export function similarTable(client: FixContext['finding']['client'], wrong: string): string | undefined {
-  const names = new Set(
-    Object.values(profileOf(client).types).flatMap(({ members }) =>
-      Object.entries(members).flatMap(([name, member]) => (member.is === 'codes' ? [name] : [])),
-    ),
-  );
+  const names = new Set(membersOf(client).flatMap(({ name, member }) => (member.is === 'codes' ? name : [])));
   const similar = [...names].filter((name) => name.startsWith(wrong) || wrong.startsWith(name));
   return similar.length === 1 ? similar[0] : undefined;
 }

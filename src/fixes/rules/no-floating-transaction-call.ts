@@ -36,15 +36,13 @@ function awaitCandidates(context: FixContext): Candidate<MessageIds>[] {
   const fn = enclosingFunction(whole);
   // `const transaction = producer.transaction();`
   if (call.parent.type === T.VariableDeclarator && context.finding.operation === 'begin' && fn?.async)
-    return [{ change: [inserted(call.range[0], 'await ')], isSafe: false, messageId: 'await' }];
+    return [{ change: [inserted(call.range[0], 'await ')], messageId: 'await' }];
   // Only a callback of a promise chain may become async.
   if (!place || (fn && (fn.generator || !(fn.async || isChainCall(fn.parent))))) return [];
   const isSafe = fn !== undefined && canAwait(context, whole, fn);
   const candidate = awaiting(context, call, place, isSafe);
   if (!candidate || fn?.async !== false) return candidate ? [candidate] : [];
-  return [
-    { change: [inserted(fn.range[0], 'async '), ...candidate.change], isSafe: false, messageId: 'makeAsync' },
-  ];
+  return [{ change: [inserted(fn.range[0], 'async '), ...candidate.change], messageId: 'makeAsync' }];
 }
 
 type Discard = TSESTree.ExpressionStatement | TSESTree.UnaryExpression;

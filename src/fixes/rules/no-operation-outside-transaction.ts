@@ -1,7 +1,8 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import { AST_NODE_TYPES as T } from '../../syntax/estree.js';
 import { methodsOf } from '../../clients/index.js';
 import { memberName } from '../../syntax/static-name.js';
 import { unwrapped } from '../../syntax/unwrapped.js';
+import { assigneeOf } from '../../syntax/usage.js';
 import { variableNamed, variableOf } from '../../syntax/variables.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { replaced } from '../editing/change.js';
@@ -13,27 +14,16 @@ export function insideTransaction({ finding, sourceCode }: FixContext): Candidat
   const { node, related, detail, client } = finding;
   if (detail === 'consumer' || node.type !== T.CallExpression) return [];
   const callee = unwrapped(node.callee);
-  const handle = handleOf(related);
-  if (callee.type !== T.MemberExpression || !handle) return [];
+  const handle = related && assigneeOf(related);
+  if (callee.type !== T.MemberExpression || handle?.type !== T.Identifier) return [];
   const name = memberName(callee);
   const isMethod = methodsOf(client, 'send').some((own) => own.on === 'transaction' && own.name === name);
   if (!isMethod || variableOf(sourceCode, handle) !== variableNamed(sourceCode, handle.name, node)) return [];
   return [
     {
       change: [replaced(callee.object.range, handle.name)],
-      isSafe: false,
       messageId: 'sendInside',
       data: { name: handle.name },
     },
   ];
-}
-
-/** The variable that receives the result of a begin. */
-function handleOf(begin: TSESTree.Node | undefined): TSESTree.Identifier | undefined {
-  const waited = begin?.parent?.type === T.AwaitExpression ? begin.parent : begin;
-  const { parent } = waited ?? {};
-  if (parent?.type === T.VariableDeclarator) return parent.id.type === T.Identifier ? parent.id : undefined;
-  return parent?.type === T.AssignmentExpression && parent.left.type === T.Identifier
-    ? parent.left
-    : undefined;
 }

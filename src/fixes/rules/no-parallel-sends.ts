@@ -10,5 +10,5 @@ export function sentInTurn({ finding: { node }, sourceCode }: FixContext): Candi
   if (all?.type !== T.CallExpression || sourceCode.getText(all.callee) !== 'Promise.all') return [];
   const statement = awaitingStatement(all);
   const change = statement && inTurn(sourceCode, list, statement);
-  return change ? [{ change, isSafe: false, messageId: 'inTurn' }] : [];
+  return change ? [{ change, messageId: 'inTurn' }] : [];
 }

@@ -29,7 +29,7 @@ export function surfaced(context: FixContext): Candidate<MessageIds>[] {
 function exitCode({ sourceCode }: FixContext, fn: FunctionNode): Candidate<MessageIds>[] {
   const change =
     isGlobalName(sourceCode, 'process', fn) && endingWith(sourceCode, fn, 'process.exitCode = 1');
-  return change ? [{ change, isSafe: false, messageId: 'exitCode' }] : [];
+  return change ? [{ change, messageId: 'exitCode' }] : [];
 }
 
 /** Passes the error on where an error-first callback ends by calling back without it. */
@@ -44,5 +44,5 @@ function fromCallback({ sourceCode }: FixContext, fn: FunctionNode): Candidate<M
   const [first] = call.arguments;
   if (first && !/^(null|undefined)$/.test(sourceCode.getText(first))) return [];
   const edit = first ? replaced(first.range, param.name) : inserted(call.range[1] - 1, param.name);
-  return [{ change: [edit], isSafe: false, messageId: 'callBack', data: { name: param.name } }];
+  return [{ change: [edit], messageId: 'callBack', data: { name: param.name } }];
 }

@@ -4,5 +4,5 @@ import { rethrown } from '../editing/rethrow.js';
 /** Rethrows, so that the record is delivered again. Never an autofix: a record that always fails would then stop the consumer. */
 export const redelivered = (context: FixContext): Candidate<'rethrow'>[] =>
   rethrown(context, context.finding.node).flatMap(({ change, messageId, data = {} }) =>
-    messageId === 'rethrow' ? [{ change, messageId, data, isSafe: false }] : [],
+    messageId === 'rethrow' ? [{ change, messageId, data }] : [],
   );

@@ -78,7 +78,6 @@ function assigned(context: FixContext, { statement, handle }: Beginning): Candid
     return [
       {
         change: [replaced([statement.range[0], handle.range[0]], '')],
-        isSafe: false,
         rebinds: true,
         messageId: 'assign',
         data: { name: handle.name },
@@ -107,7 +106,6 @@ function beganBefore({ sourceCode }: FixContext, { statement, handle }: Beginnin
         inserted(attempt.range[0], ...pieces, `${newline}${outer}`),
         removedWithLine(sourceCode, range),
       ],
-      isSafe: false,
       rebinds: true,
       messageId: 'beginBefore',
       followUps: { 'abort-after-commit': 'beginBeforeThenCommit' },
@@ -137,7 +135,6 @@ function abortedBefore(context: FixContext, begin: Beginning): Candidate<Message
   );
   const candidate = (chosen: readonly Exit[], isLastResort: boolean): Candidate<MessageIds> => ({
     change: chosen.flatMap((exit) => withAbort(context, exit, abort)),
-    isSafe: false,
     isLastResort,
     messageId: 'abortBefore',
     // The exit may be inside a `try` whose `catch` also aborts.
@@ -212,7 +209,5 @@ function wrappedInTry(context: FixContext, { statement, abort }: Beginning): Can
   if (guard === undefined) return [];
   const handler = [' catch (error) {', `await ${abort}${guard}${semicolon}`, `throw error${semicolon}`];
   const pieces = ['try ', ...inBlock(sourceCode, [start, stop]), handler.join(newline + own + indent)];
-  return [
-    { change: [replaced([start, stop], ...pieces, `${newline}${own}}`)], isSafe: false, messageId: 'wrap' },
-  ];
+  return [{ change: [replaced([start, stop], ...pieces, `${newline}${own}}`)], messageId: 'wrap' }];
 }

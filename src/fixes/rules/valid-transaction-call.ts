@@ -24,7 +24,6 @@ export function ownMethod({ finding, analysis }: FixContext): Candidate<MessageI
   return [
     {
       change: [replaced(callee.property.range, name)],
-      isSafe: false,
       messageId: 'rename',
       data: { name },
       // The wrong name hid whatever else is wrong with the call.

@@ -12,13 +12,13 @@ export function requiredSetting({ finding, sourceCode, target }: FixContext): Ca
   if (all !== undefined && node.type === T.ObjectExpression) {
     const settings = target.syntax >= 2020 ? all : all.replace(/(-?\d+)n\b/, 'BigInt($1)');
     const change = [appendedProperty(sourceCode, node, ...settings.split(', '))];
-    return [{ change, isSafe: false, messageId: 'setAll', data: { settings } }];
+    return [{ change, messageId: 'setAll', data: { settings } }];
   }
   const setting = quoted?.['setting'];
   const value = quoted?.['value'];
   if (detail !== 'setting' || setting === undefined || value === undefined) return [];
   const candidate = (change: Candidate<MessageIds>['change']): Candidate<MessageIds>[] => [
-    { change, isSafe: false, messageId: 'setRequired', data: { setting, value } },
+    { change, messageId: 'setRequired', data: { setting, value } },
   ];
   if (node.type === T.Property && !node.shorthand) return candidate([replaced(node.value.range, value)]);
   // A nested setting belongs in an object of its own.

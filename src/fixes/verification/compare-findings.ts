@@ -2,7 +2,7 @@
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { Analysis, Finding } from '../../analysis/result.js';
 import type { FindingKind } from '../../checks/finding-kind.js';
-import type { ChangedText } from '../editing/change.js';
+import type { ChangedText, ToOld } from '../editing/change.js';
 
 interface Comparison {
   /** The findings that the change is for are gone. */
@@ -20,7 +20,7 @@ export function compareFindings(
   after: Analysis,
   changed: ChangedText,
 ): Comparison {
-  const toOld: ToOldPosition = (offset) => changed.oldPosition(offset);
+  const toOld: ToOld = (offset) => changed.oldPosition(offset);
   const old = findingsByKey(before, (offset) => offset);
   const now = findingsByKey(after, toOld);
   // A producer that was kept all along is reported once its error is no longer swallowed or retried. Only a branch that becomes reachable
@@ -49,10 +49,8 @@ interface Group {
   readonly rows: Set<string>;
 }
 
-type ToOldPosition = (offset: number) => number | undefined;
-
 /** All findings, including the superseded ones: to uncover one of these is no new mistake. */
-function findingsByKey({ allFindings }: Analysis, toOld: ToOldPosition): Map<string, Group> {
+function findingsByKey({ allFindings }: Analysis, toOld: ToOld): Map<string, Group> {
   const groups = new Map<string, Group>();
   for (const finding of allFindings) {
     const key = keyOf(finding, toOld);
@@ -64,5 +62,4 @@ function findingsByKey({ allFindings }: Analysis, toOld: ToOldPosition): Map<str
   return groups;
 }
 
-const keyOf = ({ kind, node }: Finding, toOld: ToOldPosition): string =>
-  `${kind} ${toOld(node.range[0]) ?? 'new'}`;
+const keyOf = ({ kind, node }: Finding, toOld: ToOld): string => `${kind} ${toOld(node.range[0]) ?? 'new'}`;

@@ -3,6 +3,7 @@ import type { EntryPoint, ErrorOutcome, Fate, Finding } from '../../analysis/res
 import { breaksOnFailedEnd, breaksOnFailedSend } from '../../clients/possible-clients.js';
 import { categoryOf } from '../../taxonomy/index.js';
 import type { Source } from '../candidate.js';
+import type { ToOld } from '../editing/change.js';
 import { isConsumerCallback } from '../preconditions/rejection.js';
 
 /** One error after which a new producer is needed, and what one path does with the old one. */
@@ -11,8 +12,6 @@ export interface Breakage extends Pick<ErrorOutcome, 'operation' | 'fate'> {
   readonly at: number | undefined;
   readonly row: string;
 }
-
-type ToOld = (offset: number) => number | undefined;
 
 export const breakagesOf = (entryPoints: readonly EntryPoint[], toOld: ToOld): Breakage[] =>
   entryPoints

@@ -1,5 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import type { Analysis } from '../../analysis/result.js';
+import { topLevelOf } from '../../syntax/enclosing.js';
 import { isFunction } from '../../syntax/node-kinds.js';
 import { isAddedTo } from '../../syntax/usage.js';
 import type { Source } from '../candidate.js';
@@ -112,12 +113,6 @@ function definitionIn(statement: Statement): TSESTree.Node | undefined {
       ? declaration.declarations[0].init
       : declaration;
   return value && isFunction(value) ? value : undefined;
-}
-
-export function topLevelOf(node: TSESTree.Node): Statement {
-  let at = node;
-  while (at.parent?.parent) at = at.parent;
-  return at as Statement;
 }
 
 /** A directed graph of statements. */

@@ -1,11 +1,12 @@
 /* Checks of a changed text that need no analysis. */
 import { AST_NODE_TYPES as T } from '../../syntax/estree.js';
 import { oncePer } from '../../cache/memoize.js';
+import { topLevelOf } from '../../syntax/enclosing.js';
 import { alwaysLeaves } from '../../syntax/exits.js';
 import { walk } from '../../syntax/walk.js';
 import type { Source } from '../candidate.js';
 import type { ChangedText } from '../editing/change.js';
-import { isCommonJsExport, topLevelOf } from './relevant-text.js';
+import { isCommonJsExport } from './relevant-text.js';
 
 /** Whether a statement is unreachable that is new or was reachable before. */
 export const addsUnreachableCode = (before: Source, after: Source, changed: ChangedText): boolean =>

@@ -82,7 +82,7 @@ export function wholeHandler(context: FixContext): Candidate<'mendHandler' | 're
   const rethrows = rethrown(context, swallowed.node).map((rethrow) => ({
     change: skipping(sourceCode, abort, rethrow.change),
     resolves: [swallowed, late],
-    isSafe: rethrow.isSafe && !resumes,
+    isSafe: rethrow.isSafe === true && !resumes,
     data: { ...rethrow.data, test },
   }));
   return rethrows.map((one) => ({ ...one, messageId: resumes ? 'resumeAndRethrow' : 'mendHandler' }));
@@ -106,7 +106,7 @@ export function conditionalAbort(
   // A refused commit is still aborted, and the abort's failure must not hide it.
   const error = endsHandler ? handler.param : undefined;
   const guard = error?.type === T.Identifier ? guarded(context, finding.node, error.name) : [];
-  return [{ change: skipping(sourceCode, abort, guard), isSafe: false, messageId: 'resumeCommit' }];
+  return [{ change: skipping(sourceCode, abort, guard), messageId: 'resumeCommit' }];
 }
 
 /** Where only the abort's own error tells the caller of a failed commit, throws the commit's error in its place. */
@@ -125,7 +125,7 @@ function throwing(
     ...binding,
     ...prepended(source, statement, `if (${isEnded}) throw ${name}`),
   ];
-  return [{ change, isSafe: false, messageId: resumes ? 'resumeCommit' : 'rethrowEnded', data: { name } }];
+  return [{ change, messageId: resumes ? 'resumeCommit' : 'rethrowEnded', data: { name } }];
 }
 
 /** Whether a handler always ends by throwing, by returning a result, or by answering through a parameter such as a response. */

@@ -150,5 +150,5 @@ function inCallback(context: FixContext, commit: TSESTree.Node): Candidate<Messa
   if (!statementsBefore(next, then.range[0]).every((skipped) => isInert(context, skipped))) return [];
   const test = `${error.name}.isTxnRequiresAbort`;
   const change = prepended(sourceCode, statement, `if (!${test}) return ${sourceCode.getText(next)}`);
-  return [{ change, isSafe: false, messageId: 'checkActive', data: { test } }];
+  return [{ change, messageId: 'checkActive', data: { test } }];
 }

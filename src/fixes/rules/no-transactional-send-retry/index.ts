@@ -43,7 +43,8 @@ const SEND: ReadonlySet<Operation> = new Set(['send']);
 export const singleSend = (context: FixContext): Candidate<MessageIds>[] =>
   (waitsForQueue(context) ? [] : sendOnceCandidates(context)).map((candidate) => ({
     ...candidate,
-    isSafe: candidate.isSafe && queueErrorsOf(context.finding, context.analysis.sources).length === 0,
+    isSafe:
+      candidate.isSafe === true && queueErrorsOf(context.finding, context.analysis.sources).length === 0,
     followUps: { 'left-open': 'sendOnceThenAbort' },
   }));
 
@@ -89,11 +90,8 @@ function withoutHandler(context: FixContext, node: TSESTree.Node): Candidate<Mes
 function withoutHelper(context: FixContext, node: TSESTree.CallExpression): Candidate<MessageIds>[] {
   const { sourceCode, finding } = context;
   const { call } = finding;
-  const fn = node.arguments.find(
-    (argument): argument is FunctionNode & TSESTree.CallExpressionArgument =>
-      isFunction(argument) && contains(argument, call),
-  );
-  if (!fn || fn.generator) return [];
+  const fn = node.arguments.find((argument) => contains(argument, call));
+  if (!fn || !isFunction(fn) || fn.generator) return [];
   const send = sendIn(fn, call);
   if (!send || fn.params.some((one) => one.type !== T.Identifier || namesIn(sourceCode, send).has(one.name)))
     return [];

@@ -12,7 +12,7 @@ import {
 } from '../../../syntax/variables.js';
 import { someNode } from '../../../syntax/walk.js';
 import type { Candidate, FixContext } from '../../candidate.js';
-import { isKept, replaced, spanOf, type Change, type Edit } from '../../editing/change.js';
+import { inserted, isKept, replaced, spanOf, type Change, type Edit } from '../../editing/change.js';
 import { withoutIf } from '../../editing/dead-branch.js';
 import { indentAt, layoutOf, moved } from '../../editing/layout.js';
 import { errorNameOf } from '../../editing/names.js';
@@ -230,10 +230,8 @@ function cleanedHandler(retry: Retry): Cleaned {
       return { edits: edits.concat(withoutIf(sourceCode, last, last.consequent) ?? []), isRethrow: false };
     }
   }
-  edits.push({
-    range: [last.range[1], last.range[1]],
-    pieces: [`${newline}${indentAt(sourceCode, last.range[0])}throw ${name}${semicolon}`],
-  });
+  const line = newline + indentAt(sourceCode, last.range[0]);
+  edits.push(inserted(last.range[1], `${line}throw ${name}${semicolon}`));
   return { edits, isRethrow: false };
 }
 
