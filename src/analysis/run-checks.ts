@@ -102,6 +102,7 @@ function runOnce(
     coverage,
     budget,
     isWhole: onceByKey((begin: Site) => isWhole?.(begin, project) ?? false),
+    isMapping: environment.traces === true && further !== undefined,
     createHost(m) {
       const errorTests = new ErrorTests(settings);
       const context: CheckContext = { m, tests: errorTests, report: (report) => reports.push(report) };

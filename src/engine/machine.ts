@@ -220,6 +220,8 @@ export interface Machine {
   previous: readonly ErrorRecord[] | undefined;
   /** Whether the contract of an imported file has the transaction of a begin. */
   readonly isWhole: (begin: Site) => boolean;
+  /** The run records the handling map, which also has a row for the abort of such a transaction. */
+  readonly isMapping: boolean;
   call(callee: Value, call: Invocation): Outcome[];
   callMethod(key: Value, call: Invocation): Outcome[];
   /** The value of an import. One of the project stays unresolved unless its module reaches a client. */

@@ -11,7 +11,7 @@ import type { Host, Machine } from './machine.js';
 /** A function that is run for a field's value may make an object whose field needs the same again. */
 const MAX_NESTED_PROBES = 4;
 
-export interface Setup extends Pick<Machine, 'project' | 'models' | 'coverage' | 'isWhole'> {
+export interface Setup extends Pick<Machine, 'project' | 'models' | 'coverage' | 'isWhole' | 'isMapping'> {
   readonly budget: Budget;
   readonly createHost: (machine: Machine) => Host;
 }

@@ -164,7 +164,8 @@ export class ClientCalls {
   }: OperationEvent): boolean {
     const isCleanUp = operation === 'abort' && state.errors.length > 0;
     if (runner && operation === 'abort') return false;
-    const isSettled = frame?.origin === 'detached' || (frame?.origin === 'imported' && isCleanUp);
+    const isSettled =
+      frame?.origin === 'detached' || (frame?.origin === 'imported' && isCleanUp && !this.m.isMapping);
     if (isSettled && begin && this.m.isWhole(begin)) return false;
     const first = this.#routine.get(site) ?? producer;
     return (

@@ -98,7 +98,7 @@ export async function place(record) {
     const callee = `${KAFKA_MODULE}\n/** @param {import('kafkajs').Transaction} tx */ export const publish = (tx, batch) => tx.sendBatch(batch);`;
     const project = projectOf(
       callee,
-      'export const place = (transaction) => publish(transaction, {}).catch((e) => console.warn(e instanceof Error ? e.stack : e)).then(() => transaction.abort());',
+      'export const place = (transaction, batch) => publish(transaction, batch).catch((e) => console.warn(e instanceof Error ? e.stack : e)).then(() => transaction.abort());',
     );
 
     expect(project.messages('orders.js')[0]?.message).toContain('`sendBatch()` (publish.js:3)');
