@@ -1,8 +1,8 @@
 /* The work that the analysis of one file may do, counted in steps: executed instructions, and the states, heaps and faults that joins compare. */
 import type { IrModule } from '../ir/instructions.js';
 
-/** The steps of a file: a base, and a share for each of its instructions. */
-const STEPS = { base: 300_000, perInstruction: 200 };
+/** The steps of a file: a base, and a share for each of its instructions, up to a maximum. */
+const STEPS = { base: 300_000, perInstruction: 200, maximum: 1_000_000 };
 
 const SEARCH_SHARE = 0.1;
 
@@ -16,7 +16,9 @@ export class Budget {
   /** @param isSearch - The run only looks for a transaction in the imports. */
   constructor({ functions }: IrModule, isSearch: boolean) {
     const instructions = functions.reduce((sum, fn) => sum + fn.instructionCount, 0);
-    this.#total = (STEPS.base + STEPS.perInstruction * instructions) * (isSearch ? SEARCH_SHARE : 1);
+    this.#total =
+      Math.min(STEPS.maximum, STEPS.base + STEPS.perInstruction * instructions) *
+      (isSearch ? SEARCH_SHARE : 1);
   }
 
   get left(): number {

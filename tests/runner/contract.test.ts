@@ -18,8 +18,10 @@ const producer = ${NEW_PRODUCER}; const create = () => createTransactionRunner((
 ${body}`,
   });
 
-const messagesOn = async (body: string, factory?: string): Promise<string[]> =>
-  (await projectWith(body, factory)).messages('orders.ts').map(({ message }) => message);
+const messagesOn = async (body: string, factory?: string): Promise<unknown[]> =>
+  (await projectWith(body, factory))
+    .messages('orders.ts')
+    .map(({ messageId, message }) => [messageId, message]);
 
 const consuming = (body: string): string =>
   `await new Kafka({}).consumer({ groupId: 'g' }).run({ autoCommit: false, eachMessage: async ({ message: record }) => { ${body} } });`;
@@ -34,41 +36,50 @@ describe('a caller is reported if it', () => {
     [
       'only logs the rejection in a consumer',
       consuming(`await ${RUN_WITH_OFFSETS}.catch((error) => console.error(error));`),
+      'skipped',
       'This handler goes on to the next record after an abort, so the next commit skips the aborted input. Whatever the `outcome`, rethrow or rewind the consumer to its committed offsets.',
     ],
     [
       'does not await the run',
       consuming(`${RUN_WITH_OFFSETS};`),
+      'dropped',
       'This drops the promise from `run()` (line 4), so the code continues even if it fails. Await or return it.',
     ],
-    ['retries by category', retryingIf("error.category === 'producer-retriable'"), IN_DOUBT],
+    ['retries by category', retryingIf("error.category === 'producer-retriable'"), 'runInDoubt', IN_DOUBT],
     [
       'retries any failure of a runner that it receives',
       retryingIf('error instanceof TransactionError', 'record, runner: TransactionRunner'),
+      'runInDoubt',
       IN_DOUBT,
     ],
     [
       'retries what follows the run',
       retryingIf("error.outcome !== 'in-doubt'", 'record, save', 'await save();'),
+      'runDone',
       'This can duplicate records: it resends them after the run on line 4 has committed. Move the code that follows the run out of the retry.',
     ],
     [
       "tests for the client's error",
       retryingIf("error.type === 'INVALID_PRODUCER_EPOCH'"),
+      'runnerError',
       "`run()` rejects with a TransactionError, so this check is never true. Check its `outcome` or `category`, or the client's error in its `cause`.",
     ],
     [
       'makes a runner for each request',
       `express().post('/', async (record) => { const runner = create(); await ${RUN}; });`,
+      'sameId',
       'Overlapping calls each create a producer or runner with the same transactional id, so they fence each other. Share one runner, or give each call its own id.',
     ],
-  ])('%s', async (_, body, message) => {
-    expect(await messagesOn(body)).toEqual([message]);
+  ])('%s', async (_, body, id, message) => {
+    expect(await messagesOn(body)).toEqual([[id, message]]);
   });
 
   it('returns one producer from the factory', async () => {
     expect(await messagesOn(consuming(`await ${RUN};`), 'producer')).toEqual([
-      'This factory returns the same producer each time, so every `run()` after the first Kafka failure rejects. Create the producer inside the factory.',
+      [
+        'factory',
+        'This factory returns the same producer each time, so every `run()` after the first Kafka failure rejects. Create the producer inside the factory.',
+      ],
     ]);
   });
 });

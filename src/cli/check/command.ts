@@ -1,6 +1,5 @@
 import { presets } from '../../configs/index.js';
 import { counted } from '../../map/words.js';
-import { asOneRun } from '../../modules/epoch.js';
 import { CONFIGURATION_OPTIONS, loadConfiguration } from '../configuration.js';
 import { CHECK_HELP } from '../help.js';
 import { parsed } from '../options.js';
@@ -88,8 +87,7 @@ export async function checkCommand(args: readonly string[], io: Io): Promise<num
   });
   const configuration = await loadConfiguration({ ...values, cwd: io.cwd, 'config-lookup': false });
   const progress = progressOn(io);
-  const check = (): Promise<CheckRun> =>
-    asOneRun(() => checkFiles(options, configuration, progress)).finally(progress.clear);
+  const check = (): Promise<CheckRun> => checkFiles(options, configuration, progress).finally(progress.clear);
   const run =
     values.fix || values.diff
       ? await fixFiles(check, options, values.diff)

@@ -1,5 +1,6 @@
 /* `--fix`, `--diff` and `--unsafe-fixes`. */
 import plugin from '../../index.js';
+import { refresh } from '../../modules/epoch.js';
 import { lintSourceFile, type SourceFile } from '../source-file.js';
 import { reasonOf } from '../usage-error.js';
 import type { CheckOptions, CheckRun } from './check-files.js';
@@ -63,6 +64,7 @@ export async function fixFiles(
       else changes.push(outcome);
     }
     if (isDryRun || files.length === 0) break;
+    refresh();
     run = await check();
   }
   const result = {
