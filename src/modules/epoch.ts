@@ -39,7 +39,7 @@ export function refresh(): void {
 
 let runs = 0;
 
-/** Runs a command that lints many files and changes none before it has linted the last. Its lints share one check. */
+/** Runs a command that lints many files. Its lints share one check, so it must call {@link refresh} after it has written a file. */
 export async function asOneRun<T>(command: () => T | Promise<T>): Promise<T> {
   refresh();
   runs++;

@@ -3,7 +3,7 @@ import { rename } from 'node:fs/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { ESLint } from 'eslint';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import plugin from '../../src/index.js';
 import { noteLint, observed, refresh } from '../../src/modules/epoch.js';
 import { invoked } from '../cli/invoked.js';
@@ -33,6 +33,13 @@ const projectOf = (files: Files, specifier = './lib/index.js'): TestProject =>
 
 const eslintIn = ({ root }: TestProject): ESLint =>
   new ESLint({ cwd: root, overrideConfigFile: true, overrideConfig: [plugin.configs.strict] });
+
+// With the observations that other test files leave in this process, these projects would count as large.
+beforeAll(() => {
+  let reads = 0;
+  observed(() => ++reads, String)('ends the epoch');
+  refresh();
+});
 
 describe('the next lint sees', () => {
   it.each<[string, string, Files, Files]>([
