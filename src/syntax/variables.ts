@@ -43,10 +43,6 @@ export function globalPathOf(source: Source, expression: TSESTree.Node): string 
 export const isReassigned = ({ references }: Variable): boolean =>
   references.some((use) => use.isWrite() && use.init !== true);
 
-/** Whether a nested function uses a variable. */
-export const isCaptured = ({ references, scope }: Variable): boolean =>
-  references.some(({ from }) => from.variableScope !== scope.variableScope);
-
 /** Whether a variable is declared by an `export` statement. */
 export const isDeclaredAsExport = ({ defs }: Variable): boolean =>
   defs.some(({ name, node }) => {
