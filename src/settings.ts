@@ -1,5 +1,5 @@
-import type { ClientId, ClientModule, ModuleShape } from './clients/index.js';
 import { loadClients } from '#load-clients';
+import type { ClientId, ClientModule, ModuleShape } from './clients/index.js';
 import { ConfigurationError } from './configuration-error.js';
 import { CATEGORIES, type Category } from './taxonomy/categories.js';
 
@@ -146,10 +146,6 @@ export function isNamed(path: readonly string[], names: readonly (readonly strin
       name.every((part, index) => part === path[path.length - name.length + index]?.replace(/^#/, '')),
   );
 }
-
-/** The category of an error class of the settings. */
-export const categoryOfClass = (settings: Settings, name: string): Category | undefined =>
-  settings.errorClasses.get(name);
 
 /** The category of an error code of the settings. */
 export const categoryOfCode = (settings: Settings, value: unknown): Category | undefined =>

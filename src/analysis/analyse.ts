@@ -1,8 +1,7 @@
 /* Analyses one file. */
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
-import { reportedAmong } from './precedence.js';
 import type { OperationCall } from '../domain/errors.js';
-import { fieldNameOf, libraryNameOf, shapeOf } from '../domain/values.js';
+import { shapeOf } from '../domain/values.js';
 import type { Location } from '../ir/instructions.js';
 import { lowerModule, type Source } from '../ir/lower.js';
 import type { Operation } from '../taxonomy/index.js';
@@ -10,6 +9,7 @@ import { keepContract, runInProject } from './contracts.js';
 import { entryPointsOf } from './entry-points.js';
 import { errorIdOf, findingsOf, nodeOf, type Nodes } from './findings.js';
 import { limitsOf } from './limits.js';
+import { reportedAmong } from './precedence.js';
 import type { Analysis, Callee, ErrorSource, ErrorTest } from './result.js';
 import type { Environment, Resolution, Run } from './run-checks.js';
 import { tracesOf } from './transactions.js';
@@ -28,19 +28,9 @@ function calleeOf(nodes: Nodes, { callee, kind }: Resolution): Callee {
     return { kind, node: callee.kind === 'closure' ? nodes.get(callee.fn.at) : undefined };
   const shape = shapeOf(callee);
   const owner = callee.kind === 'term' ? shapeOf(callee.args[0]) : undefined;
-  if (shape?.is === 'member')
-    return { kind: 'client', client: shape.client, type: shape.type, method: shape.name, exists: true };
-  if (owner?.is === 'client' && kind !== 'logger')
-    return {
-      kind: 'client',
-      client: owner.client,
-      type: owner.type,
-      method: fieldNameOf(callee) ?? '',
-      exists: false,
-    };
-  return kind === 'library'
-    ? { kind, name: (libraryNameOf(callee) ?? '').replace(/:$/, ':default') }
-    : { kind };
+  const api =
+    shape?.is === 'member' ? shape : owner?.is === 'client' && kind !== 'logger' ? owner : undefined;
+  return api ? { kind: 'client', client: api.client, type: api.type } : { kind };
 }
 
 function operationsByCall({ operations }: Run, nodes: Nodes): Map<TSESTree.Node, Set<Operation>> {

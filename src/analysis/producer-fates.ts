@@ -3,10 +3,11 @@
  * use it to tell whether a change is safe on every path.
  */
 import type { CheckContext } from '../checks/check.js';
-import { outliving } from '../checks/exits.js';
+import { exportedBy, outliving } from '../checks/exits.js';
 import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
-import { reachable, sharedAddresses } from '../domain/reachability.js';
-import { State } from '../domain/state.js';
+import { contentsOf } from '../domain/heap.js';
+import { sharedAddresses } from '../domain/reachability.js';
+import type { State } from '../domain/state.js';
 import { isNullish, type Value } from '../domain/values.js';
 import { isArgument } from '../engine/invoke.js';
 import type { Exit } from '../engine/machine.js';
@@ -25,10 +26,7 @@ export interface FateRecord {
 
 /** Whether the path has emptied a shared variable or field, as code does that creates its producer on demand. */
 const hasClearedShared = (state: State): boolean =>
-  sharedAddresses(state).some((address) => {
-    const object = state.heap.get(address);
-    return object !== undefined && [...object.items, ...object.fields.values()].some(isNullish);
-  });
+  sharedAddresses(state).some((address) => contentsOf(state.heap.get(address)).some(isNullish));
 
 /** A producer that is only closed can be connected again, which does not make it new. */
 function recoveryOf(state: State, error: ErrorRecord): Fate | undefined {
@@ -82,7 +80,7 @@ export function producerFates({ m }: CheckContext, records: FateRecord[]): Obser
     },
     finish() {
       if (unshared.length === 0) return;
-      const exported = reachable(m.values, new State(m.shared), m.exported, 'data');
+      const exported = exportedBy(m);
       for (const { producer, ...record } of unshared) {
         const isShared = exported.has(producer) || (users.get(producer)?.size ?? 0) > 1;
         if (isShared) records.push(record);

@@ -96,18 +96,10 @@ export interface ErrorTest {
 export type Callee =
   /** A function of the project; `node` is undefined for one in another file. */
   | { readonly kind: 'function'; readonly node: TSESTree.Node | undefined }
-  /** A method of a client; `type` names the receiver's type in the profile. `exists` is false for another client's method. */
-  | {
-      readonly kind: 'client';
-      readonly client: ClientId;
-      readonly type: string;
-      readonly method: string;
-      readonly exists: boolean;
-    }
-  /** A built-in or an export of an installed package: `setTimeout`, `Promise.all`, `p-retry:default`. */
-  | { readonly kind: 'library'; readonly name: string }
-  | { readonly kind: 'logger' }
-  | { readonly kind: 'unknown' };
+  /** A method of a client; `type` names the receiver's type in the profile. */
+  | { readonly kind: 'client'; readonly client: ClientId; readonly type: string }
+  /** `library`: a built-in or an export of an installed package. */
+  | { readonly kind: 'library' | 'logger' | 'unknown' };
 
 /** A limit that stopped the analysis of a transaction. */
 export interface ReachedLimit {

@@ -5,20 +5,20 @@
  * first run, the one that the rules see. Sites of the two runs are matched by their locations.
  */
 import type { TSESLint } from '@typescript-eslint/utils';
+import { onceByKey } from '../cache/memoize.js';
 import type { Report } from '../checks/check.js';
-import { isSameMistake, supersedes } from './precedence.js';
+import { userSite } from '../checks/places.js';
 import type { OperationCall } from '../domain/errors.js';
 import { rootOf, type Site } from '../domain/sites.js';
 import { maskOf, type VariantTable } from '../domain/variants.js';
 import type { Location } from '../ir/instructions.js';
-import { onceByKey } from '../cache/memoize.js';
 import { readSource } from '../modules/file-system.js';
+import { runInProject } from './contracts.js';
 import { DOUBT_REASONS } from './doubt-reasons.js';
 import { errorIdOf, nodeOf, type Nodes } from './findings.js';
-import { userSite } from '../checks/places.js';
 import { limitsOf } from './limits.js';
+import { isSameMistake, supersedes } from './precedence.js';
 import type { Analysis, Finding, ReachedLimit } from './result.js';
-import { runInProject } from './contracts.js';
 import type { Environment, Run } from './run-checks.js';
 import type { Coverage, Position, Step, Trace, TracedTransaction, Traces } from './trace-result.js';
 import { TraceRecorder, type TraceNode } from './traces.js';
@@ -227,6 +227,11 @@ export function tracesOf(
   const recorder = new TraceRecorder();
   const traced = runInProject(linted, environment, recorder.observe);
   const transactions = new Transactions({ file: linted.file, text }, nodes, recorder);
-  for (const report of run.reports) transactions.cover(report, reportedFor(report, nodes, analysis));
+  // Only this run follows the failed abort of an imported transaction.
+  const imported = traced.reports.filter(
+    ({ operation, call }) => operation === 'abort' && userSite(call).at.file !== linted.file,
+  );
+  for (const report of [...run.reports, ...imported])
+    transactions.cover(report, reportedFor(report, nodes, analysis));
   return { transactions: transactions.all, limits: limitsOf(traced, nodes, ast) };
 }

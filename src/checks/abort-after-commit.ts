@@ -3,7 +3,7 @@ import type { ErrorRecord } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import { inDoubtVariants } from '../kafka/effects.js';
 import { relationOf } from '../kafka/transitions.js';
-import { certainFaults, reportFault, type Check } from './check.js';
+import { certainFaults, type Check, type Report } from './check.js';
 import { CleanUpAborts } from './clean-up-aborts.js';
 import { callFrom } from './places.js';
 
@@ -11,7 +11,7 @@ const isAfterCommit = ({ table, faults }: ErrorRecord): boolean =>
   table ? table.operation === 'commit' : faults.some(({ commit }) => commit);
 
 export const abortAfterCommit: Check = (context) => {
-  const reports: { readonly abort: Site; readonly report: () => void }[] = [];
+  const reports: (Report & { readonly offender: Site })[] = [];
   const cleanUps = new CleanUpAborts();
   return {
     operation(event) {
@@ -23,40 +23,26 @@ export const abortAfterCommit: Check = (context) => {
         site: callFrom(earlier?.handler, site),
         offender: site,
         related: session.end,
+        client,
+        operation: 'commit',
+        call: session.end ?? site,
       } as const;
       if (
         session.phase === 'committed' &&
         state.errors.every((error) => certainFaults(error).length > 0 && error.table?.operation !== 'begin')
       )
-        reports.push({
-          abort: site,
-          report: () => {
-            context.report({
-              ...parts,
-              detail: 'done',
-              earlier,
-              client,
-              operation: 'commit',
-              call: session.end ?? site,
-            });
-          },
-        });
+        reports.push({ ...parts, detail: 'done', earlier });
       for (const error of session.phase === 'committing' ? state.errors : []) {
         if (error.table?.operation !== 'commit' || relationOf(error, event) !== 'continuation') continue;
         for (const fault of certainFaults(error, inDoubtVariants(error.table)))
-          reports.push({
-            abort: site,
-            report: () => {
-              reportFault(context, fault, { ...parts, detail: 'doubt' });
-            },
-          });
+          reports.push({ ...parts, detail: 'doubt', call: fault.site, fault });
       }
     },
     exit(exit) {
       cleanUps.note(context.m, exit, exit.state.errors.filter(isAfterCommit));
     },
     finish() {
-      for (const { abort, report } of reports) if (!cleanUps.has(abort)) report();
+      for (const report of reports) if (!cleanUps.has(report.offender)) context.report(report);
     },
   };
 };

@@ -45,9 +45,9 @@ export function certainFaults(error: ErrorRecord, mask = -1n, harmless = 0): Fau
 
 /** Reports a finding about the error of an operation. */
 export function reportFault(
-  { report }: CheckContext,
+  { report }: Pick<CheckContext, 'report'>,
   fault: Fault,
-  parts: Pick<Report, 'kind' | 'detail' | 'site' | 'offender' | 'related' | 'producer'>,
+  parts: Omit<Report, 'client' | 'operation' | 'call' | 'fault'>,
 ): void {
   if (fault.call)
     report({

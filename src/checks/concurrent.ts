@@ -3,6 +3,7 @@
  * calls whose promises are not awaited in turn. Producers with one transactional id count as one. Silent if the path has passed anything
  * that may serialise them.
  */
+import { contentsOf } from '../domain/heap.js';
 import { reachable, sharedAddresses } from '../domain/reachability.js';
 import { isWithin, rootOf, type Site } from '../domain/sites.js';
 import { newMark } from '../domain/state.js';
@@ -87,8 +88,7 @@ export const concurrent: Check = ({ m, report }) => {
   const isPooled = (producer: Value, site: Site): boolean =>
     (producers.get(site) ?? producer) !== producer ||
     [...m.shared.values()].some(
-      ({ kind, items, fields }) =>
-        (kind === 'list' || kind === 'map') && [...items, ...fields.values()].includes(producer),
+      (object) => (object.kind === 'list' || object.kind === 'map') && contentsOf(object).includes(producer),
     );
   const overlapOf = (event: OperationEvent): string | undefined => {
     const { producer, state, site, runner } = event;

@@ -2,8 +2,7 @@
 import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { reachable } from '../domain/reachability.js';
 import { isWithin, type Site } from '../domain/sites.js';
-import type { VariantTable } from '../domain/variants.js';
-import { defunctVariants, sequenceBreakingVariants } from '../kafka/effects.js';
+import { defunctVariants, sequenceBreakingVariants, unusableVariants } from '../kafka/effects.js';
 import { isOnProducer, relationOf } from '../kafka/transitions.js';
 import { certainFaults, reportFault, type Check } from './check.js';
 import { callFrom } from './places.js';
@@ -13,12 +12,7 @@ const placeOf = ({ loop }: ErrorRecord, { handler }: Fault, site: Site): Site =>
   callFrom(handler && isWithin(site, handler) ? handler : loop, site);
 
 export const defunctReuse: Check = (context) => {
-  const report = (
-    error: ErrorRecord,
-    site: Site,
-    detail: string,
-    ...effects: ((table: VariantTable) => bigint)[]
-  ): void => {
+  const report = (error: ErrorRecord, site: Site, detail: string, effect = unusableVariants): void => {
     // An abort that fails while it cleans up is the lesser error.
     if (
       !error.table ||
@@ -27,11 +21,7 @@ export const defunctReuse: Check = (context) => {
       !has(error, Status.Caught)
     )
       return;
-    const { table } = error;
-    for (const fault of certainFaults(
-      error,
-      effects.reduce((mask, variantsOf) => mask | variantsOf(table), 0n),
-    ))
+    for (const fault of certainFaults(error, effect(error.table)))
       reportFault(context, fault, {
         kind: 'defunct-reuse',
         detail,
@@ -45,8 +35,7 @@ export const defunctReuse: Check = (context) => {
       const { state, site, producer, operation, session } = event;
       for (const error of state.errors) {
         const relation = isOnProducer(error, producer) ? relationOf(error, event) : 'unrelated';
-        if (relation === 'other-work')
-          report(error, session.begin ?? site, 'reused', defunctVariants, sequenceBreakingVariants);
+        if (relation === 'other-work') report(error, session.begin ?? site, 'reused');
         else if (relation === 'same-work')
           report(error, session.begin ?? site, 'reused', sequenceBreakingVariants);
         else if (
@@ -63,9 +52,7 @@ export const defunctReuse: Check = (context) => {
       if (state.errors.length === 0 || (target.kind === 'object' && state.get(target)?.kind === 'record'))
         return;
       const held = reachable(context.m.values, state, [value], 'data');
-      for (const error of state.errors)
-        if (held.has(error.producer))
-          report(error, site, 'pooled', defunctVariants, sequenceBreakingVariants);
+      for (const error of state.errors) if (held.has(error.producer)) report(error, site, 'pooled');
     },
   };
 };

@@ -1,6 +1,8 @@
 /* What leaves an entry point. */
 import { has, Status } from '../domain/errors.js';
+import { contentsOf } from '../domain/heap.js';
 import { reachable, sharedAddresses } from '../domain/reachability.js';
+import { State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
 import { errorsIn } from '../engine/error-flow.js';
 import type { Exit, Machine } from '../engine/machine.js';
@@ -18,9 +20,10 @@ export function outliving(m: Machine, { state, value, entry, kind }: Exit): Read
   const roots =
     entry.kind === 'module'
       ? []
-      : sharedAddresses(state).flatMap((address) => {
-          const object = state.heap.get(address);
-          return object ? [...object.fields.values(), ...object.items] : [];
-        });
+      : sharedAddresses(state).flatMap((address) => contentsOf(state.heap.get(address)));
   return reachable(m.values, state, kind === 'side' ? roots : [value, ...roots], 'all');
 }
+
+/** The values that the linted module's exports hold. */
+export const exportedBy = (m: Machine): ReadonlySet<Value> =>
+  reachable(m.values, new State(m.shared), m.exported, 'data');

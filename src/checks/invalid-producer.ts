@@ -1,8 +1,6 @@
 /* A producer that begins transactions was made without a stable transactional id, or without the settings that transactions need. */
 import { profileOf, profiles } from '../clients/index.js';
-import { reachable } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
-import { State } from '../domain/state.js';
 import { Flag, libraryNameOf, type Value } from '../domain/values.js';
 import type { Machine } from '../engine/machine.js';
 import type { Location } from '../ir/instructions.js';
@@ -10,6 +8,7 @@ import type { Creation } from '../kafka/events.js';
 import { firstSetting, settingIn, type Setting } from '../kafka/settings-reader.js';
 import { hasTestName } from '../modules/test-files.js';
 import type { Check } from './check.js';
+import { exportedBy } from './exits.js';
 
 interface Problem {
   readonly detail:
@@ -44,14 +43,12 @@ function judge(m: Machine, { client, state, settings, path, at }: Creation): Ver
     const stray = settings[0] && settingIn(m, state, settings[0], [...path, ...key]);
     if (typeof stray !== 'object') continue;
     const quoted = { setting: key.join('.'), advice: `Name it \`${idKeys[0]?.join('.') ?? ''}\`.` };
-    return { hasId: true, problems: [{ detail: 'misplaced-id', at: stray.written?.at ?? at, quoted }] };
+    return { hasId: true, problems: [{ detail: 'misplaced-id', at: stray.written ?? at, quoted }] };
   }
   if (isAbsent)
     return { hasId: false, problems: [{ detail: randomByDefault ? 'random-by-default' : 'no-id', at }] };
   const problems = ids.flatMap((id): Problem[] =>
-    typeof id === 'object' && changesAtStart(id.value)
-      ? [{ detail: 'random-id', at: id.written?.at ?? at }]
-      : [],
+    typeof id === 'object' && changesAtStart(id.value) ? [{ detail: 'random-id', at: id.written ?? at }] : [],
   );
   const unset = Object.entries(toReuseId).filter(([key]) => read([key]) === 'absent');
   // A random id has never been used before.
@@ -67,7 +64,7 @@ function judge(m: Machine, { client, state, settings, path, at }: Creation): Ver
     if (typeof given === 'object' && given.value.kind === 'constant' && given.value.value !== value)
       problems.push({
         detail: 'setting',
-        at: given.written?.at ?? at,
+        at: given.written ?? at,
         quoted: { setting: key.join('.'), value: String(value) },
       });
   }
@@ -117,7 +114,7 @@ export const invalidProducer: Check = ({ m, report }) => {
             site.at === at &&
             site.chain.length === 1,
         );
-      const exported = reachable(m.values, new State(m.shared), m.exported, 'data');
+      const exported = exportedBy(m);
       for (const [
         producer,
         {

@@ -1,13 +1,12 @@
 /* A transaction is still open when its entry point ends or the next one begins, and nobody is left who could end it. */
 import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
-import { reachable } from '../domain/reachability.js';
 import type { Session } from '../domain/sessions.js';
 import type { Site } from '../domain/sites.js';
-import { State } from '../domain/state.js';
+import type { State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
 import { maskOf } from '../domain/variants.js';
 import { certainFaults, type Check, type Report } from './check.js';
-import { outliving } from './exits.js';
+import { exportedBy, outliving } from './exits.js';
 import { Transactions } from './places.js';
 
 /** Whether an error leaves a transaction that needs an abort. After the others there is nothing to abort, or nothing is certain. */
@@ -18,12 +17,10 @@ function needsAbort(error: ErrorRecord): boolean {
   return certainFaults(error, table ? table.raised & ~maskOf(table, 'recoverable') : -1n).length > 0;
 }
 
-export const leftOpen: Check = ({ m, report: publish }) => {
+export const leftOpen: Check = ({ m, report }) => {
   const transactions = new Transactions();
   const reports: Report[] = [];
-  const report = (found: Report): void => {
-    reports.push(found);
-  };
+
   /** The reports that stand only if nobody else can end the transaction through its producer. */
   const onProducers: { readonly report: Report; readonly producer: Value; readonly hasFailed: boolean }[] =
     [];
@@ -53,7 +50,7 @@ export const leftOpen: Check = ({ m, report: publish }) => {
     operation({ state, site, operation, session, producer, call }) {
       transactions.note(call);
       if (operation === 'begin' && isOpen(state, session) && state.pending.length === 0)
-        describe(session, 'again', site).forEach(report);
+        reports.push(...describe(session, 'again', site));
       if (!session.begin || operation === 'abort')
         endedElsewhere.set(
           producer,
@@ -63,7 +60,7 @@ export const leftOpen: Check = ({ m, report: publish }) => {
     ended(state, _site, reason) {
       if (reason !== 'out-of-scope') return;
       for (const session of state.sessions)
-        if (session.phase === 'open') describe(session, 'stranded').forEach(report);
+        if (session.phase === 'open') reports.push(...describe(session, 'stranded'));
     },
     exit(exit) {
       const { state, kind } = exit;
@@ -83,12 +80,12 @@ export const leftOpen: Check = ({ m, report: publish }) => {
         )) {
           if (handle === producer)
             onProducers.push({ report: found, producer, hasFailed: state.errors.length > 0 });
-          else report(found);
+          else reports.push(found);
         }
       }
     },
     finish() {
-      const exported = reachable(m.values, new State(m.shared), m.exported, 'data');
+      const exported = exportedBy(m);
       for (const { report: found, producer, hasFailed } of onProducers) {
         const others = endedElsewhere.get(producer);
         const isMadeHere =
@@ -100,9 +97,9 @@ export const leftOpen: Check = ({ m, report: publish }) => {
           exported.has(producer) ||
           m.returned.has(producer) ||
           ['abort', 'close', hasFailed ? 'own abort' : 'commit'].some((end) => others?.has(end));
-        if (!hasHolder) report(found);
+        if (!hasHolder) reports.push(found);
       }
-      for (const found of reports) publish({ ...found, site: transactions.callTo(found.site, found.site) });
+      for (const found of reports) report({ ...found, site: transactions.callTo(found.site, found.site) });
     },
   };
 };

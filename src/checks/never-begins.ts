@@ -1,10 +1,9 @@
 /* A transactional librdkafka producer sends, although no code begins a transaction on it. Silent unless the producer is private to its file. */
 import { profileOf } from '../clients/index.js';
-import { reachable } from '../domain/reachability.js';
-import { State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
 import { idsOf } from '../kafka/creations.js';
 import type { Check, Report } from './check.js';
+import { exportedBy } from './exits.js';
 
 /** Whether a setting is certainly there, as opposed to a variable that may be unset. */
 const isText = (value: Value): boolean =>
@@ -41,7 +40,7 @@ export const neverBegins: Check = ({ m, report }) => {
     },
     finish() {
       if (sends.size === 0 || m.project.mayTransact(linted.main)) return;
-      const exported = reachable(m.values, new State(m.shared), m.exported, 'data');
+      const exported = exportedBy(m);
       for (const [producer, reports] of sends)
         if (!exported.has(producer) && !m.returned.has(producer) && !isInPublicField(producer))
           reports.forEach(report);

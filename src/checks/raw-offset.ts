@@ -82,7 +82,7 @@ function positionsIn(
   const object = value.kind === 'object' && depth > 0 ? state.get(value) : undefined;
   if (!object) return [{ value, isField: false }];
   const offset = object.fields.get('offset');
-  if (offset) return [{ value: offset, at: object.written?.get('offset')?.at, isField: true }];
+  if (offset) return [{ value: offset, at: object.written?.get('offset'), isField: true }];
   return [...object.fields.values(), ...object.items].flatMap((part) => positionsIn(state, part, depth - 1));
 }
 

@@ -5,7 +5,7 @@
 import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { isWithin, type Site } from '../domain/sites.js';
 import { errorsIn } from '../engine/error-flow.js';
-import { certainFaults, type Check } from './check.js';
+import { certainFaults, reportFault, type Check } from './check.js';
 import { callFrom } from './places.js';
 
 /** A handler or an unknown call; `caller` for whoever has called the entry point. */
@@ -46,20 +46,17 @@ export const unguardedAbort: Check = ({ m, report }) => {
     },
     finish() {
       for (const { abort, sink, fault, original } of suspects) {
-        if (!fault.call || !destinations.get(abort)?.has(sink)) continue;
+        if (!destinations.get(abort)?.has(sink)) continue;
         // A callback of the abort that passes on the wrong error is itself the place to change.
         const site =
           sink !== 'caller' && isWithin(sink, abort) ? abort : callFrom(handlers.get(abort), abort);
-        report({
+        const earlier = { ...original, handler: handlers.get(abort), choices: [] };
+        reportFault({ report }, fault, {
           kind: 'unguarded-abort',
           site,
-          client: fault.call.table.client,
-          operation: 'abort',
-          call: abort,
           offender: abort,
           related: original.site,
-          earlier: { ...original, handler: handlers.get(abort), choices: [] },
-          fault,
+          earlier,
         });
       }
     },

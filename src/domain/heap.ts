@@ -26,12 +26,7 @@ export interface HeapObject {
   /** The declared types of a prototype's fields. */
   readonly types: ReadonlyMap<string, LazyShape> | undefined;
   /** Where its literal gives each field, or each element by its index. */
-  readonly written: ReadonlyMap<string, Written> | undefined;
-}
-
-export interface Written {
-  readonly at: Location;
-  readonly valueAt: Location;
+  readonly written: ReadonlyMap<string, Location> | undefined;
 }
 
 /** Going through this many entries of a heap takes about as long as one instruction. */
@@ -57,6 +52,9 @@ export function heapObject(kind: HeapObject['kind'], parts: Partial<HeapObject> 
     written: parts.written,
   };
 }
+
+export const contentsOf = (object: HeapObject | undefined): Value[] =>
+  object ? [...object.fields.values(), ...object.items] : [];
 
 export const cell = (value: Value): HeapObject => heapObject('cell', { items: [value] });
 

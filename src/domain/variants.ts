@@ -25,12 +25,10 @@ export interface VariantTable {
   readonly operation: Operation;
   readonly style: CallStyle;
   readonly variants: readonly ErrorVariant[];
-  readonly groups: readonly { readonly effect: Effect; readonly mask: bigint }[];
+  readonly masks: ReadonlyMap<Effect, bigint>;
   /** The variants that belong to a row or are unknown, without the client's own state errors. */
   readonly raised: bigint;
   readonly all: bigint;
-  /** The rows of masks that were asked for. */
-  readonly rows: Map<bigint, ReadonlySet<RowId | 'unknown'>>;
 }
 
 /**
@@ -75,16 +73,7 @@ export function variantTable(client: ClientId, operation: Operation, style: Call
       : effectOfCategory[categoryOfVariant(profile, variant, operation)];
     masks.set(effect, (masks.get(effect) ?? 0n) | bit);
   }
-  table = {
-    client,
-    operation,
-    style,
-    variants,
-    groups: [...masks].map(([effect, mask]) => ({ effect, mask })),
-    raised,
-    all: (1n << BigInt(variants.length)) - 1n,
-    rows: new Map(),
-  };
+  table = { client, operation, style, variants, masks, raised, all: (1n << BigInt(variants.length)) - 1n };
   tables.set(key, table);
   return table;
 }
@@ -94,16 +83,8 @@ export const variantsIn = (table: VariantTable, mask: bigint): readonly ErrorVar
   table.variants.filter((_, index) => (mask & (1n << BigInt(index))) !== 0n);
 
 /** The rows of the variants that a mask selects, without the client's own state errors. */
-export function rowsIn(table: VariantTable, mask: bigint): ReadonlySet<RowId | 'unknown'> {
-  const selected = mask & table.raised;
-  let rows = table.rows.get(selected);
-  if (!rows) {
-    rows = new Set(variantsIn(table, selected).map(({ row }) => row as RowId | 'unknown'));
-    table.rows.set(selected, rows);
-  }
-  return rows;
-}
+export const rowsIn = (table: VariantTable, mask: bigint): ReadonlySet<RowId | 'unknown'> =>
+  new Set(variantsIn(table, mask).flatMap(({ row }) => (row === 'local' ? [] : row)));
 
 /** The bits of an effect. */
-export const maskOf = (table: VariantTable, effect: Effect): bigint =>
-  table.groups.find((g) => g.effect === effect)?.mask ?? 0n;
+export const maskOf = (table: VariantTable, effect: Effect): bigint => table.masks.get(effect) ?? 0n;

@@ -1,6 +1,6 @@
 /* Lists and iteration. A list is exact, or a summary of the values that its elements may have. */
 
-import { heapObject, type HeapObject, type Written } from '../domain/heap.js';
+import { heapObject, type HeapObject } from '../domain/heap.js';
 import { digest, isTracked } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
 import { MAX_FACTS, type State } from '../domain/state.js';
@@ -89,7 +89,7 @@ export interface ListItem {
 /** The list of an array literal or of arguments. */
 export function listOf(m: Machine, state: State, parts: readonly ListItem[]): HeapObject {
   const items: Value[] = [];
-  const written = new Map<string, Written>();
+  const written = new Map<string, Location>();
   let isExact = true;
   let isNonEmpty = false;
   for (const { value, isSpread, at } of parts) {
@@ -102,7 +102,7 @@ export function listOf(m: Machine, state: State, parts: readonly ListItem[]): He
       isExact &&= elements.isExact;
       isNonEmpty ||= source?.isNonEmpty === true;
     } else {
-      if (at && value.kind === 'constant') written.set(String(items.length), { at, valueAt: at });
+      if (at && value.kind === 'constant') written.set(String(items.length), at);
       items.push(value);
       isNonEmpty = true;
     }

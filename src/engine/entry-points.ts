@@ -16,7 +16,7 @@ import { initialState } from './middleware.js';
 import { callAgain } from './second-call.js';
 import { publish } from './shared-state.js';
 import { isRelevant } from './unknown-calls.js';
-import { closureIn } from './variables.js';
+import { cellOf, closureIn } from './variables.js';
 
 /** How often one function is entered with different captured values. */
 const MAX_ACTIVATIONS = 3;
@@ -178,15 +178,8 @@ export class EntryPoints {
 
   #finish(entry: Entry, site: Site, outcomes: readonly Result[]): void {
     const { m } = this;
-    for (const { state, value, isThrow, isSettlement = false } of outcomes) {
-      m.host.exit({
-        state,
-        kind: isThrow ? 'throw' : 'return',
-        value,
-        entry,
-        site,
-        isRejection: isThrow && isSettlement,
-      });
+    for (const { state, value, isThrow, isRejection = false } of outcomes) {
+      m.host.exit({ state, kind: isThrow ? 'throw' : 'return', value, entry, site, isRejection });
       for (const part of isThrow ? [] : reachable(m.values, state, [value], 'data'))
         if (!state.get(value)?.prototype) m.returned.add(part);
       if (!isThrow && state.errors.length === 0 && entry.kind !== 'module')
@@ -215,9 +208,8 @@ export class EntryPoints {
       if (value) m.exported.push(value);
     }
     this.#drain();
-    for (const name of module.variables.keys()) {
-      const value = m.shared.get(m.values.ref(site.child(module.variables.get(name) ?? module, site.at)))
-        ?.items[0];
+    for (const variable of module.variables.values()) {
+      const value = m.shared.get(cellOf(m, site, variable))?.items[0];
       const isUnused =
         value &&
         [...reachable(m.values, state, [value], 'data')].some(

@@ -46,7 +46,9 @@ export function moduleVariable(m: Machine, state: State, module: IrModule, name:
   return variable && firstOf(state, readVariable(m, state.fork(), [scopeOf(m, module)], variable));
 }
 
-function field(m: Machine, state: State, object: Value, name: string, site: Site): Value | undefined {
+function field(m: Machine, state: State, object: Value, name: string): Value | undefined {
+  // A getter may run, and needs a site.
+  const site = new Site({ ...m.project.linted.main.at });
   return firstOf(state, load(m, state.fork(), object, m.values.constant(name), outermost(site)));
 }
 
@@ -77,14 +79,13 @@ export function exportedValue(
   if (found) return bindingValue(m, state, found.module, found.binding);
   const module = m.project.load(file);
   if (!module || module.exports.size + module.reexports.length > 0) return undefined;
-  const site = scopeOf(m, module);
   const commonJs = moduleVariable(m, state, module, 'module');
-  const exports = commonJs && field(m, state, commonJs, 'exports', site);
+  const exports = commonJs && field(m, state, commonJs, 'exports');
   if (!exports || name === undefined) return exports && force(m, state, exports);
   const value =
     name === 'default'
       ? (state.get(exports)?.fields.get(name) ?? exports)
-      : field(m, state, force(m, state, exports), name, site);
+      : field(m, state, force(m, state, exports), name);
   return value && force(m, state, value);
 }
 
@@ -118,10 +119,7 @@ function resolve(m: Machine, state: State, value: Term, file: string): Value | u
   if (name === undefined) return m.values.typed(force(m, state, owner), value.shape);
   if (lazyFiles(m).has(owner)) return exportedValue(m, state, file, name);
   const object = force(m, state, owner);
-  const member =
-    object === owner
-      ? undefined
-      : field(m, state, object, name, new Site({ file, start: 0, end: 0, line: 1, column: 0 }));
+  const member = object === owner ? undefined : field(m, state, object, name);
   return member && force(m, state, member);
 }
 
@@ -153,8 +151,5 @@ export function importValue(
   if (target?.kind === 'file')
     lazyFiles(m).set((module = values.term('module', [values.constant(target.file)])), target.file);
   if (name === undefined) return isEager(m, module) ? force(m, state, module) : module;
-  return (
-    field(m, state, module, name, new Site({ file: from, start: 0, end: 0, line: 1, column: 0 })) ??
-    values.term('import', [], { name })
-  );
+  return field(m, state, module, name) ?? values.term('import', [], { name });
 }

@@ -6,8 +6,8 @@ import { outermost, type Entry, type Machine } from './machine.js';
 import { awaitValue } from './promises.js';
 
 export interface Result extends Outcome {
-  /** The function has returned a promise, and this is how it has settled. */
-  readonly isSettlement?: boolean;
+  /** The function has returned a promise, and that is rejected. */
+  readonly isRejection?: boolean;
 }
 
 /** Whether a value is, or was read or computed from, an argument of an entry point: any, or the one at a site. */
@@ -35,7 +35,7 @@ export function invoke(
       ? [outcome]
       : awaitValue(m, outcome.state, outcome.value, position).map((one) => ({
           ...one,
-          isSettlement: true,
+          isRejection: one.isThrow,
         })),
   );
 }

@@ -1,11 +1,13 @@
 /* The objects of literals, and the unknown values that are spread into them. */
-import { heapObject, type HeapObject, type Written } from '../domain/heap.js';
+import { heapObject, type HeapObject } from '../domain/heap.js';
 import type { State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
+import type { Location } from '../ir/instructions.js';
 import { nameOf } from './keys.js';
 import type { Machine } from './machine.js';
 
-export interface PropertyValue extends Written {
+export interface PropertyValue {
+  readonly at: Location;
   readonly key: Value | undefined;
   readonly value: Value;
 }
@@ -13,13 +15,12 @@ export interface PropertyValue extends Written {
 /** The object of a literal. A spread of an unknown value may override the fields before it. */
 export function objectOf(state: State, properties: readonly PropertyValue[]): HeapObject {
   const fields = new Map<string, Value>();
-  const written = new Map<string, Written>();
+  const written = new Map<string, Location>();
   let isOpen = false;
-  for (const property of properties) {
-    const { key, value } = property;
+  for (const { key, value, at } of properties) {
     if (key) {
       fields.set(nameOf(key), value);
-      written.set(nameOf(key), property);
+      written.set(nameOf(key), at);
       continue;
     }
     const source = state.get(value);

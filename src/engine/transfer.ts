@@ -112,11 +112,10 @@ function newObject(
   code: Extract<Instruction, { op: 'object' }>,
   { site }: Position,
 ): Value {
-  const properties = code.properties.map(({ key, value, at, valueAt }) => ({
+  const properties = code.properties.map(({ key, value, at }) => ({
     key: key === undefined ? undefined : valueOf(m, state, key),
     value: valueOf(m, state, value),
     at,
-    valueAt,
   }));
   const object = objectOf(state, properties);
   const module = code.types && m.project.moduleOf(code.at.file);

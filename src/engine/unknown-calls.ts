@@ -19,7 +19,7 @@ import {
   type Value,
 } from '../domain/values.js';
 import { isPassedOn } from '../ir/uses.js';
-import { age, caughtErrors, doubt, errorsIn, surface, throwOwnError } from './error-flow.js';
+import { age, caughtErrors, doubt, errorsIn, errorsWhere, surface, throwOwnError } from './error-flow.js';
 import type { Invocation, Machine, Registration } from './machine.js';
 import { awaitValue, mayThrow, observe } from './promises.js';
 import { noteEffect } from './reactions.js';
@@ -45,8 +45,8 @@ export function escape(m: Machine, state: State, values: readonly Value[], site:
   for (const session of state.sessions) {
     const isGiven = found.has(session.handle);
     if (isGiven && !session.isEscaped) state.putSession({ ...session, isEscaped: true });
-    if (isGiven || found.has(session.producer))
-      doubt(state, errorsOf(state, session.producer), site, Reason.Escape);
+    const errors = errorsWhere(state, ({ producer }) => producer === session.producer);
+    if (isGiven || found.has(session.producer)) doubt(state, errors, site, Reason.Escape);
   }
   m.events.escaped(state, found, site);
   const taint = taintOf(state, found);
@@ -54,9 +54,6 @@ export function escape(m: Machine, state: State, values: readonly Value[], site:
   m.events.step(state, taint, 'hands-on', site);
   return taint;
 }
-
-const errorsOf = (state: State, producer: Value): number =>
-  state.errors.reduce((bits, error) => (error.producer === producer ? bits | error.bit : bits), 0);
 
 /** The result of a function that only computes: equal arguments give equal results. */
 export function uninterpreted(

@@ -203,7 +203,7 @@ export class Builder {
 
   /** An object whose properties have no nodes of their own. */
   record(entries: readonly (readonly [string, Operand])[], at: Location): Register {
-    const properties = entries.map(([name, value]) => ({ key: { constant: name }, value, at, valueAt: at }));
+    const properties = entries.map(([name, value]) => ({ key: { constant: name }, value, at }));
     return this.value({ op: 'object', properties, at });
   }
 

@@ -122,9 +122,7 @@ export function lowerClass(b: Builder, node: ClassNode, options: FunctionOptions
     constructor = lowerConstructor(b, node, node.id?.name ?? options.name, base);
     if (node.id) b.write(node.id.name, constructor, node.id);
     const at = b.at(node);
-    const properties: Property[] = [
-      { key: { constant: 'constructor' }, value: constructor, at, valueAt: at },
-    ];
+    const properties: Property[] = [{ key: { constant: 'constructor' }, value: constructor, at }];
     for (const member of node.body.body) {
       if (
         member.type !== T.MethodDefinition ||
@@ -136,7 +134,7 @@ export function lowerClass(b: Builder, node: ClassNode, options: FunctionOptions
       const key = lowerKey(b, member.key, member.computed);
       const value = lowerFunction(b, member.value, optionsOf(b, member));
       if (member.static) b.store(constructor, key, value, member);
-      else properties.push({ key, value, at: b.at(member), valueAt: b.at(member.value) });
+      else properties.push({ key, value, at: b.at(member) });
     }
     const inherited = base === undefined ? {} : { prototype: b.load(base, { constant: 'prototype' }, node) };
     const prototype = b.value({ op: 'object', properties, types: fieldTypes(b, node), ...inherited, at });

@@ -139,7 +139,6 @@ export function lowerEnum(b: Builder, node: TSESTree.TSEnumDeclaration): void {
       key: { constant: nameOf(member.id) },
       value: member.initializer ? b.expression(member.initializer) : { constant: index },
       at,
-      valueAt: at,
     };
   });
   b.write(node.id.name, b.value({ op: 'object', properties, at: b.at(node) }), node);

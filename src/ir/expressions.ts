@@ -13,8 +13,7 @@ import { typeExpressionOf } from './type-expression.js';
 
 function lowerProperty(b: Builder, node: TSESTree.ObjectLiteralElement): Property[] {
   const at = b.at(node);
-  if (node.type === T.SpreadElement)
-    return [{ key: undefined, value: b.expression(node.argument), at, valueAt: at }];
+  if (node.type === T.SpreadElement) return [{ key: undefined, value: b.expression(node.argument), at }];
   if (node.kind === 'set') return [];
   const key = lowerKey(b, node.key, node.computed);
   const options: FunctionOptions = {
@@ -22,7 +21,7 @@ function lowerProperty(b: Builder, node: TSESTree.ObjectLiteralElement): Propert
     tags: b.module.tagsOf(node),
     ...(node.kind === 'get' && { kind: 'getter' }),
   };
-  return [{ key, value: b.expression(node.value, options), at, valueAt: b.at(node.value) }];
+  return [{ key, value: b.expression(node.value, options), at }];
 }
 
 function lowerTemplate(b: Builder, node: TSESTree.TemplateLiteral): Operand {

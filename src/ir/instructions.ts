@@ -49,7 +49,6 @@ export interface Property {
   readonly key: Operand | undefined;
   readonly value: Operand;
   readonly at: Location;
-  readonly valueAt: Location;
 }
 
 export interface Call {

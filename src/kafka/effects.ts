@@ -42,11 +42,12 @@ export function sequenceBreakingVariants(table: VariantTable): bigint {
   return table.operation === 'send' && reusable === 'never' ? table.raised : 0n;
 }
 
+export const unusableVariants = (table: VariantTable): bigint =>
+  defunctVariants(table) | sequenceBreakingVariants(table);
+
 /** The errors of an open transaction that leave the producer unusable for the next one. A failed abort is the lesser error. */
 export const lastingVariants = (table: VariantTable): bigint =>
-  ['send', 'sendOffsets', 'commit'].includes(table.operation)
-    ? defunctVariants(table) | sequenceBreakingVariants(table)
-    : 0n;
+  ['send', 'sendOffsets', 'commit'].includes(table.operation) ? unusableVariants(table) : 0n;
 
 /** The errors with which librdkafka says that the call itself has timed out, and must be resumed. */
 export const timeOuts = ({ variants }: VariantTable): bigint =>

@@ -6,7 +6,7 @@ import type { State } from '../domain/state.js';
 import type { Term } from '../domain/values.js';
 import type { VariantTable } from '../domain/variants.js';
 import type { Split } from '../engine/conditions.js';
-import { categoryOfClass, categoryOfCode, type Settings } from '../settings.js';
+import { categoryOfCode, type Settings } from '../settings.js';
 import type { Category } from '../taxonomy/index.js';
 import { Evaluation, isOwnClassTest, OWN_VARIANT } from './evaluation.js';
 
@@ -23,7 +23,7 @@ export class ErrorTests {
 
   /** The category that the settings give to an error code or a class name. */
   declaredCategory(name: unknown): Category | undefined {
-    return categoryOfCode(this.settings, name) ?? categoryOfClass(this.settings, String(name));
+    return categoryOfCode(this.settings, name) ?? this.settings.errorClasses.get(String(name));
   }
 
   answers(condition: Term, { table, bit }: ErrorRecord): Answers {

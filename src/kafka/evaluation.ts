@@ -13,7 +13,7 @@ import {
 } from '../domain/values.js';
 import { categoryOfVariant, type VariantTable } from '../domain/variants.js';
 import type { Primitive } from '../ir/instructions.js';
-import { categoryOfClass, categoryOfCode, type Settings } from '../settings.js';
+import { categoryOfCode, type Settings } from '../settings.js';
 import { isCanonicalName, supersOf } from '../taxonomy/index.js';
 import { memberOf } from './api.js';
 import { isRunnerErrorClass, runnerErrorOf } from './runner-error.js';
@@ -133,7 +133,7 @@ export class Evaluation {
     if (!NAMING_FIELDS.has(field)) return known(false);
     const declared =
       categoryOfCode(this.settings, value) ??
-      (field === 'name' ? categoryOfClass(this.settings, String(value)) : undefined);
+      (field === 'name' ? this.settings.errorClasses.get(String(value)) : undefined);
     return known(javaNamesOf(this.variant)[0] === value || this.#isDeclaredAs(declared));
   }
 
@@ -142,7 +142,7 @@ export class Evaluation {
     if (!subject || name === undefined) return undefined;
     if (!('layer' in subject)) return known(false);
     if (isRunnerErrorClass(constructor)) return known(subject.depth < 0);
-    const declared = categoryOfClass(this.settings, name);
+    const declared = this.settings.errorClasses.get(name);
     if (declared) return known(this.#isDeclaredAs(declared));
     if (isCanonicalName(name)) return known(javaNamesOf(this.variant).includes(name));
     const isForeign =

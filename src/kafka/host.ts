@@ -102,9 +102,7 @@ export class KafkaHost implements Host {
     // Whatever else a client has is a library's, except for the data that it delivers.
     return values.field(object, name, {
       shape:
-        kindOf(object) === 'other'
-          ? undefined
-          : { is: 'library', name: `${moduleNameOf(shape.client)}:${name}` },
+        kindOf(object) === 'other' ? undefined : { is: 'library', name: `client ${shape.client}:${name}` },
     });
   }
 
@@ -129,11 +127,11 @@ export class KafkaHost implements Host {
     const shape = this.options.assumptions.get(call.site.at);
     const [receiver] = callee.args;
     const name = fieldNameOf(callee);
-    if (!shape || !receiver || name === undefined || shapeOf(receiver)?.is === 'client') {
+    if (!shape || receiver?.kind !== 'term' || name === undefined || shapeOf(receiver)?.is === 'client') {
       this.inference.note(callee, call);
       return undefined;
     }
-    if (receiver.kind !== 'term') return undefined;
+
     const member = memberValue(m.values, call.state, m.values.term('typed', [receiver], { shape }), name);
     return member && m.call(member, call);
   }
@@ -284,5 +282,3 @@ export class KafkaHost implements Host {
     this.options.observer.exit(exit);
   }
 }
-
-const moduleNameOf = (client: string): string => `client ${client}`;

@@ -4,7 +4,15 @@
  */
 import type { ClientId } from '../clients/index.js';
 import { digest } from '../domain/reachability.js';
-import { fieldNameOf, isFunction, nameIn, type Shape, type Term, type Value } from '../domain/values.js';
+import {
+  fieldNameOf,
+  isFunction,
+  nameIn,
+  ownersOf,
+  type Shape,
+  type Term,
+  type Value,
+} from '../domain/values.js';
 import type { Invocation, Machine } from '../engine/machine.js';
 import { awaitedShape, resultShape } from '../engine/shapes.js';
 import type { Location } from '../ir/instructions.js';
@@ -74,7 +82,7 @@ export class Inference {
 
   /** Whether a value comes from a class that is no client's, or the module has a `transaction` method of its own. */
   #hasOtherOrigin(value: Value | undefined): boolean {
-    for (let link = value; link?.kind === 'term'; link = link.args[0]) if (link.op === 'new') return true;
+    if (ownersOf(value).some((owner) => owner.kind === 'term' && owner.op === 'new')) return true;
     const { functions, variables } = this.m.project.linted;
     return (
       !variables.has('transaction') &&

@@ -1,13 +1,14 @@
 /* Reads the settings that a producer or a consumer is made with. */
-import type { HeapObject, Written } from '../domain/heap.js';
+import type { HeapObject } from '../domain/heap.js';
 import type { State } from '../domain/state.js';
 import { isNullish, textOf, type Value } from '../domain/values.js';
 import type { Machine } from '../engine/machine.js';
 import { spreadsOf } from '../engine/object-literals.js';
+import type { Location } from '../ir/instructions.js';
 
 export interface Given {
   readonly value: Value;
-  readonly written: Written | undefined;
+  readonly written: Location | undefined;
 }
 
 /** `unknown` if the analysis cannot see whether the setting is given. */

@@ -162,7 +162,7 @@ const includes = method((m, call, list, value) => {
   const tests = list.items.map((item) => equals(m, value, value.taint === 0 ? item : m.force(state, item)));
   for (const [index, test] of tests.entries())
     if (test.kind === 'term' && isErrorPath(value))
-      m.events.tested(state, test, call.site.beside(list.written?.get(String(index))?.at), false);
+      m.events.tested(state, test, call.site.beside(list.written?.get(String(index))), false);
   return m.values.term('any', tests);
 });
 
