@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 7d7063a5b81433437ba0bf6d66c4e709ca2d35d4
+    rev: e4347fb4f6f5d8d04caf71bfd1b15f30bc647d99
     hooks:
       - id: kafka-transactions
         args: [--fix]
