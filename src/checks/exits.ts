@@ -4,15 +4,12 @@ import { contentsOf } from '../domain/heap.js';
 import { reachable, sharedAddresses } from '../domain/reachability.js';
 import { State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
-import { errorsIn } from '../engine/error-flow.js';
+import { errorsIn, errorsWhere } from '../engine/error-flow.js';
 import type { Exit, Machine } from '../engine/machine.js';
 
 /** The errors that somebody learns of: those in the result, and those that were passed on before. */
 export function surfacedAtExit(m: Machine, { state, value }: Exit): number {
-  return state.errors.reduce(
-    (bits, error) => (has(error, Status.Surfaced) ? bits | error.bit : bits),
-    errorsIn(m, state, [value], 'all'),
-  );
+  return errorsWhere(state, (error) => has(error, Status.Surfaced)) | errorsIn(m, state, [value], 'all');
 }
 
 /** The values that outlive an entry point: its result, and what it has stored where other code can read it. */

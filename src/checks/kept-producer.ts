@@ -2,8 +2,8 @@
  * An entry point that runs again keeps a producer that an error has made unusable, so that the next request, message or tick gets it.
  * Silent if the handler calls unknown code of the project, which may end the process. Misses a failed begin.
  */
-import type { ErrorRecord, Fault } from '../domain/errors.js';
-import { rootOf, type Site } from '../domain/sites.js';
+import type { Fault } from '../domain/errors.js';
+import type { Site } from '../domain/sites.js';
 import type { Value } from '../domain/values.js';
 import { isArgument } from '../engine/invoke.js';
 import { reactionsTo } from '../engine/reactions.js';
@@ -16,9 +16,6 @@ const originOf = (producer: Value): string =>
   producer.kind === 'term' && producer.site
     ? `${producer.site.at.file}:${producer.site.at.start}`
     : String(producer.id);
-
-const firstCallOf = ([error]: readonly ErrorRecord[]): Site | undefined =>
-  error?.faults[0] && rootOf(error.faults[0].site);
 
 export const keptProducer: Check = (context) => {
   const suspects: { readonly fault: Fault; readonly begin: Site; readonly producer: Value }[] = [];
@@ -48,7 +45,7 @@ export const keptProducer: Check = (context) => {
     },
     nextCall({ operation, producer, session, site }, errors) {
       // The caller may pass another producer.
-      if (operation !== 'begin' || isArgument(producer, firstCallOf(errors))) return;
+      if (operation !== 'begin' || isArgument(producer, errors[0]?.faults[0]?.site)) return;
       for (const error of session.isClosed ? [] : errors)
         if (error.table && error.producer === producer)
           for (const fault of certainFaults(error, lastingVariants(error.table)))

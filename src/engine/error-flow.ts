@@ -35,6 +35,11 @@ export function mark(state: State, taint: number, status: number): void {
   if (taint !== 0) state.updateErrors((error) => (error.bit & taint ? withStatus(error, status) : error));
 }
 
+export function updateFaults(state: State, taint: number, change: (fault: Fault) => Partial<Fault>): void {
+  const changed = (fault: Fault): Fault => ({ ...fault, ...change(fault) });
+  state.updateErrors((one) => (one.bit & taint ? { ...one, faults: one.faults.map(changed) } : one));
+}
+
 /** The path has passed something that may end a retry. Once the retry has begun, nothing counts any more. */
 export function markBounded(state: State, status: number = Status.Bounded): void {
   state.updateErrors((error) =>
@@ -44,9 +49,7 @@ export function markBounded(state: State, status: number = Status.Bounded): void
 
 /** Notes that the fate of these errors depends on something that the analysis cannot decide. `side` is given for a branch. */
 export function doubt(state: State, taint: number, site: Site, reason: Reason, side?: boolean): void {
-  const add = (fault: Fault): Fault => ({ ...fault, doubt: withDoubt(fault.doubt, site, reason, side) });
-  if (taint !== 0)
-    state.updateErrors((error) => (error.bit & taint ? { ...error, faults: error.faults.map(add) } : error));
+  updateFaults(state, taint, (fault) => ({ doubt: withDoubt(fault.doubt, site, reason, side) }));
 }
 
 const withSink = (error: ErrorRecord, sink: Site): ErrorRecord =>
@@ -100,10 +103,7 @@ export function onThrow(m: Machine, state: State, value: Value, site: Site): voi
 }
 
 export function setHandler(state: State, taint: number, handler: Site): void {
-  if (taint !== 0)
-    state.updateErrors((error) =>
-      error.bit & taint ? { ...error, faults: error.faults.map((fault) => ({ ...fault, handler })) } : error,
-    );
+  updateFaults(state, taint, () => ({ handler }));
 }
 
 export function onCatch(m: Machine, state: State, value: Value, handler: Site, isFinally = false): void {

@@ -10,7 +10,7 @@ export interface Result extends Outcome {
   readonly isRejection?: boolean;
 }
 
-/** Whether a value is, or was read or computed from, an argument of an entry point: any, or the one at a site. */
+/** Whether a value is, or was read or computed from, an argument of an entry point: any, or the one under which a site is reached. */
 export const isArgument = (value: Value | undefined, entry?: Site): boolean =>
   value?.kind === 'term' &&
   value.op !== 'this' &&

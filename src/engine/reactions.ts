@@ -3,12 +3,12 @@
  * be the recovery, or may report the failure.
  */
 import { oncePer } from '../cache/memoize.js';
-import { has, joinReactions, MAX_REACTIONS, Status, type Fault, type Reaction } from '../domain/errors.js';
+import { joinReactions, MAX_REACTIONS, type Fault, type Reaction } from '../domain/errors.js';
 import { digest } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
-import { caughtErrors } from './error-flow.js';
+import { caughtErrors, updateFaults } from './error-flow.js';
 import type { Machine } from './machine.js';
 
 const STEPS = { call: 'unseen', store: 'stores', result: 'returns' } as const;
@@ -39,10 +39,9 @@ export function noteEffect(
   // Paths without an error may still come to the same effect, so that the verdict has to wait.
   const reaction = interned(m).get(key) ?? { kind, site, key, callee };
   interned(m).set(key, reaction);
-  const add = (fault: Fault): Fault => ({ ...fault, reactions: joinReactions(fault.reactions, [reaction]) });
-  state.updateErrors((error) =>
-    has(error, Status.Caught) ? { ...error, faults: error.faults.map(add) } : error,
-  );
+  updateFaults(state, caughtErrors(state), ({ reactions }) => ({
+    reactions: joinReactions(reactions, [reaction]),
+  }));
   m.events.step(state, caughtErrors(state), STEPS[kind], site);
 }
 

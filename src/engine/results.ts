@@ -4,7 +4,7 @@ import { isWithin, type Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import { Flag, isNullish, type Value } from '../domain/values.js';
 import { isModelCode } from '../modules/project.js';
-import { caughtErrors, errorsIn, errorsWhere, mark, setHandler } from './error-flow.js';
+import { caughtErrors, errorsIn, errorsWhere, mark, setHandler, updateFaults } from './error-flow.js';
 import type { Frame, Machine } from './machine.js';
 import { noteEffect } from './reactions.js';
 
@@ -22,13 +22,9 @@ export function classified(m: Machine, state: State, result: Value, site: Site):
     choices.at(-1)?.site.chain.some(({ caller }) => caller === site.caller) === true &&
     handler?.caller !== site.caller;
   const errors = errorsWhere(state, ({ faults }) => faults.some(isClassified));
-  const choose = (fault: Fault): Fault => ({
-    ...fault,
-    choices: joinChoices(fault.choices, [{ site, side: undefined }]),
-  });
-  state.updateErrors((error) =>
-    error.bit & errors ? { ...error, faults: error.faults.map(choose) } : error,
-  );
+  updateFaults(state, errors, ({ choices }) => ({
+    choices: joinChoices(choices, [{ site, side: undefined }]),
+  }));
   return errors === 0 ? result : asErrorClass(m, result);
 }
 
