@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: e4347fb4f6f5d8d04caf71bfd1b15f30bc647d99
+    rev: 00d683f1202510d38845a2e0d5b425f3f165f871
     hooks:
       - id: kafka-transactions
         args: [--fix]
