@@ -1,36 +1,68 @@
-/* A retriable error of a send leads to the same records being sent again in the same transaction. Misses resends of a failed subset. */
+/*
+ * A retriable error of a send, or of sendOffsets, leads to the same records being sent again in the same transaction. Misses resends of a
+ * failed subset.
+ */
 import { Reason } from '../domain/doubts.js';
-import { variantsOf } from '../domain/errors.js';
-import { maskOf } from '../domain/variants.js';
+import { has, newStatus, variantsOf, type ErrorRecord, type Fault } from '../domain/errors.js';
+import { Flag, hasFlag, PROGRESS } from '../domain/values.js';
+import { maskOf, type VariantTable } from '../domain/variants.js';
+import { errorsWhere, mark } from '../engine/error-flow.js';
 import { retriableVariants } from '../kafka/effects.js';
-import { isResent } from '../kafka/records.js';
+import type { OperationEvent } from '../kafka/events.js';
+import { hasAdvanced, isResent } from '../kafka/records.js';
 import { relationOf } from '../kafka/transitions.js';
 import { certainFaults, reportFault, type Check } from './check.js';
 import { repetitionOf } from './places.js';
 
+/** The attempt after a failed sendOffsets has tested a counter, flag or collection, which may record what was already sent. */
+const MAY_RESUME = newStatus();
+
+/** The faults of a failed send whose records are sent again. */
+function failedSends(event: OperationEvent, error: ErrorRecord, table: VariantTable): Fault[] {
+  if (relationOf(error, event) !== 'retry') return [];
+  // Whatever a test selects, a resend is wrong, unless it may select a full queue.
+  const harmless =
+    Reason.SharedFlag |
+    Reason.Progress |
+    (variantsOf(error) & maskOf(table, 'before-send') ? 0 : Reason.ErrorTest);
+  return certainFaults(error, retriableVariants(table), harmless).filter((fault) =>
+    isResent(event, error, fault),
+  );
+}
+
+/** The faults of a failed sendOffsets after which records that the transaction already has are sent again. */
+function failedOffsets(event: OperationEvent, error: ErrorRecord, table: VariantTable): Fault[] {
+  const { payload } = event;
+  if (!payload || relationOf(error, event) !== 'continuation') return [];
+  // An index may go on where it was, and the next input may give an equal record.
+  const mayBeNew = hasFlag(payload, Flag.Counter) || (hasAdvanced(error) && payload.roots.length === 0);
+  if (mayBeNew || has(error, MAY_RESUME)) return [];
+  return certainFaults(error, retriableVariants(table), Reason.ErrorTest).filter((fault) =>
+    isResent(event, error, fault),
+  );
+}
+
 export const resend: Check = (context) => ({
+  branched(state, test, { loopExit }) {
+    if (loopExit || test.kind === 'constant' || !hasFlag(test, PROGRESS | Flag.Shared)) return;
+    const retried = errorsWhere(state, ({ table, loop }) => table?.operation === 'sendOffsets' && !!loop);
+    mark(state, retried, MAY_RESUME);
+  },
   operation(event) {
     const { state, site, operation } = event;
     if (operation !== 'send') return;
     for (const error of state.errors) {
-      if (!error.table || error.abort || relationOf(error, event) !== 'retry') continue;
       const { table } = error;
-      // Whatever a test selects, a resend is wrong, unless it may select a full queue.
-      const harmless =
-        Reason.SharedFlag |
-        Reason.Progress |
-        (variantsOf(error) & maskOf(table, 'before-send') ? 0 : Reason.ErrorTest);
-      for (const fault of certainFaults(error, retriableVariants(table), harmless)) {
-        if (!isResent(event, error, fault)) continue;
-        const detail = fault.site.at === site.at ? 'loop' : 'handler';
+      if (!table || error.abort) continue;
+      const isOffsets = table.operation === 'sendOffsets';
+      for (const fault of (isOffsets ? failedOffsets : failedSends)(event, error, table))
         reportFault(context, fault, {
           kind: 'resend',
-          detail,
+          detail: isOffsets ? 'offsets' : fault.site.at === site.at ? 'loop' : 'handler',
           site: repetitionOf(context.m, error, fault, site),
           offender: site,
-          related: fault.site,
+          related: isOffsets ? site : fault.site,
         });
-      }
     }
   },
 });

@@ -14,6 +14,8 @@ export const noTransactionalSendRetry = createRule({
       loop: 'This repeats {{call}} in the same transaction after {{error}}, which can duplicate records. {{advice}}',
       handler:
         'This resends the records of {{call}} in the same transaction after {{error}}, which can duplicate them. {{advice}}',
+      offsets:
+        'After {{error}} from {{call}}, this repeats the send {{at}} in the same transaction, which duplicates its records. Repeat only {{method}}.',
       sendOnce: 'Send once and let the error propagate.{{remaining}}',
       sendOnceThenAbort:
         'Send once. If the send fails, you still need to abort and to recreate a broken producer.',
@@ -21,8 +23,8 @@ export const noTransactionalSendRetry = createRule({
     },
   },
   kinds: ['resend'],
-  message: (finding) => ({
-    messageId: finding.detail === 'loop' ? 'loop' : 'handler',
+  message: (finding, ofDetail) => ({
+    messageId: ofDetail ?? 'handler',
     data: {
       advice: finding.hasRunner
         ? "Retry `run()` if its `outcome` is 'aborted'."
@@ -31,5 +33,5 @@ export const noTransactionalSendRetry = createRule({
           : 'Abort, then retry in a new transaction.',
     },
   }),
-  candidates: singleSend,
+  candidates: (context) => (context.finding.operation === 'send' ? singleSend(context) : []),
 });

@@ -1,5 +1,5 @@
-import { expect, it } from 'vitest';
-import { lint } from '../lint.js';
+import { describe, expect, it } from 'vitest';
+import { lint, messagesOf } from '../lint.js';
 import { RuleTester } from '../rule-tester.js';
 import { noTransactionalSendRetry } from '../../src/rules/no-transactional-send-retry.js';
 import { supervised } from '../fixes/preludes.js';
@@ -445,4 +445,66 @@ it.each([
   const rules = lint(retriedOn(text), 'orders.js').map(({ rule }) => rule);
 
   expect(rules.includes('no-transactional-send-retry')).toBe(isReported);
+});
+
+describe('after a time-out of sendOffsets', () => {
+  const SEND = "await producer.send({ topic: 'orders', messages });";
+  const sendOne = (message: string): string =>
+    `await producer.send({ topic: 'orders', messages: [${message}] });`;
+  const attempts = (work: string, before = '', loop = 'for (let attempt = 0; ; attempt++)'): string =>
+    confluent(`
+// A step of a pipeline.
+export async function publish(messages, offsets) {
+  await producer.transaction(); ${before}
+  ${loop} {
+    ${work}
+    try {
+      await producer.sendOffsets(offsets);
+      break;
+    } catch (error) {
+      if (error.code !== KafkaJS.ErrorCodes.ERR__TIMED_OUT) throw error;
+    }
+  }
+  await producer.commit();
+}`);
+  const reportsOf = (code: string) =>
+    messagesOf(code, 'orders.js').filter(({ ruleId }) => ruleId?.endsWith('/no-transactional-send-retry'));
+
+  it.each([
+    ['the send', SEND],
+    ['a loop of sends', `for (const message of messages) ${sendOne('message')}`],
+    ['a loop of sends by index', `for (let i = 0; i < messages.length; i++) ${sendOne('messages[i]')}`],
+  ])('reports an attempt that repeats %s, and offers nothing', (_, work) => {
+    const [report, ...others] = reportsOf(attempts(work));
+
+    expect(report).toMatchObject({
+      line: 5,
+      message:
+        'After a producer-retriable error such as ERR__TIMED_OUT from `sendOffsets()` (line 8), this repeats the send on line 6 in the same transaction, which duplicates its records. Repeat only `sendOffsets()`.',
+    });
+    expect([report?.fix, report?.suggestions, others]).toEqual([undefined, undefined, []]);
+  });
+
+  it.each([
+    ['repeats only sendOffsets', attempts('', SEND)],
+    ['sends in the first attempt alone', attempts(`if (attempt === 0) ${SEND}`)],
+    ['remembers that it has sent', attempts(`if (!isSent) ${SEND} isSent = true;`, 'let isSent = false;')],
+    [
+      'remembers what it has sent',
+      attempts(
+        `for (const one of messages) if (!sent.has(one.key)) { ${sendOne('one')} sent.add(one.key); }`,
+        'const sent = new Set();',
+      ),
+    ],
+    [
+      'goes on from an index',
+      attempts(`for (; i < messages.length; i++) ${sendOne('messages[i]')}`, 'let i = 0;'),
+    ],
+    [
+      'sends an equal record for the next input',
+      attempts(sendOne("{ value: 'tick' }"), '', 'for (const message of messages)'),
+    ],
+  ])('allows a program that %s', (_, code) => {
+    expect(reportsOf(code)).toEqual([]);
+  });
 });
