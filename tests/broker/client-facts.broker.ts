@@ -3,6 +3,7 @@
 import type * as Platformatic from '@platformatic/kafka';
 import type kafkajs from 'kafkajs';
 import { describe, expect, it } from 'vitest';
+import { LIBRDKAFKA_CODES } from '../../src/clients/codes/librdkafka.js';
 import { profileOf } from '../../src/clients/index.js';
 import { rejectionOf, rowsOf } from '../clients/observed-error.js';
 import type { TestClient } from './clients/client.js';
@@ -60,6 +61,29 @@ describe.concurrent('on a real broker', { retry: 2 }, () => {
         expect(await succeeds(transaction.abort())).toBe(behaviour.secondAbortCuresRefusedAbort);
         expect(await publishes(producer, 'next')).toBe(behaviour.secondAbortCuresRefusedAbort);
       }));
+  });
+
+  describe.each(clientsOf('confluent', 'rdkafka'))('$name', (client) => {
+    it.for(['send', 'sendOffsets', 'commit'] as const)(
+      'refuses to abort once a fenced producer has failed in %s',
+      (operation) =>
+        Scenario.run({}, async (scenario) => {
+          const producer = await client.connect(await scenario.startApplication());
+          const transaction = await producer.begin();
+          await transaction.send('fenced');
+          await untilTransactionIs(scenario, 'Ongoing');
+          await scenario.fence();
+          // `produce` only queues a record, and throws once the client has learnt of the fencing.
+          await waitUntil(
+            `${operation} fails`,
+            async () => !(await succeeds(transaction[operation]('late'))),
+          );
+          const error = await rejectionOf(transaction.abort());
+
+          expect(error).toMatchObject({ code: LIBRDKAFKA_CODES.ERR__FENCED });
+          expect(await succeeds(producer.begin())).toBe(false);
+        }),
+    );
   });
 
   describe.each(clientsOf('kafkajs', 'platformatic'))('$name', (client) => {
