@@ -3,7 +3,7 @@ import tests from './tests/package.json' with { type: 'json' };
 export default {
   entry: [
     'src/exports/taxonomy.ts',
-    'runners/*/transaction-runner.ts',
+    'runners/*.ts',
     'tests/**/*.test.ts',
     'tests/broker/*.broker.ts',
     'tests/cluster/service.ts',

@@ -1,11 +1,11 @@
-// Part of the build: writes each runner of runners/ to dist/runners, as TypeScript, as an ES module and as CommonJS.
+// Part of the build: writes each client's runner to dist/runners, as TypeScript, as an ES module and as CommonJS.
 
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { format } from 'prettier';
 import ts from 'typescript';
+import { RUNNER_CLIENTS, runnerSource } from './runner-source.js';
 
-const SOURCES = path.join(import.meta.dirname, '../../runners');
 const OUTPUT = path.join(import.meta.dirname, '../../dist/runners');
 /** The compiler drops blank lines, but keeps comments. */
 const BLANK_LINE = '// blank line';
@@ -29,11 +29,8 @@ function asCommonJs(module: string) {
 }
 
 mkdirSync(OUTPUT, { recursive: true });
-for (const client of readdirSync(SOURCES).filter((name) => name !== 'tsconfig.json')) {
-  const source = readFileSync(path.join(SOURCES, client, 'transaction-runner.ts'), 'utf8').replaceAll(
-    '\r\n',
-    '\n',
-  );
+for (const client of RUNNER_CLIENTS) {
+  const source = runnerSource(client);
   const js = await format(withoutTypes(source), { parser: 'babel', singleQuote: true, printWidth: 110 });
   // The extension keeps tools from taking these texts for modules of the package.
   for (const [form, text] of Object.entries({ ts: source, js, cjs: asCommonJs(js) }))

@@ -7,6 +7,7 @@ import type * as Platformatic from '@platformatic/kafka';
 import type * as Kafkajs from 'kafkajs';
 import type * as Rdkafka from 'node-rdkafka';
 import type { RunnerClient } from '../runner/runners.js';
+import { wrapped, WRAPPERS, type Wrapper } from '../runner/kafkajs-wrappers.js';
 
 export interface Message {
   readonly key?: string;
@@ -45,16 +46,21 @@ const platformatic = (load: NodeJS.Require): ClusterClient => ({
     transaction.send({ messages: messages.map((message) => ({ ...message, topic })) }),
 });
 
-export const CLIENTS = {
-  kafkajs: {
-    runner: 'kafkajs',
-    createProducer(brokers, transactionalId) {
-      const { Kafka, logLevel } = require('kafkajs') as typeof Kafkajs;
-      const kafka = new Kafka({ brokers, logLevel: logLevel.NOTHING });
-      return kafka.producer({ transactionalId, idempotent: true, maxInFlightRequests: 1 });
-    },
-    send,
+const kafkajs = (wrapper?: Wrapper): ClusterClient => ({
+  runner: 'kafkajs',
+  createProducer(brokers, transactionalId) {
+    const { Kafka, logLevel } = require('kafkajs') as typeof Kafkajs;
+    const kafka = new Kafka({ brokers, logLevel: logLevel.NOTHING });
+    const producer = kafka.producer({ transactionalId, idempotent: true, maxInFlightRequests: 1 });
+    return wrapper ? wrapped(producer, wrapper) : producer;
   },
+  send,
+});
+
+export const CLIENTS = {
+  kafkajs: kafkajs(),
+  'kafkajs-mapped': kafkajs(WRAPPERS['maps the messages']),
+  'kafkajs-copied': kafkajs(WRAPPERS['copies the messages']),
   confluent: {
     runner: 'confluent',
     createProducer(brokers, transactionalId) {

@@ -1,6 +1,6 @@
 // Runs the runners on three brokers while leaders move and brokers fail, and lets Apache's Java consumer say what was committed.
 //
-//   --runners FOLDER   test the runners of another checkout in place of runners/
+//   --runners FOLDER   test the files FOLDER/CLIENT/transaction-runner.ts, such as edited runners
 
 import { execFile } from 'node:child_process';
 import path from 'node:path';
@@ -10,15 +10,16 @@ import { Cluster } from '../broker/harness/cluster.js';
 import { kafkaClassPath, missingPrerequisite } from '../broker/harness/kafka-jars.js';
 import { HOST } from '../broker/harness/proxy.js';
 import { waitUntil } from '../broker/harness/wait.js';
+import { runnerFile, type RunnerClient } from '../runner/runners.js';
 import { CLIENTS, type ClientName } from './clients.js';
 import { startService } from './running-service.js';
 
 /** Disturbs the cluster. `progress` resolves when every service has committed again. */
 type Disturbance = (topic: string, progress: () => Promise<unknown>) => Promise<void>;
 
-const { runners } = parseArgs({
-  options: { runners: { type: 'string', default: path.join(import.meta.dirname, '../../runners') } },
-}).values;
+const { runners } = parseArgs({ options: { runners: { type: 'string' } } }).values;
+const fileOf = (client: RunnerClient): string =>
+  runners === undefined ? runnerFile(client) : path.resolve(runners, client, 'transaction-runner.ts');
 
 const missing = missingPrerequisite();
 if (missing !== undefined) {
@@ -83,7 +84,9 @@ async function committedCopies(topic: string, ids: readonly string[]): Promise<M
 
 async function survives(topic: string, names: readonly ClientName[], disturb: Disturbance): Promise<boolean> {
   await cluster.createTopics([{ topic, numPartitions: 3, replicationFactor: 3 }]);
-  const services = names.map((name) => startService({ name, brokers: addresses, topic, runners }));
+  const services = names.map((name) =>
+    startService({ name, brokers: addresses, topic, file: fileOf(CLIENTS[name].runner) }),
+  );
   const progress = () => Promise.all(services.map((service) => service.progress()));
   await progress();
   await disturb(topic, progress);

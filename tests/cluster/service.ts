@@ -1,7 +1,6 @@
 // A process that publishes through a runner, with overlapping calls, until its standard input ends. It prints one line for each call,
 // closes the runner, and must then exit by itself.
 
-import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { CLIENTS, type ClientName, type ClusterClient } from './clients.js';
@@ -11,8 +10,8 @@ export interface ServiceOptions {
   readonly name: ClientName;
   readonly brokers: string[];
   readonly topic: string;
-  /** A folder with the layout of runners/. */
-  readonly runners: string;
+  /** The runner's module. */
+  readonly file: string;
 }
 
 export interface Call {
@@ -26,9 +25,9 @@ interface Runner {
   close(): Promise<void>;
 }
 
-const { name, brokers, topic, runners } = JSON.parse(process.argv[2] ?? '') as ServiceOptions;
+const { name, brokers, topic, file } = JSON.parse(process.argv[2] ?? '') as ServiceOptions;
 const client: ClusterClient = CLIENTS[name];
-const url = pathToFileURL(path.join(runners, client.runner, 'transaction-runner.ts'));
+const url = pathToFileURL(file);
 const { createTransactionRunner } = (await import(url.href)) as {
   createTransactionRunner: (createProducer: () => unknown) => Runner;
 };

@@ -7,7 +7,7 @@ import ownManifest from '../../package.json' with { type: 'json' };
 import { invoked } from '../cli/invoked.js';
 import { project } from '../cli/project.js';
 import { FORMS, printed } from './printed.js';
-import { RUNNER_CLIENTS, runnerSource, type RunnerClient } from './runners.js';
+import { RUNNER_CLIENTS, runnerFile, runnerSource, type RunnerClient } from './runners.js';
 
 const manifest = (...names: readonly string[]): string =>
   JSON.stringify({ dependencies: Object.fromEntries(names.map((name) => [name, '*'])) });
@@ -126,15 +126,17 @@ describe('kafka-transactions runner', () => {
     expect(output).toBe('createTransactionRunner TransactionError\n'.repeat(8));
   });
 
-  // `npm run types` checks them with this project's stricter options.
+  // `npm run types` checks the parts with this project's stricter options.
   it('prints TypeScript that compiles under `strict` for ES2017', () => {
     // The types of Node.js would bring a newer library with them.
     const host = ts.createCompilerHost({});
     host.readFile = (file) => (/lib\.es(?:201[89]|202|next)/.test(file) ? '' : ts.sys.readFile(file));
     const program = ts.createProgram(
-      RUNNER_CLIENTS.map((client) => `runners/${client}/transaction-runner.ts`),
+      RUNNER_CLIENTS.map(runnerFile),
       {
         strict: true,
+        noUnusedLocals: true,
+        noUnusedParameters: true,
         target: ts.ScriptTarget.ES2017,
         lib: ['lib.es2017.d.ts'],
         module: ts.ModuleKind.NodeNext,

@@ -1,10 +1,14 @@
 // The runners, and how a program of the docs finds the one that it imports.
 
-import { readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
+import { RUNNER_CLIENTS, runnerSource, type RunnerClient } from '../../scripts/build/runner-source.js';
+import { root } from '../../scripts/root.js';
 import { onceByKey } from '../../src/cache/memoize.js';
 import { compiledProgram } from '../oracle/program.js';
+
+export { RUNNER_CLIENTS, runnerSource, type RunnerClient };
 
 export const RUNNER_SPECIFIER = './transaction-runner.js';
 
@@ -16,16 +20,21 @@ export const RUNNERS = {
   platformatic: '@platformatic/kafka',
 } as const;
 
-export type RunnerClient = keyof typeof RUNNERS;
-
-export const RUNNER_CLIENTS = Object.keys(RUNNERS) as RunnerClient[];
-
 /** The client that a program imports; kafkajs if it names none. */
 const clientOf = (code: string): RunnerClient =>
   RUNNER_CLIENTS.find((client) => code.includes(`'${RUNNERS[client]}'`)) ?? 'kafkajs';
 
-export const runnerSource = (client: RunnerClient): string =>
-  readFileSync(path.join(import.meta.dirname, '../../runners', client, 'transaction-runner.ts'), 'utf8');
+/** Writes a runner to disk, where other test processes may be reading it, and returns its path. */
+export const runnerFile = onceByKey((client: RunnerClient): string => {
+  const file = path.join(root, '.cache/runners', client, 'transaction-runner.ts');
+  const source = runnerSource(client);
+  if (!existsSync(file) || readFileSync(file, 'utf8') !== source) {
+    mkdirSync(path.dirname(file), { recursive: true });
+    writeFileSync(`${file}.${process.pid}`, source);
+    renameSync(`${file}.${process.pid}`, file);
+  }
+  return file;
+});
 
 /** The exports of a runner, for programs that the tests evaluate themselves. */
 export const runnerExports = onceByKey(
@@ -39,4 +48,7 @@ export const runnerExports = onceByKey(
 
 /** A name under which to lint a program of the docs: beside its client's runner, if it imports one. */
 export const exampleFile = ({ code, language }: { code: string; language: string }): string =>
-  `${code.includes(RUNNER_SPECIFIER) ? `runners/${clientOf(code)}/` : ''}example.${language}`;
+  path.join(
+    code.includes(RUNNER_SPECIFIER) ? path.dirname(runnerFile(clientOf(code))) : '',
+    `example.${language}`,
+  );

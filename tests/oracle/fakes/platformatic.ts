@@ -23,6 +23,7 @@ const BROKERS = new Map([[NODE, { nodeId: NODE, host: 'kafka', port: 9092 }]]);
 
 /** dist/clients/base/base.js */
 interface Internals extends PlatformaticProducer {
+  emit: (event: string, ...args: unknown[]) => void;
   [platformatic.kMetadata]: (options: { readonly topics?: readonly string[] }, callback: Callback) => void;
   [platformatic.kGetApi]: (name: string, callback: Callback) => void;
   [platformatic.kGetConnection]: (broker: unknown, callback: Callback) => void;
@@ -111,7 +112,8 @@ function producerOf(context: RunContext, settings: Settings): object {
   real[platformatic.kPerformDeduplicated] = (id, operation, callback) => {
     deduplicated(id, operation, AsyncLocalStorage.bind(callback));
   };
-  real[platformatic.kPerformWithRetry] = (_id, operation, callback) => {
+  real[platformatic.kPerformWithRetry] = (id, operation, callback) => {
+    real.emit('client:performWithRetry', id);
     operation(callback);
   };
   real[platformatic.kGetApi] = (name, callback) => {

@@ -1,12 +1,8 @@
-// Generates the lists of error codes at the end of each runner. `npm run runners:codes` writes them.
+// The error codes at the end of a printed runner, from the taxonomy.
 
-import { expect, it } from 'vitest';
 import { LIBRDKAFKA_CODES } from '../../src/clients/codes/librdkafka.js';
 import { profileOf } from '../../src/clients/index.js';
 import { categoryOf, OPERATIONS, rowOf, rows, type Category, type RowId } from '../../src/taxonomy/index.js';
-import { RUNNER_CLIENTS, runnerSource, type RunnerClient } from './runners.js';
-
-const HEADING = '// Error codes by category, generated';
 
 const having =
   (category: Category) =>
@@ -48,11 +44,11 @@ function localCodes(): Code[] {
   });
 }
 
-function withCodes(client: RunnerClient): string {
-  const [source = ''] = runnerSource(client).split(HEADING);
-  const codes = [...PROTOCOL_CODES, ...(client === 'confluent' || client === 'rdkafka' ? localCodes() : [])];
+/** Declares the lists of runners/error-codes.d.ts that `names` has, and INVALID_TXN_STATE. */
+export function runnerCodes(names: readonly string[], isLibrdkafka: boolean): string {
+  const codes = [...PROTOCOL_CODES, ...(isLibrdkafka ? localCodes() : [])];
   const lists = Object.entries(LISTS)
-    .filter(([list]) => new RegExp(`\\b${list}\\b`).test(source))
+    .filter(([list]) => names.includes(list))
     .flatMap(([list, belongs]) => [
       `const ${list} = [`,
       ...codes
@@ -62,13 +58,9 @@ function withCodes(client: RunnerClient): string {
       '];',
     ]);
   return [
-    `${source}${HEADING} from the table of \`kafka-transactions taxonomy\`. All others are application-recoverable.`,
+    '// Error codes by category, generated from the table of `kafka-transactions taxonomy`. All others are application-recoverable.',
     ...lists,
     '/** Abortable only from a send. */',
-    `const INVALID_TXN_STATE = ${String(rowOf('InvalidTxnStateException').protocolCode)};\n`,
+    `const INVALID_TXN_STATE = ${String(rowOf('InvalidTxnStateException').protocolCode)};`,
   ].join('\n');
 }
-
-it.each(RUNNER_CLIENTS)('the runner for %s has the error codes of the taxonomy', async (client) => {
-  await expect(withCodes(client)).toMatchFileSnapshot(`../../runners/${client}/transaction-runner.ts`);
-});
