@@ -4,6 +4,7 @@ import type { TSESLint } from '@typescript-eslint/utils';
 import { CLIENT_PACKAGES } from '../clients/packages.js';
 import { spellsSend, spellsTransactionApi, spellsTransactionUse } from '../modules/api-spelling.js';
 import { hasClientDependency } from '../modules/packages.js';
+import { isUncheckedRunner } from '../modules/runner-comment.js';
 import { codeOf, importsIn } from '../modules/scan.js';
 import { namesClient, providersOf, reaches } from '../modules/source-files.js';
 import { isTestFile } from '../modules/test-files.js';
@@ -19,6 +20,7 @@ export const SKIP_REASONS = {
     'it has no Kafka transaction of its own, and neither its package nor its workspace depends on a Kafka client',
   'no-transaction': 'there is no Kafka transaction in it or in the files that it imports',
   'transaction-not-used': 'it uses none of the functions of its imports that begin or end a transaction',
+  runner: 'it is a printed transaction runner, of which only the callers are checked',
   'too-large': `it is larger than ${MAX_SOURCE_BYTES / 1e6} MB`,
   bundle: 'it is a bundle',
   minified: 'it is minified',
@@ -63,6 +65,7 @@ export function reasonToSkip(
   if (!settings.testFiles && isTestFile(file, cwd)) return 'test-file';
   const generated = generatedKindOf(text);
   if (generated) return generated;
+  if (isUncheckedRunner(text)) return 'runner';
   if (settings.types && loadCore().checkedTypesOf(sourceCode) && hasTransactionalWord(text)) return undefined;
   if (hasOwnEvidence(text, settings) && hasOwnEvidence(codeOf(text), settings)) return undefined;
   if (root === undefined) return 'imports-not-followed';

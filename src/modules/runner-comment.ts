@@ -24,3 +24,7 @@ export function runnerCommentIn(text: string): RunnerComment | undefined {
   const client = CLIENT_NAMES.find(([, name]) => subject?.startsWith(name))?.[0];
   return client && { client, version };
 }
+
+/** Whether a runner's comment says that its own code is not checked. The analysis cannot follow its split into a core and an adapter. */
+export const isUncheckedRunner = (text: string): boolean =>
+  text.includes('// The rules check its callers, and skip this file.') && runnerCommentIn(text) !== undefined;

@@ -3,6 +3,7 @@ import type { TSESLint } from '@typescript-eslint/utils';
 import { Linter } from 'eslint';
 import { describe, expect, it } from 'vitest';
 import { SKIP_REASONS } from '../../src/analysis/gate.js';
+import { runnerSource } from '../runner/runners.js';
 import { skipReasonOf } from '../../src/analysis/index.js';
 import type { KafkaTransactionsSettings } from '../../src/settings.js';
 import { ATOMICALLY, caller, KAFKA_MODULE, mistake, MISTAKE, TestProject } from './project.js';
@@ -88,6 +89,7 @@ it('the gate says why a file is not analysed', () => {
     'orders.test.js': WRONG,
     'topic.js': "import { TOPIC } from './kafka.js';",
     'sum.js': 'export const sum = (a, b) => a + b;',
+    'runner.js': `${runnerSource('kafkajs').split('\n', 3).join('\n')}\n${WRONG}`,
     'large.js': `${WRONG}//${'x'.repeat(2_000_000)}`,
     'bundle.js': `var __commonJS = () => {};\n${WRONG}`,
     'minified.js': WRONG + ';if(a)b()'.repeat(200),
@@ -101,7 +103,7 @@ it('the gate says why a file is not analysed', () => {
     reasonFor(withoutClient, 'sum.js'),
     reasonFor(project, 'sum.js'),
     reasonFor(project, 'topic.js'),
-    ...['large.js', 'bundle.js', 'minified.js'].map((file) => reasonFor(project, file)),
+    ...['runner.js', 'large.js', 'bundle.js', 'minified.js'].map((file) => reasonFor(project, file)),
   ]).toEqual(Object.keys(SKIP_REASONS));
 });
 

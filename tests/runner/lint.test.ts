@@ -31,6 +31,21 @@ async function reportsOn(client: RunnerClient, form: (typeof FORMS)[number], bod
 const rulesReporting = async (...args: Parameters<typeof reportsOn>): Promise<string[]> =>
   (await reportsOn(...args)).map(({ rule }) => rule);
 
+const MISTAKE = `async function publish(record) {
+  const transaction = await new (require('kafkajs').Kafka)({}).producer({ transactionalId: 'a', idempotent: true, maxInFlightRequests: 1 }).transaction();
+  transaction.send(record);
+  await transaction.commit();
+}
+publish();`;
+
+it('the code of a runner from 0.4.0 is checked', async () => {
+  const head = (await printed('kafkajs', 'cjs')).split('\n', 2).join('\n');
+
+  expect(lint(`${head}\n${MISTAKE}`, 'transaction-runner.cjs').map(({ rule }) => rule)).toContain(
+    'no-floating-transaction-call',
+  );
+});
+
 const publishing = (body: string): string =>
   `export const publish = (value) => runner.run(async (transaction) => { ${body} });`;
 
@@ -38,8 +53,8 @@ describe.each(RUNNER_CLIENTS)('the runner for %s', (client) => {
   const { send } = DIALECTS[client];
 
   describe.each(FORMS)('as %s', (form) => {
-    it('is clean', async () => {
-      expect(lint(await printed(client, form), `transaction-runner.${form}`)).toEqual([]);
+    it('is not checked itself', async () => {
+      expect(lint(`${await printed(client, form)}${MISTAKE}`, `transaction-runner.${form}`)).toEqual([]);
     });
 
     it('is clean in a route, whose calls overlap and repeat', async () => {
