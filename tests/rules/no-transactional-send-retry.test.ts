@@ -478,6 +478,7 @@ export async function publish(messages, offsets) {
     const [report, ...others] = reportsOf(attempts(work));
 
     expect(report).toMatchObject({
+      messageId: 'offsets',
       line: 5,
       message:
         'After a producer-retriable error such as ERR__TIMED_OUT from `sendOffsets()` (line 8), this repeats the send on line 6 in the same transaction, which duplicates its records. Repeat only `sendOffsets()`.',
