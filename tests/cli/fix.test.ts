@@ -101,3 +101,26 @@ it('check --diff writes nothing, and its patch does what --fix does', async () =
   await checked(fixed, '--fix', '--unsafe-fixes');
   expect(textsIn(patched)).toEqual(textsIn(fixed));
 });
+
+describe('the patch of check --diff', () => {
+  it('is taken by `patch -p1` where a path has a space', async () => {
+    const cwd = project({ 'Order Service/a.js': FLOATING });
+    const { out } = await invoked(['check', '--diff'], cwd);
+    execFileSync('patch', ['-p1', '--batch'], { cwd, input: out, stdio: 'pipe' });
+
+    expect(read(cwd, 'Order Service/a.js')).toBe(CORRECT);
+  });
+
+  it.each([
+    ['the nearest common folder', {}, '..'],
+    ['the root of the repository', { '.git/HEAD': '' }, '../..'],
+  ])('applies in %s where a file is outside the working directory', async (_, files, root) => {
+    const folder = project({ ...files, 'app/src/a.js': FLOATING, 'app/tools/b.js': '' });
+    const cwd = path.join(folder, 'app/tools');
+    const { out, err } = await invoked(['check', '../src', '--diff'], cwd);
+    execFileSync('git', ['apply'], { cwd: path.join(cwd, root), input: out, stdio: 'pipe' });
+
+    expect(err).toContain(`Some files are outside this folder. Apply the patch in '${root}'.`);
+    expect(read(folder, 'app/src/a.js')).toBe(CORRECT);
+  });
+});

@@ -4,6 +4,7 @@ import { CONFIGURATION_OPTIONS, loadConfiguration } from '../configuration.js';
 import { CHECK_HELP } from '../help.js';
 import { parsed } from '../options.js';
 import { writeMessages } from '../output.js';
+import { nameOf } from '../paths.js';
 import { progressOn } from '../progress.js';
 import { ruleNamed } from '../rule-pages.js';
 import type { Io } from '../terminal-io.js';
@@ -11,7 +12,7 @@ import { UsageError } from '../usage-error.js';
 import { applyBaseline, readBaseline } from './baseline.js';
 import { checkFiles, type CheckOptions, type CheckRun } from './check-files.js';
 import { fixFiles } from './fix-files.js';
-import { patchOf } from './patch.js';
+import { patchOf, patchRootOf } from './patch.js';
 import { FORMATS, printResult } from './print-result.js';
 import { countOf } from './summary.js';
 
@@ -96,7 +97,10 @@ export async function checkCommand(args: readonly string[], io: Io): Promise<num
   const result = applyBaseline(run, baseline);
   const reports = result.reports.filter(({ severity }) => !values.quiet || severity === 'error');
   const hiddenWarnings = result.reports.length - reports.length;
-  const patch = values.diff ? await patchOf(run.changes) : '';
+  const root = values.diff ? patchRootOf(run.changes, io.cwd) : io.cwd;
+  const patch = values.diff ? await patchOf(run.changes, root) : '';
+  if (root !== io.cwd)
+    writeMessages([`Some files are outside this folder. Apply the patch in '${nameOf(root, io.cwd)}'.`], io);
   printResult({ ...result, reports, hiddenWarnings }, { ...values, format, patch }, io);
   const warnings = countOf(result.reports, 'warning');
   if (warnings > maxWarnings)

@@ -1,14 +1,27 @@
 import { withVisibleControls } from '../../map/control-characters.js';
 import type { Paint } from '../../map/terminal.js';
+import { foldersUpTo, isInside } from '../../modules/file-system.js';
+import { nameOf, repositoryOf } from '../paths.js';
 import type { FileChange } from './fix-files.js';
 
-/** The changes as a unified diff, for `git apply` or `patch -p1`. */
-export async function patchOf(changes: readonly FileChange[]): Promise<string> {
+/**
+ * The folder in which a patch applies. Neither `git apply` nor `patch` takes a path with `..`, so for a file outside the working directory
+ * it is the root of the repository, or else the nearest folder that contains every file.
+ */
+export function patchRootOf(changes: readonly FileChange[], cwd: string): string {
+  const containsAll = (folder: string): boolean => changes.every(({ file }) => isInside(folder, file.path));
+  return [cwd, repositoryOf(cwd) ?? cwd, ...foldersUpTo(cwd)].find(containsAll) ?? cwd;
+}
+
+/** The changes as a unified diff, for `git apply` or `patch -p1` in a folder. */
+export async function patchOf(changes: readonly FileChange[], root: string): Promise<string> {
   const { createTwoFilesPatch, FILE_HEADERS_ONLY } = await import('diff');
   const options = { context: 3, headerOptions: FILE_HEADERS_ONLY };
   const patches = changes.map(({ file, text }) => {
-    const name = withVisibleControls(file.name);
-    return createTwoFilesPatch(`a/${name}`, `b/${name}`, file.text, text, undefined, undefined, options);
+    const name = withVisibleControls(nameOf(file.path, root));
+    // An empty header puts a tab after the name. Without it, `patch` ends the name at its first space.
+    const header = name.includes(' ') ? '' : undefined;
+    return createTwoFilesPatch(`a/${name}`, `b/${name}`, file.text, text, header, header, options);
   });
   return patches.join('');
 }
