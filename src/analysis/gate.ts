@@ -9,6 +9,7 @@ import { codeOf, importsIn } from '../modules/scan.js';
 import { namesClient, providersOf, reaches } from '../modules/source-files.js';
 import { isTestFile } from '../modules/test-files.js';
 import type { Settings } from '../settings.js';
+import { isCompiled } from '../modules/compiled-code.js';
 import { generatedKindOf, MAX_SOURCE_BYTES } from '../modules/generated-code.js';
 import type { Environment } from './run-checks.js';
 
@@ -24,6 +25,7 @@ export const SKIP_REASONS = {
   'too-large': `it is larger than ${MAX_SOURCE_BYTES / 1e6} MB`,
   bundle: 'it is a bundle',
   minified: 'it is minified',
+  compiled: 'it is compiled from a source in the project',
 } as const;
 
 export type SkipReason = keyof typeof SKIP_REASONS;
@@ -58,6 +60,17 @@ function hasOwnEvidence(text: string, settings: Settings): boolean {
  * @throws Error when the settings ask for types that the parser does not give.
  */
 export function reasonToSkip(
+  sourceCode: Readonly<TSESLint.SourceCode>,
+  environment: Environment & { readonly file: string },
+): SkipReason | undefined {
+  const { file, cwd } = environment;
+  // Last, because it reads other files.
+  return (
+    reasonInCode(sourceCode, environment) ?? (isCompiled(sourceCode.text, file, cwd) ? 'compiled' : undefined)
+  );
+}
+
+function reasonInCode(
   sourceCode: Readonly<TSESLint.SourceCode>,
   { file, cwd, root, parser, settings }: Environment & { readonly file: string },
 ): SkipReason | undefined {

@@ -1,3 +1,4 @@
+import { skipReasonOf } from '../analysis/index.js';
 import type { HandlingMap } from '../map/handling-map.js';
 import { handlingMapOf } from '../map/handling-map-of.js';
 import { reportsOf } from '../map/reports.js';
@@ -5,22 +6,30 @@ import { withSuppressions } from '../map/suppressions.js';
 import type { Configuration } from './configuration.js';
 import type { Progress } from './progress.js';
 import { selectedFiles } from './selected-files.js';
-import { crashOf, parseSourceFile, type Failure, type SourceFile } from './source-file.js';
+import {
+  crashOf,
+  parseSourceFile,
+  skippedFile,
+  type SkippedFile,
+  type Failure,
+  type SourceFile,
+} from './source-file.js';
 import { suppressedReports } from './suppressed-reports.js';
 
 export interface MappedFiles {
   readonly maps: readonly HandlingMap[];
   /** One message for each file that could not be mapped. */
   readonly errors: readonly string[];
-  /** One message for each bundle, minified or oversized file. */
+  /** One message for each bundle, and each minified, compiled or oversized file. */
   readonly skipped: readonly string[];
 }
 
-function mapOf(file: SourceFile): HandlingMap | Failure {
+function mapOf(file: SourceFile): HandlingMap | SkippedFile | Failure {
   const parsed = parseSourceFile(file);
   if ('failure' in parsed) return parsed;
   const { sourceCode, context } = parsed;
   try {
+    if (skipReasonOf(sourceCode, context) === 'compiled') return skippedFile(file.name, 'compiled');
     const map = { ...handlingMapOf(sourceCode, context), file: file.name };
     const reports = reportsOf(map);
     return reports.length > 0 ? withSuppressions(map, suppressedReports(reports, sourceCode, file)) : map;
@@ -43,12 +52,9 @@ export async function mappedFiles(
   const errors: string[] = [];
   const skipped: string[] = [];
   for await (const file of selectedFiles({ paths }, configuration, progress)) {
-    if (typeof file !== 'string' && 'kind' in file) {
-      (file.kind === 'ignored' ? errors : skipped).push(`${file.file}: ${file.message}`);
-      continue;
-    }
-    const map = typeof file === 'string' ? { message: file } : mapOf(file);
-    if ('message' in map) errors.push(map.message);
+    const map = typeof file === 'string' ? { message: file } : 'kind' in file ? file : mapOf(file);
+    if ('kind' in map) (map.kind === 'ignored' ? errors : skipped).push(`${map.file}: ${map.message}`);
+    else if ('message' in map) errors.push(map.message);
     else maps.push(map);
   }
   return { maps, errors, skipped };

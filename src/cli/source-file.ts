@@ -41,7 +41,7 @@ export interface Failure {
 /** A file that is left out on purpose. */
 export interface SkippedFile {
   /** `ignored`: by the ESLint configuration. */
-  readonly kind: 'ignored' | GeneratedKind;
+  readonly kind: 'ignored' | 'compiled' | GeneratedKind;
   readonly file: string;
   readonly message: string;
 }
@@ -77,6 +77,12 @@ function decoded(bytes: Buffer): string {
   return encoding ? new TextDecoder(encoding).decode(bytes) : bytes.toString();
 }
 
+export const skippedFile = (name: string, kind: 'compiled' | GeneratedKind): SkippedFile => ({
+  kind,
+  file: name,
+  message: `The file is not analysed, because ${SKIP_REASONS[kind]}.`,
+});
+
 /** @throws UsageError if the ESLint configuration is wrong. */
 export async function readSourceFile(
   path: string,
@@ -86,17 +92,14 @@ export async function readSourceFile(
   const config = await configuration.configOf(path);
   if (!config)
     return { kind: 'ignored', file: name, message: 'The file is ignored by the ESLint configuration.' };
-  const skipped = (kind: GeneratedKind): SkippedFile => ({
-    kind,
-    file: name,
-    message: `The file is not analysed, because ${SKIP_REASONS[kind]}.`,
-  });
   try {
-    if (statSync(path).size > MAX_SOURCE_BYTES) return skipped('too-large');
+    if (statSync(path).size > MAX_SOURCE_BYTES) return skippedFile(name, 'too-large');
     const bytes = readFileSync(path);
     const text = decoded(bytes);
     const kind = generatedKindOf(text);
-    return kind ? skipped(kind) : { path, name, text, isUtf8: isUtf8(bytes), config, configuration };
+    return kind
+      ? skippedFile(name, kind)
+      : { path, name, text, isUtf8: isUtf8(bytes), config, configuration };
   } catch (error) {
     return { failure: 'unreadable', message: `${name}: Cannot read the file: ${reasonOf(error)}` };
   }

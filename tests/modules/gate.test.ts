@@ -93,6 +93,8 @@ it('the gate says why a file is not analysed', () => {
     'large.js': `${WRONG}//${'x'.repeat(2_000_000)}`,
     'bundle.js': `var __commonJS = () => {};\n${WRONG}`,
     'minified.js': WRONG + ';if(a)b()'.repeat(200),
+    'compiled.js': `${WRONG}\n//# sourceMappingURL=compiled.js.map`,
+    'compiled.ts': WRONG,
   });
   const withoutClient = new TestProject({ 'package.json': '{}', 'sum.js': '' });
 
@@ -103,7 +105,9 @@ it('the gate says why a file is not analysed', () => {
     reasonFor(withoutClient, 'sum.js'),
     reasonFor(project, 'sum.js'),
     reasonFor(project, 'topic.js'),
-    ...['runner.js', 'large.js', 'bundle.js', 'minified.js'].map((file) => reasonFor(project, file)),
+    ...['runner.js', 'large.js', 'bundle.js', 'minified.js', 'compiled.js'].map((file) =>
+      reasonFor(project, file),
+    ),
   ]).toEqual(Object.keys(SKIP_REASONS));
 });
 

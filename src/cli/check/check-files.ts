@@ -10,6 +10,7 @@ import {
   contextOf,
   crashOf,
   lintSourceFile,
+  skippedFile,
   type LintedFile,
   type RuleSet,
   type SourceFile,
@@ -52,6 +53,7 @@ export async function checkFiles(
   const counts = { testFiles: 0, suppressed: 0, baselined: 0, hiddenWarnings: 0 };
   const count = ({ name, config }: SourceFile, reason: SkipReason | undefined): void => {
     if (reason === 'test-file') counts.testFiles++;
+    else if (reason === 'compiled') notes.push(skippedFile(name, reason));
     else namespaces.set(name, config.namespace);
   };
   for await (const file of selectedFiles(options, configuration, progress)) {

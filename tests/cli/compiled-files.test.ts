@@ -1,0 +1,50 @@
+import ts from 'typescript';
+import { expect, it } from 'vitest';
+import { checked, FLOATING, read } from './checked.js';
+import { invoked } from './invoked.js';
+import { project } from './project.js';
+
+const compiled = (options: ts.CompilerOptions = {}) =>
+  ts.transpileModule(FLOATING, {
+    fileName: 'a.ts',
+    compilerOptions: { target: ts.ScriptTarget.ES2022, module: ts.ModuleKind.ESNext, ...options },
+  }).outputText;
+
+const MAPPED = `${FLOATING}\n//# sourceMappingURL=a.js.map`;
+const MESSAGE = 'The file is not analysed, because it is compiled from a source in the project.';
+
+it.each([
+  ['an inline source map', 'a.js', { 'a.js': compiled({ inlineSourceMap: true }), 'a.ts': FLOATING }],
+  [
+    'a source map that names JavaScript',
+    'es5/a.js',
+    { 'es5/a.js': MAPPED, 'es5/a.js.map': '{ "sources": ["../code/b.js"] }', 'code/b.js': FLOATING },
+  ],
+  ['the comment of a map that is broken', 'a.js', { 'a.js': MAPPED, 'a.js.map': '{', 'a.ts': FLOATING }],
+  [
+    "the compiler's helpers and the outDir",
+    'target/a.js',
+    {
+      'target/a.js': compiled({ module: ts.ModuleKind.CommonJS }),
+      'a.ts': FLOATING,
+      'tsconfig.json': '{ "compilerOptions": { "outDir": "target" } }',
+    },
+  ],
+  ["the compiler's layout", 'a.js', { 'a.js': compiled(), 'a.ts': FLOATING }],
+])('names a compiled file and fixes only its source, by %s', async (_, file, files) => {
+  const cwd = project({ ...files, 'other.js': 'export {};\n//# sourceMappingURL=x', 'other.ts': '' });
+  const before = read(cwd, file);
+  const { notes, fixed } = await checked(cwd, '--fix');
+
+  expect(notes).toEqual([{ kind: 'compiled', file, message: MESSAGE }]);
+  expect([read(cwd, file), fixed.length]).toEqual([before, 1]);
+  expect((await invoked(['map', file], cwd)).err).toContain(MESSAGE);
+});
+
+it.each([
+  ['a twin in TypeScript', { 'a.js': FLOATING, 'a.ts': FLOATING }],
+  ['compiled code whose source is gone', { 'a.js': compiled({ inlineSourceMap: true }), 'a.d.ts': '' }],
+  ['a map that names the file itself', { 'a.js': MAPPED, 'a.js.map': '{ "sources": ["a.js"] }' }],
+])('checks a file despite %s', async (_, files) => {
+  expect((await checked(project(files), 'a.js')).reports).toHaveLength(1);
+});
