@@ -95,6 +95,7 @@ export function isInherited(report: Report, project: Project, environment: Envir
 /** Keeps the contract and the IR of a linted text for its importers, if it is the text on disk. */
 export function keepContract(run: Run, text: string, environment: Environment): void {
   const { file } = run.project.linted;
+  if (environment.assumedClient) return;
   if (environment.root === undefined || environment.isSkipped || readSource(file) !== text) return;
   loadModule(file, environment.parser, run.project.linted);
   resultsOf(file, environment).contract ??= contractFrom(run);

@@ -4,6 +4,7 @@ import type { Check, CheckContext, Report } from '../checks/check.js';
 import type { TestRecord } from '../checks/error-checks.js';
 import { startChecks } from '../checks/index.js';
 import type { OperationCall } from '../domain/errors.js';
+import type { ClientId } from '../clients/index.js';
 import type { Site } from '../domain/sites.js';
 import type { Value } from '../domain/values.js';
 import { Budget } from '../engine/budget.js';
@@ -37,6 +38,8 @@ export interface Environment {
   readonly isWhole?: (begin: Site, project: Project) => boolean;
   /** Whether to leave out the entry point of the function at a location. */
   readonly isSkipped?: ((at: Location) => boolean) | undefined;
+  /** The client of the producers of unknown origin that have the API of kafkajs. */
+  readonly assumedClient?: ClientId | undefined;
 }
 
 /** What a call was resolved to. */
@@ -143,7 +146,12 @@ const NEED_EXACT_CLIENT: ReadonlySet<Report['kind']> = new Set([
 export function runChecks(module: IrModule, environment: Environment, further?: Check): Run {
   const first = runOnce(module, environment, further, new Map());
   if (first.inferred.size === 0) return first;
-  const second = runOnce(module, environment, further, first.inferred);
+  const { assumedClient: client = 'kafkajs-like' } = environment;
+  const assumed = [...first.inferred].map(
+    ([at, shape]) =>
+      [at, shape.is === 'client' && shape.client === 'kafkajs-like' ? { ...shape, client } : shape] as const,
+  );
+  const second = runOnce(module, environment, further, new Map(assumed));
   second.budget.spent += first.budget.spent;
   const clients = new Set(
     [...first.inferred.values()].flatMap((shape) => (shape.is === 'client' ? [shape.client] : [])),
