@@ -13,6 +13,8 @@ const isConversion = ({ op, name }: Term): boolean =>
   ((op === 'built-in' || op === 'method' || op === 'operator') &&
     (TO_NUMBER.has(name) || name === 'String' || name === 'toString'));
 
+const isEmptyText = (value: Value): boolean => value.kind === 'constant' && value.value === '';
+
 const isField = (value: Value | undefined, name: string): boolean =>
   value?.kind === 'term' &&
   (value.op === 'typed' ? isField(value.args[0], name) : fieldNameOf(value) === name);
@@ -57,6 +59,8 @@ class Consumed {
     const { op, args } = value;
     if (op === 'template' ? args.length === 1 : isConversion(value) || nameIn(value, 'data') === '')
       return !(asText && TO_NUMBER.has(value.name)) && args.some((arg) => this.isOffset(arg, asText));
+    // `offset + ''`
+    if (op === '+') return args.some(isEmptyText) && args.some((arg) => this.isOffset(arg, asText));
     if (op === 'call')
       return (
         isField(args[0], 'lastOffset') ||

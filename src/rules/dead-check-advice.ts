@@ -1,5 +1,6 @@
 /* What to write instead of an error check that is never true. */
 import type { Finding } from '../analysis/result.js';
+import { isAlternative } from '../syntax/alternatives.js';
 import { neverOccurs, variantsInAnyStyle, type ErrorLayer } from '../clients/index.js';
 import { nearSpelling, rowNamed, similarTable } from '../fixes/rules/no-dead-error-check.js';
 import { categoryOf, type RowId } from '../taxonomy/index.js';
@@ -58,8 +59,13 @@ export function valueAdvice(finding: Finding, property: string, value: string | 
     return isClass ? "Check the error's `cause`." : `Check \`cause.${property}\`.`;
   if (variants.some(({ inner }) => inner?.some(matches))) return 'Search the nested errors with `findBy()`.';
   const near = typeof value === 'string' && !isClass ? nearSpelling(variants, property, value) : undefined;
-  if (near !== undefined) return `Check for '${near}'.`;
   const row = rowNamed(value);
+  const own = row && errorSpellingOf(row, finding.client, finding.operation);
+  const meant =
+    near ?? (own?.field === property && own.on !== 'cause' && own.on !== 'inner' ? own.name : undefined);
+  if (meant !== undefined && isAlternative(finding.node, meant))
+    return `Remove it: the same check already covers '${meant}'.`;
+  if (near !== undefined) return `Check for '${near}'.`;
   return (row && rowAdvice(finding, row, property)) ?? REMOVE;
 }
 

@@ -54,3 +54,16 @@ it.each([
 
   expect(reports.map((report) => report.message)).toEqual([message]);
 });
+
+it.each([
+  "new Set(['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH']).has(error.type)",
+  "error.type === 'INVALID_PRODUCER_EPOCH' || error.type === 'PRODUCER_FENCED'",
+])('does not ask for a value that the check has already: %s', (check) => {
+  expect(
+    lint(kafkajsSend(check), 'program.js')
+      .map(({ message }) => message)
+      .slice(1),
+  ).toEqual([
+    "kafkajs never sets `type` to 'PRODUCER_FENCED' here. Remove it: the same check already covers 'INVALID_PRODUCER_EPOCH'.",
+  ]);
+});

@@ -1,3 +1,5 @@
+import { expect, it } from 'vitest';
+import { lint } from '../lint.js';
 import { RuleTester } from '../rule-tester.js';
 import { requireNextOffset } from '../../src/rules/require-next-offset.js';
 import { confluent, kafkajs, nestjs, platformatic, rdkafka } from './clients.js';
@@ -433,4 +435,16 @@ export class Orders {
       ],
     },
   ],
+});
+
+it('does not take a conversion to a string for an appended digit', () => {
+  const code = kafkajs(`export async function forward({ batch }) {
+    const tx = await producer.transaction();
+    const partitions = [{ partition: 0, offset: batch.lastOffset() + '' }];
+    await tx.sendOffsets({ consumerGroupId: 'g', topics: [{ topic: 't', partitions }] });
+  }`);
+
+  expect(lint(code, 'program.js').find(({ rule }) => rule === 'require-next-offset')?.message).toBe(
+    'This is the offset of a record that was already processed, so a restart would process it again. Send the offset plus one.',
+  );
 });

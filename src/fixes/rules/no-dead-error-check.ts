@@ -2,6 +2,7 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { oncePer } from '../../cache/memoize.js';
 import { membersOf, type ErrorVariant } from '../../clients/index.js';
 import { variantsIn, variantTable, type VariantTable } from '../../domain/variants.js';
+import { isAlternative } from '../../syntax/alternatives.js';
 import { closeNames } from '../../syntax/close-names.js';
 import { contains, enclosingCatch, enclosingFunction } from '../../syntax/enclosing.js';
 import { alwaysLeaves, exitsOf } from '../../syntax/exits.js';
@@ -121,10 +122,9 @@ function respelled(context: FixContext): Candidate<MessageIds>[] {
   return spelled(node, spelling.value, own?.isExclusive === true && other?.value !== spelling.value);
 }
 
-/** Gives a literal another value, unless the list around it has that already. */
+/** Gives a literal another value, unless the same test has that already. */
 function spelled(node: TSESTree.Literal, value: string | number, isSafe: boolean): Candidate<MessageIds>[] {
-  const list = node.parent.type === T.ArrayExpression ? node.parent.elements : [];
-  if (list.some((element) => element?.type === T.Literal && element.value === value)) return [];
+  if (isAlternative(node, value)) return [];
   const quote = typeof value === 'string' ? node.raw.charAt(0) : '';
   const change = [replaced(node.range, `${quote}${value}${quote}`)];
   return [{ change, isSafe, messageId: 'spell', data: { spelling: String(value) } }];

@@ -23,7 +23,7 @@ export function nextOffset(context: FixContext): Candidate<MessageIds>[] {
   const globals = hasBigInt ? ['BigInt'] : ['Number', 'String'];
   if (isNumber ? !isNumeric(node.value) : !globals.every((name) => isGlobalName(sourceCode, name, node)))
     return [];
-  const from = detail === 'appended' ? appendedTo(node.value) : node.value;
+  const from = detail === 'appended' ? appendedTo(node.value) : withoutEmptyText(node.value);
   if (!from) return [];
   const next = isNumber ? nextNumber(from) : hasBigInt ? nextDigits(from) : nextDigitsByNumber(from);
   const edit = node.shorthand ? inserted(node.range[1], ': ', ...next) : replaced(node.value.range, ...next);
@@ -117,6 +117,12 @@ function isShared({ sourceCode }: FixContext, name: TSESTree.Node): boolean {
   return (
     fn !== undefined && isFunction(fn) && (referencesTo(sourceCode, fn) ?? []).filter(isCalled).length > 1
   );
+}
+
+/** The `offset` in `offset + ''`. */
+function withoutEmptyText(node: TSESTree.Node): TSESTree.Node {
+  if (node.type !== T.BinaryExpression || node.operator !== '+') return node;
+  return [node.left, node.right].find((one) => one.type !== T.Literal || one.value !== '') ?? node;
 }
 
 /** The `offset` in `offset + 1`, inside any conversion to a string. */
