@@ -51,6 +51,14 @@ export interface Limits {
   maxPending?: number | undefined;
 }
 
+/** An AbortSignal, which older versions of `@types/node` declare only in part. */
+interface Signal {
+  readonly aborted: boolean;
+  readonly reason?: unknown;
+  addEventListener(type: 'abort', listener: () => void): void;
+  removeEventListener(type: 'abort', listener: () => void): void;
+}
+
 export interface Runner<Methods> {
   /**
    * Runs `work` in a transaction after all earlier calls, commits, and resolves to the result of `work`. Rejects with a
@@ -59,7 +67,7 @@ export interface Runner<Methods> {
    */
   run<T>(
     work: (transaction: Methods) => T | Promise<T>,
-    options?: { signal?: AbortSignal | undefined },
+    options?: { signal?: Signal | undefined },
   ): Promise<T>;
   /** Waits for the earlier calls of `run`, and closes the producer. Later calls reject. */
   close(): Promise<void>;
@@ -123,14 +131,14 @@ export class Calls {
 }
 
 /** Cancels one call of `run` when its time is up or its signal is aborted. */
-function startDeadline(timeout: number, signal: AbortSignal | undefined) {
-  const own = new AbortController();
-  const cancelled = new Promise((resolve) => (own.signal.onabort = resolve)).then(() => {
-    throw own.signal.reason;
-  });
+function startDeadline(timeout: number, signal: Signal | undefined) {
+  let end: { reason: unknown } | undefined;
+  let reject: (reason: unknown) => void;
+  const cancelled = new Promise<never>((_, rejectCall) => (reject = rejectCall));
   const cancel = () => {
     const message = `The transaction did not reach its commit within ${timeout} ms`;
-    own.abort(signal?.aborted ? signal.reason : namedError('TimeoutError', message));
+    end ??= { reason: signal?.aborted ? signal.reason : namedError('TimeoutError', message) };
+    reject(end.reason);
   };
   signal?.addEventListener('abort', cancel);
   const timer = timeout === Infinity ? undefined : setTimeout(cancel, timeout);
@@ -138,7 +146,7 @@ function startDeadline(timeout: number, signal: AbortSignal | undefined) {
   return {
     race: <T>(value: T | Promise<T>): Promise<T> => Promise.race([value, cancelled]),
     check() {
-      if (own.signal.aborted) throw own.signal.reason;
+      if (end) throw end.reason;
     },
     stop() {
       clearTimeout(timer);

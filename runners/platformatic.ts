@@ -85,9 +85,11 @@ function adapt<K, V, HK, HV>(producer: Producer<K, V, HK, HV>): Adapter<Methods<
 }
 
 /** Before 2.4.0 the client can throw an uncaught TypeError when it connects to a coordinator that has left the cluster. This tries it safely. */
-function survivesLostCoordinator<K, V, HK, HV>(producer: Producer<K, V, HK, HV>): boolean {
+function survivesLostCoordinator(producer: object): boolean {
+  // Early releases have no `connections`.
+  const { connections } = producer as { connections: { get(broker: unknown, callback: () => void): void } };
   try {
-    producer.connections.get(undefined as never, () => undefined);
+    connections.get(undefined, () => undefined);
     return true;
   } catch {
     return false;
