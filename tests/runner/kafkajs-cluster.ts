@@ -104,7 +104,7 @@ export class KafkajsCluster {
       createPartitioner:
         () =>
         ({ message, partitionMetadata }: { message: Message; partitionMetadata: unknown[] }) =>
-          message.partition ?? Number(message.key ?? turn++) % partitionMetadata.length,
+          message.partition ?? (Number(message.key ?? turn++) || 0) % partitionMetadata.length,
     });
   }
 }
