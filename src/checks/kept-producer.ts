@@ -43,9 +43,9 @@ export const keptProducer: Check = (context) => {
           producer: originOf(producer),
         });
     },
-    nextCall({ operation, producer, session, site }, errors) {
-      // The caller may pass another producer.
-      if (operation !== 'begin' || isArgument(producer, errors[0]?.faults[0]?.site)) return;
+    nextCall({ operation, producer, runner, session, site }, errors) {
+      // A runner replaces its producer, and the caller may pass another one.
+      if (operation !== 'begin' || runner || isArgument(producer, errors[0]?.faults[0]?.site)) return;
       for (const error of session.isClosed ? [] : errors)
         if (error.table && error.producer === producer)
           for (const fault of certainFaults(error, lastingVariants(error.table)))
