@@ -22,6 +22,7 @@ import { parallelSends } from './parallel-sends.js';
 import { rawOffset } from './raw-offset.js';
 import { replay } from './replay.js';
 import { resend } from './resend.js';
+import { rivalRunners } from './rival-runners.js';
 import { swallowed } from './swallowed.js';
 import { unguardedAbort } from './unguarded-abort.js';
 
@@ -44,6 +45,7 @@ const CHECKS: readonly Check[] = [
   rawOffset,
   missingRewind,
   concurrent,
+  rivalRunners,
   parallelSends,
   invalidOrder,
   neverBegins,

@@ -79,12 +79,11 @@ export class Creations {
     const isProducer = method.operation === 'create';
     if (!isProducer && (kindOf(created) !== 'consumer' || kindOf(receiver) !== 'kafka')) return;
     const { state, site, args, rest, code } = invocation;
-    const inherited = profileOf(client).transactional.inheritsFromKafka
-      ? [this.#inherited.get(receiver) ?? receiver]
-      : [];
+    const clientSettings = this.#inherited.get(receiver) ?? receiver;
+    const inherited = profileOf(client).transactional.inheritsFromKafka ? [clientSettings] : [];
     const settings = [args[0] ?? rest ?? this.m.values.undefined, ...inherited];
     const creation = { client, state, site, created, settings, path: [], at: code?.args[0]?.at ?? site.at };
-    if (isProducer) this.#create(creation, created);
+    if (isProducer) this.#create({ ...creation, clientSettings }, created);
     else this.observer.createdConsumer(creation);
   }
 }

@@ -47,6 +47,8 @@ export interface Creation {
   readonly created: Value;
   /** The settings that count, the created object's own first. */
   readonly settings: readonly Value[];
+  /** The settings of the object whose method has made it. */
+  readonly clientSettings?: Value;
   /** Where the settings stand in the first argument. */
   readonly path: readonly string[];
   readonly at: Location;

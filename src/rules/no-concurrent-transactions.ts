@@ -20,6 +20,8 @@ export const noConcurrentTransactions = createRule({
         'Two consumers share this producer, which allows one open transaction at a time. Give each a producer with its own transactional id, or queue the transactions.',
       sameId:
         'Overlapping calls each create a producer or runner with the same transactional id, so they fence each other. Share one runner, or give each call its own id.',
+      twoRunners:
+        'This runner has the same transactional id as another one, so they keep fencing each other. Share one runner, or give each its own id.',
     },
   },
   kinds: ['concurrent'],

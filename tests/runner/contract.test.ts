@@ -74,6 +74,15 @@ describe('a caller is reported if it', () => {
     expect(await messagesOn(body)).toEqual([[id, message]]);
   });
 
+  it('makes two runners with one id', async () => {
+    expect(await messagesOn('export const audit = create();')).toEqual([
+      [
+        'twoRunners',
+        'This runner has the same transactional id as another one, so they keep fencing each other. Share one runner, or give each its own id.',
+      ],
+    ]);
+  });
+
   it('returns one producer from the factory', async () => {
     expect(await messagesOn(consuming(`await ${RUN};`), 'producer')).toEqual([
       [
@@ -111,6 +120,22 @@ it.each([
   ],
 ])('a caller is clean if it %s', async (_, body) => {
   expect(await messagesOn(body)).toEqual([]);
+});
+
+it.each([
+  ['Record<number, TransactionRunner> = {}', 'runners[0] ??= create();', 'runners[0]'],
+  [
+    'Map<number, TransactionRunner> = new Map()',
+    'if (!runners.has(0)) runners.set(0, create());',
+    'runners.get(0)!',
+  ],
+  ['TransactionRunner[] = []', 'runners[0] ??= create();', 'runners[0]'],
+  ['{ orders: TransactionRunner } = container.get(RUNNERS)', '', 'runners.orders'],
+])('a caller is clean with runners in a %s', async (declaration, fill, element) => {
+  const key = (text: string) => text.replaceAll('0', 'record.partition');
+  const body = `const runners: ${declaration}; ${consuming(key(`${fill} await ${RUN_WITH_OFFSETS.replace('runner', element)};`))}`;
+
+  expect(await messagesOn(body, NEW_PRODUCER.replace("'orders'", 'process.env.ID'))).toEqual([]);
 });
 
 it('parallel sends are reported with a runner from 0.3.0', async () => {

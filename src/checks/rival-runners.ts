@@ -1,0 +1,121 @@
+/*
+ * Two runners exist together, and their producers have the same constant transactional id on the same brokers, so each fences the other.
+ * Silent if the first is closed before the second runs, or if one expression makes both for different entry points.
+ */
+import { contentsOf } from '../domain/heap.js';
+import { digest } from '../domain/reachability.js';
+import { rootOf, type Site } from '../domain/sites.js';
+import { fieldNameOf, textOf, type Term, type Value } from '../domain/values.js';
+import type { Machine } from '../engine/machine.js';
+import { idsOf } from '../kafka/creations.js';
+import type { Creation } from '../kafka/events.js';
+import { firstSetting } from '../kafka/settings-reader.js';
+import type { Check } from './check.js';
+
+const BROKER_KEYS = [
+  ['brokers'],
+  ['kafkaJS', 'brokers'],
+  ['bootstrap.servers'],
+  ['metadata.broker.list'],
+  ['bootstrapBrokers'],
+];
+
+type Runner = Term & { readonly site: Site };
+
+const isRunner = (value: Value | undefined): value is Runner =>
+  value?.kind === 'term' &&
+  value.op === 'resource' &&
+  value.shape?.is === 'runner' &&
+  value.site !== undefined;
+
+/** Equal for producers that fence each other; undefined if the id is not a constant. */
+function identityOf(m: Machine, creation: Creation): string | undefined {
+  const { state, settings, clientSettings, path } = creation;
+  const id = textOf(idsOf(m, creation).find((setting) => typeof setting === 'object')?.value);
+  const objects = clientSettings ? [clientSettings, ...settings] : settings;
+  const brokers = BROKER_KEYS.map((key) => firstSetting(m, state, objects, [...path, ...key])).find(
+    (setting) => typeof setting === 'object',
+  );
+  const cluster = brokers?.value ?? objects[0];
+  return id === undefined || !cluster ? undefined : `${digest(m.values, state, cluster).id} ${id}`;
+}
+
+/** The outermost call that makes a runner and not its rival, as one function may make both. */
+const placeOf = ({ site }: Runner, rival: Runner): Site =>
+  site.chain.find(({ at }, index) => at !== rival.site.chain[index]?.at) ?? site;
+
+export const rivalRunners: Check = ({ m, report }) => {
+  /** By producer, by the factory that has made it as an entry point, and by runner. */
+  const identities = new Map<Value | undefined, string | undefined>();
+  const runnerOf = new Map<Value, Runner>();
+  const firstRuns = new Map<Runner, Site>();
+  /** The entry points that close each runner. */
+  const closers = new Map<Value, readonly Site[]>();
+  /** Each runner that has a rival, with that rival. */
+  const rivals = new Map<Runner, Runner>();
+
+  const note = (key: Value | undefined, identity: string | undefined): void => {
+    identities.set(key, !identities.has(key) || identities.get(key) === identity ? identity : undefined);
+  };
+  const identityOfRunner = (runner: Runner): string | undefined =>
+    identities.get(identities.has(runner) ? runner : runner.args[0]);
+  const isClosedUnder = (runner: Runner, site: Site): boolean =>
+    closers.get(runner)?.includes(rootOf(site)) ?? false;
+  const isTopLevel = ({ site }: Runner): boolean =>
+    m.project.moduleOf(rootOf(site).at.file)?.main.at === rootOf(site).at;
+  const canCoexist = (a: Runner, b: Runner): boolean =>
+    a.site.at !== b.site.at || rootOf(a.site) === rootOf(b.site) || (isTopLevel(a) && isTopLevel(b));
+  const isOwn = ({ site }: Runner): boolean => rootOf(site).at.file === m.project.linted.file;
+
+  function compare(a: Runner, b: Runner): void {
+    const identity = identityOfRunner(a);
+    if (a === b || identity === undefined || identity !== identityOfRunner(b)) return;
+    // Two runners of one imported file are reported there.
+    if (!isOwn(a) && rootOf(a.site).at.file === rootOf(b.site).at.file) return;
+    const isFirst = isOwn(a) === isOwn(b) ? a.site.id < b.site.id : isOwn(b);
+    rivals.set(isFirst ? b : a, isFirst ? a : b);
+  }
+
+  return {
+    created(creation) {
+      const identity = identityOf(m, creation);
+      note(creation.created, identity);
+      if (m.entry?.callee.kind === 'closure') note(m.entry.callee, identity);
+    },
+    calledUnknown(callee, { site }) {
+      const [runner] = callee.kind === 'term' && fieldNameOf(callee) === 'close' ? callee.args : [];
+      if (isRunner(runner)) closers.set(runner, [...(closers.get(runner) ?? []), rootOf(site)]);
+    },
+    operation({ operation, runner, producer, site, state }) {
+      if (operation !== 'begin' || !isRunner(runner)) return;
+      note(runner, identities.get(producer));
+      runnerOf.set(producer, runner);
+      if (!firstRuns.has(runner)) firstRuns.set(runner, site);
+      for (const session of state.sessions) {
+        const other = runnerOf.get(session.producer);
+        if (other && !isClosedUnder(other, site)) compare(other, runner);
+      }
+    },
+    finish() {
+      if (identities.size === 0) return;
+      const kept = [...new Set([...m.shared.values()].flatMap(contentsOf).filter(isRunner))].filter(
+        (runner) => !isClosedUnder(runner, runner.site),
+      );
+      for (const a of kept) for (const b of kept) if (canCoexist(a, b)) compare(a, b);
+      for (const [runner, rival] of rivals) {
+        const site = isOwn(runner) ? placeOf(runner, rival) : firstRuns.get(runner);
+        if (site && runner.shape?.is === 'runner') {
+          const { client } = runner.shape;
+          report({
+            kind: 'concurrent',
+            detail: 'two-runners',
+            site,
+            client,
+            operation: 'begin',
+            call: rival.site,
+          });
+        }
+      }
+    },
+  };
+};
