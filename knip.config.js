@@ -21,6 +21,6 @@ export default {
   ignore: ['tests/programs/**', 'examples/setups/**', 'examples/ci/**'],
   // tests/ has its own manifest, but is not a workspace: an install from git would fetch its packages.
   ignoreDependencies: [...Object.keys(tests.devDependencies), 'mdast', 'ajv'],
-  ignoreBinaries: ['java', 'javac', 'mvn'],
+  ignoreBinaries: ['java', 'javac', 'mvn', 'patch'],
   ignoreExportsUsedInFile: true,
 };
