@@ -14,7 +14,7 @@ import { isInRunner } from '../kafka/runner.js';
 import { isLibraryModel } from '../models/index.js';
 import { readSource } from '../modules/file-system.js';
 import { hasRelease } from '../modules/releases.js';
-import { runnerCommentIn } from '../modules/runner-comment.js';
+import { runnerIn } from '../modules/runner-comment.js';
 import type { Check, Report } from './check.js';
 import { userSite } from './places.js';
 
@@ -26,7 +26,7 @@ function losesParallelSends(client: ClientId, file: string): boolean {
 
 /** The runners of 0.3.0, which name no version, start each send at once. */
 const isSerialisingRunner = (file: string): boolean =>
-  runnerCommentIn(readSource(file) ?? '')?.version !== undefined;
+  runnerIn(readSource(file) ?? '', file)?.version !== undefined;
 
 /** A promise that also covers a begin is that of another transaction. */
 const isSendBeside = ({ promise, site, call }: Pending, event: OperationEvent): boolean =>

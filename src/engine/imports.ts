@@ -7,6 +7,7 @@ import { Site } from '../domain/sites.js';
 import { State, type Outcome } from '../domain/state.js';
 import { fieldNameOf, isNullish, type Term, type Value } from '../domain/values.js';
 import type { Import, IrModule } from '../ir/instructions.js';
+import { runnerForwardedBy } from '../modules/installed-runner.js';
 import { muted } from './invoke.js';
 import { outermost, type Machine } from './machine.js';
 import { load, outcomesOf } from './objects.js';
@@ -86,7 +87,9 @@ export function exportedValue(
     name === 'default'
       ? (state.get(exports)?.fields.get(name) ?? exports)
       : field(m, state, force(m, state, exports), name);
-  return value && force(m, state, value);
+  const forced = value && force(m, state, value);
+  const runner = forced?.kind === 'closure' ? undefined : runnerForwardedBy(file, name);
+  return runner === undefined ? forced : exportedValue(m, state, runner, name);
 }
 
 function lazyFileOf(m: Machine, value: Value | undefined): string | undefined {

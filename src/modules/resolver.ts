@@ -1,6 +1,6 @@
 /*
  * Resolves import specifiers to the project's source files, in the order of TypeScript and Node.js. Unlike them, it needs no installed
- * dependencies and no build, prefers code to declarations, and never enters an installed package.
+ * dependencies and no build, prefers code to declarations, and enters an installed package only for a printed runner.
  */
 import { isBuiltin } from 'node:module';
 import { dirname, join, relative, resolve, sep } from 'node:path';
@@ -8,6 +8,7 @@ import { onceByKey } from '../cache/memoize.js';
 import { isClientPackage } from '../clients/packages.js';
 import { perProject } from './epoch.js';
 import { isInside } from './file-system.js';
+import { installedPackageOf, mayHaveRunner, runnerBehind } from './installed-runner.js';
 import { dependenciesIn, manifestIn, mappedTargets, packageFolderOf, splitSpecifier } from './manifest.js';
 import { findPackage, installedFolderOf, isOwnPath } from './packages.js';
 import { findFirst, findInPackage, findMain, findModule, findUnbuilt, preferCode } from './source-paths.js';
@@ -116,14 +117,25 @@ function findExported(folder: string, subpath: string, scope: Scope): string | u
   ]);
 }
 
+/** The file of an installed package that a request names, if it leads to a printed runner. */
+function findRunnerEntry(name: string, subpath: string, scope: Scope): string | undefined {
+  const folder = installedFolderOf(name, scope.folder, scope.root);
+  if (folder === undefined || !mayHaveRunner(folder)) return undefined;
+  const file = findExported(folder, subpath, { ...scope, root: folder });
+  return file !== undefined && isInside(folder, file) && runnerBehind(file) !== undefined ? file : undefined;
+}
+
 function resolvePackage(specifier: string, scope: Scope): Target {
   const parts = splitSpecifier(specifier);
   if (!parts || isBuiltin(specifier) || isClientPackage(specifier)) return resolveByName(specifier);
   const found = findPackage(parts.name, scope.folder, scope.root);
   if (found.kind === 'missing') return NOT_FOUND;
-  if (found.kind === 'installed')
-    return { kind: 'package', name: found.name + specifier.slice(parts.name.length) };
-  return targetOf(findExported(found.folder, parts.subpath, scope), specifier, scope.root);
+  if (found.kind === 'own')
+    return targetOf(findExported(found.folder, parts.subpath, scope), specifier, scope.root);
+  const file = findRunnerEntry(parts.name, parts.subpath, scope);
+  return file === undefined
+    ? { kind: 'package', name: found.name + specifier.slice(parts.name.length) }
+    : { kind: 'file', file };
 }
 
 /** Resolves a `#name`, which stands for a file of the package or for another package. */
@@ -191,6 +203,8 @@ const resolverOf = perProject((from, root): ((specifier: string) => Target) => {
   });
 });
 
-/** What a specifier in a file stands for. `from` and `root` are real paths. */
-export const resolveSpecifier = (specifier: string, from: string, root: string): Target =>
-  resolverOf(from, root)(specifier);
+/** What a specifier in a file stands for. `from` and `root` are real paths. An installed package is the root of its own files. */
+export function resolveSpecifier(specifier: string, from: string, root: string): Target {
+  const installed = isOwnPath(from, root) ? undefined : installedPackageOf(from);
+  return resolverOf(from, installed ?? root)(specifier);
+}

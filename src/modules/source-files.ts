@@ -6,7 +6,7 @@ import { operationsIn, type Operations } from './api-spelling.js';
 import { perEpoch, perProject } from './epoch.js';
 import { readSource } from './file-system.js';
 import { resolveSpecifier } from './resolver.js';
-import { runnerCommentIn } from './runner-comment.js';
+import { runnerIn } from './runner-comment.js';
 import { codeOf, exportsIn, importsIn, mentions, type ScannedExports, type ScannedImport } from './scan.js';
 
 /** A dependency that is larger than this is not even scanned. */
@@ -27,7 +27,7 @@ export const scanFile = perEpoch((file): Scan => {
     imports: importsIn(code),
     exports: exportsIn(code),
     operations: operationsIn(code),
-    runner: runnerCommentIn(text)?.client,
+    runner: runnerIn(text, file)?.client,
   };
 });
 

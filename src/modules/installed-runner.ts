@@ -1,0 +1,45 @@
+/* Finds a printed runner in an installed package. Such a package is the project's own code, published so that several services share it. */
+import { resolve } from 'node:path';
+import { isClientPackage } from '../clients/packages.js';
+import { perEpoch } from './epoch.js';
+import { isInside, readSource } from './file-system.js';
+import { dependenciesIn } from './manifest.js';
+import { runnerIn } from './runner-comment.js';
+import { importsIn } from './scan.js';
+import { findModule } from './source-paths.js';
+
+/** The most files that are searched from one entry. */
+const MAX_FILES = 100;
+
+/** Only a package that depends on a client is searched. */
+export const mayHaveRunner = (folder: string): boolean =>
+  [...dependenciesIn(folder).keys()].some(isClientPackage);
+
+/** The folder of the installed package that a file is in. */
+export const installedPackageOf = (file: string): string | undefined =>
+  /^.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+(?=[\\/])/.exec(file)?.[0];
+
+/** The runner that a file of an installed package is, or leads to by relative imports. */
+export const runnerBehind = perEpoch((entry): string | undefined => {
+  const folder = installedPackageOf(entry);
+  if (folder === undefined) return undefined;
+  const files = new Set([entry]);
+  // A set's iterator also visits what is added meanwhile.
+  for (const file of files) {
+    const text = readSource(file) ?? '';
+    if (runnerIn(text, file)) return file;
+    for (const { specifier } of importsIn(text)) {
+      const next = specifier.startsWith('.') ? findModule(resolve(file, '..', specifier), folder) : undefined;
+      if (next !== undefined && isInside(folder, next) && files.size < MAX_FILES) files.add(next);
+    }
+  }
+  return undefined;
+});
+
+/** The runner from which a compiled barrel takes one of the runner's names. The helpers with which compilers re-export are not followed. */
+export function runnerForwardedBy(barrel: string, name: string): string | undefined {
+  const runner = /^(?:createTransactionRunner|TransactionError)$/.test(name)
+    ? runnerBehind(barrel)
+    : undefined;
+  return runner === barrel ? undefined : runner;
+}
