@@ -56,7 +56,8 @@ export async function finish() {
       errors: [
         {
           messageId: 'deadValue',
-          message: "kafkajs never sets `type` to 'PRODUCER_FENCED' here. Check for 'INVALID_PRODUCER_EPOCH'.",
+          message:
+            "kafkajs never sets `type` to 'PRODUCER_FENCED' here. Remove it: the same check already covers 'INVALID_PRODUCER_EPOCH'.",
           suggestions: [
             {
               messageId: 'removeTest',
