@@ -47,7 +47,10 @@ const placeOf = ({ site }: Runner, rival: Runner): Site =>
 export const rivalRunners: Check = ({ m, report }) => {
   /** By producer, by the factory that has made it as an entry point, and by runner. */
   const identities = new Map<Value | undefined, string | undefined>();
-  const runnerOf = new Map<Value, Runner>();
+  /** A producer stands for one call of `run`. It has no runner here if paths bring different ones to that call. */
+  const runnerOf = new Map<Value, Runner | undefined>();
+  /** Each run, with the producer of an earlier run on its path. */
+  const sequences: { readonly earlier: Value; readonly runner: Runner }[] = [];
   const firstRuns = new Map<Runner, Site>();
   /** The entry points that close each runner. */
   const closers = new Map<Value, readonly Site[]>();
@@ -89,15 +92,22 @@ export const rivalRunners: Check = ({ m, report }) => {
     operation({ operation, runner, producer, site, state }) {
       if (operation !== 'begin' || !isRunner(runner)) return;
       note(runner, identities.get(producer));
-      runnerOf.set(producer, runner);
+      runnerOf.set(
+        producer,
+        !runnerOf.has(producer) || runnerOf.get(producer) === runner ? runner : undefined,
+      );
       if (!firstRuns.has(runner)) firstRuns.set(runner, site);
-      for (const session of state.sessions) {
-        const other = runnerOf.get(session.producer);
-        if (other && !isClosedUnder(other, site)) compare(other, runner);
+      for (const { producer: earlier } of state.sessions) {
+        const other = runnerOf.get(earlier);
+        if (other && other !== runner && !isClosedUnder(other, site)) sequences.push({ earlier, runner });
       }
     },
     finish() {
       if (identities.size === 0) return;
+      for (const { earlier, runner } of sequences) {
+        const other = runnerOf.get(earlier);
+        if (other) compare(other, runner);
+      }
       const kept = [...new Set([...m.shared.values()].flatMap(contentsOf).filter(isRunner))].filter(
         (runner) => !isClosedUnder(runner, runner.site),
       );

@@ -56,6 +56,10 @@ it.each([
   ],
   ['of which a condition picks one', `const a = process.env.TLS ? ${inline} : ${inline}; ${route('a')}`],
   [
+    'of which the first call makes the only one',
+    `let a; const get = () => (a ??= create('a')); export async function publish() { await get().run(send); await get().run(send); }`,
+  ],
+  [
     'one after the other',
     `const a = create('a'); await a.run(send); await a.close(); const b = create('a'); await b.run(send); await b.close();`,
   ],
