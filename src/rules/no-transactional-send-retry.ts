@@ -15,7 +15,7 @@ export const noTransactionalSendRetry = createRule({
       handler:
         'This resends the records of {{call}} in the same transaction after {{error}}, which can duplicate them. {{advice}}',
       offsets:
-        'After {{error}} from {{call}}, this repeats the send {{at}} in the same transaction, which duplicates its records. Repeat only {{method}}.',
+        'This repeats the send {{at}} in the same transaction after {{error}} from {{call}}, which duplicates its records. Repeat only {{method}}.',
       sendOnce: 'Send once and let the error propagate.{{remaining}}',
       sendOnceThenAbort:
         'Send once. If the send fails, you still need to abort and to recreate a broken producer.',

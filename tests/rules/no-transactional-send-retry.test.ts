@@ -481,7 +481,7 @@ export async function publish(messages, offsets) {
       messageId: 'offsets',
       line: 5,
       message:
-        'After a producer-retriable error such as ERR__TIMED_OUT from `sendOffsets()` (line 8), this repeats the send on line 6 in the same transaction, which duplicates its records. Repeat only `sendOffsets()`.',
+        'This repeats the send on line 6 in the same transaction after a producer-retriable error such as ERR__TIMED_OUT from `sendOffsets()` (line 8), which duplicates its records. Repeat only `sendOffsets()`.',
     });
     expect([report?.fix, report?.suggestions, others]).toEqual([undefined, undefined, []]);
   });
