@@ -13,7 +13,7 @@ export interface Reporters {
 }
 
 export const INVARIANTS = {
-  /** Records are not sent again in a transaction after they failed with a retriable error. */
+  /** Records are not sent again in a transaction after a retriable error of their send, or of a later sendOffsets. */
   'sent-again': { kinds: ['resend'], causes: ['floating'] },
   /** A transaction is not committed without the records that failed in it. */
   'committed-without': {
@@ -201,8 +201,15 @@ interface Step {
 function* checkSend({ trace, event, before, own }: Step): Generator<Violation> {
   if (event.operation !== 'send' || isPlain(event)) return;
   for (const failed of own) {
-    if (failed.operation !== 'send' || !isAfter(event, failed) || !failedWith(failed, ...RETRIABLE)) continue;
-    if (sharesRecords(event, failed) && !own.some((end) => isEnd(end) && end.beganAt > failed.beganAt))
+    if (!isSend(failed) || !isAfter(event, failed) || !failedWith(failed, ...RETRIABLE)) continue;
+    const sent =
+      failed.operation === 'send'
+        ? [failed]
+        : own.filter((one) => one.operation === 'send' && one.outcome === 'ok' && isAfter(failed, one));
+    if (
+      sent.some((one) => sharesRecords(event, one)) &&
+      !own.some((end) => isEnd(end) && end.beganAt > failed.beganAt)
+    )
       yield violation('sent-again', event, failed);
   }
   for (const commit of before) {
