@@ -25,6 +25,8 @@ export interface ConfigurationOptions {
   readonly settings?: string | undefined;
   /** Whether the project's ESLint configuration applies if `config` names none. */
   readonly 'config-lookup': boolean;
+  /** `--preset eslint`: the ESLint configuration must load, and a file in which it turns on none of the rules is ignored. */
+  readonly needsRules?: boolean;
 }
 
 /** How one file is read. */
@@ -34,11 +36,14 @@ export interface FileConfig {
   readonly noInlineConfig: boolean;
   /** The name under which the project registers this plugin, which is the one that its comments use. */
   readonly namespace: string;
+  /** The plugin's rules that the ESLint configuration turns on, by name. */
+  readonly severities: Readonly<Record<string, 'warn' | 'error'>>;
 }
 
 export interface Configuration {
   readonly cwd: string;
   readonly Linter: typeof Linter;
+  readonly needsRules: boolean;
   /** Messages about configuration that is there but does not apply. It grows as files are looked up. */
   readonly warnings: ReadonlySet<string>;
   /** Where the configuration has come from. It grows likewise. */
@@ -113,22 +118,33 @@ async function projectESLint({
 }
 
 function fileConfigOf(config: Linter.Config, ownSettings: unknown): FileConfig {
-  const { languageOptions = {}, linterOptions, plugins = {} } = config;
+  const { languageOptions = {}, linterOptions, plugins = {}, rules = {} } = config;
   const settings = ownSettings ?? config.settings?.[SETTINGS_KEY];
   settingsOf(settings);
+  const namespace =
+    Object.keys(plugins).find((name) => plugins[name]?.meta?.name === manifest.name) ?? NAMESPACE;
+  // In a calculated configuration, each entry is an array that starts with a number.
+  const severities = Object.entries(rules as Record<string, [number]>)
+    .filter(([id, [level]]) => id.startsWith(`${namespace}/`) && level > 0)
+    .map(([id, [level]]) => [id.slice(namespace.length + 1), level === 1 ? 'warn' : 'error'] as const);
   return {
     languageOptions: { ...languageOptions },
     settings: settings === undefined ? {} : { [SETTINGS_KEY]: settings },
     noInlineConfig: linterOptions?.noInlineConfig ?? false,
-    namespace: Object.keys(plugins).find((name) => plugins[name]?.meta?.name === manifest.name) ?? NAMESPACE,
+    namespace,
+    severities: Object.fromEntries(severities),
   };
 }
 
 /** @throws UsageError if `settings` are wrong, or there is no ESLint to read `config`. */
 export async function loadConfiguration(options: ConfigurationOptions): Promise<Configuration> {
-  const { cwd, config, 'config-lookup': findsConfig } = options;
+  const { cwd, config, 'config-lookup': findsConfig, needsRules = false } = options;
   const settings = options.settings === undefined ? undefined : readSettings(options.settings, cwd);
   const project = await projectESLint(options);
+  if (needsRules && !project)
+    throw new UsageError(
+      '--preset eslint needs a flat ESLint configuration, and ESLint 8.57 or later in the project.',
+    );
   const { Linter } = project ?? linterClasses();
   let eslint = project?.eslint;
   const warnings = new Set(findsConfig && !eslint ? unusedConfigWarnings(cwd) : []);
@@ -139,9 +155,10 @@ export async function loadConfiguration(options: ConfigurationOptions): Promise<
       const found = eslint ? ((await eslint.calculateConfigForFile(file)) as unknown) : defaultsOf(file);
       const source = await eslint?.findConfigFile(file);
       if (source !== undefined) sources.add(nameOf(source, cwd));
-      return found ? fileConfigOf(found, settings) : undefined;
+      const own = found ? fileConfigOf(found, settings) : undefined;
+      return needsRules && Object.keys(own?.severities ?? {}).length === 0 ? undefined : own;
     } catch (error) {
-      if (config !== undefined || !lacksPackage(error))
+      if (config !== undefined || needsRules || !lacksPackage(error))
         throw new UsageError(reasonOf(error), { cause: error });
       const [reason = ''] = reasonOf(error).split('\n');
       warnings.add(`The project's ESLint configuration is not applied, because it does not load: ${reason}`);
@@ -149,5 +166,5 @@ export async function loadConfiguration(options: ConfigurationOptions): Promise<
       return configOf(file);
     }
   }
-  return { cwd, Linter, warnings, sources, configOf };
+  return { cwd, Linter, needsRules, warnings, sources, configOf };
 }

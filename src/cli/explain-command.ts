@@ -6,6 +6,7 @@ import { explanationLines } from './explain-text.js';
 import { EXPLAIN_HELP } from './help.js';
 import { parsed } from './options.js';
 import { textOf, writeMessages, writeResult } from './output.js';
+import { argumentPathOf } from './paths.js';
 import { readSourceFile } from './source-file.js';
 import type { Io } from './terminal-io.js';
 import { UsageError } from './usage-error.js';
@@ -19,7 +20,7 @@ const OPTIONS = {
 function targetOf(argument: string, cwd: string): { path: string; line: number | undefined } {
   const match = existsSync(resolve(cwd, argument)) ? null : /^(.+?):(\d+)(?::\d+)?$/s.exec(argument);
   const name = match?.[1] ?? argument;
-  const path = resolve(cwd, name);
+  const path = argumentPathOf(name, cwd);
   if (!existsSync(path)) throw new UsageError(`There is no file '${name}'.`);
   if (!statSync(path).isFile()) throw new UsageError(`'${name}' is not a file.`);
   return { path, line: match ? Number(match[2]) : undefined };

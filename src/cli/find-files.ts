@@ -4,7 +4,7 @@ import { join, parse, resolve, sep } from 'node:path';
 import { Minimatch } from 'minimatch';
 import { realPathOf } from '../modules/file-system.js';
 import { ignoredIn, isIgnored, listOf, type Ignored } from './ignored-paths.js';
-import { nameOf, statOf } from './paths.js';
+import { argumentPathOf, nameOf, statOf } from './paths.js';
 import { reasonOf, UsageError } from './usage-error.js';
 
 const SOURCE_FILE = /\.(?:[cm]?[jt]s|[jt]sx)$/;
@@ -37,7 +37,7 @@ function globOf(pattern: string, cwd: string): { folder: string; glob: Minimatch
   const first = parts.findIndex((_, index) => !statOf(resolve(cwd, root, ...parts.slice(0, index + 1))));
   const fixed = first < 0 ? parts.length - 1 : first;
   return {
-    folder: resolve(cwd, root, ...parts.slice(0, fixed)),
+    folder: argumentPathOf(resolve(cwd, root, ...parts.slice(0, fixed)), cwd),
     glob: new Minimatch(parts.slice(fixed).join('/'), { dot: true, nonegate: true, nocomment: true }),
   };
 }
@@ -77,7 +77,7 @@ export function findFiles(
   }
 
   function filesOf(argument: string): string[] {
-    const path = resolve(cwd, argument);
+    const path = argumentPathOf(argument, cwd);
     const stats = statOf(path);
     if (stats?.isFile()) {
       if (!SOURCE_FILE.test(path))

@@ -30,7 +30,8 @@ the working directory, and says how many transactions it found. It honours .giti
 eslint-disable comments and eslint-suppressions.json, and needs no configuration.
 
 Options:
-      --preset NAME     strict (the default) or recommended
+      --preset NAME     strict (the default), recommended, or eslint for the rules and
+                        settings of the project's ESLint configuration
       --rule NAME:LEVEL set one rule to off, warn or error; can be repeated
       --fix             apply the autofixes
       --diff            print the changes of --fix as a patch, and write nothing
@@ -39,7 +40,7 @@ Options:
   -o, --output FILE     write to a file instead of the terminal
       --settings JSON   the plugin's settings: a JSON file, or a JSON object
   -c, --config FILE     take the settings, parsers and ignore patterns from an ESLint
-                        configuration; the preset still chooses the rules
+                        configuration; its rules are used only with --preset eslint
       --ignore-pattern PATTERN
                         leave out files, in the syntax of .gitignore; can be repeated
       --suppress-all    record the current errors, so that only new ones are reported
@@ -47,8 +48,8 @@ Options:
                         record those of one rule; can be repeated
       --prune-suppressions
                         remove the recorded errors that no longer occur
-      --suppressions-location FILE
-                        the file to use instead of eslint-suppressions.json
+      --suppressions-location PATH
+                        the file or folder to use instead of eslint-suppressions.json
       --quiet           leave out warnings
       --max-warnings N  exit with 1 if there are more warnings
       --color           force colour, or turn it off with --no-color

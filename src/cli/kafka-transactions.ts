@@ -1,9 +1,18 @@
 import { run } from './run.js';
+import { reasonOf } from './usage-error.js';
 
-// A reader such as `head` may stop before the output ends.
-process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-  if (error.code !== 'EPIPE') throw error;
-});
+let hasLostOutput = false;
+
+for (const stream of [process.stdout, process.stderr]) {
+  stream.on('error', (error: NodeJS.ErrnoException) => {
+    // A reader such as `head` may stop before the output ends.
+    if (error.code === 'EPIPE' || hasLostOutput) return;
+    hasLostOutput = true;
+    process.exitCode = 2;
+    if (stream === process.stdout)
+      process.stderr.write(`kafka-transactions: Cannot write to standard output: ${reasonOf(error)}\n`);
+  });
+}
 
 const io = { stdout: process.stdout, stderr: process.stderr, cwd: process.cwd(), env: process.env };
-void run(process.argv.slice(2), io).then((code) => (process.exitCode = code));
+void run(process.argv.slice(2), io).then((code) => (process.exitCode = hasLostOutput ? 2 : code));

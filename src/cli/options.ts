@@ -19,3 +19,10 @@ export function parsed<const O extends Options>(args: readonly string[], own: O,
     throw new UsageError(error.message.split('. ')[0] ?? error.message);
   }
 }
+
+/** @throws UsageError if an option's value is none of the names. */
+export function choice<Name extends string>(option: string, value: string, names: readonly Name[]): Name {
+  const name = names.find((one) => one === value);
+  if (name) return name;
+  throw new UsageError(`--${option} is '${value}', but must be one of ${names.join(', ')}.`);
+}

@@ -1,8 +1,18 @@
 import { existsSync, statSync, type Stats } from 'node:fs';
-import { dirname, join, relative, sep } from 'node:path';
+import { dirname, join, relative, resolve, sep } from 'node:path';
+import { foldersUpTo, isInside, realPathOf } from '../modules/file-system.js';
 
 /** A path relative to a folder, with forward slashes. */
 export const nameOf = (path: string, folder: string): string => relative(folder, path).split(sep).join('/');
+
+/** The path of an argument. One that reaches the working directory through a link, as `$PWD` can, is spelled from that directory. */
+export function argumentPathOf(argument: string, cwd: string): string {
+  const path = resolve(cwd, argument);
+  if (isInside(cwd, path)) return path;
+  const real = realPathOf(cwd);
+  const entry = [...foldersUpTo(path)].findLast((folder) => isInside(real, realPathOf(folder)));
+  return entry === undefined ? path : join(cwd, relative(real, realPathOf(entry)), relative(entry, path));
+}
 
 export function statOf(path: string): Stats | undefined {
   try {

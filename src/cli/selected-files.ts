@@ -34,6 +34,7 @@ export async function* selectedFiles(
     } else if (file.kind !== 'ignored' || named.has(path)) yield file;
     else ignored++;
   }
+  const what = configuration.needsRules ? "turns on none of the plugin's rules for the" : 'ignores all';
   if (ignored > 0 && ignored === files.length)
-    throw new UsageError(`The ESLint configuration ignores all files matching '${paths.join("', '")}'.`);
+    throw new UsageError(`The ESLint configuration ${what} files matching '${paths.join("', '")}'.`);
 }

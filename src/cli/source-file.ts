@@ -90,8 +90,10 @@ export async function readSourceFile(
 ): Promise<SourceFile | SkippedFile | Failure> {
   const name = nameOf(path, configuration.cwd);
   const config = await configuration.configOf(path);
-  if (!config)
-    return { kind: 'ignored', file: name, message: 'The file is ignored by the ESLint configuration.' };
+  const ignored = configuration.needsRules
+    ? "The ESLint configuration turns on none of the plugin's rules for the file."
+    : 'The file is ignored by the ESLint configuration.';
+  if (!config) return { kind: 'ignored', file: name, message: ignored };
   try {
     if (statSync(path).size > MAX_SOURCE_BYTES) return skippedFile(name, 'too-large');
     const bytes = readFileSync(path);

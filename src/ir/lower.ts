@@ -1,5 +1,6 @@
 /* Lowers a syntax tree into the IR. This folder is the only part of the analysis that reads syntax. */
 import type { TSESTree } from '@typescript-eslint/utils';
+import { scriptStatements } from '../syntax/script-statements.js';
 import type { ModuleContext, ModuleTables } from './builder.js';
 import { lowerExpression } from './expressions.js';
 import { beginFunction } from './functions.js';
@@ -68,8 +69,9 @@ export function lowerModule({ file, text, ast, checkedTypeOf, nodes }: Source): 
   const module = b.record([['exports', exports]], at);
   for (const [name, value] of Object.entries({ exports, module }))
     b.emit({ op: 'write', variable: b.declare(name), from: value, at });
-  for (const name of hoistedNames(ast)) b.declare(name);
-  lowerStatements(b, ast.body);
+  const statements = scriptStatements(ast);
+  for (const name of statements.flatMap(hoistedNames)) b.declare(name);
+  lowerStatements(b, statements);
   b.end({ op: 'return', value: module, at });
   // Exports and `typeof` types read top-level variables after the top level has run.
   for (const variable of b.scope.variables.values()) variable.isCaptured = true;

@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { checked, CORRECT, FLOATING, placesIn, read, RULE } from './checked.js';
@@ -57,11 +57,82 @@ describe(FILE, () => {
 
     expect(await checked(folder, 'a.js')).toMatchObject({
       code: 0,
-      notes: [{ kind: 'unused-suppression', file: 'a.js' }, { file: 'deleted.js' }],
+      notes: [{ kind: 'unused-suppression', file: 'a.js' }],
     });
     await checked(folder, '--prune-suppressions', '--rule', `${RULE}:off`);
     expect(JSON.parse(read(folder, FILE))).toEqual(entries);
     await checked(folder, '--prune-suppressions', '--ignore-pattern', 'excluded.js');
     expect(JSON.parse(read(folder, FILE))).toEqual({ ...kept, 'a.js': allowing(1), 'deleted.js': OTHER });
+  });
+
+  it('keeps the entries of a missing file outside the named folders', async () => {
+    const entries = { 'billing/a.js': allowing(1), 'orders/a.js': allowing(1) };
+    const folder = project({
+      'orders/a.js': FLOATING,
+      [FILE]: JSON.stringify({ ...entries, 'orders/deleted.js': allowing(1) }),
+    });
+    await checked(folder, 'orders', '--suppress-all');
+
+    expect(JSON.parse(read(folder, FILE))).toEqual(entries);
+  });
+
+  it.each(['', 'a.js', '*.js'])(
+    'applies to the path %j through a link to the working directory',
+    async (name) => {
+      const folder = project({
+        'real/a.js': FLOATING,
+        [`real/${FILE}`]: JSON.stringify({ 'a.js': allowing(1) }),
+      });
+      symlinkSync('real', path.join(folder, 'link'));
+
+      expect(await checked(path.join(folder, 'real'), path.join(folder, 'link', name))).toMatchObject({
+        code: 0,
+        baselined: 1,
+      });
+    },
+  );
+});
+
+describe('a mistake that the presets report under different rules', () => {
+  const [STRICT, RECOMMENDED] = [
+    ['--preset', 'strict'],
+    ['--preset', 'recommended'],
+  ] as const;
+  const REPLAY = `import { KafkaJS } from '@confluentinc/kafka-javascript';
+const producer = new KafkaJS.Kafka().producer({ 'transactional.id': 'orders' });
+export async function publish(messages) {
+  for (let attempt = 0; attempt < 3; attempt++) {
+    const tx = await producer.transaction();
+    try {
+      await tx.send({ topic: 'orders', messages });
+      await tx.commit();
+      return;
+    } catch (error) {
+      await tx.abort().catch(console.error);
+    }
+  }
+}
+`;
+
+  it('passes under `recommended` if `strict` has recorded it, until it is made again', async () => {
+    const folder = project({ 'a.js': REPLAY });
+    await checked(folder, ...STRICT, '--suppress-all');
+
+    expect(read(folder, FILE)).not.toContain('no-futile-retry');
+    expect(await checked(folder, ...RECOMMENDED)).toMatchObject({ code: 0 });
+    writeFileSync(
+      path.join(folder, 'a.js'),
+      REPLAY + REPLAY.slice(REPLAY.indexOf('export')).replace('publish', 'again'),
+    );
+    expect(placesIn(await checked(folder, ...RECOMMENDED)).join()).toContain('no-futile-retry');
+  });
+
+  it('is not pruned by `strict` if `recommended` has recorded it', async () => {
+    const folder = project({ 'a.js': REPLAY });
+    await checked(folder, ...RECOMMENDED, '--suppress-all');
+    await checked(folder, ...STRICT, '--prune-suppressions');
+
+    expect(read(folder, FILE)).toContain('no-futile-retry');
+    expect(await checked(folder, ...RECOMMENDED)).toMatchObject({ code: 0 });
   });
 });

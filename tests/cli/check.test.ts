@@ -184,7 +184,7 @@ describe('kafka-transactions check', () => {
   it.each([
     [['none'], "No files matching 'none' were found."],
     [['a.json'], "'a.json' is not a JavaScript or TypeScript file."],
-    [['--preset', 'all'], "--preset is 'all', but must be one of strict, recommended."],
+    [['--preset', 'all'], "--preset is 'all', but must be one of strict, recommended, eslint."],
     [
       ['--format', 'xml'],
       "--format is 'xml', but must be one of terminal, concise, json, sarif, github, gitlab.",

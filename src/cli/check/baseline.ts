@@ -1,117 +1,151 @@
-/* ESLint's suppressions file: how many errors of each rule a file is allowed. */
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+/* Compares the errors of a run with the counts in the suppressions file, and updates those. */
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { NAMESPACE } from '../../configs/index.js';
 import { counted } from '../../map/words.js';
-import { reasonOf, UsageError } from '../usage-error.js';
+import { isInside } from '../../modules/file-system.js';
+import { writeBaseline, type BaselineFile, type Entries } from './baseline-file.js';
 import type { CheckRun } from './check-files.js';
-import { replaceFile } from './replace-file.js';
+import { errorsAsRecorded } from './recorded-errors.js';
 import type { CheckResult, Note, Report } from './result.js';
+import type { Severities } from './severities.js';
+
+export interface CountChange {
+  readonly rule: string;
+  readonly before: number;
+  readonly after: number;
+  /** Whether the source file is gone. */
+  readonly isDeleted: boolean;
+}
 
 export interface BaselineOptions {
-  readonly cwd: string;
-  readonly location: string | undefined;
-  /** The rules that the run sets to `error`. The entries of all others are left as they are. */
-  readonly rules: readonly string[];
   /** The rules whose errors are to be recorded. */
   readonly recorded: readonly string[];
   readonly prunes: boolean;
+  /** Whether the run has ESLint's own rules and settings. */
+  readonly isESLint: boolean;
+  /** The absolute paths that the arguments name. A missing file counts as deleted only inside of them. */
+  readonly folders: readonly string[];
+  /** The severities for a deleted file. */
+  readonly severities: Severities;
+  /** Why some changes must not be written. */
+  readonly conflictOf: (changes: readonly CountChange[]) => string | undefined;
 }
 
-interface Baseline extends BaselineOptions {
-  readonly location: string;
-  readonly text: string | undefined;
-  /** By file and rule id. */
-  readonly entries: Map<string, Map<string, { readonly count: number }>>;
+/** One rule in one file. */
+interface Tally {
+  readonly file: string;
+  readonly rule: string;
+  readonly id: string;
+  readonly isDeleted: boolean;
+  /** Whether the run sets the rule to `error`. If not, it can tell nothing of the entry. */
+  readonly isError: boolean;
+  readonly errors: readonly Report[];
+  /** The errors whose mistake is recorded under a rule that is off in this run. */
+  readonly covered: readonly Report[];
+  /** The count that the entry needs, in this run and under the preset that has recorded it. */
+  readonly needed: number;
 }
 
-function mapOf<Value>(json: unknown, read: (value: unknown) => Value): Map<string, Value> {
-  if (typeof json !== 'object' || json === null || Array.isArray(json))
-    throw new Error(`Expected an object, but found ${JSON.stringify(json)}.`);
-  return new Map(Object.entries(json).map(([key, value]) => [key, read(value)]));
+function talliesIn(
+  file: string,
+  run: CheckRun,
+  { entries }: BaselineFile,
+  options: BaselineOptions,
+): Tally[] {
+  const checked = run.checked.get(file);
+  const { namespace = NAMESPACE, severities = options.severities } = checked ?? {};
+  const allowed = new Map(
+    [...(entries.get(file) ?? [])]
+      .filter(([id]) => id.startsWith(`${namespace}/`))
+      .map(([id, { count }]) => [id.slice(namespace.length + 1), count]),
+  );
+  const found = run.result.reports.filter((report) => report.file === file && report.severity === 'error');
+  const asRecorded = checked && !options.isESLint ? errorsAsRecorded(checked, found, allowed) : undefined;
+  return [...new Set([...allowed.keys(), ...found.map(({ rule }) => rule)])].map((rule) => {
+    const errors = found.filter((report) => report.rule === rule);
+    return {
+      file,
+      rule,
+      id: `${namespace}/${rule}`,
+      isDeleted: !checked,
+      isError: errors.length > 0 || severities[rule] === 'error',
+      errors,
+      covered: errors.filter((report) => asRecorded?.covered.includes(report)),
+      needed: Math.max(errors.length, asRecorded?.counts.get(rule) ?? 0),
+    };
+  });
 }
 
-function entryOf(json: unknown): { readonly count: number } {
-  const entry = json as { readonly count: number } | null;
-  if (entry && Number.isInteger(entry.count) && entry.count >= 0) return entry;
-  throw new Error(`Expected { "count": N }, but found ${JSON.stringify(json)}.`);
+/** A run can tell nothing of a file that exists but was not checked, or that is missing outside of its paths, as in a sparse checkout. */
+function talliesOf(run: CheckRun, baseline: BaselineFile, options: BaselineOptions): Tally[] {
+  const isDeleted = (path: string): boolean =>
+    !existsSync(path) && options.folders.some((folder) => isInside(folder, path));
+  return [...new Set([...baseline.entries.keys(), ...run.result.reports.map(({ file }) => file)])]
+    .filter((file) => run.checked.has(file) || isDeleted(resolve(baseline.cwd, file)))
+    .flatMap((file) => talliesIn(file, run, baseline, options));
 }
 
-/** @throws UsageError if the file is malformed, or is named but missing. */
-export function readBaseline(options: BaselineOptions): Baseline {
-  const { cwd, location = 'eslint-suppressions.json', recorded } = options;
-  const path = resolve(cwd, location);
-  const isRequired = options.location !== undefined && recorded.length === 0;
-  try {
-    const text = isRequired || existsSync(path) ? readFileSync(path, 'utf8') : undefined;
-    const entries = mapOf(JSON.parse(text?.trim() ?? '{}'), (rules) => mapOf(rules, entryOf));
-    return { ...options, location, text, entries };
-  } catch (error) {
-    throw new UsageError(`Cannot use the suppressions in ${location}: ${reasonOf(error)}`, { cause: error });
-  }
-}
-
-/** Writes the file as ESLint does, with sorted keys. Returns the errors. */
-function writeBaseline({ cwd, location, text, entries }: Baseline): string[] {
-  const sorted = (_: string, value: unknown): unknown =>
-    value instanceof Map ? Object.fromEntries([...value].sort(([a], [b]) => (a < b ? -1 : 1))) : value;
-  const json = JSON.stringify(new Map([...entries].filter(([, rules]) => rules.size > 0)), sorted, 2);
-  const path = resolve(cwd, location);
-  try {
-    mkdirSync(dirname(path), { recursive: true });
-    replaceFile(path, text, text?.endsWith('\n') ? `${json}\n` : json, cwd);
-    return [];
-  } catch (error) {
-    return [`${location}: Cannot write the suppressions: ${reasonOf(error)}`];
-  }
-}
-
-/** The errors for each entry that the run can judge. It can tell nothing of a file that exists but was not checked. */
-function* errorsByEntry(
-  { result, namespaces }: CheckRun,
-  { cwd, entries, rules }: Baseline,
-): Generator<{ file: string; rule: string; id: string; errors: Report[] }> {
-  for (const file of new Set([...entries.keys(), ...result.reports.map((report) => report.file)])) {
-    if (!namespaces.has(file) && existsSync(resolve(cwd, file))) continue;
-    const inFile = result.reports.filter((report) => report.file === file && report.severity === 'error');
-    for (const rule of new Set([...rules, ...inFile.map((report) => report.rule)])) {
-      const id = `${namespaces.get(file) ?? NAMESPACE}/${rule}`;
-      yield { file, rule, id, errors: inFile.filter((report) => report.rule === rule) };
-    }
-  }
-}
-
-/** Records or prunes entries, if the options ask for it. Returns the errors. */
-function updateBaseline(run: CheckRun, baseline: Baseline): string[] {
-  const { entries, recorded, prunes, text } = baseline;
-  if (recorded.length === 0 && (!prunes || text === undefined)) return [];
-  for (const { file, rule, id, errors } of errorsByEntry(run, baseline)) {
+/** Records or prunes entries, if the options ask for it. Returns the entries that now apply, and the errors. */
+function updateBaseline(
+  tallies: readonly Tally[],
+  baseline: BaselineFile,
+  { recorded, prunes, conflictOf }: BaselineOptions,
+): { entries: Entries; errors: string[] } {
+  const entries = new Map(baseline.entries);
+  if (recorded.length === 0 && (!prunes || baseline.text === undefined)) return { entries, errors: [] };
+  const changes: CountChange[] = [];
+  for (const { file, rule, id, isDeleted, isError, errors, needed } of tallies) {
     const own = new Map(entries.get(file));
-    const count = errors.length;
-    if (!recorded.includes(rule) && !(prunes && count < (own.get(id)?.count ?? 0))) continue;
-    if (count > 0) own.set(id, { count });
+    const before = own.get(id)?.count ?? 0;
+    const isRecorded = recorded.includes(rule);
+    if (!isError || !(isRecorded || prunes)) continue;
+    const after = Math.max(Math.min(before, needed), isRecorded ? errors.length : 0);
+    if (after > 0) own.set(id, { count: after });
     else own.delete(id);
     entries.set(file, own);
+    if (after !== before) changes.push({ rule, before, after, isDeleted });
   }
-  return writeBaseline(baseline);
+  const conflict = conflictOf(changes);
+  return conflict === undefined
+    ? { entries, errors: writeBaseline(baseline, entries) }
+    : { entries: baseline.entries, errors: [conflict] };
 }
 
-/** The result without the recorded errors. As in ESLint, a rule that exceeds its count in a file keeps all of its errors there. */
-export function applyBaseline(run: CheckRun, baseline: Baseline): CheckResult {
+/**
+ * The result without the recorded errors. As in ESLint, a rule that exceeds its count in a file keeps all of its errors there.
+ * `failsESLint` says that a count is too high for the rules and settings of ESLint.
+ */
+export function applyBaseline(
+  run: CheckRun,
+  baseline: BaselineFile,
+  options: BaselineOptions,
+): { result: CheckResult; failsESLint: boolean } {
   const { result } = run;
-  const errors = [...result.errors, ...updateBaseline(run, baseline)];
+  const tallies = talliesOf(run, baseline, options);
+  const { entries, errors } = updateBaseline(tallies, baseline, options);
   const notes: Note[] = [...result.notes];
   const hidden = new Set<Report>();
-  for (const { file, rule, id, errors: found } of errorsByEntry(run, baseline)) {
-    const allowed = baseline.entries.get(file)?.get(id)?.count;
-    if (allowed === undefined) continue;
+  let failsESLint = false;
+  for (const { file, rule, id, isDeleted, isError, errors: found, covered, needed } of tallies) {
+    const allowed = entries.get(file)?.get(id)?.count;
+    const isExceeded = found.length - covered.length > (allowed ?? 0);
+    for (const report of isExceeded ? covered : found) hidden.add(report);
+    if (allowed === undefined || (!isError && !options.isESLint)) continue;
     const counts = `${rule} has ${counted(found.length, 'error')}, and ${baseline.location} allows ${allowed}.`;
-    if (found.length > allowed)
-      notes.push({ kind: 'exceeded-suppression', file, message: `${counts} All are shown.` });
-    else for (const report of found) hidden.add(report);
-    if (found.length < allowed)
-      notes.push({ kind: 'unused-suppression', file, message: `${counts} Run --prune-suppressions.` });
+    if (isExceeded) notes.push({ kind: 'exceeded-suppression', file, message: `${counts} All are shown.` });
+    if (needed >= allowed) continue;
+    const fails = options.isESLint && !isDeleted;
+    const command = isError ? 'kafka-transactions check --preset eslint' : 'eslint .';
+    const advice = fails
+      ? `ESLint fails on that. Run \`${command} --prune-suppressions\`.`
+      : 'Run --prune-suppressions.';
+    notes.push({ kind: 'unused-suppression', file, message: `${counts} ${advice}` });
+    failsESLint ||= fails;
   }
   const reports = result.reports.filter((report) => !hidden.has(report));
-  return { ...result, reports, notes, errors, baselined: hidden.size };
+  return {
+    result: { ...result, reports, notes, errors: [...result.errors, ...errors], baselined: hidden.size },
+    failsESLint,
+  };
 }

@@ -12,22 +12,33 @@ import {
   lintSourceFile,
   skippedFile,
   type LintedFile,
-  type RuleSet,
   type SourceFile,
 } from '../source-file.js';
 import { coverageOf } from './coverage.js';
 import { keptProducerNotes } from './kept-producers.js';
 import { reportOf } from './reports.js';
 import type { CheckResult, FileCoverage, Note, Report } from './result.js';
+import type { Severities } from './severities.js';
 
-export interface CheckOptions extends Selection, Pick<RuleSet, 'severities'> {
+export interface CheckOptions extends Selection {
+  readonly severitiesIn: (file?: SourceFile) => Severities;
   readonly unsafeFixes: boolean;
+}
+
+export interface CheckedFile {
+  /** The plugin's namespace in the file. */
+  readonly namespace: string;
+  readonly severities: Severities;
+  /** Undefined if the file was not analysed. */
+  readonly source: SourceFile | undefined;
 }
 
 export interface CheckRun {
   readonly result: CheckResult;
-  /** The plugin's namespace in each file that was checked. */
-  readonly namespaces: ReadonlyMap<string, string>;
+  /** By name. */
+  readonly checked: ReadonlyMap<string, CheckedFile>;
+  /** The reports that comments turn off. */
+  readonly comments: readonly Pick<Report, 'file' | 'line' | 'rule'>[];
   /** The files with a report that `--fix` would take. */
   readonly fixable: readonly SourceFile[];
 }
@@ -49,12 +60,22 @@ export async function checkFiles(
   const errors: string[] = [];
   const notes: Note[] = [];
   const relevant: SourceFile[] = [];
-  const namespaces = new Map<string, string>();
+  const checked = new Map<string, CheckedFile>();
+  const comments: Pick<Report, 'file' | 'line' | 'rule'>[] = [];
   const counts = { testFiles: 0, suppressed: 0, baselined: 0, hiddenWarnings: 0 };
-  const count = ({ name, config }: SourceFile, reason: SkipReason | undefined): void => {
+  const count = (file: SourceFile, reason: SkipReason | undefined): void => {
+    const {
+      name,
+      config: { namespace },
+    } = file;
     if (reason === 'test-file') counts.testFiles++;
     else if (reason === 'compiled') notes.push(skippedFile(name, reason));
-    else namespaces.set(name, config.namespace);
+    else
+      checked.set(name, {
+        namespace,
+        severities: options.severitiesIn(file),
+        source: reason ? undefined : file,
+      });
   };
   for await (const file of selectedFiles(options, configuration, progress)) {
     if (typeof file === 'string') errors.push(file);
@@ -75,7 +96,7 @@ export async function checkFiles(
   const fixable: SourceFile[] = [];
   for (const [index, file] of relevant.entries()) {
     progress.show('Analysing', index, relevant.length, file.name);
-    const linted = lintSourceFile(file, { rules: plugin.rules, severities: options.severities });
+    const linted = lintSourceFile(file, { rules: plugin.rules, severities: options.severitiesIn(file) });
     if ('failure' in linted) {
       errors.push(linted.message);
       continue;
@@ -84,12 +105,13 @@ export async function checkFiles(
     const analysis = analysisOf(sourceCode, context);
     count(file, skipReasonOf(sourceCode, context));
     counts.suppressed += linted.suppressed.length;
+    comments.push(...linted.suppressed.map((message) => reportOf(message, file, linted)));
     reports.push(...messages.map((message) => reportOf(message, file, linted)));
     notes.push(...(analysis ? keptProducerNotes(file, analysis) : []));
     coverage.push(...(analysis ? coverageOf(file.name, analysis) : []));
     if (messages.some(({ fix, suggestions }) => fix ?? (options.unsafeFixes && suggestions)))
       fixable.push(file);
   }
-  const result = { reports, notes, coverage, files: namespaces.size, ...counts, fixed: [], errors };
-  return { result, namespaces, fixable };
+  const result = { reports, notes, coverage, files: checked.size, ...counts, fixed: [], errors };
+  return { result, checked, comments, fixable };
 }

@@ -19,9 +19,10 @@ const MAX_SUGGESTIONS = 100;
 const MAX_ROUNDS = 5;
 
 /** The change to a file, or why there is none. Suggestions are verified alone, so the file is linted again after each. */
-function changeOf(file: SourceFile, { severities, unsafeFixes }: CheckOptions): FileChange | string {
+function changeOf(file: SourceFile, { severitiesIn, unsafeFixes }: CheckOptions): FileChange | string {
   if (!file.isUtf8) return `${file.name}: The file is not fixed, because it is not in UTF-8.`;
   const notes: Note[] = [];
+  const severities = severitiesIn(file);
   const mark = file.text.startsWith('\uFEFF') ? 1 : 0;
   for (let { text } = file; ;) {
     const linted = lintSourceFile({ ...file, text }, { rules: plugin.rules, severities, fix: true });

@@ -1,0 +1,67 @@
+/* Reads and writes ESLint's suppressions file: how many errors of each rule a file is allowed. */
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { dirname, normalize, resolve, sep } from 'node:path';
+import murmurHash from 'imurmurhash';
+import { statOf } from '../paths.js';
+import { reasonOf, UsageError } from '../usage-error.js';
+import { replaceFile } from './replace-file.js';
+
+export const DEFAULT_LOCATION = 'eslint-suppressions.json';
+
+/** By file and rule id. */
+export type Entries = ReadonlyMap<string, ReadonlyMap<string, { readonly count: number }>>;
+
+export interface BaselineFile {
+  readonly cwd: string;
+  readonly location: string;
+  /** Undefined if the file does not exist. */
+  readonly text: string | undefined;
+  readonly entries: Entries;
+}
+
+function mapOf<Value>(json: unknown, read: (value: unknown) => Value): Map<string, Value> {
+  if (typeof json !== 'object' || json === null || Array.isArray(json))
+    throw new Error(`Expected an object, but found ${JSON.stringify(json)}.`);
+  return new Map(Object.entries(json).map(([key, value]) => [key, read(value)]));
+}
+
+function entryOf(json: unknown): { readonly count: number } {
+  const entry = json as { readonly count: number } | null;
+  if (entry && Number.isInteger(entry.count) && entry.count >= 0) return entry;
+  throw new Error(`Expected { "count": N }, but found ${JSON.stringify(json)}.`);
+}
+
+/** In a folder, the file has the name that ESLint gives it. */
+function fileAt(location: string, cwd: string): string {
+  const isFolder = normalize(location).endsWith(sep) || statOf(resolve(cwd, location))?.isDirectory();
+  const name = `suppressions_${murmurHash(cwd).result().toString(36)}`;
+  return isFolder ? normalize(location + sep + name) : location;
+}
+
+/** @throws UsageError if the file is malformed, or is required but missing. */
+export function readBaseline(given: string, cwd: string, isRequired: boolean): BaselineFile {
+  const location = fileAt(given, cwd);
+  const path = resolve(cwd, location);
+  try {
+    const text = isRequired || existsSync(path) ? readFileSync(path, 'utf8') : undefined;
+    const entries = mapOf(JSON.parse(text?.trim() ?? '{}'), (rules) => mapOf(rules, entryOf));
+    return { cwd, location, text, entries };
+  } catch (error) {
+    throw new UsageError(`Cannot use the suppressions in ${location}: ${reasonOf(error)}`, { cause: error });
+  }
+}
+
+/** Writes the file as ESLint does, with sorted keys. Returns the errors. */
+export function writeBaseline({ cwd, location, text }: BaselineFile, entries: Entries): string[] {
+  const sorted = (_: string, value: unknown): unknown =>
+    value instanceof Map ? Object.fromEntries([...value].sort(([a], [b]) => (a < b ? -1 : 1))) : value;
+  const json = JSON.stringify(new Map([...entries].filter(([, rules]) => rules.size > 0)), sorted, 2);
+  const path = resolve(cwd, location);
+  try {
+    mkdirSync(dirname(path), { recursive: true });
+    replaceFile(path, text, text?.endsWith('\n') ? `${json}\n` : json, cwd);
+    return [];
+  } catch (error) {
+    return [`${location}: Cannot write the suppressions: ${reasonOf(error)}`];
+  }
+}

@@ -1,0 +1,61 @@
+/* Says where a run of `check` with a preset of its own would work against the project's ESLint. */
+import type { CountChange } from './baseline.js';
+import { DEFAULT_LOCATION } from './baseline-file.js';
+import type { CheckRun } from './check-files.js';
+import type { ESLintSetUp } from './eslint-set-up.js';
+import type { Note } from './result.js';
+import { isOn } from './severities.js';
+
+const quoted = (argument: string): string =>
+  /^[\w@./:=,-]+$/.test(argument) ? argument : `'${argument.replaceAll("'", "'\\''")}'`;
+
+/** The command line with one option set anew. */
+function commandWith(args: readonly string[], option: string, value: string): string {
+  const others = args.filter(
+    (argument, index) => ![argument.split('=')[0], args[index - 1]].includes(option),
+  );
+  return `\`kafka-transactions check ${[option, value, ...others].map(quoted).join(' ')}\``;
+}
+
+/**
+ * Why some changes of the default suppressions file could make ESLint fail, and what to run instead. ESLint fails on a count that is too
+ * high, and so on any entry of a rule that it does not run as an error.
+ *
+ * @param hasSettings - Whether the run was given settings, which are then taken to be ESLint's.
+ */
+export function baselineConflict(
+  changes: readonly CountChange[],
+  { name, canBePreset, severities, mayHaveSettings, readsSuppressions }: ESLintSetUp,
+  { args, hasSettings }: { readonly args: readonly string[]; readonly hasSettings: boolean },
+): string | undefined {
+  const risky = changes.filter(({ isDeleted }) => !isDeleted);
+  if (!readsSuppressions || risky.length === 0) return undefined;
+  const unknown = risky.find(({ rule, before, after }) => after > before && severities?.[rule] !== 'error');
+  const reason = !severities
+    ? `${name} may choose other rules or settings than this run`
+    : unknown
+      ? `${name} does not make ${unknown.rule} an error`
+      : mayHaveSettings && !hasSettings
+        ? `${name} has settings that this run lacks`
+        : undefined;
+  if (reason === undefined) return undefined;
+  const shared = `To take the rules and settings from ${name}, run ${commandWith(args, '--preset', 'eslint')}; --config can name another configuration. `;
+  const own = commandWith(args, '--suppressions-location', 'kafka-suppressions.json');
+  return (
+    `${DEFAULT_LOCATION}: The file is not changed, because ESLint reads it too and could fail on it: ${reason}. ` +
+    `${canBePreset ? shared : ''}To give check a file of its own, run ${own}, and pass that option to every later run.`
+  );
+}
+
+/** A note for each comment that `check` needs, but that names a rule which ESLint does not run. */
+export function commentNotes({ comments }: CheckRun, { name, severities, canBePreset }: ESLintSetUp): Note[] {
+  const advice = canBePreset ? 'Turn the rule on there, or use --preset eslint.' : 'Turn the rule on there.';
+  return comments
+    .filter(({ rule }) => severities && !isOn(severities, rule))
+    .map(({ file, line, rule }) => ({
+      kind: 'comment-conflict',
+      file,
+      line,
+      message: `A comment suppresses ${rule}, which ${name} does not turn on, so ESLint can report the comment or delete it with --fix. ${advice}`,
+    }));
+}

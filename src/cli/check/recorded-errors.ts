@@ -1,0 +1,61 @@
+/*
+ * Of two rules that see one mistake, only the more specific one that is on reports it. So a mistake can be recorded under one rule by
+ * `strict`, and be reported under another by `recommended`, or the reverse. This lints a file again with the rules that were recorded.
+ */
+import plugin from '../../index.js';
+import { lintSourceFile } from '../source-file.js';
+import type { CheckedFile } from './check-files.js';
+import type { Report } from './result.js';
+import { isOn, severitiesOfPreset } from './severities.js';
+
+export interface RecordedErrors {
+  /** The number of errors of each rule. */
+  readonly counts: ReadonlyMap<string, number>;
+  /** The errors of the run that a recorded error of another rule supersedes. */
+  readonly covered: readonly Report[];
+}
+
+function countsOf(errors: readonly { readonly rule: string }[]): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (const { rule } of errors) counts.set(rule, (counts.get(rule) ?? 0) + 1);
+  return counts;
+}
+
+/**
+ * Undefined if the run's own errors say all.
+ *
+ * @param allowed - The recorded count of each rule in the file.
+ */
+export function errorsAsRecorded(
+  { source, severities }: CheckedFile,
+  found: readonly Report[],
+  allowed: ReadonlyMap<string, number>,
+): RecordedErrors | undefined {
+  const own = countsOf(found);
+  const isAsRecorded = [...own.keys(), ...allowed.keys()].every(
+    (rule) => own.get(rule) === allowed.get(rule),
+  );
+  if (!source || allowed.size === 0 || isAsRecorded) return undefined;
+  const recommended = severitiesOfPreset('recommended');
+  const rules = Object.keys(plugin.rules).filter(
+    (rule) => allowed.has(rule) || (isOn(recommended, rule) && isOn(severities, rule)),
+  );
+  const linted = lintSourceFile(source, {
+    rules: plugin.rules,
+    severities: Object.fromEntries(rules.map((rule) => [rule, 'error'])),
+  });
+  if ('failure' in linted) return undefined;
+  const errors = linted.messages.map(({ ruleId, line, column }) => ({
+    rule: ruleId?.slice(source.config.namespace.length + 1) ?? '',
+    line,
+    column,
+  }));
+  const counts = countsOf(errors);
+  const hasGrown = [...allowed].some(
+    ([rule, count]) => !isOn(severities, rule) && (counts.get(rule) ?? 0) > count,
+  );
+  const isSuperseded = ({ rule, line, column }: Report): boolean =>
+    rules.includes(rule) &&
+    !errors.some((one) => one.rule === rule && one.line === line && one.column === column);
+  return { counts, covered: hasGrown ? [] : found.filter(isSuperseded) };
+}

@@ -1,0 +1,36 @@
+/* Which rules a run of `check` turns on in each file. */
+import { presets } from '../../configs/index.js';
+import { choice } from '../options.js';
+import { ruleNamed } from '../rule-pages.js';
+import type { RuleSet, SourceFile } from '../source-file.js';
+import { UsageError } from '../usage-error.js';
+
+/** `eslint` stands for the rules of the project's ESLint configuration. */
+export const PRESETS = ['strict', 'recommended', 'eslint'] as const;
+const LEVELS = ['off', 'warn', 'error'] as const;
+
+export type Severities = RuleSet['severities'];
+
+const byName = (severities: Severities): Severities =>
+  Object.fromEntries(Object.entries(severities).map(([id, level]) => [ruleNamed(id), level]));
+
+export const severitiesOfPreset = (preset: 'strict' | 'recommended'): Severities => byName(presets[preset]);
+
+export const isOn = (severities: Severities, rule: string): boolean => (severities[rule] ?? 'off') !== 'off';
+
+/** The severities of `--preset` and `--rule`. Without a file, they are those for one that has been deleted. */
+export function severitiesOf(
+  preset: (typeof PRESETS)[number],
+  rules: readonly string[] = [],
+): (file?: SourceFile) => Severities {
+  const own = rules.map((rule) => {
+    const [name = '', ...level] = rule.split(':');
+    if (level.length === 0)
+      throw new UsageError(`--rule is '${rule}', but must be NAME:${LEVELS.join('|')}.`);
+    return [name.trim(), choice(`rule ${name}`, level.join(':').trim(), LEVELS)] as const;
+  });
+  const overrides = byName(Object.fromEntries(own));
+  const fixed = { ...severitiesOfPreset(preset === 'eslint' ? 'strict' : preset), ...overrides };
+  return (file) =>
+    file && preset === 'eslint' ? { ...byName(file.config.severities), ...overrides } : fixed;
+}

@@ -1,0 +1,172 @@
+/* `check` in a project that also has ESLint. tests/packed/commit-hooks.test.ts runs both with a hook. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, realpathSync } from 'node:fs';
+import path from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { checked, CORRECT, FLOATING, placesIn, read, RULE } from './checked.js';
+import { invoked } from './invoked.js';
+import { project } from './project.js';
+
+const root = path.join(import.meta.dirname, '../..');
+const FILE = 'eslint-suppressions.json';
+const CONFIG = 'eslint.config.cjs';
+const STRICT_RULE = 'valid-transactional-producer';
+/** A mistake for each preset. */
+const BOTH = FLOATING.replace("'t'", 'crypto.randomUUID()');
+const WRAPPER = "{ settings: { 'kafka-transactions': { modules: { '@acme/kafka': 'kafkajs' } } } }";
+
+const config = (preset: string, ...entries: string[]): string =>
+  `const kafkaTransactions = require(${JSON.stringify(path.join(root, 'dist/index.cjs'))});
+module.exports = [kafkaTransactions.configs.${preset}, ${entries.join(', ')}];`;
+const allowing = (rule: string): string =>
+  JSON.stringify({ 'a.js': { [`kafka-transactions/${rule}`]: { count: 1 } } });
+
+describe('--preset eslint', () => {
+  it("takes each file's rules and settings from the configuration", async () => {
+    const own = `{ files: ['b.js'], rules: { 'kafka-transactions/${RULE}': 'off', 'kafka-transactions/${STRICT_RULE}': 'warn' } }`;
+    const text = BOTH.replace('kafkajs', '@acme/kafka');
+    const folder = project({ [CONFIG]: config('recommended', WRAPPER, own), 'a.js': text, 'b.js': text });
+    const result = await checked(folder, '--preset', 'eslint');
+
+    expect(placesIn(result)).toEqual([`a.js:6 ${RULE}`, `b.js:2 ${STRICT_RULE}`]);
+    expect(result.reports.map(({ severity }) => severity)).toEqual(['error', 'warning']);
+  });
+
+  it.each([
+    [{}, '--preset eslint needs a flat ESLint configuration'],
+    [
+      { [CONFIG]: 'module.exports = [{}];' },
+      "turns on none of the plugin's rules for the files matching '.'",
+    ],
+    [{ [CONFIG]: "require('not-installed');" }, "Cannot find module 'not-installed'"],
+  ])('is refused with %j', async (files, message) => {
+    const { code, err } = await invoked(
+      ['check', '--preset', 'eslint'],
+      project({ ...files, 'a.js': FLOATING }),
+    );
+
+    expect(code).toBe(2);
+    expect(err).toContain(message);
+  });
+
+  it.each([
+    [RULE, 'kafka-transactions check --preset eslint'],
+    [STRICT_RULE, 'eslint .'],
+  ])('fails as ESLint does on an unused entry of %s', async (rule, command) => {
+    const folder = project({ [CONFIG]: config('recommended'), 'a.js': CORRECT, [FILE]: allowing(rule) });
+
+    expect(await checked(folder, '--preset', 'eslint')).toMatchObject({
+      code: 1,
+      notes: [
+        {
+          message: `${rule} has 0 errors, and ${FILE} allows 1. ESLint fails on that. Run \`${command} --prune-suppressions\`.`,
+        },
+      ],
+    });
+  });
+});
+
+describe('another preset', () => {
+  it('names the commands that work instead of recording what ESLint would fail on', async () => {
+    const folder = project({ [CONFIG]: config('recommended'), 'my src/a.js': BOTH });
+
+    expect(await checked(folder, 'my src', '--preset=strict', '--suppress-all')).toMatchObject({
+      code: 2,
+      errors: [
+        `${FILE}: The file is not changed, because ESLint reads it too and could fail on it: ${CONFIG} does not make ${STRICT_RULE} an error. ` +
+          `To take the rules and settings from ${CONFIG}, run \`kafka-transactions check --preset eslint --format json 'my src' --suppress-all\`; --config can name another configuration. ` +
+          "To give check a file of its own, run `kafka-transactions check --suppressions-location kafka-suppressions.json --format json 'my src' --preset=strict --suppress-all`, and pass that option to every later run.",
+      ],
+    });
+    expect(existsSync(path.join(folder, FILE))).toBe(false);
+  });
+
+  it.each([
+    ['lacks the plugin', { [CONFIG]: 'module.exports = [tseslint.configs.strict];' }, false],
+    [
+      'is an .eslintrc',
+      { '.eslintrc.json': '{ "extends": ["plugin:kafka-transactions/recommended-legacy"] }' },
+      false,
+    ],
+    [
+      'turns a rule off',
+      { [CONFIG]: config('strict', `{ rules: { 'kafka-transactions/${RULE}': 0 } }`) },
+      true,
+    ],
+    ['has settings', { [CONFIG]: config('strict', WRAPPER) }, true],
+    [
+      'imports another',
+      {
+        [CONFIG]:
+          "module.exports = [require('eslint-plugin-kafka-transactions').configs.strict, require('./base.cjs')];",
+      },
+      true,
+    ],
+  ])('records nothing if the configuration %s', async (_, files, offersPreset) => {
+    const { code, errors } = await checked(project({ ...files, 'a.js': BOTH }), '--suppress-all');
+
+    expect([code, errors.join().includes('--preset eslint')]).toEqual([2, offersPreset]);
+  });
+
+  it.each([
+    ['ESLint has the same preset', { [CONFIG]: `require('eslint/config'); ${config('strict')}` }, []],
+    [
+      'only rules of `recommended` are recorded',
+      { [CONFIG]: config('recommended') },
+      ['--preset', 'recommended'],
+    ],
+    ['the run is given the settings', { [CONFIG]: config('strict', WRAPPER) }, ['--settings', '{}']],
+    ['the file is named', { [CONFIG]: config('recommended') }, ['--suppressions-location', FILE]],
+    [
+      'ESLint is too old for the file',
+      { [CONFIG]: config('recommended'), 'node_modules/eslint/package.json': '{ "version": "9.23.0" }' },
+      [],
+    ],
+  ])('records if %s', async (_, files, args) => {
+    const folder = project({ ...files, 'a.js': BOTH });
+
+    expect(await checked(folder, '--suppress-all', ...args)).toMatchObject({ code: 0 });
+    expect(read(folder, FILE)).toContain(RULE);
+  });
+
+  it.each(['--prune-suppressions', '--suppress-all'])(
+    "keeps what ESLint's settings have found, with %s",
+    async (flag) => {
+      const recorded = allowing(RULE);
+      const folder = project({
+        [CONFIG]: config('strict', WRAPPER),
+        'a.js': 'wrapper.commit();',
+        [FILE]: recorded,
+      });
+
+      expect((await checked(folder, flag)).errors.join()).toContain('has settings that this run lacks');
+      expect(read(folder, FILE)).toBe(recorded);
+    },
+  );
+
+  it.each([
+    ['recommended', [{ kind: 'comment-conflict', file: 'a.js', line: 2 }]],
+    ['strict', []],
+  ])('notes a comment that ESLint with %s would delete', async (preset, notes) => {
+    const text = CORRECT.replace("'t'", 'crypto.randomUUID()').replace(
+      '1 });',
+      `1 }); // eslint-disable-line kafka-transactions/${STRICT_RULE}`,
+    );
+
+    expect(await checked(project({ [CONFIG]: config(preset), 'a.js': text }))).toMatchObject({
+      code: 0,
+      notes,
+    });
+  });
+});
+
+it('a folder as --suppressions-location holds the file that ESLint writes there', async () => {
+  const folder = realpathSync(project({ [CONFIG]: config('recommended'), 'a.js': FLOATING }));
+  mkdirSync(path.join(folder, 'ci'));
+  const eslint = path.join(root, 'node_modules/eslint/bin/eslint.js');
+  execFileSync(process.execPath, [eslint, '--suppress-all', '--suppressions-location', 'ci'], {
+    cwd: folder,
+  });
+
+  expect(await checked(folder, '--suppressions-location', 'ci')).toMatchObject({ code: 0, baselined: 1 });
+});
