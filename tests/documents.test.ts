@@ -1,8 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { stripVTControlCharacters } from 'node:util';
-import { ESLint, Linter } from 'eslint';
+import { Linter } from 'eslint';
 import * as parser from '@typescript-eslint/parser';
 import * as espree from 'espree';
 import GithubSlugger from 'github-slugger';
@@ -15,6 +14,8 @@ import { parse as parseYaml } from 'yaml';
 import testManifest from './package.json' with { type: 'json' };
 import manifest from '../package.json' with { type: 'json' };
 import { editorPage } from '../scripts/docs/editor-picture.js';
+import type { CheckResult } from '../src/cli/check/result.js';
+import { categoryOf, rowsCalled } from '../src/exports/taxonomy.js';
 import plugin from '../src/index.js';
 import { CLIENT_MODULES } from '../src/settings.js';
 import { invoked } from './cli/invoked.js';
@@ -218,37 +219,28 @@ const SEND = /transaction\.(?:send|produce)\([^()]*\)/;
 
 describe('README.md', () => {
   const { blocks } = read('README.md');
-  const start = blocks.findIndex(({ code }) => code.startsWith('// src/publish.js'));
-  const [example, report, corrected] = blocks.slice(start);
   const text = textOf('README.md');
-  const spaced = (words: string): string => words.replaceAll(/\s+/g, ' ').trim();
 
-  it('shows a report of its first command', async () => {
-    const [commands, output] = blocks;
-    const { out } = await invoked(/check \S+/.exec(commands?.code ?? '')?.[0].split(' ') ?? [], root);
+  it('shows the three mistakes that its first command reports', async () => {
+    const command = /check \S+/.exec(blocks[0]?.code ?? '')?.[0].split(' ') ?? [];
+    const { out } = await invoked([...command, '--format', 'json'], root);
+    const { reports, notes } = JSON.parse(out) as CheckResult;
+    const section = text.slice(text.indexOf('## Three mistakes'), text.indexOf('## Use it'));
+    const source = textOf('examples/three-mistakes/src/orders.ts').replaceAll(/^ {2}/gm, '');
 
-    expect(output?.code).toContain('1. the commit fails');
-    expect(spaced(out)).toContain(spaced(output?.code ?? ''));
-  });
-
-  it('shows the output of ESLint for its example', async () => {
-    const eslint = new ESLint({
-      cwd: root,
-      overrideConfigFile: true,
-      overrideConfig: [plugin.configs.recommended],
-    });
-    const results = await eslint.lintText(example?.code ?? '', { filePath: 'src/publish.js' });
-    const formatter = await eslint.loadFormatter('stylish');
-    const output = stripVTControlCharacters(await formatter.format(results));
-
-    expect(spaced(report?.code ?? '')).toBe(
-      spaced(output.replace(path.join(root, 'src/publish.js'), 'src/publish.js')),
+    expect([reports.length, notes]).toEqual([3, []]);
+    expect([...section.matchAll(/\]\(docs\/rules\/(.+?)\.md/g)].map(([, rule]) => rule)).toEqual(
+      reports.map(({ rule }) => rule),
     );
-    expect(report?.code).toContain('3 errors');
+    expect(blocks.slice(1, 4).filter(({ code }) => source.includes(code))).toHaveLength(3);
   });
 
-  it('has a corrected example that no rule reports', () => {
-    expect(reportsOn(corrected as Block, plugin.configs.strict)).toEqual([]);
+  it('gives each example error its category', () => {
+    const rows = [...text.matchAll(/^\| ([a-z-]+) +\| `(\w+Exception)`/gm)];
+
+    expect(rows).toHaveLength(5);
+    for (const [, category, name = ''] of rows)
+      expect(rowsCalled(name).map(({ row }) => categoryOf(row, 'send'))).toEqual([category]);
   });
 
   it('matches the editor picture (run npm run docs:pictures if not)', async () => {
@@ -256,7 +248,7 @@ describe('README.md', () => {
   });
 
   it('has no reports in its other code', () => {
-    for (const block of blocks.filter((other) => other !== example && other.language === 'js'))
+    for (const block of blocks.filter(({ language }) => language === 'js'))
       expect(reportsOn(block, plugin.configs.recommended), `line ${block.line}`).toEqual([]);
   });
 

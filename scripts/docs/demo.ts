@@ -3,13 +3,19 @@
 import { spawnSync } from 'node:child_process';
 import { root } from '../root.js';
 
-for (const options of [[], ['--diff']]) {
-  const args = ['check', ...options, 'examples/order-service', 'examples/enrichment-pipeline'];
+const SERVICES = ['examples/order-service', 'examples/enrichment-pipeline'];
+
+for (const options of [
+  ['examples/three-mistakes'],
+  ['--format', 'concise', ...SERVICES],
+  ['--diff', ...SERVICES],
+]) {
+  const args = ['check', ...options];
   console.log(`\n$ kafka-transactions ${args.join(' ')}\n`);
   const { status } = spawnSync(process.execPath, ['dist/kafka-transactions.js', ...args], {
     cwd: root,
-    // The notes of `--diff` would repeat those of the first run.
-    stdio: ['ignore', 'inherit', options.length > 0 ? 'ignore' : 'inherit'],
+    // The notes of `--diff` would repeat those of the run before.
+    stdio: ['ignore', 'inherit', options.includes('--diff') ? 'ignore' : 'inherit'],
   });
   if (status !== 1) process.exitCode = 1;
 }

@@ -1,7 +1,5 @@
-// Builds the page behind docs/images/editor.png: the README's example with ESLint's reports, styled like an editor.
+// Builds the page behind docs/images/editor.png: an example with ESLint's reports, styled like an editor.
 
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { ESLint, type Linter } from 'eslint';
 import plugin from '../../src/index.js';
 import { root } from '../root.js';
@@ -9,6 +7,25 @@ import { root } from '../root.js';
 type LintMessage = Linter.LintMessage;
 
 const FILE = 'src/publish.js';
+const CODE = `// src/publish.js
+import { Kafka } from 'kafkajs';
+
+const kafka = new Kafka({ brokers: ['localhost:9092'] });
+const producer = kafka.producer({ transactionalId: 'orders', idempotent: true, maxInFlightRequests: 1 });
+
+export async function publish(orders) {
+  const transaction = await producer.transaction();
+  try {
+    const messages = orders.map((order) => ({ key: order.id, value: JSON.stringify(order) }));
+    await transaction.send({ topic: 'orders', messages });
+    await transaction.commit();
+  } catch (error) {
+    if (error.type === 'PRODUCER_FENCED') process.exit(1);
+    console.error('The orders were not published', error);
+    await transaction.abort();
+  }
+}
+`;
 
 const escaped = (text: string) =>
   text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
@@ -62,17 +79,14 @@ function covers(message: LintMessage, line: number, column: number) {
  * @returns HTML.
  */
 export async function editorPage(): Promise<string> {
-  const [, code = ''] =
-    /^```js\n(\/\/ src\/publish\.js\n[^]*?)^```/m.exec(readFileSync(join(root, 'README.md'), 'utf8')) ?? [];
   const eslint = new ESLint({
     cwd: root,
     overrideConfigFile: true,
     overrideConfig: plugin.configs.recommended,
   });
-  const [result] = await eslint.lintText(code, { filePath: FILE });
+  const [result] = await eslint.lintText(CODE, { filePath: FILE });
   const messages = result?.messages ?? [];
-  const lines = code
-    .trimEnd()
+  const lines = CODE.trimEnd()
     .split('\n')
     .map((text, index) => {
       const line = index + 1;

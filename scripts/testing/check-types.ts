@@ -11,6 +11,7 @@ import { root } from '../root.js';
 const PROJECTS = [
   '.',
   'runners',
+  'examples/three-mistakes',
   'examples/order-service',
   'examples/enrichment-pipeline',
   'examples/monorepo',
