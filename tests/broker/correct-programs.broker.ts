@@ -12,12 +12,12 @@ const cases = CORRECT_PROGRAMS.flatMap(({ name, carriesOffsets, expectSurvives }
 );
 
 describe.concurrent('a program presented as correct', () => {
-  it('is found in the README, the guide and the pages of the rules', () => {
+  it('is found in the guide and the pages of the rules', () => {
     const names = CORRECT_PROGRAMS.map(({ name }) => name).join('\n');
     const hasKafkajs = clientsOf('kafkajs').length > 0;
 
     for (const client of CLIENTS) expect(names).toContain(`${client.name}: docs/guide/`);
-    expect([names.includes('README.md'), names.includes(', Correct')]).toEqual([hasKafkajs, hasKafkajs]);
+    expect(names.includes(', Correct')).toBe(hasKafkajs);
   });
 
   it.for(CORRECT_PROGRAMS)('is clean under strict: $name', ({ program }) => {
