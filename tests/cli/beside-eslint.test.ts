@@ -16,8 +16,7 @@ const BOTH = FLOATING.replace("'t'", 'crypto.randomUUID()');
 const WRAPPER = "{ settings: { 'kafka-transactions': { modules: { '@acme/kafka': 'kafkajs' } } } }";
 
 const config = (preset: string, ...entries: string[]): string =>
-  `const kafkaTransactions = require(${JSON.stringify(path.join(root, 'dist/index.cjs'))});
-module.exports = [kafkaTransactions.configs.${preset}, ${entries.join(', ')}];`;
+  `module.exports = [require(${JSON.stringify(path.join(root, 'dist/index.cjs'))}).configs.${preset}, ${entries.join(', ')}];`;
 const allowing = (rule: string): string =>
   JSON.stringify({ 'a.js': { [`kafka-transactions/${rule}`]: { count: 1 } } });
 
@@ -67,6 +66,15 @@ describe('--preset eslint', () => {
 });
 
 describe('another preset', () => {
+  it('finds the preset under any name that the import gives the plugin', async () => {
+    const text =
+      "const tx = require('eslint-plugin-kafka-transactions');\nmodule.exports = [tx.configs.strict];";
+    const folder = project({ [CONFIG]: text, 'a.js': BOTH });
+
+    expect((await invoked(['check', '--suppress-all'], folder)).code).toBe(0);
+    expect(read(folder, FILE)).toContain(STRICT_RULE);
+  });
+
   it('names the commands that work instead of recording what ESLint would fail on', async () => {
     const folder = project({ [CONFIG]: config('recommended'), 'my src/a.js': BOTH });
 

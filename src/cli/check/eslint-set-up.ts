@@ -28,15 +28,23 @@ const COMMENT = /^\s*(?:\/\/|#).*/gm;
 /** A relative import or a shared configuration, either of which can add rules and settings. */
 const OTHER_CONFIG =
   /(?:from|require\(|import\(|extends['"]?:)\s*\[?\s*['"](?:\.|[^'"]*config(?<!['"]eslint\/config)(?!-prettier))/;
-/** Not the preset of that name which typescript-eslint or another plugin has. */
+const PLUGIN_IMPORT = /([\w$]+)\s*(?:from|=\s*require\()\s*['"]eslint-plugin-kafka-transactions['"]/;
 const PRESET =
-  /(?:(?:kafka\w*|\))\.configs(?:\.|\[['"])|kafka-transactions\/)(strict|recommended)(-type-checked)?\b/gi;
+  /(?:([\w$]+|\))\.configs(?:\.|\[['"])|kafka-transactions\/)(strict|recommended)(-type-checked)?\b/g;
 const RULE = /kafka-transactions\/((?:no|require|valid)-[\w-]+)['"]?\s*:\s*\[?\s*['"]?(\w+)/g;
 /** The fingerprint changes no report. */
 const SETTINGS = /kafka-transactions['"]?\]?\s*:(?!\s*\{\s*(?:fingerprint:[^,}]*,?\s*)?\})/;
 
+/** The plugin's presets that a text uses. Other plugins have presets with the same names. */
+function presetsIn(text: string): { name: string | undefined; isTypeChecked: boolean }[] {
+  const plugin = PLUGIN_IMPORT.exec(text)?.[1];
+  return [...text.matchAll(PRESET)]
+    .filter(([, owner]) => [undefined, ')', plugin].includes(owner))
+    .map(([, , name, suffix]) => ({ name, isTypeChecked: suffix !== undefined }));
+}
+
 function severitiesIn(text: string): Severities | undefined {
-  const presets = new Set(Array.from(text.matchAll(PRESET), ([, name]) => name));
+  const presets = new Set(presetsIn(text).map(({ name }) => name));
   if (presets.size > 1 || (presets.size === 0 && text.includes(NAMESPACE))) return undefined;
   const severities =
     presets.size === 0 ? {} : severitiesOfPreset(presets.has('strict') ? 'strict' : 'recommended');
@@ -67,7 +75,7 @@ export function eslintSetUpOf(cwd: string): ESLintSetUp | undefined {
   const text = (readSource(file.path) ?? '').replaceAll(COMMENT, '');
   const isComplete = !OTHER_CONFIG.test(text);
   const severities = isComplete ? severitiesIn(text) : undefined;
-  const hasTypes = [...text.matchAll(PRESET)].some(([, , typeChecked]) => typeChecked);
+  const hasTypes = presetsIn(text).some(({ isTypeChecked }) => isTypeChecked);
   const mayHavePlugin = severities
     ? Object.keys(severities).length > 0
     : text.includes(NAMESPACE) || installedFolderOf(manifest.name, cwd) !== undefined;

@@ -22,7 +22,7 @@ function countsOf(errors: readonly { readonly rule: string }[]): Map<string, num
 }
 
 /**
- * Undefined if the run's own errors say all.
+ * Undefined if the file needs no second lint, or if that lint fails.
  *
  * @param allowed - The recorded count of each rule in the file.
  */
