@@ -72,7 +72,7 @@ function doubtTransactions(state: State, test: Value, side: boolean, site: Site)
 }
 
 export function branch(m: Machine, state: State, code: Branch, test: Value, position: Position): Split {
-  m.events.branched(state, test, code);
+  m.events.branched(state, test, code, position.site);
   const isOnError = test.taint !== 0;
   if (isNumeric(test) && !isOnError)
     markBounded(state, code.loopExit ? Status.Bounded : Status.Bounded | Status.Counted);

@@ -182,7 +182,9 @@ class Execution {
   }
 
   #advance(state: State, code: Extract<Terminator, { op: 'next' }>, site: Site): void {
-    for (const { state: path, next } of advance(this.m, state, valueOf(this.m, state, code.iterator), site)) {
+    const iterator = valueOf(this.m, state, code.iterator);
+    for (const { state: path, next } of advance(this.m, state, iterator, site)) {
+      if (iterator.kind === 'cursor') this.m.events.iterated(path, iterator.source, site, !next);
       path.registers[code.iterator] = next?.iterator;
       path.registers[code.to] = next?.item;
       this.#goTo(next ? code.body : code.done, path);

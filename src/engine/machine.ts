@@ -118,7 +118,9 @@ export type PathEnd =
 export interface EngineEvents {
   /** A test of an error is computed, or decides a branch. */
   tested(state: State, test: Term, site: Site, isBranch: boolean): void;
-  branched(state: State, test: Value, code: Branch): void;
+  branched(state: State, test: Value, code: Branch, site: Site): void;
+  /** The loop at a site takes an element of `source`, or finds that there is none left. */
+  iterated(state: State, source: Value, site: Site, isDone: boolean): void;
   awaited(state: State, value: Value, site: Site): void;
   /** Unknown code is called. `isWrapper` if it is taken to run its callback. */
   calledUnknown(callee: Value, call: Invocation, isWrapper: boolean): void;

@@ -28,8 +28,9 @@ export function isObject(value: Value): boolean {
   );
 }
 
-/** Whether a value is a constant that a library lacks: it is undefined, and remembers its name. */
-export const isMissing = (value: Value): boolean => value.kind === 'term' && value.op === 'missing';
+/** Whether a value is a constant or a property that a library lacks: it is undefined, and remembers its name. */
+export const isMissing = (value: Value): boolean =>
+  value.kind === 'term' && (value.op === 'missing' || value.op === 'absent');
 
 export function negate(m: Machine, value: Value): Value {
   if (value.kind === 'constant')

@@ -24,6 +24,7 @@ export function broadcast(m: Machine, observers: readonly Observer[]): Required<
     raised: to('raised'),
     tested: to('tested'),
     branched: to('branched'),
+    iterated: to('iterated'),
     awaited: to('awaited'),
     calledUnknown: to('calledUnknown'),
     escaped: to('escaped'),
