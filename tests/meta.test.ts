@@ -103,6 +103,7 @@ describe('the plugin', () => {
       'no-parallel-sends',
       'no-replay-after-commit',
       'no-unguarded-abort',
+      'require-matching-offsets',
       'require-rewind-after-abort',
       'valid-operation-order',
       'valid-transactional-producer',

@@ -47,6 +47,7 @@ const SUPERSEDED_AT: Partial<Record<FindingKind, (finding: Finding, other: Findi
     other.kind === 'abort-after-commit' && other.offender === offender && offender !== call,
   'invalid-order': ({ call }, other) => isOneOf(other, 'invalid-call', 'floating') && other.call === call,
   'dead-test': ({ node }, other) => other.kind === 'abortable-test' && other.offender === node,
+  'missing-offsets': ({ call }, other) => other.kind === 'outside' && other.related === call,
   'parallel-sends': ({ call, node }, other) =>
     other.kind === 'floating' && (other.call === call || other.node === node),
 };

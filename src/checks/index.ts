@@ -15,6 +15,7 @@ import { invalidOrder } from './invalid-order.js';
 import { invalidProducer } from './invalid-producer.js';
 import { keptProducer } from './kept-producer.js';
 import { leftOpen } from './left-open.js';
+import { missingOffsets } from './missing-offsets.js';
 import { missingRewind } from './missing-rewind.js';
 import { neverBegins } from './never-begins.js';
 import { outside } from './outside.js';
@@ -24,6 +25,7 @@ import { replay } from './replay.js';
 import { resend } from './resend.js';
 import { rivalRunners } from './rival-runners.js';
 import { swallowed } from './swallowed.js';
+import { unfinishedBatch } from './unfinished-batch.js';
 import { unguardedAbort } from './unguarded-abort.js';
 
 const CHECKS: readonly Check[] = [
@@ -44,6 +46,8 @@ const CHECKS: readonly Check[] = [
   invalidProducer,
   rawOffset,
   missingRewind,
+  missingOffsets,
+  unfinishedBatch,
   concurrent,
   rivalRunners,
   parallelSends,

@@ -1,22 +1,28 @@
 /*
  * After an error, a transaction that carries consumed offsets is aborted and the next record is taken, so that the next commit skips the
- * aborted input. Silent if the handler touches the consumer, sends anything, or calls unknown code.
+ * aborted input. If `resolveOffset` has passed that input, the next record is taken even after a throw. Silent if the handler touches the consumer, sends anything, or calls unknown code.
  */
 import { has, newStatus, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
-import { isWithin, type Site } from '../domain/sites.js';
-import type { State } from '../domain/state.js';
+import { hasEnded, isActive } from '../domain/sessions.js';
+import { isWithin, rootOf, type Site } from '../domain/sites.js';
+import { newMark, type State } from '../domain/state.js';
 import { shapeOf } from '../domain/values.js';
 import { traitsOf } from '../engine/entry-kinds.js';
 import { caughtErrors, mark } from '../engine/error-flow.js';
 import { reactionsTo } from '../engine/reactions.js';
+import { STOPPED } from '../engine/second-call.js';
 import { kindOf } from '../kafka/api.js';
-import type { OperationEvent } from '../kafka/events.js';
+import { isBatchHandler } from '../kafka/batches.js';
+import type { ClientCall, OperationEvent } from '../kafka/events.js';
 import { hasAdvanced } from '../kafka/records.js';
 import { isInRunner } from '../kafka/runner.js';
 import { certainFaults, type Check } from './check.js';
 
 /** The consumer may have been rewound since the error. */
 const REWOUND = newStatus();
+
+/** The path has resolved an offset of its batch that no transaction has committed. */
+const RESOLVED = newMark();
 
 /** The methods of a consumer that leave its position alone. */
 const READ_ONLY: ReadonlySet<string> = new Set([
@@ -28,10 +34,34 @@ const READ_ONLY: ReadonlySet<string> = new Set([
   'logger',
 ]);
 
+/** The faults of an error that was followed by an abort, and by nothing that may rewind the consumer or end its work. */
+function abortedFaults(state: State, error: ErrorRecord): Fault[] {
+  const { abort } = error;
+  // A new producer does not move the consumer back, but one that is only closed consumes nothing more.
+  const isShutDown =
+    has(error, Status.Recovered) && !isInRunner(abort) && state.sessions.every(({ isClosed }) => isClosed);
+  return !abort || isShutDown || has(error, REWOUND | Status.Reused) || state.errors.length > 1
+    ? []
+    : certainFaults(error, error.table?.raised);
+}
+
 export const missingRewind: Check = ({ m, report }) => {
   /** The call that sends offsets in the transaction of each begin. */
   const offsets = new Map<Site | undefined, OperationEvent>();
   const suspects: { readonly fault: Fault; readonly abort: Site }[] = [];
+  /** The first call of `resolveOffset` in the transaction of each begin, or outside of any under each entry point. */
+  const resolves = new Map<Site, ClientCall>();
+  /** The faults with which a handler ends after such a call. */
+  const passed: Fault[] = [];
+  /** The begin under each entry point, if it has one that runs once. */
+  const onlyBegins = new Map<Site, Site | undefined>();
+  /** An offset that is resolved before the begin is the transaction's only if that is for the whole batch. */
+  const resolveBefore = ({ begin }: Fault): ClientCall | undefined =>
+    begin &&
+    (resolves.get(begin) ??
+      (offsets.has(begin) && onlyBegins.get(rootOf(begin)) === begin
+        ? resolves.get(rootOf(begin))
+        : undefined));
   /** The handlers that send a record of their own, presumably a dead letter. */
   const sending = new Set<Site | undefined>();
   /** The variants of each origin after which some path rewinds. A path that does not may have found nothing to rewind. */
@@ -43,22 +73,32 @@ export const missingRewind: Check = ({ m, report }) => {
   };
   const judge = (state: State, error: ErrorRecord): void => {
     const { abort } = error;
-    // A new producer does not move the consumer back, but one that is only closed consumes nothing more.
-    const isShutDown =
-      has(error, Status.Recovered) && !isInRunner(abort) && state.sessions.every(({ isClosed }) => isClosed);
-    if (
-      !abort ||
-      !has(error, Status.Caught) ||
-      isShutDown ||
-      has(error, REWOUND | Status.Reused | Status.Surfaced | Status.Stored) ||
-      state.errors.length > 1
-    )
-      return;
-    for (const fault of certainFaults(error, error.table?.raised)) suspects.push({ fault, abort });
+    if (abort && has(error, Status.Caught) && !has(error, Status.Surfaced | Status.Stored))
+      for (const fault of abortedFaults(state, error)) suspects.push({ fault, abort });
+  };
+  const isUnhandled = (fault: Fault): boolean =>
+    (fault.mask & ~(rewound.get(fault.site) ?? 0n)) !== 0n &&
+    !sending.has(fault.handler) &&
+    reactionsTo(m, fault).length === 0;
+  const resolve = (call: ClientCall): void => {
+    const { state, site } = call.invocation;
+    // In a handler it skips the record on purpose.
+    if (state.errors.length > 0) rewind(state, site);
+    else if (isBatchHandler(m.entry) && !state.sessions.some(hasEnded)) {
+      state.marks |= RESOLVED;
+      const scope = state.sessions.find(isActive)?.begin ?? rootOf(site);
+      if (!resolves.has(scope)) resolves.set(scope, call);
+    }
   };
   return {
     operation(event) {
-      if (event.operation === 'sendOffsets' && event.session.begin) offsets.set(event.session.begin, event);
+      const { operation, session, state, site, invocation } = event;
+      if (operation === 'sendOffsets' && session.begin) offsets.set(session.begin, event);
+      if (operation !== 'begin') return;
+      const root = rootOf(site);
+      const isOnly = !invocation.isInLoop && (!onlyBegins.has(root) || onlyBegins.get(root) === site);
+      onlyBegins.set(root, isOnly ? site : undefined);
+      if (session.phase === 'committed') state.marks &= ~RESOLVED;
     },
     // A new consumer starts from the committed offsets.
     createdConsumer({ state, site }) {
@@ -68,7 +108,10 @@ export const missingRewind: Check = ({ m, report }) => {
       if (state.errors.length > 0 && [...values].some((value) => shapeOf(value)?.is === 'client'))
         rewind(state, site);
     },
-    called({ method, name, receiver, invocation: { state, site } }) {
+    called(call) {
+      const { method, name, receiver } = call;
+      const { state, site } = call.invocation;
+      if (method.role === 'resolve-offset') resolve(call);
       // Whatever a handler does to the consumer but read on may be the rewind: a seek, a pause, a new assignment or stream.
       if (kindOf(receiver) === 'consumer' && method.record === undefined && !READ_ONLY.has(name))
         rewind(state, site, name === 'seek');
@@ -80,15 +123,19 @@ export const missingRewind: Check = ({ m, report }) => {
       if (hasAdvanced(error)) judge(state, error);
     },
     exit({ state, kind, entry }) {
+      if ((kind === 'return' || kind === 'throw') && state.marks & RESOLVED && !(state.marks & STOPPED))
+        for (const error of state.errors) passed.push(...abortedFaults(state, error));
       if (kind === 'return' && traitsOf(entry).consumes)
         for (const error of state.errors) if (!error.loop) judge(state, error);
     },
     finish() {
+      for (const call of new Set(passed.filter(isUnhandled).flatMap((fault) => resolveBefore(fault) ?? []))) {
+        const { site } = call.invocation;
+        report({ kind: 'early-resolve', site, client: call.client, operation: 'abort', call: site });
+      }
       for (const { fault, abort } of suspects) {
         const sent = offsets.get(fault.begin);
-        if (!(fault.mask & ~(rewound.get(fault.site) ?? 0n))) continue;
-        if (!sent || !fault.handler || sending.has(fault.handler) || reactionsTo(m, fault).length > 0)
-          continue;
+        if (!sent || !fault.handler || !isUnhandled(fault)) continue;
         report({
           kind: 'missing-rewind',
           site: fault.handler,

@@ -384,7 +384,12 @@ export const KAFKAJS_TYPES = {
   // types/index.d.ts, EachBatchPayload
   batchPayload: {
     kind: 'other',
-    members: { commitOffsetsIfNecessary: { ...promise(), role: 'consumer-commit' } },
+    members: {
+      commitOffsetsIfNecessary: { ...promise(), role: 'consumer-commit' },
+      resolveOffset: { ...sync, role: 'resolve-offset' },
+    },
+    // src/consumer/runner.js, src/consumer/batch.js
+    absent: ['groupId', 'consumerGroupId', 'batch.groupId', 'batch.consumerGroupId'],
   },
   other: { kind: 'other', members: {} },
 } as const satisfies Readonly<Record<string, ApiType>>;

@@ -50,12 +50,13 @@ export interface MethodMember {
   /** The type that the call returns or resolves to. `this` is the receiver itself. */
   readonly returns?: TypeName;
   /**
-   * Other roles: a consumer's own offset commit, a query of the transaction's state, an end that the broker is not told of, or a
+   * Other roles: a consumer's own offset commit, a move of its position past a record of a batch, a query of the transaction's state, an end that the broker is not told of, or a
    * wrapper's function that may return a different object on each call.
    */
   readonly role?:
     | 'outside-send'
     | 'consumer-commit'
+    | 'resolve-offset'
     | 'is-active'
     | 'local-end'
     | 'flush'
@@ -115,7 +116,7 @@ export interface ApiType {
   /** The type of the items that iterating it yields. */
   readonly items?: TypeName;
   readonly members: Readonly<Record<string, Member>>;
-  /** Names that programs and documents use but that the package does not have here: each reads as undefined. */
+  /** Names that programs and documents use but that the package does not have here, also below a field (`batch.groupId`). Each reads as undefined. */
   readonly absent?: readonly string[];
 }
 

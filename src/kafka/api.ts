@@ -104,13 +104,22 @@ function memberOfMember(
   return memberOf(inner) && values.field(object, name, { shape: inner });
 }
 
+/** Whether a field of a client's value is known to lack a name. */
+function isAbsentBelow({ op, name: field, args: [owner] }: Term, name: string): boolean {
+  const shape = op === 'field' ? shapeOf(owner) : undefined;
+  return (
+    shape?.is === 'client' && typeOf(shape.client, shape.type).absent?.includes(`${field}.${name}`) === true
+  );
+}
+
 /** A member of a client's value; undefined if the profile does not have it. */
 export function memberValue(values: Values, state: State, object: Term, name: string): Value | undefined {
   const { shape } = object;
   if (object.op === 'absent')
     return values.term('throws', [values.constant(`${textOf(object.args[0]) ?? ''}.${name}`)]);
   if (shape?.is === 'member') return memberOfMember(values, object, shape, name);
-  if (shape?.is !== 'client') return undefined;
+  if (shape?.is !== 'client')
+    return isAbsentBelow(object, name) ? values.term('absent', [values.constant(name)]) : undefined;
   const type = typeOf(shape.client, shape.type);
   const member = own(type.members, name);
   if (!member) {

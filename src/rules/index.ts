@@ -15,6 +15,7 @@ import { noTransactionalSendRetry } from './no-transactional-send-retry.js';
 import { noUnguardedAbort } from './no-unguarded-abort.js';
 import { requireApplicationRecoverablePath } from './require-application-recoverable-path.js';
 import { requireCompleteAnalysis } from './require-complete-analysis.js';
+import { requireMatchingOffsets } from './require-matching-offsets.js';
 import { requireNextOffset } from './require-next-offset.js';
 import { requireRewindAfterAbort } from './require-rewind-after-abort.js';
 import { requireTransactionEnd } from './require-transaction-end.js';
@@ -40,6 +41,7 @@ export const rules = {
   'no-unguarded-abort': noUnguardedAbort,
   'require-application-recoverable-path': requireApplicationRecoverablePath,
   'require-complete-analysis': requireCompleteAnalysis,
+  'require-matching-offsets': requireMatchingOffsets,
   'require-next-offset': requireNextOffset,
   'require-rewind-after-abort': requireRewindAfterAbort,
   'require-transaction-end': requireTransactionEnd,

@@ -12,12 +12,14 @@ export const requireRewindAfterAbort = createRule({
     messages: {
       skipped:
         'This handler goes on to the next record after an abort, so the next commit skips the aborted input. {{advice}}',
+      resolved:
+        'This resolves an offset before the commit, so after an abort the consumer skips the aborted input, even if the handler throws. Call `resolveOffset()` after the commit.',
       rethrow: 'Rethrow `{{name}}`.{{remaining}}',
     },
   },
-  kinds: ['missing-rewind'],
-  message: ({ client, hasRunner }) => ({
-    messageId: 'skipped',
+  kinds: ['missing-rewind', 'early-resolve'],
+  message: ({ kind, client, hasRunner }) => ({
+    messageId: kind === 'early-resolve' ? 'resolved' : 'skipped',
     data: {
       advice: hasRunner
         ? 'Whatever the `outcome`, rethrow or rewind the consumer to its committed offsets.'
@@ -26,5 +28,5 @@ export const requireRewindAfterAbort = createRule({
           : 'Rethrow, or rewind the consumer to its committed offsets.',
     },
   }),
-  candidates: redelivered,
+  candidates: (context) => (context.finding.kind === 'early-resolve' ? [] : redelivered(context)),
 });

@@ -239,7 +239,7 @@ describe.each(['before', 'after', 'correct'] as const)('the order service, %s --
     expect(await ship('requestShipments', producer)).toEqual(
       isFixed ? { error: new Error('exit 1') } : { value: undefined },
     );
-    expect(producer.calls.filter((call) => call.startsWith('send'))).toHaveLength(isFixed ? 1 : 2);
+    expect(producer.calls.filter((call) => /^send(?!Offsets)/.test(call))).toHaveLength(isFixed ? 1 : 2);
   });
 
   it('does not move past a dispatch that was not announced', async () => {

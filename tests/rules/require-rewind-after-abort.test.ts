@@ -1,8 +1,9 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { requireRewindAfterAbort } from '../../src/rules/require-rewind-after-abort.js';
 import { lint } from '../lint.js';
 import { KAFKA_MODULE, TestProject } from '../modules/project.js';
 import { RuleTester } from '../rule-tester.js';
+import * as batches from './batch-programs.js';
 import { confluent, kafkajs, platformatic, rdkafka } from './clients.js';
 const SKIPS =
   'This handler goes on to the next record after an abort, so the next commit skips the aborted input.';
@@ -178,4 +179,87 @@ await new Kafka({}).consumer({ groupId: 'payments' }).run({ autoCommit: false, e
     { line: 3, message: `${MESSAGE} (cause: charge.js:7)` },
   ]);
   expect(project.lint('charge.js')).toEqual([]);
+});
+
+describe('resolveOffset', () => {
+  const { eachBatch, sendOffsets } = batches;
+  const RESOLVE = 'resolveOffset(message.offset);';
+  const loop = (body: string): string => `for (const message of batch.messages) { ${body} }`;
+  const LATE = `${loop(batches.SEND)} ${sendOffsets()}`;
+  const EARLY = `${loop(`${batches.SEND} ${RESOLVE}`)} ${sendOffsets()}`;
+  const early = (name: string, code: string, line = 7) => ({
+    name,
+    code,
+    errors: [
+      {
+        messageId: 'resolved',
+        message:
+          'This resolves an offset before the commit, so after an abort the consumer skips the aborted input, even if the handler throws. Call `resolveOffset()` after the commit.',
+        line,
+        suggestions: [],
+      },
+    ],
+  });
+
+  new RuleTester().run('require-rewind-after-abort', requireRewindAfterAbort, {
+    valid: [
+      ...Object.entries({
+        'follows the commit': { work: LATE, after: 'resolveOffset(batch.lastOffset());' },
+        'is followed by an exit': { work: EARLY, reaction: 'process.exit(1);' },
+        'is undone by a seek': {
+          work: EARLY,
+          reaction:
+            'consumer.seek({ topic: batch.topic, partition: batch.partition, offset: batch.firstOffset() }); throw error;',
+        },
+        'may be undone by unknown code': { work: EARLY, reaction: 'await recover(consumer); throw error;' },
+        'skips a batch without a transaction': {
+          before: 'if (lookUp(batch.topic)) return resolveOffset(batch.lastOffset());',
+          work: LATE,
+        },
+        'skips a failed batch on purpose': {
+          work: LATE,
+          reaction:
+            "if (error.name !== 'KafkaJSRequestTimeoutError') throw error; return resolveOffset(batch.lastOffset());",
+        },
+      }).map(([name, parts]) => ({ name, code: eachBatch(parts) })),
+      {
+        name: 'follows records that need no transaction, before one that does',
+        code: eachBatch({
+          before: `${loop(`if (message.key) await forward(message); ${RESOLVE}`)} } async function forward(message) {`,
+          work: batches.SEND,
+        }),
+      },
+      {
+        name: 'follows the commit of each record, or passes an empty one',
+        code: eachBatch({
+          before: `for (const message of batch.messages) { if (!message.value) { ${RESOLVE} continue; }`,
+          work: `${batches.SEND} ${sendOffsets('message.offset')}`,
+          after: `${RESOLVE} }`,
+        }),
+      },
+    ],
+    invalid: [
+      early('precedes a rethrow', eachBatch({ work: EARLY })),
+      early(
+        'precedes a rethrow with Confluent',
+        eachBatch({ client: confluent, work: EARLY.replace("consumerGroupId: 'payments'", 'consumer') }),
+      ),
+      early(
+        'precedes a return that would fetch the batch again',
+        eachBatch({
+          work: EARLY,
+          options: 'eachBatchAutoResolve: false,',
+          reaction: "if (error.name !== 'KafkaJSRequestTimeoutError') process.exit(1); return;",
+        }),
+      ),
+      early(
+        'precedes the begin',
+        eachBatch({
+          before: `const messages = []; ${loop(`messages.push({ value: message.value }); ${RESOLVE}`)}`,
+          work: `await tx.send({ topic: 'payments', messages }); ${sendOffsets()}`,
+        }),
+        4,
+      ),
+    ],
+  });
 });

@@ -84,7 +84,7 @@ describe('a caller is reported if it', () => {
   });
 
   it('returns one producer from the factory', async () => {
-    expect(await messagesOn(consuming(`await ${RUN};`), 'producer')).toEqual([
+    expect(await messagesOn(consuming(`await ${RUN_WITH_OFFSETS};`), 'producer')).toEqual([
       [
         'factory',
         'This factory returns the same producer each time, so every `run()` after the first Kafka failure rejects. Create the producer inside the factory.',
@@ -115,7 +115,7 @@ it.each([
   [
     'sends a dead letter after failed work',
     consuming(
-      `try { await runner.run(async (tx) => tx.send(await convert(record))); } catch (error) { if (error instanceof TransactionError) throw error; await ${RUN_WITH_OFFSETS}; }`,
+      `try { await runner.run(async (tx) => { await tx.send(await convert(record)); await tx.sendOffsets({ consumerGroupId: 'g', topics }); }); } catch (error) { if (error instanceof TransactionError) throw error; await ${RUN_WITH_OFFSETS}; }`,
     ),
   ],
 ])('a caller is clean if it %s', async (_, body) => {

@@ -1,4 +1,4 @@
-import type { Consumer, Producer, Transaction } from 'kafkajs';
+import type { Consumer, EachMessagePayload, Offsets, Producer, Transaction } from 'kafkajs';
 import type { Log } from '../domain.js';
 
 interface Deps {
@@ -29,11 +29,14 @@ async function orExit(log: Log, work: () => Promise<void>): Promise<void> {
 /** Sends once. After a failure, the next run of the service reads the record again. */
 export function requestShipments({ producer, consumer, log }: Deps): Promise<void> {
   return consumer.run({
-    eachMessage: ({ message: { key, value } }) =>
+    autoCommit: false,
+    eachMessage: (input) =>
       orExit(log, async () => {
+        const { key, value } = input.message;
         const transaction = await producer.transaction();
         try {
           await transaction.send({ topic: 'shipments.requested', messages: [{ key, value }] });
+          await transaction.sendOffsets(offsetsAfter(input, 'shipments'));
         } catch (error) {
           await rollBack(transaction, log);
           throw error;
@@ -46,11 +49,14 @@ export function requestShipments({ producer, consumer, log }: Deps): Promise<voi
 /** Rethrows, so that the consumer does not move past the record. */
 export function announceDispatches({ producer, consumer, log }: Deps): Promise<void> {
   return consumer.run({
-    eachMessage: ({ message: { key, value } }) =>
+    autoCommit: false,
+    eachMessage: (input) =>
       orExit(log, async () => {
+        const { key, value } = input.message;
         const transaction = await producer.transaction();
         try {
           await transaction.send({ topic: 'orders.dispatched', messages: [{ key, value }] });
+          await transaction.sendOffsets(offsetsAfter(input, 'dispatches'));
         } catch (error) {
           log.error('the dispatch was not announced', error);
           await rollBack(transaction, log);
@@ -59,4 +65,12 @@ export function announceDispatches({ producer, consumer, log }: Deps): Promise<v
         await transaction.commit();
       }),
   });
+}
+
+function offsetsAfter(
+  { topic, partition, message }: EachMessagePayload,
+  consumerGroupId: string,
+): Offsets & { consumerGroupId: string } {
+  const offset = String(BigInt(message.offset) + 1n);
+  return { consumerGroupId, topics: [{ topic, partitions: [{ partition, offset }] }] };
 }

@@ -1,4 +1,4 @@
-import type { Consumer, Producer, Transaction } from 'kafkajs';
+import type { Consumer, EachMessagePayload, Offsets, Producer, Transaction } from 'kafkajs';
 import type { Log } from '../domain.js';
 
 interface Deps {
@@ -32,8 +32,10 @@ async function orExit(log: Log, work: () => Promise<void>): Promise<void> {
 /** The send is repeated although its first copy may have arrived: the parcel can be requested twice. */
 export function requestShipments({ producer, consumer, log }: Deps): Promise<void> {
   return consumer.run({
-    eachMessage: ({ message: { key, value } }) =>
+    autoCommit: false,
+    eachMessage: (input) =>
       orExit(log, async () => {
+        const { key, value } = input.message;
         const transaction = await producer.transaction();
         try {
           for (let attempt = 1; ; attempt += 1) {
@@ -44,6 +46,7 @@ export function requestShipments({ producer, consumer, log }: Deps): Promise<voi
               if (attempt === 3) throw error;
             }
           }
+          await transaction.sendOffsets(offsetsAfter(input, 'shipments'));
         } catch (error) {
           await rollBack(transaction, log);
           throw error;
@@ -56,11 +59,14 @@ export function requestShipments({ producer, consumer, log }: Deps): Promise<voi
 /** The error is only logged, so the consumer moves on to the next record with a producer that may be fenced. */
 export function announceDispatches({ producer, consumer, log }: Deps): Promise<void> {
   return consumer.run({
-    eachMessage: ({ message: { key, value } }) =>
+    autoCommit: false,
+    eachMessage: (input) =>
       orExit(log, async () => {
+        const { key, value } = input.message;
         const transaction = await producer.transaction();
         try {
           await transaction.send({ topic: 'orders.dispatched', messages: [{ key, value }] });
+          await transaction.sendOffsets(offsetsAfter(input, 'dispatches'));
         } catch (error) {
           log.error('the dispatch was not announced', error);
           await rollBack(transaction, log);
@@ -69,4 +75,12 @@ export function announceDispatches({ producer, consumer, log }: Deps): Promise<v
         await transaction.commit();
       }),
   });
+}
+
+function offsetsAfter(
+  { topic, partition, message }: EachMessagePayload,
+  consumerGroupId: string,
+): Offsets & { consumerGroupId: string } {
+  const offset = String(BigInt(message.offset) + 1n);
+  return { consumerGroupId, topics: [{ topic, partitions: [{ partition, offset }] }] };
 }

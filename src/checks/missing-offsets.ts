@@ -1,0 +1,48 @@
+/*
+ * A transaction sends what it derives from a consumed record, and is committed without any offsets. Silent if some path sends offsets in it,
+ * or if unknown code gets the transaction. A send that only follows an error is taken for a dead letter.
+ */
+import { reachable } from '../domain/reachability.js';
+import type { Site } from '../domain/sites.js';
+import type { Value } from '../domain/values.js';
+import { derivesFrom, isDelivered } from '../kafka/batches.js';
+import type { OperationEvent } from '../kafka/events.js';
+import type { Check } from './check.js';
+
+export const missingOffsets: Check = ({ m, report }) => {
+  /** For each begin, its first send of a consumed record. */
+  const sends = new Map<Site, OperationEvent>();
+  const committed = new Set<Site>();
+  /** The begins whose transactions may get offsets, and the producers that get some in a transaction whose begin was not seen. */
+  const withOffsets = new Set<Site | Value>();
+  return {
+    // A function that is not executed may pass on the transaction that it captures.
+    calledUnknown(_, { state, args }) {
+      if (!state.isBusy || !args.some(({ kind }) => kind === 'closure')) return;
+      const given = reachable(m.values, state, args, 'all');
+      for (const { begin, handle } of state.sessions) if (begin && given.has(handle)) withOffsets.add(begin);
+    },
+    operation(event) {
+      const { operation, state, invocation, producer } = event;
+      const { begin, isEscaped } = event.session;
+      if (operation === 'begin') return;
+      if (operation === 'sendOffsets' || (operation === 'commit' && isEscaped))
+        withOffsets.add(begin ?? producer);
+      if (!begin || !state.isRoutine) return;
+      if (operation === 'commit') committed.add(begin);
+      if (
+        operation === 'send' &&
+        !sends.has(begin) &&
+        derivesFrom(m, invocation, (source) => isDelivered(m, source))
+      )
+        sends.set(begin, event);
+    },
+    finish() {
+      // After a limit, the path that sends the offsets may not have been followed.
+      if (m.limits.length > 0) return;
+      for (const [begin, { site, client, producer }] of sends)
+        if (committed.has(begin) && !withOffsets.has(begin) && !withOffsets.has(producer))
+          report({ kind: 'missing-offsets', site, client, operation: 'begin', call: begin, related: begin });
+    },
+  };
+};

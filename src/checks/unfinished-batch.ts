@@ -1,0 +1,90 @@
+/*
+ * A loop over a batch is left early, and the transaction then commits the offset of the batch's last record.
+ *
+ * Silent if a test that cannot be decided follows the loop, since it may tell that the loop was left early, or if there is a second loop.
+ * Missed: a loop with an index.
+ */
+import { isWithin, rootOf, type Site } from '../domain/sites.js';
+import { newMark, type State } from '../domain/state.js';
+import { kindOf } from '../kafka/api.js';
+import { derivesFrom, isBatchRecords, isEndOfBatch } from '../kafka/batches.js';
+import type { OperationEvent } from '../kafka/events.js';
+import { isModelCode } from '../modules/project.js';
+import type { Check } from './check.js';
+
+/** The path has entered the loop over a batch, and has not come to its end. */
+const UNFINISHED = newMark();
+
+interface Loop {
+  readonly site: Site;
+  /** The loop sends records itself, or else adds to a collection. Any other only searches. */
+  sends: boolean;
+  collects: boolean;
+  /** Its entry point has another loop over the batch, which may do the rest. */
+  hasOther: boolean;
+  /** The sendOffsets of the last offset, and the commit, that follow an early exit. */
+  offsets?: OperationEvent;
+  commit?: Site;
+}
+
+export const unfinishedBatch: Check = ({ m, report }) => {
+  /** The first loop over a batch under each entry point. */
+  const loops = new Map<Site, Loop>();
+  const unfinishedLoop = ({ marks }: State, site: Site): Loop | undefined =>
+    marks & UNFINISHED ? loops.get(rootOf(site)) : undefined;
+
+  function afterLoop(loop: Loop, event: OperationEvent): void {
+    const { operation, state, site, invocation } = event;
+    if (operation === 'sendOffsets') {
+      if (derivesFrom(m, invocation, isEndOfBatch)) loop.offsets = event;
+      else state.marks &= ~UNFINISHED;
+    }
+    // A send after a loop that sends may forward the rest of the batch.
+    if (operation === 'send' && loop.sends) state.marks &= ~UNFINISHED;
+    // A failed operation has a rule of its own. A failure before the begin may be why the batch is given up.
+    const isOrdinary = loop.sends ? state.errors.every(({ table }) => !table) : state.isRoutine;
+    if (operation === 'commit' && isOrdinary && loop.offsets?.session.begin === event.session.begin)
+      loop.commit = site;
+  }
+
+  return {
+    iterated(state, source, site, isDone) {
+      if (!isBatchRecords(source) || isModelCode(site.at)) return;
+      const loop = loops.get(rootOf(site)) ?? { site, sends: false, collects: false, hasOther: false };
+      loops.set(rootOf(site), loop);
+      loop.hasOther ||= loop.site.at !== site.at;
+      state.marks = isDone ? state.marks & ~UNFINISHED : state.marks | UNFINISHED;
+    },
+    retained(state, _value, _target, site) {
+      const loop = unfinishedLoop(state, site);
+      if (loop && isWithin(site, loop.site)) loop.collects = true;
+    },
+    branched(state, test, _code, site) {
+      const loop = unfinishedLoop(state, site);
+      if (loop && test.kind === 'term' && !isWithin(site, loop.site)) state.marks &= ~UNFINISHED;
+    },
+    called({ receiver, name, invocation: { state } }) {
+      if (name === 'seek' && kindOf(receiver) === 'consumer') state.marks &= ~UNFINISHED;
+    },
+    operation(event) {
+      const { operation, state, site } = event;
+      const loop = unfinishedLoop(state, site);
+      if (!loop) return;
+      if (operation === 'abort') state.marks &= ~UNFINISHED;
+      else if (!isWithin(site, loop.site)) afterLoop(loop, event);
+      else if (operation === 'send') loop.sends = true;
+    },
+    finish() {
+      for (const { site, sends, collects, hasOther, offsets, commit } of loops.values())
+        if (offsets && commit && (sends || collects) && !hasOther)
+          report({
+            kind: 'unfinished-batch',
+            site,
+            client: offsets.client,
+            operation: 'sendOffsets',
+            call: offsets.site,
+            related: offsets.site,
+          });
+    },
+  };
+};

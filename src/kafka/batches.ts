@@ -1,0 +1,74 @@
+/* Recognises what a consumer gives to `eachMessage` and `eachBatch`. */
+import { typeOf } from '../clients/index.js';
+import { reachable } from '../domain/reachability.js';
+import { fieldNameOf, nameIn, shapeOf, type Value } from '../domain/values.js';
+import { traitsOf } from '../engine/entry-kinds.js';
+import type { Entry, Invocation, Machine } from '../engine/machine.js';
+
+/** A value without the types that declarations have given it. */
+const untyped = (value: Value | undefined): Value | undefined =>
+  value?.kind === 'term' && value.op === 'typed' ? untyped(value.args[0]) : value;
+
+/** The object of which a value is the field of that name. */
+function ownerOf(value: Value | undefined, name: string): Value | undefined {
+  const field = untyped(value);
+  return field?.kind === 'term' && fieldNameOf(field) === name ? field.args[0] : undefined;
+}
+
+const isBatchPayload = (shape: ReturnType<typeof shapeOf>): boolean =>
+  shape?.is === 'client' && shape.type === 'batchPayload';
+
+/** Whether an entry point is a consumer's `eachBatch`. */
+export const isBatchHandler = (entry: Entry | undefined): boolean => isBatchPayload(entry?.shapes?.[0]);
+
+const isBatch = (value: Value | undefined): boolean => isBatchPayload(shapeOf(ownerOf(value, 'batch')));
+
+/** Whether a value is `batch.messages`. */
+export const isBatchRecords = (value: Value | undefined): boolean => isBatch(ownerOf(value, 'messages'));
+
+/** Whether the arguments of a call hold a value that passes a test, or that is computed from one. */
+export function derivesFrom(
+  m: Machine,
+  { state, args }: Invocation,
+  test: (source: Value) => boolean,
+): boolean {
+  const sources = reachable(m.values, state, args, 'local');
+  // A set's iterator also visits what is added meanwhile.
+  for (const source of sources) {
+    if (test(source)) return true;
+    if (source.kind === 'term') for (const arg of source.args) sources.add(arg);
+    sources.add(m.awaited.get(source) ?? source);
+  }
+  return false;
+}
+
+/** Whether a value is `-1` or `batch.messages.length - 1`. */
+function isLastIndex(index: Value | undefined): boolean {
+  if (index?.kind !== 'term') return index?.kind === 'constant' && index.value === -1;
+  const [length, step] = index.args;
+  return (
+    nameIn(index, 'operator') === '-' &&
+    isBatchRecords(ownerOf(length, 'length')) &&
+    step?.kind === 'constant' &&
+    step.value === 1
+  );
+}
+
+/** Whether a value is `batch.lastOffset`, or the last of `batch.messages`. */
+export const isEndOfBatch = (value: Value): boolean =>
+  isBatch(ownerOf(value, 'lastOffset')) ||
+  (value.kind === 'term' &&
+    value.op === 'index' &&
+    isBatchRecords(value.args[0]) &&
+    isLastIndex(value.args[1]));
+
+/** Whether a value is the record or the records that a consumer has delivered to the running entry point. */
+export function isDelivered({ entry }: Machine, value: Value): boolean {
+  if (value.kind !== 'term') return false;
+  const { shape, op } = value;
+  if (op === 'consumed' || (isBatchHandler(entry) && isBatchRecords(value))) return true;
+  if (op === 'element') return shape?.is === 'client' && typeOf(shape.client, shape.type).isRecord === true;
+  if (op === 'parameter') return shape?.is === 'record' && entry?.shapes?.includes(shape) === true;
+  const payload = untyped(ownerOf(value, 'message'));
+  return traitsOf(entry).consumes === true && payload?.kind === 'term' && payload.op === 'parameter';
+}

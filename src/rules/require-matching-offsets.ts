@@ -1,0 +1,29 @@
+import { methodsOf } from '../clients/index.js';
+import { createRule } from './create-rule.js';
+
+export const requireMatchingOffsets = createRule({
+  name: 'require-matching-offsets',
+  meta: {
+    docs: {
+      description: 'require a transaction to commit the offsets of exactly the records that it has processed',
+      preset: 'strict',
+    },
+    messages: {
+      missing:
+        'This sends output of a consumed record, but the transaction begun {{at}} never gets its offset, so a restart can duplicate the output. Call {{methods}} before the commit.',
+      unfinished:
+        "This loop can end before the batch does, but {{call}} commits the batch's last offset, which skips the other records. Send the offset after the last processed record, or abort.",
+    },
+  },
+  kinds: ['missing-offsets', 'unfinished-batch'],
+  message: ({ kind, client, hasRunner }) => {
+    if (kind === 'unfinished-batch') return { messageId: 'unfinished' };
+    // The runner promisifies librdkafka's method under another name.
+    const names =
+      hasRunner && client === 'rdkafka'
+        ? ['sendOffsets']
+        : methodsOf(client, 'sendOffsets').map(({ name }) => name);
+    const methods = [...new Set(names)].map((name) => `\`${name}()\``).join(' and ');
+    return { messageId: 'missing', data: { methods } };
+  },
+});
