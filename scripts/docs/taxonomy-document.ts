@@ -1,6 +1,7 @@
 import { format } from 'prettier';
 import { LIBRDKAFKA_CODES } from '../../src/clients/codes/librdkafka.js';
-import { spellingsOf } from '../../src/clients/index.js';
+import { profiles, spellingsOf } from '../../src/clients/index.js';
+import { CATEGORY_OVERRIDES, type CategoryOverride } from '../../src/clients/overrides.js';
 import { CATEGORIES, categoryDoc, knownIssues, rows, type Api, type Row } from '../../src/taxonomy/index.js';
 
 /** A Markdown table of a head and rows of cells. */
@@ -86,13 +87,23 @@ const SPELLING_HEAD = [
   'Platformatic: `apiId`, class',
 ];
 
+function overrideCells({ clients, rows: ids, field, category, reason }: CategoryOverride): string[] {
+  const errors = ids?.map(code).join(' or ') ?? 'Any';
+  return [
+    list(profiles.filter(({ id }) => clients.includes(id)).map(({ label }) => label)),
+    field ? `${errors}, if ${code(field[0])} is ${code(String(field[1]))}` : errors,
+    category,
+    reason,
+  ];
+}
+
 /** The text of docs/taxonomy.md: the taxonomy and how its rows show up, as Markdown, formatted. */
 export function taxonomyDocument(): Promise<string> {
   const text = `# The error taxonomy
 
 <!-- Generated from src/taxonomy and src/clients by npm run docs:taxonomy: change those. -->
 
-All rules take the meaning of an error from this table. It restates
+The rules take the category of an error from this table, apart from a few [overrides](#overrides). It restates
 [KIP-1050](https://cwiki.apache.org/confluence/display/KAFKA/KIP-1050%3A+Consistent+error+handling+for+Transactions), and adds the
 other errors that a transactional producer can raise. \`npx kafka-transactions taxonomy NAME\` [looks up one error](command-line.md#taxonomy).
 
@@ -131,6 +142,13 @@ ${table(
   ROW_HEAD,
   rows.filter(({ inKip }) => !inKip).map((row) => rowCells(row)),
 )}
+
+## Overrides
+
+For these errors, the client decides what can follow, whatever the row says. The first line that applies counts. Every other error has the
+category of its row.
+
+${table(['Client', 'Errors', 'Category', 'Reason'], CATEGORY_OVERRIDES.map(overrideCells))}
 
 ## Spellings in each client
 

@@ -1,5 +1,6 @@
 // Installs the clients that `npm ci` cannot provide into .cache/broker-clients: node-rdkafka and Confluent's client with their native
-// addons, and the newest major version of @platformatic/kafka. Needs a C++ compiler, make and Python.
+// addons, and the newest major version of @platformatic/kafka. Needs a C++ compiler, make and Python. With `--newest`, it installs the newest
+// release of each into .cache/broker-clients-newest.
 //
 // Each addon gets the librdkafka that it bundles, compiled without optimisation: that takes a fraction of the time of its own install script.
 
@@ -12,7 +13,8 @@ const PLATFORMATIC_2 = '2.15.0';
 const ADDONS = ['node-rdkafka', '@confluentinc/kafka-javascript'];
 
 const root = path.join(import.meta.dirname, '../..');
-const folder = path.join(root, '.cache', 'broker-clients');
+const isNewest = process.argv.includes('--newest');
+const folder = path.join(root, '.cache', isNewest ? 'broker-clients-newest' : 'broker-clients');
 const jobs = String(availableParallelism());
 
 function installedVersion(name: string) {
@@ -40,14 +42,14 @@ function run(command: string, args: string[], cwd: string, env?: NodeJS.ProcessE
 const manifest = JSON.stringify({
   private: true,
   dependencies: {
-    ...Object.fromEntries(ADDONS.map((name) => [name, installedVersion(name)])),
-    '@platformatic/kafka': PLATFORMATIC_2,
+    ...Object.fromEntries(ADDONS.map((name) => [name, isNewest ? 'latest' : installedVersion(name)])),
+    '@platformatic/kafka': isNewest ? 'latest' : PLATFORMATIC_2,
   },
 });
 const stampFile = path.join(folder, 'installed.txt');
 const stamp = `${manifest} for Node.js ABI ${process.versions.modules}`;
 
-if (!existsSync(stampFile) || readFileSync(stampFile, 'utf8') !== stamp) {
+if (isNewest || !existsSync(stampFile) || readFileSync(stampFile, 'utf8') !== stamp) {
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
   writeFileSync(path.join(folder, 'package.json'), manifest);

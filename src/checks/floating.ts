@@ -3,9 +3,11 @@ import { profileOf } from '../clients/index.js';
 import { has, Status } from '../domain/errors.js';
 import { isWithin, type Site } from '../domain/sites.js';
 import type { Pending } from '../domain/state.js';
+import type { Value } from '../domain/values.js';
 import { traitsOf } from '../engine/entry-kinds.js';
 import { errorsIn } from '../engine/error-flow.js';
 import type { Exit, Machine } from '../engine/machine.js';
+import { firstSetting } from '../kafka/settings-reader.js';
 import { certainFaults, type Check } from './check.js';
 import { outliving } from './exits.js';
 import { userSite } from './places.js';
@@ -54,10 +56,17 @@ export const floating: Check = ({ m, report }) => {
     });
   };
 
+  /** The producers whose sends a commit does not wait for, although their client flushes. */
+  const delaying = new Set<Value>();
   return {
+    created({ client, state, settings, created }) {
+      const { delaysSends = [] } = profileOf(client).behaviour;
+      if (delaysSends.some((key) => typeof firstSetting(m, state, settings, [key]) === 'object'))
+        delaying.add(created);
+    },
     operation({ state, site, operation, producer, client }) {
-      if (operation !== 'commit' || state.errors.length > 0 || profileOf(client).behaviour.commitFlushes)
-        return;
+      if (operation !== 'commit' || state.errors.length > 0) return;
+      if (profileOf(client).behaviour.commitFlushes && !delaying.has(producer)) return;
       for (const pending of state.pending)
         if (pending.call.producer === producer && pending.promise.kind === 'promise' && !isWhole(pending))
           note(pending, 'before-end', site);

@@ -2,7 +2,7 @@ import { onceByKey } from '../cache/memoize.js';
 import type { Operation } from '../taxonomy/index.js';
 import { TOPIC_OFFSETS, objectOf } from './argument-shapes.js';
 import { LIBRDKAFKA_CODES } from './codes/librdkafka.js';
-import { ANY_ERROR, chainsOf, UNKNOWN_VARIANT, withoutDoubles } from './error-shapes.js';
+import { ANY_ERROR, chainsOf, TYPE_ERROR, UNKNOWN_VARIANT, withoutDoubles } from './error-shapes.js';
 import { withForks } from './forks.js';
 import { KAFKAJS_TYPES } from './kafkajs.js';
 import { errorClassesOf, other, promise, sync } from './members.js';
@@ -15,7 +15,7 @@ import type {
   Member,
   TypeExports,
 } from './profile.js';
-import { librdkafkaVariants, rdkafka, RDKAFKA_TYPE_EXPORTS, saysFatal } from './rdkafka.js';
+import { librdkafkaVariants, rdkafka, RDKAFKA_TYPE_EXPORTS } from './rdkafka.js';
 
 /* The KafkaJS API of Confluent's package. Sources: paths in @confluentinc/kafka-javascript 1.10.1. */
 
@@ -105,12 +105,22 @@ const SERIALIZATION: readonly ErrorVariant[] = [
   kafkaJSError(LIBRDKAFKA_CODES.ERR__VALUE_SERIALIZATION, 'ValueSerializationError'),
 ].map((error) => ({ row: 'local', layers: [error, ANY_ERROR] }));
 
+const BEFORE_1_11 = '<1.11.0-0';
+const SINCE_1_11 = '>=1.11.0-0';
+
+/** The errors that only some releases raise. An error of any shape belongs to all. */
+const onlyIn = (releases: string, variants: readonly ErrorVariant[]): readonly ErrorVariant[] =>
+  variants.map((variant) => (variant.open ? variant : { ...variant, releases }));
+
 const VARIANTS: Readonly<Record<Operation, () => readonly ErrorVariant[]>> = {
   // lib/kafkajs/_kafka.js: settings in the wrong place, without a code
   create: () => [UNKNOWN_VARIANT, local(LIBRDKAFKA_CODES.ERR_UNKNOWN)],
-  // lib/kafkajs/_producer.js, connect: the connection's error is converted, that of initTransactions is passed on unchanged.
+  // lib/kafkajs/_producer.js, connect: the connection's error is converted, that of initTransactions only since 1.11 (#connectWithRetries).
   init: () => [
-    ...librdkafkaVariants('init', 'callback'),
+    ...onlyIn(BEFORE_1_11, librdkafkaVariants('init', 'callback')),
+    ...onlyIn(SINCE_1_11, fromCallback('init')),
+    // Since 1.11, what a serializer's builder throws is passed on.
+    { row: 'RuntimeException', layers: [TYPE_ERROR], releases: SINCE_1_11 },
     { row: 'AuthenticationException', layers: [kafkaJSError(LIBRDKAFKA_CODES.ERR__AUTHENTICATION)] },
     { row: 'NetworkException', layers: [kafkaJSError(LIBRDKAFKA_CODES.ERR__TRANSPORT)] },
     { row: 'NetworkException', layers: [kafkaJSError(LIBRDKAFKA_CODES.ERR__ALL_BROKERS_DOWN)] },
@@ -228,6 +238,8 @@ const TYPES = {
       setSaslCredentials: sync,
       setSaslCredentialProvider: sync,
       dependentAdmin: { ...sync, returns: 'other' },
+      // Since 1.11.
+      clusterId: promise(),
     },
   },
   // lib/kafkajs/_consumer.js
@@ -275,7 +287,7 @@ function prefixed(types: TypeExports, path: string, owner: string): TypeExports 
 export const confluent: ClientProfile = {
   id: 'confluent',
   label: '@confluentinc/kafka-javascript',
-  versions: ['1.10.1'],
+  versions: ['1.10.1', '1.11.1'],
   modules: withForks({
     '@confluentinc/kafka-javascript': {
       namespace: 'module',
@@ -306,6 +318,8 @@ export const confluent: ClientProfile = {
     ...rdkafka.behaviour,
     initialisedBy: 'connect',
     needsConnect: 'begin',
+    // lib/kafkajs/_producer.js of 1.11.1, send: awaits the serializers before it produces.
+    delaysSends: ['js.key.serializer.builder', 'js.value.serializer.builder'],
     // types/kafkajs.d.ts, MessageSetEntry
     offsets: 'string',
     // lib/kafkajs/_common.js, createKafkaJsErrorFromLibRdKafkaError
@@ -326,5 +340,5 @@ export const confluent: ClientProfile = {
     inheritsFromKafka: true,
   },
   variantsOf: (operation) => variantsOfOperation(operation),
-  flagged: (variant) => (saysFatal(variant) ? 'application-recoverable' : undefined),
+  releases: { package: '@confluentinc/kafka-javascript', ranges: [BEFORE_1_11, SINCE_1_11] },
 };

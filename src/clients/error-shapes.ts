@@ -21,6 +21,26 @@ export const UNKNOWN_VARIANT: ErrorVariant = { row: 'unknown', layers: [ANY_ERRO
 /** A programming error that the JavaScript runtime throws. */
 export const TYPE_ERROR: ErrorLayer = { classes: ['TypeError', 'Error'], fields: { name: 'TypeError' } };
 
+/** Codes of Node.js connection errors (`net`, `dns`, `tls`), which kafkajs passes on as `code`, and Platformatic in a cause. */
+export const CONNECTION_CODES = [
+  'ECONNREFUSED',
+  'ECONNRESET',
+  'ECONNABORTED',
+  'EPIPE',
+  'ETIMEDOUT',
+  'EHOSTUNREACH',
+  'ENETUNREACH',
+  'ENOTFOUND',
+  'EAI_AGAIN',
+  'CERT_HAS_EXPIRED',
+  'DEPTH_ZERO_SELF_SIGNED_CERT',
+  'SELF_SIGNED_CERT_IN_CHAIN',
+  'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
+  'ERR_TLS_CERT_ALTNAME_INVALID',
+  // A begin that follows a disconnect writes to the socket that was ended.
+  'ERR_STREAM_WRITE_AFTER_END',
+];
+
 /** Keeps one of several variants that a program cannot tell apart and that belong to the same row. */
 export function withoutDoubles(variants: readonly ErrorVariant[]): readonly ErrorVariant[] {
   return [...new Map(variants.map((variant) => [JSON.stringify(variant), variant])).values()];

@@ -101,7 +101,6 @@ const kafkajsLike: ClientProfile = {
   behaviour: { ...confluent.behaviour, operationsOn: 'handle', initialisedBy: 'begin' },
   variantsOf: (operation, style) =>
     [kafkajs, confluent].flatMap((profile) => profile.variantsOf(operation, style)),
-  flagged: (variant) => kafkajs.flagged?.(variant) ?? confluent.flagged?.(variant),
 };
 
 export const INFERRED_PROFILES: readonly ClientProfile[] = [kip1050, kafkajsLike];

@@ -2,7 +2,7 @@ import { onceByKey } from '../cache/memoize.js';
 import { rowOf, rowsRaisedBy, type Operation, type Row, type RowId } from '../taxonomy/index.js';
 import { TOPIC_OFFSETS, objectOf } from './argument-shapes.js';
 import { KAFKAJS_ERRORS, UNKNOWN_CODE } from './codes/kafkajs.js';
-import { chainsOf, TYPE_ERROR, UNKNOWN_VARIANT, withoutDoubles } from './error-shapes.js';
+import { chainsOf, CONNECTION_CODES, TYPE_ERROR, UNKNOWN_VARIANT, withoutDoubles } from './error-shapes.js';
 import { withForks } from './forks.js';
 import { errorClassesOf, other, promise, sync } from './members.js';
 import { NEST_MODULES, NEST_TYPES } from './nestjs.js';
@@ -81,26 +81,6 @@ const SPENT = errorOf('KafkaJSNumberOfRetriesExceeded', false);
 const NON_RETRIABLE = errorOf('KafkaJSNonRetriableError', false);
 
 const UNKNOWN_CODE_ERROR = protocolError(UNKNOWN_CODE.code, UNKNOWN_CODE);
-
-/** Codes of Node.js connection errors (`net`, `dns`, `tls`), which kafkajs passes on as `code`. */
-const CONNECTION_CODES = [
-  'ECONNREFUSED',
-  'ECONNRESET',
-  'ECONNABORTED',
-  'EPIPE',
-  'ETIMEDOUT',
-  'EHOSTUNREACH',
-  'ENETUNREACH',
-  'ENOTFOUND',
-  'EAI_AGAIN',
-  'CERT_HAS_EXPIRED',
-  'DEPTH_ZERO_SELF_SIGNED_CERT',
-  'SELF_SIGNED_CERT_IN_CHAIN',
-  'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
-  'ERR_TLS_CERT_ALTNAME_INVALID',
-  // A begin that follows a disconnect writes to the socket that was ended.
-  'ERR_STREAM_WRITE_AFTER_END',
-];
 
 /** The client's own errors that correspond to a row. Source: where the client throws them. */
 const OWN_ERRORS: Partial<Record<RowId, readonly ErrorLayer[]>> = {
@@ -459,7 +439,4 @@ export const kafkajs: ClientProfile = {
   consumerVariants: (['UnknownMemberIdException', 'IllegalGenerationException'] as const).flatMap((id) =>
     originalsOf(rowOf(id)).map((error) => variant(id, error)),
   ),
-  // src/retry/index.js: only errors that the client takes for retriable end in this class.
-  flagged: ({ layers: [error] }) =>
-    error.classes[0] === 'KafkaJSNumberOfRetriesExceeded' ? 'producer-retriable' : undefined,
 };

@@ -2,7 +2,7 @@ import { onceByKey } from '../cache/memoize.js';
 import { rowsRaisedBy, type Operation, type Row, type RowId } from '../taxonomy/index.js';
 import { objectOf } from './argument-shapes.js';
 import { PLATFORMATIC_ERRORS } from './codes/platformatic.js';
-import { chainsOf, TYPE_ERROR, UNKNOWN_VARIANT, withoutDoubles } from './error-shapes.js';
+import { chainsOf, CONNECTION_CODES, TYPE_ERROR, UNKNOWN_VARIANT, withoutDoubles } from './error-shapes.js';
 import { either, other, sync } from './members.js';
 import type {
   ApiType,
@@ -112,12 +112,26 @@ const REFUSED_LOGIN: Original = {
   layers: [NETWORK, genericError('AuthenticationError', { canRetry: false })],
 };
 
+const socketError = (code: string): ErrorLayer => ({ classes: ['Error'], fields: { name: 'Error', code } });
+
+/** dist/network/connection.js, #onConnectionError: a failed connection has the socket's error as its cause. */
+const FAILED_CONNECTIONS: readonly Original[] = [
+  ...CONNECTION_CODES.map((code): Original => ({ layers: [NETWORK, socketError(code)] })),
+  // A broker without TLS resets the handshake.
+  { layers: [NETWORK, USER, socketError('ECONNRESET')] },
+];
+
 /** The client's own errors that correspond to a row. */
 const OWN_ERRORS: Partial<Record<RowId, readonly Original[]>> = {
   // dist/network/connection.js; version 2 retries a request that timed out.
   TimeoutException: [false, true].map((canRetry) => alone(genericError('TimeoutError', { canRetry }))),
   // dist/network/connection.js; dist/network/connection-pool.js, #getFirstAvailable
-  NetworkException: [alone(NETWORK), { layers: [MULTIPLE], inner: [NETWORK] }],
+  NetworkException: [
+    alone(NETWORK),
+    { layers: [MULTIPLE], inner: [NETWORK] },
+    ...FAILED_CONNECTIONS,
+    { layers: [MULTIPLE], inner: [NETWORK, socketError('ECONNREFUSED')] },
+  ],
   AuthenticationException: [REFUSED_LOGIN],
   SaslAuthenticationException: [REFUSED_LOGIN],
   // dist/network/connection.js: an unexpected correlation id destroys the socket
@@ -155,6 +169,8 @@ const OPEN: Readonly<Record<string, readonly string[]>> = {
   // Only version 2 has `fencedInstanceId`.
   ProtocolError: ['serverErrorMessage', 'path', 'memberId', 'fencedInstanceId'],
   NetworkError: ['closed', 'instance'],
+  // A socket's error.
+  Error: ['errno', 'syscall', 'address', 'port', 'hostname'],
 };
 
 function variant(row: ErrorVariant['row'], { layers, inner = [] }: Original): ErrorVariant {
@@ -163,8 +179,9 @@ function variant(row: ErrorVariant['row'], { layers, inner = [] }: Original): Er
   return { row, layers, ...(inner.length > 0 && { inner }), open };
 }
 
+/** Since version 2, `findBy` also searches the causes of the errors inside. */
 function gathered({ layers, inner = [] }: Original): Original {
-  return { layers: [MULTIPLE], inner: [...layers.slice(0, 1), ...inner] };
+  return { layers: [MULTIPLE], inner: [...layers, ...inner] };
 }
 
 /**
@@ -391,7 +408,5 @@ export const platformatic: ClientProfile = {
     randomByDefault: true,
     inheritsFromKafka: false,
   },
-  // The program sees the retriable network error that wraps it.
-  flagged: ({ row }) => (row === 'CorrelationIdMismatchException' ? 'producer-refresh-retriable' : undefined),
   variantsOf: (operation) => variantsOfOperation(operation),
 };

@@ -1,4 +1,4 @@
-import type { Category, Operation, RowId } from '../taxonomy/index.js';
+import type { Operation, RowId } from '../taxonomy/index.js';
 
 /** A profile of one JavaScript client. `rdkafka` is the callback API of node-rdkafka and of the Confluent and Platformatic packages. */
 export type ClientId = 'kafkajs' | 'confluent' | 'rdkafka' | 'platformatic' | InferredClientId;
@@ -134,7 +134,7 @@ export interface ErrorVariant {
   readonly row: RowId | 'unknown' | 'local';
   /** The error and what its `.cause` chain holds. */
   readonly layers: readonly [ErrorLayer, ...ErrorLayer[]];
-  /** Errors inside (`.errors` of Platformatic's MultipleErrors), which `findBy` searches. */
+  /** Errors inside (`.errors` of Platformatic's MultipleErrors) and their causes, which `findBy` searches. */
   readonly inner?: readonly ErrorLayer[];
   /**
    * Fields whose value is not fixed for this variant: a test of one is undecided. `*` means every field and class
@@ -143,6 +143,8 @@ export interface ErrorVariant {
   readonly open?: readonly string[];
   /** The client raised it before anything was sent (back-pressure): no transaction error. */
   readonly beforeSend?: true;
+  /** Only the releases in this semver range raise it. */
+  readonly releases?: string;
 }
 
 /** How a client behaves where clients differ. Each profile cites the source of each fact, and tests/broker checks those about failures. */
@@ -176,6 +178,8 @@ export interface Behaviour {
   readonly needsConnect: 'init' | 'begin' | 'send' | undefined;
   /** Does commit wait for unawaited sends? */
   readonly commitFlushes: boolean;
+  /** The settings with which a send awaits something before it queues its records, so that a commit does not wait for it. */
+  readonly delaysSends?: readonly string[];
   /** Can sends of one transaction be in flight together without losing records? */
   readonly parallelSends: 'safe' | 'unsafe' | { readonly package: string; readonly safeSince: string };
   /** The type of the offset of a consumed record. */
@@ -238,9 +242,6 @@ export interface ClientProfile {
   readonly isJavaPort?: true;
   /** Errors of rows that only the client's consumer raises. A predicate that serves both producer and consumer may test for them. */
   readonly consumerVariants?: readonly ErrorVariant[];
-  /**
-   * The category that the client itself gives a variant, where it says so on the error (flags, the class of spent retries);
-   * elsewhere the row's category holds.
-   */
-  flagged?(variant: ErrorVariant): Category | undefined;
+  /** The ranges of releases that {@link ErrorVariant.releases} names, and their package. */
+  readonly releases?: { readonly package: string; readonly ranges: readonly string[] };
 }

@@ -313,10 +313,6 @@ export function librdkafkaVariants(operation: Operation, style: CallStyle): read
   return variantsOfSituation(operation === 'send' && style !== 'sync' ? 'delivery' : operation);
 }
 
-/** Whether an error is librdkafka's generic fatal error (librdkafka/src/rdkafka.c, rd_kafka_set_fatal_error0). */
-export const saysFatal = ({ layers: [{ fields }] }: ErrorVariant): boolean =>
-  fields['code'] === LIBRDKAFKA_CODES.ERR__FATAL;
-
 const chained: MethodMember = { ...sync, returns: 'this' };
 
 /** lib/client.js */
@@ -446,7 +442,7 @@ export const rdkafka: ClientProfile = {
   id: 'rdkafka',
   recordArguments: [0, 2, 3],
   label: 'node-rdkafka',
-  versions: ['node-rdkafka 3.6.1', '@confluentinc/kafka-javascript 1.10.1'],
+  versions: ['3.6.1'],
   modules: withForks({ 'node-rdkafka': MODULE, '@platformatic/rdkafka': MODULE }),
   types: TYPES,
   // lib/error.js; not exported, so that no program can name it in an instanceof.
@@ -484,10 +480,4 @@ export const rdkafka: ClientProfile = {
     inheritsFromKafka: false,
   },
   variantsOf: librdkafkaVariants,
-  flagged: (variant) => {
-    const { fields } = variant.layers[0];
-    if (fields['isTxnRequiresAbort'] === true) return 'producer-abortable';
-    if (fields['isFatal'] === true || saysFatal(variant)) return 'application-recoverable';
-    return fields['isRetriable'] === true ? 'producer-retriable' : undefined;
-  },
 };

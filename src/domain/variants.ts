@@ -6,6 +6,7 @@ import {
   type ClientProfile,
   type ErrorVariant,
 } from '../clients/index.js';
+import { overrideOf } from '../clients/overrides.js';
 import { categoryOf, rowOf, type Category, type Operation, type RowId } from '../taxonomy/index.js';
 
 /** What an error means for the transaction and the producer. `before-send`: back-pressure, nothing was sent. */
@@ -46,23 +47,31 @@ function distinguishable(variants: readonly ErrorVariant[]): readonly ErrorVaria
   );
 }
 
-/** The category that an error is handled by: the client's own word for it, or the row's. */
+/** The category that an error is handled by: the row's, unless the client has an override. */
 export const categoryOfVariant = (
   profile: ClientProfile,
   variant: ErrorVariant,
   operation: Operation,
 ): Category =>
-  profile.flagged?.(variant) ?? categoryOf(variant.row === 'local' ? 'unknown' : variant.row, operation);
+  overrideOf(profile.id, variant)?.category ??
+  categoryOf(variant.row === 'local' ? 'unknown' : variant.row, operation);
 
 const tables = new Map<string, VariantTable>();
 
-/** The variants of an operation's errors in a client. */
-export function variantTable(client: ClientId, operation: Operation, style: CallStyle): VariantTable {
-  const key = `${client} ${operation} ${style}`;
+/** The variants of an operation's errors in a client, without those of the `excluded` ranges of releases. */
+export function variantTable(
+  client: ClientId,
+  operation: Operation,
+  style: CallStyle,
+  excluded: readonly string[] = [],
+): VariantTable {
+  const key = `${client} ${operation} ${style} ${excluded.join()}`;
   let table = tables.get(key);
   if (table) return table;
   const profile = profileOf(client);
-  const variants = distinguishable(profile.variantsOf(operation, style));
+  const variants = distinguishable(
+    profile.variantsOf(operation, style).filter(({ releases = '' }) => !excluded.includes(releases)),
+  );
   const masks = new Map<Effect, bigint>();
   let raised = 0n;
   for (const [index, variant] of variants.entries()) {

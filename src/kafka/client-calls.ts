@@ -1,5 +1,6 @@
 /* Calls of a client's methods: their styles of completion, and the methods that are no operations. */
-import { profileOf, typeOf, type CallStyle } from '../clients/index.js';
+import { onceByKey } from '../cache/memoize.js';
+import { profileOf, typeOf, type CallStyle, type ClientId } from '../clients/index.js';
 import { Status, type OperationCall } from '../domain/errors.js';
 import { newSession, type Session } from '../domain/sessions.js';
 import type { Site } from '../domain/sites.js';
@@ -12,6 +13,7 @@ import type { Machine } from '../engine/machine.js';
 import { toPromise } from '../engine/promises.js';
 import { STOPPED } from '../engine/second-call.js';
 import { isModelCode } from '../modules/project.js';
+import { mayHaveRelease } from '../modules/releases.js';
 import type { Operation } from '../taxonomy/index.js';
 import { clientShape, kindOf, partOf, RECORD, RECORDS } from './api.js';
 import type { Creations } from './creations.js';
@@ -81,6 +83,13 @@ export class ClientCalls {
     /** The clients of the wrappers in the settings. Their producers are declared in order to be checked. */
     private readonly wrapped: readonly ClientCall['client'][],
   ) {}
+
+  /** The ranges of a client's releases that the linted file cannot have. */
+  readonly #excludedReleases = onceByKey((client: ClientId): readonly string[] => {
+    const { releases } = profileOf(client);
+    const { file } = this.m.project.linted;
+    return releases?.ranges.filter((range) => !mayHaveRelease(file, releases.package, range)) ?? [];
+  });
 
   #bitOf(table: VariantTable): number {
     let bit = this.#bits.get(table);
@@ -182,7 +191,7 @@ export class ClientCalls {
     const { client, producer, invocation } = event;
     const { state, site } = invocation;
     const session = this.#sessionOf(event);
-    const table = (this.lastTable = variantTable(client, operation, style));
+    const table = (this.lastTable = variantTable(client, operation, style, this.#excludedReleases(client)));
     const call: OperationCall = {
       site,
       table,

@@ -5,6 +5,7 @@ import type * as JsYaml from 'js-yaml';
 import type * as JsoncParser from 'jsonc-parser';
 import type * as Minimatch from 'minimatch';
 import type * as ResolvePkgMaps from 'resolve-pkg-maps';
+import type * as Semver from 'semver';
 import type * as Tinyglobby from 'tinyglobby';
 
 interface Libraries {
@@ -13,6 +14,7 @@ interface Libraries {
   'jsonc-parser': typeof JsoncParser;
   minimatch: typeof Minimatch;
   'resolve-pkg-maps': typeof ResolvePkgMaps;
+  semver: typeof Semver;
   tinyglobby: typeof Tinyglobby;
 }
 

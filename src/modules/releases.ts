@@ -1,18 +1,40 @@
-/* Which release of a dependency a file runs with. */
+/* Which releases of a dependency a file may run with. */
 import { dirname } from 'node:path';
+import { fieldsOf } from './config-file.js';
+import { foldersUpTo } from './file-system.js';
+import { loadLibrary } from './load-library.js';
 import { manifestIn } from './manifest.js';
 import { installedFolderOf } from './packages.js';
 import { declaredRange } from './project-root.js';
 
+/** A range of versions in semver's syntax; undefined for what is none, such as `catalog:` or a URL. */
+function readRange(range: unknown): string | undefined {
+  if (typeof range !== 'string') return undefined;
+  return range === 'latest' ? '*' : (loadLibrary('semver').validRange(range) ?? undefined);
+}
+
+/** The installed version of a package, or else its declared range. */
+function releasesOf(file: string, name: string): string | undefined {
+  const folder = installedFolderOf(name, dirname(file));
+  return readRange(folder === undefined ? declaredRange(file, name) : manifestIn(folder)?.['version']);
+}
+
+const intersects = (a: string, b: string): boolean =>
+  loadLibrary('semver').intersects(a, b, { includePrerelease: true });
+
 /**
  * Whether a package is at `release` or later: by its installed version, or else by the newest that its declared range allows.
- * False if the project has neither.
+ * False if the project has neither, or a range that cannot be read.
  */
 export function hasRelease(file: string, name: string, release: string): boolean {
-  const folder = installedFolderOf(name, dirname(file));
-  const range = folder === undefined ? declaredRange(file, name) : manifestIn(folder)?.['version'];
-  if (typeof range !== 'string') return false;
-  const fixedPart = /^(?:\^(\d+)|~?(\d+(?:\.\d+)?))\S*$/.exec(range)?.slice(1).join('');
-  if (fixedPart === undefined || release.startsWith(`${fixedPart}.`)) return true;
-  return fixedPart.localeCompare(release, 'en', { numeric: true }) > 0;
+  const releases = releasesOf(file, name);
+  return releases !== undefined && intersects(releases, `>=${release}`);
+}
+
+/** Whether a file may run with a release of a package in `range`. A library's users choose any release of its peer dependency. */
+export function mayHaveRelease(file: string, name: string, range: string): boolean {
+  const manifest = [...foldersUpTo(dirname(file))].map(manifestIn).find(Boolean);
+  const peer = fieldsOf(manifest?.['peerDependencies'])?.[name];
+  const releases = peer === undefined ? releasesOf(file, name) : readRange(peer);
+  return releases === undefined || intersects(releases, range);
 }

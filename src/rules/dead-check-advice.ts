@@ -1,7 +1,7 @@
 /* What to write instead of an error check that is never true. */
 import type { Finding } from '../analysis/result.js';
 import { isAlternative } from '../syntax/alternatives.js';
-import { neverOccurs, variantsInAnyStyle, type ErrorLayer } from '../clients/index.js';
+import { neverOccurs, variantsInAnyStyle, type ErrorLayer, type ErrorVariant } from '../clients/index.js';
 import { nearSpelling, rowNamed, similarTable } from '../fixes/rules/no-dead-error-check.js';
 import { categoryOf, type RowId } from '../taxonomy/index.js';
 import { errorSpellingOf, type ErrorSpelling } from './error-spelling.js';
@@ -11,9 +11,13 @@ const REMOVE = 'Check for an error that it raises, or remove the check.';
 /** Clients have different flags for the same question. Two that match one pattern mean the same. */
 const FLAG_MEANINGS = [/retr[iy]/i, /fatal/i, /abort/i];
 
+/** The operation's errors in every release of the client. Advice must hold for all of them. */
+const commonVariants = ({ client, operation }: Finding): ErrorVariant[] =>
+  variantsInAnyStyle(client, operation).filter(({ releases }) => releases === undefined);
+
 /** The flag with a meaning that the operation's errors can have set. */
 const flagMatching = (finding: Finding, meaning: RegExp | undefined): string | undefined =>
-  variantsInAnyStyle(finding.client, finding.operation)
+  commonVariants(finding)
     .flatMap(({ layers: [{ fields }] }) => Object.entries(fields))
     .find(([name, value]) => value === true && meaning?.test(name))?.[0];
 
@@ -51,7 +55,7 @@ export function valueAdvice(finding: Finding, property: string, value: string | 
   const matches = (layer: ErrorLayer | undefined): boolean =>
     layer !== undefined &&
     (isClass ? layer.classes.includes(String(value)) : layer.fields[property] === value);
-  const variants = variantsInAnyStyle(finding.client, finding.operation);
+  const variants = commonVariants(finding);
   // The spelling is right, but an earlier check has taken these errors.
   if (variants.some(({ layers }) => matches(layers[0])))
     return 'Move the check before the wider one, or remove it.';

@@ -1,6 +1,7 @@
 // Starts a broker, runs the tests of this folder against it, and stops it. Arguments go to Vitest, except for these:
 //
 //   --extra-clients   test the clients of scripts/testing/install-broker-clients.ts in place of kafkajs and Platformatic 1
+//   --newest-clients  the same, with the releases that the script installs under `--newest`
 //   --update-docs     write the observed rows into docs/broker.md in place of comparing them
 
 import { spawn } from 'node:child_process';
@@ -11,6 +12,7 @@ import { missingPrerequisite } from './harness/kafka-jars.js';
 
 const FLAGS: Readonly<Record<string, NodeJS.ProcessEnv>> = {
   '--extra-clients': { KAFKA_TEST_CLIENTS: 'extra' },
+  '--newest-clients': { KAFKA_TEST_CLIENTS: 'extra', KAFKA_TEST_NEWEST: '1' },
   '--update-docs': { KAFKA_TEST_UPDATE_DOCS: '1' },
 };
 
@@ -24,7 +26,7 @@ if (missing !== undefined) {
 for (const name of ['SIGINT', 'SIGTERM']) process.once(name, () => process.exit(1));
 
 const args = process.argv.slice(2);
-if (args.includes('--extra-clients') && !('withResolvers' in Promise)) {
+if (args.some((arg) => FLAGS[arg]?.['KAFKA_TEST_CLIENTS']) && !('withResolvers' in Promise)) {
   console.error(`@platformatic/kafka 2 needs Node.js 22 or later; this is ${process.version}.`);
   process.exit(1);
 }

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, dirname } from 'node:path';
+import { satisfies } from 'semver';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
 import { LIBRDKAFKA_CODES } from '../../src/clients/codes/librdkafka.js';
@@ -12,8 +13,11 @@ import { classesOf, rejectionOf, rowsOf } from './observed-error.js';
 const require = createRequire(import.meta.url);
 const NAME = '@confluentinc/kafka-javascript';
 const profile = profileOf('confluent');
-/** Classes of a later version than the installed one. */
-const LATER = ['SerializationError', 'KeySerializationError', 'ValueSerializationError'];
+const { version } = require(`${NAME}/package.json`) as { version: string };
+const IS_1_11 = satisfies(version, '>=1.11.0');
+/** The classes and methods of a later version than the installed one. */
+const LATER = IS_1_11 ? [] : ['SerializationError', 'KeySerializationError', 'ValueSerializationError'];
+const LATER_METHODS = IS_1_11 ? [] : ['clusterId'];
 
 interface Producer {
   connect: () => Promise<void>;
@@ -95,7 +99,7 @@ describe('the tables of Confluent’s package', () => {
   ])('has the members of a %s', (type, create) => {
     const installed = methodNames(create());
     // Declared for every client, but not there on a producer.
-    const declaredOnly = ['setSaslCredentialProvider'];
+    const declaredOnly = ['setSaslCredentialProvider', ...LATER_METHODS];
     expect(
       memberNames(type)
         .filter((name) => !declaredOnly.includes(name))
@@ -232,14 +236,19 @@ describe('Confluent’s producer', () => {
     expect(typeOf('confluent', 'producer').members['transaction']).toMatchObject({ returns: 'this' });
   });
 
-  it('rejects connect with the callback API’s error when the initialisation fails', async () => {
+  it('rejects connect as the profile says of its release when the initialisation fails', async () => {
     const producer = transactionalProducer();
     const connected = producer.connect();
+    // Since 1.11 the client is made asynchronously.
+    while ((producer._getInternalClient() as unknown) === null) await Promise.resolve();
     producer._getInternalClient()._client['initTransactions'] = (...args) => {
       (args.at(-1) as Done)({ ...nativeError(-144), isRetriable: false, isTxnRequiresAbort: false });
     };
     const error = await rejectionOf(connected);
-    expect(rowsOf(error, profile.variantsOf('init', 'promise'))).toContain('ProducerFencedException');
+    const variants = profile
+      .variantsOf('init', 'promise')
+      .filter(({ releases = '*' }) => satisfies(version, releases));
+    expect(rowsOf(error, variants)).toContain('ProducerFencedException');
   });
 
   it('rejects send with the callback API’s error when produce throws', async () => {

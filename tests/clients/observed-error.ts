@@ -36,10 +36,10 @@ export function layersOf(error: unknown): ErrorLayer[] {
   return layers;
 }
 
-/** The errors inside, at every depth. */
+/** The errors inside and their causes, at every depth. */
 export function innerOf(error: unknown): ErrorLayer[] {
   const inside = error instanceof AggregateError ? (error.errors as unknown[]) : [];
-  return inside.flatMap((one) => [...layersOf(one).slice(0, 1), ...innerOf(one)]);
+  return inside.flatMap((one) => [...layersOf(one), ...innerOf(one)]);
 }
 
 function isLayer(expected: ErrorLayer, observed: ErrorLayer, open: readonly string[]): boolean {

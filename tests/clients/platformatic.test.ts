@@ -1,9 +1,11 @@
+import { once } from 'node:events';
+import { createServer, type AddressInfo } from 'node:net';
 import * as platformatic from '@platformatic/kafka';
 import { describe, expect, it } from 'vitest';
 import { PLATFORMATIC_ERRORS } from '../../src/clients/codes/platformatic.js';
 import { moduleShapeOf, neverOccurs, profileOf, typeOf } from '../../src/clients/index.js';
 import { rowsRaisedBy, type Operation } from '../../src/taxonomy/index.js';
-import { classesOf, rejectionOf, rowsOf } from './observed-error.js';
+import { classesOf, innerOf, rejectionOf, rowsOf } from './observed-error.js';
 
 const profile = profileOf('platformatic');
 const exported: Readonly<Record<string, unknown>> = platformatic;
@@ -263,6 +265,26 @@ describe.each(REQUESTS)('an error of %s, answered to %s', (operation, request) =
       expect(rowsOf(error, profile.variantsOf(operation, 'promise'))).toContain(row);
     },
   );
+});
+
+it('has the socket’s error as a cause when a connection is refused', async () => {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  await once(server.close(), 'close');
+  const made = new platformatic.Producer({
+    clientId: 'client',
+    bootstrapBrokers: [`127.0.0.1:${port}`],
+    idempotent: true,
+    transactionalId: 'id',
+    retries: 1,
+    retryDelay: 1,
+  });
+  const error = await rejectionOf(made.beginTransaction());
+  await made.close();
+
+  expect(innerOf(error).map(({ fields }) => fields['code'])).toContain('ECONNREFUSED');
+  expect(rowsOf(error, profile.variantsOf('begin', 'promise'))).toContain('NetworkException');
 });
 
 describe('a state error of the client', () => {

@@ -1,6 +1,7 @@
 /* What must hold in every run, stated over its trace. Nothing here depends on the analysis. */
 import type { FindingKind } from '../../src/checks/finding-kind.js';
 import { profileOf, type Behaviour, type ClientId, type ErrorVariant } from '../../src/clients/index.js';
+import { overrideOf } from '../../src/clients/overrides.js';
 import { categoryOf, type Category, type Operation } from '../../src/taxonomy/index.js';
 import type { OperationEvent, Fault, Trace } from './trace.js';
 
@@ -92,11 +93,11 @@ const violation = (
 /** The category of an error; `before-send` is back-pressure. */
 export type Effect = Category | 'before-send';
 
-/** The category of an operation's error, by the client's own flags or else the taxonomy. */
+/** The category of an operation's error, by the client's override or else the taxonomy. */
 export function effectOf(client: ClientId, operation: Operation, variant: ErrorVariant): Effect {
   if (variant.beforeSend) return 'before-send';
   return (
-    profileOf(client).flagged?.(variant) ??
+    overrideOf(client, variant)?.category ??
     categoryOf(variant.row === 'local' ? 'unknown' : variant.row, operation)
   );
 }

@@ -154,6 +154,9 @@ it.each([
   ['^2.0.0', undefined, false],
   ['2.4.0', undefined, false],
   ['latest', undefined, false],
+  ['catalog:', undefined, true],
+  ['>=1.30.0 <2', undefined, true],
+  ['catalog:', '2.15.0', false],
   ['*', '2.15.0', false],
 ])('with Platformatic declared as %s and installed as %s, reports: %s', (range, version, isReported) => {
   const project = new TestProject({

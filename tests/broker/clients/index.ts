@@ -9,11 +9,15 @@ import { kafkajsClient } from './kafkajs.js';
 import { platformaticClient } from './platformatic.js';
 import { rdkafkaClient } from './rdkafka.js';
 
+/** Loads from the folder of scripts/testing/install-broker-clients.ts. */
+export function requireExtra(): NodeJS.Require {
+  const folder = process.env['KAFKA_TEST_NEWEST'] ? 'broker-clients-newest' : 'broker-clients';
+  return createRequire(path.join(import.meta.dirname, '../../../.cache', folder, 'package.json'));
+}
+
 /** The clients that scripts/testing/install-broker-clients.ts provides. */
 function extraClients(): TestClient[] {
-  const require = createRequire(
-    path.join(import.meta.dirname, '../../../.cache/broker-clients/package.json'),
-  );
+  const require = requireExtra();
   const confluent = require('@confluentinc/kafka-javascript') as {
     KafkaJS: typeof KafkaJS;
     RdKafka: typeof Rdkafka;

@@ -1,0 +1,43 @@
+// Runs the tests of tests/clients, which compare each profile with its package, against the newest release of each client. The tests are
+// copied beside those releases, into .cache/newest-clients. Nothing is compiled.
+
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { root } from '../root.js';
+
+const PACKAGES = [
+  'kafkajs',
+  '@confluentinc/kafka-javascript',
+  'node-rdkafka',
+  '@platformatic/kafka',
+  '@nestjs/microservices',
+];
+
+if (!('withResolvers' in Promise)) {
+  console.error(`@platformatic/kafka 2 needs Node.js 22 or later; this is ${process.version}.`);
+  process.exit(1);
+}
+
+const folder = path.join(root, '.cache', 'newest-clients');
+
+function run(command: string, args: string[], cwd: string): void {
+  const { error, status } = spawnSync(command, args, { cwd, stdio: 'inherit' });
+  if (error) console.error(error.message);
+  if (status !== 0) process.exit(status ?? 1);
+}
+
+rmSync(folder, { recursive: true, force: true });
+mkdirSync(folder, { recursive: true });
+const dependencies = Object.fromEntries(PACKAGES.map((name) => [name, 'latest']));
+writeFileSync(
+  path.join(folder, 'package.json'),
+  JSON.stringify({ private: true, type: 'module', dependencies }),
+);
+run('npm', ['install', '--ignore-scripts', '--no-audit', '--no-fund'], folder);
+run('npm', ['ls', '--depth=0'], folder);
+
+symlinkSync(path.join(root, 'src'), path.join(folder, 'src'), 'junction');
+cpSync(path.join(root, 'tests/clients'), path.join(folder, 'tests/clients'), { recursive: true });
+const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--config=tests/newest-clients.vitest.config.ts'];
+run(process.execPath, [...vitest, ...process.argv.slice(2)], root);
