@@ -19,7 +19,10 @@ interface Parts {
   readonly autoResolve?: boolean;
 }
 
-/** A pipeline from `orders` to `payments`, for kafkajs or Confluent's KafkaJS API. */
+/**
+ * A pipeline from `orders` to `payments`, for kafkajs or Confluent's KafkaJS API. It exits after an error of the client, which a loaded
+ * machine can cause: the consumer would go on for ever with an unusable producer.
+ */
 function pipeline({ profile }: TestClient, parts: Parts): Program {
   const { work, afterCommit = '', autoCommit = false, autoResolve = true } = parts;
   const start =
@@ -39,14 +42,15 @@ const group = { consumer };`;
 let hasFailed = false;
 async function eachBatch({ batch, resolveOffset }) {
   let last;
-  const tx = await producer.transaction();
+  const tx = await producer.transaction().catch(() => process.exit(1));
   try {
     ${work}
   } catch (error) {
-    await tx.abort().catch(console.error);
+    if (error.message !== 'No such order') process.exit(1);
+    await tx.abort().catch(() => process.exit(1));
     throw error;
   }
-  await tx.commit();
+  await tx.commit().catch(() => process.exit(1));
   ${afterCommit}
 }
 export async function run() {
@@ -155,7 +159,7 @@ const CASES: readonly Case[] = [
 ];
 
 // A stall of the machine adds a time-out to the injected fault; a wrong claim fails every attempt.
-describe.concurrent('on a real broker', { retry: 2 }, () => {
+describe.concurrent('on a real broker', { retry: 2, timeout: 120_000 }, () => {
   describe.each(clientsOf('kafkajs', 'confluent'))('$name', (client) => {
     describe.each(CASES)('$name', ({ rule, run, damage, reported, corrected }) => {
       function outcomeOf(parts: Parts) {

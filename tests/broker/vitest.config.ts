@@ -2,17 +2,20 @@ import path from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { shared } from '../../vitest.config.js';
 
+const isExtra = process.env['KAFKA_TEST_CLIENTS'] === 'extra';
+
 export default defineConfig({
   test: {
     ...shared,
     root: path.join(import.meta.dirname, '../..'),
     include: ['tests/broker/*.broker.ts'],
+    exclude: isExtra ? [] : ['tests/broker/confluent-releases.broker.ts'],
     // A last resort: the tests give up by themselves when nothing progresses.
     testTimeout: 1_800_000,
     hookTimeout: 1_800_000,
     // The tests mostly wait for time-outs. Those of a restart all have to run at once.
     maxWorkers: 3,
     // Each librdkafka client runs several threads.
-    maxConcurrency: process.env['KAFKA_TEST_CLIENTS'] === 'extra' ? 24 : 40,
+    maxConcurrency: isExtra ? 24 : 40,
   },
 });
