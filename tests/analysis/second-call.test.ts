@@ -84,12 +84,13 @@ describe('a producer that is kept for the next call', () => {
         program('await producer.connect(); for (const value of process.argv) await write([{ value }]);'),
       ],
     ],
-    ['no-concurrent-transactions'],
+    ['no-concurrent-transactions', 'require-matching-offsets'],
   );
 
   it('is explained with the error and the call', () => {
-    expect(lint(program(consumer('throw e;')), 'program.ts').map(({ message }) => message))
-      .toMatchInlineSnapshot(`
+    const reports = lint(program(consumer('throw e;')), 'program.ts');
+
+    expect(reports.filter(({ rule }) => rule === RULE).map(({ message }) => message)).toMatchInlineSnapshot(`
         [
           "The next call gets this producer, left unusable by an application-recoverable error such as INVALID_PRODUCER_EPOCH from \`send()\` (line 10). Replace it, as \`kafka-transactions runner\` does.",
         ]
