@@ -7,6 +7,7 @@ export default {
     'tests/**/*.test.ts',
     'tests/broker/*.broker.ts',
     'tests/cluster/service.ts',
+    'tests/taxonomy/changed-row.ts',
     'tests/programs/**/*.{js,cjs,mjs,ts}',
     'scripts/bench/*-process.ts',
     'src/deferred.ts',
@@ -16,7 +17,7 @@ export default {
   ],
   project: ['src/**/*.ts', 'tests/**/*.ts', 'scripts/**/*.{ts,mjs}', 'examples/**/*.{js,ts}'],
   vitest: {
-    config: ['vitest.config.ts', 'tests/broker/vitest.config.ts', 'tests/mutants.vitest.config.ts'],
+    config: ['vitest.config.ts', 'tests/broker/vitest.config.ts', 'tests/*.vitest.config.ts'],
   },
   ignore: ['tests/programs/**', 'examples/setups/**', 'examples/ci/**'],
   // tests/ has its own manifest, but is not a workspace: an install from git would fetch its packages.

@@ -11,10 +11,6 @@ permissions:
 
 jobs:
   newest-clients:
-    strategy:
-      fail-fast: false
-      matrix:
-        script: ['test:clients:newest', 'test:broker:newest']
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
@@ -24,4 +20,6 @@ jobs:
           node-version: 24
           cache: npm
       - run: npm ci
-      - run: npm run ${{ matrix.script }}
+      - run: npm run test:clients:newest
+      - run: npm run test:broker:newest
+        if: ${{ !cancelled() }}

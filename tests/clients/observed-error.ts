@@ -31,7 +31,8 @@ export function fieldsOf(error: object): Record<string, string | number | boolea
 export function layersOf(error: unknown): ErrorLayer[] {
   const layers: ErrorLayer[] = [];
   for (let next = error; next instanceof Error; next = next.cause) {
-    layers.push({ classes: classesOf(next), fields: fieldsOf(next) });
+    // Node's class of system errors calls itself `Error` too.
+    layers.push({ classes: [...new Set(classesOf(next))], fields: fieldsOf(next) });
   }
   return layers;
 }

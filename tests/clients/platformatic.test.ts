@@ -277,7 +277,8 @@ it('has the socket’s error as a cause when a connection is refused', async () 
     bootstrapBrokers: [`127.0.0.1:${port}`],
     idempotent: true,
     transactionalId: 'id',
-    retries: 1,
+    // An idempotent producer takes fewer than two for no limit.
+    retries: 2,
     retryDelay: 1,
   });
   const error = await rejectionOf(made.beginTransaction());

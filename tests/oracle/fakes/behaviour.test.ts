@@ -107,6 +107,8 @@ const NOT_FAKED = [
   'secondAbortCuresRefusedAbort',
   // The generated programs always connect first.
   'needsConnect',
+  // They have no serializers.
+  'delaysSends',
 ] as const;
 
 type FakedFlag = Exclude<keyof Behaviour, (typeof NOT_FAKED)[number]>;

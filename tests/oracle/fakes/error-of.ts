@@ -58,7 +58,10 @@ function instanceOf(client: ClientId, layer: ErrorLayer, inner: readonly ErrorLa
     const errors =
       nested?.classes.includes('MultipleErrors') === true
         ? [instanceOf(client, nested, rest)]
-        : inside.map((one) => instanceOf(client, one, undefined));
+        : // What follows a network error is its cause.
+          nested?.classes[0] === 'NetworkError'
+          ? [madeUp(client, { row: 'NetworkException', layers: [nested, ...rest] })]
+          : inside.map((one) => instanceOf(client, one, undefined));
     error = new platformatic.MultipleErrors(MESSAGE, errors);
     const Class = classOf(client, layer.classes[0] ?? 'MultipleErrors');
     Object.setPrototypeOf(error, Class.prototype as object);
