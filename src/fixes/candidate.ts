@@ -1,6 +1,7 @@
-import type { TSESLint } from '@typescript-eslint/utils';
+import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 import type { Analysis, Finding } from '../analysis/result.js';
 import type { FindingKind } from '../checks/finding-kind.js';
+import type { ClientId } from '../clients/index.js';
 import type { Source } from '../syntax/estree.js';
 import type { Change } from './editing/change.js';
 import type { Target } from './target.js';
@@ -15,6 +16,8 @@ export interface Candidate<MessageIds extends string> {
   readonly isSafe?: boolean;
   /** The findings that it removes together, if there are several. */
   readonly resolves?: readonly Finding[];
+  /** The statement or promise from which an error will propagate, where the program carries on today. */
+  readonly raisesAt?: TSESTree.Node | undefined;
   /** Its purpose is to make a name refer to another variable. */
   readonly rebinds?: boolean;
   /** Suggested only if no earlier candidate is. It can still be the autofix. */
@@ -23,7 +26,7 @@ export interface Candidate<MessageIds extends string> {
   readonly messageId: MessageIds;
   readonly data?: Readonly<Record<string, string>>;
   /**
-   * The messages to use instead when the change leads to a new finding, by its kind. Each says what remains to be done. A change that
+   * The messages to use instead when the change uncovers another mistake, by its kind. Each says what remains to be done. A change that
    * leads to a kind without a message is not suggested.
    */
   readonly followUps?: Readonly<Partial<Record<FindingKind | 'any', MessageIds>>>;
@@ -47,3 +50,7 @@ export interface FixContext {
   readonly sourceCode: Source;
   readonly target: Target;
 }
+
+/** The client that a change is written for. */
+export const clientOf = ({ finding: { client }, target }: FixContext): ClientId =>
+  client === 'kafkajs-like' ? (target.client ?? client) : client;

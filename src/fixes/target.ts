@@ -1,6 +1,9 @@
 import { resolve } from 'node:path';
+import { profileOf, type ClientId } from '../clients/index.js';
+import { declaredClientPackage } from '../modules/declared-client.js';
 import { realPathOf } from '../modules/file-system.js';
-import { projectRootOf } from '../modules/project-root.js';
+import { declaredRange, projectRootOf } from '../modules/project-root.js';
+import { hasRelease } from '../modules/releases.js';
 import { tsconfigOf } from '../modules/tsconfig.js';
 import type { Context } from './candidate.js';
 
@@ -11,6 +14,8 @@ export interface Target {
   /** The newest edition whose built-ins are available. */
   readonly builtIns: number;
   readonly isTyped: boolean;
+  /** The client of a producer of unknown origin that has the API of kafkajs, if package.json names only one. */
+  readonly client: ClientId | undefined;
 }
 
 const ES5 = 2009;
@@ -19,16 +24,26 @@ const ES5 = 2009;
 export function targetOf({ cwd, filename, languageOptions: { ecmaVersion } }: Context): Target {
   const linted = typeof ecmaVersion === 'number' ? yearOf(`es${ecmaVersion}`) : Infinity;
   const file = realPathOf(resolve(cwd, filename));
-  const config = tsconfigOf(file, projectRootOf(file, realPathOf(resolve(cwd))));
+  const root = projectRootOf(file, realPathOf(resolve(cwd)));
+  const config = tsconfigOf(file, root);
+  const newest = Math.min(linted, config ? newestCompiledYear(file) : Infinity);
+  const declared = declaredClientPackage(file, root) ?? '';
   // The target may be set in a base that is not installed. Code that awaits has at least the promises of ES2015.
   const { target = 'es2015', lib } = config ?? { target: 'esnext', lib: [] };
   return {
-    syntax: Math.min(linted, yearOf(target)),
+    syntax: Math.min(newest, yearOf(target)),
     // A partial library such as `es2021.string` does not count.
-    builtIns: Math.min(linted, Math.max(...(lib.length > 0 ? lib : [target]).map(yearOf))),
+    builtIns: Math.min(newest, Math.max(...(lib.length > 0 ? lib : [target]).map(yearOf))),
     isTyped: /\.[cm]?tsx?$/.test(filename),
+    client: (['kafkajs', 'confluent'] as const).find((id) => declared in profileOf(id).modules),
   };
 }
+
+/** `esnext` is what the project's compiler knows. TypeScript has the `?.` of ES2020 since 3.7, and nothing newer is written. */
+const newestCompiledYear = (file: string): number =>
+  declaredRange(file, 'typescript') === undefined || hasRelease(file, 'typescript', '3.7.0')
+    ? Infinity
+    : 2018;
 
 /** The year of `es2020`, `es6` or `esnext`. */
 function yearOf(name: string): number {

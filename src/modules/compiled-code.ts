@@ -16,6 +16,16 @@ const COMPILER_MARKS = [
   /^(?: {4})+\}\r?\n(?: {4})+catch [({]/m,
 ];
 
+/** The comment with which esbuild and Bun start each module of a bundle. */
+const MODULE_COMMENT = /^\/\/ (\S+\.[cm]?tsx?)\r?\nvar /m;
+
+function hasBundledSource(text: string, file: string, cwd: string): boolean {
+  const source = MODULE_COMMENT.exec(text)?.[1];
+  if (source === undefined) return false;
+  const root = projectRootOf(file, cwd);
+  return [root, packageFolderOf(dirname(file), root)].some((folder) => isFile(resolve(folder, source)));
+}
+
 /** The source map that a file's comment holds or names, and the folder in which its paths start. */
 function sourceMapOf(text: string, file: string): { map: Fields | undefined; folder: string } | undefined {
   const url = MAP_COMMENT.exec(text)?.[1];
@@ -52,7 +62,9 @@ function typedSourceOf(file: string, cwd: string): string | undefined {
  * @param file - A real path.
  */
 export function isCompiled(text: string, file: string, cwd: string): boolean {
-  const marks = /\.[cm]?jsx?$/.test(file) ? COMPILER_MARKS.filter((mark) => mark.test(text)) : [];
+  if (!/\.[cm]?jsx?$/.test(file)) return false;
+  if (hasBundledSource(text, file, cwd)) return true;
+  const marks = COMPILER_MARKS.filter((mark) => mark.test(text));
   if (marks.length === 0) return false;
   if (hasMappedSource(text, file)) return true;
   const source = typedSourceOf(file, cwd);

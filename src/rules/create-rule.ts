@@ -4,6 +4,7 @@ import type { Finding } from '../analysis/result.js';
 import type { FindingKind } from '../checks/finding-kind.js';
 import { documentationUrl } from '../documentation-url.js';
 import type { Candidate, FixContext } from '../fixes/candidate.js';
+import { harmlessCandidates } from '../fixes/harmless-candidates.js';
 import { offersFor } from '../fixes/offers.js';
 import { targetOf } from '../fixes/target.js';
 import { wordsOf } from './wording.js';
@@ -97,7 +98,7 @@ export function createRule<MessageIds extends string>({
           // A finding has no fix if its cause is in another file, or if it stands in for that of a rule that is off.
           const candidatesFor = (finding: Finding): readonly Candidate<MessageIds>[] =>
             candidates && !finding.remote && analysis.findings.includes(finding)
-              ? candidates({ finding, reported, analysis, sourceCode, target })
+              ? harmlessCandidates(candidates, { finding, reported, analysis, sourceCode, target })
               : [];
           const offers = offersFor(
             new Map(findings.map((finding) => [finding, candidatesFor(finding)])),

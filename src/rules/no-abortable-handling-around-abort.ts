@@ -36,8 +36,6 @@ export const noAbortableHandlingAroundAbort = createRule({
         '{{client}} rejects a second abort once {{call}} has failed, even with {{error}}. Recreate the producer instead.',
       removeBranch: 'Remove the check and its branch.',
       throwInLoop: 'Rethrow `{{name}}` instead of aborting again.{{remaining}}',
-      throwThenGuard:
-        'Rethrow `{{name}}` instead of aborting again. You still need to keep it from replacing the original error.',
     },
   },
   kinds: ['abortable-test', 'abort-loop'],

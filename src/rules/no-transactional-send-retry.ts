@@ -17,8 +17,6 @@ export const noTransactionalSendRetry = createRule({
       offsets:
         'This repeats the send {{at}} in the same transaction after {{error}} from {{call}}, which duplicates its records. Repeat only {{method}}.',
       sendOnce: 'Send once and let the error propagate.{{remaining}}',
-      sendOnceThenAbort:
-        'Send once. If the send fails, you still need to abort and to recreate a broken producer.',
       throwInstead: 'Rethrow `{{name}}` instead of sending again.{{remaining}}',
     },
   },

@@ -22,7 +22,7 @@ export const requireRewindAfterAbort = createRule({
     messageId: kind === 'early-resolve' ? 'resolved' : 'skipped',
     data: {
       advice: hasRunner
-        ? 'Whatever the `outcome`, rethrow or rewind the consumer to its committed offsets.'
+        ? 'Whatever the `outcome`, rewind the consumer to its committed offsets, or exit.'
         : breaksOnFailedSend(client)
           ? 'Rethrow or rewind the consumer, and continue with a new producer.'
           : 'Rethrow, or rewind the consumer to its committed offsets.',

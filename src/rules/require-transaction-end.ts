@@ -18,8 +18,6 @@ export const requireTransactionEnd = createRule({
         'This transaction is still open when the function returns{{where}}. Commit or abort it on every path.',
       again: 'This transaction is still open when the next one begins {{at}}. Commit or abort it first.',
       abortBefore: 'Abort the transaction before leaving.',
-      abortBeforeOnce:
-        'Abort the transaction before leaving. You still need to keep the enclosing `catch` from aborting again if this abort fails.',
       wrap: 'Abort the transaction if anything fails before the commit.{{remaining}}',
       beginBefore: 'Begin the transaction before the `try`.',
       beginBeforeThenCommit:

@@ -1,62 +1,83 @@
-import type { TSESTree } from '@typescript-eslint/utils';
+/* The guard that logs the failure of an abort, so that the handler goes on with its own error. */
 import { methodsOf, type ClientId } from '../../clients/index.js';
-import { enclosingCatch } from '../../syntax/enclosing.js';
-import { isGlobalName } from '../../syntax/variables.js';
-import type { FixContext } from '../candidate.js';
+import { enclosingCatch, enclosingFunction } from '../../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import { calledMethod } from '../../syntax/static-name.js';
+import { isGlobalName, variableNamed, variableOf } from '../../syntax/variables.js';
+import { walk } from '../../syntax/walk.js';
+import type { FixContext, Source } from '../candidate.js';
 import { inserted, type Change } from './change.js';
-import { indentAt, layoutOf } from './layout.js';
+import { layoutOf } from './layout.js';
 import { namesIn } from './names.js';
 
 /** Whether a client has an `abort()` method. node-rdkafka has `abortTransaction`, which takes a callback. */
 export const hasAbortMethod = (client: ClientId): boolean =>
   methodsOf(client, 'abort').some(({ name }) => name === 'abort');
 
-/** The guard for an abort after which the handler must go on. */
-export const LOGGING_GUARD = '.catch(console.error)';
+const MESSAGE = 'Failed to abort the transaction:';
 
-/**
- * The `.catch(...)` to append to an abort so that its failure does not replace the error being handled: it throws both.
- *
- * @param scope - The node that the text goes into.
- * @param error - The expression for the error being handled.
- * @param indentation - That of the abort's line.
- * @returns Undefined if a name that it needs is taken.
- */
-export function abortGuard(
-  context: FixContext,
-  scope: TSESTree.Node,
-  error: string,
-  indentation: string,
+/** Whether a path such as `this.logger` has the same value at another place of its function. */
+function isAvailableAt(source: Source, path: TSESTree.Node, place: TSESTree.Node): boolean {
+  if (path.type === T.MemberExpression) return !path.computed && isAvailableAt(source, path.object, place);
+  if (path.type !== T.Identifier) return path.type === T.ThisExpression;
+  const variable = variableOf(source, path);
+  const declaration = variable?.identifiers[0];
+  const isDeclaredLater =
+    declaration &&
+    enclosingFunction(declaration) === enclosingFunction(place) &&
+    declaration.range[0] > place.range[0];
+  return variable === variableNamed(source, path.name, place) && !isDeclaredLater;
+}
+
+/** How to log an error with the logger of a call: `logger.error` for `logger.info(...)`. Undefined for other calls. */
+function logFunctionOf(
+  { analysis, sourceCode }: FixContext,
+  call: TSESTree.CallExpression,
 ): string | undefined {
+  if (!analysis.calleesAt(call).some(({ kind }) => kind === 'logger')) return undefined;
+  const callee = sourceCode.getText(call.callee) + (call.optional ? '?.' : '');
+  if (callee.startsWith('console.')) return 'console.error';
+  const name = calledMethod(call)?.name;
+  if (name === undefined) {
+    const [first] = call.arguments;
+    return first?.type === T.TemplateLiteral || first?.type === T.Literal ? callee : undefined;
+  }
+  if (name === 'error' || name === 'warn') return callee;
+  return name === 'info' || name === 'debug' ? callee.replace(/\w+(?=(\?\.)?$)/, 'error') : undefined;
+}
+
+/** The logger of the handler around a place, or else of its `try` block or its function, or else the console. */
+function logFunctionAt(context: FixContext, place: TSESTree.Node): string | undefined {
+  const { sourceCode } = context;
+  const fn = enclosingFunction(place);
+  const found: string[] = [];
+  const handler = enclosingCatch(place);
+  for (const scope of [handler, handler?.parent.block, fn].filter((node) => node !== undefined))
+    walk(scope, sourceCode.visitorKeys, (call) => {
+      if (call.type !== T.CallExpression || enclosingFunction(call) !== fn) return;
+      const log = logFunctionOf(context, call);
+      if (log !== undefined && isAvailableAt(sourceCode, call.callee, place)) found.push(log);
+    });
+  return found[0] ?? (isGlobalName(sourceCode, 'console', place) ? 'console.error' : undefined);
+}
+
+/** The `.catch(...)` to append to an abort at a place. Undefined if a name that it needs is taken. */
+export function abortGuard(context: FixContext, place: TSESTree.Node): string | undefined {
   const { sourceCode, target } = context;
-  const taken = namesIn(sourceCode, scope);
+  const taken = namesIn(sourceCode, enclosingCatch(place) ?? place);
   const name = ['abortError', 'abortFailure'].find((free) => !taken.has(free));
-  if (name === undefined) return undefined;
-  const { newline, indent, quote, semicolon } = layoutOf(sourceCode);
-  const errors = `[${error}, ${name}]`;
-  const message = `${quote}the transaction was not aborted${quote}`;
-  const isGlobal = (global: string): boolean => isGlobalName(sourceCode, global, scope);
-  const both =
-    target.builtIns >= 2021 && isGlobal('AggregateError')
-      ? `new AggregateError(${errors}, ${message})`
-      : target.builtIns >= 2015 && isGlobal('Object') && isGlobal('Error')
-        ? `Object.assign(new Error(${message}), { errors: ${errors} })`
-        : undefined;
+  const log = logFunctionAt(context, place);
+  if (name === undefined || log === undefined) return undefined;
+  const { quote } = layoutOf(sourceCode);
+  // Loggers disagree on where the error goes, but all take one string.
+  const entry =
+    log === 'console.error' ? `${quote}${MESSAGE}${quote}, ${name}` : `\`${MESSAGE} \${String(${name})}\``;
   // If the transaction has the type `any`, a parameter without a type is an error under `noImplicitAny`.
-  const parameter = target.isTyped ? `${name}: unknown` : name;
-  return (
-    both &&
-    `.catch((${parameter}) => {${newline}${indentation}${indent}throw ${both}${semicolon}${newline}${indentation}})`
-  );
+  return `.catch((${name}${target.isTyped ? ': unknown' : ''}) => ${log}(${entry}))`;
 }
 
 /** Appends the guard to an abort, if there is one to write. */
-export function guarded(context: FixContext, abort: TSESTree.Node, error: string): Change {
-  const guard = abortGuard(
-    context,
-    enclosingCatch(abort) ?? abort,
-    error,
-    indentAt(context.sourceCode, abort.range[0]),
-  );
+export function guarded(context: FixContext, abort: TSESTree.Node): Change {
+  const guard = abortGuard(context, abort);
   return guard === undefined ? [] : [inserted(abort.range[1], guard)];
 }

@@ -4,7 +4,7 @@ import type { FunctionNode } from '../../syntax/node-kinds.js';
 import { parametersOf } from '../../syntax/parameters.js';
 import { someNode, walk } from '../../syntax/walk.js';
 import type { Source } from '../candidate.js';
-import { inserted, type Change } from './change.js';
+import { inserted, replaced, type Change } from './change.js';
 
 /** The names of all identifiers in a node. */
 export function namesIn(source: Source, node: TSESTree.Node): Set<string> {
@@ -15,12 +15,15 @@ export function namesIn(source: Source, node: TSESTree.Node): Set<string> {
   return names;
 }
 
+/** The names that say that a parameter is not used. */
+const UNUSED = /^(?:_|ignored?$|unused$)/;
+
 /** A name for a caught error that a node does not use. Prefers the one that the file's other handlers use. */
 function freeErrorName(source: Source, node: TSESTree.Node): string {
   const taken = namesIn(source, node);
   const used = new Map<string, number>();
   walk(source.ast, source.visitorKeys, (at) => {
-    if (at.type === T.CatchClause && at.param?.type === T.Identifier)
+    if (at.type === T.CatchClause && at.param?.type === T.Identifier && !UNUSED.test(at.param.name))
       used.set(at.param.name, (used.get(at.param.name) ?? 0) + 1);
   });
   const usual = [...used].sort((a, b) => b[1] - a[1]).map(([name]) => name);
@@ -40,7 +43,7 @@ export const sharesVariables = (
     .flatMap(({ references }) => references)
     .some(({ identifier }) => using.some((statement) => contains(statement, identifier)));
 
-/** The name of a caught error, and the edit that adds one where the handler has none. Undefined if it is destructured or reassigned. */
+/** The name of a caught error, and the edit that adds one where the handler has none, or one such as `_`. Undefined if it is destructured or reassigned. */
 export function errorNameOf(
   source: Source,
   handler: TSESTree.CatchClause | FunctionNode,
@@ -56,6 +59,10 @@ export function errorNameOf(
   }
   if (param.type !== T.Identifier) return undefined;
   const { name } = param;
+  if (UNUSED.test(name) && !namesIn(source, handler.body).has(name)) {
+    const free = freeErrorName(source, handler);
+    return { name: free, binding: [replaced([param.range[0], param.range[0] + name.length], free)] };
+  }
   const isChanged = someNode(
     handler.body,
     source.visitorKeys,

@@ -6,6 +6,7 @@ import { chainEnd, discardOf, rejectionHandlerOf } from '../../syntax/promise-ch
 import { calledMethod } from '../../syntax/static-name.js';
 import { unwrapped } from '../../syntax/unwrapped.js';
 import type { Candidate, FixContext, Source } from '../candidate.js';
+import { canBeGuarded } from '../preconditions/after-abort.js';
 import {
   directOperationsAt,
   ENDS,
@@ -41,6 +42,8 @@ export function rethrown(
   handler: TSESTree.Node,
   isSend = false,
 ): Candidate<MessageIds>[] {
+  // The runner has replaced the producer, so that a redelivery would repeat a commit that is in doubt.
+  if (context.finding.hasRunner && !isSend) return [];
   if (handler.type === T.CatchClause)
     return recoversByItself(context, handler, handler.parent.block)
       ? []
@@ -72,16 +75,17 @@ function fromCatch(
   const skipsNothing = isSafe && (isSend || (!isInLoop(handler) && isInertAfter(context, attempt)));
   if (body.body.length === 0) {
     const change = unwrappedTry(sourceCode, attempt);
-    if (change) return [{ change, isSafe: skipsNothing, messageId: 'removeCatch' }];
+    if (change) return [{ change, isSafe: skipsNothing, raisesAt: attempt, messageId: 'removeCatch' }];
   }
   const named = errorNameOf(sourceCode, handler);
-  if (!named) return [];
+  if (!named || !abortsIn(context, handler).every((abort) => canBeGuarded(context, abort))) return [];
   const { name, binding } = named;
   // Now that errors leave the handler, that of an abort must not replace the one being handled.
-  const guards = isSend ? [] : guardsIn(context, handler, name);
+  const guards = isSend ? [] : guardsIn(context, handler);
   const candidate = (edits: Change, safe: boolean): Candidate<MessageIds> => ({
     change: [...binding, ...guards, ...edits],
     isSafe: safe,
+    raisesAt: attempt,
     messageId: 'rethrow',
     data: { name },
   });
@@ -102,13 +106,17 @@ function fromCatch(
   return candidates;
 }
 
-/** A guard for each abort that a handler awaits, except on a path that throws already. */
-function guardsIn(context: FixContext, handler: TSESTree.CatchClause, name: string): Change {
-  return [...new Set(context.analysis.sources.map(({ node }) => node))]
+/** The aborts whose failure leaves a handler. */
+const abortsIn = (context: FixContext, handler: TSESTree.CatchClause): TSESTree.Node[] =>
+  [...new Set(context.analysis.sources.map(({ node }) => node))]
     .filter((call) => enclosingCatch(call) === handler && directOperationsAt(context, call).has('abort'))
-    .filter((call) => isUnguarded(call) && statementsAfter(call)[0]?.type !== T.ThrowStatement)
-    .flatMap((call) => guarded(context, call, name));
-}
+    .filter(isUnguarded);
+
+/** A guard for each abort that a handler awaits, except on a path that throws already. */
+const guardsIn = (context: FixContext, handler: TSESTree.CatchClause): Change =>
+  abortsIn(context, handler)
+    .filter((call) => statementsAfter(call)[0]?.type !== T.ThrowStatement)
+    .flatMap((call) => guarded(context, call));
 
 /** Replaces a bare `return`, a `break` or a `continue` with a throw. */
 const thrownAt = ({ text }: Source, { range: [start, end] }: TSESTree.Statement, name: string): Edit =>
@@ -143,12 +151,20 @@ function fromRejectionHandler(
     const change = keepingComments(sourceCode, [
       removed([withParentheses(sourceCode, method.receiver)[1], call.range[1]]),
     ]);
-    return change ? [{ change, isSafe, messageId: 'removeCatch' }] : [];
+    return change ? [{ change, isSafe, raisesAt: call, messageId: 'removeCatch' }] : [];
   }
   const named = errorNameOf(sourceCode, fn);
   const change = named && endingWith(sourceCode, fn, `throw ${named.name}`);
   return change
-    ? [{ change: [...named.binding, ...change], isSafe, messageId: 'rethrow', data: { name: named.name } }]
+    ? [
+        {
+          change: [...named.binding, ...change],
+          isSafe,
+          raisesAt: call,
+          messageId: 'rethrow',
+          data: { name: named.name },
+        },
+      ]
     : [];
 }
 

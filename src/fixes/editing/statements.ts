@@ -110,19 +110,42 @@ export function separatorBefore(
   return next && /^[([`+\-/*.,]/.test(next.value) ? ';' : '';
 }
 
-/** Inserts a statement before another one, and adds braces where that stands alone in a branch. */
-export function prepended(source: Source, next: TSESTree.Node, statement: string): Change {
+/** The lines of an `if` around one statement. */
+export function conditional(source: Source, test: string, statement: string): string[] {
+  const { indent, semicolon, hasBraces } = layoutOf(source);
+  return hasBraces
+    ? [`if (${test}) {`, indent + statement + semicolon, '}']
+    : [`if (${test}) ${statement}${semicolon}`];
+}
+
+/**
+ * Inserts a statement before another one, and adds braces where that stands alone in a branch.
+ *
+ * @param statement - A simple statement without its semicolon, or finished lines.
+ */
+export function prepended(
+  source: Source,
+  next: TSESTree.Node,
+  statement: string | readonly string[],
+): Change {
   const { newline, indent, semicolon } = layoutOf(source);
   const [start, end] = next.range;
-  const line = newline + indentAt(source, start);
-  if (!listOf(next))
-    return [inserted(start, ['{', statement + semicolon, ''].join(line + indent)), inserted(end, `${line}}`)];
-  return [
-    inserted(
-      rangeWithComments(source, next)[0],
-      statement + (isFirstOnLine(source, start) ? semicolon + line : '; '),
-    ),
-  ];
+  const lines = typeof statement === 'string' ? [statement + semicolon] : statement;
+  if (!listOf(next)) {
+    const before = source.getTokenBefore(next)?.range ?? [start, start];
+    const line = newline + indentAt(source, before[0]);
+    return [
+      replaced([before[1], start], [' {', ...lines, ''].join(line + indent)),
+      inserted(end, `${line}}`),
+    ];
+  }
+  const text = isFirstOnLine(source, start)
+    ? [...lines, ''].join(newline + indentAt(source, start))
+    : `${lines
+        .map((line) => line.trim())
+        .join(' ')
+        .replace(/(?<![;}])$/, ';')} `;
+  return [inserted(rangeWithComments(source, next)[0], text)];
 }
 
 /** A range of statements as a block, with some edits applied inside it. */

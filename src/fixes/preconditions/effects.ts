@@ -134,6 +134,9 @@ export const hasExternalEffects = (context: FixContext, code: TSESTree.Node): bo
       isOuterWrite(context, node, isFunction(root) ? root : (enclosingFunction(root) ?? root)),
   );
 
+const beginsTransaction = (context: FixContext, code: TSESTree.Node): boolean =>
+  reaches(context, code, (node) => context.analysis.operationsAt(node).has('begin'));
+
 /**
  * Whether a new exception at a node would skip a statement with an effect, such as the release of a lock, or replace another exception in a
  * `finally`.
@@ -143,7 +146,22 @@ export function skipsCleanup(context: FixContext, node: TSESTree.Node): boolean 
     const { parent } = at;
     if (parent.type === T.TryStatement && parent.finalizer === at) return true;
     if (parent.type === T.TryStatement && parent.block === at && parent.handler) return false;
-    if (siblingsAfter(at).some((next) => hasExternalEffects(context, next))) return true;
+    const matters = (next: TSESTree.Node): boolean =>
+      hasExternalEffects(context, next) ||
+      beginsTransaction(context, next) ||
+      performs(context, next, 'close');
+    if (siblingsAfter(at).some((next) => !isFunction(next) && matters(next))) return true;
+  }
+  return false;
+}
+
+/** Whether a new exception at a node would end a loop over other work than that of one transaction. */
+export function endsLoop(context: FixContext, node: TSESTree.Node): boolean {
+  for (let at = node; at.parent && !isFunction(at); at = at.parent) {
+    const { parent } = at;
+    if (parent.type === T.TryStatement && parent.block === at && parent.handler) return false;
+    if (!isLoop(parent)) continue;
+    if (beginsTransaction(context, parent) || hasExternalEffects(context, parent.body)) return true;
   }
   return false;
 }

@@ -9,13 +9,14 @@ import {
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { alwaysLeaves, exitsOf, isProcessExit, type Exit } from '../../syntax/exits.js';
 import type { FunctionNode } from '../../syntax/node-kinds.js';
-import { calledMethod, lastNameOf } from '../../syntax/static-name.js';
+import { lastNameOf } from '../../syntax/static-name.js';
 import { isAwaited } from '../../syntax/usage.js';
 import { variableOf } from '../../syntax/variables.js';
 import { someNode } from '../../syntax/walk.js';
 import type { FixContext, Source } from '../candidate.js';
 import { isThrowOf } from '../editing/statements.js';
-import { isInert, isUnknownCall, localCallee, reaches } from './effects.js';
+import { explainsSwallowing } from './comments.js';
+import { hasOtherFailures, isInert, isUnknownCall, localCallee, reaches } from './effects.js';
 import { isConsumerCallback } from './rejection.js';
 
 type Handler = TSESTree.CatchClause | FunctionNode;
@@ -52,12 +53,14 @@ export const isParameter = (source: Source, node: TSESTree.Node): boolean =>
 
 /**
  * Whether a throw at the end of a handler would undo what the handler achieves. It has passed the failed work on, as a dead-letter send
- * or a response does, or it skips input that can never be processed.
+ * or a response does, it skips an item that fails for another reason than Kafka, or a comment says that it is meant to carry on.
  *
  * @param attempt - The code whose errors the handler receives.
  */
 export const recoversByItself = (context: FixContext, handler: Handler, attempt: TSESTree.Node): boolean =>
-  passesWorkOn(context, handler) || (isRepeated(context, handler) && refusesInput(context, attempt));
+  passesWorkOn(context, handler) ||
+  explainsSwallowing(context.sourceCode, handler) ||
+  (isRepeated(context, handler) && hasOtherFailures(context, attempt));
 
 /** Whether a handler gives data other than its error to unknown code or to a send, or calls a method of a parameter. */
 function passesWorkOn(context: FixContext, handler: Handler): boolean {
@@ -91,14 +94,3 @@ function isRepeated({ analysis, sourceCode }: FixContext, handler: Handler): boo
     )
   );
 }
-
-/** Whether code parses or validates its input, and so fails each time for a malformed item. */
-const refusesInput = (context: FixContext, code: TSESTree.Node): boolean =>
-  reaches(context, code, (node) =>
-    node.type === T.ThrowStatement
-      ? enclosingCatch(node) === undefined && isConditional(node)
-      : node.type === T.CallExpression && calledMethod(node)?.name === 'parse',
-  );
-
-const isConditional = ({ parent }: TSESTree.ThrowStatement): boolean =>
-  (parent.type === T.BlockStatement ? parent.parent : parent).type === T.IfStatement;

@@ -6,10 +6,15 @@ import { globalPathOf, variableOf } from '../../syntax/variables.js';
 import type { Source } from '../candidate.js';
 import { onlyExpression } from '../editing/statements.js';
 
-/** Whether an expression only waits for a timer: `new Promise((resolve) => setTimeout(resolve, ms))`, or a call into `timers/promises`. */
+/**
+ * Whether an expression only waits for a timer: `new Promise((resolve) => setTimeout(resolve, ms))`, a call into `timers/promises`, or an
+ * imported `sleep(100)` or `delay(100)`.
+ */
 export function isSleep(source: Source, node: TSESTree.Node): boolean {
   if (node.type === T.CallExpression) {
     const callee = unwrapped(node.callee);
+    const isImported = variableOf(source, callee)?.defs[0]?.node.parent.type === T.ImportDeclaration;
+    if (isImported && /^(?:sleep|delay)\([\d_]+\)$/.test(source.getText(node))) return true;
     return isFromTimers(source, callee.type === T.MemberExpression ? callee.object : callee);
   }
   if (node.type !== T.NewExpression || globalPathOf(source, node.callee) !== 'Promise') return false;

@@ -10,7 +10,7 @@ import { errorNameOf } from '../editing/names.js';
 import { appended } from '../editing/statements.js';
 import { isInert, localCallee, NO_OPERATIONS } from '../preconditions/effects.js';
 
-type MessageIds = 'removeBranch' | 'throwInLoop' | 'throwThenGuard';
+type MessageIds = 'removeBranch' | 'throwInLoop';
 
 /** Removes a test for abortable errors from the handler of an abort, or ends a loop around an abort. */
 export const abortHandling = (context: FixContext): Candidate<MessageIds>[] =>
@@ -27,9 +27,9 @@ function withoutRetry({ finding, sourceCode }: FixContext): Candidate<MessageIds
   return [
     {
       change: [...binding, appended(sourceCode, handler.body, `throw ${name}`)],
+      raisesAt: node,
       messageId: 'throwInLoop',
       data: { name },
-      followUps: { 'unguarded-abort': 'throwThenGuard' },
     },
   ];
 }

@@ -16,7 +16,7 @@ import { hasOtherFailures } from '../preconditions/effects.js';
 import { recoversByItself } from '../preconditions/handlers.js';
 import { isRejectionHandled } from '../preconditions/rejection.js';
 
-type MessageIds = 'rethrow' | 'removeCatch' | 'all' | 'inTurn' | 'abortAndThrow' | 'surfaceThenAbort';
+type MessageIds = 'rethrow' | 'removeCatch' | 'all' | 'inTurn' | 'abortAndThrow';
 
 /**
  * Propagates a swallowed send error to the code that aborts. The statements that the throw skips belong to the aborted
@@ -28,15 +28,7 @@ export function surfacedSend(context: FixContext): Candidate<MessageIds>[] {
     node.type === T.CallExpression ? allOf(context, node) : rethrown(context, node, true);
   if (isAbortedAround(context)) return propagating;
   const aborted = node.type === T.CatchClause ? abortedSend(context, node) : [];
-  return [
-    ...aborted,
-    ...propagating.map((candidate): Candidate<MessageIds> => ({
-      ...candidate,
-      isSafe: false,
-      isLastResort: aborted.length > 0,
-      followUps: { 'left-open': 'surfaceThenAbort' },
-    })),
-  ];
+  return aborted.length > 0 ? aborted : propagating.map((candidate) => ({ ...candidate, isSafe: false }));
 }
 
 /** Aborts and rethrows in the handler that swallows a send error. */
@@ -55,12 +47,13 @@ function abortedSend(context: FixContext, handler: TSESTree.CatchClause): Candid
   const { name, binding } = named;
   const { newline, semicolon } = layoutOf(sourceCode);
   const inner = innerIndent(sourceCode, handler.body);
-  const guard = abortGuard(context, handler, name, inner);
+  const guard = abortGuard(context, handler.body);
   if (guard === undefined) return [];
   const abort = `await ${sourceCode.getText(callee.object)}.abort()${guard}${semicolon}`;
   return [
     {
       change: [...binding, appended(sourceCode, handler.body, `${abort}${newline}${inner}throw ${name}`)],
+      raisesAt: handler.parent,
       messageId: 'abortAndThrow',
       data: { name },
     },
@@ -94,7 +87,7 @@ function allOf(context: FixContext, call: TSESTree.CallExpression): Candidate<Me
   const isSafe =
     isRejectionHandled(context, call) &&
     !sourcesOf(context, call).some((code) => hasOtherFailures(context, code));
-  return change ? [{ change, isSafe, messageId: isParallel ? 'all' : 'inTurn' }] : [];
+  return change ? [{ change, isSafe, raisesAt: statement, messageId: isParallel ? 'all' : 'inTurn' }] : [];
 }
 
 /** A call, and the expressions that fill the array that it is passed. */

@@ -1,7 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import type { Finding } from '../../analysis/result.js';
 import type { ClientId } from '../../clients/index.js';
-import { resolved } from '../../syntax/variables.js';
+import { isDeclaredAsExport, resolved, variableOf } from '../../syntax/variables.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { replaced } from '../editing/change.js';
 import { appendedProperty, propertyNamed } from '../editing/properties.js';
@@ -36,7 +36,12 @@ export function autoCommitOff({ finding, sourceCode }: FixContext): Candidate<'s
   const { node, client } = finding;
   const literalOf = (value: TSESTree.Node | undefined): TSESTree.ObjectExpression | undefined => {
     const object = value && resolved(sourceCode, value);
-    return object?.type === T.ObjectExpression ? object : undefined;
+    const variable = value && variableOf(sourceCode, value);
+    // Another consumer with the same options would stop committing.
+    const isShared =
+      variable &&
+      (isDeclaredAsExport(variable) || variable.references.filter((use) => use.isRead()).length > 1);
+    return object?.type === T.ObjectExpression && !isShared ? object : undefined;
   };
   const setIn = (object: TSESTree.ObjectExpression, key: string): Candidate<'switchOff'>[] => {
     const setting = switchedOff(key);

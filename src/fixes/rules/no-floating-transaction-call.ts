@@ -12,11 +12,11 @@ import {
 import { calledMethod } from '../../syntax/static-name.js';
 import { isGlobalName } from '../../syntax/variables.js';
 import type { Candidate, FixContext } from '../candidate.js';
-import { guarded, LOGGING_GUARD } from '../editing/abort-guard.js';
+import { guarded } from '../editing/abort-guard.js';
 import { inserted, replaced } from '../editing/change.js';
 import { allowsParallelSends, inTurn } from '../editing/in-turn.js';
 import { directOperationsAt, endsProcess, localCallee, skipsCleanup } from '../preconditions/effects.js';
-import { alwaysThrows, isPlainHandler } from '../preconditions/handlers.js';
+import { isPlainHandler } from '../preconditions/handlers.js';
 
 type MessageIds = 'await' | 'awaitAll' | 'loop' | 'makeAsync' | 'waitThenAbort';
 
@@ -40,10 +40,16 @@ function awaitCandidates(context: FixContext): Candidate<MessageIds>[] {
   // Only a callback of a promise chain may become async.
   if (!place || (fn && (fn.generator || !(fn.async || isChainCall(fn.parent))))) return [];
   const isSafe = fn !== undefined && canAwait(context, whole, fn);
+  const isGuarded = isAbort(context, call) || rejectionHandlerOf(whole) !== undefined;
+  // Unless the error goes to a handler, it must not skip a response or the release of a resource.
+  if (!isGuarded && !enclosingTry(whole)?.handler && skipsCleanup(context, whole)) return [];
   const candidate = awaiting(context, call, place, isSafe);
   if (!candidate || fn?.async !== false) return candidate ? [candidate] : [];
   return [{ change: [inserted(fn.range[0], 'async '), ...candidate.change], messageId: 'makeAsync' }];
 }
+
+const isAbort = ({ analysis }: FixContext, call: TSESTree.Node): boolean =>
+  [...analysis.operationsAt(call)].join() === 'abort';
 
 type Discard = TSESTree.ExpressionStatement | TSESTree.UnaryExpression;
 
@@ -54,15 +60,14 @@ function awaiting(
   place: Discard,
   isSafe: boolean,
 ): Candidate<MessageIds> | undefined {
-  const { finding, sourceCode, analysis } = context;
+  const { finding, sourceCode } = context;
   const [start] = place.range;
   const isVoid = place.type === T.UnaryExpression;
   const wait = isVoid ? replaced([start, start + 'void'.length], 'await') : inserted(start, 'await ');
   const name = calledMethod(call)?.name;
-  const operations = analysis.operationsAt(call);
   if (nextInChain(call)) return { change: [wait], isSafe, messageId: 'await' };
   if (name !== 'map' && name !== 'forEach') {
-    const guard = operations.size === 1 && operations.has('abort') ? guardOf(context, call) : undefined;
+    const guard = isAbort(context, call) ? guardOf(context, call) : undefined;
     return { change: [wait, ...(guard?.change ?? [])], isSafe: guard?.isSafe ?? isSafe, messageId: 'await' };
   }
   if (name === 'map' && allowsParallelSends(finding) && isGlobalName(sourceCode, 'Promise', call))
@@ -97,9 +102,9 @@ function guardOf(
 ): Pick<Candidate<string>, 'change' | 'isSafe'> | undefined {
   const handler = enclosingCatch(abort);
   const isSafe = handler !== undefined && isPlainHandler(context, handler) && !endsProcess(context, handler);
-  if (skipsCleanup(context, abort) || (handler && !(isSafe && alwaysThrows(handler.body))))
-    return { change: [inserted(abort.range[1], LOGGING_GUARD)], isSafe };
   const fn = enclosingFunction(abort);
-  const error = handler?.param ?? (fn && rejectionHandlerOf(fn.parent) === fn ? fn.params[0] : undefined);
-  return error?.type === T.Identifier ? { change: guarded(context, abort, error.name), isSafe } : undefined;
+  const isInHandler = handler !== undefined || (fn !== undefined && rejectionHandlerOf(fn.parent) === fn);
+  return isInHandler || skipsCleanup(context, abort)
+    ? { change: guarded(context, abort), isSafe }
+    : undefined;
 }

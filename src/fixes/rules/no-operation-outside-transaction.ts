@@ -10,9 +10,11 @@ import { replaced } from '../editing/change.js';
 type MessageIds = 'sendInside';
 
 /** Sends through the open transaction instead of the producer. */
-export function insideTransaction({ finding, sourceCode }: FixContext): Candidate<MessageIds>[] {
+export function insideTransaction({ finding, sourceCode, analysis }: FixContext): Candidate<MessageIds>[] {
   const { node, related, detail, client } = finding;
   if (detail === 'consumer' || node.type !== T.CallExpression) return [];
+  // A wrapper may add a topic or encode the records.
+  if (analysis.calleesAt(node).some(({ kind }) => kind !== 'client')) return [];
   const callee = unwrapped(node.callee);
   const handle = related && assigneeOf(related);
   if (callee.type !== T.MemberExpression || handle?.type !== T.Identifier) return [];

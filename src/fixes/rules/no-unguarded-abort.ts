@@ -3,20 +3,22 @@ import { enclosingCatch } from '../../syntax/enclosing.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { guarded } from '../editing/abort-guard.js';
 import { awaitingStatement } from '../editing/statements.js';
+import { canBeGuarded } from '../preconditions/after-abort.js';
+import { endsProcess } from '../preconditions/effects.js';
 import { isPlainHandler } from '../preconditions/handlers.js';
 
-/** Throws the error of an abort together with the error being handled. */
+/** Logs the error of an abort, so that the handler goes on with its own. */
 export function guardedAbort(context: FixContext): Candidate<'guard'>[] {
   const { node } = context.finding;
   const handler = enclosingCatch(node);
-  if (awaitingStatement(node)?.type !== T.ExpressionStatement || handler?.param?.type !== T.Identifier)
+  if (awaitingStatement(node)?.type !== T.ExpressionStatement || !handler || !canBeGuarded(context, node))
     return [];
-  const change = guarded(context, node, handler.param.name);
-  const isSafe = isPlainHandler(context, handler) && !isTested(context);
-  return change.length > 0 ? [{ change, isSafe, messageId: 'guard' }] : [];
+  const change = guarded(context, node);
+  const isSafe = isPlainHandler(context, handler) && !endsProcess(context, handler);
+  return change.length > 0 && !isTested(context) ? [{ change, isSafe, messageId: 'guard' }] : [];
 }
 
-/** Whether an outer handler tests the abort's error: the combined error would give another answer. */
+/** Whether an outer handler tests the abort's error, which it would no longer get. */
 const isTested = ({ finding, analysis }: FixContext): boolean =>
   [...analysis.errorTests.values()].some(
     ({ sources, canBeTrue }) => canBeTrue && sources.some(({ id }) => id === finding.error),

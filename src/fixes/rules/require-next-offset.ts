@@ -10,6 +10,8 @@ import { isCalled } from '../../syntax/usage.js';
 import { initialiserOf, isGlobalName, isReassigned, resolved, variableOf } from '../../syntax/variables.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { inserted, replaced, type Piece } from '../editing/change.js';
+import { statementsBefore } from '../editing/statements.js';
+import { isConsumerCallback } from '../preconditions/rejection.js';
 
 type MessageIds = 'addOne';
 
@@ -56,7 +58,8 @@ function isRecordOffset(context: FixContext, expression: TSESTree.Node, depth = 
       return (
         memberName(node) === 'offset' &&
         !isShared(context, node.object) &&
-        !isAmidOthers(context, node.object)
+        !isAmidOthers(context, node.object) &&
+        isProcessed(context, node.object)
       );
     case T.CallExpression: {
       const name = lastNameOf(unwrapped(node.callee)) ?? '';
@@ -84,12 +87,56 @@ function holdsOffset(
   if (!variable || !definition) return false;
   const { type } = definition.name.parent;
   if (isReassigned(variable) || type === T.VariableDeclarator) return isOffset(initialiserOf(variable));
-  if (type === T.Property) return !isShared(context, name);
+  if (type === T.Property) return !isShared(context, name) && isProcessed(context, name);
   if (!isFunction(definition.node)) return false;
   const position = parametersOf(definition.node).findIndex((parameter) => parameter === definition.name);
   const givesOffset = (use: TSESTree.Node): boolean =>
     isCalled(use) && use.parent?.type === T.CallExpression && isOffset(use.parent.arguments[position]);
   return referencesTo(context.sourceCode, definition.node)?.every(givesOffset) === true;
+}
+
+const POSITION = /^(?:offset|partition|topic)$/;
+
+/**
+ * Whether the code shows that a record is done with. The offset of the first record that was not processed is right as it is. A record is
+ * done if it is the last of its list, the one that `eachMessage` gets, or if a statement on the way to the call uses its contents.
+ *
+ * @param read - The record, or its offset after destructuring.
+ */
+function isProcessed(context: FixContext, read: TSESTree.Node): boolean {
+  const { sourceCode, finding } = context;
+  const record = resolved(sourceCode, read);
+  if (record.type === T.MemberExpression && record.computed) return true;
+  if (record.type === T.CallExpression)
+    return /\.(?:pop\(\)|at\(-1\)|getMessage\(\))$/.test(sourceCode.getText(record));
+  let root: TSESTree.Node = record;
+  while (root.type === T.MemberExpression) root = unwrapped(root.object);
+  const [definition] = variableOf(sourceCode, root)?.defs ?? [];
+  if (!definition) return false;
+  if (isConsumerCallback(sourceCode, definition.node)) return true;
+  const { node } = definition;
+  const mapping = isFunction(node) ? calledMethod(node.parent) : undefined;
+  const whole =
+    node.type === T.VariableDeclarator && node.id.type === T.ObjectPattern ? node.init : undefined;
+  if (whole && !isAmidOthers(context, whole) && isProcessed(context, whole)) return true;
+  if (mapping?.name === 'map' && isProcessed(context, mapping.receiver)) return true;
+  const { parent: part } = definition.name;
+  const holders =
+    root === record && part.type === T.Property && lastNameOf(part.key) === 'offset'
+      ? part.parent.properties.flatMap((one) =>
+          one.type === T.Property && !POSITION.test(lastNameOf(one.key) ?? '') ? one.value : [],
+        )
+      : [root];
+  const references = holders.flatMap((holder) => variableOf(sourceCode, holder)?.references ?? []);
+  const earlier = [read, finding.call]
+    .flatMap((place) => statementsBefore(place, 0))
+    .filter(({ type }) => type !== T.IfStatement);
+  const usesContents = ({ parent }: TSESTree.Node): boolean =>
+    parent?.type !== T.MemberExpression || (!POSITION.test(memberName(parent) ?? '') && usesContents(parent));
+  return references.some(
+    (use) =>
+      use.isRead() && usesContents(use.identifier) && earlier.some((one) => contains(one, use.identifier)),
+  );
 }
 
 /** Whether a record is selected by a position other than the last. Only the author knows which of its neighbours were processed. */

@@ -4,9 +4,9 @@ import { contains, enclosingCatch, enclosingFunction, enclosingTry } from '../..
 import { exitsOf, type Exit } from '../../syntax/exits.js';
 import { unwrapped } from '../../syntax/unwrapped.js';
 import { variableOf } from '../../syntax/variables.js';
-import { someNode, walk } from '../../syntax/walk.js';
-import type { Candidate, FixContext, Source } from '../candidate.js';
-import { abortGuard, hasAbortMethod, LOGGING_GUARD } from '../editing/abort-guard.js';
+import { walk } from '../../syntax/walk.js';
+import type { Candidate, FixContext } from '../candidate.js';
+import { abortGuard, hasAbortMethod } from '../editing/abort-guard.js';
 import { inserted, replaced, type Change } from '../editing/change.js';
 import { indentAt, isFirstOnLine, layoutOf, moved } from '../editing/layout.js';
 import { namesIn, sharesVariables } from '../editing/names.js';
@@ -22,13 +22,7 @@ import {
 import { ENDS, performs } from '../preconditions/effects.js';
 
 type MessageIds =
-  | 'abortBefore'
-  | 'abortBeforeOnce'
-  | 'wrap'
-  | 'beginBefore'
-  | 'beginBeforeThenCommit'
-  | 'assign'
-  | 'assignThenCommit';
+  'abortBefore' | 'wrap' | 'beginBefore' | 'beginBeforeThenCommit' | 'assign' | 'assignThenCommit';
 
 /** Suggestions for a transaction that is left open. Only the author can say what an abort means there, so none is an autofix. */
 export function transactionEnd(context: FixContext): Candidate<MessageIds>[] {
@@ -137,8 +131,6 @@ function abortedBefore(context: FixContext, begin: Beginning): Candidate<Message
     change: chosen.flatMap((exit) => withAbort(context, exit, abort)),
     isLastResort,
     messageId: 'abortBefore',
-    // The exit may be inside a `try` whose `catch` also aborts.
-    followUps: { 'abort-loop': 'abortBeforeOnce' },
   });
   const last = exits.filter((exit) => !leadsToAnother(exit, exits));
   return [
@@ -154,38 +146,11 @@ function leadsToAnother(exit: Exit, exits: readonly Exit[]): boolean {
   return exits.some((other) => attempt?.handler && contains(attempt.handler, other));
 }
 
-/** Inserts an abort before a statement. */
+/** Inserts an abort before a statement. It must not replace the error being handled or about to be thrown, nor keep a handler from returning. */
 function withAbort(context: FixContext, exit: TSESTree.Statement, abort: string): Change {
-  const { sourceCode } = context;
-  const indentation = indentAt(sourceCode, exit.range[0]) + (listOf(exit) ? '' : layoutOf(sourceCode).indent);
-  return prepended(sourceCode, exit, `await ${abort}${guardAt(context, exit, indentation) ?? ''}`);
+  const guard = enclosingCatch(exit) || exit.type === T.ThrowStatement ? abortGuard(context, exit) : '';
+  return guard === undefined ? [] : prepended(context.sourceCode, exit, `await ${abort}${guard}`);
 }
-
-/** An abort must not replace the error being handled or about to be thrown, nor keep a handler from returning. */
-function guardAt(context: FixContext, exit: TSESTree.Statement, indentation: string): string | undefined {
-  const source = context.sourceCode;
-  const handler = enclosingCatch(exit);
-  if (handler && exit.type !== T.ThrowStatement) return LOGGING_GUARD;
-  if (handler?.param?.type === T.Identifier)
-    return abortGuard(context, handler, handler.param.name, indentation);
-  const thrown = exit.type === T.ThrowStatement ? exit.argument : undefined;
-  return thrown && canBeRepeated(source, thrown)
-    ? abortGuard(context, exit, source.getText(thrown), indentation)
-    : undefined;
-}
-
-/** Whether the expression of an error can be evaluated twice. */
-const canBeRepeated = (source: Source, thrown: TSESTree.Expression): boolean =>
-  thrown.type === T.Identifier ||
-  (thrown.type === T.NewExpression &&
-    thrown.loc.start.line === thrown.loc.end.line &&
-    !thrown.arguments.some((argument) => someNode(argument, source.visitorKeys, hasEffect)));
-
-const hasEffect = ({ type }: TSESTree.Node): boolean =>
-  type === T.CallExpression ||
-  type === T.AwaitExpression ||
-  type === T.AssignmentExpression ||
-  type === T.UpdateExpression;
 
 /** Wraps the work of the transaction in a `try` whose `catch` aborts. */
 function wrappedInTry(context: FixContext, { statement, abort }: Beginning): Candidate<MessageIds>[] {
@@ -205,7 +170,7 @@ function wrappedInTry(context: FixContext, { statement, abort }: Beginning): Can
   const [start] = rangeWithComments(sourceCode, first);
   const [, stop] = rangeWithComments(sourceCode, last);
   const own = indentAt(sourceCode, start);
-  const guard = abortGuard(context, statement, 'error', own + indent);
+  const guard = abortGuard(context, first);
   if (guard === undefined) return [];
   const handler = [' catch (error) {', `await ${abort}${guard}${semicolon}`, `throw error${semicolon}`];
   const pieces = ['try ', ...inBlock(sourceCode, [start, stop]), handler.join(newline + own + indent)];

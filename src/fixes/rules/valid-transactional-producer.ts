@@ -1,13 +1,40 @@
-import { AST_NODE_TYPES as T } from '../../syntax/estree.js';
-import type { Candidate, FixContext } from '../candidate.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import { lastNameOf } from '../../syntax/static-name.js';
+import { resolved, variableOf } from '../../syntax/variables.js';
+import { someNode } from '../../syntax/walk.js';
+import type { Candidate, FixContext, Source } from '../candidate.js';
 import { replaced } from '../editing/change.js';
-import { appendedProperty } from '../editing/properties.js';
+import { appendedProperty, propertyNamed } from '../editing/properties.js';
+import { isParameter } from '../preconditions/handlers.js';
 
 type MessageIds = 'setRequired' | 'setAll';
+
+/** Whether an expression may be undefined: a parameter, a part of one, or a choice. */
+function isOptional(source: Source, expression: TSESTree.Node): boolean {
+  const node = resolved(source, expression);
+  if (node.type === T.MemberExpression) return node.optional || isOptional(source, node.object);
+  if (node.type === T.LogicalExpression) return node.operator === '&&' || isOptional(source, node.right);
+  if (node.type === T.ConditionalExpression)
+    return [node.consequent, node.alternate].some((branch) => isOptional(source, branch));
+  const declarator = variableOf(source, node)?.defs[0]?.node;
+  if (declarator?.type === T.VariableDeclarator)
+    return !declarator.init || isOptional(source, declarator.init);
+  return isParameter(source, node) || /^(?:undefined|null)$/.test(source.getText(node));
+}
+
+/** Whether the options around a node may also serve plain sends, which the settings for transactions would slow down or refuse. */
+function mayBePlain(source: Source, node: TSESTree.Node): boolean {
+  const options = [...source.getAncestors(node), node].filter((one) => one.type === T.ObjectExpression);
+  const id = options.map((object) => propertyNamed(object, 'transactionalId')).findLast(Boolean);
+  const relaxesAcks = (one: TSESTree.Node): boolean =>
+    one.type === T.Property && lastNameOf(one.key) === 'acks' && /^[01]$/.test(source.getText(one.value));
+  return !id || isOptional(source, id.value) || someNode(source.ast, source.visitorKeys, relaxesAcks);
+}
 
 /** Sets a producer option to the value that the client requires for transactions. */
 export function requiredSetting({ finding, sourceCode, target }: FixContext): Candidate<MessageIds>[] {
   const { node, detail, quoted } = finding;
+  if (mayBePlain(sourceCode, node)) return [];
   const all = quoted?.['settings'];
   if (all !== undefined && node.type === T.ObjectExpression) {
     const settings = target.syntax >= 2020 ? all : all.replace(/(-?\d+)n\b/, 'BigInt($1)');

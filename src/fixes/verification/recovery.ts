@@ -52,7 +52,7 @@ export function riskyRedeliveries(
   entryPoints: readonly EntryPoint[],
   source: Source,
   toOld: ToOld,
-): (number | undefined)[] {
+): { readonly at: number | undefined; readonly effect: 'lost' | 'doubled' }[] {
   return entryPoints.flatMap(({ node, outcomes }) => {
     const sendsOffsets = outcomes.some(({ operation }) => operation === 'sendOffsets');
     const risky = outcomes.filter(
@@ -63,7 +63,10 @@ export function riskyRedeliveries(
           : operation === 'send' && breaksOnFailedSend(client)),
     );
     return risky.length > 0 && isConsumerCallback(source, node)
-      ? risky.map(({ call }) => toOld(call.range[0]))
+      ? risky.map(({ call, operation }) => ({
+          at: toOld(call.range[0]),
+          effect: operation === 'commit' ? 'doubled' : 'lost',
+        }))
       : [];
   });
 }

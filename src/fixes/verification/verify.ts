@@ -5,9 +5,12 @@ import { analyse, usesTypes } from '../../analysis/index.js';
 import type { Analysis, EntryPoint } from '../../analysis/result.js';
 import { oncePer } from '../../cache/memoize.js';
 import type { FindingKind } from '../../checks/finding-kind.js';
+import type { ClientId } from '../../clients/index.js';
 import type { Context, Proposal, Source } from '../candidate.js';
 import { isConsistent } from '../editing/change.js';
+import { targetOf } from '../target.js';
 import { compareFindings } from './compare-findings.js';
+import { keeperOfDeadProducer } from './dead-producers.js';
 import {
   breakagesOf,
   losesRecovery,
@@ -96,9 +99,15 @@ function verifyIn(
   const isArithmetic = resolves.every(({ kind }) => kind === 'raw-offset');
   if (isArithmetic && baseline.analysis === analysis && analysis.complete) return bare('verified', cost);
 
-  const after = analyse(source, context, {
-    skips: (offset) => scope.skipped.has(changed.oldOffset(offset) ?? -1),
-  });
+  const skips = (offset: number): boolean => scope.skipped.has(changed.oldOffset(offset) ?? -1);
+  if (baseline.assumedClient) {
+    // The rules assume no client, and must accept the change too.
+    const linted = analyse(source, context, { skips });
+    cost += linted.budget.spent;
+    const { isResolved, newKinds } = compareFindings(resolves, analysis, linted, changed);
+    if (!isResolved || newKinds.size > 0) return bare('rejected', cost);
+  }
+  const after = analyse(source, context, { assumedClient: baseline.assumedClient, skips });
   cost += after.budget.spent;
   if (reachesNewLimit(baseline.analysis, after)) return bare('rejected', cost);
   const comparison = compareFindings(resolves, baseline.analysis, after, changed);
@@ -110,12 +119,19 @@ function verifyIn(
   if (!isResolved || losesRecovery(was, now) || aborts.includes('unsafe')) return bare('rejected', cost);
 
   const redelivered = riskyRedeliveries(scope.entryPoints, baseline.source, (offset) => offset);
+  const risks = riskyRedeliveries(after.entryPoints, source, toOld).filter(
+    (risk) => !redelivered.some(({ at, effect }) => at === risk.at && effect === risk.effect),
+  );
+  const keeper = keeperOfDeadProducer(resolves, after, source);
+  if (risks.some(({ effect }) => effect === 'doubled') || keeper === 'file') return bare('rejected', cost);
+
   const isVerified =
     !isWorse &&
     wasSeen &&
     baseline.analysis.complete &&
     !aborts.includes('up-to-caller') &&
-    riskyRedeliveries(after.entryPoints, source, toOld).every((call) => redelivered.includes(call));
+    keeper === undefined &&
+    risks.length === 0;
   return {
     status: isVerified ? 'verified' : 'unverified',
     newKinds,
@@ -131,14 +147,18 @@ const reachesNewLimit = (before: Analysis, after: Analysis): boolean =>
 interface Baseline {
   readonly source: Source;
   readonly analysis: Analysis;
+  readonly assumedClient?: ClientId | undefined;
 }
 
-/** The analysis to compare with. Like that of a changed text, it is made without type information and with the same parser. */
+/** The analysis to compare with. Like that of a changed text, it is made without type information, with the same parser and for the same client. */
 const baselineOf = oncePer((analysis: Analysis, context: Context): Baseline | undefined => {
   const { sourceCode } = context;
-  if (!usesTypes(context) && !hasPrivateParser(context)) return { source: sourceCode, analysis };
+  const isInferred = analysis.sources.some(({ client }) => client === 'kafkajs-like');
+  const assumedClient = isInferred ? targetOf(context).client : undefined;
+  if (!usesTypes(context) && !hasPrivateParser(context) && !assumedClient)
+    return { source: sourceCode, analysis };
   const source = hasPrivateParser(context) ? reparsed(sourceCode.text, context) : sourceCode;
-  return source && { source, analysis: analyse(source, context) };
+  return source && { source, analysis: analyse(source, context, { assumedClient }), assumedClient };
 });
 
 /** Whether the unchanged text can be parsed again. */

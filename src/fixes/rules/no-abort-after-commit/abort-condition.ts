@@ -6,10 +6,10 @@ import { isLoop } from '../../../syntax/node-kinds.js';
 import { calledMethod, lastNameOf } from '../../../syntax/static-name.js';
 import { isGlobalName, resolved } from '../../../syntax/variables.js';
 import { someNode } from '../../../syntax/walk.js';
-import type { FixContext, Source } from '../../candidate.js';
+import { clientOf, type FixContext, type Source } from '../../candidate.js';
 import { inserted, type Change } from '../../editing/change.js';
 import { indentAt, layoutOf } from '../../editing/layout.js';
-import { awaitingStatement, listOf, prepended } from '../../editing/statements.js';
+import { awaitingStatement, conditional, listOf, prepended } from '../../editing/statements.js';
 import { directOperationsAt } from '../../preconditions/effects.js';
 
 /** A condition that holds while the transaction may be aborted, and the edits that keep it up to date. */
@@ -29,12 +29,9 @@ interface CommitErrorTests {
   readonly needsAbort: string;
 }
 
-const CONFLUENT = { type: '{ code?: unknown }', timedOut: 'commitError.code === -185 /* ERR__TIMED_OUT */' };
-
 const COMMIT_ERROR_TESTS: Readonly<Partial<Record<ClientId, CommitErrorTests>>> = {
   // Its errors do not say whether they are abortable.
-  confluent: { ...CONFLUENT, needsAbort: 'true' },
-  'kafkajs-like': { ...CONFLUENT, needsAbort: "'abortable' in commitError /* kafkajs cannot abort now */" },
+  confluent: { type: 'Error', timedOut: "commitError.name === 'KafkaJSTimeout'", needsAbort: 'true' },
   rdkafka: {
     type: '{ isRetriable?: boolean; isTxnRequiresAbort?: boolean }',
     timedOut: 'commitError.isRetriable',
@@ -51,12 +48,14 @@ const COMMIT_ERROR_TESTS: Readonly<Partial<Record<ClientId, CommitErrorTests>>> 
 export function abortConditionOf(context: FixContext, abort: TSESTree.Node): AbortCondition | undefined {
   const { finding, sourceCode } = context;
   const commit = finding.related ?? finding.call;
-  if (!profileOf(finding.client).behaviour.stuckAfterFailedEnd) {
+  if (!profileOf(clientOf(context)).behaviour.stuckAfterFailedEnd) {
     const resumption = resumed(context, commit);
     return resumption && flagged(context, abort, commit, resumption);
   }
   const receiver = /^([\w$#.?!]+\.)abort\(\)$/.exec(sourceCode.getText(abort))?.[1];
-  return receiver && directOperationsAt(context, abort).size > 0 && !hidesIsActive(sourceCode)
+  // Unless the code shows the client, the rule cannot rely on `isActive()`: Confluent's stays true.
+  const isKnown = finding.client === clientOf(context);
+  return receiver && isKnown && directOperationsAt(context, abort).size > 0 && !hidesIsActive(sourceCode)
     ? { test: `${receiver}isActive()`, change: [], resumes: false }
     : flagged(context, abort, commit, []);
 }
@@ -101,8 +100,8 @@ function flagged(
 
 /** Repeats a commit once after a time-out, and sets the flag again where only an abort frees the producer. */
 function resumed(context: FixContext, commit: TSESTree.Node): Change | undefined {
-  const { finding, sourceCode, target } = context;
-  const tests = COMMIT_ERROR_TESTS[finding.client];
+  const { sourceCode, target } = context;
+  const tests = COMMIT_ERROR_TESTS[clientOf(context)];
   if (!tests || (tests.timedOut.includes('?.') && target.syntax < 2020 && !target.isTyped)) return undefined;
   const receiver = calledMethod(commit)?.receiver;
   const { newline, indent, semicolon, quote } = layoutOf(sourceCode);
@@ -111,9 +110,12 @@ function resumed(context: FixContext, commit: TSESTree.Node): Change | undefined
   const mayBeUnset =
     target.isTyped && receiver && !/^this$|!$/.test(name) && resolved(sourceCode, receiver) === receiver;
   const transaction = mayBeUnset ? `${name}!` : name;
+  const again = sourceCode.getText(commit).replace(name, () => transaction);
   const lines = [
     `.catch((commitError${target.isTyped ? `: ${tests.type}` : ''}) => {`,
-    `${indent}if (${tests.timedOut.replaceAll("'", quote)}) return ${sourceCode.getText(commit).replace(name, () => transaction)}${semicolon}`,
+    ...conditional(sourceCode, tests.timedOut.replaceAll("'", quote), `return ${again}`).map(
+      (line) => indent + line,
+    ),
     `${indent}${FLAG} = ${tests.needsAbort.replaceAll("'", quote)}${semicolon}`,
     `${indent}throw commitError${semicolon}`,
     '})',

@@ -3,37 +3,60 @@ import type { Finding } from '../../../analysis/result.js';
 import { contains, enclosingCatch, enclosingTry } from '../../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../../syntax/estree.js';
 import { alwaysLeaves, exitsOf } from '../../../syntax/exits.js';
-import { chainEnd, discardOf } from '../../../syntax/promise-chain.js';
-import { someNode } from '../../../syntax/walk.js';
+import { chainEnd, discardOf, rejectionHandlerOf } from '../../../syntax/promise-chain.js';
 import type { Candidate, FixContext, Source } from '../../candidate.js';
 import { guarded } from '../../editing/abort-guard.js';
 import { replaced, type Change } from '../../editing/change.js';
+import { indentAt, isFirstOnLine, layoutOf, moved } from '../../editing/layout.js';
 import { errorNameOf } from '../../editing/names.js';
 import { rethrown } from '../../editing/rethrow.js';
-import { awaitingStatement, inBlock, listOf, prepended } from '../../editing/statements.js';
-import { endsProcess, isInert } from '../../preconditions/effects.js';
-import { alwaysThrows, isParameter, isUnguarded, onlyRethrows } from '../../preconditions/handlers.js';
+import {
+  awaitingStatement,
+  conditional,
+  inBlock,
+  listOf,
+  prepended,
+  statementsAfter,
+  type StatementList,
+} from '../../editing/statements.js';
+import {
+  isResponse,
+  mentionsRollback,
+  restAfter,
+  suitsFailedCommit,
+} from '../../preconditions/after-abort.js';
+import { endsProcess, isInert, reaches } from '../../preconditions/effects.js';
+import { alwaysThrows, isUnguarded, onlyRethrows } from '../../preconditions/handlers.js';
 import { abortConditionOf, type AbortCondition } from './abort-condition.js';
 
 /** An abort that can be skipped without skipping anything else. */
 interface LateAbort {
   readonly statement: TSESTree.Statement;
   readonly condition: AbortCondition;
+  /** Its failure leaves the statement, so what follows does not run after a commit today. */
+  readonly mayThrow: boolean;
 }
 
 function lateAbortOf(context: FixContext): LateAbort | undefined {
-  const { node, offender = node } = context.finding;
+  const { node, offender = node, call, related = call } = context.finding;
   // A helper that does more than abort must still be called.
   const abort = isInert(context, node) ? node : offender;
   const statement = awaitingStatement(chainEnd(abort)) ?? discardOf(chainEnd(abort));
   if (statement?.type !== T.ExpressionStatement) return undefined;
-  const guard = enclosingTry(statement);
-  const hasGuard = guard?.block.body[0] === statement;
+  const attempt = enclosingTry(statement);
+  const guard = attempt && !contains(attempt.block, related) ? attempt : undefined;
+  const onFailure = guard?.handler ?? rejectionHandlerOf(chainEnd(abort));
+  // After a commit the abort fails, so its handler runs today. Only a log may be lost.
+  if (onFailure && !isInert(context, onFailure)) return undefined;
+  const throws = (code: TSESTree.Node): boolean =>
+    reaches(context, code, ({ type }) => type === T.ThrowStatement);
+  const mayThrow = onFailure ? throws(onFailure) : isUnguarded(offender) && isUnguarded(node);
   const condition = abortConditionOf(context, abort);
+  if (!guard?.handler || !statementsAfter(statement).some((next) => contains(guard.block, next)))
+    return condition && { statement, condition, mayThrow };
   // A line such as `log('aborted')` is skipped with the abort.
-  const isWhole =
-    hasGuard && guard.block.body.length > 1 && isInert(context, guard) && exitsOf([guard]).length === 0;
-  return condition && { statement: isWhole ? guard : statement, condition };
+  const isWhole = guard.block.body[0] === statement && !guard.finalizer && exitsOf([guard]).length === 0;
+  return condition && isWhole ? { statement: guard, condition, mayThrow } : undefined;
 }
 
 /**
@@ -56,8 +79,13 @@ function skipping(source: Source, { statement, condition }: LateAbort, edits: Ch
     ];
   }
   const inside = edits.filter((edit) => range[0] < edit.range[0] && edit.range[1] <= range[1]);
-  const isOneLine = inside.length === 0 && loc.start.line === loc.end.line;
-  const pieces = [`if (${test}) `, ...(isOneLine ? [range] : inBlock(source, range, inside))];
+  const isOneLine = !layoutOf(source).hasBraces && inside.length === 0 && loc.start.line === loc.end.line;
+  const isAlone =
+    isFirstOnLine(source, range[0]) && source.getTokenAfter(statement)?.loc.start.line !== loc.end.line;
+  const block = isAlone
+    ? inBlock(source, range, inside)
+    : ['{ ', ...moved(source, range, indentAt(source, range[0]), inside), ' }'];
+  const pieces = [`if (${test}) `, ...(isOneLine ? [range] : block)];
   // Without braces, an `else` that follows would belong to the new `if`.
   const edit = replaced(range, ...(listOf(statement) ? pieces : ['{ ', ...pieces, ' }']));
   return [...change, ...edits.filter((other) => !inside.includes(other)), edit];
@@ -78,9 +106,11 @@ export function wholeHandler(context: FixContext): Candidate<'mendHandler' | 're
   const late = reported.find((one) => one.kind === 'abort-after-commit' && handlerOf(one) === handler);
   const abort = swallowed && late && lateAbortOf({ ...context, finding: late });
   if (!abort || (finding !== late && finding !== swallowed)) return [];
+  if (abort.mayThrow && mentionsRollback(sourceCode, restAfter(abort.statement))) return [];
   const { test, resumes } = abort.condition;
   const rethrows = rethrown(context, swallowed.node).map((rethrow) => ({
     change: skipping(sourceCode, abort, rethrow.change),
+    raisesAt: rethrow.raisesAt,
     resolves: [swallowed, late],
     isSafe: rethrow.isSafe === true && !resumes,
     data: { ...rethrow.data, test },
@@ -97,48 +127,56 @@ export function conditionalAbort(
   if (!abort) return [];
   const { test, resumes } = abort.condition;
   const handler = handlerOf(finding);
-  const endsHandler = handler && isUnguarded(finding.offender ?? finding.node) && isUnguarded(finding.node);
-  if (endsHandler && !reportsFailure(context, handler)) return throwing(sourceCode, abort, handler);
+  const endsHandler = handler && abort.mayThrow;
+  const rest = [...new Set([abort.statement, finding.node].flatMap(restAfter))];
+  if (endsHandler && !reportsFailure(context, handler, rest)) return throwing(context, abort, handler);
+  if (abort.mayThrow && mentionsRollback(sourceCode, rest)) return [];
   // A caller may retry on a wrapped error, which a failed commit did not cause so far.
   const isSafe = isInertUntilThrow(context, handler) && (!endsHandler || onlyRethrows(handler));
   if (!resumes)
     return [{ change: skipping(sourceCode, abort), isSafe, messageId: 'checkActive', data: { test } }];
   // A refused commit is still aborted, and the abort's failure must not hide it.
-  const error = endsHandler ? handler.param : undefined;
-  const guard = error?.type === T.Identifier ? guarded(context, finding.node, error.name) : [];
+  const guard = endsHandler && isUnguarded(finding.node) ? guarded(context, finding.node) : [];
   return [{ change: skipping(sourceCode, abort, guard), messageId: 'resumeCommit' }];
 }
 
-/** Where only the abort's own error tells the caller of a failed commit, throws the commit's error in its place. */
+/** Throws the commit's error in place of the abort's, so that the same statements run as before. */
 function throwing(
-  source: Source,
+  { sourceCode: source, finding: { call, related: commit = call } }: FixContext,
   { statement, condition }: LateAbort,
   handler: TSESTree.CatchClause,
 ): Candidate<'rethrowEnded' | 'resumeCommit'>[] {
   const named = errorNameOf(source, handler);
-  if (!named || !contains(handler, statement)) return [];
+  // Where the commit is all that can fail, the rest of the handler would be dead code.
+  const isCommitAlone =
+    !condition.resumes && handler.parent.block.body.every((one) => one === awaitingStatement(commit));
+  if (!named || !contains(handler, statement) || isCommitAlone) return [];
   const { name, binding } = named;
   const { test, resumes } = condition;
   const isEnded = test.includes('?.') ? `${test} === false` : `!${test}`;
   const change = [
     ...condition.change,
     ...binding,
-    ...prepended(source, statement, `if (${isEnded}) throw ${name}`),
+    ...prepended(source, statement, conditional(source, isEnded, `throw ${name}`)),
   ];
   return [{ change, messageId: resumes ? 'resumeCommit' : 'rethrowEnded', data: { name } }];
 }
 
-/** Whether a handler always ends by throwing, by returning a result, or by answering through a parameter such as a response. */
-function reportsFailure(context: FixContext, { body }: TSESTree.CatchClause): boolean {
-  const { sourceCode } = context;
-  if (!exitsOf(body.body).every((exit) => 'argument' in exit && exit.argument !== null)) return false;
+/** Whether the rest of a handler suits a failed commit, and always ends by throwing, by returning a result, or by responding. */
+function reportsFailure(
+  context: FixContext,
+  { param, body }: TSESTree.CatchClause,
+  rest: StatementList,
+): boolean {
+  const error = param?.type === T.Identifier ? param.name : '';
+  if (!suitsFailedCommit(context, rest, error)) return false;
+  if (alwaysLeaves(body))
+    return exitsOf(body.body).every((exit) => 'argument' in exit && exit.argument !== null);
   const last = body.body.at(-1);
-  const call = last?.type === T.ExpressionStatement ? last.expression : undefined;
-  if (alwaysLeaves(body) || call?.type !== T.CallExpression) return alwaysLeaves(body);
   return (
-    call.arguments.length > 0 &&
-    !isInert(context, call) &&
-    someNode(call.callee, sourceCode.visitorKeys, (node) => isParameter(sourceCode, node))
+    last !== undefined &&
+    isResponse(context.sourceCode, last, error) &&
+    suitsFailedCommit(context, statementsAfter(body.parent), error)
   );
 }
 

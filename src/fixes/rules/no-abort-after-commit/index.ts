@@ -3,12 +3,13 @@ import { contains, enclosingFunction, enclosingTry } from '../../../syntax/enclo
 import { AST_NODE_TYPES as T, type TSESTree } from '../../../syntax/estree.js';
 import { isFunction } from '../../../syntax/node-kinds.js';
 import { discardOf, nextInChain, rejectionHandlerOf } from '../../../syntax/promise-chain.js';
-import { alternatives, type Candidate, type FixContext, type Source } from '../../candidate.js';
+import { alternatives, clientOf, type Candidate, type FixContext, type Source } from '../../candidate.js';
 import { inserted, removed, type Change } from '../../editing/change.js';
 import { indentAt, isFirstOnLine, layoutOf, moved, trimmed } from '../../editing/layout.js';
 import { namesIn, sharesVariables } from '../../editing/names.js';
 import {
   awaitingStatement,
+  conditional,
   enclosingStatement,
   endBefore,
   endOfLineComments,
@@ -21,6 +22,7 @@ import {
   statementsBefore,
 } from '../../editing/statements.js';
 import { isRethrow, unwrappedTry } from '../../editing/unwrapped-try.js';
+import { mentionsRollback, restAfter, suitsFailedCommit } from '../../preconditions/after-abort.js';
 import { ENDS, endsProcess, isInert } from '../../preconditions/effects.js';
 import { alwaysThrows, onlyRethrows } from '../../preconditions/handlers.js';
 import { conditionalAbort, wholeHandler } from './conditional-abort.js';
@@ -36,9 +38,9 @@ type MessageIds =
 
 /** Keeps the abort away from the errors of the commit. */
 export function withoutLateAbort(context: FixContext): Candidate<MessageIds>[] {
-  const { client, call, related: commit = call } = context.finding;
+  const { call, related: commit = call } = context.finding;
   // With any other client the abort may be what frees the producer after a refused commit.
-  const simplest = profileOf(client).behaviour.stuckAfterFailedEnd
+  const simplest = profileOf(clientOf(context)).behaviour.stuckAfterFailedEnd
     ? [...withoutAbort(context, commit), ...commitAfterTry(context, commit)]
     : inCallback(context, commit);
   return alternatives<MessageIds>([...wholeHandler(context), ...simplest, ...conditionalAbort(context)]);
@@ -131,7 +133,8 @@ function withoutAbort(context: FixContext, commit: TSESTree.Node): Candidate<Mes
     return [{ change: removal, isSafe: true, messageId: 'removeAbort' }];
   const statement = enclosingStatement(finding.node);
   if (statement?.type !== T.ExpressionStatement || statement.parent !== body) return [];
-  if (!isInert(context, statement)) return [];
+  const name = error?.type === T.Identifier ? error.name : undefined;
+  if (!isInert(context, statement) || !suitsFailedCommit(context, restAfter(statement), name)) return [];
   const isSafe = isInert(context, body) && alwaysThrows(body) && onlyRethrows({ param: error, body });
   return [{ change: [removedWithLine(sourceCode, statement.range)], isSafe, messageId: 'removeAbort' }];
 }
@@ -147,8 +150,13 @@ function inCallback(context: FixContext, commit: TSESTree.Node): Candidate<Messa
   const statement = discardOf(node) ?? awaitingStatement(node);
   const next = lastExpression(then);
   if (!statement || !next || sharesVariables(sourceCode, [then], [next])) return [];
+  if (mentionsRollback(sourceCode, [next])) return [];
   if (!statementsBefore(next, then.range[0]).every((skipped) => isInert(context, skipped))) return [];
   const test = `${error.name}.isTxnRequiresAbort`;
-  const change = prepended(sourceCode, statement, `if (!${test}) return ${sourceCode.getText(next)}`);
+  const change = prepended(
+    sourceCode,
+    statement,
+    conditional(sourceCode, `!${test}`, `return ${sourceCode.getText(next)}`),
+  );
   return [{ change, messageId: 'checkActive', data: { test } }];
 }

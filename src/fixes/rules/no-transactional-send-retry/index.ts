@@ -25,6 +25,7 @@ import {
 } from '../../editing/statements.js';
 import { isRethrow, unwrappedTry } from '../../editing/unwrapped-try.js';
 import {
+  directOperationsAt,
   hasExternalEffects,
   isBackoff,
   isInert,
@@ -35,7 +36,7 @@ import {
 import { isRejectionHandled, isThrowHandled } from '../../preconditions/rejection.js';
 import { withoutLoop } from './without-loop.js';
 
-type MessageIds = 'sendOnce' | 'throwInstead' | 'sendOnceThenAbort';
+type MessageIds = 'sendOnce' | 'throwInstead';
 
 const SEND: ReadonlySet<Operation> = new Set(['send']);
 
@@ -45,7 +46,6 @@ export const singleSend = (context: FixContext): Candidate<MessageIds>[] =>
     ...candidate,
     isSafe:
       candidate.isSafe === true && queueErrorsOf(context.finding, context.analysis.sources).length === 0,
-    followUps: { 'left-open': 'sendOnceThenAbort' },
   }));
 
 function sendOnceCandidates(context: FixContext): Candidate<MessageIds>[] {
@@ -162,13 +162,24 @@ function withoutRepeat(context: FixContext, node: TSESTree.CallExpression): Cand
     name,
   );
   if (!cleaned) return [];
+  // A second send that fails throws already. A recursion without a bound does not.
+  const isBounded =
+    directOperationsAt(context, node).size > 0 ||
+    exitsOf(handler.body.body).some(({ type }) => type === T.ThrowStatement);
+  const raisesAt = isBounded ? undefined : handler.parent;
   const bare = cleaned.isRethrow ? unwrappedTry(sourceCode, handler.parent) : undefined;
   const isSafe =
     cleaned.dropped.every((other) => exitsOf([other])[0] === other || isBackoff(context, other)) &&
     cleaned.keepsErrorPaths &&
     isThrowHandled(context, handler.parent);
   return [
-    { change: bare ?? [...binding, ...cleaned.edits], isSafe, messageId: 'throwInstead', data: { name } },
+    {
+      change: bare ?? [...binding, ...cleaned.edits],
+      isSafe,
+      raisesAt,
+      messageId: 'throwInstead',
+      data: { name },
+    },
   ];
 }
 

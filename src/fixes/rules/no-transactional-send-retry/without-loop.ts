@@ -93,7 +93,9 @@ export function withoutLoop(context: FixContext, loop: LoopNode): Candidate<'sen
     // The retry may be right for code other than the send.
     !hasOtherFailures(context, attempt.block) &&
     isThrowHandled(context, loop);
-  return [{ change: [...declarationsOf(retry), replaced(whole, ...pieces)], isSafe, messageId: 'sendOnce' }];
+  const givesUp = work.following ?? exitsOf(handler.body.body).find(({ type }) => type === T.ThrowStatement);
+  const change = [...declarationsOf(retry), replaced(whole, ...pieces)];
+  return [{ change, isSafe, raisesAt: givesUp ? undefined : loop, messageId: 'sendOnce' }];
 }
 
 const variablesIn = ({ sourceCode }: FixContext): Variable[] =>

@@ -1,0 +1,82 @@
+/*
+ * After a commit, an abort fails and ends its handler. A change that skips or guards that abort lets the rest of the handler run for records
+ * that may have been committed, so the rest must not treat them as aborted.
+ */
+import { contains, enclosingCatch } from '../../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import { exitsOf, isJump } from '../../syntax/exits.js';
+import { isFunction } from '../../syntax/node-kinds.js';
+import { calledMethod } from '../../syntax/static-name.js';
+import { unwrapped } from '../../syntax/unwrapped.js';
+import type { Operation } from '../../taxonomy/index.js';
+import type { FixContext, Source } from '../candidate.js';
+import { namesIn } from '../editing/names.js';
+import { bodyOf, statementsAfter, statementsBefore, type StatementList } from '../editing/statements.js';
+import { isInert, NO_OPERATIONS, reaches } from './effects.js';
+import { isParameter } from './handlers.js';
+
+const CLOSE: ReadonlySet<Operation> = new Set(['close']);
+const ROLLBACK = /abort|roll(?:ed|ing)?[ _-]?back|revert|discard/i;
+const RESPONSE_METHOD = /^(?:status|sendStatus|code|writeHead|send|json|end)$/;
+
+/** The statements that follow an abort in its handler or its helper. */
+export function restAfter(abort: TSESTree.Node): StatementList {
+  const handler = enclosingCatch(abort);
+  return statementsAfter(abort).filter((statement) => !handler || contains(handler, statement));
+}
+
+/** Whether the code of some statements, apart from comments, speaks of an abort or a rollback. */
+export const mentionsRollback = (source: Source, statements: readonly TSESTree.Node[]): boolean =>
+  statements.some((statement) => source.getTokens(statement).some(({ value }) => ROLLBACK.test(value)));
+
+/** Whether a statement answers through a parameter: `response.status(500).end()`, or `next(error)`. */
+export function isResponse(source: Source, statement: TSESTree.Statement, error: string): boolean {
+  if (statement.type !== T.ExpressionStatement) return false;
+  const { expression } = statement;
+  const call = unwrapped(expression.type === T.AwaitExpression ? expression.argument : expression);
+  if (call.type !== T.CallExpression || call.arguments.some(isFunction)) return false;
+  if (isParameter(source, call.callee)) return call.arguments.some((one) => source.getText(one) === error);
+  let receiver: TSESTree.Node = call;
+  for (let method = calledMethod(call); method; method = calledMethod(receiver)) {
+    if (!RESPONSE_METHOD.test(method.name ?? '')) return false;
+    ({ receiver } = method);
+  }
+  return isParameter(source, receiver);
+}
+
+/**
+ * Whether statements may run after a commit whose outcome is unknown: they only log, close the producer, and pass the failure on.
+ *
+ * @param error - The name of the caught error.
+ */
+export function suitsFailedCommit(context: FixContext, statements: StatementList, error = ''): boolean {
+  const { sourceCode } = context;
+  const suits = (statement: TSESTree.Statement): boolean => {
+    if (statement.type === T.IfStatement)
+      return (
+        isInert(context, statement.test, NO_OPERATIONS) &&
+        [statement.consequent, statement.alternate].every((branch) => !branch || bodyOf(branch).every(suits))
+      );
+    if (statement.type === T.ContinueStatement) return false;
+    const hasError = namesIn(sourceCode, statement).has(error);
+    // Another error may ask the caller to try again.
+    if (statement.type === T.ThrowStatement) return hasError;
+    const isResult = statement.type === T.ReturnStatement && hasError;
+    return isResult || isInert(context, statement, CLOSE) || isResponse(sourceCode, statement, error);
+  };
+  return !mentionsRollback(sourceCode, statements) && statements.every(suits);
+}
+
+/** Whether the rest of a handler may also run when its abort has failed. */
+export function canBeGuarded(context: FixContext, abort: TSESTree.Node): boolean {
+  const handler = enclosingCatch(abort);
+  const error = handler?.param?.type === T.Identifier ? handler.param.name : undefined;
+  const rest = restAfter(abort);
+  const followsCommit =
+    handler &&
+    reaches(context, handler.parent.block, (node) => context.analysis.operationsAt(node).has('commit')) &&
+    !statementsBefore(abort, handler.range[0]).some((one) =>
+      namesIn(context.sourceCode, one).has('isActive'),
+    );
+  return followsCommit ? suitsFailedCommit(context, rest, error) : !exitsOf(rest).some(isJump);
+}

@@ -1,0 +1,32 @@
+/* A change must not leave a comment that no longer holds. */
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import type { Source } from '../candidate.js';
+import type { Change } from '../editing/change.js';
+import { isFirstOnLine } from '../editing/layout.js';
+
+/** The literal, or the value of a property, that has exactly this range. */
+function valueAt(source: Source, [start, end]: TSESTree.Range): TSESTree.Node | undefined {
+  let node = source.getNodeByRangeIndex(start) ?? undefined;
+  for (; node?.range[0] === start; node = node.parent)
+    if (node.range[1] === end && (node.type === T.Literal || node.parent?.type === T.Property)) return node;
+  return undefined;
+}
+
+/** Whether a change replaces a value that has a comment beside it, or a setting that has one above it. */
+export const outdatesComment = (source: Source, change: Change): boolean =>
+  change.some(({ range }) => {
+    const value = valueAt(source, range);
+    if (!value) return false;
+    const above = value.parent?.type === T.Property ? source.getCommentsBefore(value.parent) : [];
+    return (
+      above.some((comment) => isFirstOnLine(source, comment.range[0])) ||
+      source.getAllComments().some(({ loc }) => loc.start.line === value.loc.end.line)
+    );
+  });
+
+const DELIBERATE =
+  /ignor|swallow|suppress|best.effort|no.?op\b|non.?fatal|carry on|continue|(?:n't|not|never) (?:re-?)?throw/i;
+
+/** Whether a comment in a handler says that the error is meant to end there. */
+export const explainsSwallowing = (source: Source, handler: TSESTree.Node): boolean =>
+  source.getCommentsInside(handler).some(({ value }) => DELIBERATE.test(value));
