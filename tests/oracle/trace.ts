@@ -45,10 +45,10 @@ export interface OperationEvent {
 /**
  * Something that only the client or the consumer notices: a producer's own send beside an open transaction, offsets
  * committed through the consumer, a cancelled transaction, a call that the client does not have or
- * misinterprets.
+ * misinterprets. Also a call of the application's own services, such as a clean-up or a response.
  */
 export interface SideEffect {
-  readonly is: 'sent-outside' | 'consumer-commit' | 'local-end' | 'misunderstood';
+  readonly is: 'sent-outside' | 'consumer-commit' | 'local-end' | 'misunderstood' | 'application';
   readonly producer: number | undefined;
   readonly line: number | undefined;
   readonly at: number;

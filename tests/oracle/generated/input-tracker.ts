@@ -10,6 +10,7 @@ import type { Dialect } from './dialect.js';
 import { answerOf, compiledTest } from './error-tests.js';
 import type { GeneratedProgram } from './program-text.js';
 import { promisifyIn } from './promisify.js';
+import { serviceOf } from './service.js';
 
 /** The arguments of a generated program. */
 export interface Choice {
@@ -86,6 +87,7 @@ export class InputTracker implements InputLog<ChosenCall> {
   callOf(choice: Choice, isUnusual: boolean, drive: Driver['drive']): ChosenCall {
     const moduleOf = (name: string, { recorder }: { readonly recorder: Recorder }): unknown => {
       if (name === 'oracle') return this.#moduleOf(choice, recorder);
+      if (name === 'application') return serviceOf('app', recorder);
       return name === 'node:util' ? { promisify: promisifyIn(recorder) } : LIBRARIES[name];
     };
     return { choice, isUnusual, driver: { drive, moduleOf } };

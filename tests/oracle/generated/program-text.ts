@@ -3,6 +3,7 @@ import type { Dialect } from './dialect.js';
 import { CONSTRUCTS, type Writing } from './constructs.js';
 import { THROW_OWN_ERROR } from './instrumented.js';
 import { indented, OUT_OF_LOOPS, within, type Loop, type Place } from './place.js';
+import { BARE, type Surroundings } from './surroundings.js';
 
 /** A generated program, and the inputs that it reads. */
 export interface GeneratedProgram {
@@ -26,9 +27,9 @@ export const FLAGS: Readonly<Record<string, readonly (boolean | string)[]>> = {
 /** The deepest nesting of loops. */
 const MOST_LOOPS = 2;
 
-/** Writes a program of a dialect as the choices have it. */
-export function programText(choices: Choices, dialect: Dialect): GeneratedProgram {
-  return new Writer(choices, dialect).program();
+/** Writes a program of a dialect as the choices have it. By default it has no code but that of its transactions. */
+export function programText(choices: Choices, dialect: Dialect, surroundings = BARE): GeneratedProgram {
+  return new Writer(choices, dialect, surroundings).program();
 }
 
 class Writer implements Writing {
@@ -45,20 +46,14 @@ class Writer implements Writing {
   constructor(
     readonly choices: Choices,
     readonly dialect: Dialect,
+    readonly surroundings: Surroundings,
   ) {}
 
   program(): GeneratedProgram {
     const place: Place = { depth: 0, value: 'order', loop: undefined, goesOn: false, inner: false };
     const body = this.#body(place);
     const { head, setUp } = this.dialect;
-    const text = [
-      head,
-      ...this.#helpers,
-      'exports.run = async (order, items, next, a, b, kind) => {',
-      ...indented([...setUp, ...body]),
-      '};',
-      '',
-    ].join('\n');
+    const text = [head, ...this.#helpers, ...this.surroundings.entry([...setUp, ...body]), ''].join('\n');
     return {
       dialect: this.dialect,
       text,
@@ -186,7 +181,8 @@ class Writer implements Writing {
           return [...begin, ...this.steps(within(place)), ...this.attempt(place, [this.#commit()])];
       }
     })();
-    return place.depth > 0 || place.loop ? lines : ['{', ...indented(lines), '}'];
+    const whole = [...lines, ...this.surroundings.at('after-transaction', place)];
+    return place.depth > 0 || place.loop ? whole : ['{', ...indented(whole), '}'];
   }
 
   #commit(): string {
@@ -198,7 +194,8 @@ class Writer implements Writing {
     const name = this.name('e');
     const handler = this.handler({ ...place, depth: place.depth + 1 }, name);
     const last = this.choices.once(6) ? ['} finally {', ...indented(this.#final(place))] : [];
-    return ['try {', ...indented(lines), `} catch (${name}) {`, ...indented(handler), ...last, '}'];
+    const after = this.surroundings.at('after-try', place);
+    return ['try {', ...indented(lines), `} catch (${name}) {`, ...indented(handler), ...last, '}', ...after];
   }
 
   #final(place: Place): string[] {
@@ -283,7 +280,7 @@ class Writer implements Writing {
         return this.#inHelper(place);
       case 10:
         if (this.dialect.sendOutside === undefined) return [`await ${this.send(place)};`];
-        return [`await ${this.dialect.sendOutside};`];
+        return [`await ${this.surroundings.wrapped(this.dialect.sendOutside)};`];
       case 11: {
         const flag = this.#flag(place);
         if (!flag) return [`await ${this.send(place)};`];
@@ -388,6 +385,8 @@ class Writer implements Writing {
           ended = true;
       }
     }
+    const hasAborted = lines.some((line) => line.includes(this.dialect.abort));
+    lines.push(...this.surroundings.at(hasAborted ? 'after-abort' : 'in-handler', place));
     lines.push(...this.#leave(place, error, ended));
     return lines;
   }

@@ -1,6 +1,6 @@
 /* The runs of a generated program: every combination of its inputs, with every error that it can distinguish. */
 import { variantTable } from '../../../src/domain/variants.js';
-import { explore, type Exploration } from '../comparison/explore.js';
+import { explore, type Exploration, type Plan } from '../comparison/explore.js';
 import { byEffect, groupsOf, RAISING, type Groups } from '../comparison/groups.js';
 import { reactionTo } from '../fakes/reaction.js';
 import { plainProgram } from '../program.js';
@@ -10,6 +10,7 @@ import { InputTracker, type Choice, type ChosenCall } from './input-tracker.js';
 import { answerOf } from './error-tests.js';
 import { instrumentedText, THROW_OWN_ERROR } from './instrumented.js';
 import { FLAGS, type GeneratedProgram } from './program-text.js';
+import { serviceOf } from './service.js';
 
 const knownGroups = new Map<string, Groups>();
 
@@ -79,7 +80,8 @@ function* callsOf(program: GeneratedProgram, tracker: InputTracker, isDeep: bool
         const drive: Driver['drive'] = (exports, running) => {
           const entry = exports['run'] as (...args: readonly unknown[]) => unknown;
           const { a, b, kind } = flags;
-          running.call('run', () => entry(ORDER, items, next, a, b, kind));
+          const response = serviceOf('response', running.recorder);
+          running.call('run', () => entry(ORDER, items, next, a, b, kind, response));
         };
         // An application error that imitates a client error is unusual.
         yield tracker.callOf(choice, at > 0, drive);
@@ -105,15 +107,15 @@ interface RunsOptions {
   readonly isDeep?: boolean;
 }
 
-/** Explores a generated program. */
-export function runsOf(
+/** The invocations of a generated program, and the failures to inject into them. */
+export function planOf(
   program: GeneratedProgram,
   { isMemoised = true, isDeep = false }: RunsOptions = {},
-): Promise<Exploration> {
+): Plan<ChosenCall> {
   const groups = groupsOfProgram(program, isDeep);
   const effects = byEffect(program.dialect.client, groups);
   const tracker = new InputTracker(program);
-  return explore({
+  return {
     program: plainProgram('generated.js', instrumentedText(program)),
     calls: callsOf(program, tracker, isDeep),
     groupsFor: ({ operation }) => groups.get(operation) ?? [],
@@ -122,5 +124,9 @@ export function runsOf(
     depth: isDeep ? 3 : 2,
     inputs: isMemoised ? tracker : undefined,
     lineOf: tracker.lineOf,
-  });
+  };
 }
+
+/** Explores a generated program. */
+export const runsOf = (program: GeneratedProgram, options?: RunsOptions): Promise<Exploration> =>
+  explore(planOf(program, options));

@@ -1,19 +1,16 @@
-import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Analysis } from '../../../src/analysis/result.js';
 import { IS_EXHAUSTIVE } from '../../thoroughness.js';
 import { analysisOfText } from '../analysis-of-text.js';
 import type { Exploration } from '../comparison/explore.js';
-import { Choices } from '../generated/choices.js';
-import { dialectOf } from '../generated/dialects/index.js';
-import { programText, type GeneratedProgram } from '../generated/program-text.js';
+import type { GeneratedProgram } from '../generated/program-text.js';
 import { runsOf } from '../generated/runs.js';
-import { choicesUpTo } from '../generated/search.js';
 import { INVARIANTS, type Reporters, type Violation } from '../invariants.js';
 import { LEFT_TO_DO } from './left-to-do.js';
 import { nameOf, newViolations } from './new-violations.js';
 import { offersIn, type Offer } from './offers.js';
 import { outcomeOf } from './outcome.js';
+import { servicePrograms } from './service-programs.js';
 
 /** How many programs are tried, and the least number of fixes and suggestions in them. */
 const TRIED = [
@@ -60,8 +57,7 @@ it.each(TRIED)(
   { timeout: 180_000 * SCALE },
   async ({ client, programs, least }) => {
     let offered = 0;
-    for (const list of fc.sample(choicesUpTo(20), { numRuns: programs * SCALE, seed: 1_050 })) {
-      const program = programText(new Choices(list), dialectOf(client));
+    for (const program of servicePrograms(client, programs * SCALE)) {
       let before: Exploration | undefined;
       for (const offer of offersIn(program.text)) {
         offered++;
