@@ -1,6 +1,6 @@
 /*
  * The RuleTester of typescript-eslint, run by Vitest. It cannot assert a message's id and its text together, so this one lets an error
- * have `message` and a suggestion `desc` beside `messageId`.
+ * have `message` and a suggestion `desc` beside `messageId`. A case may also give its program and its only change together, as a `diff`.
  */
 import {
   RuleTester as BaseRuleTester,
@@ -20,7 +20,10 @@ BaseRuleTester.it = it;
 BaseRuleTester.itOnly = it.only;
 BaseRuleTester.itSkip = it.skip;
 
-type Suggestion = SuggestionOutput<string> & { readonly desc?: string };
+type Suggestion = Omit<SuggestionOutput<string>, 'output'> & {
+  readonly output?: string;
+  readonly desc?: string;
+};
 type Report = Omit<TestCaseError<string>, 'suggestions'> & {
   readonly message?: string;
   readonly suggestions?: readonly Suggestion[] | null;
@@ -28,7 +31,25 @@ type Report = Omit<TestCaseError<string>, 'suggestions'> & {
 type InvalidCase = Omit<InvalidTestCase<string, readonly []>, 'errors'> & {
   readonly errors: readonly Report[];
 };
-type Tests = Omit<RunTests<string, readonly []>, 'invalid'> & { readonly invalid: readonly InvalidCase[] };
+/** In `diff`, each line starts with `-`, `+` or a space. It shows the suggestion if the case has one, and else the autofix. */
+type DiffCase = Omit<InvalidCase, 'code' | 'output'> & { readonly diff: string };
+type Tests = Omit<RunTests<string, readonly []>, 'invalid'> & {
+  readonly invalid: readonly (InvalidCase | DiffCase)[];
+};
+
+function expanded({ diff, errors, ...test }: DiffCase): InvalidCase {
+  const code = diff.replaceAll(/^\+.*\n|^[- ]/gm, '');
+  const output = diff.replaceAll(/^-.*\n|^[+ ]/gm, '');
+  if (!errors.some(({ suggestions }) => suggestions)) return { ...test, code, output, errors };
+  return {
+    ...test,
+    code,
+    errors: errors.map((error) => ({
+      ...error,
+      suggestions: error.suggestions?.map((one) => ({ output, ...one })) ?? null,
+    })),
+  };
+}
 
 /** Matches the texts that a message template can give, with a group for each placeholder. */
 function patternOf(template: string): RegExp {
@@ -54,7 +75,11 @@ function withData(rule: Rule, test: InvalidCase): InvalidTestCase<string, readon
       ...error,
       ...dataOf(error.messageId, message),
       ...(suggestions && {
-        suggestions: suggestions.map(({ desc, ...one }) => ({ ...one, ...dataOf(one.messageId, desc) })),
+        suggestions: suggestions.map(({ desc, output = '', ...one }) => ({
+          ...one,
+          output,
+          ...dataOf(one.messageId, desc),
+        })),
       }),
     })),
     before() {
@@ -79,7 +104,10 @@ export class RuleTester {
     this.#tester.run(
       name,
       { ...rule, create },
-      { ...tests, invalid: tests.invalid.map((test) => withData(rule, test)) },
+      {
+        ...tests,
+        invalid: tests.invalid.map((test) => withData(rule, 'diff' in test ? expanded(test) : test)),
+      },
     );
   }
 }

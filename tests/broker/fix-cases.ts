@@ -55,6 +55,9 @@ export async function publish(value) {
     keeping: (write: string): string => service(write, ''),
     replacing: (write: string): string => service(write, replace),
     exiting: (write: string): string => service(write, 'process.exit(1);'),
+    /** A service that rethrows to unknown callers. By default it replaces its producer first. */
+    relaying: (write: string, handler = replace): string =>
+      service(write, handler).replace('return { error };', 'throw error;'),
     /** A service whose callers are unknown, and keep the producer. */
     exporting: (write: string): string => `${head}\nexport async function publish(value) {\n${write}\n}`,
   };
@@ -174,27 +177,24 @@ export const FIX_CASES: readonly FixCase[] = [
     ['a loop', 'confluent', confluent.keeping(confluent.transaction(confluent.retryLoop))],
     ["a loop on the caller's producer", 'kafkajs', borrowing(kafkajs.transaction(kafkajs.retryLoop))],
     ["a resend on the caller's producer", 'kafkajs', borrowing(kafkajs.transaction(kafkajs.resend))],
-    ["recursion without an abort on the caller's producer", 'kafkajs', borrowing(`async function send(transaction) {\ntry {\n${kafkajs.send}\n} catch (error) {\nawait send(transaction);\n}\n}\n${kafkajs.start}\nawait send(transaction);\n${COMMIT}`)],
   ]),
   ...casesOf('no-abortable-handling-around-abort', [
     ['a check', 'platformatic', platformatic.replacing(aborting(platformatic, abortableCheck("abortError.findBy('apiId', 'TRANSACTION_ABORTABLE')")))],
     ['a check with a comment', 'confluent', confluent.keeping(aborting(confluent, abortableCheck('abortError.abortable /* KIP-890 */')))],
     ['a check', 'rdkafka', rdkafka(`try {\n${RDKAFKA_SEND}\n${rdkafkaCall('commitTransaction')}\n} catch (error) {\nif (!error.isTxnRequiresAbort) throw error;\n${abortableCheck('abortError.abortable').replace('await transaction.abort();', rdkafkaCall('abortTransaction'))}\nthrow error;\n}`)],
-    ['a loop in a handler', 'kafkajs', kafkajs.keeping(aborting(kafkajs, abortLoop))],
     ['a loop in a function', 'kafkajs', `${kafkajs.keeping(aborting(kafkajs, 'await rollBack(transaction).catch((abortError) => console.error(abortError));'))}\nasync function rollBack(transaction) {\n${abortLoop}\n}`],
   ]),
   ...casesOf('require-application-recoverable-path', [
-    ['a handler that logs', 'kafkajs', kafkajs.keeping(kafkajs.swallowing)],
+    ['a handler that logs', 'kafkajs', kafkajs.replacing(kafkajs.swallowing)],
     ['a handler that logs', 'confluent', confluent.keeping(confluent.swallowing)],
     ['a handler that logs', 'rdkafka', rdkafka(`${RDKAFKA_SEND}\ntry {\n${rdkafkaCall('commitTransaction')}\n} catch (error) {\nconsole.error(error);\n}`)],
     ['an empty handler', 'platformatic', platformatic.keeping(platformatic.transaction(platformatic.send).replace(COMMIT, 'await transaction.commit().catch(() => {});'))],
-    ['a handler that logs, for unknown callers', 'kafkajs', kafkajs.exporting(kafkajs.swallowing)],
-    ['an empty handler, for unknown callers', 'kafkajs', kafkajs.exporting(kafkajs.transaction(kafkajs.send).replace(COMMIT, 'await transaction.commit().catch(() => {});'))],
+    ['a handler that logs, for unknown callers', 'kafkajs', kafkajs.relaying(kafkajs.swallowing)],
+    ['an empty handler, for unknown callers', 'kafkajs', kafkajs.relaying(kafkajs.transaction(kafkajs.send).replace(COMMIT, 'await transaction.commit().catch(() => {});'))],
     ['a whole handler', 'kafkajs', kafkajs.keeping(commitInTry(LOG_AND_ABORT))],
-    ['a whole handler, for unknown callers', 'kafkajs', kafkajs.exporting(commitInTry(LOG_AND_ABORT))],
-    ['a whole handler', 'confluent', confluent.exporting(commitInTry(LOG_AND_ABORT, confluent))],
+    ['a whole handler, for unknown callers', 'kafkajs', kafkajs.relaying(commitInTry(LOG_AND_ABORT))],
+    ['a whole handler', 'confluent', confluent.relaying(commitInTry(LOG_AND_ABORT, confluent), '')],
     ['eachMessage', 'kafkajs', pipeline('')],
-    ['eachMessage, and a new producer', 'kafkajs', pipeline(kafkajs.replace)],
     ['eachMessage, and an exit', 'kafkajs', pipeline('process.exit(1);')],
     ['a function with a callback', 'platformatic', {
       code: `${platformatic.head}\nexport async function save(value, done) {\n${platformatic.transaction(platformatic.send).replace(COMMIT, 'transaction.commit((error) => {\nif (error) console.error(error);\ndone(null);\n});')}\n}`,
@@ -207,25 +207,42 @@ export const FIX_CASES: readonly FixCase[] = [
     }],
   ]),
   ...casesOf('no-abort-after-commit', [
-    ['a commit in the try', 'kafkajs', kafkajs.keeping(commitInTry('await transaction.abort();\nthrow error;'))],
-    ['a commit in a try of its own', 'kafkajs', kafkajs.keeping(kafkajs.transaction(kafkajs.send).replace(COMMIT, `try {\n${COMMIT}\n} catch (error) {\nawait transaction.abort();\nconsole.error(error);\nthrow error;\n}`))],
-    ['a commit in the try, and another error', 'kafkajs', kafkajs.keeping(commitInTry(`${ABORT}\nthrow new Error('Not published', { cause: error });`))],
-    ['a commit in a try of its own, and a status', 'kafkajs', kafkajs.exporting(kafkajs.transaction(kafkajs.send).replace(COMMIT, `try {\n${COMMIT}\n} catch (error) {\n${ABORT}\nreturn { error };\n}`))],
-    ['a flag that is read later', 'kafkajs', kafkajs.keeping(`${kafkajs.start}\nlet isDone = false;\ntry {\n${kafkajs.send}\n${COMMIT}\nisDone = true;\n} finally {\nif (!isDone) await transaction.abort();\n}\nconsole.info(isDone);`)],
+    ['a commit in the try', 'kafkajs', kafkajs.replacing(commitInTry('await transaction.abort();\nthrow error;'))],
+    ['a commit in a try of its own', 'kafkajs', kafkajs.replacing(kafkajs.transaction(kafkajs.send).replace(COMMIT, `try {\n${COMMIT}\n} catch (error) {\nawait transaction.abort();\nconsole.error(error);\nthrow error;\n}`))],
+    ['a commit in the try, and another error', 'kafkajs', kafkajs.replacing(commitInTry(`await transaction.abort();\nthrow new Error('Not published', { cause: error });`))],
+    ['a commit in a try of its own, and a close', 'kafkajs', kafkajs.replacing(kafkajs.transaction(kafkajs.send).replace(COMMIT, `try {\n${COMMIT}\n} catch (error) {\nawait transaction.abort();\nawait producer.disconnect();\nthrow error;\n}`))],
+    ['a flag that is read later', 'kafkajs', kafkajs.replacing(`${kafkajs.start}\nlet isDone = false;\ntry {\n${kafkajs.send}\n${COMMIT}\nisDone = true;\n} finally {\nif (!isDone) await transaction.abort();\n}\nconsole.info(isDone);`)],
     ['a handler that falls through', 'kafkajs', kafkajs.exporting(commitInTry('await transaction.abort().catch(() => {});'))],
-    ['a handler that closes a fenced producer', 'kafkajs', kafkajs.exporting(commitInTry(`${ABORT}\nif ((error.cause ?? error).type === 'INVALID_PRODUCER_EPOCH') {\n${kafkajs.replace}\n}\nthrow error;`))],
-    ['an abort in a helper', 'kafkajs', `${kafkajs.keeping(commitInTry('console.error(error);\nawait undo(transaction);\nthrow error;'))}\nasync function undo(transaction) {\n${ABORT}\n}`],
+    ['an abort in a helper', 'kafkajs', `${kafkajs.replacing(commitInTry('console.error(error);\nawait undo(transaction);\nthrow error;'))}\nasync function undo(transaction) {\nawait transaction.abort();\n}`],
     ['a handler that parks the value', 'kafkajs', {
-      code: kafkajs.exporting(commitInTry('await transaction.abort();\nawait park(value);')),
+      code: kafkajs.relaying(commitInTry('await transaction.abort();\nawait park(value);')),
       withCaller: (code) => `${code}\nasync function park() {}`,
     }],
     ['a commit to resume', 'confluent', confluent.keeping(commitInTry(ABORT_AND_THROW, confluent))],
     ['a commit to resume', 'platformatic', platformatic.keeping(commitInTry(ABORT_AND_THROW, platformatic))],
     ['a commit to resume', 'rdkafka', keepingRdkafka(`try {\n${RDKAFKA_SEND}\n${rdkafkaCall('commitTransaction')}\n} catch (error) {\n${rdkafkaCall('abortTransaction')}\nthrow error;\n}`)],
-    ['a commit to resume, on an unknown producer', 'kafkajs', untyped(kafkajs)],
-    ['a commit to resume, on an unknown producer', 'confluent', untyped(confluent)],
+    ['a whole handler, for unknown callers', 'kafkajs', kafkajs.relaying(commitInTry(LOG_AND_ABORT))],
     ['a whole handler', 'platformatic', platformatic.keeping(commitInTry(LOG_AND_ABORT, platformatic))],
     ['a callback of the commit', 'rdkafka', keepingRdkafka(`${RDKAFKA_SEND}\nawait new Promise((resolve, reject) => producer.commitTransaction((error) => {\nif (!error) return resolve();\nproducer.abortTransaction(() => reject(error));\n}));`)],
+  ]),
+];
+
+/** Mistakes for which every change could do harm. */
+// prettier-ignore
+export const WITHHELD_CASES: readonly FixCase[] = [
+  ...casesOf('no-transactional-send-retry', [
+    ["recursion without an abort on the caller's producer", 'kafkajs', borrowing(`async function send(transaction) {\ntry {\n${kafkajs.send}\n} catch (error) {\nawait send(transaction);\n}\n}\n${kafkajs.start}\nawait send(transaction);\n${COMMIT}`)],
+  ]),
+  ...casesOf('no-abortable-handling-around-abort', [
+    ['a loop in a handler', 'kafkajs', kafkajs.keeping(aborting(kafkajs, abortLoop))],
+  ]),
+  ...casesOf('require-application-recoverable-path', [
+    ['eachMessage, and a new producer', 'kafkajs', pipeline(kafkajs.replace)],
+  ]),
+  ...casesOf('no-abort-after-commit', [
+    ['a handler that closes a fenced producer', 'kafkajs', kafkajs.exporting(commitInTry(`${ABORT}\nif ((error.cause ?? error).type === 'INVALID_PRODUCER_EPOCH') {\n${kafkajs.replace}\n}\nthrow error;`))],
+    ['a commit to resume, on an unknown producer', 'kafkajs', untyped(kafkajs)],
+    ['a commit to resume, on an unknown producer', 'confluent', untyped(confluent)],
   ]),
 ];
 

@@ -6,7 +6,13 @@ import { rules } from '../../src/rules/index.js';
 import { messagesOf } from '../lint.js';
 import type { TestClient } from './clients/client.js';
 import { CLIENTS, clientsOf, IS_EXTRA, STANDARD_CLIENTS } from './clients/index.js';
-import { FIX_CASES, IN_TURN_CASES, RETRY_ON_KEPT_PRODUCER, type FixCase } from './fix-cases.js';
+import {
+  FIX_CASES,
+  IN_TURN_CASES,
+  RETRY_ON_KEPT_PRODUCER,
+  WITHHELD_CASES,
+  type FixCase,
+} from './fix-cases.js';
 import { damageUnder } from './harness/damage.js';
 import { ALL_FAULTS, FAULTS } from './harness/faults.js';
 import { isPipeline, type Program } from './harness/program.js';
@@ -36,10 +42,8 @@ const OFFERS = FIX_CASES.flatMap((one) => offersFor(one).map((offer) => ({ ...on
 const clientsFor = ({ kind }: Offer): readonly TestClient[] =>
   kind === 'autofix' ? CLIENTS : IS_EXTRA ? [...STANDARD_CLIENTS, ...CLIENTS] : [];
 
-const faultsFor = ({ kind, before }: Offer) =>
-  ALL_FAULTS.filter(({ needsOffsets }) => isPipeline(before) || !needsOffsets)
-    // The original of this case resends without a bound, so once it is fenced there is no result to compare.
-    .filter((fault) => kind !== 'sendOnceThenAbort' || fault !== FAULTS.fencedBeforeSend);
+const faultsFor = ({ before }: Offer) =>
+  ALL_FAULTS.filter(({ needsOffsets }) => isPipeline(before) || !needsOffsets);
 
 const RUNS = OFFERS.flatMap((offer) =>
   clientsFor(offer)
@@ -60,6 +64,10 @@ const RUNS = OFFERS.flatMap((offer) =>
 describe('the cases', () => {
   it.for(FIX_CASES)('get an offer: $rule, $name', (one) => {
     expect(OFFERS.filter(({ code }) => code === one.code)).not.toEqual([]);
+  });
+
+  it.for(WITHHELD_CASES)('get no offer: $rule, $name', (one) => {
+    expect(offersFor(one)).toEqual([]);
   });
 
   it.each([...new Set(FIX_CASES.map(({ rule }) => rule))])(

@@ -30,6 +30,11 @@ it.each([
       'tsconfig.json': '{ "compilerOptions": { "outDir": "target" } }',
     },
   ],
+  [
+    'the comment with which a bundler names its module',
+    'index.js',
+    { 'index.js': `// code/a.ts\nvar version = 1;\n${FLOATING}`, 'code/a.ts': FLOATING },
+  ],
   ["the compiler's layout", 'a.js', { 'a.js': compiled(), 'a.ts': FLOATING }],
 ])('names a compiled file and fixes only its source, by %s', async (_, file, files) => {
   const cwd = project({ ...files, 'other.js': 'export {};\n//# sourceMappingURL=x', 'other.ts': '' });

@@ -8,7 +8,7 @@ import { invoked } from './invoked.js';
 import { project } from './project.js';
 
 /** One mistake, which has only suggestions. */
-const SWALLOWED = CORRECT.replace('process.exit(1)', 'console.error(error)');
+const SWALLOWED = `${CORRECT.replace('process.exit(1)', 'console.error(error)').replace('export ', '')}await publish();\n`;
 
 describe('check --fix', () => {
   it('keeps the mode of a file, and a link to it', async () => {
@@ -81,7 +81,7 @@ describe('check --fix', () => {
     const { code, notes } = await checked(folder, '--fix', '--unsafe-fixes');
 
     expect(code).toBe(0);
-    expect(notes[0]?.message).toBe('Unsafe fix: Rethrow `error`. A broken producer must still be recreated.');
+    expect(notes[0]?.message).toBe('Unsafe fix: Rethrow `error`.');
     expect(read(folder, 'a.js')).toBe(`\uFEFF${SWALLOWED.replace('(error);', '(error);\n    throw error;')}`);
     expect((await checked(folder, '--fix', '--unsafe-fixes')).fixed).toEqual([]);
   });

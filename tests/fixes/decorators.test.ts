@@ -7,6 +7,7 @@ import type { Transaction } from 'kafkajs';
 @Injectable()
 export class Clock {}
 export async function acknowledge(transaction: Transaction, message: import('kafkajs').KafkaMessage) {
+  await transaction.send({ topic: 'copy', messages: [message] });
   const partitions = [{ partition: 0, offset: message.offset }];
   await transaction.sendOffsets({ consumerGroupId: 'g', topics: [{ topic: 't', partitions }] });
 }`;

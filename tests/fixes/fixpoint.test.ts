@@ -76,7 +76,7 @@ function summaryOf({ file, text }: Program): Summary {
 }
 
 /** The globals that a fix may introduce. */
-const GLOBALS = ['AggregateError', 'BigInt', 'Error', 'Number', 'Object', 'Promise', 'String', 'process'];
+const GLOBALS = ['BigInt', 'Number', 'Promise', 'String', 'console', 'process'];
 
 /** The number of compiler errors in each program. */
 function compilerErrorsIn(programs: readonly Program[]): number[] {

@@ -2,6 +2,10 @@ import * as parser from '@typescript-eslint/parser';
 import { RuleTester } from '../rule-tester.js';
 import { noAbortAfterCommit } from '../../src/rules/no-abort-after-commit.js';
 import { confluent, kafkajs, platformatic } from '../rules/clients.js';
+import { relayed, supervised } from './preludes.js';
+
+/** A kafkajs program whose caller ends the process after a failure, so that no broken producer is kept. */
+const service = (code: string): string => supervised(kafkajs(code));
 
 new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
   valid: [],
@@ -16,55 +20,42 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
           },
         },
       },
-      code: kafkajs(`
-export async function publish(record, park) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send(record);
-    await transaction.commit();
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-}
+      diff: service(`
+ export async function publish(record, park) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send(record);
+-    await transaction.commit();
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
++  await transaction.commit();
+ }
 `),
       errors: [
         {
           messageId: 'ended',
-          suggestions: [
-            {
-              messageId: 'moveCommit',
-              desc: 'Move the commit after the `try`.',
-              output: kafkajs(`
-export async function publish(record, park) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send(record);
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-            },
-          ],
+          suggestions: [{ messageId: 'moveCommit', desc: 'Move the commit after the `try`.' }],
         },
       ],
     },
     {
       name: 'still rejects after a failed commit where the handler carries on',
-      code: kafkajs(`
-export async function publish(record, park) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send(record);
-    await transaction.commit();
-  } catch (error) {
-    await transaction.abort();
-    await park();
-  }
-}
+      diff: service(`
+ export async function publish(record, park) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send(record);
+     await transaction.commit();
+   } catch (error) {
++    if (!transaction.isActive()) {
++      throw error;
++    }
+     await transaction.abort();
+     await park();
+   }
+ }
 `),
       errors: [
         {
@@ -73,62 +64,6 @@ export async function publish(record, park) {
             {
               messageId: 'rethrowEnded',
               desc: 'Rethrow `error` instead of aborting once the commit has started. A broken producer must still be recreated.',
-              output: kafkajs(`
-export async function publish(record, park) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send(record);
-    await transaction.commit();
-  } catch (error) {
-    if (!transaction.isActive()) throw error;
-    await transaction.abort();
-    await park();
-  }
-}
-`),
-            },
-          ],
-        },
-      ],
-    },
-    {
-      name: 'mends a whole handler of a client that resumes a commit',
-      code: confluent(`
-export async function publish(record, park) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send(record);
-    await transaction.commit();
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-  }
-}
-`),
-      errors: [
-        {
-          messageId: 'inDoubt',
-          suggestions: [
-            {
-              messageId: 'resumeAndRethrow',
-              desc: 'Repeat a commit that times out, abort only a commit that is refused, and rethrow `error`. A broken producer must still be recreated.',
-              output: confluent(`
-export async function publish(record, park) {
-  const transaction = await producer.transaction();
-  let canAbort = true;
-  try {
-    await transaction.send(record);
-    canAbort = false;
-    await transaction.commit().catch((commitError: { code?: unknown }) => {
-      if (commitError.code === -185 /* ERR__TIMED_OUT */) return transaction.commit();
-      canAbort = true;
-      throw commitError;
-    });
-  } catch (error) {
-    if (canAbort) await transaction.abort().catch(() => {});
-    throw error;
-  }
-}
-`),
             },
           ],
         },
@@ -136,200 +71,147 @@ export async function publish(record, park) {
     },
     {
       name: 'moves what follows the commit, comments included',
-      code: kafkajs(`
-export async function publish(messages, audit) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages }); // all of them
-    // Only now are they there.
-    await transaction.commit();
-
-    /* Whoever audits wants to know. */
-    await audit(\`
-    \${messages.length} orders\`); // kept as it is
-    return messages.length;
-    // done
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  } // publish
-}
-`),
-      output: kafkajs(`
-export async function publish(messages, audit) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages }); // all of them
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  } // publish
-  // Only now are they there.
-  await transaction.commit();
-
-  /* Whoever audits wants to know. */
-  await audit(\`
-    \${messages.length} orders\`); // kept as it is
-  return messages.length;
-  // done
-}
+      diff: service(`
+ export async function publish(messages, audit) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send({ topic: 'orders', messages }); // all of them
+-    // Only now are they there.
+-    await transaction.commit();
+-
+-    /* Whoever audits wants to know. */
+-    await audit(\`
+-    \${messages.length} orders\`); // kept as it is
+-    return messages.length;
+-    // done
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   } // publish
++  // Only now are they there.
++  await transaction.commit();
++
++  /* Whoever audits wants to know. */
++  await audit(\`
++    \${messages.length} orders\`); // kept as it is
++  return messages.length;
++  // done
+ }
 `),
       errors: [{ messageId: 'ended' }],
     },
     {
       name: 'keeps the commit in a try whose catch logs its failure',
-      code: kafkajs(`
-export async function publish(messages, audit) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages }); // all of them
-    // Only now are they there.
-    await transaction.commit();
+      diff: service(`
+ export async function publish(messages, audit) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send({ topic: 'orders', messages }); // all of them
+     // Only now are they there.
+     await transaction.commit();
 
-    /* Whoever audits wants to know. */
-    await audit(\`
-    \${messages.length} orders\`); // kept as it is
-    return messages.length;
-    // done
-  } catch (error) {
-    console.error('orders not published', error);
-    await transaction.abort().catch(() => {});
-    throw error;
-  } // publish
-}
-`),
-      output: kafkajs(`
-export async function publish(messages, audit) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages }); // all of them
-    // Only now are they there.
-    await transaction.commit();
-
-    /* Whoever audits wants to know. */
-    await audit(\`
-    \${messages.length} orders\`); // kept as it is
-    return messages.length;
-    // done
-  } catch (error) {
-    console.error('orders not published', error);
-    if (transaction.isActive()) await transaction.abort().catch(() => {});
-    throw error;
-  } // publish
-}
+     /* Whoever audits wants to know. */
+     await audit(\`
+     \${messages.length} orders\`); // kept as it is
+     return messages.length;
+     // done
+   } catch (error) {
+     console.error('orders not published', error);
+-    await transaction.abort().catch(() => {});
++    if (transaction.isActive()) {
++      await transaction.abort().catch(() => {});
++    }
+     throw error;
+   } // publish
+ }
 `),
       errors: [{ messageId: 'ended' }],
     },
     {
       name: 'moves the commit of a program without semicolons',
-      code: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction()
-  try {
-    await transaction.send({ topic: 'orders', messages })
-    await transaction.commit()
-  } catch (error) {
-    await transaction.abort().catch(() => {})
-    throw error
-  }
-  ;[1, 2].forEach(console.log)
-}
-export async function publishAll(messages) {
-  const transaction = await producer.transaction()
-  try {
-    await transaction.send({ topic: 'orders', messages })
-    await transaction.commit()
-  } catch (error) {
-    await transaction.abort().catch(() => {})
-    throw error
-  }
-  \`done\`.split('')
-}
-`),
-      output: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction()
-  try {
-    await transaction.send({ topic: 'orders', messages })
-  } catch (error) {
-    await transaction.abort().catch(() => {})
-    throw error
-  }
-  await transaction.commit()
-  ;[1, 2].forEach(console.log)
-}
-export async function publishAll(messages) {
-  const transaction = await producer.transaction()
-  try {
-    await transaction.send({ topic: 'orders', messages })
-  } catch (error) {
-    await transaction.abort().catch(() => {})
-    throw error
-  }
-  await transaction.commit();
-  \`done\`.split('')
-}
+      diff: service(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction()
+   try {
+     await transaction.send({ topic: 'orders', messages })
+-    await transaction.commit()
+   } catch (error) {
+     await transaction.abort().catch(() => {})
+     throw error
+   }
++  await transaction.commit()
+   ;[1, 2].forEach(console.log)
+ }
+ async function publishAll(messages) {
+   const transaction = await producer.transaction()
+   try {
+     await transaction.send({ topic: 'orders', messages })
+-    await transaction.commit()
+   } catch (error) {
+     await transaction.abort().catch(() => {})
+     throw error
+   }
++  await transaction.commit();
+   \`done\`.split('')
+ }
+ export const startAll = (messages) => publishAll(messages).catch(() => process.exit(1))
 `),
       errors: [{ messageId: 'ended' }, { messageId: 'ended' }],
     },
     {
       name: 'moves a commit on a line with others',
-      code: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try { await transaction.send({ topic: 'orders', messages }); await transaction.commit(); } catch (error) { await transaction.abort().catch(() => {}); throw error; }
-}
-`),
-      output: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try { await transaction.send({ topic: 'orders', messages }); } catch (error) { await transaction.abort().catch(() => {}); throw error; }
-  await transaction.commit();
-}
+      diff: service(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+-  try { await transaction.send({ topic: 'orders', messages }); await transaction.commit(); } catch (error) { await transaction.abort().catch(() => {}); throw error; }
++  try { await transaction.send({ topic: 'orders', messages }); } catch (error) { await transaction.abort().catch(() => {}); throw error; }
++  await transaction.commit();
+ }
 `),
       errors: [{ messageId: 'ended' }],
     },
     {
       name: 'moves a returned commit, indented with tabs',
-      code: kafkajs(`
-export async function publish(messages) {
-	const transaction = await producer.transaction();
-	try {
-		await transaction.send({ topic: 'orders', messages });
-		return await transaction.commit();
-	} catch (error) {
-		await transaction.abort().catch(() => {});
-		throw error;
-	}
-}
-`),
-      output: kafkajs(`
-export async function publish(messages) {
-	const transaction = await producer.transaction();
-	try {
-		await transaction.send({ topic: 'orders', messages });
-	} catch (error) {
-		await transaction.abort().catch(() => {});
-		throw error;
-	}
-	return await transaction.commit();
-}
+      diff: service(`
+ export async function publish(messages) {
+ 	const transaction = await producer.transaction();
+ 	try {
+ 		await transaction.send({ topic: 'orders', messages });
+-		return await transaction.commit();
+ 	} catch (error) {
+ 		await transaction.abort().catch(() => {});
+ 		throw error;
+ 	}
++	return await transaction.commit();
+ }
 `),
       errors: [{ messageId: 'ended' }],
     },
     {
       name: 'keeps the abort that a client may need after a failed commit',
-      code: platformatic(`
-export async function publish(messages) {
-  const transaction = await producer.beginTransaction();
-  try {
-    await transaction.send({ messages });
-    await transaction.commit();
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-}
+      diff: platformatic(`
+ export async function publish(messages) {
+   const transaction = await producer.beginTransaction();
++  let canAbort = true;
+   try {
+     await transaction.send({ messages });
+-    await transaction.commit();
++    canAbort = false;
++    await transaction.commit().catch((commitError: { findBy?: (field: string, value: unknown) => unknown }) => {
++      if (commitError.findBy?.('canRetry', true) || commitError.findBy?.('code', 'PLT_KFK_NETWORK')) {
++        return transaction.commit();
++      }
++      canAbort = Boolean(commitError.findBy?.('apiId', 'TRANSACTION_ABORTABLE'));
++      throw commitError;
++    });
+   } catch (error) {
+-    await transaction.abort().catch(() => {});
++    if (canAbort) {
++      await transaction.abort().catch(() => {});
++    }
+     throw error;
+   }
+ }
 `),
       errors: [
         {
@@ -338,24 +220,6 @@ export async function publish(messages) {
             {
               messageId: 'resumeCommit',
               desc: 'Repeat a commit that times out, and abort only a commit that is refused. A broken producer must still be recreated.',
-              output: platformatic(`
-export async function publish(messages) {
-  const transaction = await producer.beginTransaction();
-  let canAbort = true;
-  try {
-    await transaction.send({ messages });
-    canAbort = false;
-    await transaction.commit().catch((commitError: { findBy?: (field: string, value: unknown) => unknown }) => {
-      if (commitError.findBy?.('canRetry', true) || commitError.findBy?.('code', 'PLT_KFK_NETWORK')) return transaction.commit();
-      canAbort = Boolean(commitError.findBy?.('apiId', 'TRANSACTION_ABORTABLE'));
-      throw commitError;
-    });
-  } catch (error) {
-    if (canAbort) await transaction.abort().catch(() => {});
-    throw error;
-  }
-}
-`),
             },
           ],
         },
@@ -363,146 +227,161 @@ export async function publish(messages) {
     },
     {
       name: 'keeps the commit in a try whose catch does more than abort',
-      code: kafkajs(`
-export async function publish(messages, database) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-    await transaction.commit();
-    await database.commit();
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    await database.rollback();
-    throw error;
-  }
-}
+      diff: service(`
+ export async function publish(messages, database) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send({ topic: 'orders', messages });
+     await transaction.commit();
+     await database.commit();
+   } catch (error) {
+-    await transaction.abort().catch(() => {});
++    if (transaction.isActive()) {
++      await transaction.abort().catch(() => {});
++    }
+     await database.rollback();
+     throw error;
+   }
+ }
 `),
       errors: [
         {
           messageId: 'ended',
-          suggestions: [
-            {
-              messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
-              output: kafkajs(`
-export async function publish(messages, database) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-    await transaction.commit();
-    await database.commit();
-  } catch (error) {
-    if (transaction.isActive()) await transaction.abort().catch(() => {});
-    await database.rollback();
-    throw error;
-  }
-}
-`),
-            },
-          ],
+          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`.' }],
         },
       ],
     },
     {
       name: 'keeps the commit in a try whose catch returns the error',
-      code: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-    await transaction.commit();
-    return { ok: true };
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    return { ok: false, error };
-  }
-}
+      diff: kafkajs(`
+ export async function publish(messages) {
+   const transaction = await new Kafka({}).producer({ transactionalId: 'own' }).transaction();
+   try {
+     await transaction.send({ topic: 'orders', messages });
+     await transaction.commit();
+     return { ok: true };
+   } catch (error) {
+-    await transaction.abort().catch(() => {});
++    if (transaction.isActive()) {
++      await transaction.abort().catch(() => {});
++    }
+     return { ok: false, error };
+   }
+ }
 `),
       errors: [
         {
           messageId: 'ended',
-          suggestions: [
-            {
-              messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
-              output: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-    await transaction.commit();
-    return { ok: true };
-  } catch (error) {
-    if (transaction.isActive()) await transaction.abort().catch(() => {});
-    return { ok: false, error };
-  }
-}
-`),
-            },
-          ],
+          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`.' }],
         },
       ],
     },
     {
       name: 'keeps the commit in a try whose catch wraps the error',
-      code: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-    await transaction.commit();
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw new Error('orders not published', { cause: error });
-  }
-}
-`),
-      output: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-    await transaction.commit();
-  } catch (error) {
-    if (transaction.isActive()) await transaction.abort().catch(() => {});
-    throw new Error('orders not published', { cause: error });
-  }
-}
+      diff: service(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send({ topic: 'orders', messages });
+     await transaction.commit();
+   } catch (error) {
+-    await transaction.abort().catch(() => {});
++    if (transaction.isActive()) {
++      await transaction.abort().catch(() => {});
++    }
+     throw new Error('orders not published', { cause: error });
+   }
+ }
 `),
       errors: [{ messageId: 'ended' }],
     },
     {
-      name: 'only suggests where the catch does not leave',
-      code: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-    await transaction.commit();
-  } catch {
-    await transaction.abort().catch(() => {});
-  }
-}
+      name: 'also rethrows where the catch does not leave',
+      diff: service(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send({ topic: 'orders', messages });
+     await transaction.commit();
+-  } catch {
+-    await transaction.abort().catch(() => {});
++  } catch (error) {
++    if (transaction.isActive()) {
++      await transaction.abort().catch(() => {});
++    }
++    throw error;
+   }
+ }
 `),
+      errors: [{ messageId: 'ended' }],
+    },
+    {
+      name: 'suggests that for unknown callers',
+      diff: relayed(
+        kafkajs(`
+ export async function publish(messages) {
+   const transaction = await new Kafka({}).producer({ transactionalId: 'own' }).transaction();
+   try {
+     await transaction.send({ topic: 'orders', messages });
+     await transaction.commit();
+-  } catch {
+-    await transaction.abort().catch(() => {});
++  } catch (error) {
++    if (transaction.isActive()) {
++      await transaction.abort().catch(() => {});
++    }
++    throw error;
+   }
+ }
+`),
+      ),
       errors: [
         {
           messageId: 'ended',
           suggestions: [
             {
               messageId: 'mendHandler',
-              desc: 'Abort only if `transaction.isActive()`, and rethrow `error`. A broken producer must still be recreated.',
-              output: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-    await transaction.commit();
-  } catch (error) {
-    if (transaction.isActive()) await transaction.abort().catch(() => {});
-    throw error;
-  }
-}
+              desc: 'Abort only if `transaction.isActive()`, and rethrow `error`.',
+            },
+          ],
+        },
+      ],
+    },
+    {
+      name: 'mends a whole handler of a client that resumes a commit',
+      diff: relayed(
+        confluent(`
+ export async function publish(record) {
+   const transaction = await producer.transaction();
++  let canAbort = true;
+   try {
+     await transaction.send(record);
+-    await transaction.commit();
++    canAbort = false;
++    await transaction.commit().catch((commitError: Error) => {
++      if (commitError.name === 'KafkaJSTimeout') {
++        return transaction.commit();
++      }
++      canAbort = true;
++      throw commitError;
++    });
+   } catch (error) {
+-    await transaction.abort().catch(() => {});
++    if (canAbort) {
++      await transaction.abort().catch(() => {});
++    }
++    throw error;
+   }
+ }
 `),
+      ),
+      errors: [
+        {
+          messageId: 'inDoubt',
+          suggestions: [
+            {
+              messageId: 'resumeAndRethrow',
+              desc: 'Repeat a commit that times out, abort only a commit that is refused, and rethrow `error`. A broken producer must still be recreated.',
             },
           ],
         },
@@ -510,152 +389,115 @@ export async function publish(messages) {
     },
     {
       name: 'does not move the commit where a variable would go out of scope',
-      code: kafkajs(`
-export async function publish(orders) {
-  const transaction = await producer.transaction();
-  try {
-    const count = orders.length;
-    await transaction.send({ topic: 'orders', messages: orders });
-    await transaction.commit();
-    return count;
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-}
-`),
-      output: kafkajs(`
-export async function publish(orders) {
-  const transaction = await producer.transaction();
-  try {
-    const count = orders.length;
-    await transaction.send({ topic: 'orders', messages: orders });
-    await transaction.commit();
-    return count;
-  } catch (error) {
-    if (transaction.isActive()) await transaction.abort().catch(() => {});
-    throw error;
-  }
-}
+      diff: service(`
+ export async function publish(orders) {
+   const transaction = await producer.transaction();
+   try {
+     const count = orders.length;
+     await transaction.send({ topic: 'orders', messages: orders });
+     await transaction.commit();
+     return count;
+   } catch (error) {
+-    await transaction.abort().catch(() => {});
++    if (transaction.isActive()) {
++      await transaction.abort().catch(() => {});
++    }
+     throw error;
+   }
+ }
 `),
       errors: [{ messageId: 'ended' }],
     },
     {
       name: 'does not move the commit where a name would be captured',
-      code: kafkajs(`
-const total = 0;
-export async function publish(orders) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages: orders });
-    await transaction.commit();
-    const total = orders.length;
-    console.info(total);
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  return total;
-}
-`),
-      output: kafkajs(`
-const total = 0;
-export async function publish(orders) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages: orders });
-    await transaction.commit();
-    const total = orders.length;
-    console.info(total);
-  } catch (error) {
-    if (transaction.isActive()) await transaction.abort().catch(() => {});
-    throw error;
-  }
-  return total;
-}
+      diff: service(`
+ const total = 0;
+ export async function publish(orders) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send({ topic: 'orders', messages: orders });
+     await transaction.commit();
+     const total = orders.length;
+     console.info(total);
+   } catch (error) {
+-    await transaction.abort().catch(() => {});
++    if (transaction.isActive()) {
++      await transaction.abort().catch(() => {});
++    }
+     throw error;
+   }
+   return total;
+ }
 `),
       errors: [{ messageId: 'ended' }],
     },
     {
       name: 'does not move the commit where a finally would then run before it',
-      code: kafkajs(`
-export async function publish(messages, lock) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-    await transaction.commit();
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  } finally {
-    lock.release();
-  }
-}
-`),
-      output: kafkajs(`
-export async function publish(messages, lock) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-    await transaction.commit();
-  } catch (error) {
-    if (transaction.isActive()) await transaction.abort().catch(() => {});
-    throw error;
-  } finally {
-    lock.release();
-  }
-}
+      diff: service(`
+ export async function publish(messages, lock) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send({ topic: 'orders', messages });
+     await transaction.commit();
+   } catch (error) {
+-    await transaction.abort().catch(() => {});
++    if (transaction.isActive()) {
++      await transaction.abort().catch(() => {});
++    }
+     throw error;
+   } finally {
+     lock.release();
+   }
+ }
 `),
       errors: [{ messageId: 'ended' }],
     },
     {
       name: 'removes an abort that has nothing else to abort, with the try',
-      code: kafkajs(`
-export async function finish(transaction) {
-  const own = await producer.transaction();
-  await own.send({ topic: 'orders', messages: [] });
-  try {
-    await own.commit();
-  } catch (error) {
-    await own.abort();
-    throw error;
-  }
-}
-`),
-      output: kafkajs(`
-export async function finish(transaction) {
-  const own = await producer.transaction();
-  await own.send({ topic: 'orders', messages: [] });
-  await own.commit();
-}
+      diff: service(`
+ export async function finish(transaction) {
+   const own = await producer.transaction();
+   await own.send({ topic: 'orders', messages: [] });
+-  try {
+-    await own.commit();
+-  } catch (error) {
+-    await own.abort();
+-    throw error;
+-  }
++  await own.commit();
+ }
 `),
       errors: [{ messageId: 'ended' }],
     },
     {
       name: 'removes an abort, but not the log',
-      code: kafkajs(`
-export async function finish() {
-  const own = await producer.transaction();
-  await own.send({ topic: 'orders', messages: [] });
-  try {
-    await own.commit();
-  } catch (error) {
-    // The commit failed.
-    console.error(error);
-    await own.abort();
-    throw error;
-  }
-}
+      diff: service(`
+ export async function finish() {
+   const own = await producer.transaction();
+   await own.send({ topic: 'orders', messages: [] });
+   try {
+     await own.commit();
+   } catch (error) {
+     // The commit failed.
+     console.error(error);
+-    await own.abort();
+     throw error;
+   }
+ }
 `),
-      output: kafkajs(`
-export async function finish() {
+      errors: [{ messageId: 'ended' }],
+    },
+    {
+      name: 'offers nothing where a rollback would then follow a commit in doubt',
+      code: service(`
+export async function finish(database) {
   const own = await producer.transaction();
   await own.send({ topic: 'orders', messages: [] });
   try {
     await own.commit();
   } catch (error) {
-    // The commit failed.
-    console.error(error);
+    await own.abort();
+    await database.rollBack();
     throw error;
   }
 }
@@ -663,55 +505,50 @@ export async function finish() {
       errors: [{ messageId: 'ended' }],
     },
     {
-      name: 'suggests removing the abort from a catch that does more',
-      code: kafkajs(`
-export async function finish(database) {
-  const own = await producer.transaction();
-  await own.send({ topic: 'orders', messages: [] });
-  try {
-    await own.commit();
-  } catch (error) {
-    await own.abort();
-    await database.rollBack();
-    throw error;
-  }
-}
+      name: 'suggests removing the abort from a catch that closes the producer',
+      diff: service(`
+ export async function finish() {
+   const own = await producer.transaction();
+   await own.send({ topic: 'orders', messages: [] });
+   try {
+     await own.commit();
+   } catch (error) {
+-    await own.abort();
+     await producer.disconnect();
+     throw error;
+   }
+ }
 `),
       errors: [
         {
           messageId: 'ended',
-          suggestions: [
-            {
-              messageId: 'removeAbort',
-              desc: 'Remove the abort. A broken producer must still be recreated.',
-              output: kafkajs(`
-export async function finish(database) {
-  const own = await producer.transaction();
-  await own.send({ topic: 'orders', messages: [] });
-  try {
-    await own.commit();
-  } catch (error) {
-    await database.rollBack();
-    throw error;
-  }
-}
-`),
-            },
-          ],
+          suggestions: [{ messageId: 'removeAbort', desc: 'Remove the abort.' }],
         },
       ],
     },
     {
       name: 'does not remove an abort that frees the producer after a refused commit',
-      code: confluent(`
-export async function finish() {
-  try {
-    await producer.commit();
-  } catch (error) {
-    await producer.abort();
-    throw error;
-  }
-}
+      diff: confluent(`
+ export async function finish() {
++  let canAbort = true;
+   try {
+-    await producer.commit();
++    canAbort = false;
++    await producer.commit().catch((commitError: Error) => {
++      if (commitError.name === 'KafkaJSTimeout') {
++        return producer.commit();
++      }
++      canAbort = true;
++      throw commitError;
++    });
+   } catch (error) {
+-    await producer.abort();
++    if (canAbort) {
++      await producer.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
++    }
+     throw error;
+   }
+ }
 `),
       errors: [
         {
@@ -720,26 +557,6 @@ export async function finish() {
             {
               messageId: 'resumeCommit',
               desc: 'Repeat a commit that times out, and abort only a commit that is refused. A broken producer must still be recreated.',
-              output: confluent(`
-export async function finish() {
-  let canAbort = true;
-  try {
-    canAbort = false;
-    await producer.commit().catch((commitError: { code?: unknown }) => {
-      if (commitError.code === -185 /* ERR__TIMED_OUT */) return producer.commit();
-      canAbort = true;
-      throw commitError;
-    });
-  } catch (error) {
-    if (canAbort) {
-      await producer.abort().catch((abortError: unknown) => {
-        throw new AggregateError([error, abortError], 'the transaction was not aborted');
-      });
-    }
-    throw error;
-  }
-}
-`),
             },
           ],
         },
@@ -747,96 +564,59 @@ export async function finish() {
     },
     {
       name: 'removes the handler of a commit that does nothing but abort',
-      code: kafkajs(`
-export async function finish() {
-  const own = await producer.transaction();
-  await own.send({ topic: 'orders', messages: [] });
-  await own.commit().catch(async (error) => {
-    await own.abort().catch(() => {});
-    throw error;
-  });
-}
-`),
-      output: kafkajs(`
-export async function finish() {
-  const own = await producer.transaction();
-  await own.send({ topic: 'orders', messages: [] });
-  await own.commit();
-}
+      diff: service(`
+ export async function finish() {
+   const own = await producer.transaction();
+   await own.send({ topic: 'orders', messages: [] });
+-  await own.commit().catch(async (error) => {
+-    await own.abort().catch(() => {});
+-    throw error;
+-  });
++  await own.commit();
+ }
 `),
       errors: [{ messageId: 'ended' }],
     },
     {
       name: 'keeps the meaning of a flag that others read',
-      code: kafkajs(`
-export async function publish(messages, done) {
-  const transaction = await producer.transaction();
-  let committed = false;
-  try {
-    await transaction.send({ topic: 'orders', messages });
-    await transaction.commit();
-    committed = true;
-  } finally {
-    if (!committed) await transaction.abort().catch(() => {});
-    done(committed);
-  }
-}
+      diff: service(`
+ export async function publish(messages, done) {
+   const transaction = await producer.transaction();
+   let committed = false;
+   try {
+     await transaction.send({ topic: 'orders', messages });
+     await transaction.commit();
+     committed = true;
+   } finally {
+-    if (!committed) await transaction.abort().catch(() => {});
++    if (!committed && transaction.isActive()) await transaction.abort().catch(() => {});
+     done(committed);
+   }
+ }
 `),
       errors: [
         {
           messageId: 'ended',
-          suggestions: [
-            {
-              messageId: 'checkActive',
-              desc: 'Abort only if `transaction.isActive()`. A broken producer must still be recreated.',
-              output: kafkajs(`
-export async function publish(messages, done) {
-  const transaction = await producer.transaction();
-  let committed = false;
-  try {
-    await transaction.send({ topic: 'orders', messages });
-    await transaction.commit();
-    committed = true;
-  } finally {
-    if (!committed && transaction.isActive()) await transaction.abort().catch(() => {});
-    done(committed);
-  }
-}
-`),
-            },
-          ],
+          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`.' }],
         },
       ],
     },
     {
       name: 'keeps a comment between the commit and the flag',
-      code: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  let committed = false;
-  try {
-    await transaction.send({ topic: 'orders', messages });
-    await transaction.commit();
-    // It is there.
-    committed = true;
-  } finally {
-    if (!committed) await transaction.abort().catch(() => {});
-  }
-}
-`),
-      output: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  let committed = false;
-  try {
-    await transaction.send({ topic: 'orders', messages });
-    await transaction.commit();
-    // It is there.
-    committed = true;
-  } finally {
-    if (!committed && transaction.isActive()) await transaction.abort().catch(() => {});
-  }
-}
+      diff: service(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   let committed = false;
+   try {
+     await transaction.send({ topic: 'orders', messages });
+     await transaction.commit();
+     // It is there.
+     committed = true;
+   } finally {
+-    if (!committed) await transaction.abort().catch(() => {});
++    if (!committed && transaction.isActive()) await transaction.abort().catch(() => {});
+   }
+ }
 `),
       errors: [{ messageId: 'ended' }],
     },

@@ -1,6 +1,7 @@
 import { RuleTester } from '../rule-tester.js';
 import { noAbortableHandlingAroundAbort } from '../../src/rules/no-abortable-handling-around-abort.js';
 import { confluent, kafkajs, platformatic, rdkafka } from '../rules/clients.js';
+import { supervised } from './preludes.js';
 
 const rollBack = (branch: string): string =>
   rdkafka(`
@@ -34,260 +35,176 @@ new RuleTester().run('fixes of no-abortable-handling-around-abort', noAbortableH
   invalid: [
     {
       name: 'removes a branch, and keeps what else there is',
-      code: confluent(`
-export async function rollBack() {
-  try {
-    await producer.abort();
-  } catch (error) {
-    if (error.abortable) {
-      console.warn('still to be aborted');
-    } else {
-      const reason = error.message; // why
-      console.error(reason);
-      throw error;
-    }
-  }
-}
-`),
-      output: confluent(`
-export async function rollBack() {
-  try {
-    await producer.abort();
-  } catch (error) {
-    const reason = error.message; // why
-    console.error(reason);
-    throw error;
-  }
-}
+      diff: confluent(`
+ export async function rollBack() {
+   try {
+     await producer.abort();
+   } catch (error) {
+-    if (error.abortable) {
+-      console.warn('still to be aborted');
+-    } else {
+-      const reason = error.message; // why
+-      console.error(reason);
+-      throw error;
+-    }
++    const reason = error.message; // why
++    console.error(reason);
++    throw error;
+   }
+ }
 `),
       errors: [{ messageId: 'abortableTest' }],
     },
     {
       name: 'puts the statements of what is left in the place of the branch',
-      code: confluent(`
-export async function rollBack() {
-  try {
-    await producer.abort();
-  } catch (error) {
-    if (error.abortable) {
-      console.warn('still to be aborted');
-    } else {
-      console.error(error);
-      throw error;
-    }
-  }
-}
-`),
-      output: confluent(`
-export async function rollBack() {
-  try {
-    await producer.abort();
-  } catch (error) {
-    console.error(error);
-    throw error;
-  }
-}
+      diff: confluent(`
+ export async function rollBack() {
+   try {
+     await producer.abort();
+   } catch (error) {
+-    if (error.abortable) {
+-      console.warn('still to be aborted');
+-    } else {
+-      console.error(error);
+-      throw error;
+-    }
++    console.error(error);
++    throw error;
+   }
+ }
 `),
       errors: [{ messageId: 'abortableTest' }],
     },
     {
       name: 'removes the middle of a chain of branches',
-      code: confluent(`
-export async function rollBack() {
-  try {
-    await producer.abort();
-  } catch (error) {
-    if (error.code === KafkaJS.ErrorCodes.ERR__FENCED) {
-      process.exit(1);
-    } else if (error.abortable) {
-      console.warn('still to be aborted');
-    } else {
-      throw error;
-    }
-  }
-}
-`),
-      output: confluent(`
-export async function rollBack() {
-  try {
-    await producer.abort();
-  } catch (error) {
-    if (error.code === KafkaJS.ErrorCodes.ERR__FENCED) {
-      process.exit(1);
-    } else {
-      throw error;
-    }
-  }
-}
+      diff: confluent(`
+ export async function rollBack() {
+   try {
+     await producer.abort();
+   } catch (error) {
+     if (error.code === KafkaJS.ErrorCodes.ERR__FENCED) {
+       process.exit(1);
+-    } else if (error.abortable) {
+-      console.warn('still to be aborted');
+     } else {
+       throw error;
+     }
+   }
+ }
 `),
       errors: [{ messageId: 'abortableTest' }],
     },
     {
       name: 'removes one of two alternatives',
-      code: confluent(`
-export async function rollBack() {
-  try {
-    await producer.abort();
-  } catch (error) {
-    if (error.code === KafkaJS.ErrorCodes.ERR__FENCED || error.abortable) process.exit(1);
-    throw error;
-  }
-}
-`),
-      output: confluent(`
-export async function rollBack() {
-  try {
-    await producer.abort();
-  } catch (error) {
-    if (error.code === KafkaJS.ErrorCodes.ERR__FENCED) process.exit(1);
-    throw error;
-  }
-}
+      diff: confluent(`
+ export async function rollBack() {
+   try {
+     await producer.abort();
+   } catch (error) {
+-    if (error.code === KafkaJS.ErrorCodes.ERR__FENCED || error.abortable) process.exit(1);
++    if (error.code === KafkaJS.ErrorCodes.ERR__FENCED) process.exit(1);
+     throw error;
+   }
+ }
 `),
       errors: [{ messageId: 'abortableTest' }],
     },
     {
       name: 'removes what is negated',
-      code: confluent(`
-export async function rollBack() {
-  try {
-    await producer.abort();
-  } catch (error) {
-    if (!error.abortable) {
-      throw error;
-    }
-  }
-}
-`),
-      output: confluent(`
-export async function rollBack() {
-  try {
-    await producer.abort();
-  } catch (error) {
-    throw error;
-  }
-}
+      diff: confluent(`
+ export async function rollBack() {
+   try {
+     await producer.abort();
+   } catch (error) {
+-    if (!error.abortable) {
+-      throw error;
+-    }
++    throw error;
+   }
+ }
 `),
       errors: [{ messageId: 'abortableTest' }],
     },
     {
       name: 'removes the case of a switch',
-      code: kafkajs(`
-export async function rollBack() {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.abort();
-  } catch (error) {
-    switch (error.code) {
-      case 47:
-        process.exit(1);
-      case 120:
-        console.warn('still to be aborted');
-        break;
-      default:
-        throw error;
-    }
-  }
-}
-`),
-      output: kafkajs(`
-export async function rollBack() {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.abort();
-  } catch (error) {
-    switch (error.code) {
-      case 47:
-        process.exit(1);
-      default:
-        throw error;
-    }
-  }
-}
+      diff: kafkajs(`
+ export async function rollBack() {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.abort();
+   } catch (error) {
+     switch (error.code) {
+       case 47:
+         process.exit(1);
+-      case 120:
+-        console.warn('still to be aborted');
+-        break;
+       default:
+         throw error;
+     }
+   }
+ }
 `),
       errors: [{ messageId: 'abortableTest' }],
     },
     {
       name: 'chooses the other side of a conditional',
-      code: confluent(`
-export async function rollBack() {
-  try {
-    await producer.abort();
-  } catch (error) {
-    console.error(error.abortable ? 'again' : error.message);
-    throw error;
-  }
-}
-`),
-      output: confluent(`
-export async function rollBack() {
-  try {
-    await producer.abort();
-  } catch (error) {
-    console.error(error.message);
-    throw error;
-  }
-}
+      diff: confluent(`
+ export async function rollBack() {
+   try {
+     await producer.abort();
+   } catch (error) {
+-    console.error(error.abortable ? 'again' : error.message);
++    console.error(error.message);
+     throw error;
+   }
+ }
 `),
       errors: [{ messageId: 'abortableTest' }],
     },
     {
       name: 'only suggests where a comment would be lost',
-      code: confluent(`
-export async function rollBack() {
-  try {
-    await producer.abort();
-  } catch (error) {
-    if (error.abortable) {
-      // The transaction is still open.
-      console.warn('still to be aborted');
-      return;
-    }
-    throw error;
-  }
-}
+      diff: confluent(`
+ export async function rollBack() {
+   try {
+     await producer.abort();
+   } catch (error) {
+-    if (error.abortable) {
+-      // The transaction is still open.
+-      console.warn('still to be aborted');
+-      return;
+-    }
+     throw error;
+   }
+ }
 `),
       errors: [
         {
           messageId: 'abortableTest',
-          suggestions: [
-            {
-              messageId: 'removeBranch',
-              desc: 'Remove the check and its branch.',
-              output: confluent(`
-export async function rollBack() {
-  try {
-    await producer.abort();
-  } catch (error) {
-    throw error;
-  }
-}
-`),
-            },
-          ],
+          suggestions: [{ messageId: 'removeBranch', desc: 'Remove the check and its branch.' }],
         },
       ],
     },
     {
       name: 'keeps a predicate that also tests the errors of a commit',
-      code: rdkafka(`
-const needsAbort = (error) => error.isTxnRequiresAbort;
-export async function finish() {
-  try {
-    await commit();
-  } catch (error) {
-    if (needsAbort(error)) await abort().catch(console.warn);
-    throw error;
-  }
-}
-export async function cancel() {
-  try {
-    await abort();
-  } catch (error) {
-    if (needsAbort(error)) console.warn('still to be aborted');
-    throw error;
-  }
-}
+      diff: rdkafka(`
+ const needsAbort = (error) => error.isTxnRequiresAbort;
+ export async function finish() {
+   try {
+     await commit();
+   } catch (error) {
+     if (needsAbort(error)) await abort().catch(console.warn);
+     throw error;
+   }
+ }
+ export async function cancel() {
+   try {
+     await abort();
+   } catch (error) {
+-    if (needsAbort(error)) console.warn('still to be aborted');
+     throw error;
+   }
+ }
 `),
       errors: [
         {
@@ -295,24 +212,6 @@ export async function cancel() {
           suggestions: [
             {
               messageId: 'removeBranch',
-              output: rdkafka(`
-const needsAbort = (error) => error.isTxnRequiresAbort;
-export async function finish() {
-  try {
-    await commit();
-  } catch (error) {
-    if (needsAbort(error)) await abort().catch(console.warn);
-    throw error;
-  }
-}
-export async function cancel() {
-  try {
-    await abort();
-  } catch (error) {
-    throw error;
-  }
-}
-`),
             },
           ],
           message:
@@ -322,42 +221,26 @@ export async function cancel() {
     },
     {
       name: 'suggests ending a loop',
-      code: kafkajs(`
-export async function rollBack() {
-  const transaction = await producer.transaction();
-  for (;;) {
-    try {
-      await transaction.abort();
-      return;
-    } catch (error) {
-      console.warn(error);
-    }
-  }
-}
+      diff: supervised(
+        kafkajs(`
+ export async function rollBack() {
+   const transaction = await producer.transaction();
+   for (;;) {
+     try {
+       await transaction.abort();
+       return;
+     } catch (error) {
+       console.warn(error);
++      throw error;
+     }
+   }
+ }
 `),
+      ),
       errors: [
         {
           messageId: 'ended',
-          suggestions: [
-            {
-              messageId: 'throwInLoop',
-              desc: 'Rethrow `error` instead of aborting again. A broken producer must still be recreated.',
-              output: kafkajs(`
-export async function rollBack() {
-  const transaction = await producer.transaction();
-  for (;;) {
-    try {
-      await transaction.abort();
-      return;
-    } catch (error) {
-      console.warn(error);
-      throw error;
-    }
-  }
-}
-`),
-            },
-          ],
+          suggestions: [{ messageId: 'throwInLoop', desc: 'Rethrow `error` instead of aborting again.' }],
         },
       ],
     },

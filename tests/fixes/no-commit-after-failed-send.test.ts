@@ -1,24 +1,26 @@
 import { RuleTester } from '../rule-tester.js';
 import { noCommitAfterFailedSend } from '../../src/rules/no-commit-after-failed-send.js';
 import { confluent, kafkajs } from '../rules/clients.js';
-import { supervised } from './preludes.js';
+import { relayed, supervised } from './preludes.js';
 
 new RuleTester().run('fixes of no-commit-after-failed-send', noCommitAfterFailedSend, {
   valid: [],
   invalid: [
     {
       name: 'suggests sends in turn where the callers are unknown',
-      code: kafkajs(`
-export async function publish(record, audit) {
-  const transaction = await producer.transaction();
-  try {
-    await Promise.allSettled([transaction.send(record), transaction.send(audit)]);
-    await transaction.commit();
-  } catch (error) {
-    if (transaction.isActive()) await transaction.abort().catch(() => {});
-    throw error;
-  }
-}
+      diff: kafkajs(`
+ export async function publish(record, audit) {
+   const transaction = await producer.transaction();
+   try {
+-    await Promise.allSettled([transaction.send(record), transaction.send(audit)]);
++    await transaction.send(record);
++    await transaction.send(audit);
+     await transaction.commit();
+   } catch (error) {
+     if (transaction.isActive()) await transaction.abort().catch(() => {});
+     throw error;
+   }
+ }
 `),
       errors: [
         {
@@ -27,19 +29,6 @@ export async function publish(record, audit) {
             {
               messageId: 'inTurn',
               desc: 'Await each send before the next, so that a failure propagates. A broken producer must still be recreated.',
-              output: kafkajs(`
-export async function publish(record, audit) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send(record);
-    await transaction.send(audit);
-    await transaction.commit();
-  } catch (error) {
-    if (transaction.isActive()) await transaction.abort().catch(() => {});
-    throw error;
-  }
-}
-`),
             },
           ],
         },
@@ -47,147 +36,179 @@ export async function publish(record, audit) {
     },
     {
       name: 'throws what was logged, for the catch around it',
-      code: supervised(
+      diff: supervised(
         kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    for (const message of messages) {
-      try {
-        await transaction.send({ topic: 'orders', messages: [message] });
-      } catch (error) {
-        console.warn(error);
-        continue;
-      }
-    }
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-      ),
-      output: supervised(
-        kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    for (const message of messages) {
-      try {
-        await transaction.send({ topic: 'orders', messages: [message] });
-      } catch (error) {
-        console.warn(error);
-        throw error;
-      }
-    }
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+     for (const message of messages) {
+       try {
+         await transaction.send({ topic: 'orders', messages: [message] });
+       } catch (error) {
+         console.warn(error);
+-        continue;
++        throw error;
+       }
+     }
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       ),
       errors: [{ messageId: 'records' }],
+    },
+    {
+      name: 'suggests a rethrow for unknown callers',
+      diff: relayed(
+        kafkajs(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+     for (const message of messages) {
+       try {
+         await transaction.send({ topic: 'orders', messages: [message] });
+       } catch (error) {
+         console.warn(error);
+-        continue;
++        throw error;
+       }
+     }
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
+`),
+      ),
+      errors: [
+        {
+          messageId: 'records',
+          suggestions: [
+            { messageId: 'rethrow', desc: 'Rethrow `error`. A broken producer must still be recreated.' },
+          ],
+        },
+      ],
     },
     {
       name: 'removes a handler that does nothing',
-      code: supervised(
+      diff: supervised(
         kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages }).catch(() => {});
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-      ),
-      output: supervised(
-        kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+-    await transaction.send({ topic: 'orders', messages }).catch(() => {});
++    await transaction.send({ topic: 'orders', messages });
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       ),
       errors: [{ messageId: 'records' }],
     },
     {
-      name: 'waits for all with the first error, in turn',
-      code: supervised(
+      name: 'suggests that for unknown callers',
+      diff: relayed(
         kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await Promise.allSettled(messages.map((message) => transaction.send({ topic: 'orders', messages: [message] })));
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+-    await transaction.send({ topic: 'orders', messages }).catch(() => {});
++    await transaction.send({ topic: 'orders', messages });
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       ),
-      output: supervised(
+      errors: [
+        {
+          messageId: 'records',
+          suggestions: [
+            {
+              messageId: 'removeCatch',
+              desc: 'Remove the handler so that the error propagates. A broken producer must still be recreated.',
+            },
+          ],
+        },
+      ],
+    },
+    {
+      name: 'waits for all with the first error, in turn',
+      diff: supervised(
         kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    for (const message of messages) {
-      await transaction.send({ topic: 'orders', messages: [message] });
-    }
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+-    await Promise.allSettled(messages.map((message) => transaction.send({ topic: 'orders', messages: [message] })));
++    for (const message of messages) {
++      await transaction.send({ topic: 'orders', messages: [message] });
++    }
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       ),
       errors: [{ messageId: 'records' }],
     },
     {
       name: 'waits for all with the first error, where sends may overlap',
-      code: supervised(
+      diff: supervised(
         confluent(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await Promise.allSettled(messages.map((message) => transaction.send({ topic: 'orders', messages: [message] })));
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-      ),
-      output: supervised(
-        confluent(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await Promise.all(messages.map((message) => transaction.send({ topic: 'orders', messages: [message] })));
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+-    await Promise.allSettled(messages.map((message) => transaction.send({ topic: 'orders', messages: [message] })));
++    await Promise.all(messages.map((message) => transaction.send({ topic: 'orders', messages: [message] })));
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       ),
       errors: [{ messageId: 'records' }],
+    },
+    {
+      name: 'suggests Promise.all for unknown callers',
+      diff: relayed(
+        confluent(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+-    await Promise.allSettled(messages.map((message) => transaction.send({ topic: 'orders', messages: [message] })));
++    await Promise.all(messages.map((message) => transaction.send({ topic: 'orders', messages: [message] })));
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
+`),
+      ),
+      errors: [
+        {
+          messageId: 'records',
+          suggestions: [
+            {
+              messageId: 'all',
+              desc: 'Use `Promise.all`, which rejects if a send fails. A broken producer must still be recreated.',
+            },
+          ],
+        },
+      ],
     },
     {
       name: 'offers nothing where the results are read',
@@ -208,46 +229,30 @@ export async function publish(messages) {
     },
     {
       name: 'only suggests where nobody would abort',
-      code: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    console.warn(error);
-  }
-  await transaction.commit();
-}
+      diff: supervised(
+        kafkajs(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send({ topic: 'orders', messages });
+   } catch (error) {
+     console.warn(error);
++    await transaction.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
++    throw error;
+   }
+   await transaction.commit();
+ }
 `),
+      ),
       errors: [
         {
           messageId: 'records',
-          suggestions: [
-            {
-              messageId: 'abortAndThrow',
-              desc: 'Abort the transaction and rethrow `error`. A broken producer must still be recreated.',
-              output: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    console.warn(error);
-    await transaction.abort().catch((abortError: unknown) => {
-      throw new AggregateError([error, abortError], 'the transaction was not aborted');
-    });
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-            },
-          ],
+          suggestions: [{ messageId: 'abortAndThrow', desc: 'Abort the transaction and rethrow `error`.' }],
         },
       ],
     },
     {
-      name: 'only suggests where nobody would abort, whatever the handler of the promise',
+      name: 'offers nothing that would leave the transaction open',
       code: confluent(`
 export async function publish(messages) {
   await producer.transaction();
@@ -256,42 +261,7 @@ export async function publish(messages) {
   await producer.commit();
 }
 `),
-      errors: [
-        {
-          messageId: 'records',
-          suggestions: [
-            {
-              messageId: 'surfaceThenAbort',
-              desc: 'Let the error propagate. You still need to abort the transaction where it is caught.',
-              output: confluent(`
-export async function publish(messages) {
-  await producer.transaction();
-  await producer.send({ topic: 'orders', messages });
-  await Promise.allSettled([producer.send({ topic: 'bills', messages })]);
-  await producer.commit();
-}
-`),
-            },
-          ],
-        },
-        {
-          messageId: 'records',
-          suggestions: [
-            {
-              messageId: 'surfaceThenAbort',
-              desc: 'Let the error propagate. You still need to abort the transaction where it is caught.',
-              output: confluent(`
-export async function publish(messages) {
-  await producer.transaction();
-  await producer.send({ topic: 'orders', messages }).catch(() => {});
-  await Promise.all([producer.send({ topic: 'bills', messages })]);
-  await producer.commit();
-}
-`),
-            },
-          ],
-        },
-      ],
+      errors: [{ messageId: 'records' }, { messageId: 'records' }],
     },
     {
       name: 'offers nothing where the handler collects what failed',
@@ -318,7 +288,7 @@ export async function publish(messages) {
       errors: [{ messageId: 'records', suggestions: [] }],
     },
     {
-      name: 'only suggests where whoever has the producer can abort',
+      name: 'offers nothing where an unknown caller would get a new rejection',
       code: confluent(`
 /** @param {import('@confluentinc/kafka-javascript').KafkaJS.Producer} given */
 export async function publish(given, messages) {
@@ -328,44 +298,7 @@ export async function publish(given, messages) {
   await given.commit();
 }
 `),
-      errors: [
-        {
-          messageId: 'records',
-          suggestions: [
-            {
-              messageId: 'removeCatch',
-              desc: 'Remove the handler so that the error propagates. A broken producer must still be recreated.',
-              output: confluent(`
-/** @param {import('@confluentinc/kafka-javascript').KafkaJS.Producer} given */
-export async function publish(given, messages) {
-  await given.transaction();
-  await given.send({ topic: 'orders', messages });
-  await Promise.allSettled([given.send({ topic: 'bills', messages })]);
-  await given.commit();
-}
-`),
-            },
-          ],
-        },
-        {
-          messageId: 'records',
-          suggestions: [
-            {
-              messageId: 'all',
-              desc: 'Use `Promise.all`, which rejects if a send fails. A broken producer must still be recreated.',
-              output: confluent(`
-/** @param {import('@confluentinc/kafka-javascript').KafkaJS.Producer} given */
-export async function publish(given, messages) {
-  await given.transaction();
-  await given.send({ topic: 'orders', messages }).catch(() => {});
-  await Promise.all([given.send({ topic: 'bills', messages })]);
-  await given.commit();
-}
-`),
-            },
-          ],
-        },
-      ],
+      errors: [{ messageId: 'records' }, { messageId: 'records' }],
     },
   ],
 });

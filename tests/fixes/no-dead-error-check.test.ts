@@ -7,29 +7,18 @@ new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
   invalid: [
     {
       name: 'spells a code as the client does',
-      code: kafkajs(`
-export async function finish() {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages: [] });
-  try {
-    await transaction.commit();
-  } catch (error) {
-    if (error.type === "NOT_COORDINATOR") console.warn(error);
-    throw error;
-  }
-}
-`),
-      output: kafkajs(`
-export async function finish() {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages: [] });
-  try {
-    await transaction.commit();
-  } catch (error) {
-    if (error.type === "NOT_COORDINATOR_FOR_GROUP") console.warn(error);
-    throw error;
-  }
-}
+      diff: kafkajs(`
+ export async function finish() {
+   const transaction = await producer.transaction();
+   await transaction.send({ topic: 'orders', messages: [] });
+   try {
+     await transaction.commit();
+   } catch (error) {
+-    if (error.type === "NOT_COORDINATOR") console.warn(error);
++    if (error.type === "NOT_COORDINATOR_FOR_GROUP") console.warn(error);
+     throw error;
+   }
+ }
 `),
       errors: [
         {
@@ -41,17 +30,18 @@ export async function finish() {
     },
     {
       name: 'does not say a spelling twice that a list has already',
-      code: kafkajs(`
-export async function finish() {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages: [] });
-  try {
-    await transaction.commit();
-  } catch (error) {
-    if (['INVALID_PRODUCER_EPOCH', 'PRODUCER_FENCED'].includes(error.type)) process.exit(1);
-    throw error;
-  }
-}
+      diff: kafkajs(`
+ export async function finish() {
+   const transaction = await producer.transaction();
+   await transaction.send({ topic: 'orders', messages: [] });
+   try {
+     await transaction.commit();
+   } catch (error) {
+-    if (['INVALID_PRODUCER_EPOCH', 'PRODUCER_FENCED'].includes(error.type)) process.exit(1);
++    if (['INVALID_PRODUCER_EPOCH'].includes(error.type)) process.exit(1);
+     throw error;
+   }
+ }
 `),
       errors: [
         {
@@ -59,93 +49,50 @@ export async function finish() {
           message:
             "kafkajs never sets `type` to 'PRODUCER_FENCED' here. Remove it: the same check already covers 'INVALID_PRODUCER_EPOCH'.",
           suggestions: [
-            {
-              messageId: 'removeTest',
-              desc: 'Remove the check and the code that only it guards.',
-              output: kafkajs(`
-export async function finish() {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages: [] });
-  try {
-    await transaction.commit();
-  } catch (error) {
-    if (['INVALID_PRODUCER_EPOCH'].includes(error.type)) process.exit(1);
-    throw error;
-  }
-}
-`),
-            },
+            { messageId: 'removeTest', desc: 'Remove the check and the code that only it guards.' },
           ],
         },
       ],
     },
     {
       name: "only suggests where the client's spelling stands for errors of another category, too",
-      code: kafkajs(`
-export async function finish() {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages: [] });
-  try {
-    await transaction.commit();
-  } catch (error) {
-    if (error.type === 'PRODUCER_FENCED') process.exit(1);
-    throw error;
-  }
-}
+      diff: kafkajs(`
+ export async function finish() {
+   const transaction = await producer.transaction();
+   await transaction.send({ topic: 'orders', messages: [] });
+   try {
+     await transaction.commit();
+   } catch (error) {
+-    if (error.type === 'PRODUCER_FENCED') process.exit(1);
++    if (error.type === 'INVALID_PRODUCER_EPOCH') process.exit(1);
+     throw error;
+   }
+ }
 `),
       errors: [
         {
           messageId: 'deadValue',
           message: "kafkajs never sets `type` to 'PRODUCER_FENCED' here. Check for 'INVALID_PRODUCER_EPOCH'.",
-          suggestions: [
-            {
-              messageId: 'spell',
-              desc: 'Replace with INVALID_PRODUCER_EPOCH.',
-              output: kafkajs(`
-export async function finish() {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages: [] });
-  try {
-    await transaction.commit();
-  } catch (error) {
-    if (error.type === 'INVALID_PRODUCER_EPOCH') process.exit(1);
-    throw error;
-  }
-}
-`),
-            },
-          ],
+          suggestions: [{ messageId: 'spell', desc: 'Replace with INVALID_PRODUCER_EPOCH.' }],
         },
       ],
     },
     {
       name: "checks the error's cause",
       filename: 'file.js',
-      code: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    if (error.type === 'REQUEST_TIMED_OUT') console.warn('slow');
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-      output: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    if (error.cause?.type === 'REQUEST_TIMED_OUT') console.warn('slow');
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
+      diff: kafkajs(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send({ topic: 'orders', messages });
+   } catch (error) {
+-    if (error.type === 'REQUEST_TIMED_OUT') console.warn('slow');
++    if (error.cause?.type === 'REQUEST_TIMED_OUT') console.warn('slow');
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       errors: [
         {
@@ -215,43 +162,26 @@ export async function publish(messages: { value: string }[]) {
     {
       name: 'searches the nested errors',
       filename: 'file.js',
-      code: platformatic(`
-export async function publish(messages) {
-  const transaction = await producer.beginTransaction();
-  try {
-    await transaction.send({ messages });
-  } catch (error) {
-    if (error.apiId === 'PRODUCER_FENCED') console.warn('fenced');
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  try {
-    await transaction.commit();
-  } catch (error) {
-    if (error.apiId !== 'PRODUCER_FENCED') console.warn('not fenced');
-    await producer.close(true);
-    throw error;
-  }
-}
-`),
-      output: platformatic(`
-export async function publish(messages) {
-  const transaction = await producer.beginTransaction();
-  try {
-    await transaction.send({ messages });
-  } catch (error) {
-    if (error.findBy?.('apiId', 'PRODUCER_FENCED')) console.warn('fenced');
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  try {
-    await transaction.commit();
-  } catch (error) {
-    if (!error.findBy?.('apiId', 'PRODUCER_FENCED')) console.warn('not fenced');
-    await producer.close(true);
-    throw error;
-  }
-}
+      diff: platformatic(`
+ export async function publish(messages) {
+   const transaction = await producer.beginTransaction();
+   try {
+     await transaction.send({ messages });
+   } catch (error) {
+-    if (error.apiId === 'PRODUCER_FENCED') console.warn('fenced');
++    if (error.findBy?.('apiId', 'PRODUCER_FENCED')) console.warn('fenced');
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   try {
+     await transaction.commit();
+   } catch (error) {
+-    if (error.apiId !== 'PRODUCER_FENCED') console.warn('not fenced');
++    if (!error.findBy?.('apiId', 'PRODUCER_FENCED')) console.warn('not fenced');
+     await producer.close(true);
+     throw error;
+   }
+ }
 `),
       errors: [
         {
@@ -327,31 +257,19 @@ export async function publish(messages) {
     },
     {
       name: 'names the table that the client has, where it is taken out',
-      code: `
-import { KafkaJS } from '@confluentinc/kafka-javascript';
-const { Kafka, ErrorCode } = KafkaJS;
-const producer = new Kafka({}).producer({ kafkaJS: { transactionalId: 'orders' } });
-export async function finish() {
-  try {
-    await producer.commit();
-  } catch (error) {
-    if (error.code === ErrorCode.ERR__FENCED) process.exit(1);
-    throw error;
-  }
-}
-`,
-      output: `
-import { KafkaJS } from '@confluentinc/kafka-javascript';
-const { Kafka, ErrorCodes: ErrorCode } = KafkaJS;
-const producer = new Kafka({}).producer({ kafkaJS: { transactionalId: 'orders' } });
-export async function finish() {
-  try {
-    await producer.commit();
-  } catch (error) {
-    if (error.code === ErrorCode.ERR__FENCED) process.exit(1);
-    throw error;
-  }
-}
+      diff: `
+ import { KafkaJS } from '@confluentinc/kafka-javascript';
+-const { Kafka, ErrorCode } = KafkaJS;
++const { Kafka, ErrorCodes: ErrorCode } = KafkaJS;
+ const producer = new Kafka({}).producer({ kafkaJS: { transactionalId: 'orders' } });
+ export async function finish() {
+   try {
+     await producer.commit();
+   } catch (error) {
+     if (error.code === ErrorCode.ERR__FENCED) process.exit(1);
+     throw error;
+   }
+ }
 `,
       errors: [
         {
@@ -363,25 +281,16 @@ export async function finish() {
     },
     {
       name: 'names the table that the client has, where it is read',
-      code: confluent(`
-export async function finish() {
-  try {
-    await producer.commit();
-  } catch (error) {
-    if (error.code === KafkaJS.ErrorCode.ERR__FENCED) process.exit(1);
-    throw error;
-  }
-}
-`),
-      output: confluent(`
-export async function finish() {
-  try {
-    await producer.commit();
-  } catch (error) {
-    if (error.code === KafkaJS.ErrorCodes.ERR__FENCED) process.exit(1);
-    throw error;
-  }
-}
+      diff: confluent(`
+ export async function finish() {
+   try {
+     await producer.commit();
+   } catch (error) {
+-    if (error.code === KafkaJS.ErrorCode.ERR__FENCED) process.exit(1);
++    if (error.code === KafkaJS.ErrorCodes.ERR__FENCED) process.exit(1);
+     throw error;
+   }
+ }
 `),
       errors: [
         {
@@ -393,15 +302,16 @@ export async function finish() {
     },
     {
       name: 'only suggests where a test that comes alive lets an abort follow the commit',
-      code: confluent(`
-export async function finish() {
-  try {
-    await producer.commit();
-  } catch (error) {
-    if (error.code !== KafkaJS.ErrorCode.ERR__FENCED) await producer.abort().catch(() => {});
-    throw error;
-  }
-}
+      diff: confluent(`
+ export async function finish() {
+   try {
+     await producer.commit();
+   } catch (error) {
+-    if (error.code !== KafkaJS.ErrorCode.ERR__FENCED) await producer.abort().catch(() => {});
++    if (error.code !== KafkaJS.ErrorCodes.ERR__FENCED) await producer.abort().catch(() => {});
+     throw error;
+   }
+ }
 `),
       errors: [
         {
@@ -409,38 +319,26 @@ export async function finish() {
           message:
             '@confluentinc/kafka-javascript exports no such table of codes, so `ErrorCode.ERR__FENCED` throws a TypeError. Use `ErrorCodes`.',
           suggestions: [
-            {
-              messageId: 'table',
-              desc: 'Use `ErrorCodes`, then review the branch that becomes reachable.',
-              output: confluent(`
-export async function finish() {
-  try {
-    await producer.commit();
-  } catch (error) {
-    if (error.code !== KafkaJS.ErrorCodes.ERR__FENCED) await producer.abort().catch(() => {});
-    throw error;
-  }
-}
-`),
-            },
+            { messageId: 'table', desc: 'Use `ErrorCodes`, then review the branch that becomes reachable.' },
           ],
         },
       ],
     },
     {
       name: 'offers to remove a dead element of a list',
-      code: kafkajs(`
-const GONE = ['TRANSACTION_ABORTABLE', 'INVALID_PRODUCER_EPOCH'];
-export async function finish() {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages: [] });
-  try {
-    await transaction.commit();
-  } catch (error) {
-    if (GONE.includes(error.type)) console.warn('gone');
-    throw error;
-  }
-}
+      diff: kafkajs(`
+-const GONE = ['TRANSACTION_ABORTABLE', 'INVALID_PRODUCER_EPOCH'];
++const GONE = ['INVALID_PRODUCER_EPOCH'];
+ export async function finish() {
+   const transaction = await producer.transaction();
+   await transaction.send({ topic: 'orders', messages: [] });
+   try {
+     await transaction.commit();
+   } catch (error) {
+     if (GONE.includes(error.type)) console.warn('gone');
+     throw error;
+   }
+ }
 `),
       errors: [
         {
@@ -448,23 +346,7 @@ export async function finish() {
           message:
             "kafkajs never sets `type` to 'TRANSACTION_ABORTABLE' here. Check for an error that it raises, or remove the check.",
           suggestions: [
-            {
-              messageId: 'removeTest',
-              desc: 'Remove the check and the code that only it guards.',
-              output: kafkajs(`
-const GONE = ['INVALID_PRODUCER_EPOCH'];
-export async function finish() {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages: [] });
-  try {
-    await transaction.commit();
-  } catch (error) {
-    if (GONE.includes(error.type)) console.warn('gone');
-    throw error;
-  }
-}
-`),
-            },
+            { messageId: 'removeTest', desc: 'Remove the check and the code that only it guards.' },
           ],
         },
       ],

@@ -7,189 +7,115 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
   invalid: [
     {
       name: 'awaits in an async function',
-      code: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-      output: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
+      diff: kafkajs(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+-    transaction.send({ topic: 'orders', messages });
++    await transaction.send({ topic: 'orders', messages });
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       errors: [{ messageId: 'beforeEnd' }],
     },
     {
       name: 'awaits instead of void',
-      code: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    void transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-      output: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
+      diff: kafkajs(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+-    void transaction.send({ topic: 'orders', messages });
++    await transaction.send({ topic: 'orders', messages });
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       errors: [{ messageId: 'beforeEnd' }],
     },
     {
       name: 'awaits a chain as a whole',
-      code: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    transaction
-      .send({ topic: 'orders', messages })
-      .then(() => console.info('sent'));
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-      output: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction
-      .send({ topic: 'orders', messages })
-      .then(() => console.info('sent'));
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
+      diff: kafkajs(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+-    transaction
++    await transaction
+       .send({ topic: 'orders', messages })
+       .then(() => console.info('sent'));
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       errors: [{ messageId: 'beforeEnd' }],
     },
     {
       name: 'awaits all that a map makes, in turn',
-      code: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    messages.map(async (message) => transaction.send({ topic: 'orders', messages: [message] }));
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-      output: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    for (const message of messages) {
-      await transaction.send({ topic: 'orders', messages: [message] });
-    }
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
+      diff: kafkajs(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+-    messages.map(async (message) => transaction.send({ topic: 'orders', messages: [message] }));
++    for (const message of messages) {
++      await transaction.send({ topic: 'orders', messages: [message] });
++    }
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       errors: [{ messageId: 'beforeEnd' }],
     },
     {
       name: 'awaits all that a map makes, where sends may overlap',
-      code: confluent(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    messages.map(async (message) => transaction.send({ topic: 'orders', messages: [message] }));
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-      output: confluent(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await Promise.all(messages.map(async (message) => transaction.send({ topic: 'orders', messages: [message] })));
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
+      diff: confluent(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+-    messages.map(async (message) => transaction.send({ topic: 'orders', messages: [message] }));
++    await Promise.all(messages.map(async (message) => transaction.send({ topic: 'orders', messages: [message] })));
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       errors: [{ messageId: 'dropped' }],
     },
     {
       name: 'offers to go through the items one by one',
-      code: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    messages.forEach(async ({ key, value }) => {
-      await transaction.send({ topic: 'orders', messages: [{ key, value }] });
-    });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
+      diff: kafkajs(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+-    messages.forEach(async ({ key, value }) => {
++    for (const { key, value } of messages) {
+       await transaction.send({ topic: 'orders', messages: [{ key, value }] });
+-    });
++    }
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       errors: [
         {
           messageId: 'beforeEnd',
-          suggestions: [
-            {
-              messageId: 'loop',
-              desc: 'Replace `forEach` with a `for...of` loop.',
-              output: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    for (const { key, value } of messages) {
-      await transaction.send({ topic: 'orders', messages: [{ key, value }] });
-    }
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-            },
-          ],
+          suggestions: [{ messageId: 'loop', desc: 'Replace `forEach` with a `for...of` loop.' }],
         },
       ],
     },
@@ -214,31 +140,18 @@ export async function publish(messages) {
     },
     {
       name: 'guards an abort that it waits for in a handler',
-      code: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    transaction.abort();
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-      output: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    await transaction.abort().catch((abortError: unknown) => {
-      throw new AggregateError([error, abortError], 'the transaction was not aborted');
-    });
-    throw error;
-  }
-  await transaction.commit();
-}
+      diff: kafkajs(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send({ topic: 'orders', messages });
+   } catch (error) {
+-    transaction.abort();
++    await transaction.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       errors: [
         {
@@ -248,75 +161,44 @@ export async function publish(messages) {
     },
     {
       name: 'offers to make a handler async',
-      code: kafkajs(`
-export const publish = (messages) =>
-  producer.transaction().then((transaction) =>
-    transaction.send({ topic: 'orders', messages }).then(
-      () => transaction.commit(),
-      (reason) => {
-        transaction.abort();
-        throw reason;
-      },
-    ),
-  );
+      diff: kafkajs(`
+ export const publish = (messages) =>
+   producer.transaction().then((transaction) =>
+     transaction.send({ topic: 'orders', messages }).then(
+       () => transaction.commit(),
+-      (reason) => {
+-        transaction.abort();
++      async (reason) => {
++        await transaction.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
+         throw reason;
+       },
+     ),
+   );
 `),
       errors: [
         {
           messageId: 'neverAwaited',
-          suggestions: [
-            {
-              messageId: 'makeAsync',
-              desc: 'Make the function async and add `await`.',
-              output: kafkajs(`
-export const publish = (messages) =>
-  producer.transaction().then((transaction) =>
-    transaction.send({ topic: 'orders', messages }).then(
-      () => transaction.commit(),
-      async (reason) => {
-        await transaction.abort().catch((abortError: unknown) => {
-          throw new AggregateError([reason, abortError], 'the transaction was not aborted');
-        });
-        throw reason;
-      },
-    ),
-  );
-`),
-            },
-          ],
+          suggestions: [{ messageId: 'makeAsync', desc: 'Make the function async and add `await`.' }],
         },
       ],
     },
     {
       name: 'only suggests at the top level',
-      code: kafkajs(`
-const transaction = await producer.transaction();
-try {
-  transaction.send({ topic: 'orders', messages: [] });
-} catch (error) {
-  await transaction.abort().catch(() => {});
-  throw error;
-}
-await transaction.commit();
+      diff: kafkajs(`
+ const transaction = await producer.transaction();
+ try {
+-  transaction.send({ topic: 'orders', messages: [] });
++  await transaction.send({ topic: 'orders', messages: [] });
+ } catch (error) {
+   await transaction.abort().catch(() => {});
+   throw error;
+ }
+ await transaction.commit();
 `),
       errors: [
         {
           messageId: 'beforeEnd',
-          suggestions: [
-            {
-              messageId: 'await',
-              desc: 'Add `await`.',
-              output: kafkajs(`
-const transaction = await producer.transaction();
-try {
-  await transaction.send({ topic: 'orders', messages: [] });
-} catch (error) {
-  await transaction.abort().catch(() => {});
-  throw error;
-}
-await transaction.commit();
-`),
-            },
-          ],
+          suggestions: [{ messageId: 'await', desc: 'Add `await`.' }],
         },
       ],
     },
@@ -331,71 +213,43 @@ export function publish(messages) {
     },
     {
       name: 'offers to wait for all at the top level, in turn',
-      code: kafkajs(`
-const transaction = await producer.transaction();
-try {
-  [1, 2].map(async (value) => transaction.send({ topic: 'orders', messages: [{ value }] }));
-} catch (error) {
-  await transaction.abort().catch(() => {});
-  throw error;
-}
-await transaction.commit();
+      diff: kafkajs(`
+ const transaction = await producer.transaction();
+ try {
+-  [1, 2].map(async (value) => transaction.send({ topic: 'orders', messages: [{ value }] }));
++  for (const value of [1, 2]) {
++    await transaction.send({ topic: 'orders', messages: [{ value }] });
++  }
+ } catch (error) {
+   await transaction.abort().catch(() => {});
+   throw error;
+ }
+ await transaction.commit();
 `),
       errors: [
         {
           messageId: 'beforeEnd',
-          suggestions: [
-            {
-              messageId: 'loop',
-              desc: 'Replace `map` with a `for...of` loop.',
-              output: kafkajs(`
-const transaction = await producer.transaction();
-try {
-  for (const value of [1, 2]) {
-    await transaction.send({ topic: 'orders', messages: [{ value }] });
-  }
-} catch (error) {
-  await transaction.abort().catch(() => {});
-  throw error;
-}
-await transaction.commit();
-`),
-            },
-          ],
+          suggestions: [{ messageId: 'loop', desc: 'Replace `map` with a `for...of` loop.' }],
         },
       ],
     },
     {
       name: 'offers to wait for all at the top level, where sends may overlap',
-      code: confluent(`
-const transaction = await producer.transaction();
-try {
-  [1, 2].map(async (value) => transaction.send({ topic: 'orders', messages: [{ value }] }));
-} catch (error) {
-  await transaction.abort().catch(() => {});
-  throw error;
-}
-await transaction.commit();
+      diff: confluent(`
+ const transaction = await producer.transaction();
+ try {
+-  [1, 2].map(async (value) => transaction.send({ topic: 'orders', messages: [{ value }] }));
++  await Promise.all([1, 2].map(async (value) => transaction.send({ topic: 'orders', messages: [{ value }] })));
+ } catch (error) {
+   await transaction.abort().catch(() => {});
+   throw error;
+ }
+ await transaction.commit();
 `),
       errors: [
         {
           messageId: 'dropped',
-          suggestions: [
-            {
-              messageId: 'awaitAll',
-              desc: 'Await the promises with `Promise.all`.',
-              output: confluent(`
-const transaction = await producer.transaction();
-try {
-  await Promise.all([1, 2].map(async (value) => transaction.send({ topic: 'orders', messages: [{ value }] })));
-} catch (error) {
-  await transaction.abort().catch(() => {});
-  throw error;
-}
-await transaction.commit();
-`),
-            },
-          ],
+          suggestions: [{ messageId: 'awaitAll', desc: 'Await the promises with `Promise.all`.' }],
         },
       ],
     },

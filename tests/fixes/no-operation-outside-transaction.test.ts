@@ -7,81 +7,47 @@ new RuleTester().run('fixes of no-operation-outside-transaction', noOperationOut
   invalid: [
     {
       name: 'offers to send through the transaction',
-      code: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-    await producer.send({ topic: 'audit', messages });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
+      diff: kafkajs(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send({ topic: 'orders', messages });
+-    await producer.send({ topic: 'audit', messages });
++    await transaction.send({ topic: 'audit', messages });
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       errors: [
         {
           messageId: 'outside',
-          suggestions: [
-            {
-              messageId: 'sendInside',
-              desc: 'Send through `transaction`.',
-              output: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-    await transaction.send({ topic: 'audit', messages });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-            },
-          ],
+          suggestions: [{ messageId: 'sendInside', desc: 'Send through `transaction`.' }],
         },
       ],
     },
     {
       name: 'offers to send a batch through the transaction',
-      code: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-    await producer.sendBatch({ topicMessages: [] });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
+      diff: kafkajs(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send({ topic: 'orders', messages });
+-    await producer.sendBatch({ topicMessages: [] });
++    await transaction.sendBatch({ topicMessages: [] });
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       errors: [
         {
           messageId: 'outside',
-          suggestions: [
-            {
-              messageId: 'sendInside',
-              desc: 'Send through `transaction`.',
-              output: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-    await transaction.sendBatch({ topicMessages: [] });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-            },
-          ],
+          suggestions: [{ messageId: 'sendInside', desc: 'Send through `transaction`.' }],
         },
       ],
     },

@@ -34,229 +34,152 @@ export async function publish(batches) {
     })),
     {
       name: 'takes a loop away that counts down before it throws',
-      code: supervised(
+      diff: supervised(
         kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    let left = 3;
-    while (left > 0) {
-      try {
-        await transaction.send({ topic: 'orders', messages });
-        break;
-      } catch (error) {
-        left -= 1;
-        if (left === 0) throw error;
-        await new Promise((resolve) => setTimeout(resolve, 100));
-      }
-    }
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-      ),
-      output: supervised(
-        kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+-    let left = 3;
+-    while (left > 0) {
+-      try {
+-        await transaction.send({ topic: 'orders', messages });
+-        break;
+-      } catch (error) {
+-        left -= 1;
+-        if (left === 0) throw error;
+-        await new Promise((resolve) => setTimeout(resolve, 100));
+-      }
+-    }
++    await transaction.send({ topic: 'orders', messages });
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       ),
       errors: [{ messageId: 'loop' }],
     },
     {
       name: 'keeps what a loop did after its last try',
-      code: supervised(
+      diff: supervised(
         kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  for (let attempt = 0; ; attempt++) {
-    try {
-      await transaction.send({ topic: 'orders', messages });
-      break;
-    } catch (error) {
-      console.warn(error);
-      if (attempt > 2) {
-        await transaction.abort().catch(() => {});
-        throw error;
-      }
-    }
-  }
-  await transaction.commit();
-}
-`),
-      ),
-      output: supervised(
-        kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    console.warn(error);
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+-  for (let attempt = 0; ; attempt++) {
+-    try {
+-      await transaction.send({ topic: 'orders', messages });
+-      break;
+-    } catch (error) {
+-      console.warn(error);
+-      if (attempt > 2) {
+-        await transaction.abort().catch(() => {});
+-        throw error;
+-      }
+-    }
++  try {
++    await transaction.send({ topic: 'orders', messages });
++  } catch (error) {
++    console.warn(error);
++    await transaction.abort().catch(() => {});
++    throw error;
+   }
+   await transaction.commit();
+ }
 `),
       ),
       errors: [{ messageId: 'loop' }],
     },
     {
       name: 'throws after what a loop logged',
-      code: supervised(
+      diff: supervised(
         kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    let sent = false;
-    do {
-      try {
-        await transaction.send({ topic: 'orders', messages });
-        sent = true;
-      } catch (error) {
-        if (error.name === 'KafkaJSNonRetriableError') {
-          process.exit(1);
-        }
-      }
-    } while (!sent);
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-      ),
-      output: supervised(
-        kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    try {
-      await transaction.send({ topic: 'orders', messages });
-    } catch (error) {
-      if (error.name === 'KafkaJSNonRetriableError') {
-        process.exit(1);
-      }
-      throw error;
-    }
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+-    let sent = false;
+-    do {
+-      try {
+-        await transaction.send({ topic: 'orders', messages });
+-        sent = true;
+-      } catch (error) {
+-        if (error.name === 'KafkaJSNonRetriableError') {
+-          process.exit(1);
+-        }
++    try {
++      await transaction.send({ topic: 'orders', messages });
++    } catch (error) {
++      if (error.name === 'KafkaJSNonRetriableError') {
++        process.exit(1);
+       }
+-    } while (!sent);
++      throw error;
++    }
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       ),
       errors: [{ messageId: 'loop' }],
     },
     {
       name: 'only suggests where more is done after the second send',
-      code: supervised(
+      diff: supervised(
         kafkajs(`
-export async function publish(messages, metrics) {
-  const transaction = await producer.transaction();
-  try {
-    try {
-      await transaction.send({ topic: 'orders', messages });
-    } catch (error) {
-      console.warn(error);
-      await transaction.send({ topic: 'orders', messages });
-      metrics.repeated += 1;
-    }
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
+ export async function publish(messages, metrics) {
+   const transaction = await producer.transaction();
+   try {
+     try {
+       await transaction.send({ topic: 'orders', messages });
+     } catch (error) {
+       console.warn(error);
+-      await transaction.send({ topic: 'orders', messages });
+-      metrics.repeated += 1;
++      throw error;
+     }
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       ),
       errors: [
         {
           messageId: 'handler',
-          suggestions: [
-            {
-              messageId: 'throwInstead',
-              desc: 'Rethrow `error` instead of sending again.',
-              output: supervised(
-                kafkajs(`
-export async function publish(messages, metrics) {
-  const transaction = await producer.transaction();
-  try {
-    try {
-      await transaction.send({ topic: 'orders', messages });
-    } catch (error) {
-      console.warn(error);
-      throw error;
-    }
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-              ),
-            },
-          ],
+          suggestions: [{ messageId: 'throwInstead', desc: 'Rethrow `error` instead of sending again.' }],
         },
       ],
     },
     {
       name: 'only suggests where a handler does more than send again',
-      code: supervised(
+      diff: supervised(
         kafkajs(`
-export async function publish(messages, metrics) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages }).catch(async () => {
-      metrics.repeated += 1;
-      await transaction.send({ topic: 'orders', messages });
-    });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
+ export async function publish(messages, metrics) {
+   const transaction = await producer.transaction();
+   try {
+-    await transaction.send({ topic: 'orders', messages }).catch(async () => {
+-      metrics.repeated += 1;
+-      await transaction.send({ topic: 'orders', messages });
+-    });
++    await transaction.send({ topic: 'orders', messages });
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       ),
       errors: [
         {
           messageId: 'handler',
-          suggestions: [
-            {
-              messageId: 'sendOnce',
-              desc: 'Send once and let the error propagate.',
-              output: supervised(
-                kafkajs(`
-export async function publish(messages, metrics) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-              ),
-            },
-          ],
+          suggestions: [{ messageId: 'sendOnce', desc: 'Send once and let the error propagate.' }],
         },
       ],
     },

@@ -2,6 +2,8 @@
 
 const UNRESOLVED = `import { library, classify, policy, sleep, _ } from './elsewhere.js';`;
 
+export const CONSUMER = "new Kafka({}).consumer({ groupId: 'g' })";
+
 /** A transaction that is handled correctly. It needs `producer` and `undo`. */
 export const WRITE = `async function write(messages) {
   const tx = await producer.transaction();
@@ -68,6 +70,14 @@ export const supervised = (code: string): string =>
     /export (async function (\w+)[^]*)/,
     '$1\nexport const start = (...args) => $2(...args).catch(() => process.exit(1));\n',
   );
+
+/** Gives it one caller that rethrows, so that the unknown callers of that one expect errors. */
+export const relayed = (code: string): string =>
+  supervised(code).replace('() => process.exit(1));\n', '(error) => Promise.reject(error));\n');
+
+/** Makes the exported async function of a program the callback of a consumer. It needs `Kafka`. */
+export const consumed = (code: string): string =>
+  code.replace(/export (async function (\w+)[^]*)/, `$1\n${CONSUMER}.run({ eachMessage: $2 });\n`);
 
 /** A program with placeholders. */
 export type Template = (...parts: string[]) => string;

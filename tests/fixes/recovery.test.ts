@@ -1,7 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { messagesOf } from '../lint.js';
-import { consumed } from '../rules/clients.js';
-import { CONFLUENT, inTransaction, KAFKAJS, PLATFORMATIC, supervised, WRITE } from './preludes.js';
+import {
+  CONFLUENT,
+  consumed,
+  CONSUMER,
+  inTransaction,
+  KAFKAJS,
+  PLATFORMATIC,
+  supervised,
+  WRITE,
+} from './preludes.js';
 
 /** What the only report of a rule offers: the program after its autofix, or the texts of its suggestions. */
 function offerOf(rule: string, code: string): string | string[] {
@@ -81,7 +89,7 @@ describe('a swallowed error in eachMessage is rethrown', () => {
   const run = (work = 'await write(m);'): string =>
     `export async function run(m) { try { ${work} } catch (e) { console.error(e); } }`;
   const replacing = (work: string): string => `${KAFKAJS}\n${run(work).replace('export ', '')}
-    library.consumer.run({ async eachMessage(m) { try { await run(m); } catch (e) { producer = make(); throw e; } } });`;
+    ${CONSUMER}.run({ async eachMessage(m) { try { await run(m); } catch (e) { producer = make(); throw e; } } });`;
   const offer = (code: string): string | string[] => offerOf('require-application-recoverable-path', code);
 
   it('automatically where an abort leaves the sequence numbers right', () => {
@@ -93,7 +101,7 @@ describe('a swallowed error in eachMessage is rethrown', () => {
       try { await tx.send(m); await tx.sendOffsets(m); } catch (e) { await undo(tx); throw e; }
       await tx.commit();`);
 
-    expect(offer(code)).toEqual(['Rethrow `e`.']);
+    expect(offer(code)).toEqual([]);
     expect(offer(code.replace('producer = make(); throw e;', 'process.exit(1);'))).toContain(
       'console.error(e); throw e;',
     );
@@ -103,8 +111,8 @@ describe('a swallowed error in eachMessage is rethrown', () => {
     expect(offer(`${KAFKAJS}\n${consumed(run())}`)).toEqual([`Rethrow \`e\`. ${REMAINING}`]);
   });
 
-  it('by a suggestion where a new producer would repeat a commit that may have succeeded', () => {
-    expect(offer(replacing('await write(m);'))).toEqual(['Rethrow `e`.']);
+  it('not at all where a new producer would repeat a commit that may have succeeded', () => {
+    expect(offer(replacing('await write(m);'))).toEqual([]);
   });
 
   it.each([
@@ -145,7 +153,7 @@ describe('a handler that passes the work on gets no rethrow', () => {
 
 describe('a commit stays in its try', () => {
   const program = (abort: string, rest: string): string => `${KAFKAJS}
-    export async function run(m) {
+    export async function run(producer: import('kafkajs').Producer, m) {
       const tx = await producer.transaction();
       try { await tx.send(m); await tx.commit(); } catch (e) { ${abort}; ${rest} }
     }`;

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { CONFLUENT, WRITE } from './preludes.js';
+import { CONFLUENT, consumed, CONSUMER, WRITE } from './preludes.js';
 import { messagesOf } from '../lint.js';
-import { consumed } from '../rules/clients.js';
 
 /** What the only report of a program offers. */
 function offerIn(code: string): 'autofix' | 'suggestion' | 'nothing' {
@@ -19,8 +18,8 @@ describe('a swallowed error is rethrown', () => {
   const program = (use: string): string => `async function place${SWALLOWS}\n${use}`;
 
   it.each([
-    'library.consumer.run({ eachMessage: place });',
-    'library.consumer.run({ eachBatch: (m) => place(m) });',
+    `${CONSUMER}.run({ eachMessage: place });`,
+    `${CONSUMER}.run({ eachBatch: (m) => place(m) });`,
     callback('await place(m); console.info(m);'),
     callback('await Promise.all(m.map((one) => place(one)));'),
     callback('try { await place(m); } finally { library.lock.release(); }'),
@@ -36,11 +35,17 @@ describe('a swallowed error is rethrown', () => {
     'export default place;',
     'module.exports = place;',
     'export async function run(m) { await place(m); }',
-    'export async function run(m) { try { await place(m); } catch (e) { console.warn(e); throw e; } }',
     'export const handler = library.wrap(place);',
-    'library.consumer.run({ eachMessage: place }); export { place };',
-  ])('by a suggestion when a caller is unknown: %s', (use) => {
-    expect(offerIn(program(use))).toBe('suggestion');
+    `${CONSUMER}.run({ eachMessage: place }); export { place };`,
+  ])('not at all when a caller is unknown: %s', (use) => {
+    expect(offerIn(program(use))).toBe('nothing');
+  });
+
+  const RETHROWS =
+    'async function run(m) { try { await place(m); } catch (e) { console.warn(e); throw e; } }';
+
+  it('by a suggestion when unknown callers get the errors of a handler that rethrows already', () => {
+    expect(offerIn(program(`export ${RETHROWS}`))).toBe('suggestion');
   });
 
   it.each([
@@ -49,16 +54,21 @@ describe('a swallowed error is rethrown', () => {
     callback('for (const one of m) await place(one);'),
     callback('try { await library.work(); } finally { await place(m); }'),
     'setInterval(async () => { await place([]); }, 1000);',
-  ])('by no autofix when a caller would be harmed: %s', (use) => {
-    expect(offerIn(program(use))).not.toBe('autofix');
+    callback(
+      'let failure; try { await place(m); } catch (e) { failure = e; } if (failure) throw failure; library.lock.release();',
+    ),
+    `${RETHROWS} export const start = (m) => { run(m); };`,
+    callback('try { await place(m); } catch (e) { library.stop(e); return; } library.lock.release();'),
+  ])('not at all when a caller would be harmed: %s', (use) => {
+    expect(offerIn(program(use))).toBe('nothing');
   });
 
   it.each([
     ['private', 'autofix'],
-    ['public', 'suggestion'],
+    ['public', 'nothing'],
   ])('in a %s method by: %s', (modifier, offer) => {
     const code = `export class Orders {
-      start(consumer) { return consumer.run({ eachMessage: this.place.bind(this) }); }
+      start() { return ${CONSUMER}.run({ eachMessage: this.place.bind(this) }); }
       ${modifier} async place${SWALLOWS}
     }`;
 

@@ -1,42 +1,58 @@
 import { RuleTester } from '../rule-tester.js';
 import { requireApplicationRecoverablePath } from '../../src/rules/require-application-recoverable-path.js';
-import { confluent, consumed, kafkajs, platformatic, rdkafka } from '../rules/clients.js';
+import { confluent, kafkajs, platformatic, rdkafka } from '../rules/clients.js';
+import { relayed, supervised } from './preludes.js';
 
 new RuleTester().run('fixes of require-application-recoverable-path', requireApplicationRecoverablePath, {
   valid: [],
   invalid: [
     {
       name: 'mends the abort after the commit too',
-      code: kafkajs(`
-export async function publish(record, park) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send(record);
-    await transaction.commit();
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-  }
-}
+      diff: supervised(
+        kafkajs(`
+ export async function publish(record, park) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send(record);
+     await transaction.commit();
+   } catch (error) {
+-    await transaction.abort().catch(() => {});
++    if (transaction.isActive()) {
++      await transaction.abort().catch(() => {});
++    }
++    throw error;
+   }
+ }
 `),
+      ),
+      errors: [{ messageId: 'swallowed' }],
+    },
+    {
+      name: 'suggests that for unknown callers',
+      diff: relayed(
+        kafkajs(`
+ export async function publish(record, park) {
+   const transaction = await new Kafka({}).producer({ transactionalId: 'own' }).transaction();
+   try {
+     await transaction.send(record);
+     await transaction.commit();
+   } catch (error) {
+-    await transaction.abort().catch(() => {});
++    if (transaction.isActive()) {
++      await transaction.abort().catch(() => {});
++    }
++    throw error;
+   }
+ }
+`),
+      ),
       errors: [
         {
           messageId: 'swallowed',
           suggestions: [
             {
               messageId: 'mendHandler',
-              desc: 'Abort only if `transaction.isActive()`, and rethrow `error`. A broken producer must still be recreated.',
-              output: kafkajs(`
-export async function publish(record, park) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send(record);
-    await transaction.commit();
-  } catch (error) {
-    if (transaction.isActive()) await transaction.abort().catch(() => {});
-    throw error;
-  }
-}
-`),
+              desc: 'Abort only if `transaction.isActive()`, and rethrow `error`.',
             },
           ],
         },
@@ -44,17 +60,32 @@ export async function publish(record, park) {
     },
     {
       name: 'mends a whole handler of a client that resumes a commit',
-      code: confluent(`
-export async function publish(record, park) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send(record);
-    await transaction.commit();
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-  }
-}
+      diff: relayed(
+        confluent(`
+ export async function publish(record) {
+   const transaction = await producer.transaction();
++  let canAbort = true;
+   try {
+     await transaction.send(record);
+-    await transaction.commit();
++    canAbort = false;
++    await transaction.commit().catch((commitError: Error) => {
++      if (commitError.name === 'KafkaJSTimeout') {
++        return transaction.commit();
++      }
++      canAbort = true;
++      throw commitError;
++    });
+   } catch (error) {
+-    await transaction.abort().catch(() => {});
++    if (canAbort) {
++      await transaction.abort().catch(() => {});
++    }
++    throw error;
+   }
+ }
 `),
+      ),
       errors: [
         {
           messageId: 'swallowed',
@@ -62,24 +93,6 @@ export async function publish(record, park) {
             {
               messageId: 'resumeAndRethrow',
               desc: 'Repeat a commit that times out, abort only a commit that is refused, and rethrow `error`. A broken producer must still be recreated.',
-              output: confluent(`
-export async function publish(record, park) {
-  const transaction = await producer.transaction();
-  let canAbort = true;
-  try {
-    await transaction.send(record);
-    canAbort = false;
-    await transaction.commit().catch((commitError: { code?: unknown }) => {
-      if (commitError.code === -185 /* ERR__TIMED_OUT */) return transaction.commit();
-      canAbort = true;
-      throw commitError;
-    });
-  } catch (error) {
-    if (canAbort) await transaction.abort().catch(() => {});
-    throw error;
-  }
-}
-`),
             },
           ],
         },
@@ -87,270 +100,167 @@ export async function publish(record, park) {
     },
     {
       name: 'throws what was logged, for the consumer to deliver again',
-      code: confluent(`
-export const start = (consumer) =>
-  consumer.run({
-    eachMessage: async ({ message }) => {
-      const transaction = await producer.transaction();
-      try {
-        await transaction.send({ topic: 'orders', messages: [message] });
-      } catch (error) {
-        console.error(error);
-        await transaction.abort().catch(() => {});
-        return;
-      }
-      await transaction.commit();
-    },
-  });
-`),
-      output: confluent(`
-export const start = (consumer) =>
-  consumer.run({
-    eachMessage: async ({ message }) => {
-      const transaction = await producer.transaction();
-      try {
-        await transaction.send({ topic: 'orders', messages: [message] });
-      } catch (error) {
-        console.error(error);
-        await transaction.abort().catch(() => {});
-        throw error;
-      }
-      await transaction.commit();
-    },
-  });
+      diff: confluent(`
+ export const start = () =>
+   new KafkaJS.Kafka({}).consumer({}).run({
+     eachMessage: async ({ message }) => {
+       const transaction = await producer.transaction();
+       try {
+         await transaction.send({ topic: 'orders', messages: [message] });
+       } catch (error) {
+         console.error(error);
+         await transaction.abort().catch(() => {});
+-        return;
++        throw error;
+       }
+       await transaction.commit();
+     },
+   });
 `),
       errors: [{ messageId: 'swallowed' }],
     },
     {
       name: 'gives the error a name that is free',
-      code: consumed(
+      diff: supervised(
         kafkajs(`
-export async function finish(error) {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages: [error] });
-  try {
-    await transaction.commit();
-  } catch {
-    console.warn('not committed', error);
-  }
-}
-`),
-      ),
-      output: consumed(
-        kafkajs(`
-export async function finish(error) {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages: [error] });
-  try {
-    await transaction.commit();
-  } catch (err) {
-    console.warn('not committed', error);
-    throw err;
-  }
-}
+ export async function finish(error) {
+   const transaction = await producer.transaction();
+   await transaction.send({ topic: 'orders', messages: [error] });
+   try {
+     await transaction.commit();
+-  } catch {
++  } catch (err) {
+     console.warn('not committed', error);
++    throw err;
+   }
+ }
 `),
       ),
       errors: [{ messageId: 'swallowed' }],
     },
     {
       name: 'removes a catch that does nothing',
-      code: consumed(
+      diff: supervised(
         kafkajs(`
-export async function finish() {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages: [] });
-  try {
-    await transaction.commit();
-  } catch {}
-}
-`),
-      ),
-      output: consumed(
-        kafkajs(`
-export async function finish() {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages: [] });
-  await transaction.commit();
-}
+ export async function finish() {
+   const transaction = await producer.transaction();
+   await transaction.send({ topic: 'orders', messages: [] });
+-  try {
+-    await transaction.commit();
+-  } catch {}
++  await transaction.commit();
+ }
 `),
       ),
       errors: [{ messageId: 'swallowed' }],
     },
     {
       name: 'keeps the comment of a catch that does nothing',
-      code: consumed(
+      diff: supervised(
         kafkajs(`
-export async function finish() {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages: [] });
-  try {
-    await transaction.commit();
-  } catch (error) {
-    // It will be there.
-  }
-}
-`),
-      ),
-      output: consumed(
-        kafkajs(`
-export async function finish() {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages: [] });
-  try {
-    await transaction.commit();
-  } catch (error) {
-    // It will be there.
-    throw error;
-  }
-}
+ export async function finish() {
+   const transaction = await producer.transaction();
+   await transaction.send({ topic: 'orders', messages: [] });
+   try {
+     await transaction.commit();
+   } catch (error) {
+     // It will be there.
++    throw error;
+   }
+ }
 `),
       ),
       errors: [{ messageId: 'swallowed' }],
     },
     {
       name: 'throws in a block on one line',
-      code: consumed(
+      diff: supervised(
         kafkajs(`
-export async function finish() {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages: [] });
-  try { await transaction.commit(); } catch (error) { console.warn(error) }
-}
-`),
-      ),
-      output: consumed(
-        kafkajs(`
-export async function finish() {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages: [] });
-  try { await transaction.commit(); } catch (error) { console.warn(error); throw error; }
-}
+ export async function finish() {
+   const transaction = await producer.transaction();
+   await transaction.send({ topic: 'orders', messages: [] });
+-  try { await transaction.commit(); } catch (error) { console.warn(error) }
++  try { await transaction.commit(); } catch (error) { console.warn(error); throw error; }
+ }
 `),
       ),
       errors: [{ messageId: 'swallowed' }],
     },
     {
       name: 'throws in a program without semicolons',
-      code: consumed(
+      diff: supervised(
         kafkajs(`
-export async function finish() {
-  const transaction = await producer.transaction()
-  await transaction.send({ topic: 'orders', messages: [] })
-  try {
-    await transaction.commit()
-  } catch (error) {
-    console.warn(error)
-  }
-}
-`),
-      ),
-      output: consumed(
-        kafkajs(`
-export async function finish() {
-  const transaction = await producer.transaction()
-  await transaction.send({ topic: 'orders', messages: [] })
-  try {
-    await transaction.commit()
-  } catch (error) {
-    console.warn(error)
-    throw error
-  }
-}
+ export async function finish() {
+   const transaction = await producer.transaction()
+   await transaction.send({ topic: 'orders', messages: [] })
+   try {
+     await transaction.commit()
+   } catch (error) {
+     console.warn(error)
++    throw error
+   }
+ }
 `),
       ),
       errors: [{ messageId: 'swallowed' }],
     },
     {
       name: 'throws at the end of a handler of a promise',
-      code: consumed(
+      diff: supervised(
         kafkajs(`
-export async function finish() {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages: [] });
-  await transaction.commit().catch((error) => console.warn(error));
-}
-`),
-      ),
-      output: consumed(
-        kafkajs(`
-export async function finish() {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages: [] });
-  await transaction.commit().catch((error) => {
-    console.warn(error);
-    throw error;
-  });
-}
+ export async function finish() {
+   const transaction = await producer.transaction();
+   await transaction.send({ topic: 'orders', messages: [] });
+-  await transaction.commit().catch((error) => console.warn(error));
++  await transaction.commit().catch((error) => {
++    console.warn(error);
++    throw error;
++  });
+ }
 `),
       ),
       errors: [{ messageId: 'swallowed' }],
     },
     {
       name: 'removes a handler of a promise that does nothing',
-      code: consumed(
+      diff: supervised(
         kafkajs(`
-export async function finish() {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages: [] });
-  await transaction.commit().catch(() => {});
-}
-`),
-      ),
-      output: consumed(
-        kafkajs(`
-export async function finish() {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages: [] });
-  await transaction.commit();
-}
+ export async function finish() {
+   const transaction = await producer.transaction();
+   await transaction.send({ topic: 'orders', messages: [] });
+-  await transaction.commit().catch(() => {});
++  await transaction.commit();
+ }
 `),
       ),
       errors: [{ messageId: 'swallowed' }],
     },
     {
       name: 'throws from one of several exits',
-      code: consumed(
+      diff: supervised(
         rdkafka(`
-export async function finish() {
-  try {
-    await commit();
-  } catch (error) {
-    if (error.isTxnRequiresAbort) {
-      await abort();
-      throw error;
-    }
-    if (!error.isRetriable) {
-      console.error(error);
-      return;
-    }
-    throw error;
-  }
-}
-`),
-      ),
-      output: consumed(
-        rdkafka(`
-export async function finish() {
-  try {
-    await commit();
-  } catch (error) {
-    if (error.isTxnRequiresAbort) {
-      await abort();
-      throw error;
-    }
-    if (!error.isRetriable) {
-      console.error(error);
-      throw error;
-    }
-    throw error;
-  }
-}
+ export async function finish() {
+   try {
+     await commit();
+   } catch (error) {
+     if (error.isTxnRequiresAbort) {
+       await abort();
+       throw error;
+     }
+     if (!error.isRetriable) {
+       console.error(error);
+-      return;
++      throw error;
+     }
+     throw error;
+   }
+ }
 `),
       ),
       errors: [{ messageId: 'swallowed' }],
     },
     {
-      name: 'only suggests in a listener, whose promise nobody waits for',
+      name: 'offers nothing in a listener, whose promise nobody waits for',
       code: kafkajs(`
 import source from './source.js';
 async function publish(order) {
@@ -364,34 +274,10 @@ async function publish(order) {
 }
 source.on('order', publish);
 `),
-      errors: [
-        {
-          messageId: 'swallowed',
-          suggestions: [
-            {
-              messageId: 'rethrow',
-              desc: 'Rethrow `error`. A broken producer must still be recreated.',
-              output: kafkajs(`
-import source from './source.js';
-async function publish(order) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages: [order] });
-    await transaction.commit();
-  } catch (error) {
-    console.error(error);
-    throw error;
-  }
-}
-source.on('order', publish);
-`),
-            },
-          ],
-        },
-      ],
+      errors: [{ messageId: 'swallowed' }],
     },
     {
-      name: 'only suggests where a timer calls the function',
+      name: 'offers nothing where a timer calls the function',
       code: kafkajs(`
 async function tick() {
   const transaction = await producer.transaction();
@@ -404,33 +290,10 @@ async function tick() {
 }
 setInterval(tick, 1000);
 `),
-      errors: [
-        {
-          messageId: 'swallowed',
-          suggestions: [
-            {
-              messageId: 'rethrow',
-              desc: 'Rethrow `error`. A broken producer must still be recreated.',
-              output: kafkajs(`
-async function tick() {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'ticks', messages: [] });
-    await transaction.commit();
-  } catch (error) {
-    console.error(error);
-    throw error;
-  }
-}
-setInterval(tick, 1000);
-`),
-            },
-          ],
-        },
-      ],
+      errors: [{ messageId: 'swallowed' }],
     },
     {
-      name: 'only suggests where nobody waits for the function',
+      name: 'offers nothing where nobody waits for the function',
       code: kafkajs(`
 async function tick() {
   const transaction = await producer.transaction();
@@ -445,36 +308,12 @@ export function start() {
   tick();
 }
 `),
-      errors: [
-        {
-          messageId: 'swallowed',
-          suggestions: [
-            {
-              messageId: 'rethrow',
-              desc: 'Rethrow `error`. A broken producer must still be recreated.',
-              output: kafkajs(`
-async function tick() {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'ticks', messages: [] });
-    await transaction.commit();
-  } catch (error) {
-    console.error(error);
-    throw error;
-  }
-}
-export function start() {
-  tick();
-}
-`),
-            },
-          ],
-        },
-      ],
+      errors: [{ messageId: 'swallowed' }],
     },
     {
-      name: 'only suggests in a loop that goes on with other items',
-      code: kafkajs(`
+      name: 'offers nothing in a loop that goes on with other items',
+      code: supervised(
+        kafkajs(`
 export async function publishAll(batches, make) {
   for (const messages of batches) {
     const own = new Kafka({}).producer({ transactionalId: messages.id, idempotent: true, maxInFlightRequests: 1 });
@@ -489,73 +328,36 @@ export async function publishAll(batches, make) {
   }
 }
 `),
-      errors: [
-        {
-          messageId: 'swallowed',
-          suggestions: [
-            {
-              messageId: 'rethrow',
-              desc: 'Rethrow `error`.',
-              output: kafkajs(`
-export async function publishAll(batches, make) {
-  for (const messages of batches) {
-    const own = new Kafka({}).producer({ transactionalId: messages.id, idempotent: true, maxInFlightRequests: 1 });
-    const transaction = await own.transaction();
-    try {
-      await transaction.send({ topic: 'orders', messages });
-      await transaction.commit();
-    } catch (error) {
-      console.error(error);
-      throw error;
-    }
-  }
-}
-`),
-            },
-          ],
-        },
-      ],
+      ),
+      errors: [{ messageId: 'swallowed' }],
     },
     {
       name: 'only suggests where the handler does more than to log',
-      code: kafkajs(`
-export async function finish(failures) {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages: [] });
-  try {
-    await transaction.commit();
-  } catch (error) {
-    failures.count += 1;
-  }
-}
+      diff: supervised(
+        kafkajs(`
+ export async function finish(failures) {
+   const transaction = await producer.transaction();
+   await transaction.send({ topic: 'orders', messages: [] });
+   try {
+     await transaction.commit();
+   } catch (error) {
+     failures.count += 1;
++    throw error;
+   }
+ }
 `),
+      ),
       errors: [
         {
           messageId: 'swallowed',
-          suggestions: [
-            {
-              messageId: 'rethrow',
-              desc: 'Rethrow `error`. A broken producer must still be recreated.',
-              output: kafkajs(`
-export async function finish(failures) {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages: [] });
-  try {
-    await transaction.commit();
-  } catch (error) {
-    failures.count += 1;
-    throw error;
-  }
-}
-`),
-            },
-          ],
+          suggestions: [{ messageId: 'rethrow', desc: 'Rethrow `error`.' }],
         },
       ],
     },
     {
-      name: 'only suggests where something follows that a throw would skip',
-      code: kafkajs(`
+      name: 'offers nothing where something follows that a throw would skip',
+      code: supervised(
+        kafkajs(`
 export async function finish(consumer) {
   const transaction = await producer.transaction();
   await transaction.send({ topic: 'orders', messages: [] });
@@ -567,30 +369,8 @@ export async function finish(consumer) {
   await consumer.resume();
 }
 `),
-      errors: [
-        {
-          messageId: 'swallowed',
-          suggestions: [
-            {
-              messageId: 'rethrow',
-              desc: 'Rethrow `error`. A broken producer must still be recreated.',
-              output: kafkajs(`
-export async function finish(consumer) {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages: [] });
-  try {
-    await transaction.commit();
-  } catch (error) {
-    console.error(error);
-    throw error;
-  }
-  await consumer.resume();
-}
-`),
-            },
-          ],
-        },
-      ],
+      ),
+      errors: [{ messageId: 'swallowed' }],
     },
     {
       name: 'offers nothing where the error has been taken apart',
@@ -609,86 +389,60 @@ export async function finish() {
     },
     {
       name: 'suggests setting the exit code of a script',
-      code: kafkajs(`
-async function main() {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages: [] });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-main().catch((error) => {
-  console.error(error);
-});
+      diff: kafkajs(`
+ async function main() {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send({ topic: 'orders', messages: [] });
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
+ main().catch((error) => {
+   console.error(error);
++  process.exitCode = 1;
+ });
 `),
       errors: [
         {
           messageId: 'swallowed',
-          suggestions: [
-            {
-              messageId: 'exitCode',
-              desc: 'Set a non-zero exit code.',
-              output: kafkajs(`
-async function main() {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages: [] });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-main().catch((error) => {
-  console.error(error);
-  process.exitCode = 1;
-});
-`),
-            },
-          ],
+          suggestions: [{ messageId: 'exitCode', desc: 'Set a non-zero exit code.' }],
         },
       ],
     },
     {
       name: 'offers to remove a handler whose value is wanted',
-      code: platformatic(`
-export async function begin() {
-  const transaction = await producer.beginTransaction().catch(() => undefined);
-  if (!transaction) return;
-  await transaction.abort();
-}
+      diff: supervised(
+        platformatic(`
+ export async function begin() {
+-  const transaction = await producer.beginTransaction().catch(() => undefined);
++  const transaction = await producer.beginTransaction();
+   if (!transaction) return;
+   await transaction.abort();
+ }
 `),
+      ),
       errors: [
         {
           messageId: 'swallowed',
           suggestions: [
-            {
-              messageId: 'removeCatch',
-              desc: 'Remove the handler so that the error propagates. A broken producer must still be recreated.',
-              output: platformatic(`
-export async function begin() {
-  const transaction = await producer.beginTransaction();
-  if (!transaction) return;
-  await transaction.abort();
-}
-`),
-            },
+            { messageId: 'removeCatch', desc: 'Remove the handler so that the error propagates.' },
           ],
         },
       ],
     },
     {
       name: 'offers to call back with the error',
-      code: rdkafka(`
-export function start(done) {
-  producer.initTransactions(10000, (error) => {
-    if (error) console.error(error);
-    done(null);
-  });
-}
+      diff: rdkafka(`
+ export function start(done) {
+   producer.initTransactions(10000, (error) => {
+     if (error) console.error(error);
+-    done(null);
++    done(error);
+   });
+ }
 `),
       errors: [
         {
@@ -697,14 +451,6 @@ export function start(done) {
             {
               messageId: 'callBack',
               desc: 'Pass `error` to the callback. A broken producer must still be recreated.',
-              output: rdkafka(`
-export function start(done) {
-  producer.initTransactions(10000, (error) => {
-    if (error) console.error(error);
-    done(error);
-  });
-}
-`),
             },
           ],
         },

@@ -7,71 +7,48 @@ new RuleTester().run('fixes of require-next-offset', requireNextOffset, {
   invalid: [
     {
       name: 'adds one to a string of digits',
-      code: kafkajs(`
-export async function publish({ topic, partition, message }) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic, partitions: [{ partition, offset: message.offset /* here */ }] }] });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-      output: kafkajs(`
-export async function publish({ topic, partition, message }) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic, partitions: [{ partition, offset: (BigInt(message.offset) + 1n).toString() /* here */ }] }] });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
+      diff: kafkajs(`
+ export async function publish({ topic, partition, message }) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send({ topic: 'copy', messages: [message] });
+-    await transaction.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic, partitions: [{ partition, offset: message.offset }] }] });
++    await transaction.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic, partitions: [{ partition, offset: (BigInt(message.offset) + 1n).toString() }] }] });
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       errors: [{ messageId: 'rawOffset' }],
     },
     {
       name: 'keeps String around what is a string',
-      code: kafkajs(`
-export async function publish({ topic, partition, message }) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic, partitions: [{ partition, offset: String(message.offset) }] }] });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-      output: kafkajs(`
-export async function publish({ topic, partition, message }) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic, partitions: [{ partition, offset: String(BigInt(message.offset) + 1n) }] }] });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
+      diff: kafkajs(`
+ export async function publish({ topic, partition, message }) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send({ topic: 'copy', messages: [message] });
+-    await transaction.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic, partitions: [{ partition, offset: String(message.offset) }] }] });
++    await transaction.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic, partitions: [{ partition, offset: String(BigInt(message.offset) + 1n) }] }] });
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       errors: [{ messageId: 'rawOffset' }],
     },
     {
       name: 'adds one to a property that is only named',
-      code: confluent(`
-export async function publish({ topic, partition, message: { offset } }, consumer) {
-  await producer.sendOffsets({ consumer, topics: [{ topic, partitions: [{ partition, offset }] }] });
-}
-`),
-      output: confluent(`
-export async function publish({ topic, partition, message: { offset } }, consumer) {
-  await producer.sendOffsets({ consumer, topics: [{ topic, partitions: [{ partition, offset: (BigInt(offset) + 1n).toString() }] }] });
-}
+      diff: confluent(`
+ export async function publish({ topic, partition, message: { offset, value } }, consumer) {
+   await producer.send({ topic: 'copy', messages: [{ value }] });
+-  await producer.sendOffsets({ consumer, topics: [{ topic, partitions: [{ partition, offset }] }] });
++  await producer.sendOffsets({ consumer, topics: [{ topic, partitions: [{ partition, offset: (BigInt(offset) + 1n).toString() }] }] });
+ }
 `),
       errors: [{ messageId: 'rawOffset' }],
     },
@@ -96,17 +73,12 @@ export const one = BigInt(1);
     },
     {
       name: 'adds one to a number',
-      code: rdkafka(`
-export function publish({ topic, partition, offset, value }, consumer, done) {
-  console.log(value);
-  producer.sendOffsetsToTransaction([{ topic, partition, offset }], consumer, 5000, done);
-}
-`),
-      output: rdkafka(`
-export function publish({ topic, partition, offset, value }, consumer, done) {
-  console.log(value);
-  producer.sendOffsetsToTransaction([{ topic, partition, offset: offset + 1 }], consumer, 5000, done);
-}
+      diff: rdkafka(`
+ export function publish({ topic, partition, offset, value }, consumer, done) {
+   console.log(value);
+-  producer.sendOffsetsToTransaction([{ topic, partition, offset }], consumer, 5000, done);
++  producer.sendOffsetsToTransaction([{ topic, partition, offset: offset + 1 }], consumer, 5000, done);
+ }
 `),
       errors: [{ messageId: 'rawOffset' }],
     },
@@ -122,41 +94,24 @@ export function publish(message, consumer, done) {
     },
     {
       name: 'only suggests where others may read the offset, too',
-      code: kafkajs(`
-export const positionOf = ({ topic, partition, message }) => ({ topics: [{ topic, partitions: [{ partition, offset: message.offset }] }] });
-export async function publish(payload) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.sendOffsets({ consumerGroupId: 'orders', ...positionOf(payload) });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
+      diff: kafkajs(`
+-export const positionOf = ({ topic, partition, message }) => ({ topics: [{ topic, partitions: [{ partition, offset: message.offset }] }] });
++export const positionOf = ({ topic, partition, message }) => ({ topics: [{ topic, partitions: [{ partition, offset: (BigInt(message.offset) + 1n).toString() }] }] });
+ export async function publish(payload) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.sendOffsets({ consumerGroupId: 'orders', ...positionOf(payload) });
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       errors: [
         {
           messageId: 'rawOffset',
-          suggestions: [
-            {
-              messageId: 'addOne',
-              desc: 'Add one to the offset.',
-              output: kafkajs(`
-export const positionOf = ({ topic, partition, message }) => ({ topics: [{ topic, partitions: [{ partition, offset: (BigInt(message.offset) + 1n).toString() }] }] });
-export async function publish(payload) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.sendOffsets({ consumerGroupId: 'orders', ...positionOf(payload) });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-            },
-          ],
+          suggestions: [{ messageId: 'addOne', desc: 'Add one to the offset.' }],
         },
       ],
     },
@@ -191,31 +146,20 @@ export async function publish({ topic, partition, message }) {
     },
     {
       name: 'adds one in a variable that only the call reads',
-      code: kafkajs(`
-export async function publish({ topic, partition, message }) {
-  const partitions = [{ partition, offset: message.offset }];
-  const transaction = await producer.transaction();
-  try {
-    await transaction.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic, partitions }] });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-      output: kafkajs(`
-export async function publish({ topic, partition, message }) {
-  const partitions = [{ partition, offset: (BigInt(message.offset) + 1n).toString() }];
-  const transaction = await producer.transaction();
-  try {
-    await transaction.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic, partitions }] });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
+      diff: kafkajs(`
+ export async function publish({ topic, partition, message }) {
+-  const partitions = [{ partition, offset: message.offset }];
++  const partitions = [{ partition, offset: (BigInt(message.offset) + 1n).toString() }];
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send({ topic: 'copy', messages: [message] });
+     await transaction.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic, partitions }] });
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       errors: [{ messageId: 'rawOffset' }],
     },

@@ -7,59 +7,52 @@ new RuleTester().run('fixes of require-transaction-end', requireTransactionEnd, 
   invalid: [
     {
       name: 'offers to abort before a return',
-      code: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  if (messages.length === 0) return 0;
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
+      diff: kafkajs(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+-  if (messages.length === 0) return 0;
++  if (messages.length === 0) {
++    await transaction.abort();
++    return 0;
++  }
+   try {
+     await transaction.send({ topic: 'orders', messages });
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       errors: [
         {
           messageId: 'returns',
-          suggestions: [
-            {
-              messageId: 'abortBefore',
-              desc: 'Abort the transaction before leaving.',
-              output: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  if (messages.length === 0) {
-    await transaction.abort();
-    return 0;
-  }
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-            },
-          ],
+          suggestions: [{ messageId: 'abortBefore', desc: 'Abort the transaction before leaving.' }],
         },
       ],
     },
     {
       name: 'offers to abort when something fails',
-      code: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  // all of them
-  await transaction.send({ topic: 'orders', messages }); // in one
-  await transaction.sendOffsets({
-    consumerGroupId: 'orders', topics: [],
-  });
-  await transaction.commit();
-}
+      diff: kafkajs(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+-  // all of them
+-  await transaction.send({ topic: 'orders', messages }); // in one
+-  await transaction.sendOffsets({
+-    consumerGroupId: 'orders', topics: [],
+-  });
++  try {
++    // all of them
++    await transaction.send({ topic: 'orders', messages }); // in one
++    await transaction.sendOffsets({
++      consumerGroupId: 'orders', topics: [],
++    });
++  } catch (error) {
++    await transaction.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
++    throw error;
++  }
+   await transaction.commit();
+ }
 `),
       errors: [
         {
@@ -68,24 +61,6 @@ export async function publish(messages) {
             {
               messageId: 'wrap',
               desc: 'Abort the transaction if anything fails before the commit. A broken producer must still be recreated.',
-              output: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    // all of them
-    await transaction.send({ topic: 'orders', messages }); // in one
-    await transaction.sendOffsets({
-      consumerGroupId: 'orders', topics: [],
-    });
-  } catch (error) {
-    await transaction.abort().catch((abortError: unknown) => {
-      throw new AggregateError([error, abortError], 'the transaction was not aborted');
-    });
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
             },
           ],
         },
@@ -93,18 +68,20 @@ export async function publish(messages) {
     },
     {
       name: 'offers to begin before the try',
-      code: kafkajs(`
-export async function publish(messages) {
-  try {
-    // one for all
-    const transaction = await producer.transaction();
-    await transaction.send({ topic: 'orders', messages });
-    await transaction.commit();
-  } catch (error) {
-    await transaction.abort();
-    throw error;
-  }
-}
+      diff: kafkajs(`
+ export async function publish(messages) {
++  // one for all
++  const transaction = await producer.transaction();
+   try {
+-    // one for all
+-    const transaction = await producer.transaction();
+     await transaction.send({ topic: 'orders', messages });
+     await transaction.commit();
+   } catch (error) {
+     await transaction.abort();
+     throw error;
+   }
+ }
 `),
       errors: [
         {
@@ -115,19 +92,6 @@ export async function publish(messages) {
             {
               messageId: 'beginBeforeThenCommit',
               desc: 'Begin the transaction before the `try`. You still need to move the commit after it.',
-              output: kafkajs(`
-export async function publish(messages) {
-  // one for all
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-    await transaction.commit();
-  } catch (error) {
-    await transaction.abort();
-    throw error;
-  }
-}
-`),
             },
           ],
         },
@@ -135,18 +99,19 @@ export async function publish(messages) {
     },
     {
       name: 'offers to assign to the variable of the catch',
-      code: kafkajs(`
-export async function publish(messages) {
-  let transaction;
-  try {
-    const transaction = await producer.transaction();
-    await transaction.send({ topic: 'orders', messages });
-    await transaction.commit();
-  } catch (error) {
-    await transaction?.abort().catch(() => {});
-    throw error;
-  }
-}
+      diff: kafkajs(`
+ export async function publish(messages) {
+   let transaction;
+   try {
+-    const transaction = await producer.transaction();
++    transaction = await producer.transaction();
+     await transaction.send({ topic: 'orders', messages });
+     await transaction.commit();
+   } catch (error) {
+     await transaction?.abort().catch(() => {});
+     throw error;
+   }
+ }
 `),
       errors: [
         {
@@ -155,19 +120,6 @@ export async function publish(messages) {
             {
               messageId: 'assignThenCommit',
               desc: 'Assign to the outer `transaction`, which the `catch` uses. You still need to move the commit after the `try`.',
-              output: kafkajs(`
-export async function publish(messages) {
-  let transaction;
-  try {
-    transaction = await producer.transaction();
-    await transaction.send({ topic: 'orders', messages });
-    await transaction.commit();
-  } catch (error) {
-    await transaction?.abort().catch(() => {});
-    throw error;
-  }
-}
-`),
             },
           ],
         },
@@ -175,118 +127,69 @@ export async function publish(messages) {
     },
     {
       name: 'offers to begin before the try, and no more where the commit comes after it',
-      code: confluent(`
-export async function publish(messages) {
-  try {
-    const transaction = await producer.transaction();
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await producer.commit();
-}
+      diff: confluent(`
+ export async function publish(messages) {
++  const transaction = await producer.transaction();
+   try {
+-    const transaction = await producer.transaction();
+     await transaction.send({ topic: 'orders', messages });
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await producer.commit();
+ }
 `),
       errors: [
         {
           messageId: 'stranded',
-          suggestions: [
-            {
-              messageId: 'beginBefore',
-              desc: 'Begin the transaction before the `try`.',
-              output: confluent(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await producer.commit();
-}
-`),
-            },
-          ],
+          suggestions: [{ messageId: 'beginBefore', desc: 'Begin the transaction before the `try`.' }],
         },
       ],
     },
     {
       name: 'offers to assign to the variable of the catch, and no more where the commit comes after the try',
-      code: confluent(`
-export async function publish(messages) {
-  let transaction;
-  try {
-    const transaction = await producer.transaction();
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    await transaction?.abort().catch(() => {});
-    throw error;
-  }
-  await producer.commit();
-}
+      diff: confluent(`
+ export async function publish(messages) {
+   let transaction;
+   try {
+-    const transaction = await producer.transaction();
++    transaction = await producer.transaction();
+     await transaction.send({ topic: 'orders', messages });
+   } catch (error) {
+     await transaction?.abort().catch(() => {});
+     throw error;
+   }
+   await producer.commit();
+ }
 `),
       errors: [
         {
           messageId: 'throws',
           suggestions: [
-            {
-              messageId: 'assign',
-              desc: 'Assign to the outer `transaction`, which the `catch` uses.',
-              output: confluent(`
-export async function publish(messages) {
-  let transaction;
-  try {
-    transaction = await producer.transaction();
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    await transaction?.abort().catch(() => {});
-    throw error;
-  }
-  await producer.commit();
-}
-`),
-            },
+            { messageId: 'assign', desc: 'Assign to the outer `transaction`, which the `catch` uses.' },
           ],
         },
       ],
     },
     {
       name: 'offers to abort in a catch that does not',
-      code: confluent(`
-export async function publish(messages) {
-  await producer.transaction();
-  try {
-    await producer.send({ topic: 'orders', messages });
-  } catch (error) {
-    throw error;
-  }
-  await producer.commit();
-}
+      diff: confluent(`
+ export async function publish(messages) {
+   await producer.transaction();
+   try {
+     await producer.send({ topic: 'orders', messages });
+   } catch (error) {
++    await producer.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
+     throw error;
+   }
+   await producer.commit();
+ }
 `),
       errors: [
         {
           messageId: 'throws',
-          suggestions: [
-            {
-              messageId: 'abortBefore',
-              desc: 'Abort the transaction before leaving.',
-              output: confluent(`
-export async function publish(messages) {
-  await producer.transaction();
-  try {
-    await producer.send({ topic: 'orders', messages });
-  } catch (error) {
-    await producer.abort().catch((abortError: unknown) => {
-      throw new AggregateError([error, abortError], 'the transaction was not aborted');
-    });
-    throw error;
-  }
-  await producer.commit();
-}
-`),
-            },
-          ],
+          suggestions: [{ messageId: 'abortBefore', desc: 'Abort the transaction before leaving.' }],
         },
       ],
     },

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import {
   CONFLUENT,
+  CONSUMER,
   KAFKAJS,
   PLATFORMATIC,
   RDKAFKA,
@@ -41,14 +42,15 @@ function itKeepsCommit(program: Template, variations: readonly string[][]): void
     );
 
     expect(report?.fix?.text).toMatch(
-      /canAbort = false;[^]*tx\.commit\(\)[^]*catch[^]*if \(canAbort\) await undo\(tx\)/,
+      /canAbort = false;[^]*tx\.commit\(\)[^]*catch[^]*if \(canAbort\) (?:\{\s+)?await undo\(tx\)/,
     );
   });
 }
 
 describe('moving a commit after its try', () => {
   const program = (end: string, handler = ''): string => `${KAFKAJS}
-    export async function run(m, o) {
+    export const start = (m, o) => run(m, o).catch(() => process.exit(1));
+    async function run(m, o) {
       const tx = await producer.transaction();
       try {
         await tx.send(m);
@@ -298,17 +300,14 @@ describe('adding one to an offset', () => {
   const program = (work: string, offset = 'offset'): string => `${KAFKAJS}
     const at = (tx, offset, message) =>
       tx.sendOffsets({ consumerGroupId: 'g', topics: [{ topic: 't', partitions: [{ partition: 0, offset: ${offset} }] }] });
-    ${inTransaction(work, '{ message }')}`;
+    ${inTransaction(`await library.handle(message); ${work}`, '{ message }')}`;
 
   itFixesOnly('require-next-offset', program, {
-    safe: [
-      [`await at(tx, message.offset);`],
-      [`await at(tx, 0, message);`, `message.offset + 1`],
-      [`await at(tx, o.messages[o.messages.length - 1].offset);`],
-    ],
+    safe: [[`await at(tx, message.offset);`], [`await at(tx, o.messages[o.messages.length - 1].offset);`]],
     unsafe: [
       [`await at(tx, o.messages[0].offset);`],
       [`if (o.a) await at(tx, message.offset); else await at(tx, String(BigInt(message.offset) + 1n));`],
+      [`await at(tx, 0, message);`, `message.offset + 1`],
       [`await at(tx, 0, message);`, `message.offset + 2`],
       [`await at(tx, 0, message);`, `message?.offset`],
       [`await at(tx, 0, message); await at(tx, 0, { offset: o.next });`, `message.offset`],
@@ -333,7 +332,7 @@ describe('waiting for a commit', () => {
 describe('throwing on what a handler of a record has written down', () => {
   const program = (work: string): string => `${CONFLUENT}
 ${WRITE}
-    export const options = { eachMessage };
+    ${CONSUMER}.run({ eachMessage });
     async function eachMessage({ message }) {
       try { ${work} } catch (error) { console.error('skipped', error); }
     }`;
@@ -347,7 +346,7 @@ ${WRITE}
   });
 });
 
-describe('guarding an abort with an AggregateError', () => {
+describe('guarding an abort', () => {
   const program = (caller: string): string => `${KAFKAJS}
     async function place(m) {
       const tx = await producer.transaction();
@@ -366,7 +365,8 @@ describe('guarding an abort with an AggregateError', () => {
 
 describe('moving a commit after its try, with a result that is returned after it', () => {
   const program = (declaration: string, before = '', result = 'out'): string => `${KAFKAJS}
-    export async function within(work) {
+    export const start = (work) => within(work).catch(() => process.exit(1));
+    async function within(work) {
       const tx = await producer.transaction();
       ${before}
       try {
@@ -403,7 +403,7 @@ it('takes an empty catch out of a try that has a finally', () => {
 it('does not convert an offset that is a BigInt already', () => {
   const topics = `[{ topic: 't', partitions: [{ partition: 0, offset: String(BigInt(message.offset)) }] }]`;
   const [{ fix } = {}] = messagesOf(
-    `${KAFKAJS} ${inTransaction(`await tx.sendOffsets({ consumerGroupId: 'g', topics: ${topics} });`, "{ message }: import('kafkajs').EachMessagePayload")}`,
+    `${KAFKAJS} ${inTransaction(`await library.handle(message); await tx.sendOffsets({ consumerGroupId: 'g', topics: ${topics} });`, "{ message }: import('kafkajs').EachMessagePayload")}`,
     'program.ts',
   );
 
@@ -537,7 +537,7 @@ describe('throwing on where a record may be refused inside of the transaction', 
   itFixesOnly(
     'require-application-recoverable-path',
     (value) => `${CONFLUENT}
-      export const options = { eachMessage };
+      ${CONSUMER}.run({ eachMessage });
     async function eachMessage({ message }) {
         try {
           await producer.transaction();
@@ -603,23 +603,26 @@ describe('sending once where the retry may be a wait for room', () => {
 });
 
 describe('adding one to an offset that may be a position', () => {
+  const HANDLED = 'await library.handle(message);';
   const sent = (offset: string): string =>
     `await tx.sendOffsets({ consumerGroupId: 'g', topics: [{ topic: 't', partitions: [{ partition: 0, offset: ${offset} }] }] });`;
   const program = (work: string): string => `${KAFKAJS}\n${inTransaction(work, '{ batch, message }')}`;
 
   itFixesOnly('require-next-offset', program, {
-    safe: [[sent('message.offset')], [sent('(message.offset + 1).toString()')]],
+    safe: [[HANDLED + sent('message.offset')], [HANDLED + sent('(message.offset + 1).toString()')]],
     unsafe: [
+      // Nothing shows that the record is done with.
+      [sent('message.offset')],
       [`try { await library.handle(message); } catch { ${sent('message.offset')} }`],
       [`const [oldest] = batch.messages; ${sent('oldest.offset')}`],
-      [sent('(message.offset + 1 /* the next one */).toString()')],
+      [HANDLED + sent('(message.offset + 1 /* the next one */).toString()')],
     ],
   });
   itFixesOnly(
     'require-next-offset',
     (other) => `import type { EachMessagePayload, Transaction } from 'kafkajs';
       export class Positions {
-        async #store(tx: Transaction, at) { ${sent('at.offset')} }
+        async #store(tx: Transaction, at) { console.info(at.value); ${sent('at.offset')} }
         async done(tx: Transaction, { message }: EachMessagePayload) { await this.#store(tx, message); }
         ${other}
       }`,

@@ -66,5 +66,5 @@ it('fixes a CommonJS module that also exports a function which is left out', () 
   module.exports = { publish, stop };`;
   const report = messagesOf(code, 'program.js').find(({ ruleId }) => ruleId?.endsWith('/no-unguarded-abort'));
 
-  expect(report?.fix?.text).toContain('AggregateError');
+  expect(report?.fix?.text).toContain('tx.abort().catch(');
 });

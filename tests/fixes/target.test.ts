@@ -21,6 +21,7 @@ const code = `import type { EachMessagePayload, Producer } from 'kafkajs';
 export async function forward(producer: Producer, { topic, partition, message }: EachMessagePayload) {
   const transaction = await producer.transaction();
   try {
+    await transaction.send({ topic: 'copy', messages: [message] });
     const partitions = [{ partition, offset: message.offset }];
     await transaction.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic, partitions }] });
   } catch (error) {
@@ -31,9 +32,6 @@ export async function forward(producer: Producer, { topic, partition, message }:
 }
 `;
 
-const AGGREGATE = "throw new AggregateError([error, abortError], 'the transaction was not aborted');";
-const PLAIN =
-  "throw Object.assign(new Error('the transaction was not aborted'), { errors: [error, abortError] });";
 const BIGINT = 'offset: (BigInt(message.offset) + 1n).toString() }';
 const NUMBER = 'offset: String(Number(message.offset) + 1) }';
 
@@ -44,25 +42,20 @@ function fixed(tsconfig: string, ecmaVersion: Linter.EcmaVersion = 'latest'): Li
 }
 
 it.each([
-  ['{ "compilerOptions": { "target": "ESNext" } }', AGGREGATE, BIGINT],
-  ['{ "compilerOptions": { "target": "es2021" } }', AGGREGATE, BIGINT],
-  ['{ "compilerOptions": { "target": "ES2020" } }', PLAIN, BIGINT],
-  ['{ "compilerOptions": { "target": "es6" } }', PLAIN, NUMBER],
-  ['{ "compilerOptions": { "target": "es2017", "lib": ["ES2022", "dom"] } }', AGGREGATE, NUMBER],
-  ['{ "compilerOptions": { "target": "es2022", "lib": ["es2018", "es2021.string"] } }', PLAIN, NUMBER],
-  ['{ "extends": "./base.json" }', PLAIN, NUMBER],
-  ['{}', PLAIN, NUMBER],
-  ['{ "extends": "not-installed/tsconfig.json" }', PLAIN, NUMBER],
-  [
-    '{ "extends": "not-installed/tsconfig.json", "compilerOptions": { "target": "es2022" } }',
-    AGGREGATE,
-    BIGINT,
-  ],
-  ['{ "files": [], "references": [{ "path": "./app.json" }] }', AGGREGATE, BIGINT],
-])('writes what the target of %s has', (tsconfig, guard, offset) => {
+  ['{ "compilerOptions": { "target": "ESNext" } }', BIGINT],
+  ['{ "compilerOptions": { "target": "ES2020" } }', BIGINT],
+  ['{ "compilerOptions": { "target": "es6" } }', NUMBER],
+  ['{ "compilerOptions": { "target": "es2017", "lib": ["ES2022", "dom"] } }', NUMBER],
+  ['{ "compilerOptions": { "target": "es2022", "lib": ["es2018", "es2021.string"] } }', NUMBER],
+  ['{ "extends": "./base.json" }', NUMBER],
+  ['{ "compilerOptions": { "target": "es5" } }', NUMBER],
+  ['{}', NUMBER],
+  ['{ "extends": "not-installed/tsconfig.json" }', NUMBER],
+  ['{ "extends": "not-installed/tsconfig.json", "compilerOptions": { "target": "es2022" } }', BIGINT],
+  ['{ "files": [], "references": [{ "path": "./app.json" }] }', BIGINT],
+])('writes what the target of %s has', (tsconfig, offset) => {
   const { output, messages } = fixed(tsconfig);
 
-  expect(output).toContain(guard);
   expect(output).toContain(offset);
   expect(messages).toEqual([]);
 });
@@ -70,13 +63,14 @@ it.each([
 it('respects an ecmaVersion that is older than the tsconfig', () => {
   const { output } = fixed('{ "compilerOptions": { "target": "esnext" } }', 2019);
 
-  expect(output).toContain(PLAIN);
   expect(output).toContain(NUMBER);
 });
 
-it('writes no guard for ES5', () => {
-  const { output, messages } = fixed('{ "compilerOptions": { "target": "es5" } }');
+it.each([
+  ['3.5.3', NUMBER],
+  ['^5.4.0', BIGINT],
+])('takes esnext for what TypeScript %s knows', (typescript, offset) => {
+  writeFileSync(path.join(folder, 'package.json'), JSON.stringify({ devDependencies: { typescript } }));
 
-  expect(output).toContain(NUMBER);
-  expect(messages.map(({ ruleId }) => ruleId)).toEqual(['kafka-transactions/no-unguarded-abort']);
+  expect(fixed('{ "compilerOptions": { "target": "esnext" } }').output).toContain(offset);
 });

@@ -7,39 +7,23 @@ new RuleTester().run('fixes of valid-transaction-call', validTransactionCall, {
   invalid: [
     {
       name: "offers to call the client's own method",
-      code: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commitTransaction();
-}
+      diff: kafkajs(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send({ topic: 'orders', messages });
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+-  await transaction.commitTransaction();
++  await transaction.commit();
+ }
 `),
       errors: [
         {
           messageId: 'foreignMethod',
-          suggestions: [
-            {
-              messageId: 'rename',
-              desc: 'Call `commit()` instead.',
-              output: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-            },
-          ],
+          suggestions: [{ messageId: 'rename', desc: 'Call `commit()` instead.' }],
         },
       ],
     },

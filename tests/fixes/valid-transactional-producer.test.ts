@@ -6,79 +6,51 @@ new RuleTester().run('fixes of valid-transactional-producer', validTransactional
   invalid: [
     {
       name: 'offers to set what is missing',
-      code: `
-import { Kafka } from 'kafkajs';
-const producer = new Kafka({ brokers: [] }).producer({
-  transactionalId: 'orders',
-});
-export const begin = () => producer.transaction();
+      diff: `
+ import { Kafka } from 'kafkajs';
+ const producer = new Kafka({ brokers: [] }).producer({
+   transactionalId: 'orders',
++  idempotent: true,
++  maxInFlightRequests: 1,
+ });
+ export const begin = () => producer.transaction();
 `,
       errors: [
         {
           messageId: 'setting',
           suggestions: [
-            {
-              messageId: 'setRequired',
-              desc: 'Set `idempotent: true, maxInFlightRequests: 1`.',
-              output: `
-import { Kafka } from 'kafkajs';
-const producer = new Kafka({ brokers: [] }).producer({
-  transactionalId: 'orders',
-  idempotent: true,
-  maxInFlightRequests: 1,
-});
-export const begin = () => producer.transaction();
-`,
-            },
+            { messageId: 'setRequired', desc: 'Set `idempotent: true, maxInFlightRequests: 1`.' },
           ],
         },
       ],
     },
     {
       name: 'offers to set what is missing on one line',
-      code: `
-import { Kafka } from 'kafkajs';
-const producer = new Kafka({ brokers: [] }).producer({ transactionalId: 'orders', idempotent: true });
-export const begin = () => producer.transaction();
+      diff: `
+ import { Kafka } from 'kafkajs';
+-const producer = new Kafka({ brokers: [] }).producer({ transactionalId: 'orders', idempotent: true });
++const producer = new Kafka({ brokers: [] }).producer({ transactionalId: 'orders', idempotent: true, maxInFlightRequests: 1 });
+ export const begin = () => producer.transaction();
 `,
       errors: [
         {
           messageId: 'setting',
-          suggestions: [
-            {
-              messageId: 'setRequired',
-              desc: 'Set `maxInFlightRequests: 1`.',
-              output: `
-import { Kafka } from 'kafkajs';
-const producer = new Kafka({ brokers: [] }).producer({ transactionalId: 'orders', idempotent: true, maxInFlightRequests: 1 });
-export const begin = () => producer.transaction();
-`,
-            },
-          ],
+          suggestions: [{ messageId: 'setRequired', desc: 'Set `maxInFlightRequests: 1`.' }],
         },
       ],
     },
     {
       name: 'offers to set what is wrong',
-      code: `
-import { Kafka } from 'kafkajs';
-const producer = new Kafka({ brokers: [] }).producer({ transactionalId: 'orders', idempotent: false, maxInFlightRequests: 1 });
-export const begin = () => producer.transaction();
+      diff: `
+ import { Kafka } from 'kafkajs';
+-const producer = new Kafka({ brokers: [] }).producer({ transactionalId: 'orders', idempotent: false, maxInFlightRequests: 1 });
++const producer = new Kafka({ brokers: [] }).producer({ transactionalId: 'orders', idempotent: true, maxInFlightRequests: 1 });
+ export const begin = () => producer.transaction();
 `,
       errors: [
         {
           messageId: 'setting',
-          suggestions: [
-            {
-              messageId: 'setRequired',
-              desc: 'Set `idempotent: true`.',
-              output: `
-import { Kafka } from 'kafkajs';
-const producer = new Kafka({ brokers: [] }).producer({ transactionalId: 'orders', idempotent: true, maxInFlightRequests: 1 });
-export const begin = () => producer.transaction();
-`,
-            },
-          ],
+          suggestions: [{ messageId: 'setRequired', desc: 'Set `idempotent: true`.' }],
         },
       ],
     },

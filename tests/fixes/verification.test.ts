@@ -5,9 +5,12 @@ import { describe, expect, it } from 'vitest';
 import plugin from '../../src/index.js';
 import { kafkajs } from '../rules/clients.js';
 
+/** Each call has a producer of its own, so that no broken one is kept. */
+const BEGIN = "new Kafka({}).producer({ transactionalId: 'orders' }).transaction()";
+
 const code = kafkajs(`
 export async function publish(messages) {
-  const transaction = await producer.transaction();
+  const transaction = await ${BEGIN};
   try {
     await transaction.send({ topic: 'orders', messages });
     await transaction.commit();
@@ -247,7 +250,7 @@ describe('one pass of --fix', () => {
     const all = publishers(40);
     // Moved out of the block, the declaration would capture the `Kafka` that is returned.
     all[3] = `export async function shadowing(messages) {
-  const transaction = await producer.transaction();
+  const transaction = await ${BEGIN};
   try {
     await transaction.send({ topic: 'orders', messages });
     await transaction.commit();
@@ -271,7 +274,8 @@ import { Producer } from 'node-rdkafka';
 const producer = new Producer({ 'metadata.broker.list': 'localhost:9092', 'transactional.id': 'orders' });
 await promisify(producer.connect.bind(producer))({});
 await promisify(producer.initTransactions.bind(producer))();
-export async function publish() {
+await publish();
+async function publish() {
   await promisify(producer.beginTransaction.bind(producer))();
   try {
     await promisify(producer.commitTransaction.bind(producer))();
@@ -287,7 +291,7 @@ export async function publish() {
 it('verifies a change that two reports offer once', () => {
   let readings = 0;
   const messages = lint(
-    code.replace('throw error;', 'console.error(error);'),
+    `${code.replace('throw error;', 'console.error(error);').replace('export ', '')} await publish([]);`,
     { parser: telling(() => readings++) },
     {
       'kafka-transactions/no-abort-after-commit': 'error',

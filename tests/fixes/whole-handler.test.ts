@@ -1,9 +1,10 @@
 import { expect, it } from 'vitest';
 import { messagesOf } from '../lint.js';
 import { confluent, kafkajs } from '../rules/clients.js';
-import { supervised } from './preludes.js';
+import { relayed, supervised } from './preludes.js';
 
-const publishing = (handler: string): string => `
+const publishing = (handler: string, called = supervised): string =>
+  called(`
 export async function publish(record, response) {
   const tx = await producer.transaction();
   try {
@@ -12,7 +13,7 @@ export async function publish(record, response) {
   } catch (error) {
     ${handler}
   }
-}`;
+}`);
 
 /** The autofix or first suggestion of each report. */
 const offersIn = (code: string, filename = 'program.js') =>
@@ -22,30 +23,19 @@ const offersIn = (code: string, filename = 'program.js') =>
     return { desc: fix ? 'autofix' : first?.desc, output };
   });
 
-const REMAINING = 'A broken producer must still be recreated.';
+const GUARD = ".catch((abortError) => console.error('Failed to abort the transaction:', abortError))";
 const SWALLOWING = publishing('console.error(error);\n    await tx.abort();');
 const MENDED = publishing(`console.error(error);
     if (tx.isActive()) {
-      await tx.abort().catch((abortError) => {
-        throw new AggregateError([error, abortError], 'the transaction was not aborted');
-      });
+      await tx.abort()${GUARD};
     }
     throw error;`);
 
-it('suggests one change for both reports of a handler that logs and aborts', () => {
-  const offer = {
-    desc: `Abort only if \`tx.isActive()\`, and rethrow \`error\`. ${REMAINING}`,
-    output: kafkajs(MENDED),
-  };
+it('makes one change for both reports of a handler that logs and aborts', () => {
+  const offer = { desc: 'autofix', output: kafkajs(MENDED) };
 
   expect(offersIn(kafkajs(SWALLOWING))).toEqual([offer, offer]);
   expect(offersIn(offer.output)).toEqual([]);
-});
-
-it('applies it where every caller handles the rejection', () => {
-  const offer = { desc: 'autofix', output: supervised(kafkajs(MENDED)) };
-
-  expect(offersIn(supervised(kafkajs(SWALLOWING)))).toEqual([offer, offer]);
 });
 
 it('writes it without semicolons and with CRLF', () => {
@@ -55,10 +45,10 @@ it('writes it without semicolons and with CRLF', () => {
 });
 
 it('also resumes the commit with a client that can', () => {
-  const [first, second] = offersIn(confluent(SWALLOWING));
+  const [first, second] = offersIn(confluent(publishing('await tx.abort();', relayed)));
 
   expect(first?.desc).toBe(
-    `Repeat a commit that times out, abort only a commit that is refused, and rethrow \`error\`. ${REMAINING}`,
+    'Repeat a commit that times out, abort only a commit that is refused, and rethrow `error`. A broken producer must still be recreated.',
   );
   expect(second).toEqual(first);
   expect(offersIn(first?.output ?? '')).toEqual([]);
@@ -68,12 +58,12 @@ it.each([
   [
     'lets a failed commit reach the response',
     'await tx.abort(); response.status(500).end(error.message);',
-    'if (tx.isActive()) await tx.abort(); response.status(500).end(error.message);',
+    'if (tx.isActive()) { await tx.abort(); } response.status(500).end(error.message);',
   ],
   [
     'keeps a log that stands beside the abort',
     'if (tx) { console.error(error); await tx.abort(); } throw error;',
-    'if (tx) { console.error(error); if (tx.isActive()) await tx.abort(); } throw error;',
+    'if (tx) { console.error(error); if (tx.isActive()) { await tx.abort(); } } throw error;',
   ],
   [
     'keeps an else with its if',
@@ -83,32 +73,35 @@ it.each([
   [
     'skips the log of a successful abort too',
     "try { await tx.abort(); console.info('aborted'); } catch {} throw error;",
-    "if (tx.isActive()) try { await tx.abort(); console.info('aborted'); } catch {} throw error;",
+    "if (tx.isActive()) { try { await tx.abort(); console.info('aborted'); } catch {} } throw error;",
   ],
 ])('%s', (_, handler, changed) => {
-  expect(offersIn(kafkajs(publishing(handler))).map(({ output }) => output)).toEqual([
-    kafkajs(publishing(changed)),
-  ]);
+  const program = (text: string): string =>
+    kafkajs(publishing(text))
+      .replace('const producer = ', 'const make = () => ')
+      .replace('const tx =', 'const producer = make(); await producer.connect(); const tx =');
+
+  expect(offersIn(program(handler)).map(({ output }) => output)).toEqual([program(changed)]);
 });
 
 it('uses a flag where the type of the transaction may lack isActive', () => {
   const code = publishing('console.error(error); await tx.abort(); throw error;');
   const [offer] = offersIn(kafkajs(`interface Unit { abort(): Promise<void> }${code}`), 'program.ts');
 
-  expect(offer?.output).toContain('if (canAbort) await tx.abort();');
+  expect(offer?.output).toContain('if (canAbort) { await tx.abort(); }');
 });
 
 it('does not let an abort that is now awaited skip a rollback', () => {
   const program = (abort: string): string =>
     kafkajs(
       publishing(`${abort}; await response.rollback(); return;`).replace(
-        /( +await tx.commit.*\n)([^]*)\}/,
+        /( +await tx.commit.*\n)([^]*)^\}/m,
         '$2$1}',
       ),
     );
 
   expect(offersIn(program('tx.abort()'))).toEqual([
-    { desc: 'Add `await`.', output: program('await tx.abort().catch(console.error)') },
+    { desc: 'Add `await`.', output: program(`await tx.abort()${GUARD}`) },
   ]);
 });
 
@@ -117,7 +110,7 @@ it('only suggests a change after which a failed commit throws another error, whi
     kafkajs(publishing("await tx.abort(); throw new Error('Try again', { cause: error });")),
   );
 
-  expect(offer?.desc).toBe(`Abort only if \`tx.isActive()\`. ${REMAINING}`);
+  expect(offer?.desc).toBe('Abort only if `tx.isActive()`.');
 });
 
 it('gives each new setting a line where the others have one', () => {

@@ -20,10 +20,3 @@ export const platformatic = (code: string): string =>
 export const nestjs = (code: string): string =>
   "import { ClientKafka } from '@nestjs/microservices'; import type { Producer, Transaction } from '@nestjs/microservices/external/kafka.interface';" +
   code;
-
-/** Makes the exported async function of a program the callback of a consumer, so that its only caller is known to handle a rejection. */
-export const consumed = (code: string): string =>
-  code.replace(
-    /export (async function (\w+)[^]*)/,
-    '$1\nexport const subscribe = (consumer) => consumer.run({ eachMessage: $2 });\n',
-  );

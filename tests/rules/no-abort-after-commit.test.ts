@@ -1,5 +1,6 @@
 import { RuleTester } from '../rule-tester.js';
 import { noAbortAfterCommit } from '../../src/rules/no-abort-after-commit.js';
+import { supervised } from '../fixes/preludes.js';
 import { confluent, kafkajs, nestjs, platformatic, rdkafka } from './clients.js';
 
 const ruleTester = new RuleTester();
@@ -153,34 +154,13 @@ export async function save(client, row) {
           column: 11,
           endLine: 7,
           endColumn: 30,
-          suggestions: [
-            {
-              messageId: 'resumeCommit',
-              desc: 'Repeat a commit that times out, and abort only a commit that is refused. A broken producer must still be recreated.',
-              output: `export async function publish(producer, messages) {
-  const transaction = await producer.transaction();
-  let canAbort = true;
-  try {
-    await transaction.send({ topic: 'orders', messages });
-    canAbort = false;
-    await transaction.commit().catch((commitError: { code?: unknown }) => {
-      if (commitError.code === -185 /* ERR__TIMED_OUT */) return transaction.commit();
-      canAbort = 'abortable' in commitError /* kafkajs cannot abort now */;
-      throw commitError;
-    });
-  } catch (error) {
-    if (canAbort) await transaction.abort().catch(console.warn);
-    throw error;
-  }
-}`,
-            },
-          ],
         },
       ],
     },
     {
       name: 'commits in the try whose catch aborts, as the documentation of kafkajs does',
-      code: kafkajs(`
+      code: supervised(
+        kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
@@ -192,7 +172,9 @@ export async function publish(messages) {
   }
 }
 `),
-      output: kafkajs(`
+      ),
+      output: supervised(
+        kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
@@ -204,6 +186,7 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
+      ),
 
       errors: [
         {
@@ -243,7 +226,8 @@ export function publish(messages) {
     },
     {
       name: 'aborts in finally, unless the commit has succeeded',
-      code: kafkajs(`
+      code: supervised(
+        kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   let done = false;
@@ -256,7 +240,9 @@ export async function publish(messages) {
   }
 }
 `),
-      output: kafkajs(`
+      ),
+      output: supervised(
+        kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   let done = false;
@@ -269,6 +255,7 @@ export async function publish(messages) {
   }
 }
 `),
+      ),
 
       errors: [
         {
@@ -318,9 +305,7 @@ export async function finish() {
       throw commitError;
     });
   } catch (error) {
-    if ((error.isTxnRequiresAbort || error.isRetriable) && canAbort) await abort().catch((abortError: unknown) => {
-      throw new AggregateError([error, abortError], 'the transaction was not aborted');
-    });
+    if ((error.isTxnRequiresAbort || error.isRetriable) && canAbort) await abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
     throw error;
   }
 }
@@ -403,16 +388,16 @@ export async function publish(messages) {
   try {
     await producer.send({ topic: 'orders', messages });
     canAbort = false;
-    await producer.commit().catch((commitError: { code?: unknown }) => {
-      if (commitError.code === -185 /* ERR__TIMED_OUT */) return producer.commit();
+    await producer.commit().catch((commitError: Error) => {
+      if (commitError.name === 'KafkaJSTimeout') {
+        return producer.commit();
+      }
       canAbort = true;
       throw commitError;
     });
   } catch (error) {
     if (canAbort) {
-      await producer.abort().catch((abortError: unknown) => {
-        throw new AggregateError([error, abortError], 'the transaction was not aborted');
-      });
+      await producer.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
     }
     throw error;
   }
@@ -466,25 +451,6 @@ export class Orders {
       await this.rollBack(transaction);
       throw error;
     }
-  }
-  private async rollBack(transaction: Transaction) {
-    await transaction.abort().catch(() => undefined);
-  }
-}
-`),
-      output: nestjs(`
-export class Orders {
-  constructor(private readonly client: ClientKafka) {}
-  async publish(messages: { value: string }[]) {
-    const producer: Producer = await this.client.connect();
-    const transaction: Transaction = await producer.transaction();
-    try {
-      await transaction.send({ topic: 'orders', messages });
-    } catch (error) {
-      await this.rollBack(transaction);
-      throw error;
-    }
-    await transaction.commit();
   }
   private async rollBack(transaction: Transaction) {
     await transaction.abort().catch(() => undefined);

@@ -192,32 +192,6 @@ export async function publish(messages) {
           column: 5,
           endLine: 7,
           endColumn: 44,
-          suggestions: [
-            {
-              messageId: 'throwThenGuard',
-              desc: 'Rethrow `abortError` instead of aborting again. You still need to keep it from replacing the original error.',
-              output: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    for (let left = 3; left > 0; left -= 1) {
-      try {
-        await transaction.abort();
-        break;
-      } catch (abortError) {
-        console.warn(abortError);
-        throw abortError;
-      }
-    }
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-            },
-          ],
         },
       ],
     },

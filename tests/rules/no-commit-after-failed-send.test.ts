@@ -158,28 +158,6 @@ export async function publish(messages) {
           column: 5,
           endLine: 6,
           endColumn: 18,
-
-          suggestions: [
-            {
-              messageId: 'abortAndThrow',
-              desc: 'Abort the transaction and rethrow `error`. A broken producer must still be recreated.',
-              output: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    console.warn(error);
-    await transaction.abort().catch((abortError: unknown) => {
-      throw new AggregateError([error, abortError], 'the transaction was not aborted');
-    });
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-            },
-          ],
         },
       ],
     },
@@ -207,30 +185,6 @@ export async function publish(batches) {
           column: 7,
           endLine: 7,
           endColumn: 20,
-
-          suggestions: [
-            {
-              messageId: 'abortAndThrow',
-              desc: 'Abort the transaction and rethrow `error`. A broken producer must still be recreated.',
-              output: confluent(`
-export async function publish(batches) {
-  await producer.transaction();
-  for (const messages of batches) {
-    try {
-      await producer.send({ topic: 'orders', messages });
-    } catch (error) {
-      console.warn('skipped', error);
-      await producer.abort().catch((abortError: unknown) => {
-        throw new AggregateError([error, abortError], 'the transaction was not aborted');
-      });
-      throw error;
-    }
-  }
-  await producer.commit();
-}
-`),
-            },
-          ],
         },
       ],
     },
@@ -252,22 +206,6 @@ export async function publish(batches) {
           column: 9,
           endLine: 4,
           endColumn: 103,
-
-          suggestions: [
-            {
-              messageId: 'surfaceThenAbort',
-              desc: 'Let the error propagate. You still need to abort the transaction where it is caught.',
-              output: kafkajs(`
-export async function publish(batches) {
-  const transaction = await producer.transaction();
-  for (const messages of batches) {
-    await transaction.send({ topic: 'orders', messages });
-  }
-  await transaction.commit();
-}
-`),
-            },
-          ],
         },
       ],
     },
@@ -314,24 +252,6 @@ export async function publish(messages, offsets) {
           column: 48,
           endLine: 5,
           endColumn: 58,
-
-          suggestions: [
-            {
-              messageId: 'rethrow',
-              desc: 'Rethrow `error`. A broken producer must still be recreated.',
-              output: kafkajs(`
-export async function publish(messages, offsets) {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages });
-  await transaction.sendOffsets(offsets).catch((error) => {
-    console.warn(error);
-    throw error;
-  });
-  await transaction.commit();
-}
-`),
-            },
-          ],
         },
       ],
     },
@@ -359,27 +279,6 @@ export async function publish(values) {
           column: 7,
           endLine: 7,
           endColumn: 20,
-
-          suggestions: [
-            {
-              messageId: 'surfaceThenAbort',
-              desc: 'Let the error propagate. You still need to abort the transaction where it is caught.',
-              output: rdkafka(`
-export async function publish(values) {
-  await begin();
-  for (const value of values) {
-    try {
-      producer.produce('orders', null, value);
-    } catch (error) {
-      console.warn(error);
-      throw error;
-    }
-  }
-  await commit();
-}
-`),
-            },
-          ],
         },
       ],
     },
@@ -405,24 +304,6 @@ export class Orders {
           column: 65,
           endLine: 7,
           endColumn: 70,
-
-          suggestions: [
-            {
-              messageId: 'surfaceThenAbort',
-              desc: 'Let the error propagate. You still need to abort the transaction where it is caught.',
-              output: nestjs(`
-export class Orders {
-  constructor(private readonly client: ClientKafka) {}
-  async publish(messages: { value: string }[]) {
-    const producer: Producer = await this.client.connect();
-    const transaction: Transaction = await producer.transaction();
-    await transaction.send({ topic: 'orders', messages });
-    await transaction.commit();
-  }
-}
-`),
-            },
-          ],
         },
       ],
     },

@@ -430,9 +430,7 @@ export class Orders {
     try {
       await transaction.send({ topic: 'orders', messages });
     } catch (error) {
-      await transaction.abort().catch((abortError: unknown) => {
-        throw new AggregateError([error, abortError], 'the transaction was not aborted');
-      });
+      await transaction.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
       throw error;
     }
     await transaction.commit();

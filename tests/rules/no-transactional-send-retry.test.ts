@@ -223,23 +223,6 @@ export async function publish(messages, producer: import('kafkajs').Producer) {
           column: 11,
           endLine: 6,
           endColumn: 38,
-
-          suggestions: [
-            {
-              messageId: 'sendOnceThenAbort',
-              desc: 'Send once. If the send fails, you still need to abort and to recreate a broken producer.',
-              output: kafkajs(`
-async function send(transaction, messages) {
-  await transaction.send({ topic: 'orders', messages });
-}
-export async function publish(messages, producer: import('kafkajs').Producer) {
-  const transaction = await producer.transaction();
-  await send(transaction, messages);
-  await transaction.commit();
-}
-`),
-            },
-          ],
         },
       ],
     },

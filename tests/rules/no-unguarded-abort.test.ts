@@ -126,9 +126,7 @@ export async function publish(messages) {
   try {
     await transaction.send({ topic: 'orders', messages });
   } catch (error) {
-    await transaction.abort().catch((abortError: unknown) => {
-      throw new AggregateError([error, abortError], 'the transaction was not aborted');
-    });
+    await transaction.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
     throw error;
   }
   await transaction.commit();
@@ -223,9 +221,7 @@ export async function publish(messages) {
   try {
     await transaction.send({ messages });
   } catch (error) {
-    await rollBack(transaction).catch((abortError: unknown) => {
-      throw new AggregateError([error, abortError], 'the transaction was not aborted');
-    });
+    await rollBack(transaction).catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
     throw error;
   }
   await transaction.commit();
@@ -297,9 +293,7 @@ export class Orders {
     try {
       await transaction.send({ topic: 'orders', messages });
     } catch (error) {
-      await transaction.abort().catch((abortError: unknown) => {
-        throw new AggregateError([error, abortError], 'the transaction was not aborted');
-      });
+      await transaction.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
       throw error;
     }
     await transaction.commit();

@@ -1,6 +1,7 @@
 import { RuleTester } from '../rule-tester.js';
 import { requireApplicationRecoverablePath } from '../../src/rules/require-application-recoverable-path.js';
-import { confluent, consumed, kafkajs, nestjs, platformatic, rdkafka } from './clients.js';
+import { supervised } from '../fixes/preludes.js';
+import { confluent, kafkajs, nestjs, platformatic, rdkafka } from './clients.js';
 
 const ruleTester = new RuleTester();
 
@@ -116,7 +117,7 @@ export async function publishAll(batches) {
   invalid: [
     {
       name: 'only logs the error of a commit',
-      code: consumed(
+      code: supervised(
         kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -129,7 +130,7 @@ export async function publish(messages) {
 }
 `),
       ),
-      output: consumed(
+      output: supervised(
         kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -157,7 +158,7 @@ export async function publish(messages) {
     },
     {
       name: 'swallows the error after an abort',
-      code: consumed(
+      code: supervised(
         kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -171,16 +172,14 @@ export async function publish(messages) {
 }
 `),
       ),
-      output: consumed(
+      output: supervised(
         kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
     await transaction.send({ topic: 'orders', messages });
   } catch (error) {
-    await transaction.abort().catch((abortError: unknown) => {
-      throw new AggregateError([error, abortError], 'the transaction was not aborted');
-    });
+    await transaction.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
     throw error;
   }
   await transaction.commit();
@@ -201,7 +200,7 @@ export async function publish(messages) {
     },
     {
       name: 'rethrows spent retries only',
-      code: consumed(
+      code: supervised(
         kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -215,7 +214,7 @@ export async function publish(messages) {
 }
 `),
       ),
-      output: consumed(
+      output: supervised(
         kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -299,22 +298,6 @@ export async function start() {
           column: 5,
           endLine: 5,
           endColumn: 18,
-          suggestions: [
-            {
-              messageId: 'rethrow',
-              desc: 'Rethrow `error`. A broken producer must still be recreated.',
-              output: confluent(`
-export async function start() {
-  try {
-    await producer.connect();
-  } catch (error) {
-    console.error(error);
-    throw error;
-  }
-}
-`),
-            },
-          ],
         },
       ],
     },
@@ -339,24 +322,6 @@ export async function publish(messages) {
           column: 36,
           endLine: 6,
           endColumn: 41,
-
-          suggestions: [
-            {
-              messageId: 'rethrow',
-              desc: 'Rethrow `error`. A broken producer must still be recreated.',
-              output: platformatic(`
-const failures = { count: 0 };
-export async function publish(messages) {
-  const transaction = await producer.beginTransaction();
-  await transaction.send({ messages });
-  await transaction.commit().catch((error) => {
-    failures.count += 1;
-    throw error;
-  });
-}
-`),
-            },
-          ],
         },
       ],
     },
@@ -412,28 +377,6 @@ export class Orders {
           column: 7,
           endLine: 10,
           endColumn: 20,
-          suggestions: [
-            {
-              messageId: 'rethrow',
-              desc: 'Rethrow `error`. A broken producer must still be recreated.',
-              output: nestjs(`
-export class Orders {
-  constructor(private readonly client: ClientKafka) {}
-  async publish(messages: { value: string }[]) {
-    const producer: Producer = await this.client.connect();
-    try {
-      const transaction: Transaction = await producer.transaction();
-      await transaction.send({ topic: 'orders', messages });
-      await transaction.commit();
-    } catch (error) {
-      console.error(error);
-      throw error;
-    }
-  }
-}
-`),
-            },
-          ],
         },
       ],
     },

@@ -145,14 +145,17 @@ new RuleTester().run('require-rewind-after-abort', requireRewindAfterAbort, {
   invalid: [
     reported('returns from a kafkajs handler', withKafkajs, 'return;', 'throw error;'),
     reported('returns from a Confluent handler', withConfluent, 'return;', 'throw error;', REWIND),
-    reported(
-      'polls again with node-rdkafka',
-      withRdkafka,
-      'console.warn(error);',
-      'console.warn(error);\n    throw error;',
-      REWIND,
-    ),
-    reported('continues a Platformatic stream', withPlatformatic, 'continue;', 'throw error;'),
+    // A throw would end the loop, and reach callers that are unknown.
+    {
+      name: 'polls again with node-rdkafka',
+      code: withRdkafka('console.warn(error);'),
+      errors: [{ messageId: 'skipped' }],
+    },
+    {
+      name: 'continues a Platformatic stream',
+      code: withPlatformatic('continue;'),
+      errors: [{ messageId: 'skipped' }],
+    },
   ],
 });
 

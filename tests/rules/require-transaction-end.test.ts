@@ -124,9 +124,7 @@ export async function publish(messages) {
   try {
     await transaction.send({ topic: 'orders', messages });
   } catch (error) {
-    await transaction.abort().catch((abortError: unknown) => {
-      throw new AggregateError([error, abortError], 'the transaction was not aborted');
-    });
+    await transaction.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
     throw error;
   }
   await transaction.commit();
@@ -161,28 +159,6 @@ export async function publish(order) {
           column: 29,
           endLine: 3,
           endColumn: 51,
-          suggestions: [
-            {
-              messageId: 'abortBeforeOnce',
-              desc: 'Abort the transaction before leaving. You still need to keep the enclosing `catch` from aborting again if this abort fails.',
-              output: kafkajs(`
-export async function publish(order) {
-  const transaction = await producer.transaction();
-  try {
-    if (order.cancelled) {
-      await transaction.abort();
-      return;
-    }
-    await transaction.send({ topic: 'orders', messages: [order] });
-  } catch (error) {
-    await transaction.abort();
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-            },
-          ],
         },
       ],
     },
@@ -249,7 +225,7 @@ export async function publish(batches) {
       await transaction.send({ messages });
     } catch (error) {
       console.warn(error);
-      await transaction.abort().catch(console.error);
+      await transaction.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
       continue;
     }
     await transaction.commit();
@@ -293,9 +269,7 @@ export async function publish(order) {
 export async function publish(order) {
   const transaction = await producer.transaction();
   if (!order.id) {
-    await transaction.abort().catch((abortError: unknown) => {
-      throw new AggregateError([new TypeError('no id'), abortError], 'the transaction was not aborted');
-    });
+    await transaction.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
     throw new TypeError('no id');
   }
   try {
@@ -349,7 +323,7 @@ export async function publish(order) {
   try {
     if (!order.id) throw new TypeError('no id');
   } catch {
-    await transaction.abort().catch(console.error);
+    await transaction.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
     return;
   }
   await transaction.commit();

@@ -159,7 +159,7 @@ consumer.run({ eachMessage: handle });`;
     ).toEqual({ fix: program(''), suggestions: [] });
   });
 
-  it('rethrow the swallowed error', () => {
+  it('rethrow the swallowed error only if the broken producer is not kept', () => {
     const program = (end: string): string =>
       handler(`
   await producer.send(record);
@@ -170,7 +170,14 @@ consumer.run({ eachMessage: handle });`;
   }
 `);
 
-    expect(offersOf(program(''), SWALLOWED)).toEqual({ fix: program('\n    throw error;'), suggestions: [] });
+    const exiting = (end: string): string =>
+      program(end).replace(
+        /consumer\.run.*/,
+        'export const run = (m) => handle(m).catch(() => process.exit(1));',
+      );
+
+    expect(offersOf(program(''), SWALLOWED)).toEqual({ fix: undefined, suggestions: [] });
+    expect(offersOf(exiting(''), SWALLOWED)).toEqual({ fix: exiting('\n    throw error;'), suggestions: [] });
   });
 });
 

@@ -37,7 +37,7 @@ describe('a caller is reported if it', () => {
       'only logs the rejection in a consumer',
       consuming(`await ${RUN_WITH_OFFSETS}.catch((error) => console.error(error));`),
       'skipped',
-      'This handler goes on to the next record after an abort, so the next commit skips the aborted input. Whatever the `outcome`, rethrow or rewind the consumer to its committed offsets.',
+      'This handler goes on to the next record after an abort, so the next commit skips the aborted input. Whatever the `outcome`, rewind the consumer to its committed offsets, or exit.',
     ],
     [
       'does not await the run',

@@ -1,9 +1,9 @@
 import { Kafka } from 'kafkajs';
-
 const kafka = new Kafka({ brokers: ['localhost:9092'] });
-const producer = kafka.producer({ transactionalId: 'orders', idempotent: true, maxInFlightRequests: 1 });
 
 export async function publish(messages) {
+  const producer = kafka.producer({ transactionalId: 'orders', idempotent: true, maxInFlightRequests: 1 });
+  await producer.connect();
   const transaction = await producer.transaction();
   try {
     await transaction.send({ topic: 'orders', messages });

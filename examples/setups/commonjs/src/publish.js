@@ -1,9 +1,9 @@
 const { Kafka } = require('kafkajs');
-
 const kafka = new Kafka({ brokers: ['localhost:9092'] });
-const producer = kafka.producer({ transactionalId: 'orders', idempotent: true, maxInFlightRequests: 1 });
 
 exports.publish = async function publish(messages) {
+  const producer = kafka.producer({ transactionalId: 'orders', idempotent: true, maxInFlightRequests: 1 });
+  await producer.connect();
   const transaction = await producer.transaction();
   try {
     await transaction.send({ topic: 'orders', messages });

@@ -1,0 +1,235 @@
+/* Each kind of harm has a program that must get no offer, and a near twin that gets one. */
+import { describe, expect, it } from 'vitest';
+import { checked, read } from '../cli/checked.js';
+import { invoked } from '../cli/invoked.js';
+import { project } from '../cli/project.js';
+import { messagesOf } from '../lint.js';
+import { CONSUMER, KAFKAJS, supervised } from './preludes.js';
+
+/** The texts that the reports of a rule offer to write. */
+function offersOf(rule: string, code: string): string[] {
+  const reports = messagesOf(code, 'program.ts').filter(({ ruleId }) => ruleId?.endsWith(`/${rule}`));
+  expect(reports).not.toEqual([]);
+  return reports.flatMap(({ fix, suggestions = [] }) =>
+    fix ? fix.text : suggestions.map((one) => one.fix.text),
+  );
+}
+
+function itWithholds(name: string, rule: string, harmful: string, harmless: string): void {
+  it(name, () => {
+    expect(offersOf(rule, `${KAFKAJS}\n${harmful}`)).toEqual([]);
+    expect(offersOf(rule, `${KAFKAJS}\n${harmless}`)).not.toEqual([]);
+  });
+}
+
+const transaction = (handler: string, work = 'await tx.send(m); await tx.commit();', owner = ''): string =>
+  `const tx = await ${owner}producer.transaction(); try { ${work} } catch (e) { ${handler} }`;
+const exported = (body: string): string => `export async function run(m) { ${body} }`;
+const SWALLOWS = 'try { await write(m); } catch (e) { console.warn(e); }';
+const ABORTS = 'await tx.abort(); throw e;';
+
+describe('without a fault, an offer changes no call', () => {
+  const sending = (send: string): string => `
+    const topical = { ...producer, send: (record) => producer.send({ topic: 't', ...record }) };
+    ${exported(`${transaction('await undo(tx); throw e;', `await ${send};`)} await tx.commit();`)}`;
+  itWithholds(
+    'a send stays with the wrapper that adds its topic',
+    'no-operation-outside-transaction',
+    sending('topical.send({ messages: m })').replace(
+      'await producer.transaction',
+      'await topical.transaction',
+    ),
+    sending("producer.send({ topic: 't', messages: m })"),
+  );
+
+  const factory = (id: string): string => `
+    export const open = (id) => kafka.producer({ transactionalId: ${id} });
+    ${exported("const tx = await open('a').transaction(); await tx.commit();")}`;
+  itWithholds(
+    'a factory that may make plain producers keeps its settings',
+    'valid-transactional-producer',
+    factory('id'),
+    factory("'orders'"),
+  );
+
+  const limited = (comment: string): string => `
+    const own = kafka.producer({
+      transactionalId: 't',
+      idempotent: true,
+      maxInFlightRequests: 5, ${comment}
+    });
+    ${exported('const tx = await own.transaction(); await tx.commit();')}`;
+  itWithholds(
+    'a value with a comment is not replaced',
+    'valid-transactional-producer',
+    limited('// five keep the pipeline full'),
+    limited(''),
+  );
+});
+
+describe('a rethrow is not offered', () => {
+  const RULE = 'require-application-recoverable-path';
+  const harmless = supervised(exported(SWALLOWS));
+
+  itWithholds('where a caller in another file may drop the promise', RULE, exported(SWALLOWS), harmless);
+  itWithholds(
+    'where it would skip a clean-up',
+    RULE,
+    supervised(exported(`const timer = setInterval(library.beat); ${SWALLOWS} clearInterval(timer);`)),
+    supervised(
+      exported(`const timer = setInterval(library.beat); ${SWALLOWS} finally { clearInterval(timer); }`),
+    ),
+  );
+  itWithholds(
+    'where it would end a stream',
+    RULE,
+    `import { mergeMap } from 'rxjs';
+    library.orders.pipe(mergeMap(async (m) => { ${SWALLOWS} })).subscribe({ error: () => process.exit(1) });`,
+    harmless,
+  );
+  itWithholds(
+    'where a comment says that the error is meant to end',
+    RULE,
+    harmless.replace('console.warn(e);', 'console.warn(e); /* best effort */'),
+    harmless,
+  );
+
+  const consuming = (wait: string): string =>
+    `${CONSUMER}.run({ async eachMessage(m) { ${SWALLOWS.replace('(m);', `(m); await ${wait};`)} } });`;
+  itWithholds(
+    'where a record would be delivered again for an error of other code',
+    RULE,
+    consuming('classify(m)'),
+    consuming('sleep(10)'),
+  );
+
+  it('around the runner, whose new producer would repeat a commit in doubt', async () => {
+    const code = `import { Kafka } from 'kafkajs';
+import { createTransactionRunner } from './runner.js';
+const kafka = new Kafka({});
+const runner = createTransactionRunner(() => kafka.producer({ transactionalId: 't', idempotent: true, maxInFlightRequests: 1 }));
+await kafka.consumer({ groupId: 'g' }).run({
+  autoCommit: false,
+  async eachMessage({ topic, partition, message }) {
+    const partitions = [{ partition, offset: (BigInt(message.offset) + 1n).toString() }];
+    try {
+      await runner.run((tx) => tx.sendOffsets({ consumerGroupId: 'g', topics: [{ topic, partitions }] }));
+    } catch (e) {
+      console.warn(e);
+    }
+  },
+});`;
+    const { out } = await invoked(['runner', '--client', 'kafkajs'], project({}));
+    const { reports } = await checked(project({ 'a.ts': code, 'runner.ts': out }));
+
+    expect(reports).toMatchObject([{ rule: 'require-rewind-after-abort', suggestions: [] }]);
+  });
+});
+
+describe('an abort', () => {
+  it('is not skipped or guarded before code that announces it', () => {
+    const code = `${KAFKAJS}\n${supervised(exported(transaction("await tx.abort(); m.state = 'aborted'; throw e;")))}`;
+
+    expect(offersOf('no-abort-after-commit', code)).toEqual([
+      expect.stringMatching(/^if \(!tx\.isActive\(\)\) \{ throw e; \} $/),
+    ]);
+  });
+
+  itWithholds(
+    'is not added where it would follow one that has failed',
+    'require-transaction-end',
+    exported(transaction('throw e;', 'await tx.send(m); await tx.abort();')),
+    exported(`${transaction('throw e;', 'await tx.send(m);')} await tx.commit();`),
+  );
+
+  it('is skipped without braces in a file that omits them', () => {
+    const code = `${KAFKAJS}\n${supervised(exported(`if (!m) return; ${transaction(`console.warn(e); ${ABORTS}`)}`))}`;
+
+    expect(offersOf('no-abort-after-commit', code)).toEqual([
+      expect.stringContaining('if (tx.isActive()) await tx.abort();'),
+    ]);
+  });
+});
+
+it('names an error that was called _', () => {
+  const code = `${KAFKAJS}\n${supervised(exported('try { await write(m); } catch (_) { console.warn(); }'))}`;
+
+  expect(offersOf('require-application-recoverable-path', code)).toEqual([
+    expect.stringContaining('catch (error) { console.warn(); throw error; }'),
+  ]);
+});
+
+describe('the last report about a producer that stays broken is not removed', () => {
+  const RULE = 'no-abort-after-commit';
+  const late = exported(transaction(ABORTS));
+  const service = `export class Orders {
+    producer = make();
+    async place(m) { ${transaction(ABORTS, undefined, 'this.')} }
+  }`;
+
+  itWithholds('from a module that keeps it', RULE, late, supervised(late));
+  itWithholds(
+    'from a class whose instance the file keeps',
+    RULE,
+    `${service} export default new Orders();`,
+    service,
+  );
+  const factory = `export const open = (producer: import('kafkajs').Producer) => ({
+    async place(m) { ${transaction(ABORTS)} },
+  });`;
+  itWithholds(
+    'from a factory to which the file passes it',
+    RULE,
+    `${factory.replace('export ', '')} export const orders = open(make());`,
+    factory,
+  );
+  itWithholds(
+    'from the callback of an unknown consumer',
+    'require-application-recoverable-path',
+    `library.consumer.run({ async eachMessage(m) { ${SWALLOWS} } });`,
+    `${CONSUMER}.run({ async eachMessage(m) { ${SWALLOWS} } });`,
+  );
+
+  it('by --fix, nor without a warning, where the callers own the instance', () => {
+    const [report] = messagesOf(`${KAFKAJS}\n${service}`, 'program.ts');
+
+    expect(report?.fix).toBeUndefined();
+    expect(report?.suggestions?.map(({ desc }) => desc)).toEqual([
+      'Move the commit after the `try`. A broken producer must still be recreated.',
+    ]);
+  });
+});
+
+describe('where the code does not tell the client', () => {
+  const code = `export async function run(producer, messages) {
+  const tx = await producer.transaction();
+  try {
+    await tx.send({ topic: 't', messages });
+    await tx.commit();
+  } catch (e) {
+    console.warn(e);
+    await tx.abort();
+    throw e;
+  }
+}`;
+  const CONFLUENT = '@confluentinc/kafka-javascript';
+
+  async function fixedWith(...clients: string[]): Promise<string> {
+    const dependencies = Object.fromEntries(clients.map((name) => [name, '*']));
+    const cwd = project({ 'a.js': code, 'package.json': JSON.stringify({ dependencies }) });
+    const { reports, fixed } = await checked(cwd, '--fix', '--unsafe-fixes');
+    expect(reports).toHaveLength(1 - fixed.length);
+    return read(cwd, 'a.js');
+  }
+
+  it('writes for the only one that package.json names', async () => {
+    expect(await fixedWith('kafkajs')).toMatch(
+      /canAbort = false;\s+await tx\.commit\(\);[^]*if \(canAbort\) \{/,
+    );
+    expect(await fixedWith(CONFLUENT)).toContain("if (commitError.name === 'KafkaJSTimeout') {");
+  });
+
+  it('writes nothing if it names none or two', async () => {
+    expect([await fixedWith(), await fixedWith('kafkajs', CONFLUENT)]).toEqual([code, code]);
+  });
+});
