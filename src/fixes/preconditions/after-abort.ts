@@ -38,7 +38,7 @@ export function isResponse(source: Source, statement: TSESTree.Statement, error:
   if (isParameter(source, call.callee)) return call.arguments.some((one) => source.getText(one) === error);
   let receiver: TSESTree.Node = call;
   for (let method = calledMethod(call); method; method = calledMethod(receiver)) {
-    if (!RESPONSE_METHOD.test(method.name ?? '')) return false;
+    if (!RESPONSE_METHOD.test(method.name)) return false;
     ({ receiver } = method);
   }
   return isParameter(source, receiver);

@@ -26,6 +26,9 @@ type MessageIds =
 
 /** Suggestions for a transaction that is left open. Only the author can say what an abort means there, so none is an autofix. */
 export function transactionEnd(context: FixContext): Candidate<MessageIds>[] {
+  // An abort rejects the sends in flight, and nothing handles the rejection of a floating one.
+  const owner = enclosingFunction(context.finding.call) ?? context.sourceCode.ast;
+  if (context.reported.some(({ kind, node }) => kind === 'floating' && contains(owner, node))) return [];
   const begin = beginningOf(context);
   if (!begin) return [];
   const declared = [assigned, beganBefore]
