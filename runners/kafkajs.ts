@@ -22,7 +22,7 @@ export type Work<T> = (transaction: Methods) => T | Promise<T>;
 export type TransactionRunner = Runner<Methods>;
 
 export interface RunnerOptions extends Limits {
-  /** Only for a mock producer: with `false`, the retries of kafkajs can lose or double records. */
+  /** Only for a mock producer that has no `on`: with `false`, the retries of kafkajs can lose or double records. */
   verifySends?: boolean | undefined;
 }
 
@@ -47,6 +47,7 @@ function adapt(producer: Producer, verifySends: boolean): Adapter<Methods> {
     if (log.failures > failures)
       throw new UnverifiedSendError('kafkajs has retried the send, which may have lost or doubled records');
     if (!log.isSeen) {
+      if (log.isMock) return results;
       throw new UnverifiedSendError(
         'The send cannot be verified: a wrapper must pass on the logger() of kafkajs, and a mock needs verifySends: false',
       );
@@ -157,7 +158,10 @@ function watchMessages(log: ReturnType<typeof watchLog>) {
 
 /** Counts the failed attempts of a producer, each of which kafkajs logs, whatever its log level. */
 function watchLog(producer: Producer) {
-  const log = { isSeen: false, failures: 0 };
+  const { on } = producer as Partial<Producer>;
+  // A producer that takes listeners but does not report its connection is a mock.
+  const log = { isSeen: false, isMock: on !== undefined, failures: 0 };
+  if (on) producer.on('producer.connect', () => void (log.isMock = false));
   const logger: Partial<Logger> | undefined = (producer as Partial<Producer>).logger?.();
   for (const level of ['debug', 'error'] as const) {
     const write = logger?.[level]?.bind(logger);

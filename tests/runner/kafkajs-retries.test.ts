@@ -160,6 +160,16 @@ it('leaves the log of kafkajs as it is', async () => {
   );
 });
 
+it('commits with a mock whose `on` reports no connection', async () => {
+  const transaction = { send: () => [], commit: vi.fn() };
+  const producer = { on: vi.fn(), connect: vi.fn(), transaction: () => transaction };
+  await createTransactionRunner(() => producer as never).run(({ send }) =>
+    send({ topic: 'orders', messages: KEYED }),
+  );
+
+  expect(transaction.commit).toHaveBeenCalledOnce();
+});
+
 describe('with a mock that has neither `on` nor `logger`', () => {
   function mocked(send: () => unknown, options?: Runner.RunnerOptions) {
     const transaction = { send, commit: vi.fn(), abort: vi.fn() };
