@@ -1,21 +1,16 @@
 /* What the analysis of a dependency alone tells its importers. Each result is computed once, until a file changes. */
-import { onceByKey, oncePer } from '../cache/memoize.js';
 import type { Check, Report } from '../checks/check.js';
 import type { FindingKind } from '../checks/finding-kind.js';
 import { userSite } from '../checks/places.js';
-import { holdsTracked, reachable, sharedAddresses } from '../domain/reachability.js';
-import { contains, type Site } from '../domain/sites.js';
-import { fieldNameOf, libraryNameOf } from '../domain/values.js';
-import type { IrFunction, IrModule } from '../ir/instructions.js';
-import { kindOf } from '../kafka/api.js';
+import type { Site } from '../domain/sites.js';
+import type { IrModule } from '../ir/instructions.js';
 import { perEpoch } from '../modules/epoch.js';
 import { readSource } from '../modules/file-system.js';
-import { usesOfferedName, type InertTest } from '../modules/offered-names.js';
-import { loadModule, type Parser } from '../modules/parse.js';
+import { loadModule } from '../modules/parse.js';
 import type { Project } from '../modules/project.js';
-import { TRANSACTION_METHODS } from '../modules/relevance.js';
 import type { Settings } from '../settings.js';
 import { runChecks, type Environment, type Run } from './run-checks.js';
+import { wiringOf } from './wiring.js';
 
 /** What a file has settled by itself, in terms that hold for every caller. */
 interface Contract {
@@ -29,15 +24,13 @@ interface Results {
   contract?: Contract;
   /** The file's own run is under way, and has led back here through an import cycle. */
   isRunning?: boolean;
-  /** Whether the function at each offset is inert. */
-  readonly inert: Map<number, boolean>;
 }
 
 const results = perEpoch(() => new WeakMap<Settings, Results>());
 
 function resultsOf(file: string, { root = '', settings }: Environment): Results {
   const bySettings = results(`${root} ${file}`);
-  const known = bySettings.get(settings) ?? { inert: new Map() };
+  const known = bySettings.get(settings) ?? {};
   bySettings.set(settings, known);
   return known;
 }
@@ -101,59 +94,6 @@ export function keepContract(run: Run, text: string, environment: Environment): 
   resultsOf(file, environment).contract ??= contractFrom(run);
 }
 
-/** On an unknown receiver, these may be operations on what a caller passes. Many other things have a `commit`, and its caller must have begun. */
-const KAFKA_METHODS = TRANSACTION_METHODS.filter((name) => name !== 'commit');
-
-function findInert(module: IrModule, fn: IrFunction, environment: Environment): boolean {
-  let isInvolved = false;
-  const watch: Check = ({ m }) => {
-    const note = (holds: boolean): void => {
-      isInvolved ||= holds && m.coverage.current !== module.main && !m.isMuted;
-      // The answer is known.
-      if (isInvolved) m.fuel = 0;
-    };
-    return {
-      operation({ operation }) {
-        note(operation !== 'close');
-      },
-      calledUnknown(callee) {
-        note(libraryNameOf(callee) === undefined && KAFKA_METHODS.includes(fieldNameOf(callee) ?? ''));
-      },
-      exit({ state, value }) {
-        const stored = [...reachable(m.values, state, sharedAddresses(state), 'local')].map(kindOf);
-        note(
-          holdsTracked(m.values, state, [value], 'data') ||
-            stored.includes('producer') ||
-            stored.includes('consumer'),
-        );
-      },
-    };
-  };
-  // It uses no other verdict, or the result would depend on which file of an import cycle is asked about first.
-  const { coverage, limits } = runChecks(
-    module,
-    { ...alone(environment), isSearch: true, isSkipped: (at) => isInvolved || !contains(fn.at, at) },
-    watch,
-  );
-  const isComplete =
-    coverage.entries.has(fn) &&
-    limits.length === 0 &&
-    [...(coverage.entries.get(fn)?.registers ?? [])].every(({ at }) => contains(fn.at, at));
-  return isComplete && !(isInvolved as boolean);
-}
-
-/** Whether an exported function, whatever plain data it gets, keeps no client, performs no operation and returns only plain data. */
-function isInert(module: IrModule, fn: IrFunction, environment: Environment): boolean {
-  const { inert } = resultsOf(module.file, environment);
-  try {
-    if (!inert.has(fn.at.start)) inert.set(fn.at.start, findInert(module, fn, environment));
-  } catch (error) {
-    // The analysis of the importer reports code that nests too deeply.
-    if (!(error instanceof RangeError)) throw error;
-  }
-  return inert.get(fn.at.start) === true;
-}
-
 /** Runs the checks on a module, with what is known of its dependencies. */
 export function runInProject(module: IrModule, environment: Environment, further?: Check): Run {
   const isWhole = (begin: Site, project: Project): boolean => {
@@ -161,25 +101,6 @@ export function runInProject(module: IrModule, environment: Environment, further
     const owner = file === module.file ? undefined : project.moduleOf(file);
     return owner !== undefined && (contractOf(owner, environment)?.transactions.has(start) ?? true);
   };
-  return runChecks(module, { ...environment, isWhole }, further);
+  const wiringFiles = wiringOf(module.file, environment);
+  return runChecks(module, { ...environment, isWhole, wiringFiles }, further);
 }
-
-const inertTests = oncePer((settings: Settings) =>
-  onceByKey((parser: Parser | undefined) =>
-    onceByKey((cwd: string) =>
-      onceByKey(
-        (root: string): InertTest =>
-          (module, fn) =>
-            isInert(module, fn, { settings, cwd, root, parser }),
-      ),
-    ),
-  ),
-);
-
-/** Whether a text may call a function of its imports that leads to a transaction. */
-export const mayUseTransaction = (
-  code: string,
-  files: readonly string[],
-  { settings, cwd, root, parser }: Environment & { readonly root: string },
-): boolean =>
-  usesOfferedName(code, files, { root, parser, isInert: inertTests(settings)(parser)(cwd)(root) });

@@ -3,11 +3,14 @@ import { loadCore } from '#load-core';
 import type { TSESLint } from '@typescript-eslint/utils';
 import { CLIENT_PACKAGES } from '../clients/packages.js';
 import { spellsSend, spellsTransactionApi, spellsTransactionUse } from '../modules/api-spelling.js';
+import { reaches } from '../modules/dependencies.js';
+import { importsIn } from '../modules/import-scan.js';
 import { hasClientDependency } from '../modules/packages.js';
 import { isUncheckedRunner } from '../modules/runner-comment.js';
-import { codeOf, importsIn } from '../modules/scan.js';
-import { namesClient, providersOf, reaches } from '../modules/source-files.js';
+import { codeOf } from '../modules/scan.js';
+import { namesClient, providersOf } from '../modules/source-files.js';
 import { isTestFile } from '../modules/test-files.js';
+import { possibleWiringOf } from '../modules/wiring-files.js';
 import type { Settings } from '../settings.js';
 import { isCompiled } from '../modules/compiled-code.js';
 import { generatedKindOf, MAX_SOURCE_BYTES } from '../modules/generated-code.js';
@@ -19,7 +22,7 @@ export const SKIP_REASONS = {
   'imports-not-followed': 'it has no Kafka transaction of its own, and the setting `crossFile` is false',
   'no-client-dependency':
     'it has no Kafka transaction of its own, and neither its package nor its workspace depends on a Kafka client',
-  'no-transaction': 'there is no Kafka transaction in it or in the files that it imports',
+  'no-transaction': 'there is no Kafka transaction in it, in the files that it imports, or in what other files hand to it',
   'transaction-not-used': 'it uses none of the functions of its imports that begin or end a transaction',
   runner: 'it is a printed transaction runner, of which only the callers are checked',
   'too-large': `it is larger than ${MAX_SOURCE_BYTES / 1e6} MB`,
@@ -84,7 +87,16 @@ function reasonInCode(
   if (root === undefined) return 'imports-not-followed';
   if (settings.modules.length === 0 && !hasClientDependency(file, root)) return 'no-client-dependency';
   const code = codeOf(text);
-  const imports = importsIn(code);
+  const environment = { settings, cwd, root, parser };
+  const reason = reasonInImports(text, code, file, environment);
+  const isWired = reason && possibleWiringOf(file, code, root).length > 0 && loadCore().wiringOf(file, environment).length > 0;
+  return isWired ? undefined : reason;
+}
+
+/** Why the imports of a file are no reason to analyse it. */
+function reasonInImports(text: string, code: string, file: string, environment: Environment & { readonly root: string }): SkipReason | undefined {
+  const { root } = environment;
+  const { imports } = importsIn(text);
   if (hasTransactionalWord(code) && namesClient(imports, file, root)) return undefined;
   const imported = providersOf(imports, file, root);
   if (spellsTransactionUse(code) && imported.some((one) => reaches(one, root, 'importsClient')))
@@ -93,7 +105,7 @@ function reasonInCode(
   if (transacting.length === 0) return 'no-transaction';
   // It may send on a transaction whose type it imports.
   if (spellsSend(code)) return undefined;
-  return loadCore().mayUseTransaction(code, transacting, { settings, cwd, root, parser })
+  return loadCore().usesOfferedName(code, transacting, environment)
     ? undefined
     : 'transaction-not-used';
 }

@@ -11,6 +11,7 @@ import { Budget } from '../engine/budget.js';
 import { Coverage } from '../engine/coverage.js';
 import type { Limit } from '../engine/machine.js';
 import { runEngine } from '../engine/run.js';
+import type { Handovers } from '../engine/wiring.js';
 import type { IrModule, Location } from '../ir/instructions.js';
 import { broadcast } from '../kafka/broadcast.js';
 import { ErrorTests } from '../kafka/error-tests.js';
@@ -32,7 +33,9 @@ export interface Environment {
   readonly root: string | undefined;
   readonly parser: Parser | undefined;
   readonly traces?: boolean;
-  /** The run only asks whether there is a transaction, and gives up early. */
+  /** The files that hand the module its dependencies. */
+  readonly wiringFiles?: readonly string[];
+  /** The run only asks what the module hands to other files. */
   readonly isSearch?: boolean;
   /** Whether an imported file's contract has the transaction of a begin. Without this, imports are executed in full. */
   readonly isWhole?: (begin: Site, project: Project) => boolean;
@@ -58,6 +61,7 @@ export interface Run {
   readonly coverage: Coverage;
   readonly budget: Budget;
   readonly fates: readonly FateRecord[];
+  readonly handovers: Handovers;
   /** The calls whose client was inferred by an earlier run. */
   readonly assumptions: Assumptions;
 }
@@ -68,7 +72,7 @@ function runOnce(
   further: Check | undefined,
   assumptions: Assumptions,
 ): Run & { readonly inferred: Assumptions } {
-  const { settings, cwd, root, parser, isSkipped, isWhole } = environment;
+  const { settings, cwd, root, parser, isSkipped, isWhole, wiringFiles = [], isSearch = false } = environment;
   // An origin is unknown only if no import tells it, including those that lead to no client.
   const followsAll = assumptions.size > 0;
   const seeds = settings.modules.flatMap(({ exports }) =>
@@ -80,11 +84,12 @@ function runOnce(
   const project = new Project(module, { root, parser, seeds, followsAll });
   const mayHaveClient =
     followsAll ||
+    wiringFiles.length > 0 ||
     settings.types ||
     settings.modules.length > 0 ||
     namesBegin(module.main) ||
     project.hasClient;
-  const budget = new Budget(module, environment.isSearch ?? !mayHaveClient);
+  const budget = new Budget(module, !mayHaveClient);
   const reports: Report[] = [];
   const operations = new Map<Site, OperationCall>();
   const tests = new Map<Location, TestRecord>();
@@ -99,7 +104,9 @@ function runOnce(
   const fates: FateRecord[] = [];
   let host: KafkaHost | undefined;
   let observer: Required<Observer> | undefined;
-  const { limits } = runEngine({
+  const { limits, handovers } = runEngine({
+    wiringFiles,
+    isSearch,
     project,
     models: modelsFor(settings),
     coverage,
@@ -130,6 +137,7 @@ function runOnce(
     coverage,
     budget,
     fates,
+    handovers,
     assumptions,
     inferred: host?.inference.assumptions ?? new Map(),
   };

@@ -2,6 +2,7 @@
 import { returning, type Outcome, type State } from '../domain/state.js';
 import { isNullish, libraryNameOf, shapeOf, type Term, type Value } from '../domain/values.js';
 import { callClosure, construct } from './closure-calls.js';
+import { passesDependency } from './dependencies.js';
 import { errorsIn } from './error-flow.js';
 import { nameOf } from './keys.js';
 import { endPath } from './limits.js';
@@ -28,6 +29,9 @@ function callModel(m: Machine, model: Model, call: Invocation): Outcome[] {
   return closure ? m.call(closure, { ...call, args }) : endPath(m, call, 'model');
 }
 
+const isWorthResolving = (m: Machine, callee: Term, call: Invocation): boolean =>
+  (mayReact(m, call) && !wasSkipped(m, callee, call)) || getsTracked(m, call) || passesDependency(m, call);
+
 function callTerm(m: Machine, callee: Term, call: Invocation): Outcome[] {
   const { state, site } = call;
   const byClient = m.host.call(callee, call);
@@ -46,10 +50,7 @@ function callTerm(m: Machine, callee: Term, call: Invocation): Outcome[] {
   // A span or a timer that wraps an operation does more than record.
   if (isLogger && !wrapsOperation(m, call)) return callLogger(m, callee, call);
 
-  const resolved =
-    (mayReact(m, call) && !wasSkipped(m, callee, call)) || getsTracked(m, call)
-      ? m.force(state, callee)
-      : callee;
+  const resolved = m.isLazy(callee) && isWorthResolving(m, callee, call) ? m.force(state, callee) : callee;
   if (resolved !== callee)
     return callValue(m, resolved, { ...call, receiver: m.force(state, call.receiver) });
   if (errorsIn(m, state, call.args) !== 0 && isFormatting(m, call)) return callLogger(m, callee, call);

@@ -6,6 +6,7 @@ import { returning, type Outcome, type State } from '../domain/state.js';
 import type { Closure } from '../domain/values.js';
 import { isModelCode } from '../modules/project.js';
 import { allocate } from './collections.js';
+import { handOver } from './dependencies.js';
 import { caughtErrors, errorsIn, setHandler } from './error-flow.js';
 import { execute } from './execute.js';
 import { isDetachedAgain } from './imported-calls.js';
@@ -57,9 +58,8 @@ function markAsHandler(m: Machine, { fn }: Closure, { state, site, args }: Invoc
 /** How many activations in a row have nothing to do with transactions, this one included. Zero for a function that is needed. */
 function plainDepthOf(m: Machine, { fn }: Closure, call: Invocation): number {
   const { frame } = call;
-  return !frame || fn.kind === 'constructor' || m.project.isRelevant(fn) || getsTracked(m, call)
-    ? 0
-    : frame.plainDepth + 1;
+  const isNeeded = fn.kind === 'constructor' || m.project.isRelevant(fn) || m.wiring?.has(fn) === true;
+  return !frame || isNeeded || getsTracked(m, call) ? 0 : frame.plainDepth + 1;
 }
 
 /** A path ends at a recursive call that may lead to an operation: what follows that call cannot be known without it. */
@@ -100,6 +100,7 @@ function enter(m: Machine, closure: Closure, call: Invocation, plainDepth: numbe
     return callUnknown(m, closure, call, true);
   }
   if (!m.isMuted && !m.previous) m.entered.add(fn);
+  m.wiring?.entered(fn);
   m.coverage.called(fn, m.isMuted);
   if (!isModelCode(fn.at) && isModelCode(site.at)) markAsHandler(m, closure, call);
   const run = (): Outcome[] => summarised(m, closure, call, () => execute(m, closure, call, plainDepth));
@@ -113,7 +114,7 @@ function enter(m: Machine, closure: Closure, call: Invocation, plainDepth: numbe
 
 export function callClosure(m: Machine, closure: Closure, call: Invocation): Outcome[] {
   if (isModelCode(closure.fn.at)) return enter(m, closure, call, call.frame?.plainDepth ?? 0);
-  const plainDepth = plainDepthOf(m, closure, call);
+  const plainDepth = handOver(m, closure, call) ? 0 : plainDepthOf(m, closure, call);
   return (
     m.host.call(closure, call) ??
     passOver(m, closure, call, plainDepth) ??

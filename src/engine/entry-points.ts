@@ -17,6 +17,7 @@ import { callAgain } from './second-call.js';
 import { publish } from './shared-state.js';
 import { isRelevant } from './unknown-calls.js';
 import { cellOf, closureIn } from './variables.js';
+import type { Wiring } from './wiring.js';
 
 /** How often one function is entered with different captured values. */
 const MAX_ACTIVATIONS = 3;
@@ -36,6 +37,7 @@ export class EntryPoints {
     private readonly m: Machine,
     private readonly module: IrModule,
     private readonly budget: Budget,
+    private readonly wiring: Wiring,
   ) {}
 
   /** Runs code on its share of the budget. */
@@ -90,7 +92,7 @@ export class EntryPoints {
     const fn = closureOf(entry.callee)?.fn;
     const key = entry.receiver ? this.m.values.bound(entry.callee, entry.receiver) : entry.callee;
     if (fn) this.m.coverage.registered(fn);
-    if (!fn || (this.#kinds.has(key) && entry.kind === 'exported')) return;
+    if (!fn || ((this.#kinds.has(key) || this.wiring.argumentsOf(fn)) && entry.kind === 'exported')) return;
     const decorated = entry.kind === 'exported' && this.#decorated(entry, fn);
     if (decorated) {
       this.#add(decorated);
@@ -111,6 +113,7 @@ export class EntryPoints {
   /** Queues the functions that a value holds, each with the object that holds it as its receiver. */
   expose(state: State, value: Value, { at, ...registration }: Registration): void {
     const { m } = this;
+    m.wiring?.exposed(state, value);
     if (m.isMuted || m.previous || value.kind === 'constant' || value.kind === 'term') return;
     // How a handler is called is known only here, so one from another file is entered too.
     if (
@@ -167,7 +170,7 @@ export class EntryPoints {
     const closure = closureOf(entry.callee);
     if (!closure || !m.coverage.begin(closure.fn)) return;
     const site = entry.at ? new Site(entry.at).child(closure, closure.fn.at) : new Site(closure.fn.at);
-    const isNew = this.#isClass(new State(m.shared), entry.callee);
+    const isNew = closure.fn.kind === 'constructor' || this.#isClass(new State(m.shared), entry.callee);
     m.entry = entry;
     this.#withFuel(() => {
       const outcomes = invoke(m, entry, site, { isNew, state: initialState(m, entry, site) });
@@ -199,6 +202,12 @@ export class EntryPoints {
       const { site, outcomes } = runModule(m, module);
       this.#finish(entry, site, outcomes);
     });
+    this.budget.spent += this.wiring.run();
+    m.fuel = this.budget.grant;
+    for (const wired of this.wiring.entries) {
+      m.coverage.registered(wired.callee.fn);
+      this.#queue.push(wired);
+    }
     const site = scopeOf(m, module);
     const state = new State(m.shared);
     for (const name of module.exports.size > 0 ? module.exports.keys() : [undefined]) {

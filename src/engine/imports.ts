@@ -107,6 +107,8 @@ function exportNameOf(m: Machine, value: Value | undefined): string | undefined 
   return owner && lazyFiles(m).has(owner) ? fieldNameOf(value) : exportNameOf(m, owner);
 }
 
+export const isLazy = (m: Machine, value: Value): boolean => lazyFileOf(m, value) !== undefined;
+
 /** Whether a value is an unresolved reference into a module that reaches a client. */
 export function isEager(m: Machine, value: Value): boolean {
   const file = lazyFileOf(m, value);

@@ -21,14 +21,19 @@ export const isArgument = (value: Value | undefined, entry?: Site): boolean =>
 /** Calls a function with unknown arguments, and awaits its result. */
 export function invoke(
   m: Machine,
-  { callee, receiver, shapes = [] }: Omit<Entry, 'kind'>,
+  { callee, receiver, shapes = [], args: given = [] }: Omit<Entry, 'kind'>,
   site: Site,
   { isNew = false, state = new State(m.shared), argumentsAt = site } = {},
 ): Result[] {
   const { values } = m;
   const position = outermost(site);
   const rest = values.term('arguments', [], { site: argumentsAt });
-  const args = shapes.map((shape, index) => values.term('parameter', [rest], { name: String(index), shape }));
+  const names = callee.kind === 'closure' && given.length > 0 ? callee.fn.parameterNames : [];
+  const args = Array.from(
+    { length: Math.max(shapes.length, given.length) },
+    (_, index) =>
+      given[index] ?? values.term('parameter', [rest], { name: names[index] ?? String(index), shape: shapes[index] }),
+  );
   const self = receiver ?? values.term('this', [rest]);
   return m.call(callee, { ...position, state, receiver: self, args, rest, isNew }).flatMap((outcome) =>
     outcome.isThrow || outcome.value.kind === 'term'

@@ -74,6 +74,8 @@ export interface Entry {
   readonly kind: EntryKind;
   /** The shapes of its first arguments. */
   readonly shapes?: readonly (Shape | undefined)[];
+  /** Those of its arguments that a wiring file is known to pass. */
+  readonly args?: readonly (Value | undefined)[] | undefined;
   /** Where a function of another file is registered. */
   readonly at?: Location;
   /** The middleware that runs before it. An unknown value stands for code that cannot be seen. */
@@ -187,6 +189,18 @@ export interface Models {
   isSurfacing(path: readonly string[]): boolean;
 }
 
+/** What the engine tells the run of the wiring files. */
+export interface WiringRun {
+  /** Whether a function is in one of these files. */
+  has(fn: IrFunction): boolean;
+  /** Such a function is executed. */
+  entered(fn: IrFunction): void;
+  /** Unknown code has received a value, and may call the functions in it. */
+  exposed(state: State, value: Value): void;
+  /** A call passes `dependencies`, the arguments that reach a transaction, to another file. */
+  note(callee: Closure, call: Invocation, dependencies: readonly (Value | undefined)[]): void;
+}
+
 /** The engine's global data, and the entry points of its mutually recursive parts. */
 export interface Machine {
   readonly values: Values;
@@ -218,6 +232,10 @@ export interface Machine {
   fuel: number;
   /** True while code runs only for the values that it leaves. */
   isMuted: boolean;
+  /** Set while the wiring files run. */
+  wiring: WiringRun | undefined;
+  /** The publishers that Fastify's `decorate` has attached, by name. Every instance and request of an application has them. */
+  readonly decorations: Map<string, Value>;
   /** While an entry point runs for the second time: the errors that its first call has left behind. Nothing fails then. */
   previous: readonly ErrorRecord[] | undefined;
   /** Whether the contract of an imported file has the transaction of a begin. */
@@ -230,6 +248,8 @@ export interface Machine {
   import(state: State, specifier: string, name: string | undefined, file: string): Value;
   /** Resolves a value that an import has left unresolved, if it can. */
   force(state: State, value: Value): Value;
+  /** Whether a value is an import of the project that has not been resolved. */
+  isLazy(value: Value): boolean;
   /** Whether an unresolved import is worth resolving at once. */
   isEager(value: Value): boolean;
   /** The value of a module's top-level variable. */

@@ -47,11 +47,17 @@ function instantiate(m: Machine, state: State, value: Term): Value {
 export const resolveObject = (m: Machine, state: State, value: Value): Value =>
   value.kind === 'term' ? instantiate(m, state, value) : value;
 
+/** Plugins and routes get their instance and their request as arguments, often without a type. */
+const mayBeFastify = (value: Term): boolean =>
+  value.shape ? libraryNameOf(value)?.startsWith('fastify') === true : value.taint === 0;
+
 function loadFromTerm(m: Machine, state: State, object: Term, key: Value, { site }: Position): Value {
   const name = nameOf(key);
   const { shape } = object;
   const member = isComputed(name) ? undefined : m.host.member(state, object, name);
   if (member) return member;
+  const decoration = m.decorations.get(name);
+  if (decoration && mayBeFastify(object)) return decoration;
   if (isComputed(name))
     return m.values.term('index', [object, key], { shape: shape?.is === 'list' ? shape.item() : undefined });
   const field = m.values.field(object, name, {

@@ -4,20 +4,27 @@ import { Values } from '../domain/values.js';
 import type { Budget } from './budget.js';
 import { callMethod, callValue } from './calls.js';
 import { EntryPoints } from './entry-points.js';
-import { force, importValue, isEager, moduleVariable } from './imports.js';
+import { force, importValue, isEager, isLazy, moduleVariable } from './imports.js';
 import { invoke, muted } from './invoke.js';
 import type { Host, Machine } from './machine.js';
+import { Wiring } from './wiring.js';
 
 /** A function that is run for a field's value may make an object whose field needs the same again. */
 const MAX_NESTED_PROBES = 4;
 
 export interface Setup extends Pick<Machine, 'project' | 'models' | 'coverage' | 'isWhole' | 'isMapping'> {
   readonly budget: Budget;
+  /** The files that hand the linted one its dependencies, outermost first. */
+  readonly wiringFiles: readonly string[];
+  /** Only those files run, to learn what they hand to whom. */
+  readonly isSearch: boolean;
   readonly createHost: (machine: Machine) => Host;
 }
 
+interface Outcome extends Pick<Machine, 'limits'>, Pick<Wiring, 'handovers'> {}
+
 /** Executes a module and all its entry points. The host learns what happens; the result says how far the analysis came. */
-export function runEngine({ budget, createHost, ...parts }: Setup): Machine {
+export function runEngine({ budget, createHost, wiringFiles, isSearch, ...parts }: Setup): Outcome {
   const module = parts.project.linted;
   let probes = 0;
   const m: Machine = {
@@ -42,17 +49,21 @@ export function runEngine({ budget, createHost, ...parts }: Setup): Machine {
     entry: undefined,
     fuel: 0,
     isMuted: false,
+    wiring: undefined,
+    decorations: new Map(),
     previous: undefined,
     call: (callee, call) => callValue(m, callee, call),
     callMethod: (key, call) => callMethod(m, key, call),
     import: (state, specifier, name, file) => importValue(m, state, specifier, name, file),
     force: (state, value) => force(m, state, value),
+    isLazy: (value) => isLazy(m, value),
     isEager: (value) => isEager(m, value),
     variable: (state, owner, name) => moduleVariable(m, state, owner, name),
     probe(callee, receiver, isNew = false) {
       const site = new Site(callee.kind === 'closure' ? callee.fn.at : module.main.at);
+      const args = callee.kind === 'closure' ? wiring.argumentsOf(callee.fn) : undefined;
       const outcomes =
-        ++probes > MAX_NESTED_PROBES ? [] : muted(m, () => invoke(m, { callee, receiver }, site, { isNew }));
+        ++probes > MAX_NESTED_PROBES ? [] : muted(m, () => invoke(m, { callee, receiver, args }, site, { isNew }));
       probes--;
       return outcomes;
     },
@@ -61,7 +72,9 @@ export function runEngine({ budget, createHost, ...parts }: Setup): Machine {
     },
   };
   const host: Host = createHost(m);
-  const entryPoints = new EntryPoints(m, module, budget);
-  entryPoints.run();
-  return m;
+  const wiring = new Wiring(m, wiringFiles);
+  const entryPoints = new EntryPoints(m, module, budget, wiring);
+  if (isSearch) budget.spent += wiring.run();
+  else entryPoints.run();
+  return { limits: m.limits, handovers: wiring.handovers };
 }

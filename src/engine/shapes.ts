@@ -126,6 +126,8 @@ function importedType(
 function namedType(m: Machine, module: IrModule, [name = '', ...rest]: readonly string[]): Shape | undefined {
   const client = name === 'TransactionRunner' ? m.project.runnerClientOf(module.file) : undefined;
   if (client) return { is: 'runner', client, type: 'runner' };
+  const implementation = m.project.implementationOf(module.file, name);
+  if (implementation && m.project.load(implementation.file)) return { is: 'instance', ...implementation };
   const declared = module.types.get(name);
   if (declared) return resolveType(m, module, declared);
   const imported = module.imports.get(name);

@@ -3,7 +3,7 @@ import { profileOf, type ErrorVariant } from '../clients/index.js';
 import type { ErrorLayer } from '../clients/profile.js';
 import type { Value } from '../domain/values.js';
 import { categoryOfVariant, type VariantTable } from '../domain/variants.js';
-import { scanFile } from '../modules/source-files.js';
+import { scanFile } from '../modules/file-scan.js';
 
 export const RUNNER_ERROR = 'TransactionError';
 

@@ -10,6 +10,7 @@ import { ARRAY_MODELS, ARRAY_SOURCE } from './arrays.js';
 import { findBuiltIn, isGlobal } from './built-ins.js';
 import { COLLECTION_METHODS } from './collections.js';
 import { EVENT_NATIVES } from './events.js';
+import { FASTIFY_NATIVES } from './fastify.js';
 import { entryKindOf, isPlainMiddleware } from './frameworks.js';
 import { INTRINSICS } from './intrinsics.js';
 import { isLogger } from './loggers.js';
@@ -46,6 +47,7 @@ function find(key: string): Model | undefined {
     COLLECTION_METHODS.get(key) ??
     PROMISE_NATIVES.get(key) ??
     EVENT_NATIVES.get(key) ??
+    FASTIFY_NATIVES.get(key) ??
     INTRINSICS.get(key) ??
     findBuiltIn(key)
   );

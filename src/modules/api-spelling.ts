@@ -20,13 +20,17 @@ export function spellsTransactionApi(text: string): boolean {
 /** `with-client`: the calls are worth a look only if the file imports a client. */
 export type Operations = 'none' | 'with-client' | 'some';
 
-/** Whether a text may begin or end a Kafka transaction, if it is given a producer. */
+/** A method that a text only declares is the project's own. */
+const CALLED_BEGIN = /\.transaction\s*(?:\?\.)?\(\s*\)|\.transaction\.(?:bind|call)\b|[.'"](?:beginTransaction|initTransactions)/;
+
+/**
+ * Whether a text may begin or end a Kafka transaction. Without a client, only a begin or offsets count: so many things commit and abort
+ * that their callers are not worth a look, and a helper that only ends a transaction is entered when it is handed one.
+ */
 export function operationsIn(text: string): Operations {
-  if (SEND_OFFSETS.test(text)) return 'some';
-  if (BEGIN.test(text))
-    return SEND.test(text) || /kafka|producer|\btopic|\babort/i.test(text) ? 'some' : 'with-client';
-  if (END.test(text)) return /kafka/i.test(text) ? 'some' : 'with-client';
-  return 'none';
+  if (/\.sendOffsets/.test(text) || (CALLED_BEGIN.test(text) && (SEND.test(text) || /kafka|producer|\btopic|\babort/i.test(text))))
+    return 'some';
+  return BEGIN.test(text) || END.test(text) || SEND_OFFSETS.test(text) ? 'with-client' : 'none';
 }
 
 /** Whether a text may configure, begin, fill or end a transaction with what it imports from another file. */
@@ -39,3 +43,7 @@ export const spellsTransactionUse = (text: string): boolean =>
 
 /** Whether a text may send records. */
 export const spellsSend = (text: string): boolean => SEND.test(text) && /\btopic|\.produce\b/.test(text);
+
+/** Whether a text may call a method of a producer or a transaction. */
+export const spellsClientCall = (text: string): boolean =>
+  BEGIN.test(text) || END.test(text) || SEND_OFFSETS.test(text) || spellsSend(text) || /\b(?:tx|txn|transaction|producer)\.send/i.test(text);

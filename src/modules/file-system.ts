@@ -87,6 +87,20 @@ export const namesIn = observed(
   (names) => names.join('/'),
 );
 
+/** The files and folders in a folder, without links. The name of a folder ends with a slash. */
+export const entriesIn = observed(
+  (folder): readonly string[] => {
+    try {
+      return readdirSync(folder, { withFileTypes: true })
+        .flatMap((entry) => (entry.isDirectory() ? `${entry.name}/` : entry.isFile() ? entry.name : []))
+        .sort();
+    } catch {
+      return [];
+    }
+  },
+  (names) => names.join('\0'),
+);
+
 export function isInside(folder: string, path: string): boolean {
   if (path.startsWith(folder + sep)) return true;
   const rest = relative(folder, path);

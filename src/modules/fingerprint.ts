@@ -2,10 +2,11 @@
 import { readdirSync } from 'node:fs';
 import { join, relative, resolve, sep } from 'node:path';
 import { spellsTransactionUse } from './api-spelling.js';
+import { reaches } from './dependencies.js';
 import { refresh } from './epoch.js';
 import { readSource, realPathOf, versionOf } from './file-system.js';
 import { projectRootOf } from './project-root.js';
-import { importedFiles, reaches } from './source-files.js';
+import { importedFiles } from './source-files.js';
 
 const LINTED_FILE = /\.(?:[cm]?[jt]sx?|vue|svelte|astro)$/;
 

@@ -3,9 +3,9 @@ import { resolve } from 'node:path';
 import { isClientPackage } from '../clients/packages.js';
 import { perEpoch } from './epoch.js';
 import { isInside, readSource } from './file-system.js';
+import { importsIn } from './import-scan.js';
 import { dependenciesIn } from './manifest.js';
 import { runnerIn } from './runner-comment.js';
-import { importsIn } from './scan.js';
 import { findModule } from './source-paths.js';
 
 /** The most files that are searched from one entry. */
@@ -28,7 +28,7 @@ export const runnerBehind = perEpoch((entry): string | undefined => {
   for (const file of files) {
     const text = readSource(file) ?? '';
     if (runnerIn(text, file)) return file;
-    for (const { specifier } of importsIn(text)) {
+    for (const { specifier } of importsIn(text).imports) {
       const next = specifier.startsWith('.') ? findModule(resolve(file, '..', specifier), folder) : undefined;
       if (next !== undefined && isInside(folder, next) && files.size < MAX_FILES) files.add(next);
     }

@@ -3,21 +3,18 @@
  * name that an import offers. The result is a least fixpoint over the import graph, so it does not depend on which file asks first.
  * Only the files that mention such a name are parsed.
  */
-import type { IrFunction, IrModule } from '../ir/instructions.js';
+import type { IrModule } from '../ir/instructions.js';
+import { dependenciesOf, reaches } from './dependencies.js';
 import { perEpoch } from './epoch.js';
 import { readSource } from './file-system.js';
 import { loadModule, type Parser } from './parse.js';
-import { namesBegin, relevanceOf, TRANSACTION_METHODS } from './relevance.js';
+import { relevanceOf, TRANSACTION_METHODS } from './relevance.js';
 import { codeOf, mayCall, mentions } from './scan.js';
-import { dependenciesOf, providersOf, reaches, spellsOperation } from './source-files.js';
-
-/** Whether a function that names a transaction's method is known not to reach one. The same test must be the same object. */
-export type InertTest = (module: IrModule, fn: IrFunction) => boolean;
+import { providersOf, spellsOperation } from './source-files.js';
 
 export interface Search {
   readonly root: string;
   readonly parser: Parser | undefined;
-  readonly isInert?: InertTest;
 }
 
 interface Offer {
@@ -67,20 +64,14 @@ function localNames(module: IrModule, root: string, offerOf: (file: string) => O
   });
 }
 
-function offerOfModule(module: IrModule, seeds: readonly string[], isInert: InertTest | undefined): Offer {
+function offerOfModule(module: IrModule, seeds: readonly string[]): Offer {
   const { names, functions } = relevanceOf(module, seeds);
-  const isOffered = (name: string): boolean => {
-    const [fn, another] = [...functions].filter((one) => one.name === name);
-    return (
-      (names.has(name) || seeds.includes(name)) &&
-      !(fn?.depth === 1 && fn.kind !== 'constructor' && !another && isInert?.(module, fn))
-    );
-  };
+  const isOffered = (name: string): boolean => names.has(name) || seeds.includes(name);
   const methods = [...functions].flatMap(({ name, kind, depth }) =>
     name === undefined || kind === 'module' || (depth === 1 && module.variables.has(name)) ? [] : name,
   );
-  // `export default { run: atomically }`
-  for (const instruction of module.main.blocks.flatMap(({ instructions }) => instructions))
+  // `export default { run: atomically }`, or `return { begin: promisify(producer.beginTransaction) }`
+  for (const instruction of [module.main, ...functions].flatMap(({ blocks }) => blocks.flatMap(({ instructions }) => instructions)))
     for (const { key } of instruction.op === 'object' ? instruction.properties : [])
       if (typeof key === 'object' && names.has(String(key.constant))) methods.push(String(key.constant));
   const isCommonJs = module.exports.size + module.reexports.length === 0;
@@ -97,7 +88,7 @@ function offerOfModule(module: IrModule, seeds: readonly string[], isInert: Iner
 /** What a file offers, given what its dependencies are known to offer so far. */
 function offerOfFile(
   file: string,
-  { root, parser, isInert }: Search,
+  { root, parser }: Search,
   offerOf: (file: string) => Offer,
 ): Offer {
   const imported = dependenciesOf(file, root).map(offerOf);
@@ -108,10 +99,8 @@ function offerOfFile(
   const code = codeOf(text);
   const seeds = [...methods.filter((name) => mentions(code, name)), ...namesUsedIn(code, imported)];
   const module = seeds.length > 0 || imported.some(hasUnnamed) ? loadModule(file, parser) : undefined;
-  // Each test takes a run, so it is kept for the files between a transaction and its callers.
-  const isWrapper = module && !namesBegin(module.main) && reaches(file, root, 'importsClient');
   const own = module
-    ? offerOfModule(module, [...seeds, ...localNames(module, root, offerOf)], isWrapper ? isInert : undefined)
+    ? offerOfModule(module, [...seeds, ...localNames(module, root, offerOf)])
     : NOTHING;
   return {
     exports: union([own, ...(REEXPORTS.test(text) ? imported : [])].map(({ exports }) => exports)),
@@ -126,7 +115,7 @@ const NO_PARSER = {};
 /** Solves the offers of some files and of all their dependencies, and returns a look-up. */
 function solve(files: readonly string[], search: Search): (file: string) => Offer {
   const { root } = search;
-  const key = search.isInert ?? search.parser ?? NO_PARSER;
+  const key = search.parser ?? NO_PARSER;
   const solved = solvedIn(root).get(key) ?? new Map<string, Offer>();
   solvedIn(root).set(key, solved);
   const isOpen = (file: string): boolean => !solved.has(file) && reaches(file, root, 'spellsOperation');
@@ -162,4 +151,29 @@ export function offeredNames(
 ): string[] {
   const offerOf = solve(files, { root, parser });
   return [...namesIn(files.map(offerOf)), ...localNames(module, root, offerOf)];
+}
+
+/** The names of the transacting functions of some files, and of the methods that they may hand out. */
+export const namesOfferedBy = (files: readonly string[], search: Search): string[] =>
+  namesIn(files.map(solve(files, search)));
+
+const atHand = perEpoch(() => new WeakMap<object, readonly string[]>());
+
+/** The names that a file is offered or offers, and those of its imports' methods that would transact if it handed these to them. */
+export function namesAtHand(file: string, search: Search): readonly string[] {
+  const { root, parser } = search;
+  const cache = atHand(`${root} ${file}`);
+  const known = cache.get(parser ?? NO_PARSER);
+  if (known) return known;
+  const dependencies = dependenciesOf(file, root);
+  const names = namesOfferedBy([file, ...dependencies], search);
+  const received = dependencies.flatMap((other) => {
+    const code = names.length === 0 || reaches(other, root, 'spellsOperation') ? '' : codeOf(readSource(other) ?? '');
+    const seeds = names.filter((name) => mayCall(code, name));
+    const module = seeds.length > 0 ? loadModule(other, parser) : undefined;
+    return module ? [...offerOfModule(module, seeds).methods] : [];
+  });
+  const all = [...new Set([...names, ...received])];
+  cache.set(parser ?? NO_PARSER, all);
+  return all;
 }

@@ -2,8 +2,12 @@
 import { oncePer } from '../cache/memoize.js';
 import { moduleShapeOf, type ClientId } from '../clients/index.js';
 import type { Import, IrFunction, IrModule, Location, Writer } from '../ir/instructions.js';
+import { reaches } from './dependencies.js';
+import { scanFile } from './file-scan.js';
 import { MAX_FILE_BYTES, versionOf } from './file-system.js';
-import { offeredNames } from './offered-names.js';
+import { implementationsIn, type Implementation } from './implementations.js';
+import type { ScannedImport } from './import-scan.js';
+import { namesOfferedBy, offeredNames } from './offered-names.js';
 import { loadModule, type Parser } from './parse.js';
 import {
   CLIENT_METHODS,
@@ -14,8 +18,7 @@ import {
   type Relevance,
 } from './relevance.js';
 import { resolveByName, resolveSpecifier, type Target } from './resolver.js';
-import type { ScannedImport } from './scan.js';
-import { filesExporting, providersOf, reaches, scanFile } from './source-files.js';
+import { filesExporting, providersOf } from './source-files.js';
 
 /** The most dependencies that the analysis of one file loads. */
 export const MAX_FILES = 500;
@@ -74,10 +77,10 @@ export class Project {
   readonly limits: FileLimit[] = [];
 
   readonly #modules = new Map<string, IrModule | undefined>();
-  readonly #relevanceOf = oncePer((module: IrModule) =>
-    relevanceOf(module, [...CLIENT_METHODS, ...this.#seedsOf(module)]),
-  );
-  #transacting: Relevance | undefined;
+  /** The names of the transacting methods that each file has been handed. */
+  readonly #received = new Map<string, Set<string>>();
+  readonly #relevant = new Map<string, Relevance>();
+  readonly #transacting = new Map<string, Relevance>();
 
   constructor(
     readonly linted: IrModule,
@@ -158,7 +161,7 @@ export class Project {
     const visited = new Set([file]);
     const found: [string, string][] = [];
     for (const at of root === undefined ? [] : visited) {
-      for (const specifier of scanFile(at).exports.stars) {
+      for (const specifier of scanFile(at).stars) {
         const target = this.resolve(specifier, at);
         if (target.kind === 'file') visited.add(target.file);
         else if (target.kind === 'package') found.push([at, specifier]);
@@ -179,17 +182,55 @@ export class Project {
     return [...this.#modules.values()].flatMap((module) => module?.propertyWriters.get(name) ?? []);
   }
 
-  #seedsOf(module: IrModule): string[] {
+  /** The class that a type of a file stands for. */
+  implementationOf(file: string, type: string): Implementation | undefined {
+    const { root } = this.options;
+    const found = root === undefined ? undefined : implementationsIn(file, root).get(type);
+    return found && this.reachesClient(found.file) ? found : undefined;
+  }
+
+  /** The names of the transacting functions that a file exports or hands out. */
+  namesOfferedBy(file: string): readonly string[] {
+    const { root, parser } = this.options;
+    return root === undefined ? [] : namesOfferedBy([file], { root, parser });
+  }
+
+  /** Notes that a file has been handed a value that reaches a transaction through methods with these names. */
+  receive(file: string, names: readonly string[]): void {
+    const known = this.#received.get(file) ?? new Set<string>();
+    this.#received.set(file, known);
+    if (names.every((name) => known.has(name))) return;
+    for (const name of names) known.add(name);
+    this.#relevant.delete(file);
+    this.#transacting.delete(file);
+  }
+
+  readonly #seedsOf = oncePer((module: IrModule): string[] => {
     const { root, parser, seeds } = this.options;
     if (root === undefined) return [...seeds];
     const files = providersOf(importsOf(module), module.file, root);
     return [...seeds, ...offeredNames(module, files, root, parser)];
+  });
+
+  /** Whether a function uses one of `methods`, an imported or received transacting function, or a function of its file that does. */
+  #leadsTo(fn: IrFunction, methods: readonly string[], known: Map<string, Relevance>): boolean {
+    const { file } = fn.at;
+    const module = this.#modules.get(file);
+    if (module && !known.has(file))
+      known.set(file, relevanceOf(module, [...methods, ...this.#seedsOf(module), ...(this.#received.get(file) ?? [])]));
+    return known.get(file)?.functions.has(fn) ?? false;
   }
 
-  /** Whether a function of the linted module may begin or end a transaction. */
+  /** Whether a function may begin or end a transaction, judging by its names. */
   mayTransact(fn: IrFunction): boolean {
-    this.#transacting ??= relevanceOf(this.linted, [...TRANSACTION_METHODS, ...this.#seedsOf(this.linted)]);
-    return this.#transacting.functions.has(fn);
+    return this.#leadsTo(fn, TRANSACTION_METHODS, this.#transacting);
+  }
+
+  /** The same, in a file that has something to do with Kafka. */
+  isTransacting(fn: IrFunction): boolean {
+    const { file } = fn.at;
+    const hasKafka = file === this.linted.file || this.#received.has(file) || (!isModelCode(fn.at) && this.reachesClient(file));
+    return hasKafka && this.mayTransact(fn);
   }
 
   /** Whether a function of the linted module names a method that begins a transaction, and may have a client to call it on. */
@@ -221,7 +262,6 @@ export class Project {
 
   /** Whether a function may lead to an operation. */
   isRelevant(fn: IrFunction): boolean {
-    const module = this.#modules.get(fn.at.file);
-    return module ? this.#relevanceOf(module).functions.has(fn) : isModelCode(fn.at);
+    return isModelCode(fn.at) || this.#leadsTo(fn, CLIENT_METHODS, this.#relevant);
   }
 }

@@ -3,72 +3,42 @@
  * must not leave anything out.
  */
 
-/** An import or a re-export. `names` are the exports that it takes; undefined if it may take any. */
-export interface ScannedImport {
-  readonly specifier: string;
-  readonly names: readonly string[] | undefined;
-}
-
-/** Comments that start a line. Telling others from strings and regular expressions would take a tokenizer. */
+/** Comments that start a line. Telling others from strings and regular expressions takes the lexer, which is too slow for every file. */
 const COMMENT = /^[ \t]*(?:\/\/.*|\/\*[*\s][^]*?\*\/)/gm;
-const TYPE_TAG = /@(?:import\b|\w+\s*\{)/;
 
-const IMPORT =
-  /\b(?:(?:import|export)\s*(?:type\s*)?\{([^{}]*)\}\s*from|from|import|require)\s*(?:\(\s*)?['"]([^'"\n]+)['"]/g;
 const EXPORT =
   /\bexport\s*(?:(?:type|const|let|var)\s*)?\{[^{}]*\}(?!\s*from\b)|\bexport\s(?!\s*(?:type\s*)?[{*])[^\n(;'"]{1,200}|\bexport\s*(?:type\s*)?\*\s*as\s+[\w$]+/g;
-const REEXPORT = /\bexport\s*(?:type\s*)?(?:\*|\{([^{}]*)\})\s*from\s*['"]([^'"\n]+)['"]/g;
-const BINDING = /^\s*(?:type\s+(?!as\b))?([\w$]+)(?:\s+as\s+([\w$]+))?\s*$/;
+const DERIVED_CLASS = /\bexport (?:default )?class ([\w$]+)[^{;]*?\b((?:implements|extends)\s[^{;]+)/g;
+const DECORATION = /\.decorate(?:Request)?(?:<[^(]*>)?\(\s*['"`]([\w$]+)/g;
 
 /** A substring would keep the whole text in memory. */
-const copyOf = (part: string): string => Buffer.from(part).toString();
+export const copyOf = (part: string): string => Buffer.from(part).toString();
+
+/** Whether a JSDoc comment gives a type. */
+export const hasTypeTag = (comment: string): boolean => /@(?:import\b|\w+\s*\{)/.test(comment);
 
 /** A text without most of its comments. Those that give a type stay. */
 export const codeOf = (text: string): string =>
-  text.replace(COMMENT, (comment) => (TYPE_TAG.test(comment) ? comment : ''));
+  text.replace(COMMENT, (comment) => (hasTypeTag(comment) ? comment : ''));
 
-/** The bindings between the braces of an import or export; undefined if one of them is not understood. */
-function bindingsIn(list: string | undefined): { name: string; alias: string }[] | undefined {
-  if (list === undefined) return undefined;
-  const items = copyOf(list)
-    .split(',')
-    .filter((item) => item.trim() !== '');
-  const bindings = items.flatMap((item) => {
-    const [, name, alias] = BINDING.exec(item) ?? [];
-    return name === undefined ? [] : { name, alias: alias ?? name };
-  });
-  return bindings.length === items.length ? bindings : undefined;
+/** The parts of its `export` statements that have the names which a file itself declares. */
+export const declaredExportsIn = (code: string): string => copyOf(code.match(EXPORT)?.join(' ') ?? '');
+
+export interface DerivedClass {
+  readonly name: string;
+  /** The names after `extends` and `implements`, without type arguments. */
+  readonly bases: readonly string[];
 }
 
-export const importsIn = (code: string): ScannedImport[] =>
-  Array.from(code.matchAll(IMPORT), ([, list, specifier = '']) => ({
-    specifier: copyOf(specifier),
-    names: bindingsIn(list)?.map(({ name }) => name),
+export const derivedClassesIn = (code: string): DerivedClass[] =>
+  Array.from(code.matchAll(DERIVED_CLASS), ([, name = '', heritage = '']) => ({
+    name: copyOf(name),
+    bases: copyOf(heritage.replace(/<.*?>+/gs, '')).match(/[\w$]+/g) ?? [],
   }));
 
-export interface ScannedExports {
-  /** The parts of its `export` statements that have the names which the file itself gives. */
-  readonly declared: string;
-  /** The specifiers of `export * from`. */
-  readonly stars: readonly string[];
-  /** The specifier of each name that is re-exported as it is. */
-  readonly forwarded: ReadonlyMap<string, string>;
-}
-
-export function exportsIn(code: string): ScannedExports {
-  const declared: string[] = code.match(EXPORT) ?? [];
-  const stars: string[] = [];
-  const forwarded = new Map<string, string>();
-  for (const [, list, specifier = ''] of code.matchAll(REEXPORT)) {
-    const bindings = bindingsIn(list);
-    if (list === undefined) stars.push(copyOf(specifier));
-    else if (!bindings) declared.push(list);
-    for (const { name, alias } of bindings ?? [])
-      if (name === alias) forwarded.set(name, copyOf(specifier));
-      else declared.push(alias);
-  }
-  return { declared: copyOf(declared.join(' ')), stars, forwarded };
-}
+/** The names under which a text attaches values to a Fastify instance or request. */
+export const decorationsIn = (code: string): string[] =>
+  Array.from(code.matchAll(DECORATION), ([, name = '']) => copyOf(name));
 
 /** The offsets at which a text has a name as a word. */
 function* occurrencesOf(text: string, name: string): Generator<number> {

@@ -1,35 +1,11 @@
 /* The import graph of a project, from the text of its files. Nothing is parsed here. */
 import { onceByKey } from '../cache/memoize.js';
-import type { ClientId } from '../clients/index.js';
 import { isClientPackage } from '../clients/packages.js';
-import { operationsIn, type Operations } from './api-spelling.js';
-import { perEpoch, perProject } from './epoch.js';
-import { readSource } from './file-system.js';
+import { perProject } from './epoch.js';
+import { declaredExportsOf, scanFile } from './file-scan.js';
+import type { ScannedImport } from './import-scan.js';
 import { resolveSpecifier } from './resolver.js';
-import { runnerIn } from './runner-comment.js';
-import { codeOf, exportsIn, importsIn, mentions, type ScannedExports, type ScannedImport } from './scan.js';
-
-/** A dependency that is larger than this is not even scanned. */
-const MAX_SCANNED_BYTES = 20_000_000;
-
-interface Scan {
-  readonly imports: readonly ScannedImport[];
-  readonly exports: ScannedExports;
-  readonly operations: Operations;
-  /** The client, if the file is a printed transaction runner. */
-  readonly runner: ClientId | undefined;
-}
-
-export const scanFile = perEpoch((file): Scan => {
-  const text = readSource(file, MAX_SCANNED_BYTES) ?? '';
-  const code = codeOf(text);
-  return {
-    imports: importsIn(code),
-    exports: exportsIn(code),
-    operations: operationsIn(code),
-    runner: runnerIn(text, file)?.client,
-  };
-});
+import { mentions } from './scan.js';
 
 /** The project's files that some specifiers name. */
 function filesNamedBy(specifiers: readonly string[], file: string, root: string): string[] {
@@ -49,20 +25,22 @@ const exportersIn = perProject((file, root) =>
     const found: string[] = [];
     // A set's iterator also visits what is added meanwhile.
     for (const at of visited) {
-      const { declared, stars, forwarded } = scanFile(at).exports;
+      const { stars, forwarded } = scanFile(at);
       const specifier = forwarded.get(name);
       const next = filesNamedBy(specifier === undefined ? stars : [specifier], at, root);
       // A name that is forwarded to CommonJS, or to a package, has no declaration that a scan can find.
-      const isLast = specifier !== undefined && !next.some((one) => isEsModule(scanFile(one).exports));
-      if (isLast || mentions(declared, name)) found.push(at);
+      const isLast = specifier !== undefined && !next.some(isEsModule);
+      if (isLast || mentions(declaredExportsOf(at), name)) found.push(at);
       for (const one of next) visited.add(one);
     }
     return found;
   }),
 );
 
-const isEsModule = ({ declared, stars, forwarded }: ScannedExports): boolean =>
-  declared !== '' || stars.length + forwarded.size > 0;
+export const isBarrel = (file: string): boolean =>
+  scanFile(file).stars.length + scanFile(file).forwarded.size > 0;
+
+const isEsModule = (file: string): boolean => isBarrel(file) || declaredExportsOf(file) !== '';
 
 /** The files whose own `export` statements may declare an export of a file, through barrels too. */
 export const filesExporting = (file: string, name: string, root: string): readonly string[] =>
@@ -74,19 +52,13 @@ export function providersOf(imports: Iterable<ScannedImport>, file: string, root
   for (const { specifier, names } of imports) {
     const target = resolveSpecifier(specifier, file, root);
     if (target.kind !== 'file') continue;
-    const { stars, forwarded } = scanFile(target.file).exports;
-    const isBarrel = stars.length + forwarded.size > 0;
-    for (const found of isBarrel && names
+    for (const found of names && isBarrel(target.file)
       ? names.map((name) => filesExporting(target.file, name, root))
       : [[]])
       for (const provider of found.length > 0 ? found : [target.file]) providers.add(provider);
   }
   return [...providers];
 }
-
-export const dependenciesOf = perProject((file, root): readonly string[] =>
-  providersOf(scanFile(file).imports, file, root),
-);
 
 /** Whether one of a file's imports names a client, under an alias too. */
 export const namesClient = (imports: readonly ScannedImport[], file: string, root: string): boolean =>
@@ -95,34 +67,11 @@ export const namesClient = (imports: readonly ScannedImport[], file: string, roo
     return isClientPackage(target.kind === 'package' ? target.name : specifier);
   });
 
-const importsClient = (file: string, root: string): boolean =>
+export const importsClient = (file: string, root: string): boolean =>
   namesClient(scanFile(file).imports, file, root);
 
 /** Whether a file may begin or end a Kafka transaction. */
 export function spellsOperation(file: string, root: string): boolean {
   const { operations } = scanFile(file);
   return operations === 'with-client' ? importsClient(file, root) : operations === 'some';
-}
-
-const PROPERTIES = { importsClient, spellsOperation };
-
-const verdicts = perProject(() => new Map<string, boolean>());
-
-/** Whether a file, or one that it depends on directly or indirectly, has a property. */
-export function reaches(file: string, root: string, property: keyof typeof PROPERTIES): boolean {
-  const known = verdicts(property, root);
-  const cached = known.get(file);
-  if (cached !== undefined) return cached;
-  const importers = new Map<string, string | undefined>([[file, undefined]]);
-  for (const [at] of importers) {
-    const verdict = known.get(at);
-    if (verdict === false) continue;
-    if (verdict ?? PROPERTIES[property](at, root)) {
-      for (let on: string | undefined = at; on !== undefined; on = importers.get(on)) known.set(on, true);
-      return true;
-    }
-    for (const next of dependenciesOf(at, root)) if (!importers.has(next)) importers.set(next, at);
-  }
-  for (const [at] of importers) known.set(at, false);
-  return false;
 }

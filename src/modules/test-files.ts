@@ -8,7 +8,9 @@ const TEST_FOLDER = /^(?:tests?|spec|e2e|__(?:tests?|mocks|fixtures)__)$/;
 
 export const hasTestName = (file: string): boolean => TEST_NAME.test(basename(file));
 
-const hasTestFolder = (path: string): boolean => path.split(sep).some((name) => TEST_FOLDER.test(name));
+export const isTestFolder = (name: string): boolean => TEST_FOLDER.test(name);
+
+const hasTestFolder = (path: string): boolean => path.split(sep).some(isTestFolder);
 
 /**
  * Whether a file is a test, or lies in a folder of tests. Only folders below the project's root and the working directory count, so that a

@@ -1,0 +1,89 @@
+/*
+ * Relevance follows values. A function that is handed a publisher is worth executing whatever its file imports, and so is every function
+ * of that file that names one of the publisher's methods.
+ */
+import { capturedCells } from '../domain/reachability.js';
+import type { State } from '../domain/state.js';
+import { shapeOf, textOf, type Closure, type Value } from '../domain/values.js';
+import { isModelCode } from '../modules/project.js';
+import type { Invocation, Machine } from './machine.js';
+
+/** A search through a value looks at no more parts than this. */
+const MAX_PARTS = 200;
+
+const CLIENT_SHAPES: ReadonlySet<string | undefined> = new Set(['client', 'member', 'runner']);
+
+/** What a value holds. The members of an object have names. Of a function, only the variables of enclosing functions count. */
+function partsOf(m: Machine, state: State, value: Value): (readonly [string | undefined, Value])[] {
+  const unnamed = (parts: readonly Value[]): (readonly [undefined, Value])[] =>
+    parts.map((part) => [undefined, part]);
+  if (value.kind === 'bound') return unnamed([value.target, value.receiver, ...value.args]);
+  if (value.kind === 'promise') return unnamed([value.value]);
+  const object = state.get(value);
+  const cells =
+    value.kind === 'closure' && value.fn.depth > 1
+      ? capturedCells(m.values, value).filter((cell) => cell.kind === 'object' && cell.site.caller?.caller)
+      : [];
+  return [
+    ...(object?.fields ?? []),
+    ...unnamed([...(object?.items ?? []), ...(object?.prototype ? [object.prototype] : []), ...cells]),
+  ];
+}
+
+/** The transacting functions of a value that is a whole module, as `import * as publisher` gives. */
+function exportsOf(m: Machine, value: Value): readonly string[] {
+  const file = value.kind === 'term' && value.op === 'module' ? textOf(value.args[0]) : undefined;
+  return file === undefined ? [] : m.project.namesOfferedBy(file);
+}
+
+/** The names of the methods through which a value reaches a client or a transaction; undefined if it reaches neither. */
+export function transactingMembersOf(m: Machine, state: State, root: Value): string[] | undefined {
+  if (root.kind === 'constant') return undefined;
+  const holders = new Map<Value, { readonly name: string | undefined; readonly holder: Value }[]>([[root, []]]);
+  const found = new Set<Value>();
+  const names = new Set<string>();
+  // The iterators of maps and sets also visit what is added meanwhile.
+  for (const [value] of holders) {
+    const offered = exportsOf(m, value);
+    for (const name of offered) names.add(name);
+    const isTransacting =
+      value.kind === 'closure'
+        ? m.project.isTransacting(value.fn)
+        : offered.length > 0 || CLIENT_SHAPES.has(shapeOf(value)?.is);
+    if (isTransacting) found.add(value);
+    else if (value.kind !== 'term' && holders.size < MAX_PARTS)
+      for (const [name, part] of partsOf(m, state, value))
+        if (part.kind !== 'constant' && !holders.get(part)?.push({ name, holder: value }))
+          holders.set(part, [{ name, holder: value }]);
+  }
+  if (found.size === 0) return undefined;
+  for (const value of found)
+    for (const { name, holder } of holders.get(value) ?? []) {
+      found.add(holder);
+      if (name !== undefined && name !== 'constructor' && value.kind !== 'object') names.add(name);
+    }
+  return [...names];
+}
+
+/** A function that its caller writes for one call, as in `retry(() => publish(record))`, is work. What becomes of it is the caller's matter. */
+const isWork = (value: Value, { site, isNew }: Invocation): boolean =>
+  value.kind === 'closure' && value.fn.at.file === site.at.file && value.fn.name === undefined && !isNew;
+
+/** Whether a call passes something that reaches a transaction. */
+export const passesDependency = (m: Machine, call: Invocation): boolean =>
+  call.args.some((arg) => !isWork(arg, call) && transactingMembersOf(m, call.state, arg));
+
+/** Tells the project what a call hands to another file. False if none of its arguments reaches a transaction. */
+export function handOver(m: Machine, callee: Closure, call: Invocation): boolean {
+  const { fn } = callee;
+  if (!call.frame || fn.at.file === call.site.at.file || isModelCode(call.site.at)) return false;
+  const dependencies = call.args.map((arg, index) => {
+    const members = isWork(arg, call) ? undefined : transactingMembersOf(m, call.state, arg);
+    const parameter = arg.kind === 'object' ? undefined : fn.parameterNames[index];
+    if (members) m.project.receive(fn.at.file, [...members, ...(parameter === undefined ? [] : [parameter])]);
+    return members && arg;
+  });
+  if (dependencies.every((value) => value === undefined)) return false;
+  m.wiring?.note(callee, call, dependencies);
+  return true;
+}

@@ -1,0 +1,117 @@
+/*
+ * Runs the files that wire a service, without failures or findings, to learn what they hand to others. A function of the linted file
+ * that gets a producer or a publisher there becomes an entry point with that argument, so that its mistakes are found in its own file.
+ */
+import { isActive } from '../domain/sessions.js';
+import type { State } from '../domain/state.js';
+import { shapeOf, type Closure, type Value } from '../domain/values.js';
+import type { IrFunction, IrModule } from '../ir/instructions.js';
+import { scopeOf } from './imports.js';
+import type { Entry, Invocation, Machine, WiringRun } from './machine.js';
+import { publish } from './shared-state.js';
+import { closureIn } from './variables.js';
+
+/** The steps that one wiring file may take. */
+const MAX_STEPS = 15_000;
+/** With how many different dependencies one function is entered. */
+const MAX_ENTRIES = 2;
+
+/** What some wiring files hand to others. */
+export interface Handovers {
+  /** The files that get a dependency as an argument. */
+  readonly recipients: ReadonlySet<string>;
+  /** The names under which dependencies are attached to Fastify. */
+  readonly decorations: readonly string[];
+}
+
+/** An entry point starts without sessions, so a producer with an open transaction becomes a value of the client's transaction type. */
+function outsideOfTransaction(m: Machine, state: State, value: Value): Value {
+  const shape = shapeOf(value);
+  const session = state.sessionOf(value);
+  return shape?.is === 'client' && session && isActive(session)
+    ? m.values.term('parameter', [m.values.term('arguments')], { shape: { ...shape, isInTransaction: true } })
+    : value;
+}
+
+export class Wiring implements WiringRun {
+  /** The calls into the linted file that pass it a dependency. */
+  readonly entries: (Entry & { readonly callee: Closure })[] = [];
+  readonly #recipients = new Set<string>();
+  readonly #entered = new Set<IrFunction>();
+  readonly #callbacks = new Set<Closure>();
+
+  constructor(
+    private readonly m: Machine,
+    private readonly files: readonly string[],
+  ) {}
+
+  get handovers(): Handovers {
+    return { recipients: this.#recipients, decorations: [...this.m.decorations.keys()] };
+  }
+
+  /** The dependencies that a function of the linted file is known to get. */
+  argumentsOf(fn: IrFunction): Entry['args'] {
+    return this.entries.find(({ callee }) => callee.fn === fn)?.args;
+  }
+
+  has({ at }: IrFunction): boolean {
+    return this.files.includes(at.file);
+  }
+
+  entered(fn: IrFunction): void {
+    this.#entered.add(fn);
+  }
+
+  exposed(state: State, value: Value): void {
+    if (value.kind !== 'closure' || !this.#mayWire(value.fn)) return;
+    publish(this.m, state, [value]);
+    this.#callbacks.add(value);
+  }
+
+  note(callee: Closure, { state, receiver: self }: Invocation, dependencies: readonly (Value | undefined)[]): void {
+    const { m, entries } = this;
+    const { fn } = callee;
+    this.#recipients.add(fn.at.file);
+    if (fn.at.file !== m.project.linted.file) return;
+    const args = dependencies.map((value) => value && outsideOfTransaction(m, state, value));
+    const known = entries.filter((entry) => entry.callee.fn === fn);
+    if (known.length >= MAX_ENTRIES || known.some((entry) => args.every((arg, at) => arg === entry.args?.[at]))) return;
+    const receiver = self.kind === 'object' && fn.kind !== 'constructor' ? self : undefined;
+    publish(m, state, [callee, receiver, ...args].filter((value) => value !== undefined));
+    entries.push({ callee, receiver, kind: 'exported', args });
+  }
+
+  /** Whether a function of a wiring file uses an import or Fastify's `decorate`. */
+  #mayWire(fn: IrFunction): boolean {
+    const imported = this.has(fn) ? this.m.project.moduleOf(fn.at.file)?.imports.keys() : undefined;
+    return imported !== undefined && ['decorate', 'decorateRequest', ...imported].some((name) => fn.names.has(name));
+  }
+
+  /** Runs the top level of a file, then the functions that unknown code has received, and those that nothing has called. */
+  #runFile(module: IrModule): void {
+    const { m } = this;
+    const scope = scopeOf(m, module);
+    const outermost = module.functions.filter((fn) => fn.depth === 1 && this.#mayWire(fn));
+    for (const closure of [undefined, ...outermost.map((fn) => closureIn(m, [scope], fn))]) {
+      if (closure?.kind === 'closure') this.#callbacks.add(closure);
+      // A set's iterator also visits what is added meanwhile.
+      for (const callback of this.#callbacks)
+        if (m.fuel > 0 && !this.#entered.has(callback.fn)) m.probe(callback, undefined, callback.fn.kind === 'constructor');
+      this.#callbacks.clear();
+    }
+  }
+
+  /** Gives the steps that it has taken. */
+  run(): number {
+    const { m } = this;
+    let steps = 0;
+    m.wiring = this;
+    for (const module of this.files.flatMap((file) => m.project.load(file) ?? [])) {
+      m.fuel = MAX_STEPS;
+      this.#runFile(module);
+      steps += MAX_STEPS - m.fuel;
+    }
+    m.wiring = undefined;
+    return steps;
+  }
+}

@@ -1,0 +1,51 @@
+/* What the text of each file tells without parsing. A scan outlives its epoch, so that saving one file does not make an editor read all others again. */
+import type { ClientId } from '../clients/index.js';
+import { operationsIn, type Operations } from './api-spelling.js';
+import { perEpoch } from './epoch.js';
+import { readSource, versionOf } from './file-system.js';
+import { importsIn, type ScannedImports } from './import-scan.js';
+import { runnerIn } from './runner-comment.js';
+import { codeOf, declaredExportsIn, decorationsIn, derivedClassesIn, type DerivedClass } from './scan.js';
+
+/** A dependency that is larger than this is not even scanned. */
+const MAX_SCANNED_BYTES = 20_000_000;
+const MAX_KEPT_SCANS = 50_000;
+
+interface Scan extends ScannedImports {
+  readonly operations: Operations;
+  /** The client, if the file is a printed transaction runner. */
+  readonly runner: ClientId | undefined;
+  /** Whether it declares an interface, a type or an abstract class. */
+  readonly declaresType: boolean;
+  readonly derivedClasses: readonly DerivedClass[];
+  readonly decorations: readonly string[];
+}
+
+function scanText(text: string, file: string): Scan {
+  const code = codeOf(text);
+  return {
+    ...importsIn(text),
+    operations: operationsIn(code),
+    runner: runnerIn(text, file)?.client,
+    declaresType: /\bexport (?:default )?(?:interface|type|abstract class) \w/.test(code),
+    derivedClasses: derivedClassesIn(code),
+    decorations: decorationsIn(code),
+  };
+}
+
+const kept = new Map<string, { readonly stamp: string | undefined; readonly scan: Scan }>();
+
+export const scanFile = perEpoch((file): Scan => {
+  const stamp = versionOf(file)?.stamp;
+  const known = kept.get(file);
+  if (known && known.stamp === stamp) return known.scan;
+  if (kept.size >= MAX_KEPT_SCANS) kept.clear();
+  const scan = scanText(readSource(file, MAX_SCANNED_BYTES) ?? '', file);
+  kept.set(file, { stamp, scan });
+  return scan;
+});
+
+/** A text that has the name of each export that a file gives itself. */
+export const declaredExportsOf = perEpoch((file): string =>
+  [declaredExportsIn(codeOf(readSource(file, MAX_SCANNED_BYTES) ?? '')), ...scanFile(file).renamed].join(' '),
+);

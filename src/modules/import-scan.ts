@@ -1,0 +1,74 @@
+/* Reads the imports and re-exports of a source text from its tokens. */
+import { copyOf, hasTypeTag } from './scan.js';
+import { tokensOf, type Token } from './tokens.js';
+
+/** An import or a re-export. `names` are the exports that it takes; undefined if it may take any. */
+export interface ScannedImport {
+  readonly specifier: string;
+  readonly names: readonly string[] | undefined;
+}
+
+export interface ScannedImports {
+  /** Those of `import`, `export … from`, `require` and JSDoc types. */
+  readonly imports: readonly ScannedImport[];
+  /** The specifiers of `export * from`. */
+  readonly stars: readonly string[];
+  /** The specifier of each name that is re-exported as it is. */
+  readonly forwarded: ReadonlyMap<string, string>;
+  /** The new names of what is re-exported under another name. */
+  readonly renamed: readonly string[];
+}
+
+/** What may stand directly before a specifier, or before a comment that precedes one. Nothing after the last match needs the lexer. */
+const BEFORE_SPECIFIER = /\b(?:from|import|require)\s*(?:\(\s*)?['"`/]/g;
+
+/** Whether a string that follows these tokens is a specifier. */
+function isSpecifierAfter(before: readonly Token[]): boolean {
+  const isCall = before.at(-1)?.text === '(';
+  const [owner, keyword] = [-2, -1].map((at) => before.at(isCall ? at - 1 : at)?.text);
+  return keyword === 'require' ? isCall : owner !== '.' && (keyword === 'import' || (keyword === 'from' && !isCall));
+}
+
+/** The `import` or `export` keyword of the statement that ends in `from`, and the tokens between the two without a leading `type`. */
+function clauseOf(before: readonly Token[]): { keyword: string | undefined; clause: string[] } {
+  const open = before.at(-2)?.text === '}' ? before.findLastIndex(({ text }) => text === '{') : before.length;
+  const start = before.findLastIndex(({ text }, at) => at < open && (text === 'import' || text === 'export'));
+  const clause = before.slice(start + 1, -1).map(({ text }) => text);
+  return { keyword: before[start]?.text, clause: clause[0] === 'type' ? clause.slice(1) : clause };
+}
+
+/** The bindings of a clause that is one list in braces. */
+function bindingsIn(clause: readonly string[]): { name: string; alias: string }[] | undefined {
+  if (clause[0] !== '{') return undefined;
+  const items = copyOf(clause.slice(1, -1).join(' ')).split(',');
+  return items.flatMap((item) => {
+    const words = item.match(/[^\s'"]+/g) ?? [];
+    // `name`, `type name`, `name as alias` or `type name as alias`
+    const name = words[words.length % 2 === 0 ? 1 : 0];
+    return name === undefined ? [] : { name, alias: words.at(-1) ?? name };
+  });
+}
+
+export function importsIn(source: string): ScannedImports {
+  const imports: ScannedImport[] = [];
+  const [stars, renamed, forwarded] = [[] as string[], [] as string[], new Map<string, string>()];
+  const end = [...source.matchAll(BEFORE_SPECIFIER)].at(-1)?.index;
+  let before: Token[] = [];
+  for (const token of end === undefined ? [] : tokensOf(source)) {
+    if (token.kind === 'comment') {
+      if (hasTypeTag(token.text)) imports.push(...importsIn(token.text.replace(/^\W+|^\s*\*/gm, '')).imports);
+    } else if (token.kind === 'string' && isSpecifierAfter(before)) {
+      const specifier = copyOf(token.text.slice(1, -1));
+      const { keyword, clause = [] } = before.at(-1)?.text === 'from' ? clauseOf(before) : {};
+      const bindings = bindingsIn(clause);
+      imports.push({ specifier, names: bindings?.map(({ name }) => name) });
+      if (keyword === 'export' && clause.join() === '*') stars.push(specifier);
+      for (const { name, alias } of keyword === 'export' ? (bindings ?? []) : [])
+        if (name === alias) forwarded.set(name, specifier);
+        else renamed.push(alias);
+      before = [];
+    } else if (token.start > (end ?? 0) && token.text !== '(') break;
+    else before.push(token);
+  }
+  return { imports, stars, forwarded, renamed };
+}
