@@ -22,7 +22,8 @@ export const SKIP_REASONS = {
   'imports-not-followed': 'it has no Kafka transaction of its own, and the setting `crossFile` is false',
   'no-client-dependency':
     'it has no Kafka transaction of its own, and neither its package nor its workspace depends on a Kafka client',
-  'no-transaction': 'there is no Kafka transaction in it, in the files that it imports, or in what other files hand to it',
+  'no-transaction':
+    'there is no Kafka transaction in it, in the files that it imports, or in what other files hand to it',
   'transaction-not-used': 'it uses none of the functions of its imports that begin or end a transaction',
   runner: 'it is a printed transaction runner, of which only the callers are checked',
   'too-large': `it is larger than ${MAX_SOURCE_BYTES / 1e6} MB`,
@@ -89,12 +90,20 @@ function reasonInCode(
   const code = codeOf(text);
   const environment = { settings, cwd, root, parser };
   const reason = reasonInImports(text, code, file, environment);
-  const isWired = reason && possibleWiringOf(file, code, root).length > 0 && loadCore().wiringOf(file, environment).length > 0;
+  const isWired =
+    reason &&
+    possibleWiringOf(file, code, root).length > 0 &&
+    loadCore().wiringOf(file, environment).length > 0;
   return isWired ? undefined : reason;
 }
 
 /** Why the imports of a file are no reason to analyse it. */
-function reasonInImports(text: string, code: string, file: string, environment: Environment & { readonly root: string }): SkipReason | undefined {
+function reasonInImports(
+  text: string,
+  code: string,
+  file: string,
+  environment: Environment & { readonly root: string },
+): SkipReason | undefined {
   const { root } = environment;
   const { imports } = importsIn(text);
   if (hasTransactionalWord(code) && namesClient(imports, file, root)) return undefined;
@@ -105,7 +114,5 @@ function reasonInImports(text: string, code: string, file: string, environment: 
   if (transacting.length === 0) return 'no-transaction';
   // It may send on a transaction whose type it imports.
   if (spellsSend(code)) return undefined;
-  return loadCore().usesOfferedName(code, transacting, environment)
-    ? undefined
-    : 'transaction-not-used';
+  return loadCore().usesOfferedName(code, transacting, environment) ? undefined : 'transaction-not-used';
 }

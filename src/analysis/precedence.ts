@@ -29,7 +29,7 @@ const isOneOf = ({ kind }: Finding, ...kinds: FindingKind[]): boolean => kinds.i
 const SUPERSEDED_AT: Partial<Record<FindingKind, (finding: Finding, other: Finding) => boolean>> = {
   // One repetition can be wrong after several errors.
   'defunct-reuse': ({ node }, other) => isOneOf(other, 'replay', 'futile-retry') && other.node === node,
-  'futile-retry': ({ node }, other) => other.kind === 'replay' && other.node === node,
+  'futile-retry': ({ node }, other) => isOneOf(other, 'replay', 'resend') && other.node === node,
   'unguarded-abort': ({ offender, call }, other) =>
     (other.kind === 'abort-after-commit' && other.offender === offender) ||
     (other.kind === 'floating' && other.call === call),
@@ -68,7 +68,9 @@ export function isSameMistake(a: Finding, b: Finding): boolean {
   if (a.kind === 'resend') return a.error === b.error || (isSameOffender && a.remoteCall !== undefined);
   return (
     isSameOffender &&
-    (a.kind === 'defunct-reuse' || (a.kind === 'abort-after-commit' && a.related === b.related))
+    (a.kind === 'defunct-reuse' ||
+      a.kind === 'abort-loop' ||
+      (a.kind === 'abort-after-commit' && a.related === b.related))
   );
 }
 

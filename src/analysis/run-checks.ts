@@ -2,6 +2,7 @@
 import { onceByKey } from '../cache/memoize.js';
 import type { Check, CheckContext, Report } from '../checks/check.js';
 import type { TestRecord } from '../checks/error-checks.js';
+import { FatalAborts } from '../checks/fatal-aborts.js';
 import { startChecks } from '../checks/index.js';
 import type { OperationCall } from '../domain/errors.js';
 import type { ClientId } from '../clients/index.js';
@@ -115,10 +116,17 @@ function runOnce(
     isMapping: environment.traces === true && further !== undefined,
     createHost(m) {
       const errorTests = new ErrorTests(settings);
-      const context: CheckContext = { m, tests: errorTests, report: (report) => reports.push(report) };
+      const fatalAborts = new FatalAborts();
+      const context: CheckContext = {
+        m,
+        tests: errorTests,
+        fatalAborts,
+        report: (report) => reports.push(report),
+      };
       const checks = [
         ...startChecks(context, tests),
         producerFates(context, fates),
+        fatalAborts,
         requeues,
         ...(further ? [further(context)] : []),
       ];

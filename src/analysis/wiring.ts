@@ -37,8 +37,10 @@ export function wiringOf(file: string, environment: Environment): string[] {
   const { root, parser } = environment;
   if (root === undefined) return [];
   const code = codeOf(readSource(file) ?? '');
-  return wiringCandidates(file, code, root, (other) => namesAtHand(other, { root, parser })).filter((other) => {
-    const { recipients, decorations } = handoversOf(other, environment);
-    return recipients.has(file) || decorations.some((name) => mentions(code, name));
-  });
+  return wiringCandidates(file, code, root, (other) => namesAtHand(other, { root, parser })).filter(
+    (other) => {
+      const { recipients, decorations } = handoversOf(other, environment);
+      return recipients.has(file) || decorations.some((name) => mentions(code, name));
+    },
+  );
 }

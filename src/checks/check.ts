@@ -31,6 +31,7 @@ export interface Report {
 export interface CheckContext {
   readonly m: Machine;
   readonly tests: ErrorTests;
+  readonly fatalAborts: Pick<ReadonlySet<Site | undefined>, 'has'>;
   readonly report: (report: Report) => void;
 }
 

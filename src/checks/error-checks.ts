@@ -65,18 +65,19 @@ const quote = ({ property, expected, names }: Question): Record<string, string> 
 /** The tests for abortable errors, in their calling contexts, and the operations whose errors reach each. */
 type AbortableTests = Map<Site, { readonly question: Question; readonly faults: Map<string, Fault> }>;
 
-/** Reports each test for abortable errors that only the errors of an abort reach. */
+/** Reports each test for abortable errors that only the errors of an abort reach. One that other operations share must lead to a second abort. */
 function reportAbortableTests(
   { report }: CheckContext,
   abortable: AbortableTests,
   records: ReadonlyMap<Location, TestRecord>,
+  leadingToAbort: ReadonlySet<Location>,
 ): void {
   for (const [site, { question, faults }] of abortable) {
     const fault = faults.get('abort');
     const isShared = [...(records.get(site.at)?.faults.values() ?? [])].some(
       ({ call }) => call?.table.operation !== 'abort',
     );
-    if (!fault?.call || faults.size > 1) continue;
+    if (!fault?.call || faults.size > 1 || (isShared && !leadingToAbort.has(site.at))) continue;
     const { client } = fault.call.table;
     report({
       kind: 'abortable-test',
@@ -159,9 +160,13 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
   const { m, tests } = context;
   const abortable: AbortableTests = new Map();
   const withEscapes = new Set<Entry | undefined>();
+  const leadingToAbort = new Set<Location>();
   return {
-    operation({ session }) {
+    operation({ session, operation, state }) {
       if (session.isEscaped) withEscapes.add(m.entry);
+      for (const { table, faults } of operation === 'abort' ? state.errors : [])
+        for (const { choices } of table?.operation === 'abort' ? faults : [])
+          for (const { site, side } of choices) if (side) leadingToAbort.add(site.at);
     },
     tested(state, test, at, isBranch) {
       const question = questionOf(test);
@@ -186,7 +191,7 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
       entry.faults.set(error.table.operation, first);
     },
     finish() {
-      reportAbortableTests(context, abortable, records);
+      reportAbortableTests(context, abortable, records, leadingToAbort);
       // After a limit, an error that makes a test true may not have been followed to it.
       if (m.limits.length === 0) reportDeadTests(context, records, withEscapes);
     },

@@ -18,6 +18,7 @@ import { leftOpen } from './left-open.js';
 import { missingOffsets } from './missing-offsets.js';
 import { missingRewind } from './missing-rewind.js';
 import { neverBegins } from './never-begins.js';
+import { neverConnected } from './never-connected.js';
 import { outside } from './outside.js';
 import { parallelSends } from './parallel-sends.js';
 import { rawOffset } from './raw-offset.js';
@@ -53,6 +54,7 @@ const CHECKS: readonly Check[] = [
   parallelSends,
   invalidOrder,
   neverBegins,
+  neverConnected,
   autoCommit,
 ];
 

@@ -2,7 +2,7 @@
  * An entry point that runs again keeps a producer that an error has made unusable, so that the next request, message or tick gets it.
  * Silent if the handler calls unknown code of the project, which may end the process. Misses a failed begin.
  */
-import type { Fault } from '../domain/errors.js';
+import type { ErrorRecord, Fault } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import type { Value } from '../domain/values.js';
 import { isArgument } from '../engine/invoke.js';
@@ -18,7 +18,7 @@ const originOf = (producer: Value): string =>
     : String(producer.id);
 
 export const keptProducer: Check = (context) => {
-  const suspects: { readonly fault: Fault; readonly begin: Site; readonly producer: Value }[] = [];
+  const suspects: { readonly fault: Fault; readonly begin: Site; readonly error: ErrorRecord }[] = [];
   /** An answer to the request, such as `response.sendStatus(503)` or `next(error)`, does not stop the server. */
   const mayEndProcess = (fault: Fault): boolean =>
     reactionsTo(context.m, fault).some(({ kind, callee }) => kind === 'call' && !isArgument(callee));
@@ -49,17 +49,17 @@ export const keptProducer: Check = (context) => {
       for (const error of session.isClosed ? [] : errors)
         if (error.table && error.producer === producer)
           for (const fault of certainFaults(error, lastingVariants(error.table)))
-            suspects.push({ fault, begin: site, producer });
+            suspects.push({ fault, begin: site, error });
     },
     finish() {
-      for (const { fault, begin, producer } of suspects)
-        if (!mayEndProcess(fault))
+      for (const { fault, begin, error } of suspects)
+        if (!mayEndProcess(fault) && !context.fatalAborts.has(error.abort))
           reportFault(context, fault, {
             kind: 'defunct-reuse',
             detail: 'next-call',
             site: begin,
             related: fault.site,
-            producer: originOf(producer),
+            producer: originOf(error.producer),
           });
     },
   };

@@ -24,8 +24,9 @@ export function callFrom(handler: Site | undefined, site: Site): Site {
   return chain.find((step) => step.caller === activation) ?? site;
 }
 
-/** The range of the innermost function around a place; undefined at the top level. */
+/** The range of the innermost function around a place, or of the method under a decorator; undefined at the top level. */
 function functionAround(m: Machine, at: Location): Location | undefined {
+  for (const decorator of m.decorated.values()) if (decorator.at === at) return decorator.method.at;
   return m.project
     .moduleOf(at.file)
     ?.functions.findLast((fn) => fn.depth > 0 && fn.at !== at && contains(fn.at, at))?.at;
@@ -41,9 +42,9 @@ export function outsideHelper(m: Machine, step: Site, site: Site): Site {
     const around = functionAround(m, at);
     return around && !contains(around, step.at) && below.some((inner) => contains(around, inner.at));
   });
-  // An imported function that calls the linted file's code, and wraps what it gives it, is not where that code is changed.
-  const { file } = m.project.linted;
-  return caller && (caller.at.file === file || step.at.file !== file) ? caller : step;
+  // An imported function that calls its caller's code, and wraps what it gives it, is not where that code is changed.
+  const depthOf = ({ at: { file } }: Site): number => step.chain.findIndex(({ at }) => at.file === file);
+  return caller && depthOf(caller) <= depthOf(step) ? caller : step;
 }
 
 /** What makes an operation run again after a fault: a loop, a call that leads back, or the second call itself. */

@@ -5,6 +5,7 @@
  */
 import { Reason } from '../domain/doubts.js';
 import { has, Status, variantsOf, type ErrorRecord, type Fault } from '../domain/errors.js';
+import { contentsOf } from '../domain/heap.js';
 import { sharedContents } from '../domain/reachability.js';
 import { contains, isWithin, rootOf, type Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
@@ -16,7 +17,7 @@ import type { Location } from '../ir/instructions.js';
 import { lastingVariants } from '../kafka/effects.js';
 import { certainFaults, reportFault, type Check } from './check.js';
 import { surfacedAtExit } from './exits.js';
-import { userSite } from './places.js';
+import { divergence, userSite } from './places.js';
 
 /**
  * Whether the path has passed a test that may always lead here after a failure: one of the work's progress, or in the handler one of a shared
@@ -37,6 +38,16 @@ const isDropped = (error: ErrorRecord): boolean =>
   has(error, Status.Caught) &&
   !has(error, Status.Surfaced | Status.Recovered | Status.Returned | Status.Reused);
 
+/** Whether a producer has failed to start in the function that made it, and the error has left that function before anything stored it. */
+function wasNeverKept({ heap }: State, { producer, table }: ErrorRecord, { site, handler }: Fault): boolean {
+  const made = producer.kind === 'term' && producer.op === 'resource' ? producer.site : undefined;
+  if (table?.operation !== 'init' || !made || !handler) return false;
+  return (
+    divergence(made, site).chain.length > divergence(handler, site).chain.length &&
+    ![...heap.values()].some((object) => contentsOf(object).includes(producer))
+  );
+}
+
 /** With callbacks, a handler passes its error on to a function that tests it and starts the next round. That function has swallowed it. */
 function withDecidingHandler(fault: Fault, frame: Frame | undefined): Fault {
   const { handler, choices } = fault;
@@ -49,6 +60,8 @@ function withDecidingHandler(fault: Fault, frame: Frame | undefined): Fault {
 
 interface Suspect {
   readonly fault: Fault;
+  /** The abort that has followed the error. */
+  readonly abort: Site | undefined;
   /** What its path has left in shared state, if it has ended. */
   readonly left?: readonly string[] | undefined;
   /** It is the error of an abort, and nothing else is wrong with the producer that the path goes on with. */
@@ -64,7 +77,12 @@ export const swallowed: Check = (context) => {
   const afterSuccess = new Map<Site, readonly string[]>();
   /** The variants of each operation that a path surfaces or recovers from, if that path may be the only real one. */
   const handled = new Map<Site, bigint>();
-  const judge = (errors: readonly ErrorRecord[], error: ErrorRecord, left?: readonly string[]): void => {
+  const judge = (
+    state: State,
+    errors: readonly ErrorRecord[],
+    error: ErrorRecord,
+    left?: readonly string[],
+  ): void => {
     const others = errors.filter((other) => other !== error);
     // What is said of an abort's failure speaks for the error that led to it.
     if (!isDropped(error) || others.some(({ table }) => table?.operation === 'abort')) return;
@@ -78,8 +96,13 @@ export const swallowed: Check = (context) => {
           !has(other, Status.Stored) &&
           !(variantsOf(other) & lastingVariants(other.table)),
       );
-    for (const fault of fatalFaults(error))
-      suspects.push({ fault: left ? fault : withDecidingHandler(fault, frame), left, isOnlyFatal });
+    for (const fault of fatalFaults(error).filter((one) => !wasNeverKept(state, error, one)))
+      suspects.push({
+        abort: error.abort,
+        fault: left ? fault : withDecidingHandler(fault, frame),
+        left,
+        isOnlyFatal,
+      });
   };
   const noteSuccess = ({ state, site, kind }: Exit): void => {
     if (kind !== 'return' || !state.sessions.some(({ phase }) => phase === 'committed')) return;
@@ -106,8 +129,8 @@ export const swallowed: Check = (context) => {
       )
         cleanUps.add(userSite(site).at);
     },
-    abandoned(_state, error, errors) {
-      if (!has(error, Status.Stored)) judge(errors, error);
+    abandoned(state, error, errors) {
+      if (!has(error, Status.Stored)) judge(state, errors, error);
     },
     exit(exit) {
       if (exit.state.errors.length === 0) noteSuccess(exit);
@@ -121,12 +144,13 @@ export const swallowed: Check = (context) => {
       if (exit.kind !== 'return') return;
       for (const error of exit.state.errors)
         if (!(surfaced & error.bit) && !(error.loop && has(error, Status.Stored)))
-          judge(exit.state.errors, error, sharedContents(exit.state));
+          judge(exit.state, exit.state.errors, error, sharedContents(exit.state));
     },
     finish() {
       for (const suspect of suspects) {
-        const { fault, isOnlyFatal } = suspect;
+        const { fault, abort, isOnlyFatal } = suspect;
         const isExcused =
+          context.fatalAborts.has(abort) ||
           !(fault.mask & ~(handled.get(fault.site) ?? 0n)) ||
           (cleanUps.has(userSite(fault.site).at) && !isOnlyFatal);
         if (fault.handler && !isExcused && !isReactedTo(suspect))

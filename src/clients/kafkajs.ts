@@ -405,6 +405,7 @@ export const kafkajs: ClientProfile = {
     // src/producer/eosManager/transactionStateMachine.js: a failed EndTxn leaves COMMITTING or ABORTING for ever.
     resumesCommit: false,
     resumesAbort: false,
+    refusesAbortWhenFatal: false,
     abortsAfterFailedCommit: false,
     stuckAfterFailedEnd: true,
     ongoingAfterFailedBegin: false,

@@ -379,6 +379,7 @@ export const platformatic: ClientProfile = {
     // sends the same EndTxn again.
     resumesCommit: true,
     resumesAbort: true,
+    refusesAbortWhenFatal: false,
     abortsAfterFailedCommit: true,
     // An abort that works, or cancel(), frees the producer.
     stuckAfterFailedEnd: false,

@@ -154,6 +154,8 @@ export interface Behaviour {
   /** May a commit (an abort) that timed out be called again to learn its outcome? */
   readonly resumesCommit: boolean;
   readonly resumesAbort: boolean;
+  /** After a fatal error every abort fails, so a producer that has aborted is usable. */
+  readonly refusesAbortWhenFatal: boolean;
   /** May a transaction whose commit failed with an abortable error still be aborted? */
   readonly abortsAfterFailedCommit: boolean;
   /** Is a producer whose commit or abort failed unusable from then on, whatever the error? */

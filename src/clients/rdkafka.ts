@@ -452,6 +452,7 @@ export const rdkafka: ClientProfile = {
     // librdkafka/src/rdkafka_txnmgr.c, rd_kafka_txn_curr_api_return0: a retriable error keeps the call resumable.
     resumesCommit: true,
     resumesAbort: true,
+    refusesAbortWhenFatal: true,
     // rd_kafka_txn_state_transition_is_valid: ABORTABLE_ERROR leads to BEGIN_ABORT.
     abortsAfterFailedCommit: true,
     stuckAfterFailedEnd: false,

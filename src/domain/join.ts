@@ -124,7 +124,8 @@ class Join {
       name: String(slot),
       site: this.site,
       flags:
-        ((a.flags | b.flags) & ~Flag.Volatile) |
+        // A value that is random whenever it is there stays random.
+        ((a.flags | b.flags) & (isNullish(a) || isNullish(b) ? -1 : ~Flag.Volatile)) |
         (a.flags & b.flags) |
         (a.kind === 'term' && b.kind === 'term' ? 0 : Flag.Local),
     });

@@ -6,12 +6,20 @@ import { isWithin, type Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import { Flag, hasFlag, PROGRESS, rootsOf, type Value } from '../domain/values.js';
 import type { Branch } from '../ir/instructions.js';
+import { isModelCode } from '../modules/project.js';
 import { assume, type Split } from './conditions.js';
 import { caughtErrors, doubt, errorsWhere, hasFailedAlone, markBounded } from './error-flow.js';
 import type { Machine, Position } from './machine.js';
 
 const isNumeric = (test: Value): boolean =>
   hasFlag(test, Flag.Counter | Flag.Numeric) || (test.kind === 'constant' && typeof test.value === 'number');
+
+/** After its handler, a loop needs a counter or the clock to limit attempts. Any other number is about the work, such as a batch's size. */
+const mayCountAttempts = ({ errors }: State, test: Value, { site, isInLoop }: Position): boolean =>
+  !isInLoop ||
+  isModelCode(site.at) ||
+  hasFlag(test, Flag.Counter | Flag.Volatile) ||
+  errors.some(({ faults }) => faults.some(({ handler }) => handler && isWithin(site, handler)));
 
 /** Whether a test compares with a constant that a join has given up, as in `flag ? 1 : n`. On this path the loop may run only once. */
 function hasForgottenBound(test: Value | undefined): boolean {
@@ -74,8 +82,10 @@ function doubtTransactions(state: State, test: Value, side: boolean, site: Site)
 export function branch(m: Machine, state: State, code: Branch, test: Value, position: Position): Split {
   m.events.branched(state, test, code, position.site);
   const isOnError = test.taint !== 0;
-  if (isNumeric(test) && !isOnError)
-    markBounded(state, code.loopExit ? Status.Bounded : Status.Bounded | Status.Counted);
+  if (isNumeric(test) && !isOnError) {
+    markBounded(state);
+    if (!code.loopExit && mayCountAttempts(state, test, position)) markBounded(state, Status.Counted);
+  }
   const [yes, no] = assume(m, state, test, position.site);
   // The host has noted the doubts of a test on an error.
   if (!yes || !no || isOnError) return [yes, no];

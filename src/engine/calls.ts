@@ -56,9 +56,9 @@ function callTerm(m: Machine, callee: Term, call: Invocation): Outcome[] {
   if (errorsIn(m, state, call.args) !== 0 && isFormatting(m, call)) return callLogger(m, callee, call);
   m.host.resolved(site, callee, library === undefined ? 'unknown' : 'library');
 
-  return isTransparent(m, call, isLogger)
-    ? callThrough(m, callee, call, isLogger)
-    : callUnknown(m, callee, call, library === undefined);
+  if (isTransparent(m, call, isLogger)) return callThrough(m, callee, call, isLogger);
+  const failures = library === undefined ? m.host.failInSend(call) : [];
+  return [...callUnknown(m, callee, call, library === undefined), ...failures];
 }
 
 /** The names that spell a function that is passed as a value or called through an alias, as far as its term has them. */

@@ -112,7 +112,14 @@ function enter(m: Machine, closure: Closure, call: Invocation, plainDepth: numbe
   return outcomes;
 }
 
-export function callClosure(m: Machine, closure: Closure, call: Invocation): Outcome[] {
+/** A call of a decorated method passes through its decorator, so that what the wrapper does wrong can be reported there. */
+function throughDecorator(m: Machine, closure: Closure, call: Invocation): Invocation {
+  const decorator = m.decorated.get(closure);
+  return decorator ? { ...call, site: call.site.child(decorator, decorator.at) } : call;
+}
+
+export function callClosure(m: Machine, closure: Closure, written: Invocation): Outcome[] {
+  const call = throughDecorator(m, closure, written);
   if (isModelCode(closure.fn.at)) return enter(m, closure, call, call.frame?.plainDepth ?? 0);
   const plainDepth = handOver(m, closure, call) ? 0 : plainDepthOf(m, closure, call);
   return (

@@ -39,7 +39,9 @@ function exportsOf(m: Machine, value: Value): readonly string[] {
 /** The names of the methods through which a value reaches a client or a transaction; undefined if it reaches neither. */
 export function transactingMembersOf(m: Machine, state: State, root: Value): string[] | undefined {
   if (root.kind === 'constant') return undefined;
-  const holders = new Map<Value, { readonly name: string | undefined; readonly holder: Value }[]>([[root, []]]);
+  const holders = new Map<Value, { readonly name: string | undefined; readonly holder: Value }[]>([
+    [root, []],
+  ]);
   const found = new Set<Value>();
   const names = new Set<string>();
   // The iterators of maps and sets also visit what is added meanwhile.

@@ -40,6 +40,12 @@ export class EntryPoints {
     private readonly wiring: Wiring,
   ) {}
 
+  /** The function of an entry point. That of a decorated method is the method, and not its wrapper. */
+  #functionOf({ callee }: Entry): IrFunction | undefined {
+    const closure = closureOf(callee);
+    return closure && (this.m.decorated.get(closure)?.method ?? closure.fn);
+  }
+
   /** Runs code on its share of the budget. */
   #withFuel(run: () => void): void {
     const { m, budget } = this;
@@ -89,7 +95,7 @@ export class EntryPoints {
   }
 
   #add(entry: Entry): void {
-    const fn = closureOf(entry.callee)?.fn;
+    const fn = this.#functionOf(entry);
     const key = entry.receiver ? this.m.values.bound(entry.callee, entry.receiver) : entry.callee;
     if (fn) this.m.coverage.registered(fn);
     if (!fn || ((this.#kinds.has(key) || this.wiring.argumentsOf(fn)) && entry.kind === 'exported')) return;
@@ -167,10 +173,10 @@ export class EntryPoints {
 
   #enter(entry: Entry): void {
     const { m } = this;
-    const closure = closureOf(entry.callee);
-    if (!closure || !m.coverage.begin(closure.fn)) return;
-    const site = entry.at ? new Site(entry.at).child(closure, closure.fn.at) : new Site(closure.fn.at);
-    const isNew = closure.fn.kind === 'constructor' || this.#isClass(new State(m.shared), entry.callee);
+    const fn = this.#functionOf(entry);
+    if (!fn || !m.coverage.begin(fn)) return;
+    const site = entry.at ? new Site(entry.at).child(fn, fn.at) : new Site(fn.at);
+    const isNew = fn.kind === 'constructor' || this.#isClass(new State(m.shared), entry.callee);
     m.entry = entry;
     this.#withFuel(() => {
       const outcomes = invoke(m, entry, site, { isNew, state: initialState(m, entry, site) });
@@ -233,7 +239,7 @@ export class EntryPoints {
         this.#exposeUnused(state, value);
     }
     for (const reserved of this.#reserve) {
-      if (!m.entered.has(closureOf(reserved.callee)?.fn ?? module.main)) this.#queue.push(reserved);
+      if (!m.entered.has(this.#functionOf(reserved) ?? module.main)) this.#queue.push(reserved);
       this.#drain();
     }
     this.#enterRest();
@@ -243,7 +249,7 @@ export class EntryPoints {
   #exposeUnused(state: State, value: Value): void {
     this.expose(state, value, { kind: 'exported' });
     for (let entry = this.#queue.shift(); entry; entry = this.#queue.shift()) {
-      const fn = closureOf(entry.callee)?.fn;
+      const fn = this.#functionOf(entry);
       if (fn && (fn.kind === 'constructor' || !this.m.entered.has(fn))) this.#enter(entry);
     }
   }

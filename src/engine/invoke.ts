@@ -32,7 +32,8 @@ export function invoke(
   const args = Array.from(
     { length: Math.max(shapes.length, given.length) },
     (_, index) =>
-      given[index] ?? values.term('parameter', [rest], { name: names[index] ?? String(index), shape: shapes[index] }),
+      given[index] ??
+      values.term('parameter', [rest], { name: names[index] ?? String(index), shape: shapes[index] }),
   );
   const self = receiver ?? values.term('this', [rest]);
   return m.call(callee, { ...position, state, receiver: self, args, rest, isNew }).flatMap((outcome) =>

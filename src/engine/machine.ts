@@ -160,6 +160,8 @@ export interface Host {
 
   /** Calls a function of a client or of the transaction runner; undefined for any other function. */
   call(callee: Term | Closure, call: Invocation): Outcome[] | undefined;
+  /** The outcome of an unknown function that gets an open transaction, and fails in a send. None for any other call. */
+  failInSend(call: Invocation): Outcome[];
   /** The states in which a condition on an error is true and false. */
   split(state: State, condition: Term, site: Site): readonly [State | undefined, State | undefined];
 
@@ -235,7 +237,9 @@ export interface Machine {
   /** Set while the wiring files run. */
   wiring: WiringRun | undefined;
   /** The publishers that Fastify's `decorate` has attached, by name. Every instance and request of an application has them. */
-  readonly decorations: Map<string, Value>;
+  readonly fastifyMembers: Map<string, Value>;
+  /** The functions that the project's decorators have put in the place of methods, each with the place of its decorator. */
+  readonly decorated: Map<Value, { readonly at: Location; readonly method: IrFunction }>;
   /** While an entry point runs for the second time: the errors that its first call has left behind. Nothing fails then. */
   previous: readonly ErrorRecord[] | undefined;
   /** Whether the contract of an imported file has the transaction of a begin. */

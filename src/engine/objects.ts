@@ -56,7 +56,7 @@ function loadFromTerm(m: Machine, state: State, object: Term, key: Value, { site
   const { shape } = object;
   const member = isComputed(name) ? undefined : m.host.member(state, object, name);
   if (member) return member;
-  const decoration = m.decorations.get(name);
+  const decoration = m.fastifyMembers.get(name);
   if (decoration && mayBeFastify(object)) return decoration;
   if (isComputed(name))
     return m.values.term('index', [object, key], { shape: shape?.is === 'list' ? shape.item() : undefined });

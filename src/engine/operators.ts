@@ -13,6 +13,9 @@ import {
 import { age } from './error-flow.js';
 import type { Machine } from './machine.js';
 
+/** The name of the model that applies a method's decorator. */
+export const DECORATE_METHOD = 'decorate method';
+
 const numberOf = (value: Value | undefined): number | undefined =>
   value?.kind === 'constant' && typeof value.value === 'number' ? value.value : undefined;
 
@@ -200,6 +203,8 @@ export function evaluate(
     case '+':
     case 'template':
       return concatenate(m, operator, args);
+    case 'decorator':
+      return values.library(DECORATE_METHOD);
     case 'injected':
       return shapeOf(a)?.is === 'client' || shapeOf(a)?.is === 'runner'
         ? a

@@ -52,5 +52,6 @@ export function noteResult(m: Machine, state: State, frame: Frame, result: Value
       ~held & handledBy(state, (handler) => handler.caller === frame.site && isWithin(site, handler)),
       Status.Returned,
     );
-  if (!frame.parent) noteEffect(m, state, 'result', frame.site, [value]);
+  if (!frame.parent && frame.closure.fn.kind !== 'module')
+    noteEffect(m, state, 'result', frame.site, [value]);
 }

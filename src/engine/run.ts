@@ -50,7 +50,8 @@ export function runEngine({ budget, createHost, wiringFiles, isSearch, ...parts 
     fuel: 0,
     isMuted: false,
     wiring: undefined,
-    decorations: new Map(),
+    fastifyMembers: new Map(),
+    decorated: new Map(),
     previous: undefined,
     call: (callee, call) => callValue(m, callee, call),
     callMethod: (key, call) => callMethod(m, key, call),
@@ -63,7 +64,9 @@ export function runEngine({ budget, createHost, wiringFiles, isSearch, ...parts 
       const site = new Site(callee.kind === 'closure' ? callee.fn.at : module.main.at);
       const args = callee.kind === 'closure' ? wiring.argumentsOf(callee.fn) : undefined;
       const outcomes =
-        ++probes > MAX_NESTED_PROBES ? [] : muted(m, () => invoke(m, { callee, receiver, args }, site, { isNew }));
+        ++probes > MAX_NESTED_PROBES
+          ? []
+          : muted(m, () => invoke(m, { callee, receiver, args }, site, { isNew }));
       probes--;
       return outcomes;
     },

@@ -37,7 +37,7 @@ function joinPublished(m: Machine, state: State, address: Value, a: HeapObject, 
     const item = either(m, state, address, '', a.items[0] ?? absent, b.items[0] ?? absent);
     return item ? cell(item) : a;
   }
-  if (a.kind !== 'record' || !a.prototype || a.fields === b.fields) return a;
+  if (a.kind !== 'record' || a.fields === b.fields) return a;
   const fields = new Map<string, Value>();
   for (const name of new Set([...a.fields.keys(), ...b.fields.keys()])) {
     const value = either(m, state, address, name, a.fields.get(name) ?? absent, b.fields.get(name) ?? absent);

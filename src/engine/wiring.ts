@@ -46,7 +46,7 @@ export class Wiring implements WiringRun {
   ) {}
 
   get handovers(): Handovers {
-    return { recipients: this.#recipients, decorations: [...this.m.decorations.keys()] };
+    return { recipients: this.#recipients, decorations: [...this.m.fastifyMembers.keys()] };
   }
 
   /** The dependencies that a function of the linted file is known to get. */
@@ -68,23 +68,38 @@ export class Wiring implements WiringRun {
     this.#callbacks.add(value);
   }
 
-  note(callee: Closure, { state, receiver: self }: Invocation, dependencies: readonly (Value | undefined)[]): void {
+  note(
+    callee: Closure,
+    { state, receiver: self }: Invocation,
+    dependencies: readonly (Value | undefined)[],
+  ): void {
     const { m, entries } = this;
     const { fn } = callee;
     this.#recipients.add(fn.at.file);
     if (fn.at.file !== m.project.linted.file) return;
     const args = dependencies.map((value) => value && outsideOfTransaction(m, state, value));
     const known = entries.filter((entry) => entry.callee.fn === fn);
-    if (known.length >= MAX_ENTRIES || known.some((entry) => args.every((arg, at) => arg === entry.args?.[at]))) return;
+    if (
+      known.length >= MAX_ENTRIES ||
+      known.some((entry) => args.every((arg, at) => arg === entry.args?.[at]))
+    )
+      return;
     const receiver = self.kind === 'object' && fn.kind !== 'constructor' ? self : undefined;
-    publish(m, state, [callee, receiver, ...args].filter((value) => value !== undefined));
+    publish(
+      m,
+      state,
+      [callee, receiver, ...args].filter((value) => value !== undefined),
+    );
     entries.push({ callee, receiver, kind: 'exported', args });
   }
 
   /** Whether a function of a wiring file uses an import or Fastify's `decorate`. */
   #mayWire(fn: IrFunction): boolean {
     const imported = this.has(fn) ? this.m.project.moduleOf(fn.at.file)?.imports.keys() : undefined;
-    return imported !== undefined && ['decorate', 'decorateRequest', ...imported].some((name) => fn.names.has(name));
+    return (
+      imported !== undefined &&
+      ['decorate', 'decorateRequest', ...imported].some((name) => fn.names.has(name))
+    );
   }
 
   /** Runs the top level of a file, then the functions that unknown code has received, and those that nothing has called. */
@@ -96,7 +111,8 @@ export class Wiring implements WiringRun {
       if (closure?.kind === 'closure') this.#callbacks.add(closure);
       // A set's iterator also visits what is added meanwhile.
       for (const callback of this.#callbacks)
-        if (m.fuel > 0 && !this.#entered.has(callback.fn)) m.probe(callback, undefined, callback.fn.kind === 'constructor');
+        if (m.fuel > 0 && !this.#entered.has(callback.fn))
+          m.probe(callback, undefined, callback.fn.kind === 'constructor');
       this.#callbacks.clear();
     }
   }

@@ -3,8 +3,7 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
 import { withoutWrappers } from '../syntax/unwrapped.js';
 import { lowerKey } from './assignments.js';
 import { UNDEFINED, type Builder } from './builder.js';
-import { BASE_CLASS } from './classes.js';
-import type { Block, Item, Operand } from './instructions.js';
+import { BASE_CLASS, type Block, type Item, type Operand } from './instructions.js';
 import { pathOf } from './names.js';
 import { typeArgumentsOf } from './type-expression.js';
 

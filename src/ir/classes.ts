@@ -3,15 +3,13 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
 import type { ClassNode } from '../syntax/node-kinds.js';
 import { lowerKey } from './assignments.js';
 import { UNDEFINED, type Builder, type FunctionOptions } from './builder.js';
+import { lowerItems } from './calls.js';
 import { annotationOf, beginFunction, declareTypeParameters, lowerFunction } from './functions.js';
-import { REST, type Operand, type Property } from './instructions.js';
+import { BASE_CLASS, REST, type Operand, type Property } from './instructions.js';
 import { boundNames, keyName, pathOf } from './names.js';
 import type { TypeExpression } from './type-expression.js';
 
 type Member = TSESTree.MethodDefinition | TSESTree.PropertyDefinition;
-
-/** The hidden variable that holds the base class. */
-export const BASE_CLASS = 'super';
 
 const isField = (member: TSESTree.Node): member is TSESTree.PropertyDefinition =>
   member.type === T.PropertyDefinition;
@@ -111,6 +109,35 @@ function fieldTypes(b: Builder, node: ClassNode): Map<string, TypeExpression> {
   return types;
 }
 
+/** Emits a call that lets each decorator replace a method, from the nearest to the farthest. See models/decorators.ts. */
+function lowerDecorators(b: Builder, member: TSESTree.MethodDefinition, target: Operand): void {
+  const { name, kind } = optionsOf(b, member);
+  if (name === undefined || kind !== undefined) return;
+  for (const { expression } of ((member.decorators as TSESTree.Decorator[] | undefined) ?? []).toReversed())
+    b.statement(() => {
+      const at = b.at(expression);
+      const isFactory = expression.type === T.CallExpression;
+      const decorator = b.expression(isFactory ? expression.callee : expression);
+      const operands = [target, { constant: name }, { constant: isFactory }, decorator];
+      const args = [
+        ...operands.map((value) => ({ value, isSpread: false, at })),
+        ...lowerItems(b, isFactory ? expression.arguments : [], expression),
+      ];
+      b.value({
+        op: 'call',
+        form: 'call',
+        callee: b.prim('decorator', [], expression),
+        isMethod: false,
+        receiver: UNDEFINED,
+        args,
+        path: [],
+        isAwaited: false,
+        isOptional: false,
+        at,
+      });
+    });
+}
+
 export function lowerClass(b: Builder, node: ClassNode, options: FunctionOptions = {}): Operand {
   let constructor = UNDEFINED;
   declareTypeParameters(b, node.typeParameters);
@@ -139,6 +166,9 @@ export function lowerClass(b: Builder, node: ClassNode, options: FunctionOptions
     const inherited = base === undefined ? {} : { prototype: b.load(base, { constant: 'prototype' }, node) };
     const prototype = b.value({ op: 'object', properties, types: fieldTypes(b, node), ...inherited, at });
     b.store(constructor, { constant: 'prototype' }, prototype, node);
+    for (const member of node.body.body)
+      if (member.type === T.MethodDefinition)
+        lowerDecorators(b, member, member.static ? constructor : prototype);
     b.declare('this');
     b.write('this', constructor, node);
     for (const member of node.body.body) {

@@ -192,6 +192,9 @@ export const REST: Register = 1;
 /** Where a handler finds the exception, and where a function leaves its result. */
 export const EXCEPTION: Register = 2;
 
+/** The hidden variable that holds the base class. */
+export const BASE_CLASS = 'super';
+
 /** An imported binding; `name` is undefined for the whole module. */
 export interface Import {
   readonly specifier: string;

@@ -1,15 +1,15 @@
 /* Calls of a client's methods: their styles of completion, and the methods that are no operations. */
 import { onceByKey } from '../cache/memoize.js';
 import { profileOf, typeOf, type CallStyle, type ClientId } from '../clients/index.js';
-import { Status, type OperationCall } from '../domain/errors.js';
+import { newError, Status, type OperationCall } from '../domain/errors.js';
 import { newSession, type Session } from '../domain/sessions.js';
 import type { Site } from '../domain/sites.js';
 import { returning, type Outcome } from '../domain/state.js';
-import { isFunction, type Shape, type Value } from '../domain/values.js';
+import { isFunction, shapeOf, type Shape, type Value } from '../domain/values.js';
 import { variantTable, type VariantTable } from '../domain/variants.js';
 import { age, caughtErrors, mark, onCatch } from '../engine/error-flow.js';
 import { endPath } from '../engine/limits.js';
-import type { Machine } from '../engine/machine.js';
+import type { Invocation, Machine } from '../engine/machine.js';
 import { toPromise } from '../engine/promises.js';
 import { STOPPED } from '../engine/second-call.js';
 import { isModelCode } from '../modules/project.js';
@@ -235,6 +235,28 @@ export class ClientCalls {
       if (error) this.observer.raised(after, error);
     }
     return { call, outcomes };
+  }
+
+  /** Unknown code that gets an open transaction may send with it. That it does is not known, so the checks see only the failure. */
+  failInSend({ state, site, args, code, frame }: Invocation): Outcome[] {
+    const { m } = this;
+    const session = state.sessions.find(({ phase, handle }) => phase === 'open' && args.includes(handle));
+    const shape = shapeOf(session?.handle);
+    const isObserved = code && (code.isAwaited || !code.isDiscarded);
+    if (!session || shape?.is !== 'client' || !isObserved || state.errors.length > 0) return [];
+    if (m.previous || m.isMuted || frame?.origin === 'detached') return [];
+    const send = Object.values(typeOf(shape.client, shape.type).members).find(
+      (member) => member.is === 'method' && member.operation === 'send',
+    );
+    if (send?.is !== 'method') return [];
+    const { producer, begin } = session;
+    const table = variantTable(shape.client, 'send', send.style === 'either' ? 'promise' : send.style);
+    const call = { site, table, producer, begin };
+    const bit = this.#bitOf(table);
+    const failed = state.fork();
+    failed.putError(newError(bit, producer, { site, call, begin, mask: table.all, payloads: [] }));
+    failed.putSession({ ...session, isEscaped: true });
+    return [returning(failed, m.values.settled(site, true, m.values.term('error', [], { taint: bit })))];
   }
 
   /** Calls an error-first callback at once with each result. */

@@ -256,6 +256,10 @@ export class KafkaHost implements Host {
     ];
   }
 
+  failInSend(call: Invocation): Outcome[] {
+    return this.#calls.failInSend(call);
+  }
+
   split(state: State, condition: Term, site: Site): Split {
     this.options.observer.tested(state, condition, site, true);
     return this.options.tests.split(state, condition, site, this.#calls.lastTable);

@@ -82,7 +82,9 @@ export class Inference {
 
   /** Whether a value comes from a class that is no client's, or the module has a `transaction` method of its own. */
   #hasOtherOrigin(value: Value | undefined): boolean {
-    if (ownersOf(value).some((owner) => owner.kind === 'term' && owner.op === 'new')) return true;
+    const isMade = ownersOf(value).some((owner) => owner.kind === 'term' && owner.op === 'new');
+    // `new Kafka(…).producer(…)` of an unknown fork is no other class.
+    if (isMade && !ownersOf(value).some((owner) => fieldNameOf(owner) === 'producer')) return true;
     const { functions, variables } = this.m.project.linted;
     return (
       !variables.has('transaction') &&

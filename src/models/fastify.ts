@@ -10,7 +10,7 @@ const decorate: Native = (m, { state, receiver, args: [key, given = m.values.und
   const members = transactingMembersOf(m, state, given);
   if (name !== undefined && members) {
     publish(m, state, [given]);
-    m.decorations.set(name, given);
+    m.fastifyMembers.set(name, given);
     m.project.receive(m.project.linted.file, [name, ...members]);
   }
   m.expose(state, given, { kind: 'callback' });

@@ -10,7 +10,7 @@ const CHAINED = 'route|use|set|enable|disable|register|basePath';
 const REGISTRATIONS: readonly (readonly [RegExp, EntryKind])[] = [
   [
     new RegExp(
-      `^(?:express|fastify|@koa/router|koa-router|hono):\\w*\\(\\)\\.(?:(?:${VERB}|${CHAINED})\\(\\)\\.)*${VERB}$`,
+      `^(?:express|express-promise-router|fastify|@koa/router|koa-router|hono):\\w*\\(\\)\\.(?:(?:${VERB}|${CHAINED})\\(\\)\\.)*${VERB}$`,
     ),
     'request',
   ],

@@ -1,5 +1,6 @@
 /* The knowledge about built-ins and libraries, keyed by module and export. A model is a native, or JavaScript that is analysed like the user's. */
 import type { Model, Models } from '../engine/machine.js';
+import { DECORATE_METHOD } from '../engine/operators.js';
 import type { Location } from '../ir/instructions.js';
 import { lowerModule } from '../ir/lower.js';
 import { onceByKey } from '../cache/memoize.js';
@@ -9,6 +10,7 @@ import { MODEL_PREFIX } from '../modules/project.js';
 import { ARRAY_MODELS, ARRAY_SOURCE } from './arrays.js';
 import { findBuiltIn, isGlobal } from './built-ins.js';
 import { COLLECTION_METHODS } from './collections.js';
+import { decorateMethod } from './decorators.js';
 import { EVENT_NATIVES } from './events.js';
 import { FASTIFY_NATIVES } from './fastify.js';
 import { entryKindOf, isPlainMiddleware } from './frameworks.js';
@@ -43,6 +45,7 @@ const WRITTEN = new Map(
 function find(key: string): Model | undefined {
   const written = WRITTEN.get(key);
   if (written) return { module: moduleOf(written.library), name: written.name };
+  if (key === DECORATE_METHOD) return decorateMethod;
   return (
     COLLECTION_METHODS.get(key) ??
     PROMISE_NATIVES.get(key) ??

@@ -21,14 +21,18 @@ export function spellsTransactionApi(text: string): boolean {
 export type Operations = 'none' | 'with-client' | 'some';
 
 /** A method that a text only declares is the project's own. */
-const CALLED_BEGIN = /\.transaction\s*(?:\?\.)?\(\s*\)|\.transaction\.(?:bind|call)\b|[.'"](?:beginTransaction|initTransactions)/;
+const CALLED_BEGIN =
+  /\.transaction\s*(?:\?\.)?\(\s*\)|\.transaction\.(?:bind|call)\b|[.'"](?:beginTransaction|initTransactions)/;
 
 /**
  * Whether a text may begin or end a Kafka transaction. Without a client, only a begin or offsets count: so many things commit and abort
  * that their callers are not worth a look, and a helper that only ends a transaction is entered when it is handed one.
  */
 export function operationsIn(text: string): Operations {
-  if (/\.sendOffsets/.test(text) || (CALLED_BEGIN.test(text) && (SEND.test(text) || /kafka|producer|\btopic|\babort/i.test(text))))
+  if (
+    /\.sendOffsets/.test(text) ||
+    (CALLED_BEGIN.test(text) && (SEND.test(text) || /kafka|producer|\btopic|\babort/i.test(text)))
+  )
     return 'some';
   return BEGIN.test(text) || END.test(text) || SEND_OFFSETS.test(text) ? 'with-client' : 'none';
 }
@@ -46,4 +50,8 @@ export const spellsSend = (text: string): boolean => SEND.test(text) && /\btopic
 
 /** Whether a text may call a method of a producer or a transaction. */
 export const spellsClientCall = (text: string): boolean =>
-  BEGIN.test(text) || END.test(text) || SEND_OFFSETS.test(text) || spellsSend(text) || /\b(?:tx|txn|transaction|producer)\.send/i.test(text);
+  BEGIN.test(text) ||
+  END.test(text) ||
+  SEND_OFFSETS.test(text) ||
+  spellsSend(text) ||
+  /\b(?:tx|txn|transaction|producer)\.send/i.test(text);

@@ -26,7 +26,9 @@ const BEFORE_SPECIFIER = /\b(?:from|import|require)\s*(?:\(\s*)?['"`/]/g;
 function isSpecifierAfter(before: readonly Token[]): boolean {
   const isCall = before.at(-1)?.text === '(';
   const [owner, keyword] = [-2, -1].map((at) => before.at(isCall ? at - 1 : at)?.text);
-  return keyword === 'require' ? isCall : owner !== '.' && (keyword === 'import' || (keyword === 'from' && !isCall));
+  return keyword === 'require'
+    ? isCall
+    : owner !== '.' && (keyword === 'import' || (keyword === 'from' && !isCall));
 }
 
 /** The `import` or `export` keyword of the statement that ends in `from`, and the tokens between the two without a leading `type`. */

@@ -71,7 +71,9 @@ function offerOfModule(module: IrModule, seeds: readonly string[]): Offer {
     name === undefined || kind === 'module' || (depth === 1 && module.variables.has(name)) ? [] : name,
   );
   // `export default { run: atomically }`, or `return { begin: promisify(producer.beginTransaction) }`
-  for (const instruction of [module.main, ...functions].flatMap(({ blocks }) => blocks.flatMap(({ instructions }) => instructions)))
+  for (const instruction of [module.main, ...functions].flatMap(({ blocks }) =>
+    blocks.flatMap(({ instructions }) => instructions),
+  ))
     for (const { key } of instruction.op === 'object' ? instruction.properties : [])
       if (typeof key === 'object' && names.has(String(key.constant))) methods.push(String(key.constant));
   const isCommonJs = module.exports.size + module.reexports.length === 0;
@@ -86,11 +88,7 @@ function offerOfModule(module: IrModule, seeds: readonly string[]): Offer {
 }
 
 /** What a file offers, given what its dependencies are known to offer so far. */
-function offerOfFile(
-  file: string,
-  { root, parser }: Search,
-  offerOf: (file: string) => Offer,
-): Offer {
+function offerOfFile(file: string, { root, parser }: Search, offerOf: (file: string) => Offer): Offer {
   const imported = dependenciesOf(file, root).map(offerOf);
   const methods = spellsOperation(file, root) ? TRANSACTION_METHODS : [];
   if (methods.length === 0 && imported.every((offer) => sizeOf(offer) === 0)) return NOTHING;
@@ -99,9 +97,7 @@ function offerOfFile(
   const code = codeOf(text);
   const seeds = [...methods.filter((name) => mentions(code, name)), ...namesUsedIn(code, imported)];
   const module = seeds.length > 0 || imported.some(hasUnnamed) ? loadModule(file, parser) : undefined;
-  const own = module
-    ? offerOfModule(module, [...seeds, ...localNames(module, root, offerOf)])
-    : NOTHING;
+  const own = module ? offerOfModule(module, [...seeds, ...localNames(module, root, offerOf)]) : NOTHING;
   return {
     exports: union([own, ...(REEXPORTS.test(text) ? imported : [])].map(({ exports }) => exports)),
     methods: union([own, ...imported].map(({ methods }) => methods)),
@@ -168,7 +164,8 @@ export function namesAtHand(file: string, search: Search): readonly string[] {
   const dependencies = dependenciesOf(file, root);
   const names = namesOfferedBy([file, ...dependencies], search);
   const received = dependencies.flatMap((other) => {
-    const code = names.length === 0 || reaches(other, root, 'spellsOperation') ? '' : codeOf(readSource(other) ?? '');
+    const code =
+      names.length === 0 || reaches(other, root, 'spellsOperation') ? '' : codeOf(readSource(other) ?? '');
     const seeds = names.filter((name) => mayCall(code, name));
     const module = seeds.length > 0 ? loadModule(other, parser) : undefined;
     return module ? [...offerOfModule(module, seeds).methods] : [];

@@ -45,7 +45,8 @@ interface PackageIndex {
 
 const indexOfFolder = perProject((folder, root): PackageIndex => {
   const [byStem, decorators] = [new Map<string, string[]>(), new Map<string, string[]>()];
-  const isIndexed = manifestIn(folder) !== undefined && hasClientDependency(join(folder, 'package.json'), root);
+  const isIndexed =
+    manifestIn(folder) !== undefined && hasClientDependency(join(folder, 'package.json'), root);
   for (const file of isIndexed ? sourcesOf(folder) : []) {
     const { imports, decorations } = scanFile(file);
     for (const stem of new Set(imports.map(({ specifier }) => stemOf(specifier))))
@@ -75,6 +76,7 @@ export const importersOf = perProject((file, root): readonly string[] => {
   const found = new Set(directImportersOf(file, root));
   const direct = new Set(found);
   // A set's iterator also visits what is added meanwhile.
-  for (const one of found) if (isBarrel(one)) for (const next of directImportersOf(one, root)) found.add(next);
+  for (const one of found)
+    if (isBarrel(one)) for (const next of directImportersOf(one, root)) found.add(next);
   return [...found].filter((one) => one !== file && (direct.has(one) || providersFor(one, root).has(file)));
 });

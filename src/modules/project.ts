@@ -217,7 +217,10 @@ export class Project {
     const { file } = fn.at;
     const module = this.#modules.get(file);
     if (module && !known.has(file))
-      known.set(file, relevanceOf(module, [...methods, ...this.#seedsOf(module), ...(this.#received.get(file) ?? [])]));
+      known.set(
+        file,
+        relevanceOf(module, [...methods, ...this.#seedsOf(module), ...(this.#received.get(file) ?? [])]),
+      );
     return known.get(file)?.functions.has(fn) ?? false;
   }
 
@@ -229,7 +232,10 @@ export class Project {
   /** The same, in a file that has something to do with Kafka. */
   isTransacting(fn: IrFunction): boolean {
     const { file } = fn.at;
-    const hasKafka = file === this.linted.file || this.#received.has(file) || (!isModelCode(fn.at) && this.reachesClient(file));
+    const hasKafka =
+      file === this.linted.file ||
+      this.#received.has(file) ||
+      (!isModelCode(fn.at) && this.reachesClient(file));
     return hasKafka && this.mayTransact(fn);
   }
 

@@ -8,7 +8,7 @@ const COMMENT = /^[ \t]*(?:\/\/.*|\/\*[*\s][^]*?\*\/)/gm;
 
 const EXPORT =
   /\bexport\s*(?:(?:type|const|let|var)\s*)?\{[^{}]*\}(?!\s*from\b)|\bexport\s(?!\s*(?:type\s*)?[{*])[^\n(;'"]{1,200}|\bexport\s*(?:type\s*)?\*\s*as\s+[\w$]+/g;
-const DERIVED_CLASS = /\bexport (?:default )?class ([\w$]+)[^{;]*?\b((?:implements|extends)\s[^{;]+)/g;
+const DERIVED_CLASS = /(?<!abstract )\bclass ([\w$]+)[^{;]*?\b((?:implements|extends)\s[^{;]+)/g;
 const DECORATION = /\.decorate(?:Request)?(?:<[^(]*>)?\(\s*['"`]([\w$]+)/g;
 
 /** A substring would keep the whole text in memory. */

@@ -30,7 +30,9 @@ const decoratorsFor = (file: string, code: string, root: string): string[] =>
 /** The files that have to do with Kafka, and that import a file or attach to Fastify something that it names. Nothing is parsed. */
 export const possibleWiringOf = (file: string, code: string, root: string): string[] =>
   WAITS_OR_CATCHES.test(code)
-    ? ancestorsOf([file, ...decoratorsFor(file, code, root)], root).filter((other) => other !== file && reachesKafka(other, root))
+    ? ancestorsOf([file, ...decoratorsFor(file, code, root)], root).filter(
+        (other) => other !== file && reachesKafka(other, root),
+      )
     : [];
 
 /**
@@ -38,11 +40,20 @@ export const possibleWiringOf = (file: string, code: string, root: string): stri
  *
  * @param namesAt - The names of the transacting functions that a file has at hand.
  */
-export function wiringCandidates(file: string, code: string, root: string, namesAt: (wiring: string) => readonly string[]): string[] {
+export function wiringCandidates(
+  file: string,
+  code: string,
+  root: string,
+  namesAt: (wiring: string) => readonly string[],
+): string[] {
   const decorators = decoratorsFor(file, code, root);
   const mayTakeClient = spellsClientCall(code);
   return possibleWiringOf(file, code, root).filter((other) => {
-    if (decorators.length > 0 && [other, ...dependenciesOf(other, root)].some((one) => decorators.includes(one))) return true;
+    if (
+      decorators.length > 0 &&
+      [other, ...dependenciesOf(other, root)].some((one) => decorators.includes(one))
+    )
+      return true;
     if (!reaches(other, root, 'spellsOperation')) return mayTakeClient && spellsOperation(file, root);
     return mayTakeClient || namesAt(other).some((name) => mayCall(code, name));
   });

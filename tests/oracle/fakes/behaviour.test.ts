@@ -105,6 +105,7 @@ const NOT_FAKED = [
   'reusableAfterFailedSend',
   'parallelSends',
   'secondAbortCuresRefusedAbort',
+  'refusesAbortWhenFatal',
   // The generated programs always connect first.
   'needsConnect',
   // They have no serializers.

@@ -1,0 +1,38 @@
+/* A module uses a producer of its own that nothing connects. invalid-order.ts covers a use on the path that has made the producer. */
+import { profileOf } from '../clients/index.js';
+import type { Value } from '../domain/values.js';
+import type { Check, Report } from './check.js';
+import { exportedBy } from './exits.js';
+
+export const neverConnected: Check = ({ m, report }) => {
+  /** The producers that the top level makes and unknown code never gets, each with its first use that needs a connection. */
+  const producers = new Map<Value, Report | undefined>();
+  return {
+    created({ created, site, path }) {
+      const isOwn = site.chain.length === 1 && site.caller?.at === m.project.linted.main.at;
+      if (isOwn && path.length === 0) producers.set(created, undefined);
+    },
+    escaped(_state, values) {
+      for (const producer of producers.keys()) if (values.has(producer)) producers.delete(producer);
+    },
+    operation({ producer, operation, client, site, session }) {
+      const isFirstUse = producers.has(producer) && !producers.get(producer);
+      if (isFirstUse && !session.setup && operation === profileOf(client).behaviour.needsConnect)
+        producers.set(producer, {
+          kind: 'invalid-order',
+          detail: 'not-connected',
+          site: session.begin ?? site,
+          client,
+          operation,
+          call: site,
+        });
+    },
+    finish() {
+      const { project } = m;
+      if (project.files.some((file) => project.moduleOf(file)?.main.names.has('connect'))) return;
+      const exported = exportedBy(m);
+      for (const [producer, found] of producers)
+        if (found && !exported.has(producer) && !m.returned.has(producer)) report(found);
+    },
+  };
+};

@@ -1,0 +1,79 @@
+/* Applies the project's own method decorators: TypeScript's legacy ones, which get a descriptor, and standard ones, which get the method. */
+import { heapObject, withField } from '../domain/heap.js';
+import { capturedCells } from '../domain/reachability.js';
+import { returning, type Outcome, type State } from '../domain/state.js';
+import { isNullish, textOf, type Closure, type Value } from '../domain/values.js';
+import { allocate } from '../engine/collections.js';
+import { muted } from '../engine/invoke.js';
+import { outermost, type Invocation, type Machine, type Native } from '../engine/machine.js';
+import { isRelevant } from '../engine/unknown-calls.js';
+
+/** The first result of calling a function. It is executed whatever its size. */
+function resultOf(
+  m: Machine,
+  callee: Closure,
+  args: readonly Value[],
+  { state, site }: Pick<Invocation, 'state' | 'site'>,
+): Outcome | undefined {
+  const position = outermost(site.child(callee, site.at));
+  const call = { ...position, state, receiver: m.values.undefined, args, rest: undefined, isNew: false };
+  return muted(m, () => m.call(callee, call)).find(({ isThrow }) => !isThrow);
+}
+
+/** What a decorator puts in the place of a method. Only a legacy decorator that has a third parameter can replace it. */
+function replacementOf(
+  m: Machine,
+  decorator: Closure,
+  [target, key, method]: readonly [Value, Value, Value],
+  { state, site }: Pick<Invocation, 'state' | 'site'>,
+): Outcome | undefined {
+  const record = (fields: Record<string, Value>): Value =>
+    allocate(m, state, site, heapObject('record', { fields: new Map(Object.entries(fields)), isOpen: true }));
+  if (decorator.fn.parameters.length < 3)
+    return resultOf(m, decorator, [method, record({ kind: m.values.constant('method'), name: key })], {
+      state,
+      site,
+    });
+  const descriptor = record({ value: method });
+  const result = resultOf(m, decorator, [target, key, descriptor], { state, site });
+  const value = result?.state.get(isNullish(result.value) ? descriptor : result.value)?.fields.get('value');
+  return result && value && returning(result.state, value);
+}
+
+/** The names under which a wrapper has captured the method. The functions that use them lead to what the method does. */
+function namesOf(m: Machine, state: State, wrapper: Closure, method: Value): string[] {
+  const cells = capturedCells(m.values, wrapper);
+  return [...wrapper.fn.captures].flatMap(({ name }, index) =>
+    cells[index] && state.get(cells[index])?.items[0] === method ? name : [],
+  );
+}
+
+/** Takes the object with the method, its key, whether the decorator is called as a factory, the decorator, and the factory's arguments. */
+export const decorateMethod: Native = (m, { state, site, args }) => {
+  const unchanged = [returning(state, m.values.undefined)];
+  const [target, key, isFactory, written, ...factoryArgs] = args;
+  const name = textOf(key);
+  if (!target || !key || !written || name === undefined) return unchanged;
+  const method = state.get(target)?.fields.get(name);
+  if (method?.kind !== 'closure' || !isRelevant(m, method)) return unchanged;
+  const callee = m.force(state, written);
+  if (callee.kind !== 'closure') return unchanged;
+
+  const made =
+    isFactory === m.values.constant(true)
+      ? resultOf(m, callee, factoryArgs, { state: state.fork(), site })
+      : returning(state.fork(), callee);
+  const { state: after, value: wrapper } =
+    (made?.value.kind === 'closure'
+      ? replacementOf(m, made.value, [target, key, method], { state: made.state, site })
+      : undefined) ?? {};
+  const owner = after?.get(target);
+  if (!after || !owner || wrapper?.kind !== 'closure') return unchanged;
+  // A method that has gone through unknown code is better analysed as it is written.
+  const names = namesOf(m, after, wrapper, method);
+  if (names.length === 0) return unchanged;
+  m.project.receive(wrapper.fn.at.file, names);
+  m.decorated.set(wrapper, { at: site.at, method: m.decorated.get(method)?.method ?? method.fn });
+  after.set(target, withField(owner, name, wrapper));
+  return [returning(after, m.values.undefined)];
+};
