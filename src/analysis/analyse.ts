@@ -8,6 +8,7 @@ import type { Operation } from '../taxonomy/index.js';
 import { keepContract, runInProject } from './contracts.js';
 import { entryPointsOf } from './entry-points.js';
 import { errorIdOf, findingsOf, nodeOf, type Nodes } from './findings.js';
+import { footprintOf } from './footprint.js';
 import { limitsOf } from './limits.js';
 import { reportedAmong } from './precedence.js';
 import type { Analysis, Callee, ErrorSource, ErrorTest } from './result.js';
@@ -83,6 +84,7 @@ function analyseTree(
     sources: distinct([...run.operations.values()].flatMap((call) => sourceOf(nodes, call))),
     errorTests: errorTestsOf(run, nodes),
     entryPoints: entryPointsOf(run, nodes),
+    footprint: footprintOf(run),
     operationsAt: (call) => operations.get(call) ?? new Set(),
     calleesAt: (call) => (callees.get(call) ?? []).map((resolution) => calleeOf(nodes, resolution)),
   };
@@ -104,6 +106,7 @@ export const analyseSource: typeof analyseTree = (sourceCode, ...rest) => {
       sources: [],
       errorTests: new Map(),
       entryPoints: [],
+      footprint: { begins: new Set(), commits: [] },
       operationsAt: () => new Set(),
       calleesAt: () => [],
     };

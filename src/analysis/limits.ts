@@ -4,6 +4,7 @@ import { rootOf } from '../domain/sites.js';
 import { MAX_CALL_DEPTH, MAX_STATES } from '../engine/limits.js';
 import { MAX_FILE_BYTES } from '../modules/file-system.js';
 import { MAX_FILES, type FileLimit } from '../modules/project.js';
+import { namesBegin } from '../modules/relevance.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
 import { nodeOf, remoteLocationOf, type Nodes } from './findings.js';
 import type { ReachedLimit } from './result.js';
@@ -23,6 +24,7 @@ export function limitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): Reached
   const transactional = [...run.operations.values()].filter(
     ({ table }) => table.operation !== 'create' && table.operation !== 'close',
   );
+  const hasTransaction = transactional.length > 0 || namesBegin(project.linted.main);
   const found = new Map<string, ReachedLimit>();
   for (const { kind, site, mayHideMistake } of run.limits) {
     const entry = rootOf(site);
@@ -34,7 +36,10 @@ export function limitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): Reached
     const isFunction = nodes.has(entry.at) && nodes.get(entry.at) !== ast;
     const place = kind === 'depth' ? site : isFunction ? entry : first;
     const remote = kind === 'depth' ? remoteLocationOf(linted, userSite(site).at) : undefined;
-    found.set(key, { kind, maximum: MAXIMA[kind], node: nodeOf(nodes, place) ?? ast, remote });
+    const node = nodeOf(nodes, place) ?? ast;
+    // What an import runs into at its top level is reported in the imported file.
+    if (hasTransaction || (node !== ast && node.type !== T.ImportDeclaration))
+      found.set(key, { kind, maximum: MAXIMA[kind], node, remote });
   }
   const importOf = ({ file }: FileLimit): TSESTree.Node | undefined =>
     [...ast.body, ...nodes.values()].find((node) => {
@@ -47,10 +52,10 @@ export function limitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): Reached
       const target = source?.type === T.Literal ? project.resolve(String(source.value), linted) : undefined;
       return target?.kind === 'file' && target.file === file;
     });
-  for (const limit of project.limits) {
+  for (const limit of hasTransaction ? project.limits : []) {
     const { kind, file } = limit;
     const key = kind === 'files' ? kind : file;
-    if (found.has(key) || (transactional.length === 0 && !project.mayTransact(project.linted.main))) continue;
+    if (found.has(key)) continue;
     const node = importOf(limit) ?? nodeOf(nodes, transactional[0]?.site) ?? ast;
     found.set(key, {
       kind,

@@ -151,6 +151,23 @@ export interface EntryPoint {
   readonly outcomes: readonly ErrorOutcome[];
 }
 
+/** What one entry point does after a failure of one commit. Places are keys from line-key.ts. */
+export interface CommitFate {
+  readonly commit: string;
+  readonly entry: string;
+  /** The functions of other files that the entry point executes. */
+  readonly imported: readonly string[];
+  /** Whether some path leaves the producer in use. */
+  readonly isKept: boolean;
+}
+
+/** What a run has reached, in any file. */
+export interface Footprint {
+  /** The lines of the begins, and of the calls that lead to them. */
+  readonly begins: ReadonlySet<string>;
+  readonly commits: readonly CommitFate[];
+}
+
 /** The result of analysing one file. */
 export interface Analysis {
   /** What is reported: one finding for each mistake. */
@@ -171,6 +188,7 @@ export interface Analysis {
   readonly sources: readonly ErrorSource[];
   readonly errorTests: ReadonlyMap<TSESTree.Node, ErrorTest>;
   readonly entryPoints: readonly EntryPoint[];
+  readonly footprint: Footprint;
   /** The operations that a call performs, itself or through the functions that it runs. */
   operationsAt(call: TSESTree.Node): ReadonlySet<Operation>;
   /** What a call was seen to call. Empty for a call that the analysis did not reach. */

@@ -3,6 +3,7 @@ import { readdirSync } from 'node:fs';
 import { join, parse, resolve, sep } from 'node:path';
 import { Minimatch } from 'minimatch';
 import { realPathOf } from '../modules/file-system.js';
+import { isComponent } from './component-file.js';
 import { ignoredIn, isIgnored, listOf, type Ignored } from './ignored-paths.js';
 import { argumentPathOf, nameOf, statOf } from './paths.js';
 import { reasonOf, UsageError } from './usage-error.js';
@@ -16,6 +17,8 @@ export interface FoundFiles {
   readonly files: readonly string[];
   /** Those that an argument names itself, not by a folder or a glob. */
   readonly named: ReadonlySet<string>;
+  /** The Vue, Svelte and Astro files in the folders and globs. */
+  readonly components: readonly string[];
   /** One message for each folder that could not be read. */
   readonly errors: readonly string[];
 }
@@ -56,6 +59,7 @@ export function findFiles(
 ): FoundFiles {
   const exclusions = [listOf(cwd, excluded)];
   const named = new Set<string>();
+  const components = new Set<string>();
   const errors: string[] = [];
 
   function filesIn(folder: string, isWanted: IsWanted, outer?: Ignored): string[] {
@@ -64,11 +68,13 @@ export function findFiles(
       return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
         const path = join(folder, entry.name);
         const isFolder = entry.isDirectory();
-        if (NOT_SOURCE.test(entry.name) || !(isFolder || SOURCE_FILE.test(entry.name))) return [];
+        const isSource = SOURCE_FILE.test(entry.name);
+        if (NOT_SOURCE.test(entry.name) || !(isFolder || isSource || isComponent(entry.name))) return [];
         if (!isWanted(path, isFolder) || [ignored, exclusions].some((all) => isIgnored(path, isFolder, all)))
           return [];
         if (isFolder) return filesIn(path, isWanted, ignored);
-        return entry.isFile() || statOf(path)?.isFile() ? path : [];
+        if (!isSource) components.add(path);
+        return isSource && (entry.isFile() || statOf(path)?.isFile()) ? path : [];
       });
     } catch (error) {
       errors.push(`${nameOf(folder, cwd) || '.'}: Cannot read the folder: ${reasonOf(error)}`);
@@ -96,7 +102,8 @@ export function findFiles(
     return files.sort();
   }
 
-  return { files: distinct(args.flatMap(filesOf)), named, errors };
+  const files = distinct(args.flatMap(filesOf));
+  return { files, named, components: [...components].sort(), errors };
 }
 
 type IsWanted = (path: string, isFolder: boolean) => boolean;

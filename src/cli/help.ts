@@ -52,12 +52,14 @@ Options:
                         the file or folder to use instead of eslint-suppressions.json
       --quiet           leave out warnings
       --max-warnings N  exit with 1 if there are more warnings
+      --error-on-unchecked
+                        exit with 1 if a transaction could not be checked
       --color           force colour, or turn it off with --no-color
   -h, --help            show this help
 
 Exit codes:
   0  no error is reported
-  1  a rule reports an error
+  1  a rule reports an error, or --max-warnings or --error-on-unchecked fails the run
   2  invalid usage, or a file could not be read, parsed or written
 `;
 

@@ -10,6 +10,8 @@ export interface Selection {
   readonly paths: readonly string[];
   /** Patterns to leave out, in the syntax of .gitignore. */
   readonly excluded?: readonly string[] | undefined;
+  /** Gets the path of each Vue, Svelte or Astro file. These are not yielded. */
+  readonly onComponent?: (path: string) => void;
 }
 
 /**
@@ -18,12 +20,13 @@ export interface Selection {
  * @throws UsageError if a path matches nothing, or the configuration is wrong.
  */
 export async function* selectedFiles(
-  { paths, excluded }: Selection,
+  { paths, excluded, onComponent }: Selection,
   configuration: Configuration,
   progress: Progress,
 ): AsyncGenerator<SourceFile | SkippedFile | string> {
-  const { files, named, errors } = findFiles(paths, configuration.cwd, excluded);
+  const { files, named, components, errors } = findFiles(paths, configuration.cwd, excluded);
   yield* errors;
+  for (const path of components) onComponent?.(path);
   let ignored = 0;
   for (const [index, path] of files.entries()) {
     const file = await readSourceFile(path, configuration);

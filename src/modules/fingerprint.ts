@@ -2,11 +2,13 @@
 import { readdirSync } from 'node:fs';
 import { join, relative, resolve, sep } from 'node:path';
 import { spellsTransactionUse } from './api-spelling.js';
-import { reaches } from './dependencies.js';
+import { dependenciesOf, reaches } from './dependencies.js';
 import { refresh } from './epoch.js';
 import { readSource, realPathOf, versionOf } from './file-system.js';
 import { projectRootOf } from './project-root.js';
+import { codeOf } from './scan.js';
 import { importedFiles } from './source-files.js';
+import { possibleWiringOf } from './wiring-files.js';
 
 const LINTED_FILE = /\.(?:[cm]?[jt]sx?|vue|svelte|astro)$/;
 
@@ -20,7 +22,7 @@ function* sourcesIn(folder: string): Generator<string> {
 }
 
 /**
- * A hash of the project's files that code with transactions imports, directly or indirectly. As the setting `fingerprint` it empties
+ * A hash of the project's files that code with transactions imports, directly or indirectly, or gets its publisher from. As the setting `fingerprint` it empties
  * ESLint's cache when one of them changes.
  *
  * @param folder - The folder with the linted files. The default is the working directory.
@@ -32,11 +34,14 @@ export function fingerprint(folder = '.'): string {
   const imported = new Map<string, string>();
   for (const file of sourcesIn(start)) {
     const root = projectRootOf(file, start);
-    if (spellsTransactionUse(readSource(file) ?? '') || reaches(file, root, 'spellsOperation'))
+    const text = readSource(file) ?? '';
+    if (spellsTransactionUse(text) || reaches(file, root, 'spellsOperation'))
       for (const next of importedFiles(file, root)) imported.set(next, root);
+    for (const wiring of possibleWiringOf(file, codeOf(text), root)) imported.set(wiring, root);
   }
   // A map's iterator also visits what is added meanwhile.
-  for (const [file, root] of imported) for (const next of importedFiles(file, root)) imported.set(next, root);
+  for (const [file, root] of imported)
+    for (const next of [...importedFiles(file, root), ...dependenciesOf(file, root)]) imported.set(next, root);
 
   const nameOf = (file: string): string => relative(start, file).split(sep).join('/');
   // Not imported: loading it would add to every start.

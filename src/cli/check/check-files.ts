@@ -1,7 +1,11 @@
 /* Runs the rules on the files that pass the gate. Nothing is written. */
 import type { SkipReason } from '../../analysis/gate.js';
 import { analysisOf, skipReasonOf, usesTypes } from '../../analysis/index.js';
+import type { Footprint } from '../../analysis/result.js';
 import plugin from '../../index.js';
+import { realPathOf } from '../../modules/file-system.js';
+import { isTestFile } from '../../modules/test-files.js';
+import { scriptsOf } from '../component-file.js';
 import type { Configuration } from '../configuration.js';
 import type { Progress } from '../progress.js';
 import { outdatedRunnerNotes } from '../runner-notes.js';
@@ -15,10 +19,11 @@ import {
   type SourceFile,
 } from '../source-file.js';
 import { coverageOf } from './coverage.js';
-import { keptProducerNotes } from './kept-producers.js';
+import { keptProducerNotes, keptProducersIn, type KeptProducer } from './kept-producers.js';
 import { reportOf } from './reports.js';
 import type { CheckResult, FileCoverage, Note, Report } from './result.js';
 import type { Severities } from './severities.js';
+import { UncheckedTransactions } from './unchecked.js';
 
 export interface CheckOptions extends Selection {
   readonly severitiesIn: (file?: SourceFile) => Severities;
@@ -63,21 +68,27 @@ export async function checkFiles(
   const checked = new Map<string, CheckedFile>();
   const comments: Pick<Report, 'file' | 'line' | 'rule'>[] = [];
   const counts = { testFiles: 0, suppressed: 0, baselined: 0, hiddenWarnings: 0 };
-  const count = (file: SourceFile, reason: SkipReason | undefined): void => {
+  const unchecked = new UncheckedTransactions();
+  const paths = new Set<string>();
+  const count = (file: SourceFile, reason: SkipReason | undefined, linted?: LintedFile): void => {
     const {
       name,
       config: { namespace },
     } = file;
     if (reason === 'test-file') counts.testFiles++;
     else if (reason === 'compiled') notes.push(skippedFile(name, reason));
-    else
-      checked.set(name, {
-        namespace,
-        severities: options.severitiesIn(file),
-        source: reason ? undefined : file,
-      });
+    else {
+      const severities = options.severitiesIn(file);
+      checked.set(name, { namespace, severities, source: reason ? undefined : file });
+      paths.add(realPathOf(file.path));
+      if (reason !== 'runner') unchecked.add(file, linted);
+    }
   };
-  for await (const file of selectedFiles(options, configuration, progress)) {
+  const onComponent = (path: string): void => {
+    for (const script of scriptsOf(path, configuration))
+      if (!isTestFile(script.path, configuration.cwd)) unchecked.add(script);
+  };
+  for await (const file of selectedFiles({ ...options, onComponent }, configuration, progress)) {
     if (typeof file === 'string') errors.push(file);
     else if ('kind' in file) notes.push(file);
     else
@@ -94,6 +105,8 @@ export async function checkFiles(
   const reports: Report[] = [];
   const coverage: FileCoverage[] = [];
   const fixable: SourceFile[] = [];
+  const footprints: Footprint[] = [];
+  const kept: KeptProducer[] = [];
   for (const [index, file] of relevant.entries()) {
     progress.show('Analysing', index, relevant.length, file.name);
     const linted = lintSourceFile(file, { rules: plugin.rules, severities: options.severitiesIn(file) });
@@ -103,15 +116,19 @@ export async function checkFiles(
     }
     const { sourceCode, context, messages } = linted;
     const analysis = analysisOf(sourceCode, context);
-    count(file, skipReasonOf(sourceCode, context));
+    count(file, skipReasonOf(sourceCode, context), linted);
     counts.suppressed += linted.suppressed.length;
     comments.push(...linted.suppressed.map((message) => reportOf(message, file, linted)));
     reports.push(...messages.map((message) => reportOf(message, file, linted)));
-    notes.push(...(analysis ? keptProducerNotes(file, analysis) : []));
-    coverage.push(...(analysis ? coverageOf(file.name, analysis) : []));
+    if (analysis) {
+      footprints.push(analysis.footprint);
+      kept.push(...keptProducersIn(file, analysis));
+      coverage.push(...coverageOf(file.name, analysis));
+    }
     if (messages.some(({ fix, suggestions }) => fix ?? (options.unsafeFixes && suggestions)))
       fixable.push(file);
   }
+  notes.push(...keptProducerNotes(kept, footprints, paths), ...unchecked.notes(footprints));
   const result = { reports, notes, coverage, files: checked.size, ...counts, fixed: [], errors };
   return { result, checked, comments, fixable };
 }

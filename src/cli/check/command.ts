@@ -18,7 +18,7 @@ import { fixFiles } from './fix-files.js';
 import { patchOf, patchRootOf } from './patch.js';
 import { FORMATS, printResult } from './print-result.js';
 import { PRESETS, severitiesOf } from './severities.js';
-import { countOf } from './summary.js';
+import { countOf, uncheckedIn } from './summary.js';
 
 const OPTIONS = {
   preset: { type: 'string', default: 'strict' },
@@ -36,6 +36,7 @@ const OPTIONS = {
   'suppressions-location': { type: 'string' },
   quiet: { type: 'boolean' },
   'max-warnings': { type: 'string' },
+  'error-on-unchecked': { type: 'boolean', default: false },
   color: { type: 'boolean' },
 } as const;
 
@@ -112,5 +113,6 @@ export async function checkCommand(args: readonly string[], io: Io): Promise<num
     writeMessages([`Found ${counted(warnings, 'warning')}, and --max-warnings allows ${maxWarnings}.`], io);
 
   if (result.errors.length > 0) return 2;
+  if (values['error-on-unchecked'] && uncheckedIn(result) > 0) return 1;
   return countOf(reports, 'error') > 0 || warnings > maxWarnings || applied.failsESLint ? 1 : 0;
 }

@@ -1,11 +1,23 @@
-import type { Analysis, ErrorOutcome } from '../../analysis/result.js';
+import { lineKeyOf } from '../../analysis/line-key.js';
+import type { Analysis, CommitFate, ErrorOutcome, Footprint } from '../../analysis/result.js';
 import { breaksOnFailedEnd } from '../../clients/possible-clients.js';
 import { shortCode } from '../../map/places.js';
+import { realPathOf } from '../../modules/file-system.js';
+import { importersOf } from '../../modules/package-index.js';
+import { projectRootOf } from '../../modules/project-root.js';
 import { runnerCommentIn } from '../../modules/runner-comment.js';
 import { enclosingFunction } from '../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import type { SourceFile } from '../source-file.js';
+import { contextOf, type SourceFile } from '../source-file.js';
 import type { Note } from './result.js';
+
+/** A commit whose failure leaves its producer in use. */
+export interface KeptProducer {
+  readonly source: SourceFile;
+  readonly line: number;
+  /** As the note names it. */
+  readonly producer: string;
+}
 
 /** A producer that survives some failed commits may rightly be kept after those, by code that recovers from the others. */
 function keepsBrokenProducer(
@@ -17,10 +29,11 @@ function keepsBrokenProducer(
 }
 
 /**
- * Names the producers that outlive a failed commit whose error goes to an unknown caller. No rule can report them: the caller may end the
+ * The producers that outlive a failed commit whose error goes to an unknown caller. No rule can report them: the caller may end the
  * process. A file that reaches its producer only through other files is left to those.
  */
-export function keptProducerNotes({ name, text }: SourceFile, analysis: Analysis): Note[] {
+export function keptProducersIn(source: SourceFile, analysis: Analysis): KeptProducer[] {
+  const { text } = source;
   if (runnerCommentIn(text)) return [];
   const own = analysis.sources.filter(({ node }) =>
     analysis.calleesAt(node).some(({ kind }) => kind === 'client'),
@@ -39,17 +52,50 @@ export function keptProducerNotes({ name, text }: SourceFile, analysis: Analysis
       : 'the producer';
   }
 
-  const lines = new Map<string, number>();
   const all = analysis.entryPoints.flatMap(({ outcomes }) => outcomes);
-  for (const outcome of all) {
-    const isImported = analysis.calleesAt(outcome.call).some((callee) => callee.kind === 'function');
-    if (isImported || !keepsBrokenProducer(outcome, all)) continue;
-    const producer = producerAt(outcome.call);
-    lines.set(producer, Math.min(outcome.call.loc.start.line, lines.get(producer) ?? Infinity));
+  return all.flatMap((outcome) => {
+    const { call } = outcome;
+    const isImported = analysis.calleesAt(call).some((callee) => callee.kind === 'function');
+    return isImported || !keepsBrokenProducer(outcome, all)
+      ? []
+      : { source, line: call.loc.start.line, producer: producerAt(call) };
+  });
+}
+
+/** Whether the run has checked each importer of the file, and none of the outermost callers keeps the producer. */
+function isRecoveredByCallers(
+  { source, line }: KeptProducer,
+  commits: readonly CommitFate[],
+  checked: ReadonlySet<string>,
+): boolean {
+  const file = realPathOf(source.path);
+  const fates = commits.filter(({ commit }) => commit === lineKeyOf({ file, line }));
+  const outermost = fates.filter(({ entry }) => !fates.some(({ imported }) => imported.includes(entry)));
+  if (outermost.length === 0 || outermost.some(({ isKept }) => isKept)) return false;
+  const root = projectRootOf(file, realPathOf(contextOf(source).cwd));
+  return importersOf(file, root).every((importer) => checked.has(importer));
+}
+
+/**
+ * One note for each producer of a file, at its first commit.
+ *
+ * @param checked - The real paths of the files of the run.
+ */
+export function keptProducerNotes(
+  kept: readonly KeptProducer[],
+  footprints: readonly Footprint[],
+  checked: ReadonlySet<string>,
+): Note[] {
+  const commits = footprints.flatMap((footprint) => footprint.commits);
+  const first = new Map<string, KeptProducer>();
+  for (const one of kept) {
+    const key = `${one.source.name} ${one.producer}`;
+    if (one.line < (first.get(key)?.line ?? Infinity) && !isRecoveredByCallers(one, commits, checked))
+      first.set(key, one);
   }
-  return Array.from(lines, ([producer, line]) => ({
+  return Array.from(first.values(), ({ source, line, producer }) => ({
     kind: 'kept-producer',
-    file: name,
+    file: source.name,
     line,
     message: `One failed commit can break ${producer} for good, and this code keeps it. Unless every caller exits or replaces it, use the module that \`kafka-transactions runner\` prints.`,
   }));

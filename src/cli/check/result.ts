@@ -38,7 +38,10 @@ export interface FileCoverage {
   readonly transactions: number;
 }
 
-/** Something that the reader should know, but that does not change the exit code. */
+/** The kind of the notes that `--error-on-unchecked` fails on. */
+export const UNCHECKED = 'unchecked';
+
+/** Something that the reader should know, but that is no report. */
 export interface Note {
   /** A stable name for programs, in kebab case. */
   readonly kind: string;
@@ -46,6 +49,10 @@ export interface Note {
   readonly line?: number;
   /** Whole sentences, without the file's name. */
   readonly message: string;
+  /** Why a transaction is unchecked, as a stable name. */
+  readonly reason?: 'unknown-package' | 'unresolved-import' | 'imports-not-followed' | 'unknown-origin' | 'component';
+  /** The setting that would have it checked. */
+  readonly setting?: 'modules' | 'types' | 'crossFile';
 }
 
 export const notePlace = ({ file, line }: Note): string => (line === undefined ? file : `${file}:${line}`);

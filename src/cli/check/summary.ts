@@ -1,9 +1,11 @@
 import { counted } from '../../map/words.js';
 import { UNKNOWN_CLIENT } from './coverage.js';
-import type { CheckResult, FileCoverage, Report } from './result.js';
+import { UNCHECKED, type CheckResult, type FileCoverage, type Report } from './result.js';
 
 export const countOf = (reports: readonly Report[], severity: Report['severity']): number =>
   reports.filter((report) => report.severity === severity).length;
+
+export const uncheckedIn = ({ notes }: CheckResult): number => notes.filter(({ kind }) => kind === UNCHECKED).length;
 
 const transactionsIn = (coverage: readonly FileCoverage[]): number =>
   coverage.reduce((sum, { transactions }) => sum + transactions, 0);
@@ -43,12 +45,14 @@ function clientsText(coverage: readonly FileCoverage[]): string {
   return new Intl.ListFormat('en-GB').format(clients);
 }
 
-function coverageText({ coverage, files, testFiles }: CheckResult, hasReports: boolean): string {
+function coverageText(result: CheckResult, hasReports: boolean): string {
+  const { coverage, files, testFiles } = result;
+  const none = uncheckedIn(result) > 0 ? 'Checked no transactions in' : 'Found no Kafka transactions in';
   const sources = counted(files, 'source file');
   const transacting = new Set(coverage.map(({ file }) => file)).size;
   const text =
     coverage.length === 0
-      ? `${hasReports ? 'Checked' : 'Found no Kafka transactions in'} ${sources}.`
+      ? `${hasReports ? 'Checked' : none} ${sources}.`
       : `Checked ${counted(transactionsIn(coverage), 'transaction')} in ${transacting} of ${sources}, with ${clientsText(coverage)}.`;
   return testFiles > 0 ? `${text} Skipped ${counted(testFiles, 'test file')}.` : text;
 }
@@ -56,11 +60,13 @@ function coverageText({ coverage, files, testFiles }: CheckResult, hasReports: b
 /** What was found and what was covered, a sentence a line. A run that found no transaction does not say that there are no problems. */
 export function summaryOf(result: CheckResult): string[] {
   const { reports, coverage, fixed, errors } = result;
+  const unchecked = uncheckedIn(result);
   const hasReports = reports.length + result.suppressed + result.baselined + result.hiddenWarnings > 0;
   return [
     ...(fixed.length > 0 ? [`Fixed ${counted(fixed.length, 'file')}.`] : []),
     ...(hasReports || coverage.length > 0 ? [problemsText(result)] : []),
     coverageText(result, hasReports),
+    ...(unchecked > 0 ? [`Could not check transactions in ${counted(unchecked, 'place')}: see the notes.`] : []),
     ...(errors.length > 0 ? [`The run is incomplete: ${counted(errors.length, 'file')} failed.`] : []),
   ];
 }

@@ -1,0 +1,48 @@
+/* Why a transaction was not checked, and what helps. */
+import type { Target } from '../../modules/resolver.js';
+import type { Note } from './result.js';
+
+export type Cause = Required<Pick<Note, 'reason' | 'message'>> & Pick<Note, 'setting'>;
+
+const NOT_CHECKED = 'This transaction is not checked, because';
+export const UNKNOWN_ORIGIN: Cause = {
+  reason: 'unknown-origin',
+  setting: 'types',
+  message: `${NOT_CHECKED} its producer could not be traced to a Kafka client. Give the producer the client's type, in TypeScript or JSDoc, or turn on the setting \`types\`.`,
+};
+const IMPORTS_OFF: Cause = {
+  reason: 'imports-not-followed',
+  setting: 'crossFile',
+  message: `${NOT_CHECKED} its producer is imported, and the setting \`crossFile\` is false. Turn it on, or describe the import in the setting \`modules\`.`,
+};
+export const COMPONENT: Cause = {
+  reason: 'component',
+  message: `${NOT_CHECKED} \`check\` does not analyse Vue, Svelte or Astro files. Move it to a JavaScript or TypeScript module, or lint the file with ESLint and the framework's parser.`,
+};
+
+const unknownPackage = (specifier: string): Cause => ({
+  reason: 'unknown-package',
+  setting: 'modules',
+  message: `${NOT_CHECKED} its producer comes from '${specifier}', which is not a known Kafka client. Describe that package in the setting \`modules\`.`,
+});
+
+/** `subject` is a sentence up to the import's specifier. */
+export const unresolvedImport = (subject: string, specifier: string, target: Target): Cause => ({
+  reason: 'unresolved-import',
+  setting: 'modules',
+  message:
+    target.kind === 'unresolved' && target.reason === 'outside-root'
+      ? `${subject} '${specifier}', which is outside the project. Describe it in the setting \`modules\`.`
+      : `${subject} '${specifier}', for which no file was found. Map it in the \`paths\` of tsconfig.json, generate that file if your framework does so, or describe the module in the setting \`modules\`.`,
+});
+
+export const isMissing = (target: Target): boolean => target.kind === 'unresolved' && target.reason !== 'asset';
+
+/** The cause for a begin whose receiver comes from an import. */
+export function causeOfImport(specifier: string, target: Target, followsImports: boolean): Cause {
+  if (target.kind === 'package') return unknownPackage(specifier);
+  if (!followsImports) return IMPORTS_OFF;
+  return isMissing(target)
+    ? unresolvedImport(`${NOT_CHECKED} its producer comes from`, specifier, target)
+    : UNKNOWN_ORIGIN;
+}

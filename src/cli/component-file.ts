@@ -1,0 +1,36 @@
+/* Reads the scripts of Vue, Svelte and Astro files. They are not analysed, only searched for transactions. */
+import type { Linter } from 'eslint';
+import { NAMESPACE } from '../configs/index.js';
+import { readSource } from '../modules/file-system.js';
+import { typescriptParser } from '../modules/typescript-parser.js';
+import type { Configuration } from './configuration.js';
+import { nameOf } from './paths.js';
+import type { SourceFile } from './source-file.js';
+
+/** Astro's front matter, or a script element. */
+const SCRIPT = /^\s*---\r?\n([^]*?)\n---|<script\b(?:"[^"]*"|'[^']*'|[^'">])*>([^]*?)<\/script/dg;
+
+export const isComponent = (path: string): boolean => /\.(?:vue|svelte|astro)$/.test(path);
+
+/** Each script of a component as a TypeScript file of its own, with the line numbers of the component. */
+export function scriptsOf(path: string, configuration: Configuration): SourceFile[] {
+  const text = readSource(path) ?? '';
+  const config = {
+    languageOptions: { parser: typescriptParser as Linter.Parser },
+    settings: {},
+    noInlineConfig: true,
+    namespace: NAMESPACE,
+    severities: {},
+  };
+  return Array.from(text.matchAll(SCRIPT), ({ indices }) => {
+    const [start = 0, end = 0] = indices?.[1] ?? indices?.[2] ?? [];
+    return {
+      path: `${path}.ts`,
+      name: nameOf(path, configuration.cwd),
+      text: text.slice(0, start).replaceAll(/[^\n]/g, '') + text.slice(start, end),
+      isUtf8: true,
+      config,
+      configuration,
+    };
+  });
+}
