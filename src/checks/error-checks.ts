@@ -11,8 +11,9 @@ import type { ErrorTests } from '../kafka/error-tests.js';
 import type { Observer } from '../kafka/events.js';
 import { isCanonicalName } from '../taxonomy/index.js';
 import type { CheckContext } from './check.js';
-import { callFrom } from './places.js';
+import { callFrom, userSite } from './places.js';
 import { asksForAbortable, isAboutKafka, questionOf, type Question } from './questions.js';
+import { hasSecondAbort } from './unreached-abort.js';
 
 export interface TestRecord extends Question {
   readonly site: Site;
@@ -67,17 +68,19 @@ type AbortableTests = Map<Site, { readonly question: Question; readonly faults: 
 
 /** Reports each test for abortable errors that only the errors of an abort reach. One that other operations share must lead to a second abort. */
 function reportAbortableTests(
-  { report }: CheckContext,
+  { m, report }: CheckContext,
   abortable: AbortableTests,
   records: ReadonlyMap<Location, TestRecord>,
-  leadingToAbort: ReadonlySet<Location>,
+  beforeResume: ReadonlySet<Site | undefined>,
 ): void {
   for (const [site, { question, faults }] of abortable) {
     const fault = faults.get('abort');
     const isShared = [...(records.get(site.at)?.faults.values() ?? [])].some(
       ({ call }) => call?.table.operation !== 'abort',
     );
-    if (!fault?.call || faults.size > 1 || (isShared && !leadingToAbort.has(site.at))) continue;
+    if (!fault?.call || faults.size > 1) continue;
+    // A second abort that real errors reach is there to resume the first.
+    if (isShared && (beforeResume.has(userSite(site).caller) || !hasSecondAbort(m, fault, site))) continue;
     const { client } = fault.call.table;
     report({
       kind: 'abortable-test',
@@ -160,13 +163,14 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
   const { m, tests } = context;
   const abortable: AbortableTests = new Map();
   const withEscapes = new Set<Entry | undefined>();
-  const leadingToAbort = new Set<Location>();
+  /** The activations that have tested the error of an abort which was then repeated. */
+  const beforeResume = new Set<Site | undefined>();
   return {
     operation({ session, operation, state }) {
       if (session.isEscaped) withEscapes.add(m.entry);
       for (const { table, faults } of operation === 'abort' ? state.errors : [])
         for (const { choices } of table?.operation === 'abort' ? faults : [])
-          for (const { site, side } of choices) if (side) leadingToAbort.add(site.at);
+          for (const { site } of choices) beforeResume.add(userSite(site).caller);
     },
     tested(state, test, at, isBranch) {
       const question = questionOf(test);
@@ -191,7 +195,7 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
       entry.faults.set(error.table.operation, first);
     },
     finish() {
-      reportAbortableTests(context, abortable, records, leadingToAbort);
+      reportAbortableTests(context, abortable, records, beforeResume);
       // After a limit, an error that makes a test true may not have been followed to it.
       if (m.limits.length === 0) reportDeadTests(context, records, withEscapes);
     },

@@ -1,26 +1,25 @@
 /*
- * librdkafka refuses the abort of a producer that has had a fatal error. A program that exits, stops or replaces the producer whenever its
+ * librdkafka refuses the abort of a producer that has had a fatal error. A program that exits or stops whenever its
  * abort fails therefore never goes on with a dead one.
  */
 import { profileOf } from '../clients/index.js';
-import { has, Status, type ErrorRecord } from '../domain/errors.js';
+import type { ErrorRecord } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import { STOPPED } from '../engine/second-call.js';
 import type { Observer } from '../kafka/events.js';
 import { certainFaults } from './check.js';
 
 export class FatalAborts implements Observer {
-  /** For each abort that has failed, whether every path from its failure has given up the producer. */
+  /** For each abort that has failed, whether every path from its failure has ended the program. */
   readonly #isFatal = new Map<Site, boolean>();
 
   #note(errors: readonly ErrorRecord[], isOver: boolean): void {
     for (const error of errors) {
       const { table } = error;
       if (table?.operation !== 'abort' || !profileOf(table.client).behaviour.refusesAbortWhenFatal) continue;
-      const isGivenUp = isOver || has(error, Status.Recovered);
       // A path with a doubt may not be real, as with the guard of a shutdown that has already begun.
-      for (const { site } of isGivenUp ? error.faults : certainFaults(error))
-        this.#isFatal.set(site, isGivenUp && this.#isFatal.get(site) !== false);
+      for (const { site } of isOver ? error.faults : certainFaults(error))
+        this.#isFatal.set(site, isOver && this.#isFatal.get(site) !== false);
     }
   }
 

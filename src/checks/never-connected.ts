@@ -1,4 +1,4 @@
-/* A module uses a producer of its own that nothing connects. invalid-order.ts covers a use on the path that has made the producer. */
+/* A route uses a producer of its module that nothing connects. invalid-order.ts covers a use on the path that has made the producer. */
 import { profileOf } from '../clients/index.js';
 import type { Value } from '../domain/values.js';
 import type { Check, Report } from './check.js';
@@ -16,7 +16,8 @@ export const neverConnected: Check = ({ m, report }) => {
       for (const producer of producers.keys()) if (values.has(producer)) producers.delete(producer);
     },
     operation({ producer, operation, client, site, session }) {
-      const isFirstUse = producers.has(producer) && !producers.get(producer);
+      // Code that is only exported may be an excerpt. A route belongs to a whole program.
+      const isFirstUse = m.entry?.kind === 'request' && producers.has(producer) && !producers.get(producer);
       if (isFirstUse && !session.setup && operation === profileOf(client).behaviour.needsConnect)
         producers.set(producer, {
           kind: 'invalid-order',

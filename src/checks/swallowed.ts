@@ -83,6 +83,8 @@ export const swallowed: Check = (context) => {
     error: ErrorRecord,
     left?: readonly string[],
   ): void => {
+    // A known caller goes on with the transaction that it has passed, and its own run judges the outcome.
+    if (context.m.entry?.isInTransaction) return;
     const others = errors.filter((other) => other !== error);
     // What is said of an abort's failure speaks for the error that led to it.
     if (!isDropped(error) || others.some(({ table }) => table?.operation === 'abort')) return;

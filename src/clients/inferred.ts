@@ -71,6 +71,7 @@ const kip1050: ClientProfile = {
     offsets: 'number',
     alwaysFalse: [],
     secondAbortCuresRefusedAbort: false,
+    refusesAbortWhenFatal: false,
   },
   variantsOf: javaVariantsOf,
 };

@@ -76,6 +76,8 @@ export interface Entry {
   readonly shapes?: readonly (Shape | undefined)[];
   /** Those of its arguments that a wiring file is known to pass. */
   readonly args?: readonly (Value | undefined)[] | undefined;
+  /** One of these is an open transaction. */
+  readonly isInTransaction?: boolean;
   /** Where a function of another file is registered. */
   readonly at?: Location;
   /** The middleware that runs before it. An unknown value stands for code that cannot be seen. */

@@ -90,7 +90,8 @@ export class Wiring implements WiringRun {
       state,
       [callee, receiver, ...args].filter((value) => value !== undefined),
     );
-    entries.push({ callee, receiver, kind: 'exported', args });
+    const isInTransaction = state.sessions.some((one) => isActive(one) && dependencies.includes(one.handle));
+    entries.push({ callee, receiver, kind: 'exported', args, isInTransaction });
   }
 
   /** Whether a function of a wiring file uses an import or Fastify's `decorate`. */
