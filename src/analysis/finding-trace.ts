@@ -1,12 +1,16 @@
 /* The steps that lead to a finding, each at its real place. They come from the sites of the report, and need no further run. */
 import type { Report } from '../checks/check.js';
 import type { FindingKind } from '../checks/finding-kind.js';
-import { userSite } from '../checks/places.js';
+import { divergence, userSite } from '../checks/places.js';
 import type { Choice, Fault } from '../domain/errors.js';
 import { contains, isWithin, type Site } from '../domain/sites.js';
+import { variantsIn } from '../domain/variants.js';
 import type { Location } from '../ir/instructions.js';
 import { isModelCode } from '../modules/project.js';
-import type { TraceStep } from './result.js';
+import type { Operation } from '../taxonomy/index.js';
+import type { NamedError, TraceStep } from './result.js';
+
+const CAUGHT = 'the error is caught here';
 
 type Step = readonly [site: Site | undefined, message: string];
 
@@ -30,8 +34,13 @@ const ACTIONS: Partial<Record<FindingKind | `${FindingKind} ${string}`, string>>
   'left-open': 'the transaction that began here stays open',
 };
 
-/** The calls that an error leaves on its way to its handler. Of a long chain, the first and the last. */
-function callsBetween({ site, handler }: Fault): Site[] {
+const SUBJECTS: Partial<Record<Operation, string>> = {
+  init: 'the initialisation',
+  sendOffsets: 'sending the offsets',
+};
+
+/** The calls that an error leaves on its way from a place to a handler. Of a long chain, the first and the last. */
+function callsBetween(site: Site, handler: Site | undefined): Step[] {
   const calls = userSite(site)
     .chain.slice(0, -1)
     .filter(
@@ -39,55 +48,92 @@ function callsBetween({ site, handler }: Fault): Site[] {
         !isModelCode(call.at) && !handler?.chain.includes(call) && !contains(call.at, userSite(site).at),
     )
     .reverse();
-  return calls.filter((_, index) => index === 0 || index === calls.length - 1);
+  return calls
+    .filter((_, index) => index === 0 || index === calls.length - 1)
+    .map((call) => [call, 'the error comes out of this call']);
 }
 
-/** The last choice whose alternatives do not lead to the same place. */
-function decidingChoice({ choices }: Fault): Choice | undefined {
+/** The last choice that an error has made, of those that matter. A test does not if its other side leads to the same place. */
+function decidingChoice({ choices, call }: Fault, error: NamedError | undefined): Choice | undefined {
+  const isTaken = ({ mask }: Choice): boolean =>
+    !error || !call || variantsIn(call.table, mask).some(({ row }) => row === error.row);
   const areAlternatives = (a: Choice, b: Choice): boolean =>
     a !== b &&
-    (a.side === undefined ? b.side === undefined && a.site.caller === b.site.caller : a.site === b.site);
-  return choices.findLast((choice) => !choices.some((other) => areAlternatives(choice, other)));
+    (a.side === undefined
+      ? b.side === undefined && a.site.caller === b.site.caller && isTaken(b)
+      : a.site === b.site);
+  return choices.findLast(
+    (choice) => isTaken(choice) && !choices.some((other) => areAlternatives(choice, other)),
+  );
 }
 
-function failureSteps(fault: Fault): Step[] {
-  const choice = decidingChoice(fault);
+/** From the failure to the last handler, and to the test that has chosen the branch. That test may be in an earlier handler. */
+function failureSteps(fault: Fault, error: NamedError | undefined): Step[] {
+  const { site, call, handler } = fault;
+  const choice = decidingChoice(fault, error);
+  const subject = call && (SUBJECTS[call.table.operation] ?? `the ${call.table.operation}`);
+  const isEarlier =
+    choice?.handler && handler && choice.handler.at !== handler.at && !isWithin(handler, choice.handler);
+  const first = isEarlier ? choice.handler : handler;
+  const catching = (from: Site, to: Site | undefined): Step[] => [...callsBetween(from, to), [to, CAUGHT]];
   return [
-    [fault.site, fault.call ? `the ${fault.call.table.operation} fails` : 'this throws'],
-    ...callsBetween(fault).map((call): Step => [call, 'the error comes out of this call']),
-    [fault.handler, 'the error is caught here'],
+    [site, subject ? `${subject} fails${error ? ` with ${error.name}` : ''}` : 'this throws'],
+    ...catching(site, first),
     [
       choice?.site,
       choice?.side === undefined ? 'the error is classified here' : 'this test chooses the branch',
     ],
+    ...(first && first !== handler ? catching(first, handler) : []),
   ];
 }
 
-/** The steps between the failure and the wrong action, and the place of that action. */
-function endOf({ kind, site, offender = site }: Report): { readonly between: Step; readonly last: Site } {
-  if (kind === 'missing-rewind') return { between: [offender, 'the transaction is aborted'], last: site };
-  const isLoop = isWithin(offender, site) && !offender.chain.includes(site);
-  return {
-    between: [site, isLoop ? 'the loop runs again' : 'the path continues through this call'],
-    last: offender,
-  };
+/** Whether a place comes before another in the code of the function where their calls part. */
+const isBefore = (a: Site, b: Site): boolean => divergence(b, a).at.start < divergence(a, b).at.start;
+
+/** The steps up to the wrong action, where that is what a handler fails to do. The handler starts before its tests and its abort. */
+function withOmission(steps: readonly Step[], { kind, site, offender }: Report, action: string): Step[] {
+  const index = steps.findLastIndex(([, message]) => message === CAUGHT);
+  const [before, inside] = index < 0 ? [steps, []] : [steps.slice(0, index), steps.slice(index + 1)];
+  const abort: Step[] =
+    kind === 'missing-rewind' && offender ? [[offender, 'the transaction is aborted']] : [];
+  const isAbortFirst = offender !== undefined && isBefore(offender, site);
+  const after = [...inside, ...(isAbortFirst ? [] : abort)].filter(([place]) => place);
+  const [place, message] = after.at(-1) ?? [];
+  const omission = action.replace('this handler', 'the handler');
+  return [
+    ...before,
+    ...(isAbortFirst ? abort : []),
+    ...(place
+      ? [
+          [site, CAUGHT] as const,
+          ...after.slice(0, -1),
+          [place, `${message ?? ''}, and ${omission}`] as const,
+        ]
+      : [[site, action] as const]),
+  ];
 }
 
-export function traceOf(report: Report): TraceStep[] {
-  const { kind, detail = '', related } = report;
+function stepsOf(report: Report, error: NamedError | undefined): Step[] {
+  const { kind, detail = '', related, site, offender = site, earlier } = report;
   const action = ACTIONS[`${kind} ${detail}`] ?? ACTIONS[kind];
-  const fault = report.earlier ?? report.fault;
+  const fault = earlier ?? report.fault;
   if (action === undefined || (!fault && detail !== 'done')) return [];
-  const { between, last } = endOf(report);
-  const steps: Step[] = [
+  const failure = fault ? failureSteps(fault, earlier ? undefined : error) : [];
+  if (kind === 'swallowed' || kind === 'missing-rewind') return withOmission(failure, report, action);
+  const isLoop = isWithin(offender, site) && !offender.chain.includes(site);
+  return [
     [detail === 'done' ? related : undefined, 'the commit succeeds'],
-    ...(fault ? failureSteps(fault) : []),
-    between,
-    [last, action],
+    ...failure,
+    [site, isLoop ? 'the loop runs again' : 'the path continues through this call'],
+    [offender, action],
   ];
+}
+
+export function traceOf(report: Report, error: NamedError | undefined): TraceStep[] {
+  const steps = stepsOf(report, error);
   const placed = steps.flatMap(([site, message]) => (site ? { at: userSite(site).at, message } : []));
   const isShown = ({ at }: { readonly at: Location }, index: number): boolean =>
-    index === 0 || index === placed.length - 1 || (at !== placed[index - 1]?.at && at !== userSite(last).at);
+    index === 0 || index === placed.length - 1 || (at !== placed[index - 1]?.at && at !== placed.at(-1)?.at);
   return placed.filter(isShown).map(({ at: { file, line, column, start, end }, message }) => ({
     file,
     line,

@@ -45,7 +45,8 @@ function merged(reports: readonly Report[], nodes: Nodes): Report[] {
     const known = byKey.get(key);
     if (!known) byKey.set(key, report);
     else if (fault && known.fault && fault.call?.table === known.fault.call?.table) {
-      const choices = joinChoices(known.fault.choices, fault.choices);
+      // The choices of another calling context do not belong to this path.
+      const choices = joinChoices(known.fault.choices, fault.site === known.fault.site ? fault.choices : []);
       byKey.set(key, { ...known, fault: { ...known.fault, mask: known.fault.mask | fault.mask, choices } });
     }
   }
@@ -78,7 +79,7 @@ function findingOf(report: Report, nodes: Nodes, linted: string): Finding | unde
       remoteCall: remote(report.call),
       remoteRelated: remote(report.related),
       hasRunner: [report.call, report.related, fault?.begin].some(isInRunner),
-      trace: traceOf(report),
+      traceOf: (error) => traceOf(report, error),
     }
   );
 }

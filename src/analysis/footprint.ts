@@ -16,7 +16,12 @@ export function footprintOf({ operations, fates, coverage }: Run): Footprint {
         isKept.set(commit, fate === 'kept' || isKept.get(commit) === true);
       }
     const imported = [...calls].flatMap(({ at }) => (at.file === entry.at.file ? [] : lineKeyOf(at)));
-    return Array.from(isKept, ([commit, kept]) => ({ commit, entry: lineKeyOf(entry.at), imported, isKept: kept }));
+    return Array.from(isKept, ([commit, kept]) => ({
+      commit,
+      entry: lineKeyOf(entry.at),
+      imported,
+      isKept: kept,
+    }));
   });
   return { begins: new Set(begins), commits };
 }

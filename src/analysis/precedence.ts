@@ -75,8 +75,10 @@ export function isSameMistake(a: Finding, b: Finding): boolean {
 }
 
 /** All places in another file have the node of the call that leads there, so only the traces tell two failures apart. */
-const isSameFailure = ({ trace: [a] }: Finding, { trace: [b] }: Finding): boolean =>
-  a?.file === b?.file && a?.line === b?.line && a?.column === b?.column;
+function isSameFailure(first: Finding, second: Finding): boolean {
+  const [[a], [b]] = [first.traceOf(), second.traceOf()];
+  return a?.file === b?.file && a?.line === b?.line && a?.column === b?.column;
+}
 
 /** Of findings that are one mistake, these are reported: a commit in doubt is the likelier and the worse case. */
 const isPreferred = ({ detail }: Finding): boolean =>

@@ -27,6 +27,12 @@ export interface TraceStep {
   readonly message: string;
 }
 
+/** A row as a client spells it. */
+export interface NamedError {
+  readonly row: RowId;
+  readonly name: string;
+}
+
 /** One mistake, with what its message and its fixes need. */
 export interface Finding {
   readonly kind: FindingKind;
@@ -64,8 +70,12 @@ export interface Finding {
   readonly remoteRelated?: RemoteLocation | undefined;
   /** The transaction runner has begun the transaction, and aborts it and replaces the producer by itself. */
   readonly hasRunner: boolean;
-  /** The path in the order of execution, with the wrong action last. Empty for a finding that is not about an error's path. */
-  readonly trace: readonly TraceStep[];
+  /**
+   * The path in the order of execution, with the wrong action last. Empty for a finding that is not about an error's path.
+   *
+   * @param error - The one of its errors whose path is wanted.
+   */
+  readonly traceOf: (error?: NamedError) => readonly TraceStep[];
 }
 
 /** A call of a client's operation, as the origin of errors. `variantTable(client, operation, style)` lists them. */

@@ -1,12 +1,13 @@
 /* The promise of an operation is not awaited before its transaction ends, or at all. */
 import { profileOf } from '../clients/index.js';
 import { has, Status } from '../domain/errors.js';
-import { isWithin, type Site } from '../domain/sites.js';
+import { contains, isWithin, type Site } from '../domain/sites.js';
 import type { Pending } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
 import { traitsOf } from '../engine/entry-kinds.js';
 import { errorsIn } from '../engine/error-flow.js';
 import type { Exit, Machine } from '../engine/machine.js';
+import { codeOf } from '../ir/uses.js';
 import { firstSetting } from '../kafka/settings-reader.js';
 import { certainFaults, type Check } from './check.js';
 import { outliving } from './exits.js';
@@ -20,6 +21,14 @@ const isWhole = (pending: Pending): boolean =>
   (!pending.call.begin ||
     isWithin(pending.call.begin, pending.site) ||
     pending.call.table.operation === 'init');
+
+/** Whether a callback of the promise counts something down. The program may wait for zero instead of the promise. */
+function isCountedDown({ project }: Machine, { site }: Pending): boolean {
+  const { at } = userSite(site);
+  return (project.moduleOf(at.file)?.functions ?? []).some(
+    (fn) => contains(at, fn.at) && codeOf(fn).some((code) => code.op === 'step' && code.operator === '-'),
+  );
+}
 
 /** Whether a promise that is pending at an exit is rejected with an error of which nobody learns. */
 function isDropped(m: Machine, { state, kind, entry }: Exit, pending: Pending): boolean {
@@ -69,7 +78,7 @@ export const floating: Check = ({ m, report }) => {
       if (profileOf(client).behaviour.commitFlushes && !delaying.has(producer)) return;
       for (const pending of state.pending)
         if (pending.call.producer === producer && pending.promise.kind === 'promise' && !isWhole(pending))
-          note(pending, 'before-end', site);
+          if (!isCountedDown(m, pending)) note(pending, 'before-end', site);
     },
     exit(exit) {
       const { state, kind, entry, value } = exit;

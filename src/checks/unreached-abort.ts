@@ -8,24 +8,33 @@ import { codeOf } from '../ir/uses.js';
 const ABORTS: readonly string[] = ['abort', 'abortTransaction'];
 
 /** Whether the handler of an abort's error, on its way to a test, spells a second abort or is in a loop that would repeat the first. */
-export function hasSecondAbort({ project }: Machine, { site: abort, handler, begin }: Fault, test: Site): boolean {
+export function hasSecondAbort(
+  { project }: Machine,
+  { site: abort, handler, begin }: Fault,
+  test: Site,
+): boolean {
   const functions = handler && project.moduleOf(handler.at.file)?.functions;
   if (!handler || !functions) return false;
-  const code = functions.filter(({ at }) => contains(at, handler.at) || contains(handler.at, at)).flatMap(codeOf);
+  const code = functions
+    .filter(({ at }) => contains(at, handler.at) || contains(handler.at, at))
+    .flatMap(codeOf);
   const leadsTo = (site: Site | undefined, place: Location): boolean =>
     site?.chain.some(({ at }) => at !== place && contains(place, at)) === true;
   const calls = code.filter((one) => one.op === 'call');
   const first = calls.filter((call) => abort.chain.some(({ at }) => at === call.at));
   const names = [...ABORTS, ...first.flatMap(({ path }) => path.slice(-1))];
   const helpers = test.chain
-    .filter(({ caller }) => caller && !handler.chain.includes(caller))
+    .slice(handler.chain.length)
     .map(({ at }) => project.moduleOf(at.file)?.functions.findLast((fn) => contains(fn.at, at)));
   return (
     calls.some(({ at, path }) => contains(handler.at, at) && names.includes(path.at(-1) ?? '')) ||
     helpers.some((fn) => ABORTS.some((name) => fn?.names.has(name))) ||
     code.some(
       (one) =>
-        one.op === 'repeat' && contains(one.at, handler.at) && leadsTo(abort, one.at) && !leadsTo(begin, one.at),
+        one.op === 'repeat' &&
+        contains(one.at, handler.at) &&
+        leadsTo(abort, one.at) &&
+        !leadsTo(begin, one.at),
     )
   );
 }

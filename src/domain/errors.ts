@@ -66,6 +66,10 @@ export interface Choice {
   readonly site: Site;
   /** Undefined for a `return`. */
   readonly side: boolean | undefined;
+  /** The variants that have taken it. */
+  readonly mask: bigint;
+  /** The handler that had caught the error then. */
+  readonly handler: Site | undefined;
 }
 
 /** One origin of an error. States that differ only in origins are joined, so that an error has many. */
@@ -162,12 +166,17 @@ export const joinReactions = (a: readonly Reaction[], b: readonly Reaction[]): r
 
 const MAX_CHOICES = 8;
 
-export const joinChoices = (a: readonly Choice[], b: readonly Choice[]): readonly Choice[] =>
-  a === b
-    ? a
-    : [...a, ...b.filter(({ site, side }) => !a.some((one) => one.site === site && one.side === side))].slice(
-        -MAX_CHOICES,
-      );
+export function joinChoices(a: readonly Choice[], b: readonly Choice[]): readonly Choice[] {
+  if (a === b || b.length === 0) return a;
+  const joined = [...a];
+  for (const choice of b) {
+    const index = joined.findIndex(({ site, side }) => site === choice.site && side === choice.side);
+    const known = joined[index];
+    if (known) joined[index] = { ...known, mask: known.mask | choice.mask };
+    else joined.push(choice);
+  }
+  return joined.slice(-MAX_CHOICES);
+}
 
 /** Whether two faults differ at most in their variants, their doubts and the details of their payloads and reactions. */
 const isSameCourse = (a: Fault, b: Fault): boolean =>

@@ -22,8 +22,8 @@ export function classified(m: Machine, state: State, result: Value, site: Site):
     choices.at(-1)?.site.chain.some(({ caller }) => caller === site.caller) === true &&
     handler?.caller !== site.caller;
   const errors = errorsWhere(state, ({ faults }) => faults.some(isClassified));
-  updateFaults(state, errors, ({ choices }) => ({
-    choices: joinChoices(choices, [{ site, side: undefined }]),
+  updateFaults(state, errors, ({ choices, mask, handler }) => ({
+    choices: joinChoices(choices, [{ site, side: undefined, mask, handler }]),
   }));
   return errors === 0 ? result : asErrorClass(m, result);
 }

@@ -55,11 +55,11 @@ export class ErrorTests {
         if (!(error.bit & condition.taint) || (!error.table && isOwnClassTest(condition))) return error;
         const { yes, no } = this.#answersOf(condition, error, reference);
         // `?.`, `??` and `instanceof Error` only read the error.
-        const chosen =
-          condition.op === 'nullish' || yes === (error.table?.all ?? 1n) ? [] : [{ site, side: holds }];
+        const isChoice = condition.op !== 'nullish' && yes !== (error.table?.all ?? 1n);
         const faults = error.faults.flatMap((before) => {
-          const fault = { ...before, choices: joinChoices(before.choices, chosen) };
-          const [certain, undecided] = [fault.mask & (holds ? yes : no), fault.mask & ~(yes | no)];
+          const [certain, undecided] = [before.mask & (holds ? yes : no), before.mask & ~(yes | no)];
+          const chosen = { site, side: holds, mask: certain | undecided, handler: before.handler };
+          const fault = isChoice ? { ...before, choices: joinChoices(before.choices, [chosen]) } : before;
           return [
             ...(certain ? [certain === fault.mask ? fault : { ...fault, mask: certain }] : []),
             ...(undecided

@@ -25,4 +25,5 @@ export const unresolvedCalls = (
   source: Source,
   analysis: Analysis | undefined,
   isKafkaProject: boolean,
-): UnresolvedCall[] => untracedBegins(source, analysis, isKafkaProject).map((begin) => describe(source, begin));
+): UnresolvedCall[] =>
+  untracedBegins(source, analysis, isKafkaProject).map((begin) => describe(source, begin));

@@ -71,7 +71,8 @@ export function untracedBegins(
     // A client's `transaction()` takes no arguments. A database's takes its work as a callback, and so may a wrapper's.
     const hasWork = method.name === 'transaction' && call.arguments.length > 0;
     const isNamedSo =
-      /^[^.].*kafka|^kafka/i.test(specifier ?? '') || (!hasWork && PRODUCER_NAME.test(nameOf(method.receiver)));
+      /^[^.].*kafka|^kafka/i.test(specifier ?? '') ||
+      (!hasWork && PRODUCER_NAME.test(nameOf(method.receiver)));
     const isDatabase = methods.some((name) => ONLY_DATABASES.includes(name));
     if (!isDatabase && (isNamedSo || methods.some((name) => SENDS.includes(name))))
       found.push({ call, specifier });

@@ -1,8 +1,9 @@
 /* Promises. */
+import { Reason } from '../domain/doubts.js';
 import { heapObject } from '../domain/heap.js';
 import { returning, throwing } from '../domain/state.js';
 import { allocate } from '../engine/collections.js';
-import { onThrow } from '../engine/error-flow.js';
+import { doubt, errorsIn, onThrow } from '../engine/error-flow.js';
 import type { Native } from '../engine/machine.js';
 import { awaitValue, observe, settleChains, toPromise } from '../engine/promises.js';
 import { escape } from '../engine/unknown-calls.js';
@@ -147,6 +148,8 @@ const settle =
       if (call) state.pending = [...state.pending, { promise: receiver, site, call }];
       state.last = undefined;
     }
+    // Interleavings are not modelled, so the rejection may really have come first.
+    else if (isRejected) doubt(state, errorsIn(m, state, [value]), site, Reason.Progress);
     return [returning(state, m.values.undefined)];
   };
 

@@ -41,7 +41,8 @@ export function fingerprint(folder = '.'): string {
   }
   // A map's iterator also visits what is added meanwhile.
   for (const [file, root] of imported)
-    for (const next of [...importedFiles(file, root), ...dependenciesOf(file, root)]) imported.set(next, root);
+    for (const next of [...importedFiles(file, root), ...dependenciesOf(file, root)])
+      imported.set(next, root);
 
   const nameOf = (file: string): string => relative(start, file).split(sep).join('/');
   // Not imported: loading it would add to every start.

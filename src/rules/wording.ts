@@ -1,5 +1,5 @@
 /* The phrases that fill the placeholders of the rules' messages. */
-import type { Finding, RemoteLocation } from '../analysis/result.js';
+import type { Finding, NamedError, RemoteLocation } from '../analysis/result.js';
 import { methodsOf, profileOf } from '../clients/index.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
 import { lastNameOf } from '../syntax/static-name.js';
@@ -32,6 +32,19 @@ export function errorPhrase(
   const [category, name] = [categoryOf(example, operation), nameOf(example)];
   const phrase = `${/^[aeiou]/.test(category) ? 'an' : 'a'} ${category} error`;
   return name === undefined ? phrase : `${phrase} such as ${name}`;
+}
+
+/** The error that {@link errorPhrase} has named in a message about a finding. */
+export function errorNamedIn(
+  message: string,
+  { rows, variants, client, operation }: Finding,
+): NamedError | undefined {
+  const name = / error such as (\w+)/.exec(message)?.[1];
+  const row = [...FAMILIAR, ...rows].find(
+    (one) =>
+      name !== undefined && one !== 'unknown' && errorNameAmong(variants, one, client, operation) === name,
+  );
+  return name === undefined || row === undefined || row === 'unknown' ? undefined : { row, name };
 }
 
 /** The name by which the code calls an operation, which may be an alias such as a promisified method. Otherwise the client's own. */

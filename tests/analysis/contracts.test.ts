@@ -28,8 +28,8 @@ function argumentsFor(project: TestProject, file: string): Parameters<typeof ski
 }
 
 const tracesIn = (project: TestProject, file: string): string[][] =>
-  analyse(...argumentsFor(project, file)).findings.map(({ trace }) =>
-    trace.map((step) => `${basename(step.file)}:${step.line} ${step.message}`),
+  analyse(...argumentsFor(project, file)).findings.map(({ traceOf }) =>
+    traceOf().map((step) => `${basename(step.file)}:${step.line} ${step.message}`),
   );
 
 describe('a mistake of an imported function', () => {
@@ -55,19 +55,16 @@ describe('a mistake of an imported function', () => {
   });
 });
 
-it('the callers of a wrapper that reaches no transaction are not analysed', () => {
-  const reasonWith = (isAtomic: boolean) => {
-    const project = projectOf(
-      `import { send } from './send.js'; export const publish = (record) => send(record, ${isAtomic});`,
-      'export const place = (record) => publish(record);',
-    );
-    project.write({
-      'send.js': `${CORRECT} export async function send(record, isAtomic) { if (isAtomic) await publish(record); }`,
+it('the callers of a wrapper are analysed only if they use a function that leads to its transaction', () => {
+  const reasonWith = (name: string) => {
+    const project = new TestProject({
+      'kafka.js': `${CORRECT} export const format = (record) => record;`,
+      'orders.js': `import { ${name} } from './kafka.js'; export const place = (record) => ${name}(record);`,
     });
     return skipReasonOf(...argumentsFor(project, 'orders.js'));
   };
 
-  expect([reasonWith(false), reasonWith(true)]).toEqual(['transaction-not-used', undefined]);
+  expect([reasonWith('format'), reasonWith('publish')]).toEqual(['transaction-not-used', undefined]);
 });
 
 describe("a caller's own mistake", () => {

@@ -88,6 +88,22 @@ describe('a producer that a failed commit can break', () => {
     },
   );
 
+  it('is not named if the run has seen that every caller recovers', async () => {
+    const files = {
+      'package.json': '{ "dependencies": { "kafkajs": "2" } }',
+      'a.js': `${service('await tx.commit();')} const orders = new Orders(); export const publish = () => orders.publish();`,
+      'b.js': "import { publish } from './a.js'; export const forward = () => publish();",
+      'c.js': "import { forward } from './b.js'; forward().catch(() => process.exit(1));",
+    };
+    const other = { 'd.js': "import { publish } from './a.js'; export const again = () => publish();" };
+    const kindsIn = async (folder: string, ...paths: string[]): Promise<string[]> =>
+      (await checked(folder, ...paths)).notes.map(({ kind }) => kind);
+
+    expect(await kindsIn(project(files))).toEqual([]);
+    expect(await kindsIn(project({ ...files, ...other }))).toEqual(['kept-producer']);
+    expect(await kindsIn(project({ ...files, ...other }), 'a.js', 'b.js', 'c.js')).toEqual(['kept-producer']);
+  });
+
   it.each(['kafkajs', 'confluent', 'rdkafka', 'platformatic'])(
     'is not named in the runner for %s',
     async (client) => {

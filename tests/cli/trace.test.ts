@@ -55,6 +55,47 @@ describe('the trace of a report', () => {
     });
   });
 
+  const stepsOf = async (handlers: string): Promise<string[] | undefined> => {
+    const text = `${KAFKAJS}async function send(record) {
+  const tx = await producer.transaction().catch(() => process.exit(1));
+  try { await tx.send(record); }
+${handlers}`;
+    const { reports } = await checked(project({ 'a.js': text }));
+    return reports[0]?.trace.map(({ line, message }) => `${line} ${message}`);
+  };
+
+  it('has the test of an inner handler before the outer handler, and names the error of the message', async () => {
+    expect(
+      await stepsOf(`catch (error) {
+  if (error.type === 'INVALID_PRODUCER_EPOCH') process.exit(1);
+  await tx.abort().catch(console.warn); throw error; }
+  await tx.commit().catch(() => process.exit(1)); }
+source.on('data', (record) => send(record)
+  .catch((error) => record.reject(error)));`),
+    ).toEqual([
+      '5 the send fails with INVALID_PRODUCER_ID_MAPPING',
+      '6 the error is caught here',
+      '7 this test chooses the branch',
+      '10 the error comes out of this call',
+      '10 the error is caught here',
+      '4 the next call begins on the same producer',
+    ]);
+  });
+
+  it('enters a handler that swallows the error before it reaches its test', async () => {
+    expect(
+      await stepsOf(`catch (error) {
+  if (error.type === 'INVALID_PRODUCER_EPOCH') throw error;
+  return tx.abort().catch(console.warn); }
+  await tx.commit(); }
+export const place = (record) => send(record);`),
+    ).toEqual([
+      '5 the send fails',
+      '6 the error is caught here',
+      '7 this test chooses the branch, and the handler neither passes the error on nor replaces the producer',
+    ]);
+  });
+
   it('is empty if the report is not about an error', async () => {
     expect(await checked(project({ 'a.js': FLOATING }))).toMatchObject({ reports: [{ trace: [] }] });
   });

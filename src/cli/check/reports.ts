@@ -2,6 +2,7 @@ import type { Linter } from 'eslint';
 import { reportedFindings } from '../../analysis/index.js';
 import { readSource, realPathOf } from '../../modules/file-system.js';
 import { rules, type RuleName } from '../../rules/index.js';
+import { errorNamedIn } from '../../rules/wording.js';
 import { nameOf } from '../paths.js';
 import type { LintedFile, SourceFile } from '../source-file.js';
 import type { Report, Step } from './result.js';
@@ -23,14 +24,16 @@ function traceOf(
       loc.start.column + 1 === reported.column,
   );
   const finding = findings.find((one) => rule.text(one) === reported.message);
-  return (finding?.trace ?? []).map(({ file: path, line, column, length, message }) => {
-    const isOwn = path === realPathOf(file.path);
-    const source =
-      (isOwn ? sourceCode.lines : readSource(path)?.split(/\r\n|[\r\n\u2028\u2029]/))?.[line - 1] ?? '';
-    const endColumn = Math.min(column + length, source.length + 1);
-    const shown = isOwn ? file.name : nameOf(path, realPathOf(file.configuration.cwd));
-    return { file: shown, line, column, endColumn, message, source };
-  });
+  return (finding?.traceOf(errorNamedIn(reported.message, finding)) ?? []).map(
+    ({ file: path, line, column, length, message }) => {
+      const isOwn = path === realPathOf(file.path);
+      const source =
+        (isOwn ? sourceCode.lines : readSource(path)?.split(/\r\n|[\r\n\u2028\u2029]/))?.[line - 1] ?? '';
+      const endColumn = Math.min(column + length, source.length + 1);
+      const shown = isOwn ? file.name : nameOf(path, realPathOf(file.configuration.cwd));
+      return { file: shown, line, column, endColumn, message, source };
+    },
+  );
 }
 
 export function reportOf(message: Linter.LintMessage, file: SourceFile, linted: LintedFile): Report {

@@ -50,7 +50,8 @@ export interface Note {
   /** Whole sentences, without the file's name. */
   readonly message: string;
   /** Why a transaction is unchecked, as a stable name. */
-  readonly reason?: 'unknown-package' | 'unresolved-import' | 'imports-not-followed' | 'unknown-origin' | 'component';
+  readonly reason?:
+    'unknown-package' | 'unresolved-import' | 'imports-not-followed' | 'unknown-origin' | 'component';
   /** The setting that would have it checked. */
   readonly setting?: 'modules' | 'types' | 'crossFile';
 }

@@ -5,7 +5,8 @@ import { UNCHECKED, type CheckResult, type FileCoverage, type Report } from './r
 export const countOf = (reports: readonly Report[], severity: Report['severity']): number =>
   reports.filter((report) => report.severity === severity).length;
 
-export const uncheckedIn = ({ notes }: CheckResult): number => notes.filter(({ kind }) => kind === UNCHECKED).length;
+export const uncheckedIn = ({ notes }: CheckResult): number =>
+  notes.filter(({ kind }) => kind === UNCHECKED).length;
 
 const transactionsIn = (coverage: readonly FileCoverage[]): number =>
   coverage.reduce((sum, { transactions }) => sum + transactions, 0);
@@ -66,7 +67,9 @@ export function summaryOf(result: CheckResult): string[] {
     ...(fixed.length > 0 ? [`Fixed ${counted(fixed.length, 'file')}.`] : []),
     ...(hasReports || coverage.length > 0 ? [problemsText(result)] : []),
     coverageText(result, hasReports),
-    ...(unchecked > 0 ? [`Could not check transactions in ${counted(unchecked, 'place')}: see the notes.`] : []),
+    ...(unchecked > 0
+      ? [`Could not check transactions in ${counted(unchecked, 'place')}: see the notes.`]
+      : []),
     ...(errors.length > 0 ? [`The run is incomplete: ${counted(errors.length, 'file')} failed.`] : []),
   ];
 }

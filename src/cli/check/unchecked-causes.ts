@@ -36,7 +36,8 @@ export const unresolvedImport = (subject: string, specifier: string, target: Tar
       : `${subject} '${specifier}', for which no file was found. Map it in the \`paths\` of tsconfig.json, generate that file if your framework does so, or describe the module in the setting \`modules\`.`,
 });
 
-export const isMissing = (target: Target): boolean => target.kind === 'unresolved' && target.reason !== 'asset';
+export const isMissing = (target: Target): boolean =>
+  target.kind === 'unresolved' && target.reason !== 'asset';
 
 /** The cause for a begin whose receiver comes from an import. */
 export function causeOfImport(specifier: string, target: Target, followsImports: boolean): Cause {

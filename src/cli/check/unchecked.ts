@@ -31,7 +31,8 @@ function stopNotes({ sourceCode, context }: ParsedFile, { name, file, root }: Pl
   const [top = sourceCode.ast] = sourceCode.ast.body;
   return stops.flatMap(({ at, callee = '' }) => {
     const variable = at.file === file ? /^[\w$]+/.exec(callee)?.[0] : undefined;
-    const node = variable === undefined ? undefined : variableNamed(sourceCode, variable, top)?.identifiers[0];
+    const node =
+      variable === undefined ? undefined : variableNamed(sourceCode, variable, top)?.identifiers[0];
     const specifier = node && importedFrom(sourceCode, node);
     const target = specifier === undefined ? undefined : resolveSpecifier(specifier, file, root);
     if (specifier === undefined || !target || !isMissing(target)) return [];

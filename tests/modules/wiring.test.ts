@@ -1,0 +1,129 @@
+/* Code that is handed its publisher is checked in its own file. */
+import { describe, expect, it } from 'vitest';
+import { refresh } from '../../src/modules/epoch.js';
+import { fingerprint } from '../../src/modules/fingerprint.js';
+import { ATOMICALLY, KAFKA_MODULE, NEW_PRODUCER, TestProject, type Files } from './project.js';
+
+const RETRY = ['no-transactional-send-retry'];
+const ADAPTER = `${KAFKA_MODULE}\nexport ${ATOMICALLY}`;
+const retrying = (helper: string): string =>
+  `await ${helper}((tx) => tx.send(record).catch(() => tx.send(record)));`;
+const STOP = '.catch(() => process.exit(1))';
+
+const BY_PARAMETER = {
+  'kafka.js': ADAPTER,
+  'orders.js': `export async function place(bus, record) { ${retrying('bus.atomically')} }`,
+  'main.js': `import * as bus from './kafka.js'; import { place } from './orders.js'; place(bus, input)${STOP};`,
+};
+
+const WIRINGS: Record<string, Files> = {
+  'an untyped parameter': BY_PARAMETER,
+  'a constructor': {
+    'kafka.js': ADAPTER,
+    'orders.js': `export class Orders {
+      constructor(run) { this.run = run; }
+      async place(record) { ${retrying('this.run')} }
+    }`,
+    'main.js': `import { atomically } from './kafka.js'; import { Orders } from './orders.js';
+      async function main() { await new Orders(atomically).place(input); } main()${STOP};`,
+  },
+  'a factory with an object of dependencies': {
+    'kafka.js': ADAPTER,
+    'orders.js': `export const makeOrders = ({ bus }) => ({ async place(record) { ${retrying('bus.atomically')} } });`,
+    'main.js': `import { atomically } from './kafka.js'; import { makeOrders } from './orders.js';
+      export const orders = makeOrders({ bus: { atomically } });`,
+  },
+  "Fastify's decorate": {
+    'kafka.js': `${ADAPTER}\nexport default async (app) => app.decorate('inTransaction', atomically);`,
+    'orders.js': `export default async (app) => app.post('/', async ({ body: record }) => { ${retrying('app.inTransaction')} });`,
+    'main.js': `import Fastify from 'fastify'; import kafka from './kafka.js'; import orders from './orders.js';
+      Fastify().register(kafka).register(orders);`,
+  },
+};
+
+describe.each(Object.entries(WIRINGS))('a publisher that arrives through %s', (_, files) => {
+  it.each([
+    ['orders.js', 'main.js'],
+    ['main.js', 'orders.js'],
+  ])('has its mistake reported in the receiving file, when %s is linted before %s', (...order) => {
+    const project = new TestProject(files);
+    const rules = Object.fromEntries(order.map((file) => [file, project.lint(file)]));
+
+    expect(rules['orders.js']).toContain(RETRY[0]);
+    expect(rules['main.js']).toEqual([]);
+  });
+
+  it('is not checked without the file that provides it', () => {
+    expect(new TestProject({ ...files, 'main.js': '', 'kafka.js': '' }).lint('orders.js')).toEqual([]);
+  });
+});
+
+describe('an interface', () => {
+  const implementation = (name: string): string => `import { Kafka } from 'kafkajs';
+    import type { Bus } from './port.js';
+    const producer = ${NEW_PRODUCER};
+    export class ${name} implements Bus { ${ATOMICALLY.replace('function ', '')} }`;
+  const FILES = {
+    'port.ts': 'export interface Bus { atomically(work: (tx: any) => unknown): Promise<void> }',
+    'adapter.ts': implementation('KafkaBus'),
+    'orders.ts': `import type { Bus } from './port.js';
+      export class Orders {
+        constructor(private readonly bus: Bus) {}
+        async place(record: object) { ${retrying('this.bus.atomically')} }
+      }`,
+  };
+
+  it('stands for its one implementation outside the tests', () => {
+    const project = new TestProject({ ...FILES, 'fake.test.ts': implementation('FakeBus') });
+
+    expect(project.lint('orders.ts')).toEqual(RETRY);
+  });
+
+  it('stands for none of two', () => {
+    const other = "import type { Bus } from './port.js'; export class Memory implements Bus {}";
+
+    expect(new TestProject({ ...FILES, 'memory.ts': other }).lint('orders.ts')).toEqual([]);
+  });
+
+  it('makes its implementation part of the fingerprint', () => {
+    const project = new TestProject(FILES);
+    const before = fingerprint(project.root);
+    project.write({ 'adapter.ts': `${FILES['adapter.ts']}\n// changed` });
+
+    expect(fingerprint(project.root)).not.toBe(before);
+  });
+});
+
+it('a change of the wiring changes the fingerprint and the report', () => {
+  const project = new TestProject(BY_PARAMETER);
+  const before = [fingerprint(project.root), project.lint('orders.js')];
+  project.write({ 'main.js': BY_PARAMETER['main.js'].replace('place(bus', 'place(database') });
+  refresh();
+
+  expect(before[1]).toEqual(RETRY);
+  expect(fingerprint(project.root)).not.toBe(before[0]);
+  expect(project.lint('orders.js')).toEqual([]);
+});
+
+it('a helper that swallows the failed send of its caller is reported once, with the commit', () => {
+  const project = new TestProject({
+    'kafka.js': ADAPTER,
+    'stock.js':
+      'export async function reserve(tx, record) { try { await tx.send(record); } catch (error) { console.warn(error); } }',
+    'main.js': `import { producer } from './kafka.js'; import { reserve } from './stock.js';
+      await producer.connect();
+      const tx = await producer.transaction(); await reserve(tx, input); await tx.commit();`,
+  });
+
+  expect([project.lint('stock.js'), project.lint('main.js')]).toEqual([[], ['no-commit-after-failed-send']]);
+});
+
+it('an import with a comment in it is followed', () => {
+  const project = new TestProject({
+    'kafka.js': ADAPTER,
+    'orders.js': `export async function place(record) {
+      const { atomically } = await import(/* chunk: kafka */ './kafka.js'); ${retrying('atomically')} }`,
+  });
+
+  expect(project.lint('orders.js')).toEqual(RETRY);
+});
