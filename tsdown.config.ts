@@ -46,6 +46,7 @@ export default defineConfig([
     platform: 'node',
     target: 'es2022',
     format: 'cjs',
+    define: { 'process.env.KAFKA_TRANSACTIONS_INVARIANTS': "'false'" },
     inputOptions: { resolve: { conditionNames: ['bundled', 'node', 'import', 'require', 'default'] } },
     outputOptions: {
       strict: true,

@@ -16,6 +16,7 @@ const PROPERTY_TESTS = [
 export const shared = {
   // What the files share is read once and not for each: they leave nothing behind for one another.
   isolate: false,
+  env: { KAFKA_TRANSACTIONS_INVARIANTS: 'true' },
   testTimeout: 180_000,
   hookTimeout: 180_000,
   // Node imports the modules itself: Vite's runner makes a getter's call of each use of an imported name.

@@ -3,11 +3,13 @@
  * before it runs and are joined there. Loop headers keep their states, and a loop runs until they no longer grow.
  */
 import { ENTRIES_PER_STEP } from '../domain/heap.js';
+import { assertValidState } from '../domain/invariants.js';
 import { StateSet } from '../domain/join.js';
 import { collectGarbage } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
 import type { Outcome, State } from '../domain/state.js';
 import type { Closure, Value } from '../domain/values.js';
+import { CHECKS_INVARIANTS } from '../invariant.js';
 import {
   EXCEPTION,
   RECEIVER,
@@ -136,6 +138,7 @@ class Execution {
 
   #runFrom(block: Block, start: number, state: State): void {
     const { m, frame } = this;
+    if (CHECKS_INVARIANTS) assertValidState(state, frame.site);
     const { instructions } = block;
     const isTopLevel = frame.closure.fn.kind === 'module' && !block.handler && !state.isBusy;
     let code: Instruction | undefined;

@@ -1,10 +1,12 @@
 /* Lowers a syntax tree into the IR. This folder is the only part of the analysis that reads syntax. */
 import type { TSESTree } from '@typescript-eslint/utils';
+import { CHECKS_INVARIANTS } from '../invariant.js';
 import { scriptStatements } from '../syntax/script-statements.js';
 import type { ModuleContext, ModuleTables } from './builder.js';
 import { lowerExpression } from './expressions.js';
 import { beginFunction } from './functions.js';
 import type { IrModule, Location } from './instructions.js';
+import { assertValidModule } from './invariants.js';
 import { typeTagsOf, type TypeTag } from './jsdoc.js';
 import { hoistedNames } from './names.js';
 import { lowerStatements } from './statements.js';
@@ -75,5 +77,7 @@ export function lowerModule({ file, text, ast, checkedTypeOf, nodes }: Source): 
   b.end({ op: 'return', value: module, at });
   // Exports and `typeof` types read top-level variables after the top level has run.
   for (const variable of b.scope.variables.values()) variable.isCaptured = true;
-  return { file, main: b.fn, variables: b.scope.variables, ...tables };
+  const lowered: IrModule = { file, main: b.fn, variables: b.scope.variables, ...tables };
+  if (CHECKS_INVARIANTS) assertValidModule(lowered);
+  return lowered;
 }

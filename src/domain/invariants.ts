@@ -1,0 +1,37 @@
+/* What joins and checks assume of every state. */
+import { failInvariant } from '../invariant.js';
+import { OWN_ERROR, type ErrorRecord } from './errors.js';
+import type { Site } from './sites.js';
+import type { State } from './state.js';
+
+function problemInError({ bit, table, faults }: ErrorRecord): string | undefined {
+  if (bit === 0 || (bit & (bit - 1)) !== 0) return 'an error does not have exactly one taint bit';
+  if ((bit === OWN_ERROR) !== (table === undefined)) return "an error's taint bit does not match its origin";
+  if (faults.length === 0) return 'an error has no fault';
+  for (const { mask } of faults) {
+    if (mask === 0n) return 'a fault has no variant left';
+    if (table && (mask & ~table.all) !== 0n) return "a fault has a variant outside its error's table";
+  }
+  return undefined;
+}
+
+function problemInState({ errors, sessions }: State): string | undefined {
+  let bits = 0;
+  for (const error of errors) {
+    const problem = bits & error.bit ? 'two errors have the same taint bit' : problemInError(error);
+    if (problem) return problem;
+    bits |= error.bit;
+  }
+  // Joins pair the sessions of two states by position.
+  let previous = -Infinity;
+  for (const { producer } of sessions) {
+    if (producer.id <= previous) return 'the sessions are not in strict order of their producers';
+    previous = producer.id;
+  }
+  return undefined;
+}
+
+export function assertValidState(state: State, site: Site): void {
+  const problem = problemInState(state);
+  if (problem) failInvariant(problem, site.at);
+}
