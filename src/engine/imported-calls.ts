@@ -2,6 +2,7 @@
  * Calls into other files. A transaction that its own file has analysed is one operation to the linted file: it succeeds, or one of its
  * calls fails. What else can go wrong around it (a failed abort, an exception of the application's, a dropped promise) is settled there.
  */
+import { oncePer } from '../cache/memoize.js';
 import { hasEnded, isActive } from '../domain/sessions.js';
 import type { Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
@@ -18,12 +19,14 @@ export function originOf(m: Machine, { fn }: Closure, { frame, state, code }: In
   return isDropped && !state.sessions.some(isActive) ? 'detached' : frame.origin;
 }
 
+/** The sites of the detached calls that a path without an error has executed. */
+const detachedCalls = oncePer<Machine, [], Set<Site>>(() => new Set());
+
 /** Whether a call is one that imported code starts and drops, and that another path has already run. It can show nothing more. */
 export function isDetachedAgain(m: Machine, closure: Closure, call: Invocation): boolean {
   if (call.frame?.origin !== 'imported' || originOf(m, closure, call) !== 'detached') return false;
-  const key = `detached ${call.site.id}`;
-  const isKnown = m.routine.has(key);
-  if (call.state.errors.length === 0) m.routine.add(key);
+  const isKnown = detachedCalls(m).has(call.site);
+  if (call.state.errors.length === 0) detachedCalls(m).add(call.site);
   return isKnown;
 }
 
