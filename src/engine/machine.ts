@@ -8,6 +8,7 @@ import type { Branch, Call, IrFunction, IrModule, Location } from '../ir/instruc
 import type { Project } from '../modules/project.js';
 import type { Coverage } from './coverage.js';
 import type { EntryKind } from './entry-kinds.js';
+import type { Summaries } from './summaries.js';
 
 /** One activation of a function. */
 export interface Frame {
@@ -215,6 +216,7 @@ export interface Machine {
   readonly shared: Map<Value, HeapObject>;
   /** What paths without an error have done. The same on a path with an error is not a reaction to it. */
   readonly routine: Set<string>;
+  readonly summaries: Summaries;
   /** The handlers that have caught an error of the application's own. */
   readonly ownErrorHandlers: Set<Site>;
   /** The operation that each promise depends on. */

@@ -7,6 +7,7 @@ import { EntryPoints } from './entry-points.js';
 import { force, importValue, isEager, isLazy, moduleVariable } from './imports.js';
 import { invoke, muted } from './invoke.js';
 import type { Host, Machine } from './machine.js';
+import { Summaries } from './summaries.js';
 import { Wiring } from './wiring.js';
 
 /** A function that is run for a field's value may make an object whose field needs the same again. */
@@ -38,6 +39,7 @@ export function runEngine({ budget, createHost, wiringFiles, isSearch, ...parts 
     },
     shared: new Map(),
     routine: new Set(),
+    summaries: new Summaries(),
     ownErrorHandlers: new Set(),
     operationOf: new Map(),
     awaited: new Map(),

@@ -3,7 +3,6 @@
  * call are therefore recorded, and applied to the later paths that bring the same inputs. A call is closed if it uses no client, or if
  * nothing is at stake before it and it ends the transactions that it begins.
  */
-import { oncePer } from '../cache/memoize.js';
 import {
   has,
   joinReactions,
@@ -21,9 +20,6 @@ import type { Outcome, State } from '../domain/state.js';
 import { union, type Closure, type Value } from '../domain/values.js';
 import type { Invocation, Machine } from './machine.js';
 
-/** A call that takes fewer steps is executed each time. */
-const MIN_STEPS = 100;
-
 /** The statuses that a call can give an error which it does not receive. */
 const INCIDENTAL = Status.Bounded | Status.Counted;
 
@@ -33,7 +29,15 @@ interface Summary {
   readonly usesClient: boolean;
 }
 
-const summaries = oncePer<Machine, [], Map<Site, Map<string, Summary>>>(() => new Map());
+/** The summaries of one run. */
+export class Summaries {
+  /** The summaries of each call site, by their inputs. */
+  readonly bySite = new Map<Site, Map<string, Summary>>();
+  /** A call that takes fewer steps is executed each time. */
+  minSteps = 100;
+  /** How many calls were replaced by a summary. */
+  applied = 0;
+}
 
 /** What a call can tell of an error that it does not get, and what decides how the call changes it. */
 const courseOf = ({ status, faults }: ErrorRecord): string =>
@@ -175,10 +179,12 @@ function applyExit({ state: current, site }: Invocation, before: State, exit: Ou
 /** The exits of a call: those of its summary, or else those that `run` gives. */
 export function summarised(m: Machine, closure: Closure, call: Invocation, run: () => Outcome[]): Outcome[] {
   const { state, site } = call;
-  const known = summaries(m).get(site);
+  const { summaries } = m;
+  const known = summaries.bySite.get(site);
   const inputs = known && inputsOf(m, closure, call, state);
   const summary = inputs === undefined ? undefined : known?.get(inputs);
   if (summary) {
+    summaries.applied++;
     m.fuel -= summary.exits.length;
     if (summary.usesClient) m.host.uses++;
     return summary.exits.map((exit) => applyExit(call, summary.before, exit));
@@ -186,11 +192,11 @@ export function summarised(m: Machine, closure: Closure, call: Invocation, run: 
   const [before, fuel, uses] = [state.fork(), m.fuel, m.host.uses];
   const exits = run();
   const usesClient = m.host.uses !== uses;
-  if (fuel - m.fuel < MIN_STEPS || m.fuel <= 0 || !isClosed(before, exits, usesClient)) return exits;
+  if (fuel - m.fuel < summaries.minSteps || m.fuel <= 0 || !isClosed(before, exits, usesClient)) return exits;
   const key = inputs ?? inputsOf(m, closure, call, before);
   const copies = exits.map((exit) => ({ ...exit, state: exit.state.fork() }));
   if (key !== undefined)
-    summaries(m).set(
+    summaries.bySite.set(
       site,
       (known ?? new Map<string, Summary>()).set(key, { before, exits: copies, usesClient }),
     );
