@@ -15,7 +15,12 @@ const FEW_OBSERVATIONS = 200;
 /** How long a check of more observations holds for the files that have not been linted since. */
 const LIFETIME_MS = 2000;
 
-/** The command lines of ESLint and oxlint, and ESLint's workers, lint each file once and exit. */
+/**
+ * The command lines of ESLint and oxlint, and ESLint's workers, lint each file once and exit.
+ *
+ * `--fix` needs no exception. Each of its passes is analysed from the text that the linter passes in, which enters these caches only if it
+ * equals the text on disk (see `keepContract`). ESLint writes the fixed files after the last lint, so its imports do not change meanwhile.
+ */
 const SEEMS_SINGLE_RUN =
   /[\\/](?:(?:\.bin|bin)[\\/](?:eslint|oxlint)(?:\.js)?|lib[\\/]eslint[\\/]worker\.js)$/.test(
     process.argv[1] ?? '',
