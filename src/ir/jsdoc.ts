@@ -1,3 +1,7 @@
+/*
+ * Reads the types in JSDoc comments. A type that is only partly understood still gives that part, such as the producer in an object of
+ * options. A complete parser such as jsdoc-type-pratt-parser rejects the whole type instead, also for some valid TypeScript.
+ */
 import { asValue, OTHER_TYPE, type TypeExpression } from './type-expression.js';
 
 /** Reads the text of a JSDoc type such as `import('kafkajs').Transaction | null`. What it cannot read is `other`. */
