@@ -3,7 +3,7 @@ import type { ClientId, ClientModule, ModuleShape } from './clients/index.js';
 import { ConfigurationError } from './configuration-error.js';
 import { CATEGORIES, type Category } from './taxonomy/categories.js';
 
-/** The key below which a configuration's `settings` speak to this plugin. */
+/** This plugin's key in a configuration's `settings`. */
 export const SETTINGS_KEY = 'kafka-transactions';
 
 /** The modules of clients that a setting can name. */
@@ -65,7 +65,7 @@ export interface KafkaTransactionsSettings {
   readonly surface?: readonly string[];
   /** Functions that only write an error down (`audit.note`). */
   readonly log?: readonly string[];
-  /** Whether to ask the type checker what the text leaves open. */
+  /** Whether to use type information for values whose origin the source does not show. */
   readonly types?: boolean;
   /** Whether to follow imports into the project's other files. The default is true. */
   readonly crossFile?: boolean;

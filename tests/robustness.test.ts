@@ -259,7 +259,7 @@ describe('no mutation of a program of the corpus', () => {
 it.each([
   [`import knex from 'knex'; await knex.transaction();`, 0],
   [around('await producer.transaction();'), 1],
-])('listens only where a file has a trace of a client: %#', (code, listeners) => {
+])('listens only where a file has a sign of a client: %#', (code, listeners) => {
   const context = { sourceCode: sourceOf(code), settings: {}, filename: 'program.ts', cwd: '.' };
 
   for (const rule of Object.values(rules))

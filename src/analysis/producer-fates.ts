@@ -1,5 +1,5 @@
 /*
- * Records what becomes of the producer on each path that has an operation's error. Unlike a finding, a fate need not be certain: the fixes
+ * Records whether the producer is used again on each path that has an operation's error. Unlike a finding, this need not be certain: the fixes
  * use it to tell whether a change is safe on every path.
  */
 import type { CheckContext } from '../checks/check.js';

@@ -3,7 +3,7 @@ import type { TSESTree } from '@typescript-eslint/utils';
 import type { ClientId } from '../clients/index.js';
 import type { VariantTable } from '../domain/variants.js';
 
-/** One thing that a path does after an error. */
+/** One action of a path after an error. */
 export type StepKind =
   | 'aborts'
   | 'commits'
@@ -39,7 +39,7 @@ export type StepKind =
   /** The error of an abort is dropped, and the error that led to the abort leaves. */
   | 'yields'
   | 'swallowed'
-  /** The error is in a promise that nobody awaits. */
+  /** The error is in a promise that is never awaited. */
   | 'unheard'
   /** The transaction is still open when the path ends. */
   | 'left-open';

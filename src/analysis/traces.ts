@@ -264,7 +264,7 @@ export class TraceRecorder {
       if (relation !== 'unrelated') return relation === 'continuation' ? step : undefined;
       if (operation === 'close') return error.producer === producer ? step : undefined;
       if (operation === 'begin' || operation === 'init') return has(error, Status.Caught) ? step : undefined;
-      // An error that nobody has looked at yet still loses its transaction.
+      // A commit or abort ends the error's transaction even if the error has not been caught yet.
       const isEnd = operation === 'commit' || operation === 'abort';
       return isEnd && isOnProducer(error, producer) && !has(error, Status.Restarted) ? step : undefined;
     });

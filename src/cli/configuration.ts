@@ -46,7 +46,7 @@ export interface Configuration {
   readonly needsRules: boolean;
   /** Messages about configuration that is there but does not apply. It grows as files are looked up. */
   readonly warnings: ReadonlySet<string>;
-  /** Where the configuration has come from. It grows likewise. */
+  /** The sources of the configuration. This set also grows as files are looked up. */
   readonly sources: ReadonlySet<string>;
   /**
    * Undefined for a file that the ESLint configuration ignores.

@@ -51,7 +51,7 @@ function listsAbove(start: string, cwd: string): IgnoreList[] {
     .slice(1, folders.indexOf(repositoryOf(start) ?? cwd) + 1)
     .reverse()
     .flatMap(listsIn);
-  // Whoever names an ignored folder wants its files.
+  // An ignored folder that is named explicitly is searched anyway.
   return isIgnored(start, true, lists) ? [] : lists;
 }
 

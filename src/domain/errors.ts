@@ -1,4 +1,4 @@
-/* The errors that a path has met, and what has become of each. */
+/* The errors that a path has met, and how each has been handled. */
 import { areOpposite, subsumes, type Doubt } from './doubts.js';
 import type { Site } from './sites.js';
 import { union, type Term, type Value } from './values.js';
@@ -81,7 +81,7 @@ export interface Fault {
   readonly begin: Site | undefined;
   /** The variants that it can still be. */
   readonly mask: bigint;
-  /** The records whose fate the error leaves open. */
+  /** The records that may or may not have been written when the error was raised. */
   readonly payloads: readonly Term[];
   /** The commit that had succeeded before an error of the application's own. */
   readonly commit?: Site | undefined;

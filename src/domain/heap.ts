@@ -18,7 +18,7 @@ export interface HeapObject {
   readonly isNonEmpty: boolean;
   /** Elements have been taken out of it one by one. */
   readonly isQueue: boolean;
-  /** It is a collection that was written during a transaction, or added to after one, and so may record how far the work came. */
+  /** It is a collection that was written during a transaction, or added to after one, and so may record the transaction's progress. */
   readonly isProgress: boolean;
   readonly prototype: Value | undefined;
   /** The declared type of a collection. */

@@ -94,7 +94,7 @@ class Join {
     return isLiteral && haveSameFailures(this.a, this.b);
   }
 
-  /** Paths that leave a `finally` block by different exits are joined if nothing is at stake, or if all of them return. */
+  /** Paths that leave a `finally` block by different exits are joined if they have no open transaction or error, or if all of them return. */
   #completions(a: Completion, b: Completion): Value | undefined {
     const isReturn = a.isReturn && b.isReturn;
     if (this.loss !== Loss.Control || (this.a.isBusy && !isReturn)) return undefined;
@@ -301,7 +301,7 @@ export class StateSet {
     private readonly values: Values,
     private readonly site: Site,
     private readonly live: readonly number[],
-    /** Whether states in which nothing is at stake are joined at once. */
+    /** Whether states without an open transaction or an error are joined at once. */
     private readonly joinsIdle = false,
   ) {}
 

@@ -86,7 +86,7 @@ export function isTracked(value: Value): boolean {
   return value.taint !== 0 || kind === 'client' || kind === 'member' || kind === 'runner';
 }
 
-/** Like {@link isTracked}, but an exception that was thrown while nothing was at stake is ordinary data. */
+/** Like {@link isTracked}, but an exception that was thrown outside of a transaction is ordinary data. */
 export const isTrackedIn = (state: State, value: Value): boolean =>
   value.taint === OWN_ERROR ? state.errors.some(({ bit }) => bit === OWN_ERROR) : isTracked(value);
 

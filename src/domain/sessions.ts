@@ -23,7 +23,7 @@ export interface Session {
   /** A branch on the progress of the work could not be decided, so that this path may not be a real one. */
   readonly doubt: Doubt | undefined;
   readonly isClosed: boolean;
-  /** How far a producer that was made on this path has come before its first transaction; undefined if that is not known. */
+  /** The set-up stage of a producer that was created on this path, before its first transaction; undefined if unknown. */
   readonly setup: 'new' | 'connected' | 'initialised' | undefined;
 }
 

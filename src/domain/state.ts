@@ -14,7 +14,7 @@ export interface Fact {
 /** Older facts are forgotten. */
 export const MAX_FACTS = 24;
 
-/** A promise that depends on an operation and that nobody has awaited yet. */
+/** A promise that depends on an operation and has not been awaited yet. */
 export interface Pending {
   readonly promise: Value;
   /** The outermost call that has returned it. */

@@ -22,7 +22,7 @@ export const Flag = {
   ErrorClass: 64,
 } as const;
 
-/** The flags of the values that may record how far the work has come. */
+/** The flags of the values that may record a transaction's progress. */
 export const PROGRESS = Flag.Counter | Flag.Local;
 
 interface Base {
@@ -37,7 +37,7 @@ export interface Constant extends Base {
   readonly value: Primitive;
 }
 
-/** A declared type, resolved on demand. Undefined if it tells nothing that the analysis uses. */
+/** A declared type, resolved on demand. Undefined if the analysis has no use for the type. */
 export type LazyShape = () => Shape | undefined;
 
 /** What is known of an unknown value from its type or its origin. */

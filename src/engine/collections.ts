@@ -120,7 +120,7 @@ export function sizeOf(m: Machine, state: State, address: Value, list: HeapObjec
   const count = list.kind === 'map' ? list.fields.size : list.items.length;
   if (list.isExact || (count === 0 && !list.isOpen)) return m.values.constant(count);
   const site = address.kind === 'object' ? address.site : undefined;
-  // The size of the input says nothing of the work's progress.
+  // The size of the input does not measure the transaction's progress.
   const isInput = !list.isProgress && !state.shared.has(address);
   // A counter's first argument is its minimum.
   if (list.isNonEmpty)

@@ -1,7 +1,7 @@
 /* How code outside of the analysis calls an entry point. */
 
 interface Traits {
-  /** Nobody takes its result. */
+  /** Its caller discards the result. */
   readonly isDetached?: true;
   /** When it is known to be called again. After a call that throws, nothing is called unless a framework catches the error. */
   readonly repeats?: 'after-return' | 'always';

@@ -47,7 +47,7 @@ export function markBounded(state: State, status: number = Status.Bounded): void
   );
 }
 
-/** Notes that the fate of these errors depends on something that the analysis cannot decide. `side` is given for a branch. */
+/** Notes that the handling of these errors depends on something that the analysis cannot decide. `side` is given for a branch. */
 export function doubt(state: State, taint: number, site: Site, reason: Reason, side?: boolean): void {
   updateFaults(state, taint, (fault) => ({ doubt: withDoubt(fault.doubt, site, reason, side) }));
 }
@@ -148,7 +148,7 @@ function isFromIteration({ loop, table, faults }: ErrorRecord, site: Site): bool
 
 /**
  * Whether an iteration has failed in a way that cannot affect the later ones, which would only repeat what the paths without an error show.
- * That is so if nobody has awaited the failure yet, or if an array's callback has replaced the producer.
+ * That is so if the failure has not been awaited yet, or if an array's callback has replaced the producer.
  */
 export const hasFailedAlone = ({ errors }: State, site: Site, isOverCallbacks = false): boolean =>
   errors.some(

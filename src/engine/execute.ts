@@ -30,11 +30,11 @@ import type { Frame, Invocation, Machine, Position } from './machine.js';
 import { classified, noteResult } from './results.js';
 import { transfer, valueOf } from './transfer.js';
 
-/** In a function with more instructions, paths on which nothing is at stake are joined at once. */
+/** In a function with more instructions, paths without an open transaction or an error are joined at once. */
 const LONG_FUNCTION = 150;
 const RESULT = [EXCEPTION];
 
-/** Paths without an error run first: what they do is the routine that the others are compared with. */
+/** Paths without an error run first: their effects are the baseline for the paths with one. */
 const byErrorCount = (a: State, b: State): number => a.errors.length - b.errors.length;
 
 class Execution {

@@ -1,6 +1,6 @@
 /*
  * Calls into other files. A transaction that its own file has analysed is one operation to the linted file: it succeeds, or one of its
- * calls fails. What else can go wrong around it (a failed abort, an exception of the application's, a dropped promise) is settled there.
+ * calls fails. What else can go wrong around it (a failed abort, an exception of the application's, a dropped promise) is checked there.
  */
 import { oncePer } from '../cache/memoize.js';
 import { hasEnded, isActive } from '../domain/sessions.js';
@@ -30,14 +30,14 @@ export function isDetachedAgain(m: Machine, closure: Closure, call: Invocation):
   return isKnown;
 }
 
-/** Whether imported code is running, and all transactions of the path are settled in their own files. */
+/** Whether imported code is running, and all transactions of the path are checked in their own files. */
 export function isUnderContract(m: Machine, { sessions }: State, frame: Frame | undefined): boolean {
   if (!frame || frame.origin === 'linted') return false;
   const begun = sessions.filter(({ phase }) => phase !== 'unknown');
   return begun.length > 0 && begun.every(({ begin }) => begin && m.isWhole(begin));
 }
 
-/** Reduces a state that leaves an imported function to what its caller can tell: the failure of Kafka, or else the last commit. */
+/** Reduces a state that leaves an imported function to what its caller can observe: the failure of Kafka, or else the last commit. */
 export function applyContract(m: Machine, state: State, frame: Frame): void {
   if (state.sessions.some(({ phase }) => phase === 'open') || !isUnderContract(m, state, frame)) return;
   const isInside = (site: Site | undefined): boolean =>

@@ -19,7 +19,7 @@ function resolved(m: Machine, state: State, value: Value): Value {
   return made?.value ?? value;
 }
 
-/** Whether a middleware may learn when the request ends, as one must that holds a lock: it listens to an event, or has a `finally` block. */
+/** Whether a middleware may detect the end of the request, as it must to release a lock: it listens to an event, or has a `finally` block. */
 const mayWaitForEnd = ({ names, blocks }: IrFunction): boolean =>
   ['on', 'once', 'addListener', 'finally'].some((name) => names.has(name)) ||
   blocks.some(({ terminator }) => terminator.op === 'resume');

@@ -276,7 +276,7 @@ export function store(
   } else if (own ? own.kind !== 'patch' : address.kind === 'closure' && !object)
     state.set(address, withField(own ?? heapObject('record'), name, value));
   else {
-    // A note on the error itself tells nobody, but attaches what it holds.
+    // A property that is set on the error itself is not shared state, but the error now holds the value.
     if (!isErrorPath(address)) onSharedStore(m, state, overwritten(state, address, name), value, site);
     patch(state, address, name, value);
   }

@@ -36,7 +36,7 @@ export function noteEffect(
   const key = `${subject}:${parts.map((part) => literalsOf(digest(m.values, state, part, 2), 2)).join()}`;
   if (state.isRoutine) m.routine.add(key);
   if (state.errors.length === 0 || m.routine.has(key)) return;
-  // Paths without an error may still come to the same effect, so that the verdict has to wait.
+  // A later path without an error may have the same effect, so `reactionsTo` decides at the end.
   const reaction = interned(m).get(key) ?? { kind, site, key, callee };
   interned(m).set(key, reaction);
   updateFaults(state, caughtErrors(state), ({ reactions }) => ({

@@ -43,7 +43,7 @@ export function noteResult(m: Machine, state: State, frame: Frame, result: Value
     setHandler(state, held & handledBy(state, (handler) => handler.chain.includes(frame.site)), frame.site);
   }
   if (isModelCode(site.at) || (value.kind !== 'constant' && value.kind !== 'object')) return;
-  // A return that paths without an error also take, as in a finally block, says nothing.
+  // A return that paths without an error also take, as in a finally block, does not report the failure.
   const key = `return ${site.id}`;
   if (state.isRoutine) m.routine.add(key);
   else if (!m.routine.has(key))

@@ -24,7 +24,7 @@ export interface Setup extends Pick<Machine, 'project' | 'models' | 'coverage' |
 
 interface Outcome extends Pick<Machine, 'limits'>, Pick<Wiring, 'handovers'> {}
 
-/** Executes a module and all its entry points. The host learns what happens; the result says how far the analysis came. */
+/** Executes a module and all its entry points. The host receives the events; the result has the limits that were reached. */
 export function runEngine({ budget, createHost, wiringFiles, isSearch, ...parts }: Setup): Outcome {
   const module = parts.project.linted;
   let probes = 0;

@@ -1,4 +1,4 @@
-/* Resolves declared types to shapes. Only the types of clients, of libraries and of the project's classes tell the analysis anything. */
+/* Resolves declared types to shapes. Only the types of clients, of libraries and of the project's classes matter to the analysis. */
 import { oncePer } from '../cache/memoize.js';
 import { State } from '../domain/state.js';
 import type { LazyShape, Shape } from '../domain/values.js';
@@ -84,7 +84,7 @@ export const awaitedShape = (shape: Shape | undefined): Shape | undefined =>
 export const itemShape = (m: Machine, shape: Shape | undefined): Shape | undefined =>
   shape?.is === 'list' ? shape.item() : shape?.is === 'client' ? m.host.itemShape(shape) : undefined;
 
-/** Of the parts of a union or an intersection, a client's type counts, and of a producer and its transaction the latter. Other mixtures tell nothing. */
+/** Of the parts of a union or an intersection, a client's type counts, and of a producer and its transaction the latter. Other combinations are unknown. */
 function combine(parts: readonly Shape[]): Shape | undefined {
   const clients = parts.filter((part) => part.is === 'client');
   const client = clients.find(({ isInTransaction }) => isInTransaction) ?? clients[0];

@@ -1,7 +1,7 @@
 /*
  * Summaries of closed calls. Many paths reach one call in states that differ only in what the callee cannot affect. The exits of a costly
  * call are therefore recorded, and applied to the later paths that bring the same inputs. A call is closed if it uses no client, or if
- * nothing is at stake before it and it ends the transactions that it begins.
+ * it starts without an open transaction or an error, and ends the transactions that it begins.
  */
 import {
   has,
@@ -39,7 +39,7 @@ export class Summaries {
   applied = 0;
 }
 
-/** What a call can tell of an error that it does not get, and what decides how the call changes it. */
+/** The parts of an error that can affect a call which does not receive it, or that decide how the call changes it. */
 const courseOf = ({ status, faults }: ErrorRecord): string =>
   `${status & (INCIDENTAL | Status.Caught | Status.Restarted)} ${[...new Set(faults.flatMap(({ reactions }) => reactions.map(({ key }) => key)))].sort().join()}`;
 

@@ -223,7 +223,7 @@ export function callUnknown(m: Machine, callee: Value, call: Invocation, isOpaqu
   return runCallbacks(m, call, registrationOf(m, callee, call)).flatMap(({ state, value, isThrow }) => {
     const given = [...args, ...(call.rest ? [call.rest] : []), ...(isOpaque ? [receiver] : []), value];
     const taint = escape(m, state, given, site);
-    // A callback is told of a failure by its first argument.
+    // An error-first callback receives a failure as its first argument.
     if (isOpaque && !code?.isOperand)
       noteEffect(m, state, 'call', site, args[0] && isNullish(args[0]) ? [] : args, callee);
     // It may pass on a failure of what it was given, or keep it.

@@ -80,7 +80,7 @@ export function onSharedStore(
   const taint = errorsIn(m, state, [value]);
   surface(state, taint, site);
   m.events.step(state, taint, 'stores', site);
-  // What becomes of a client's value is followed, and the time tells nothing.
+  // A client's value is tracked separately, and a timestamp does not report a failure.
   if (!(value.flags & Flag.Volatile) && shapeOf(value)?.is !== 'client')
     noteEffect(m, state, 'store', site, [value]);
 }

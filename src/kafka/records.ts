@@ -132,7 +132,7 @@ export const hasAdvanced = ({ aged }: ErrorRecord): boolean =>
 export function isSameWork(payload: Term | undefined, error: ErrorRecord, fault: Fault): boolean {
   if (fault.payloads.some((sent) => isAged(sent, error)) || (payload && isAged(payload, error))) return false;
   if (payload && fault.payloads.length > 0) return fault.payloads.includes(payload);
-  // A transaction that carries only offsets is for the record that its loop has come to.
+  // A transaction that carries only offsets belongs to the current record of its loop.
   return error.loop !== undefined && (payload !== undefined || !hasAdvanced(error));
 }
 

@@ -70,7 +70,7 @@ function isSecondAttempt(error: ErrorRecord, event: OperationEvent): boolean {
   return operation === 'init';
 }
 
-/** What a transaction that has begun after an error is for. Its first send tells. */
+/** The purpose of a transaction that began after an error, judged by its first send. */
 function purposeOf(
   error: ErrorRecord,
   { operation, session, payload, site, isRoutine }: OperationEvent,

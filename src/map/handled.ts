@@ -16,7 +16,7 @@ export interface Failure {
   readonly category?: Category;
 }
 
-/** Steps that let a caller, a supervisor or other code learn of the error. */
+/** Steps that report the error to a caller, a supervisor or other code. */
 const PROPAGATING: readonly Kind[] = ['surfaces', 'replaced', 'returns', 'hands-on', 'stores', 'exits'];
 
 /** Steps that handle a retriable error of each operation. */

@@ -9,7 +9,7 @@ import { STOPPED } from '../engine/second-call.js';
 import { forgetAssignedFlags } from '../engine/shared-state.js';
 import { callUnknown, isRelevant } from '../engine/unknown-calls.js';
 
-/** Calls a function whose result nobody takes. A path on which it throws ends the process. */
+/** Calls a function whose result is discarded. A path on which it throws ends the process. */
 export function callDetached(
   m: Machine,
   callback: Value,

@@ -143,7 +143,7 @@ const settle =
         ...object,
         items: [isRejected || value.kind !== 'promise' ? m.values.settled(site, isRejected, value) : value],
       });
-      // Whoever awaits the deferred promise waits for the chain that settles it.
+      // Awaiting the deferred promise also awaits the chain that settles it.
       const call = observe(state, value) ?? state.last;
       if (call) state.pending = [...state.pending, { promise: receiver, site, call }];
       state.last = undefined;

@@ -17,7 +17,7 @@ export function spellsTransactionApi(text: string): boolean {
   return BEGIN.test(text) && (SEND.test(text) || SEND_OFFSETS.test(text)) && /\btopic/.test(text);
 }
 
-/** `with-client`: the calls are worth a look only if the file imports a client. */
+/** `with-client`: the calls are analysed only if the file imports a client. */
 export type Operations = 'none' | 'with-client' | 'some';
 
 /** A method that a text only declares is the project's own. */
@@ -25,8 +25,8 @@ const CALLED_BEGIN =
   /\.transaction\s*(?:\?\.)?\(\s*\)|\.transaction\.(?:bind|call)\b|[.'"](?:beginTransaction|initTransactions)/;
 
 /**
- * Whether a text may begin or end a Kafka transaction. Without a client, only a begin or offsets count: so many things commit and abort
- * that their callers are not worth a look, and a helper that only ends a transaction is entered when it is handed one.
+ * Whether a text may begin or end a Kafka transaction. Without a client, only a begin or offsets count: too many other APIs have `commit`
+ * and `abort`, and a helper that only ends a transaction is entered when it is handed one.
  */
 export function operationsIn(text: string): Operations {
   if (

@@ -1,4 +1,4 @@
-/* What the text of each file tells without parsing. A scan outlives its epoch, so that saving one file does not make an editor read all others again. */
+/* What is known of each file without parsing it. A scan outlives its epoch, so that saving one file does not make an editor read all others again. */
 import type { ClientId } from '../clients/index.js';
 import { operationsIn, type Operations } from './api-spelling.js';
 import { perEpoch } from './epoch.js';

@@ -1,4 +1,4 @@
-/* Recognises the output of build tools. Nobody mends a mistake there, and analysing an inlined client takes minutes. */
+/* Recognises the output of build tools. A mistake cannot be corrected there, and analysing an inlined client takes minutes. */
 
 export const MAX_SOURCE_BYTES = 2_000_000;
 

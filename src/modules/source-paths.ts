@@ -23,7 +23,7 @@ const FORMAT_FOLDER = /^(?:esm?|cjs|commonjs|types|src)\//;
 
 export const isDeclaration = (file: string): boolean => /\.d\.[cm]?ts$/.test(file);
 
-/** The first thing that a search finds among some candidates. */
+/** The first value that a search finds among some candidates. */
 export function findFirst<T>(
   candidates: Iterable<T>,
   find: (candidate: T) => string | undefined,

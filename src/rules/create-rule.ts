@@ -53,7 +53,7 @@ export type Rule = TSESLint.RuleModule<string, readonly [], RuleDocs> & {
 };
 
 /**
- * Makes a rule. A file without a trace of a client is left at once; the analysis of any other is done once and shared by
+ * Makes a rule. A file with no sign of a client is skipped; any other is analysed once, and the result is shared by
  * all rules.
  */
 export function createRule<MessageIds extends string>({

@@ -25,7 +25,7 @@ export function restAfter(abort: TSESTree.Node): StatementList {
   return statementsAfter(abort).filter((statement) => !handler || contains(handler, statement));
 }
 
-/** Whether the code of some statements, apart from comments, speaks of an abort or a rollback. */
+/** Whether the code of some statements, apart from comments, mentions an abort or a rollback. */
 export const mentionsRollback = (source: Source, statements: readonly TSESTree.Node[]): boolean =>
   statements.some((statement) => source.getTokens(statement).some(({ value }) => ROLLBACK.test(value)));
 

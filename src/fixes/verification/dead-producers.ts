@@ -18,7 +18,7 @@ import { breakagesOf } from './recovery.js';
 /** The findings about a commit whose failure the program does not recover from. */
 const ABOUT_COMMIT: readonly FindingKind[] = ['abort-after-commit', 'swallowed'];
 
-/** The findings that cannot be mended without deciding what becomes of a broken producer. */
+/** The findings that cannot be corrected without deciding how to replace a broken producer. */
 const ABOUT_RECOVERY: readonly FindingKind[] = [
   ...ABOUT_COMMIT,
   'abort-loop',
