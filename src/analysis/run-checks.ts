@@ -39,7 +39,7 @@ export interface Environment {
   /** The run only asks what the module hands to other files. */
   readonly isSearch?: boolean;
   /** Whether an imported file's contract has the transaction of a begin. Without this, imports are executed in full. */
-  readonly isWhole?: (begin: Site, project: Project) => boolean;
+  readonly hasContract?: (begin: Site, project: Project) => boolean;
   /** Whether to leave out the entry point of the function at a location. */
   readonly isSkipped?: ((at: Location) => boolean) | undefined;
   /** The client of the producers of unknown origin that have the API of kafkajs. */
@@ -73,7 +73,16 @@ function runOnce(
   further: Check | undefined,
   assumptions: Assumptions,
 ): Run & { readonly inferred: Assumptions } {
-  const { settings, cwd, root, parser, isSkipped, isWhole, wiringFiles = [], isSearch = false } = environment;
+  const {
+    settings,
+    cwd,
+    root,
+    parser,
+    isSkipped,
+    hasContract,
+    wiringFiles = [],
+    isSearch = false,
+  } = environment;
   // An origin is unknown only if no import tells it, including those that lead to no client.
   const followsAll = assumptions.size > 0;
   const seeds = settings.modules.flatMap(({ exports }) =>
@@ -112,7 +121,7 @@ function runOnce(
     models: modelsFor(settings),
     coverage,
     budget,
-    isWhole: onceByKey((begin: Site) => isWhole?.(begin, project) ?? false),
+    hasContract: onceByKey((begin: Site) => hasContract?.(begin, project) ?? false),
     isMapping: environment.traces === true && further !== undefined,
     createHost(m) {
       const errorTests = new ErrorTests(settings);

@@ -16,7 +16,7 @@ import { userSite } from './places.js';
 const isDirect = ({ site, call }: Pending): boolean => site === call.site;
 
 /** Whether the promise covers a whole transaction, from its begin on. */
-const isWhole = (pending: Pending): boolean =>
+const isWholeTransaction = (pending: Pending): boolean =>
   !isDirect(pending) &&
   (!pending.call.begin ||
     isWithin(pending.call.begin, pending.site) ||
@@ -37,7 +37,8 @@ function isDropped(m: Machine, { state, kind, entry }: Exit, pending: Pending): 
   // An unhandled rejection of a program's main function ends the process.
   const isMain = entry.kind === 'module' && site.chain.length === 1;
   // Another module's function that runs a whole transaction may be meant to be started and left alone.
-  if (isWhole(pending) && (isMain || userSite(call.site).at.file !== userSite(site).at.file)) return false;
+  if (isWholeTransaction(pending) && (isMain || userSite(call.site).at.file !== userSite(site).at.file))
+    return false;
   // A path that throws for another reason leaves early, and need not wait for its sends.
   if (kind === 'throw' && call.table.operation !== 'abort' && state.errors.some(({ bit }) => !(bit & held)))
     return false;
@@ -77,8 +78,13 @@ export const floating: Check = ({ m, report }) => {
       if (operation !== 'commit' || state.errors.length > 0) return;
       if (profileOf(client).behaviour.commitFlushes && !delaying.has(producer)) return;
       for (const pending of state.pending)
-        if (pending.call.producer === producer && pending.promise.kind === 'promise' && !isWhole(pending))
-          if (!isCountedDown(m, pending)) note(pending, 'before-end', site);
+        if (
+          pending.call.producer === producer &&
+          pending.promise.kind === 'promise' &&
+          !isWholeTransaction(pending) &&
+          !isCountedDown(m, pending)
+        )
+          note(pending, 'before-end', site);
     },
     exit(exit) {
       const { state, kind, entry, value } = exit;

@@ -34,7 +34,7 @@ export function isDetachedAgain(m: Machine, closure: Closure, call: Invocation):
 export function isUnderContract(m: Machine, { sessions }: State, frame: Frame | undefined): boolean {
   if (!frame || frame.origin === 'linted') return false;
   const begun = sessions.filter(({ phase }) => phase !== 'unknown');
-  return begun.length > 0 && begun.every(({ begin }) => begin && m.isWhole(begin));
+  return begun.length > 0 && begun.every(({ begin }) => begin && m.hasContract(begin));
 }
 
 /** Reduces a state that leaves an imported function to what its caller can observe: the failure of Kafka, or else the last commit. */

@@ -247,7 +247,7 @@ export interface Machine {
   /** While an entry point runs for the second time: the errors that its first call has left behind. Nothing fails then. */
   previous: readonly ErrorRecord[] | undefined;
   /** Whether the contract of an imported file has the transaction of a begin. */
-  readonly isWhole: (begin: Site) => boolean;
+  readonly hasContract: (begin: Site) => boolean;
   /** The run records the handling map, which also has a row for the abort of such a transaction. */
   readonly isMapping: boolean;
   call(callee: Value, call: Invocation): Outcome[];

@@ -13,7 +13,10 @@ import { Wiring } from './wiring.js';
 /** A function that is run for a field's value may make an object whose field needs the same again. */
 const MAX_NESTED_PROBES = 4;
 
-export interface Setup extends Pick<Machine, 'project' | 'models' | 'coverage' | 'isWhole' | 'isMapping'> {
+export interface Setup extends Pick<
+  Machine,
+  'project' | 'models' | 'coverage' | 'hasContract' | 'isMapping'
+> {
   readonly budget: Budget;
   /** The files that hand the linted one its dependencies, outermost first. */
   readonly wiringFiles: readonly string[];

@@ -175,7 +175,7 @@ export class ClientCalls {
     if (runner && operation === 'abort') return false;
     const isSettled =
       frame?.origin === 'detached' || (frame?.origin === 'imported' && isCleanUp && !this.m.isMapping);
-    if (isSettled && begin && this.m.isWhole(begin)) return false;
+    if (isSettled && begin && this.m.hasContract(begin)) return false;
     const first = this.#routine.get(site) ?? producer;
     return (
       first === producer || !state.hasCaught || state.errors.some((error) => error.producer === producer)

@@ -55,8 +55,9 @@ function lateAbortOf(context: FixContext): LateAbort | undefined {
   if (!guard?.handler || !statementsAfter(statement).some((next) => contains(guard.block, next)))
     return condition && { statement, condition, mayThrow };
   // A line such as `log('aborted')` is skipped with the abort.
-  const isWhole = guard.block.body[0] === statement && !guard.finalizer && exitsOf([guard]).length === 0;
-  return condition && isWhole ? { statement: guard, condition, mayThrow } : undefined;
+  const isGuardSkippable =
+    guard.block.body[0] === statement && !guard.finalizer && exitsOf([guard]).length === 0;
+  return condition && isGuardSkippable ? { statement: guard, condition, mayThrow } : undefined;
 }
 
 /**
