@@ -179,16 +179,16 @@ export function joinChoices(a: readonly Choice[], b: readonly Choice[]): readonl
 }
 
 /** Whether two faults differ at most in their variants, their doubts and the details of their payloads and reactions. */
-const isSameCourse = (a: Fault, b: Fault): boolean =>
+const canJoin = (a: Fault, b: Fault): boolean =>
   a.site === b.site &&
   a.handler === b.handler &&
   a.trace === b.trace &&
   (a.reactions.length === 0) === (b.reactions.length === 0);
 
-/** Adds a fault. Of those with one course, each variant is kept only under its weakest doubts. Gives `faults` itself if nothing is new. */
+/** Adds a fault. Of those that are joinable, each variant is kept only under its weakest doubts. Gives `faults` itself if nothing is new. */
 function addFault(faults: readonly Fault[], fault: Fault): readonly Fault[] {
   const { doubt } = fault;
-  const alike = faults.filter((other) => isSameCourse(other, fault));
+  const alike = faults.filter((other) => canJoin(other, fault));
   const added = alike.reduce(
     (mask, other) => (subsumes(other.doubt, doubt) ? mask & ~other.mask : mask),
     fault.mask,

@@ -40,7 +40,7 @@ export class Summaries {
 }
 
 /** The parts of an error that can affect a call which does not receive it, or that decide how the call changes it. */
-const courseOf = ({ status, faults }: ErrorRecord): string =>
+const errorInputsOf = ({ status, faults }: ErrorRecord): string =>
   `${status & (INCIDENTAL | Status.Caught | Status.Restarted)} ${[...new Set(faults.flatMap(({ reactions }) => reactions.map(({ key }) => key)))].sort().join()}`;
 
 const isDerivedFrom = (inputs: ReadonlySet<Value>, value: Value): boolean =>
@@ -75,9 +75,12 @@ function inputsOf(
   );
   const typestate =
     state.errors.length === 0 || reachesSession ? `${state.key} ${state.marks} ${state.hasCaught}` : '';
-  return [given.map(({ id }) => id), typestate, [...new Set(state.errors.map(courseOf))], parts.sort()].join(
-    ' ',
-  );
+  return [
+    given.map(({ id }) => id),
+    typestate,
+    [...new Set(state.errors.map(errorInputsOf))],
+    parts.sort(),
+  ].join(' ');
 }
 
 /** Whether a call has left an error as it was, but for what merely running code does to it. */
