@@ -95,12 +95,12 @@ export function keepContract(run: Run, text: string, environment: Environment): 
 }
 
 /** Runs the checks on a module, with what is known of its dependencies. */
-export function runInProject(module: IrModule, environment: Environment, further?: Check): Run {
+export function runInProject(module: IrModule, environment: Environment, extraCheck?: Check): Run {
   const hasContract = (begin: Site, project: Project): boolean => {
     const { file, start } = userSite(begin).at;
     const owner = file === module.file ? undefined : project.moduleOf(file);
     return owner !== undefined && (contractOf(owner, environment)?.transactions.has(start) ?? true);
   };
   const wiringFiles = wiringOf(module.file, environment);
-  return runChecks(module, { ...environment, hasContract, wiringFiles }, further);
+  return runChecks(module, { ...environment, hasContract, wiringFiles }, extraCheck);
 }

@@ -70,7 +70,7 @@ export interface Run {
 function runOnce(
   module: IrModule,
   environment: Environment,
-  further: Check | undefined,
+  extraCheck: Check | undefined,
   assumptions: Assumptions,
 ): Run & { readonly inferred: Assumptions } {
   const {
@@ -122,7 +122,7 @@ function runOnce(
     coverage,
     budget,
     hasContract: onceByKey((begin: Site) => hasContract?.(begin, project) ?? false),
-    isMapping: environment.traces === true && further !== undefined,
+    isMapping: environment.traces === true && extraCheck !== undefined,
     createHost(m) {
       const errorTests = new ErrorTests(settings);
       const fatalAborts = new FatalAborts();
@@ -137,7 +137,7 @@ function runOnce(
         producerFates(context, fates),
         fatalAborts,
         requeues,
-        ...(further ? [further(context)] : []),
+        ...(extraCheck ? [extraCheck(context)] : []),
       ];
       observer = broadcast(m, [...checks, { operation: ({ site, call }) => operations.set(site, call) }]);
       return (host = new KafkaHost(m, { settings, cwd, tests: errorTests, observer, resolved, assumptions }));
@@ -168,15 +168,15 @@ const NEED_EXACT_CLIENT: ReadonlySet<Report['kind']> = new Set([
   'concurrent',
 ]);
 
-export function runChecks(module: IrModule, environment: Environment, further?: Check): Run {
-  const first = runOnce(module, environment, further, new Map());
+export function runChecks(module: IrModule, environment: Environment, extraCheck?: Check): Run {
+  const first = runOnce(module, environment, extraCheck, new Map());
   if (first.inferred.size === 0) return first;
   const { assumedClient: client = 'kafkajs-like' } = environment;
   const assumed = [...first.inferred].map(
     ([at, shape]) =>
       [at, shape.is === 'client' && shape.client === 'kafkajs-like' ? { ...shape, client } : shape] as const,
   );
-  const second = runOnce(module, environment, further, new Map(assumed));
+  const second = runOnce(module, environment, extraCheck, new Map(assumed));
   second.budget.spent += first.budget.spent;
   const clients = new Set(
     [...first.inferred.values()].flatMap((shape) => (shape.is === 'client' ? [shape.client] : [])),
