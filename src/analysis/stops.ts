@@ -95,7 +95,7 @@ export function recordStops(
       }
     },
     step(state, taint, kind, site) {
-      if (kind !== 'hands-on') return;
+      if (kind !== 'passes-on') return;
       for (const { bit, faults } of state.errors)
         if (bit & taint)
           for (const fault of faults) stopError(fault, site, unknownCalls.has(site) ? 'passed' : 'reported');

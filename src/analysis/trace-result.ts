@@ -25,7 +25,7 @@ export type StepKind =
   /** Returns a value that only paths with an error return. */
   | 'returns'
   /** Passes the error to unknown code. */
-  | 'hands-on'
+  | 'passes-on'
   /** Does something that may be the recovery, or that the analysis cannot decide. */
   | 'unseen'
   /** Stores the error where other code can read it. */

@@ -81,7 +81,7 @@ const OPERATION_STEPS: Readonly<Record<Operation, StepKind>> = {
 };
 
 /** Steps after which the error is not lost. */
-const NOTIFYING: ReadonlySet<Kind> = new Set(['returns', 'hands-on', 'stores', 'exits']);
+const NOTIFYING: ReadonlySet<Kind> = new Set(['returns', 'passes-on', 'stores', 'exits']);
 
 const isAbortError = ({ table }: ErrorRecord): boolean => table?.operation === 'abort';
 
@@ -224,7 +224,7 @@ export class TraceRecorder {
         trace.reached |= fault.mask;
       }
       // An error that goes straight to unknown code, as in `.catch(next)`, is passed on whatever that code does.
-      const isPassedOn = trace.kind === 'hands-on' && trace.steps.length === 1;
+      const isPassedOn = trace.kind === 'passes-on' && trace.steps.length === 1;
       if (!fault.doubt || isPassedOn) trace.certain |= fault.mask;
       else {
         trace.doubtful |= fault.mask;

@@ -15,7 +15,7 @@ export const writtenPath = ({ code, site }: Invocation): readonly string[] | und
 export function applySurfaceSetting(m: Machine, { state, site }: Invocation, path: readonly string[]): void {
   if (!m.models.isSurfacing(path)) return;
   surface(state, caughtErrors(state), site);
-  m.events.step(state, caughtErrors(state), 'hands-on', site);
+  m.events.step(state, caughtErrors(state), 'passes-on', site);
 }
 
 export function callLogger(m: Machine, callee: Value, call: Invocation): Outcome[] {

@@ -142,7 +142,7 @@ export interface EngineEvents {
   step(
     state: State,
     taint: number,
-    kind: 'throws' | 'returns' | 'hands-on' | 'unseen' | 'stores',
+    kind: 'throws' | 'returns' | 'passes-on' | 'unseen' | 'stores',
     site: Site,
   ): void;
 }

@@ -51,7 +51,7 @@ export function escape(m: Machine, state: State, values: readonly Value[], site:
   m.events.escaped(state, found, site);
   const taint = taintOf(state, found);
   surface(state, taint, site);
-  m.events.step(state, taint, 'hands-on', site);
+  m.events.step(state, taint, 'passes-on', site);
   return taint;
 }
 

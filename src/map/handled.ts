@@ -17,7 +17,7 @@ export interface Failure {
 }
 
 /** Steps that report the error to a caller, a supervisor or other code. */
-const PROPAGATING: readonly Kind[] = ['surfaces', 'replaced', 'returns', 'hands-on', 'stores', 'exits'];
+const PROPAGATING: readonly Kind[] = ['surfaces', 'replaced', 'returns', 'passes-on', 'stores', 'exits'];
 
 /** Steps that handle a retriable error of each operation. */
 const RETRIES: Readonly<Partial<Record<Failure['operation'], readonly Kind[]>>> = {

@@ -1,6 +1,12 @@
 import { withVisibleControls } from './control-characters.js';
-import { SCHEMA_VERSION, type HandlingMap } from './handling-map.js';
+import { SCHEMA_VERSION, type HandlingMap, type MapStep } from './handling-map.js';
 import { totalsOf } from './totals.js';
+
+/** The steps that schema 1 spells differently. */
+const STEPS_IN_SCHEMA: ReadonlyMap<unknown, object> = new Map<MapStep['kind'], object>([
+  ['passes-on', { kind: 'hands-on' }],
+  ['rewinds', { kind: 'replays', rewinds: true }],
+]);
 
 /**
  * Maps as JSON, as docs/handling-map.schema.json describes it.
@@ -32,5 +38,5 @@ function inSchema(_key: string, value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;
   if ('verdict' in value && value.verdict === 'suppressed')
     return { ...value, verdict: 'open', suppressed: true };
-  return 'kind' in value && value.kind === 'rewinds' ? { ...value, kind: 'replays', rewinds: true } : value;
+  return 'kind' in value ? { ...value, ...STEPS_IN_SCHEMA.get(value.kind) } : value;
 }

@@ -37,7 +37,7 @@ const WORDS: Readonly<Record<Kind, string>> = {
   replaces: 'replaces the producer',
   'goes-on': 'continues',
   returns: 'returns a value',
-  'hands-on': 'passes it on',
+  'passes-on': 'passes it on',
   stores: 'stores it',
   exits: 'exits',
   surfaces: 'propagates',
