@@ -36,7 +36,7 @@ const SUPERSEDED_AT: Partial<Record<FindingKind, (finding: Finding, other: Findi
   swallowed: ({ node }, other) =>
     isInside(node, other.node) &&
     (other.kind === 'floating'
-      ? other.detail !== 'unheard'
+      ? other.detail !== 'unhandled'
       : other.kind === 'missing-rewind' && other.node !== node),
   'left-open': ({ call }, other) =>
     isOneOf(other, 'invalid-call', 'floating') && other.detail !== 'arguments' && other.call === call,

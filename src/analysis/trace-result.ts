@@ -40,7 +40,7 @@ export type StepKind =
   | 'yields'
   | 'swallowed'
   /** The error is in a promise that is never awaited. */
-  | 'unheard'
+  | 'unhandled'
   /** The transaction is still open when the path ends. */
   | 'left-open';
 

@@ -101,7 +101,7 @@ const handlerOf = (fault: Fault): Site => fault.handler ?? fault.site;
 function dropped(error: ErrorRecord, fault: Fault, { steps }: TraceNode): Steps {
   if (steps.some(([kind]) => NOTIFYING.has(kind) || kind === 'unseen')) return [];
   if (has(error, Status.Surfaced)) return [['unseen', handlerOf(fault)]];
-  return has(error, Status.Caught) ? [['swallowed', handlerOf(fault)]] : [['unheard', fault.site]];
+  return has(error, Status.Caught) ? [['swallowed', handlerOf(fault)]] : [['unhandled', fault.site]];
 }
 
 export class TraceRecorder {
@@ -120,7 +120,7 @@ export class TraceRecorder {
   readonly observe: Check = ({ m }): Observer => ({
     raised: (state, error) => {
       for (const fault of error.faults) this.#traceOf(state, error, fault);
-      if (this.#isUnobserved) this.#end(state, error, (fault) => [['unheard', fault.site]]);
+      if (this.#isUnobserved) this.#end(state, error, (fault) => [['unhandled', fault.site]]);
     },
     step: (state, taint, kind, site) => {
       if (kind === 'throws' && isModelCode(site.at)) return;

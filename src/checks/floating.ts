@@ -92,7 +92,7 @@ export const floating: Check = ({ m, report }) => {
       for (const error of state.errors)
         if (leaving & error.bit && !has(error, Status.Surfaced | Status.Recovered))
           for (const { call } of certainFaults(error))
-            if (call) note({ site: exit.site, call }, 'unheard', call.site);
+            if (call) note({ site: exit.site, call }, 'unhandled', call.site);
       for (const pending of kind === 'exit' ? [] : state.pending)
         if (isDropped(m, exit, pending) && !outliving(m, exit).has(pending.promise))
           note(pending, isDirect(pending) ? 'never-awaited' : 'dropped', pending.call.site);

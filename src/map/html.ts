@@ -62,7 +62,7 @@ const KEY_STEPS: ReadonlySet<MapStep['kind']> = new Set([
   'swallowed',
   'left-open',
   'commits',
-  'unheard',
+  'unhandled',
   'begins',
 ]);
 

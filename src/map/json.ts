@@ -6,6 +6,7 @@ import { totalsOf } from './totals.js';
 const STEPS_IN_SCHEMA: ReadonlyMap<unknown, object> = new Map<MapStep['kind'], object>([
   ['passes-on', { kind: 'hands-on' }],
   ['rewinds', { kind: 'replays', rewinds: true }],
+  ['unhandled', { kind: 'unheard' }],
 ]);
 
 /**

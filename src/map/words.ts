@@ -44,7 +44,7 @@ const WORDS: Readonly<Record<Kind, string>> = {
   replaced: 'throws another error',
   yields: 'first error propagates',
   swallowed: 'swallowed',
-  unheard: 'not awaited',
+  unhandled: 'not awaited',
   unseen: UNSEEN_WORDS['unknown-code'],
   'left-open': 'left open',
   'left-to-holder': 'stays open',

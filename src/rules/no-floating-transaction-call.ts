@@ -19,7 +19,7 @@ export const noFloatingTransactionCall = createRule({
         'The promise from {{call}} can still be pending at the commit {{at}}, so a failure is noticed too late. Await it before committing.',
       dropped:
         'This drops the promise from {{call}}, so the code continues even if it fails. Await or return it.',
-      unheard:
+      unhandled:
         'Nothing awaits this callback, so an error from {{call}} becomes an unhandled rejection. Catch it in the callback, {{advice}}',
       await: 'Add `await`.',
       awaitAll: 'Await the promises with `Promise.all`.',

@@ -393,7 +393,7 @@ setInterval(async () => {
 `),
       errors: [
         {
-          messageId: 'unheard',
+          messageId: 'unhandled',
           message:
             'Nothing awaits this callback, so an error from `transaction()` (line 3) becomes an unhandled rejection. Catch it in the callback, then recreate the producer or exit.',
           line: 6,
