@@ -13,7 +13,7 @@ import { limitsOf } from './limits.js';
 import { reportedAmong } from './precedence.js';
 import type { Analysis, Callee, ErrorSource, ErrorTest } from './result.js';
 import type { Environment, Resolution, Run } from './run-checks.js';
-import { tracesOf } from './transactions.js';
+import { timelinesOf } from './transactions.js';
 
 function sourceOf(nodes: Nodes, { site, table: { client, operation, style } }: OperationCall): ErrorSource[] {
   const node = nodeOf(nodes, site);
@@ -75,8 +75,8 @@ function analyseTree(
     findings,
     allFindings,
     inherited,
-    traces: environment.traces
-      ? tracesOf(run, sourceCode, nodes, { findings, allFindings }, environment)
+    timelines: environment.timelines
+      ? timelinesOf(run, sourceCode, nodes, { findings, allFindings }, environment)
       : undefined,
     complete: run.limits.length + run.project.limits.length === 0,
     budget: run.budget,

@@ -4,7 +4,7 @@ import type { ClientId } from '../clients/index.js';
 import type { PathEnd } from '../engine/machine.js';
 import type { Operation } from '../taxonomy/index.js';
 import type { Finding } from './result.js';
-import type { UnseenReason } from './trace-result.js';
+import type { UnseenReason } from './timeline-result.js';
 
 /** A line of any file of the project. The path is absolute. */
 export interface FileLine {

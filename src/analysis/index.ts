@@ -121,7 +121,7 @@ export interface AnalyseOptions extends Pick<Environment, 'assumedClient'> {
   /** Ask the type checker. Only a text that is on disk has types. */
   readonly types?: boolean;
   /** Record what the program does after each error. This takes a second run. */
-  readonly traces?: boolean;
+  readonly timelines?: boolean;
   /** Whether to leave out the entry point of the function that starts at an offset of the text. */
   readonly skips?: ((offset: number) => boolean) | undefined;
 }

@@ -6,7 +6,7 @@ import type { TSESTree } from '@typescript-eslint/utils';
 import type { FindingKind } from '../checks/finding-kind.js';
 import type { CallStyle, ClientId, ErrorVariant } from '../clients/index.js';
 import type { Operation, RowId } from '../taxonomy/index.js';
-import type { Traces } from './trace-result.js';
+import type { Timelines } from './timeline-result.js';
 
 /** A position in another file of the project. */
 export interface RemoteLocation {
@@ -193,7 +193,7 @@ export interface Analysis {
   /** The limits that were reached where a transaction is involved. */
   readonly limits: readonly ReachedLimit[];
   /** What the program does after each error. Present if it was asked for. */
-  readonly traces?: Traces<Finding, ReachedLimit> | undefined;
+  readonly timelines?: Timelines<Finding, ReachedLimit> | undefined;
   /** Every call of an operation that was reached. */
   readonly sources: readonly ErrorSource[];
   readonly errorTests: ReadonlyMap<TSESTree.Node, ErrorTest>;

@@ -33,7 +33,7 @@ export interface Environment {
   /** The project's root; undefined if imports are not followed. */
   readonly root: string | undefined;
   readonly parser: Parser | undefined;
-  readonly traces?: boolean;
+  readonly timelines?: boolean;
   /** The files that hand the module its dependencies. */
   readonly wiringFiles?: readonly string[];
   /** The run only asks what the module hands to other files. */
@@ -122,7 +122,7 @@ function runOnce(
     coverage,
     budget,
     hasContract: onceByKey((begin: Site) => hasContract?.(begin, project) ?? false),
-    isMapping: environment.traces === true && extraCheck !== undefined,
+    isMapping: environment.timelines === true && extraCheck !== undefined,
     createHost(m) {
       const errorTests = new ErrorTests(settings);
       const fatalAborts = new FatalAborts();

@@ -1,7 +1,7 @@
 /*
- * Groups traces by transaction and call, and says which finding is about which of them.
+ * Groups timelines by transaction and call, and says which finding is about which of them.
  *
- * Traces come from a second run. They keep faults apart that the first run joins, which costs precision, so the findings are those of the
+ * Timelines come from a second run. They keep faults apart that the first run joins, which costs precision, so the findings are those of the
  * first run, the one that the rules see. Sites of the two runs are matched by their locations.
  */
 import type { TSESLint } from '@typescript-eslint/utils';
@@ -20,15 +20,22 @@ import { limitsOf } from './limits.js';
 import { isSameMistake, supersedes } from './precedence.js';
 import type { Analysis, Finding, ReachedLimit } from './result.js';
 import type { Environment, Run } from './run-checks.js';
-import type { Coverage, Position, Step, Trace, TracedTransaction, Traces } from './trace-result.js';
-import { TraceRecorder, type TraceNode } from './traces.js';
+import type {
+  Coverage,
+  Position,
+  Step,
+  Timeline,
+  RecordedTransaction,
+  Timelines,
+} from './timeline-result.js';
+import { TimelineRecorder, type TimelineNode } from './timelines.js';
 
 interface Handling {
-  readonly traces: Trace[];
+  readonly timelines: Timeline[];
   readonly coverage: Coverage<Finding>[];
 }
 
-interface Group extends Omit<TracedTransaction<Finding>, 'calls'> {
+interface Group extends Omit<RecordedTransaction<Finding>, 'calls'> {
   readonly calls: Map<string, Handling & { table: VariantTable; at: Position; text: string }>;
   readonly own: Handling;
   readonly withoutError: Coverage<Finding>[];
@@ -37,15 +44,15 @@ interface Group extends Omit<TracedTransaction<Finding>, 'calls'> {
 export const locationKey = ({ file, start, end }: Location): string => `${file}:${start}-${end}`;
 const siteKey = (site: Site): string => `${site.caller ? siteKey(site.caller) : ''} ${locationKey(site.at)}`;
 
-const nodesUnder = (node: TraceNode): TraceNode[] => [node, ...node.children.flatMap(nodesUnder)];
+const nodesUnder = (node: TimelineNode): TimelineNode[] => [node, ...node.children.flatMap(nodesUnder)];
 
 /**
- * The traces under the roots of one call, in all its calling contexts. The engine cuts a path that repeats another, such as the next round
- * of a recursion, so a trace without an end is kept only for the variants that went no further in any context.
+ * The timelines under the roots of one call, in all its calling contexts. The engine cuts a path that repeats another, such as the next round
+ * of a recursion, so a timeline without an end is kept only for the variants that went no further in any context.
  */
-function tracesUnder(roots: readonly TraceNode[], positionOf: (site: Site) => Position): Trace[] {
+function timelinesUnder(roots: readonly TimelineNode[], positionOf: (site: Site) => Position): Timeline[] {
   const nodes = roots.flatMap(nodesUnder);
-  const keyOf = ({ steps }: TraceNode): string =>
+  const keyOf = ({ steps }: TimelineNode): string =>
     steps.map(([kind, site]) => `${kind} ${locationKey(site.at)}`).join();
   const followed = new Map<string, bigint>();
   for (const node of nodes) {
@@ -56,7 +63,7 @@ function tracesUnder(roots: readonly TraceNode[], positionOf: (site: Site) => Po
       node.children.reduce((mask, { reached }) => mask | reached, ended),
     );
   }
-  return nodes.flatMap((node): Trace[] => {
+  return nodes.flatMap((node): Timeline[] => {
     const { certain, doubtful, reached, doubt } = node;
     const mask = certain | doubtful | (reached & ~(followed.get(keyOf(node)) ?? 0n));
     const steps = node.steps.flatMap(([kind, site, reason]): Step[] =>
@@ -79,8 +86,8 @@ function tracesUnder(roots: readonly TraceNode[], positionOf: (site: Site) => Po
   });
 }
 
-const leftOpenVariants = ({ traces }: Handling): bigint =>
-  traces.reduce(
+const leftOpenVariants = ({ timelines }: Handling): bigint =>
+  timelines.reduce(
     (all, { steps, mask }) => (steps.some(({ kind }) => kind === 'left-open') ? all | mask : all),
     0n,
   );
@@ -93,7 +100,7 @@ class Transactions {
   constructor(
     private readonly linted: { readonly file: string; readonly text: string },
     private readonly nodes: Nodes,
-    private readonly recorder: TraceRecorder,
+    private readonly recorder: TimelineRecorder,
   ) {
     this.#textOf = onceByKey((file: string) =>
       file === linted.file ? linted.text : (readSource(file) ?? ''),
@@ -102,14 +109,14 @@ class Transactions {
       const key = siteKey(call.site);
       this.#calls.set(key, [...(this.#calls.get(key) ?? []), call]);
     }
-    const roots = new Map<Handling, TraceNode[]>();
+    const roots = new Map<Handling, TimelineNode[]>();
     for (const { fault, client, root } of recorder.origins) {
       const handling = fault.call
         ? this.#handlingOf(fault.call)
         : client && !fault.commit && this.#group('transaction', client, fault.begin, fault.site).own;
       if (handling && !roots.get(handling)?.push(root)) roots.set(handling, [root]);
     }
-    for (const [{ traces }, all] of roots) traces.push(...tracesUnder(all, this.#positionOf));
+    for (const [{ timelines }, all] of roots) timelines.push(...timelinesUnder(all, this.#positionOf));
   }
 
   readonly #positionOf = (site: Site): Position => {
@@ -128,7 +135,7 @@ class Transactions {
       begin: begin && this.#positionOf(begin),
       node,
       calls: new Map(),
-      own: { traces: [], coverage: [] },
+      own: { timelines: [], coverage: [] },
       withoutError: [],
     };
     this.#groups.set(key, group);
@@ -148,7 +155,13 @@ class Transactions {
     const { at } = userSite(site);
     const key = `${locationKey(at)} ${table.operation} ${table.style}`;
     const text = this.#textOf(at.file).slice(at.start, at.end);
-    const handling = calls.get(key) ?? { table, at: this.#positionOf(site), text, traces: [], coverage: [] };
+    const handling = calls.get(key) ?? {
+      table,
+      at: this.#positionOf(site),
+      text,
+      timelines: [],
+      coverage: [],
+    };
     calls.set(key, handling);
     return handling;
   }
@@ -183,11 +196,11 @@ class Transactions {
     }
   }
 
-  get all(): TracedTransaction<Finding>[] {
+  get all(): RecordedTransaction<Finding>[] {
     return [...this.#groups.values()]
       .map((group) => ({
         ...group,
-        calls: [...group.calls.values()].filter(({ traces }) => traces.length > 0),
+        calls: [...group.calls.values()].filter(({ timelines }) => timelines.length > 0),
       }))
       .filter(
         ({ calls, node }) => calls.length > 0 && (node !== undefined || calls.some(({ at }) => !at.file)),
@@ -215,23 +228,23 @@ export function reportedFor(
   return undefined;
 }
 
-/** Runs a module again with the trace recorder. `run` is the run that has given the findings. */
-export function tracesOf(
+/** Runs a module again with the timeline recorder. `run` is the run that has given the findings. */
+export function timelinesOf(
   run: Run,
   { text, ast }: Readonly<TSESLint.SourceCode>,
   nodes: Nodes,
   analysis: Pick<Analysis, 'findings' | 'allFindings'>,
   environment: Environment,
-): Traces<Finding, ReachedLimit> {
+): Timelines<Finding, ReachedLimit> {
   const { linted } = run.project;
-  const recorder = new TraceRecorder();
-  const traced = runInProject(linted, environment, recorder.observe);
+  const recorder = new TimelineRecorder();
+  const recorded = runInProject(linted, environment, recorder.observe);
   const transactions = new Transactions({ file: linted.file, text }, nodes, recorder);
   // Only this run follows the failed abort of an imported transaction.
-  const imported = traced.reports.filter(
+  const imported = recorded.reports.filter(
     ({ operation, call }) => operation === 'abort' && userSite(call).at.file !== linted.file,
   );
   for (const report of [...run.reports, ...imported])
     transactions.cover(report, reportedFor(report, nodes, analysis));
-  return { transactions: transactions.all, limits: limitsOf(traced, nodes, ast) };
+  return { transactions: transactions.all, limits: limitsOf(recorded, nodes, ast) };
 }

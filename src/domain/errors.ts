@@ -93,7 +93,7 @@ export interface Fault {
   readonly reactions: readonly Reaction[];
   /** The last choices of the joined paths. They only explain a finding, and keep no states apart. */
   readonly choices: readonly Choice[];
-  readonly trace: MapStep | undefined;
+  readonly timeline: MapStep | undefined;
 }
 
 export interface ErrorRecord {
@@ -130,7 +130,7 @@ export function newError(
     Partial<Pick<Fault, 'doubt'>>,
 ): ErrorRecord {
   const faults = [
-    { doubt: undefined, ...fault, handler: undefined, reactions: [], choices: [], trace: undefined },
+    { doubt: undefined, ...fault, handler: undefined, reactions: [], choices: [], timeline: undefined },
   ];
   return {
     bit,
@@ -182,7 +182,7 @@ export function joinChoices(a: readonly Choice[], b: readonly Choice[]): readonl
 const canJoin = (a: Fault, b: Fault): boolean =>
   a.site === b.site &&
   a.handler === b.handler &&
-  a.trace === b.trace &&
+  a.timeline === b.timeline &&
   (a.reactions.length === 0) === (b.reactions.length === 0);
 
 /** Adds a fault. Of those that are joinable, each variant is kept only under its weakest doubts. Gives `faults` itself if nothing is new. */

@@ -1,7 +1,7 @@
 import { relative, resolve, sep } from 'node:path';
 import type { TSESLint } from '@typescript-eslint/utils';
 import { analyse, isWithoutClient, usesTypes, type FileContext } from '../analysis/index.js';
-import type { Position } from '../analysis/trace-result.js';
+import type { Position } from '../analysis/timeline-result.js';
 import { realPathOf } from '../modules/file-system.js';
 import { hasClientDependency } from '../modules/packages.js';
 import { projectRootOf } from '../modules/project-root.js';
@@ -23,9 +23,9 @@ export function handlingMapOf(sourceCode: Readonly<TSESLint.SourceCode>, context
 
   const analysis = isWithoutClient(sourceCode, context)
     ? undefined
-    : analyse(sourceCode, context, { types: usesTypes(context), traces: true });
-  const { transactions = [], limits: whileTracing = [] } = analysis?.traces ?? {};
-  const reached = [...(analysis?.limits ?? []), ...whileTracing].map((limit) =>
+    : analyse(sourceCode, context, { types: usesTypes(context), timelines: true });
+  const { transactions = [], limits: whileRecording = [] } = analysis?.timelines ?? {};
+  const reached = [...(analysis?.limits ?? []), ...whileRecording].map((limit) =>
     mapLimitOf(limit, realFile, nameOf),
   );
   const limits = [...new Map(reached.map((limit) => [JSON.stringify(limit), limit])).values()];

@@ -1,6 +1,6 @@
 /* The data of a handling map. `map --json` writes it almost as it is, so field names and enumerated values belong to the schema. */
 import type { ReachedLimit } from '../analysis/result.js';
-import type { StepKind, UnseenReason } from '../analysis/trace-result.js';
+import type { StepKind, UnseenReason } from '../analysis/timeline-result.js';
 import type { ClientId } from '../clients/index.js';
 import type { RuleName } from '../rules/index.js';
 import type { Category, Operation, RowId } from '../taxonomy/index.js';

@@ -1,5 +1,5 @@
-/* Turns traces into the paths that a cell shows. */
-import type { Position, Step, Trace } from '../analysis/trace-result.js';
+/* Turns timelines into the paths that a cell shows. */
+import type { Position, Step, Timeline } from '../analysis/timeline-result.js';
 import { isHandled, type Failure } from './handled.js';
 import type { MapStep, Path, Place } from './handling-map.js';
 import { placeKey } from './places.js';
@@ -24,9 +24,9 @@ function relevantSteps(steps: readonly Step[], failure: Failure): readonly Step[
   });
 }
 
-function pathOf(trace: Trace, variants: bigint, { failure, isLeftOpen, placeAt }: PathOptions): Path {
-  const steps = relevantSteps(trace.steps, failure);
-  const { uncertain, doubt } = trace;
+function pathOf(timeline: Timeline, variants: bigint, { failure, isLeftOpen, placeAt }: PathOptions): Path {
+  const steps = relevantSteps(timeline.steps, failure);
+  const { uncertain, doubt } = timeline;
   const isUncertain = (uncertain & variants) !== 0n && !steps.some(({ kind }) => kind === 'unseen');
   const doubts: Step[] = doubt && isUncertain ? [doubt] : [];
   return [...doubts, ...steps].map((step): MapStep => {
@@ -45,12 +45,12 @@ export const pathsKey = (paths: readonly Path[]): string => paths.map(pathKey).s
 
 /** The distinct paths of some variants of an error, the shortest first, and whether all of them are known to handle it. */
 export function pathsOf(
-  traces: readonly Trace[],
+  timelines: readonly Timeline[],
   variants: bigint,
   options: PathOptions,
 ): { readonly paths: readonly Path[]; readonly isHandled: boolean } {
-  const taken = traces.filter(({ mask }) => (mask & variants) !== 0n);
-  const paths = taken.map((trace) => pathOf(trace, variants, options));
+  const taken = timelines.filter(({ mask }) => (mask & variants) !== 0n);
+  const paths = taken.map((timeline) => pathOf(timeline, variants, options));
   return {
     paths: [...new Map(paths.map((path) => [pathKey(path), path])).values()].sort(
       (a, b) => a.length - b.length,

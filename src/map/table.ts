@@ -4,9 +4,9 @@ import type {
   Coverage,
   Handling,
   Position,
-  TracedCall,
-  TracedTransaction,
-} from '../analysis/trace-result.js';
+  RecordedCall,
+  RecordedTransaction,
+} from '../analysis/timeline-result.js';
 import { profileOf } from '../clients/index.js';
 import { categoryOfVariant, type VariantTable } from '../domain/variants.js';
 import { CATEGORIES, OPERATIONS, type Category } from '../taxonomy/index.js';
@@ -56,7 +56,7 @@ const relevant = (coverage: Covered): Covered =>
   );
 
 /** The findings that the table of a transaction lists, in source order. */
-export function findingsIn({ calls, own, withoutError }: TracedTransaction<Finding>): Finding[] {
+export function findingsIn({ calls, own, withoutError }: RecordedTransaction<Finding>): Finding[] {
   const coverage = relevant([...calls.flatMap((call) => call.coverage), ...own.coverage, ...withoutError]);
   return [...new Set(coverage.flatMap(({ finding }) => finding ?? []))].sort(
     (a, b) => a.node.range[0] - b.node.range[0],
@@ -75,7 +75,7 @@ function reportedPaths(coverage: Covered, kindOf: (kind: string) => MapStep['kin
 }
 
 function assess(
-  { traces, coverage }: Handling<Finding>,
+  { timelines, coverage }: Handling<Finding>,
   variants: bigint,
   failure: Failure,
   context: Context,
@@ -85,7 +85,11 @@ function assess(
   );
   const reports = numbersOf(mistakes, context);
   const isLeftOpen = mistakes.some(({ kind }) => kind === 'left-open');
-  const { paths, isHandled } = pathsOf(traces, variants, { failure, isLeftOpen, placeAt: context.placeAt });
+  const { paths, isHandled } = pathsOf(timelines, variants, {
+    failure,
+    isLeftOpen,
+    placeAt: context.placeAt,
+  });
   // A mistake without a report here is reported in the other file's own map.
   const isRight = isHandled && context.isComplete && mistakes.length === 0;
   return { verdict: reports.length > 0 ? 'wrong' : isRight ? 'right' : 'open', ways: paths, reports };
@@ -106,7 +110,7 @@ function rowsIn({ client, operation, variants }: VariantTable, category: Categor
   return rows;
 }
 
-function cellOf(call: TracedCall<Finding>, category: Category, context: Context): Cell {
+function cellOf(call: RecordedCall<Finding>, category: Category, context: Context): Cell {
   const failure = { operation: call.table.operation, category };
   const rows = [...rowsIn(call.table, category)].map(([row, variants]): MapRow => ({
     row,
@@ -141,7 +145,7 @@ const inReadingOrder = (a: OperationLine, b: OperationLine): number =>
   a.call.line - b.call.line ||
   a.call.column - b.call.column;
 
-export function tableOf(transaction: TracedTransaction<Finding>, options: TableOptions): TransactionTable {
+export function tableOf(transaction: RecordedTransaction<Finding>, options: TableOptions): TransactionTable {
   const { kind, client, begin, node, calls, own, withoutError } = transaction;
   const context = { ...options, findings: findingsIn(transaction) };
   const operations = calls.map((call): OperationLine => ({
@@ -151,7 +155,7 @@ export function tableOf(transaction: TracedTransaction<Finding>, options: TableO
     cells: CATEGORIES.map((category) => cellOf(call, category, context)),
   }));
   const lines: OwnLine[] = [];
-  if (own.traces.length + relevant(own.coverage).length > 0)
+  if (own.timelines.length + relevant(own.coverage).length > 0)
     lines.push({ of: 'own', ...assess(own, 1n, { operation: 'own' }, context) });
   const mistakes = relevant(withoutError);
   const ways = reportedPaths(mistakes, (mistake) => STEPS_WITHOUT_ERROR[mistake] ?? 'goes-on');

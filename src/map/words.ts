@@ -1,5 +1,5 @@
 /* The words and marks of a map. */
-import type { UnseenReason } from '../analysis/trace-result.js';
+import type { UnseenReason } from '../analysis/timeline-result.js';
 import type { Category, Operation } from '../taxonomy/index.js';
 import type { MapStep, OwnLine, Verdict } from './handling-map.js';
 

@@ -1,4 +1,4 @@
-/* The traces of a file as read-only data: for each transaction, what the program does after each error. */
+/* The timelines of a file as read-only data: for each transaction, what the program does after each error. */
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { ClientId } from '../clients/index.js';
 import type { VariantTable } from '../domain/variants.js';
@@ -76,7 +76,7 @@ export interface Step {
 }
 
 /** One path after an error. It has no steps if the analysis lost the path. */
-export interface Trace {
+export interface Timeline {
   readonly steps: readonly Step[];
   /** The variants of the error that take this path. */
   readonly mask: bigint;
@@ -96,11 +96,11 @@ export interface Coverage<Finding> {
 
 /** What follows the errors of one origin. */
 export interface Handling<Finding> {
-  readonly traces: readonly Trace[];
+  readonly timelines: readonly Timeline[];
   readonly coverage: readonly Coverage<Finding>[];
 }
 
-export interface TracedCall<Finding> extends Handling<Finding> {
+export interface RecordedCall<Finding> extends Handling<Finding> {
   readonly table: VariantTable;
   readonly at: Position;
   /** The source text of the call. */
@@ -108,22 +108,22 @@ export interface TracedCall<Finding> extends Handling<Finding> {
 }
 
 /** A transaction, or the initialisation of a producer. */
-export interface TracedTransaction<Finding> {
+export interface RecordedTransaction<Finding> {
   readonly kind: 'transaction' | 'producer';
   readonly client: ClientId;
   /** Undefined for a transaction that an entry point receives. */
   readonly begin: Position | undefined;
   /** The begin, the call in the analysed file that leads to it, or the function that receives the transaction. */
   readonly node: TSESTree.Node | undefined;
-  readonly calls: readonly TracedCall<Finding>[];
+  readonly calls: readonly RecordedCall<Finding>[];
   /** The application's own errors while the transaction is open. */
   readonly own: Handling<Finding>;
   /** The mistakes that need no error. */
   readonly withoutError: readonly Coverage<Finding>[];
 }
 
-export interface Traces<Finding, Limit> {
-  readonly transactions: readonly TracedTransaction<Finding>[];
-  /** The limits that were reached while tracing. */
+export interface Timelines<Finding, Limit> {
+  readonly transactions: readonly RecordedTransaction<Finding>[];
+  /** The limits that were reached while recording. */
   readonly limits: readonly Limit[];
 }

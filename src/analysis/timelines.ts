@@ -1,8 +1,8 @@
 /*
- * Records what each path does after an error. This is the one observer that changes the state, and it changes only `Fault.trace`.
+ * Records what each path does after an error. This is the one observer that changes the state, and it changes only `Fault.timeline`.
  *
- * A trace ends when its error leaves the entry point, when the work is retried, or when the path goes on to other work. Once an abort has
- * failed, only the abort's own error is traced: the error that led to it is traced on the path where the abort succeeds.
+ * A timeline ends when its error leaves the entry point, when the work is retried, or when the path goes on to other work. Once an abort has
+ * failed, only the abort's own error is recorded: the error that led to it is recorded on the path where the abort succeeds.
  */
 import type { Check } from '../checks/check.js';
 import { userSite } from '../checks/places.js';
@@ -20,15 +20,15 @@ import type { Observer, OperationEvent } from '../kafka/events.js';
 import { isOnProducer, relationOf } from '../kafka/transitions.js';
 import { isModelCode } from '../modules/project.js';
 import type { Operation } from '../taxonomy/index.js';
-import type { StepKind, UnseenReason } from './trace-result.js';
+import type { StepKind, UnseenReason } from './timeline-result.js';
 
 /** `throws` only gives a later `surfaces` its place. */
 type Kind = StepKind | 'throws';
 type Steps = readonly (readonly [Kind, Site, (UnseenReason | undefined)?])[];
 
-/** A trace's steps form a tree: equal traces are the same object. */
-export class TraceNode implements MapStep {
-  readonly #next = new Map<string, TraceNode>();
+/** A timeline's steps form a tree: equal timelines are the same object. */
+export class TimelineNode implements MapStep {
+  readonly #next = new Map<string, TimelineNode>();
   readonly steps: Steps;
   /** The variants that have come this far. */
   reached = 0n;
@@ -41,32 +41,32 @@ export class TraceNode implements MapStep {
   constructor(
     readonly kind: Kind | 'raised',
     readonly site: Site,
-    readonly previous: TraceNode | undefined,
+    readonly previous: TimelineNode | undefined,
     reason?: UnseenReason,
   ) {
     this.steps = previous && kind !== 'raised' ? [...previous.steps, [kind, site, reason]] : [];
   }
 
-  get children(): TraceNode[] {
+  get children(): TimelineNode[] {
     return [...this.#next.values()].filter(({ kind }) => kind !== 'throws');
   }
 
-  /** The trace with one more step. */
-  after(kind: Kind, site: Site, reason?: UnseenReason): TraceNode {
+  /** The timeline with one more step. */
+  after(kind: Kind, site: Site, reason?: UnseenReason): TimelineNode {
     // A throw is forgotten at the next step.
     if (this.kind === 'throws' && this.previous) return this.previous.after(kind, site, reason);
     const key = `${kind} ${site.at.file} ${site.at.start}`;
-    const next = this.#next.get(key) ?? new TraceNode(kind, site, this, reason);
+    const next = this.#next.get(key) ?? new TimelineNode(kind, site, this, reason);
     this.#next.set(key, next);
     return next;
   }
 }
 
-/** The traces of one origin of errors in one transaction. */
+/** The timelines of one origin of errors in one transaction. */
 export interface Origin {
   readonly fault: Fault;
   readonly client: ClientId | undefined;
-  readonly root: TraceNode;
+  readonly root: TimelineNode;
 }
 
 const OPERATION_STEPS: Readonly<Record<Operation, StepKind>> = {
@@ -85,7 +85,7 @@ const NOTIFYING: ReadonlySet<Kind> = new Set(['returns', 'passes-on', 'stores', 
 
 const isAbortError = ({ table }: ErrorRecord): boolean => table?.operation === 'abort';
 
-const tracedErrors = ({ errors }: Pick<State, 'errors'>): readonly ErrorRecord[] =>
+const recordedErrors = ({ errors }: Pick<State, 'errors'>): readonly ErrorRecord[] =>
   errors.some(isAbortError) ? errors.filter(isAbortError) : errors;
 
 const isOpen = (session: Session | undefined): session is Session & { readonly begin: Site } =>
@@ -97,14 +97,14 @@ const isOpen = (session: Session | undefined): session is Session & { readonly b
 
 const handlerOf = (fault: Fault): Site => fault.handler ?? fault.site;
 
-/** How a trace ends if its error goes no further. */
-function dropped(error: ErrorRecord, fault: Fault, { steps }: TraceNode): Steps {
+/** How a timeline ends if its error goes no further. */
+function dropped(error: ErrorRecord, fault: Fault, { steps }: TimelineNode): Steps {
   if (steps.some(([kind]) => NOTIFYING.has(kind) || kind === 'unseen')) return [];
   if (has(error, Status.Surfaced)) return [['unseen', handlerOf(fault)]];
   return has(error, Status.Caught) ? [['swallowed', handlerOf(fault)]] : [['unhandled', fault.site]];
 }
 
-export class TraceRecorder {
+export class TimelineRecorder {
   readonly #origins = new Map<string, Origin>();
   readonly operations: OperationEvent['call'][] = [];
   /** The begins of the transactions that a path without any error leaves open. */
@@ -119,7 +119,7 @@ export class TraceRecorder {
 
   readonly observe: Check = ({ m }): Observer => ({
     raised: (state, error) => {
-      for (const fault of error.faults) this.#traceOf(state, error, fault);
+      for (const fault of error.faults) this.#timelineOf(state, error, fault);
       if (this.#isUnobserved) this.#end(state, error, (fault) => [['unhandled', fault.site]]);
     },
     step: (state, taint, kind, site) => {
@@ -159,9 +159,9 @@ export class TraceRecorder {
       this.#operation(event);
     },
     abandoned: (state, error, errors) => {
-      if (!tracedErrors({ errors }).some(({ bit }) => bit === error.bit)) return;
-      this.#end(state, error, (fault, trace) =>
-        has(error, Status.Stored) ? [['stores', handlerOf(fault)]] : dropped(error, fault, trace),
+      if (!recordedErrors({ errors }).some(({ bit }) => bit === error.bit)) return;
+      this.#end(state, error, (fault, timeline) =>
+        has(error, Status.Stored) ? [['stores', handlerOf(fault)]] : dropped(error, fault, timeline),
       );
     },
     exit: (exit) => {
@@ -169,66 +169,66 @@ export class TraceRecorder {
     },
   });
 
-  #traceOf(state: State, error: ErrorRecord, fault: Fault): TraceNode {
-    let trace = fault.trace as TraceNode | undefined;
-    if (!trace) {
+  #timelineOf(state: State, error: ErrorRecord, fault: Fault): TimelineNode {
+    let timeline = fault.timeline as TimelineNode | undefined;
+    if (!timeline) {
       const key = `${fault.site.id} ${fault.begin?.id ?? ''} ${fault.commit?.id ?? ''} ${error.bit}`;
       const origin = this.#origins.get(key) ?? {
         fault,
         client: state.sessionOf(error.producer)?.client,
-        root: new TraceNode('raised', fault.site, undefined),
+        root: new TimelineNode('raised', fault.site, undefined),
       };
       this.#origins.set(key, origin);
-      trace = origin.root;
+      timeline = origin.root;
     }
-    trace.reached |= fault.mask;
-    return trace;
+    timeline.reached |= fault.mask;
+    return timeline;
   }
 
-  /** Adds a step to the errors for which `kindOf` gives one. A trace has each kind of step once, which keeps their number small. */
+  /** Adds a step to the errors for which `kindOf` gives one. A timeline has each kind of step once, which keeps their number small. */
   #step(
     state: State,
     site: Site,
     kindOf: (error: ErrorRecord) => Kind | undefined,
     reason?: UnseenReason,
   ): void {
-    const traced = tracedErrors(state);
+    const recorded = recordedErrors(state);
     state.updateErrors((error) => {
-      const kind = traced.includes(error) ? kindOf(error) : undefined;
+      const kind = recorded.includes(error) ? kindOf(error) : undefined;
       if (!kind) return error;
       const isRedundant = ([known]: Steps[number]): boolean =>
         kind !== 'throws' &&
         (known === kind || ((NOTIFYING.has(kind) || kind === 'unseen') && NOTIFYING.has(known)));
       const faults = error.faults.map((fault) => {
-        const before = this.#traceOf(state, error, fault);
+        const before = this.#timelineOf(state, error, fault);
         // The result of an entry point has no place of its own.
         const place = userSite(site.caller ? site : handlerOf(fault));
-        const trace = before.steps.some(isRedundant)
+        const timeline = before.steps.some(isRedundant)
           ? before
           : before.after(kind, place, kind === 'unseen' ? reason : undefined);
-        trace.reached |= fault.mask;
-        return { ...fault, trace };
+        timeline.reached |= fault.mask;
+        return { ...fault, timeline };
       });
       return { ...error, faults };
     });
   }
 
-  /** Notes that an error's traces end with the given steps. */
-  #end(state: State, error: ErrorRecord, stepsOf: (fault: Fault, trace: TraceNode) => Steps): void {
+  /** Notes that an error's timelines end with the given steps. */
+  #end(state: State, error: ErrorRecord, stepsOf: (fault: Fault, timeline: TimelineNode) => Steps): void {
     if (!isAbortError(error) && state.errors.some(isAbortError)) return;
     for (const fault of error.faults) {
-      const last = this.#traceOf(state, error, fault);
-      let trace = last.kind === 'throws' ? (last.previous ?? last) : last;
+      const last = this.#timelineOf(state, error, fault);
+      let timeline = last.kind === 'throws' ? (last.previous ?? last) : last;
       for (const [kind, site, reason] of stepsOf(fault, last)) {
-        trace = trace.after(kind, userSite(site), reason);
-        trace.reached |= fault.mask;
+        timeline = timeline.after(kind, userSite(site), reason);
+        timeline.reached |= fault.mask;
       }
       // An error that goes straight to unknown code, as in `.catch(next)`, is passed on whatever that code does.
-      const isPassedOn = trace.kind === 'passes-on' && trace.steps.length === 1;
-      if (!fault.doubt || isPassedOn) trace.certain |= fault.mask;
+      const isPassedOn = timeline.kind === 'passes-on' && timeline.steps.length === 1;
+      if (!fault.doubt || isPassedOn) timeline.certain |= fault.mask;
       else {
-        trace.doubtful |= fault.mask;
-        trace.doubt = fault.doubt;
+        timeline.doubtful |= fault.mask;
+        timeline.doubt = fault.doubt;
       }
     }
   }
@@ -276,31 +276,32 @@ export class TraceRecorder {
     if (state.errors.length === 0) for (const { begin } of open) this.leftOpen.add(begin);
     const isHeard = (error: ErrorRecord): boolean =>
       (leaving & error.bit) !== 0 || has(error, Status.Surfaced);
-    const endOf = (error: ErrorRecord, fault: Fault, trace: TraceNode): Steps => {
-      const thrown = trace.kind === 'throws' ? trace.site : handlerOf(fault);
-      const isNotified = trace.steps.some(([step]) => NOTIFYING.has(step));
-      if (kind === 'exit') return trace.kind === 'exits' ? [] : [['exits', site]];
+    const endOf = (error: ErrorRecord, fault: Fault, timeline: TimelineNode): Steps => {
+      const thrown = timeline.kind === 'throws' ? timeline.site : handlerOf(fault);
+      const isNotified = timeline.steps.some(([step]) => NOTIFYING.has(step));
+      if (kind === 'exit') return timeline.kind === 'exits' ? [] : [['exits', site]];
       if (kind === 'throw' && leaving & error.bit)
         return [[error.table && error.carrier ? 'replaced' : 'surfaces', thrown]];
       if (isNotified) return [];
       // A helper that only begins has retried, and leaves the work to its caller.
-      if (error.table?.operation === 'begin' && trace.kind === 'begins') return [['tries-again', trace.site]];
+      if (error.table?.operation === 'begin' && timeline.kind === 'begins')
+        return [['tries-again', timeline.site]];
       if (leaving & error.bit) return [['returns', thrown]];
       if (isAbortError(error) && state.errors.some((other) => other !== error && isHeard(other)))
         return [['yields', handlerOf(fault)]];
       return kind === 'throw' && has(error, Status.Caught)
         ? [['replaced', thrown]]
-        : dropped(error, fault, trace);
+        : dropped(error, fault, timeline);
     };
     for (const error of state.errors) {
       // The path that has registered a listener goes on with its own errors.
       if (kind === 'side' && !error.faults.some((fault) => fault.site.chain.includes(site))) continue;
-      this.#end(state, error, (fault, trace) => {
-        const end = endOf(error, fault, trace);
+      this.#end(state, error, (fault, timeline) => {
+        const end = endOf(error, fault, timeline);
         const isLeftOpen =
           !has(error, Status.Restarted) &&
           open.some(({ begin }) => begin === fault.begin) &&
-          !trace.steps.some(([step]) => step === 'left-open');
+          !timeline.steps.some(([step]) => step === 'left-open');
         return isLeftOpen ? [...end, ['left-open', end[0]?.[1] ?? handlerOf(fault)]] : end;
       });
     }
