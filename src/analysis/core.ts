@@ -1,7 +1,7 @@
 /* The parts of the analysis that parse and execute code. The build makes this a file of its own; see load-core.ts. */
 export { reportedAmong } from './precedence.js';
 
-export { usesOfferedName } from '../modules/offered-names.js';
+export { usesTransactionalName } from '../modules/transactional-names.js';
 export { checkedTypesOf } from '../modules/type-checker.js';
 export { analyseSource } from './analyse.js';
 export { wiringOf } from './wiring.js';

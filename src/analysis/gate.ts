@@ -114,5 +114,7 @@ function reasonInImports(
   if (transacting.length === 0) return 'no-transaction';
   // It may send on a transaction whose type it imports.
   if (spellsSend(code)) return undefined;
-  return loadCore().usesOfferedName(code, transacting, environment) ? undefined : 'transaction-not-used';
+  return loadCore().usesTransactionalName(code, transacting, environment)
+    ? undefined
+    : 'transaction-not-used';
 }

@@ -2,7 +2,7 @@
 import type { Handovers } from '../engine/wiring.js';
 import { perEpoch } from '../modules/epoch.js';
 import { readSource } from '../modules/file-system.js';
-import { namesAtHand } from '../modules/offered-names.js';
+import { namesAtHand } from '../modules/transactional-names.js';
 import { loadModule } from '../modules/parse.js';
 import { codeOf, mentions } from '../modules/scan.js';
 import { wiringCandidates } from '../modules/wiring-files.js';

@@ -33,7 +33,7 @@ function partsOf(m: Machine, state: State, value: Value): (readonly [string | un
 /** The transacting functions of a value that is a whole module, as `import * as publisher` gives. */
 function exportsOf(m: Machine, value: Value): readonly string[] {
   const file = value.kind === 'term' && value.op === 'module' ? textOf(value.args[0]) : undefined;
-  return file === undefined ? [] : m.project.namesOfferedBy(file);
+  return file === undefined ? [] : m.project.transactionalNamesOf(file);
 }
 
 /** The names of the methods through which a value reaches a client or a transaction; undefined if it reaches neither. */
@@ -46,12 +46,12 @@ export function transactingMembersOf(m: Machine, state: State, root: Value): str
   const names = new Set<string>();
   // The iterators of maps and sets also visit what is added meanwhile.
   for (const [value] of holders) {
-    const offered = exportsOf(m, value);
-    for (const name of offered) names.add(name);
+    const exported = exportsOf(m, value);
+    for (const name of exported) names.add(name);
     const isTransacting =
       value.kind === 'closure'
         ? m.project.isTransacting(value.fn)
-        : offered.length > 0 || CLIENT_SHAPES.has(shapeOf(value)?.is);
+        : exported.length > 0 || CLIENT_SHAPES.has(shapeOf(value)?.is);
     if (isTransacting) found.add(value);
     else if (value.kind !== 'term' && holders.size < MAX_PARTS)
       for (const [name, part] of partsOf(m, state, value))

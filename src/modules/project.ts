@@ -7,7 +7,7 @@ import { scanFile } from './file-scan.js';
 import { MAX_FILE_BYTES, versionOf } from './file-system.js';
 import { implementationsIn, type Implementation } from './implementations.js';
 import type { ScannedImport } from './import-scan.js';
-import { namesOfferedBy, offeredNames } from './offered-names.js';
+import { transactionalNamesOf, importedTransactionalNames } from './transactional-names.js';
 import { loadModule, type Parser } from './parse.js';
 import {
   CLIENT_METHODS,
@@ -190,9 +190,9 @@ export class Project {
   }
 
   /** The names of the transacting functions that a file exports or hands out. */
-  namesOfferedBy(file: string): readonly string[] {
+  transactionalNamesOf(file: string): readonly string[] {
     const { root, parser } = this.options;
-    return root === undefined ? [] : namesOfferedBy([file], { root, parser });
+    return root === undefined ? [] : transactionalNamesOf([file], { root, parser });
   }
 
   /** Notes that a file has been handed a value that reaches a transaction through methods with these names. */
@@ -209,7 +209,7 @@ export class Project {
     const { root, parser, seeds } = this.options;
     if (root === undefined) return [...seeds];
     const files = providersOf(importsOf(module), module.file, root);
-    return [...seeds, ...offeredNames(module, files, root, parser)];
+    return [...seeds, ...importedTransactionalNames(module, files, root, parser)];
   });
 
   /** Whether a function uses one of `methods`, an imported or received transacting function, or a function of its file that does. */

@@ -1,6 +1,6 @@
 /*
- * Finds the names under which a file offers functions that begin or end transactions: those that use a client's transaction method, or a
- * name that an import offers. The result is a least fixpoint over the import graph, so it does not depend on which file asks first.
+ * Finds the names under which a file provides functions that begin or end transactions: those that use a client's transaction method, or a
+ * name that an import provides. The result is a least fixpoint over the import graph, so it does not depend on which file asks first.
  * Only the files that mention such a name are parsed.
  */
 import type { IrModule } from '../ir/instructions.js';
@@ -17,7 +17,7 @@ export interface Search {
   readonly parser: Parser | undefined;
 }
 
-interface Offer {
+interface TransactionalNames {
   readonly exports: ReadonlySet<string>;
   /** The names of methods. They pass through every importer, which may hand out the objects that have them. */
   readonly methods: ReadonlySet<string>;
@@ -27,7 +27,7 @@ interface Offer {
 const DEFAULT = 'default';
 /** Every export of a file that is too large to parse. */
 const ALL = '*';
-const NOTHING: Offer = { exports: new Set(), methods: new Set() };
+const NOTHING: TransactionalNames = { exports: new Set(), methods: new Set() };
 
 /** Text that passes on the exports of another module without naming them. */
 const REEXPORTS = /\b(?:export|import)\s*\*|\bexports\s*=\s*(?:require\b|Object\.assign\b|\{[^}]*\.\.\.)/;
@@ -39,34 +39,36 @@ function union(sets: readonly ReadonlySet<string>[]): ReadonlySet<string> {
   return added.length === 0 ? largest : new Set([...largest, ...added]);
 }
 
-const sizeOf = ({ exports, methods }: Offer): number => exports.size + methods.size;
+const sizeOf = ({ exports, methods }: TransactionalNames): number => exports.size + methods.size;
 
-const hasUnnamed = ({ exports }: Offer): boolean => exports.has(DEFAULT) || exports.has(ALL);
+const hasUnnamed = ({ exports }: TransactionalNames): boolean => exports.has(DEFAULT) || exports.has(ALL);
 
-const namesIn = (offers: readonly Offer[]): string[] =>
-  [...union(offers.flatMap(({ exports, methods }) => [exports, methods]))].filter(
+const namesIn = (provided: readonly TransactionalNames[]): string[] =>
+  [...union(provided.flatMap(({ exports, methods }) => [exports, methods]))].filter(
     (name) => name !== DEFAULT && name !== ALL,
   );
 
-/** The offered names that a text uses. */
-function namesUsedIn(code: string, offers: readonly Offer[]): string[] {
-  const exported = union(offers.map(({ exports }) => exports));
-  return namesIn(offers).filter((name) => (exported.has(name) ? mentions(code, name) : mayCall(code, name)));
+/** The transactional names that a text uses. */
+function namesUsedIn(code: string, provided: readonly TransactionalNames[]): string[] {
+  const exported = union(provided.map(({ exports }) => exports));
+  return namesIn(provided).filter((name) =>
+    exported.has(name) ? mentions(code, name) : mayCall(code, name),
+  );
 }
 
-/** The names that a module gives to offered exports that have none of their own. */
-function localNames(module: IrModule, root: string, offerOf: (file: string) => Offer): string[] {
+/** The names that a module gives to transactional exports that have none of their own. */
+function localNames(module: IrModule, root: string, namesOf: (file: string) => TransactionalNames): string[] {
   return [...module.imports, ...module.exports].flatMap(([local, binding]) => {
     if (typeof binding === 'string') return [];
     const { specifier, name = DEFAULT } = binding;
-    const offers = providersOf([{ specifier, names: [name] }], module.file, root).map(offerOf);
-    return offers.some(({ exports }) => exports.has(ALL) || exports.has(name)) ? local : [];
+    const provided = providersOf([{ specifier, names: [name] }], module.file, root).map(namesOf);
+    return provided.some(({ exports }) => exports.has(ALL) || exports.has(name)) ? local : [];
   });
 }
 
-function offerOfModule(module: IrModule, seeds: readonly string[]): Offer {
+function namesOfModule(module: IrModule, seeds: readonly string[]): TransactionalNames {
   const { names, functions } = relevanceOf(module, seeds);
-  const isOffered = (name: string): boolean => names.has(name) || seeds.includes(name);
+  const isTransactional = (name: string): boolean => names.has(name) || seeds.includes(name);
   const methods = [...functions].flatMap(({ name, kind, depth }) =>
     name === undefined || kind === 'module' || (depth === 1 && module.variables.has(name)) ? [] : name,
   );
@@ -79,25 +81,29 @@ function offerOfModule(module: IrModule, seeds: readonly string[]): Offer {
   const isCommonJs = module.exports.size + module.reexports.length === 0;
   const exports = isCommonJs
     ? [...module.variables.keys(), ...module.imports.keys()]
-        .filter(isOffered)
+        .filter(isTransactional)
         .map((name) => (name === 'exports' ? DEFAULT : name))
     : [...module.exports].flatMap(([name, binding]) =>
-        isOffered(typeof binding === 'string' ? binding : name) ? name : [],
+        isTransactional(typeof binding === 'string' ? binding : name) ? name : [],
       );
   return { exports: new Set(exports), methods: new Set(methods.filter((name) => name !== 'exports')) };
 }
 
-/** What a file offers, given what its dependencies are known to offer so far. */
-function offerOfFile(file: string, { root, parser }: Search, offerOf: (file: string) => Offer): Offer {
-  const imported = dependenciesOf(file, root).map(offerOf);
+/** The transactional names of a file, given those that are known for its dependencies so far. */
+function namesOfFile(
+  file: string,
+  { root, parser }: Search,
+  namesOf: (file: string) => TransactionalNames,
+): TransactionalNames {
+  const imported = dependenciesOf(file, root).map(namesOf);
   const methods = spellsOperation(file, root) ? TRANSACTION_METHODS : [];
-  if (methods.length === 0 && imported.every((offer) => sizeOf(offer) === 0)) return NOTHING;
+  if (methods.length === 0 && imported.every((names) => sizeOf(names) === 0)) return NOTHING;
   const text = readSource(file);
   if (text === undefined) return { ...NOTHING, exports: new Set([ALL]) };
   const code = codeOf(text);
   const seeds = [...methods.filter((name) => mentions(code, name)), ...namesUsedIn(code, imported)];
   const module = seeds.length > 0 || imported.some(hasUnnamed) ? loadModule(file, parser) : undefined;
-  const own = module ? offerOfModule(module, [...seeds, ...localNames(module, root, offerOf)]) : NOTHING;
+  const own = module ? namesOfModule(module, [...seeds, ...localNames(module, root, namesOf)]) : NOTHING;
   return {
     exports: union([own, ...(REEXPORTS.test(text) ? imported : [])].map(({ exports }) => exports)),
     methods: union([own, ...imported].map(({ methods }) => methods)),
@@ -105,70 +111,70 @@ function offerOfFile(file: string, { root, parser }: Search, offerOf: (file: str
 }
 
 /** What one file's parser can read must not change the results of a file with another parser. */
-const solvedIn = perEpoch(() => new WeakMap<object, Map<string, Offer>>());
+const solvedIn = perEpoch(() => new WeakMap<object, Map<string, TransactionalNames>>());
 const NO_PARSER = {};
 
-/** Solves the offers of some files and of all their dependencies, and returns a look-up. */
-function solve(files: readonly string[], search: Search): (file: string) => Offer {
+/** Computes the transactional names of some files and of all their dependencies, and returns a look-up. */
+function solve(files: readonly string[], search: Search): (file: string) => TransactionalNames {
   const { root } = search;
   const key = search.parser ?? NO_PARSER;
-  const solved = solvedIn(root).get(key) ?? new Map<string, Offer>();
+  const solved = solvedIn(root).get(key) ?? new Map<string, TransactionalNames>();
   solvedIn(root).set(key, solved);
   const isOpen = (file: string): boolean => !solved.has(file) && reaches(file, root, 'spellsOperation');
   const importers = new Map(files.filter(isOpen).map((file): [string, string[]] => [file, []]));
   for (const [file] of importers)
     for (const next of dependenciesOf(file, root).filter(isOpen))
       if (!importers.get(next)?.push(file)) importers.set(next, [file]);
-  const offerOf = (file: string): Offer => solved.get(file) ?? NOTHING;
+  const namesOf = (file: string): TransactionalNames => solved.get(file) ?? NOTHING;
   // A set's iterator also visits what is added meanwhile.
   const work = new Set([...importers.keys()].reverse());
   for (const file of work) {
     work.delete(file);
-    const before = offerOf(file);
-    solved.set(file, offerOfFile(file, search, offerOf));
-    if (sizeOf(offerOf(file)) > sizeOf(before))
+    const before = namesOf(file);
+    solved.set(file, namesOfFile(file, search, namesOf));
+    if (sizeOf(namesOf(file)) > sizeOf(before))
       for (const importer of importers.get(file) ?? []) work.add(importer);
   }
-  return offerOf;
+  return namesOf;
 }
 
-/** Whether a text may use a function that one of its imported files offers. */
-export function usesOfferedName(code: string, files: readonly string[], search: Search): boolean {
-  const offers = files.map(solve(files, search));
-  return offers.some(hasUnnamed) || namesUsedIn(code, offers).length > 0;
+/** Whether a text may use a function that one of its imported files provides. */
+export function usesTransactionalName(code: string, files: readonly string[], search: Search): boolean {
+  const provided = files.map(solve(files, search));
+  return provided.some(hasUnnamed) || namesUsedIn(code, provided).length > 0;
 }
 
-/** The names by which a module can use the functions that its imported files offer. */
-export function offeredNames(
+/** The names by which a module can use the functions that its imported files provide. */
+export function importedTransactionalNames(
   module: IrModule,
   files: readonly string[],
   root: string,
   parser: Parser | undefined,
 ): string[] {
-  const offerOf = solve(files, { root, parser });
-  return [...namesIn(files.map(offerOf)), ...localNames(module, root, offerOf)];
+  const namesOf = solve(files, { root, parser });
+  return [...namesIn(files.map(namesOf)), ...localNames(module, root, namesOf)];
 }
 
 /** The names of the transacting functions of some files, and of the methods that they may hand out. */
-export const namesOfferedBy = (files: readonly string[], search: Search): string[] =>
+export const transactionalNamesOf = (files: readonly string[], search: Search): string[] =>
   namesIn(files.map(solve(files, search)));
 
 const atHand = perEpoch(() => new WeakMap<object, readonly string[]>());
 
-/** The names that a file is offered or offers, and those of its imports' methods that would transact if it handed these to them. */
+/** The names that a file imports or provides, and those of its imports' methods that would transact if it handed these to them. */
 export function namesAtHand(file: string, search: Search): readonly string[] {
   const { root, parser } = search;
   const cache = atHand(`${root} ${file}`);
   const known = cache.get(parser ?? NO_PARSER);
   if (known) return known;
   const dependencies = dependenciesOf(file, root);
-  const names = namesOfferedBy([file, ...dependencies], search);
+  const names = transactionalNamesOf([file, ...dependencies], search);
   const received = dependencies.flatMap((other) => {
     const code =
       names.length === 0 || reaches(other, root, 'spellsOperation') ? '' : codeOf(readSource(other) ?? '');
     const seeds = names.filter((name) => mayCall(code, name));
     const module = seeds.length > 0 ? loadModule(other, parser) : undefined;
-    return module ? [...offerOfModule(module, seeds).methods] : [];
+    return module ? [...namesOfModule(module, seeds).methods] : [];
   });
   const all = [...new Set([...names, ...received])];
   cache.set(parser ?? NO_PARSER, all);
