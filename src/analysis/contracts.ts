@@ -94,13 +94,22 @@ export function keepContract(run: Run, text: string, environment: Environment): 
   resultsOf(file, environment).contract ??= contractFrom(run);
 }
 
-/** Runs the checks on a module, with what is known of its dependencies. */
+/** Whether a run has traced a transaction to its client. It then holds for all callers, which says more than a run with the arguments of one. */
+const showsTransaction = ({ assumptions, operations }: Run): boolean =>
+  assumptions.size === 0 &&
+  [...operations.values()].some(({ table }) => !['create', 'init', 'close'].includes(table.operation));
+
+/** Runs the checks on a module, with what is known of its dependencies, and if need be with what its importers hand to it. */
 export function runInProject(module: IrModule, environment: Environment, extraCheck?: Check): Run {
   const hasContract = (begin: Site, project: Project): boolean => {
     const { file, start } = userSite(begin).at;
     const owner = file === module.file ? undefined : project.moduleOf(file);
     return owner !== undefined && (contractOf(owner, environment)?.transactions.has(start) ?? true);
   };
-  const wiringFiles = wiringOf(module.file, environment);
-  return runChecks(module, { ...environment, hasContract, wiringFiles }, extraCheck);
+  const unwired = runChecks(module, { ...environment, hasContract }, extraCheck);
+  const wiringFiles = showsTransaction(unwired) ? [] : wiringOf(module.file, environment);
+  if (wiringFiles.length === 0) return unwired;
+  const wired = runChecks(module, { ...environment, hasContract, wiringFiles }, extraCheck);
+  wired.budget.spent += unwired.budget.spent;
+  return wired;
 }

@@ -7,7 +7,7 @@ import type { Value } from '../domain/values.js';
 import { errorsIn, errorsWhere } from '../engine/error-flow.js';
 import type { Exit, Machine } from '../engine/machine.js';
 
-/** The errors that somebody learns of: those in the result, and those that were passed on before. */
+/** The errors that are surfaced: those in the result, and those that were passed on before. */
 export function surfacedAtExit(m: Machine, { state, value }: Exit): number {
   return errorsWhere(state, (error) => has(error, Status.Surfaced)) | errorsIn(m, state, [value], 'all');
 }

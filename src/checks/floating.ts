@@ -30,7 +30,7 @@ function isCountedDown({ project }: Machine, { site }: Pending): boolean {
   );
 }
 
-/** Whether a promise that is pending at an exit is rejected with an error of which nobody learns. */
+/** Whether a promise that is pending at an exit is rejected with an error that is never surfaced. */
 function isDropped(m: Machine, { state, kind, entry }: Exit, pending: Pending): boolean {
   const { promise, call, site } = pending;
   const held = promise.kind === 'promise' && promise.isRejected ? errorsIn(m, state, [promise]) : 0;

@@ -1,4 +1,4 @@
-/* A transaction is still open when its entry point ends or the next one begins, and nobody is left who could end it. */
+/* A transaction is still open when its entry point ends or the next one begins, and no other code can end it. */
 import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import type { Session } from '../domain/sessions.js';
 import type { Site } from '../domain/sites.js';
@@ -21,7 +21,7 @@ export const leftOpen: Check = ({ m, report }) => {
   const transactions = new Transactions();
   const reports: Report[] = [];
 
-  /** The reports that stand only if nobody else can end the transaction through its producer. */
+  /** The reports that stand only if no other code can end the transaction through its producer. */
   const onProducers: { readonly report: Report; readonly producer: Value; readonly hasFailed: boolean }[] =
     [];
   const endedElsewhere = new Map<Value, Set<string>>();

@@ -114,7 +114,7 @@ export const swallowed: Check = (context) => {
       afterSuccess.get(rootOf(site))?.filter((one) => left.includes(one)) ?? left,
     );
   };
-  /** A store tells nobody of the failure if a success leaves the same. */
+  /** A store does not report the failure if a success stores the same. */
   const isReactedTo = ({ fault, left }: Suspect): boolean => {
     const isAsAfterSuccess =
       left?.every((one) => afterSuccess.get(rootOf(fault.site))?.includes(one)) === true;

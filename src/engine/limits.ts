@@ -10,6 +10,8 @@ export const MAX_CALL_DEPTH = 64;
 
 /** @param fn - The function that the path would have executed. */
 export function noteLimit(m: Machine, kind: Limit['kind'], site: Site, state: State, fn: IrFunction): void {
+  // The wiring files report their limits in their own runs.
+  if (m.wiring) return;
   m.limits.push({ kind, site, mayHideMistake: state.isBusy || m.project.mayBegin(fn) });
 }
 
