@@ -94,10 +94,15 @@ export function keepContract(run: Run, text: string, environment: Environment): 
   resultsOf(file, environment).contract ??= contractFrom(run);
 }
 
-/** Whether a run has traced a transaction to its client. It then holds for all callers, which says more than a run with the arguments of one. */
-const showsTransaction = ({ assumptions, operations }: Run): boolean =>
-  assumptions.size === 0 &&
+/** A file whose client was inferred is run again for the exact one only if it has taken fewer steps than this. */
+const MAX_STEPS_TO_REFINE = 10_000;
+
+const hasTransaction = ({ operations }: Run): boolean =>
   [...operations.values()].some(({ table }) => !['create', 'init', 'close'].includes(table.operation));
+
+/** A run that reaches a transaction by itself holds for all callers, which says more than a run with the arguments of one. */
+const needsWiring = (run: Run): boolean =>
+  !hasTransaction(run) || (run.assumptions.size > 0 && run.budget.spent < MAX_STEPS_TO_REFINE);
 
 /** Runs the checks on a module, with what is known of its dependencies, and if need be with what its importers hand to it. */
 export function runInProject(module: IrModule, environment: Environment, extraCheck?: Check): Run {
@@ -107,9 +112,12 @@ export function runInProject(module: IrModule, environment: Environment, extraCh
     return owner !== undefined && (contractOf(owner, environment)?.transactions.has(start) ?? true);
   };
   const unwired = runChecks(module, { ...environment, hasContract }, extraCheck);
-  const wiringFiles = showsTransaction(unwired) ? [] : wiringOf(module.file, environment);
+  const wiringFiles = needsWiring(unwired) ? wiringOf(module.file, environment) : [];
   if (wiringFiles.length === 0) return unwired;
   const wired = runChecks(module, { ...environment, hasContract, wiringFiles }, extraCheck);
   wired.budget.spent += unwired.budget.spent;
-  return wired;
+  const isWorse = wired.limits.length > 0 || wired.assumptions.size > 0 || !hasTransaction(wired);
+  if (!hasTransaction(unwired) || !isWorse) return wired;
+  // The extra check keeps what it has seen last.
+  return extraCheck ? runChecks(module, { ...environment, hasContract }, extraCheck) : unwired;
 }
