@@ -24,6 +24,10 @@ export type Operations = 'none' | 'with-client' | 'some';
 const CALLED_BEGIN =
   /\.transaction\s*(?:\?\.)?\(\s*\)|\.transaction\.(?:bind|call)\b|[.'"](?:beginTransaction|initTransactions)/;
 
+/** A file of types with `sendOffsets` describes a Kafka transaction. Its users are recognised by those types. */
+const declaresTransaction = (text: string): boolean =>
+  SEND_OFFSETS.test(text) && /\b(?:interface|type) /.test(text) && !/\bclass /.test(text);
+
 /**
  * Whether a text may begin or end a Kafka transaction. Without a client, only a begin or offsets count: too many other APIs have `commit`
  * and `abort`, and a helper that only ends a transaction is entered when it is handed one.
@@ -31,6 +35,7 @@ const CALLED_BEGIN =
 export function operationsIn(text: string): Operations {
   if (
     /\.sendOffsets/.test(text) ||
+    declaresTransaction(text) ||
     (CALLED_BEGIN.test(text) && (SEND.test(text) || /kafka|producer|\btopic|\babort/i.test(text)))
   )
     return 'some';
