@@ -66,12 +66,20 @@ const quote = ({ property, expected, names }: Question): Record<string, string> 
 /** The tests for abortable errors, in their calling contexts, and the operations whose errors reach each. */
 type AbortableTests = Map<Site, { readonly question: Question; readonly faults: Map<string, Fault> }>;
 
-/** Reports each test for abortable errors that only the errors of an abort reach. One that other operations share must lead to a second abort. */
+/** What else the handlers do with the errors of aborts. */
+interface AbortTests {
+  /** The activations that have tested the error of an abort which was then repeated. */
+  readonly beforeResume: Set<Site | undefined>;
+  /** The calls from a handler that also ask for other kinds of errors than abortable ones. */
+  readonly classifiers: Set<Site>;
+}
+
+/** Reports each test for abortable errors that only the errors of an abort reach. One in a classifier that other operations share must lead to a second abort. */
 function reportAbortableTests(
   { m, report }: CheckContext,
   abortable: AbortableTests,
   records: ReadonlyMap<Location, TestRecord>,
-  beforeResume: ReadonlySet<Site | undefined>,
+  { beforeResume, classifiers }: AbortTests,
 ): void {
   for (const [site, { question, faults }] of abortable) {
     const fault = faults.get('abort');
@@ -80,7 +88,12 @@ function reportAbortableTests(
     );
     if (!fault?.call || faults.size > 1) continue;
     // A second abort that real errors reach is there to resume the first.
-    if (isShared && (beforeResume.has(userSite(site).caller) || !hasSecondAbort(m, fault, site))) continue;
+    if (
+      isShared &&
+      classifiers.has(callFrom(fault.handler, site)) &&
+      (beforeResume.has(userSite(site).caller) || !hasSecondAbort(m, fault, site))
+    )
+      continue;
     const { client } = fault.call.table;
     report({
       kind: 'abortable-test',
@@ -163,14 +176,13 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
   const { m, tests } = context;
   const abortable: AbortableTests = new Map();
   const withEscapes = new Set<Entry | undefined>();
-  /** The activations that have tested the error of an abort which was then repeated. */
-  const beforeResume = new Set<Site | undefined>();
+  const ofAborts: AbortTests = { beforeResume: new Set(), classifiers: new Set() };
   return {
     operation({ session, operation, state }) {
       if (session.isEscaped) withEscapes.add(m.entry);
       for (const { table, faults } of operation === 'abort' ? state.errors : [])
         for (const { choices } of table?.operation === 'abort' ? faults : [])
-          for (const { site } of choices) beforeResume.add(userSite(site).caller);
+          for (const { site } of choices) ofAborts.beforeResume.add(userSite(site).caller);
     },
     tested(state, test, at, isBranch) {
       const question = questionOf(test);
@@ -188,14 +200,21 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
       record.canBeTrue ||= question.names !== 'missing' && canHold(tests, state, test, error);
       record.entries.add(m.entry);
       for (const fault of error.faults) record.faults.set(fault.site, fault);
-      if (!asksForAbortable(question) && tests.declaredCategory(question.expected) !== 'producer-abortable')
+      if (!asksForAbortable(question) && tests.declaredCategory(question.expected) !== 'producer-abortable') {
+        if (
+          error.table.operation === 'abort' &&
+          isAboutKafka(question) &&
+          (question.property !== 'instanceof' || isCanonicalName(String(question.expected)))
+        )
+          ofAborts.classifiers.add(callFrom(first.handler, site));
         return;
+      }
       const entry = abortable.get(site) ?? { question, faults: new Map<string, Fault>() };
       abortable.set(site, entry);
       entry.faults.set(error.table.operation, first);
     },
     finish() {
-      reportAbortableTests(context, abortable, records, beforeResume);
+      reportAbortableTests(context, abortable, records, ofAborts);
       // After a limit, an error that makes a test true may not have been followed to it.
       if (m.limits.length === 0) reportDeadTests(context, records, withEscapes);
     },

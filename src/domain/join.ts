@@ -83,6 +83,14 @@ class Join {
   /** Whether an unknown value can stand for the text, number or empty object that the other path has, as after `name ?? 'orders'`. */
   #covers(unknown: Value, other: Value, state: State): boolean {
     if (!isUnknown(unknown) || hasFlag(unknown, Flag.Counter | Flag.Shared)) return false;
+    // A number beside a sum is no default, as in `isOnce ? 1 : retries + 1`.
+    if (
+      unknown.kind === 'term' &&
+      unknown.op === '+' &&
+      other.kind === 'constant' &&
+      typeof other.value === 'number'
+    )
+      return false;
     const object = other.kind === 'object' ? state.heap.get(other) : undefined;
     const isLiteral =
       other.kind === 'constant'

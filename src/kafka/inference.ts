@@ -7,6 +7,7 @@ import { digest } from '../domain/reachability.js';
 import {
   fieldNameOf,
   isFunction,
+  libraryNameOf,
   nameIn,
   ownersOf,
   type Shape,
@@ -84,7 +85,7 @@ export class Inference {
   #hasOtherOrigin(value: Value | undefined): boolean {
     const isMade = ownersOf(value).some((owner) => owner.kind === 'term' && owner.op === 'new');
     // `new Kafka(…).producer(…)` of an unknown fork is no other class.
-    if (isMade && !ownersOf(value).some((owner) => fieldNameOf(owner) === 'producer')) return true;
+    if (isMade && !/[:.]Kafka\(\)\.producer\(\)$/.test(libraryNameOf(value) ?? '')) return true;
     const { functions, variables } = this.m.project.linted;
     return (
       !variables.has('transaction') &&

@@ -49,6 +49,20 @@ it("a test of a batch's size after a catch does not limit the attempts", () => {
   expect(lint(loop('if (messages.length < 10) await outbox.wait();'))).toEqual([SWALLOWED]);
 });
 
+it('a loop whose bound can be 1 is not taken to run again', () => {
+  const text = (bound: string): string => `${KAFKA_MODULE} ${ATOMICALLY}
+    export async function route({ isOnce, retry }, record) {
+      const attempts = ${bound};
+      ${Array.from({ length: 9 }, (_, index) => `const v${index} = record.v${index} ? 'a' : 'b';`).join(' ')}
+      for (let attempt = 1; attempt <= attempts; attempt++)
+        if (isOnce) await atomically((tx) => tx.send(record)).catch(console.warn);
+      return [v0, v1, v2, v3, v4, v5, v6, v7, v8];
+    }`;
+
+  expect(lint(text('isOnce ? 1 : retry.count + 1'))).not.toContain('no-futile-retry');
+  expect(lint(text('retry.count + 1'))).toContain('no-futile-retry');
+});
+
 it('options with defaults hide no transaction, and no random id', () => {
   const text = `import { Kafka } from 'kafkajs';
     export class Feed {
