@@ -13,6 +13,9 @@ const MAX_PARTS = 200;
 
 const CLIENT_SHAPES: ReadonlySet<string | undefined> = new Set(['client', 'member', 'runner']);
 
+/** Whether naming a member means using it. The methods of an object or a client have names of their own. */
+const isCalled = (value: Value): boolean => value.kind !== 'object' && shapeOf(value)?.is !== 'client';
+
 /** What a value holds. The members of an object have names. Of a function, only the variables of enclosing functions count. */
 function partsOf(m: Machine, state: State, value: Value): (readonly [string | undefined, Value])[] {
   const unnamed = (parts: readonly Value[]): (readonly [undefined, Value])[] =>
@@ -62,7 +65,7 @@ export function transactingMembersOf(m: Machine, state: State, root: Value): str
   for (const value of found)
     for (const { name, holder } of holders.get(value) ?? []) {
       found.add(holder);
-      if (name !== undefined && name !== 'constructor' && value.kind !== 'object') names.add(name);
+      if (name !== undefined && name !== 'constructor' && isCalled(value)) names.add(name);
     }
   return [...names];
 }
@@ -75,17 +78,17 @@ const isWork = (value: Value, { site, isNew }: Invocation): boolean =>
 export const passesDependency = (m: Machine, call: Invocation): boolean =>
   call.args.some((arg) => !isWork(arg, call) && transactingMembersOf(m, call.state, arg));
 
-/** Tells the project what a call hands to another file. False if none of its arguments reaches a transaction. */
+/** Tells the project what a call hands to another file. True if the wiring must follow it there, whatever that function names. */
 export function handOver(m: Machine, callee: Closure, call: Invocation): boolean {
   const { fn } = callee;
   if (!call.frame || fn.at.file === call.site.at.file || isModelCode(call.site.at)) return false;
   const dependencies = call.args.map((arg, index) => {
     const members = isWork(arg, call) ? undefined : transactingMembersOf(m, call.state, arg);
-    const parameter = arg.kind === 'object' ? undefined : fn.parameterNames[index];
+    const parameter = isCalled(arg) ? fn.parameterNames[index] : undefined;
     if (members) m.project.receive(fn.at.file, [...members, ...(parameter === undefined ? [] : [parameter])]);
     return members && arg;
   });
   if (dependencies.every((value) => value === undefined)) return false;
   m.wiring?.note(callee, call, dependencies);
-  return true;
+  return m.wiring !== undefined;
 }
