@@ -13,7 +13,7 @@ export function footprintOf({ operations, fates, coverage }: Run): Footprint {
     for (const { faults, fate } of fates.filter((record) => record.entry === entry))
       for (const { site } of faults.filter(({ call }) => call?.table.operation === 'commit')) {
         const commit = lineKeyOf(userSite(site).at);
-        isKept.set(commit, fate === 'kept' || isKept.get(commit) === true);
+        isKept.set(commit, fate === 'kept' || fate === 'closed' || isKept.get(commit) === true);
       }
     const imported = [...calls].flatMap(({ at }) => (at.file === entry.at.file ? [] : lineKeyOf(at)));
     return Array.from(isKept, ([commit, kept]) => ({

@@ -167,7 +167,7 @@ export interface CommitFate {
   readonly entry: string;
   /** The functions of other files that the entry point executes. */
   readonly imported: readonly string[];
-  /** Whether some path leaves the producer in use. */
+  /** Whether later calls can still get the producer, closed or not. */
   readonly isKept: boolean;
 }
 

@@ -6,6 +6,9 @@ const STEPS = { base: 300_000, perInstruction: 200, maximum: 1_000_000 };
 
 const SEARCH_SHARE = 0.1;
 
+/** In a file that begins no transaction itself, an entry point must reach one within these steps to get the rest of its grant. */
+export const STEPS_TO_TRANSACTION = 12_000;
+
 /** What an entry point gets even after others have used up the budget. */
 const MIN_GRANT = 2_000;
 

@@ -7,7 +7,8 @@ import { Site } from '../domain/sites.js';
 import { State } from '../domain/state.js';
 import type { Closure, Value } from '../domain/values.js';
 import type { IrFunction, IrModule } from '../ir/instructions.js';
-import type { Budget } from './budget.js';
+import { namesBegin } from '../modules/relevance.js';
+import { STEPS_TO_TRANSACTION, type Budget } from './budget.js';
 import { traitsOf, type EntryKind } from './entry-kinds.js';
 import { exportedValue, runModule, scopeOf } from './imports.js';
 import { invoke, type Result } from './invoke.js';
@@ -50,10 +51,14 @@ export class EntryPoints {
   #withFuel(run: () => void): void {
     const { m, budget } = this;
     const { grant } = budget;
-    m.fuel = grant;
+    const isSearch = m.entry?.kind !== 'module' && !namesBegin(this.module.main);
+    m.fuel = isSearch ? Math.min(grant, STEPS_TO_TRANSACTION) : grant;
+    m.reserve = grant - m.fuel;
     run();
-    budget.spent += grant - m.fuel;
-    m.coverage.spent(grant - m.fuel);
+    const spent = grant - m.fuel - m.reserve;
+    budget.spent += spent;
+    m.coverage.spent(spent);
+    m.reserve = 0;
     m.fuel = budget.grant;
   }
 

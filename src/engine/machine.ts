@@ -236,6 +236,8 @@ export interface Machine {
   entry: Entry | undefined;
   /** The steps that it may still take. */
   fuel: number;
+  /** Further steps, which the entry point gets when it reaches a transaction. */
+  reserve: number;
   /** True while code runs only for the values that it leaves. */
   isMuted: boolean;
   /** Set while the wiring files run. */

@@ -53,6 +53,7 @@ export function runEngine({ budget, createHost, wiringFiles, isSearch, ...parts 
     limits: [],
     entry: undefined,
     fuel: 0,
+    reserve: 0,
     isMuted: false,
     wiring: undefined,
     fastifyMembers: new Map(),

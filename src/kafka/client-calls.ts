@@ -2,7 +2,7 @@
 import { onceByKey } from '../cache/memoize.js';
 import { profileOf, typeOf, type CallStyle, type ClientId } from '../clients/index.js';
 import { newError, Status, type OperationCall } from '../domain/errors.js';
-import { newSession, type Session } from '../domain/sessions.js';
+import { isActive, newSession, type Session } from '../domain/sessions.js';
 import type { Site } from '../domain/sites.js';
 import { returning, type Outcome } from '../domain/state.js';
 import { isFunction, shapeOf, type Shape, type Value } from '../domain/values.js';
@@ -219,6 +219,7 @@ export class ClientCalls {
       const isLast = m.previous !== undefined && operation === 'begin';
       return { call, outcomes: isLast ? [] : transition(m.values, full, this.#resultOf(event), undefined) };
     }
+    if (operation === 'begin' || isActive(full.session)) [m.fuel, m.reserve] = [m.fuel + m.reserve, 0];
     this.observer.operation(full);
     if (state.isRoutine) this.#routine.set(site, producer);
     const { errors } = state;
