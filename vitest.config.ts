@@ -6,11 +6,14 @@ const hasMaglev = Number.parseInt(process.versions.node, 10) >= 24;
 /** Tests that need more than Node.js (a registry, git, pre-commit, Chromium), or that run other linters. */
 const HOST_TESTS = ['tests/packed/*.test.ts', 'tests/linters.test.ts', 'tests/map/page.test.ts'];
 
-/** Tests that generate or transform many programs. */
+/** Tests that generate, transform, run or type-check many programs. */
 const PROPERTY_TESTS = [
   'tests/oracle/{generated,offers,real}/**/*.test.ts',
   'tests/refactorings/*.test.ts',
   'tests/robustness.test.ts',
+  'tests/fixes/fixpoint.test.ts',
+  'tests/modules/type-checker.test.ts',
+  'tests/oracle/invariants.test.ts',
 ];
 
 export const shared = {

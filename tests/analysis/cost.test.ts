@@ -137,7 +137,7 @@ describe('a long imported function', () => {
     const filename = project.path('orders.js');
     const context = { filename, cwd: project.root, settings: {} };
 
-    expect(skipReasonOf(sourceOf(readFileSync(filename, 'utf8')), context)).toBe('transaction-not-used');
+    expect(skipReasonOf(sourceOf(readFileSync(filename, 'utf8')), context)).toBe('no-transaction');
   });
 
   it('is executed once it has a transaction', () => {

@@ -31,7 +31,8 @@ describe('fingerprint()', () => {
       true,
       { 'jsconfig.json': '{ "compilerOptions": { "paths": { "@/*": ["./*"] } } }' },
     ],
-    ['a file that nothing imports', false, { 'orders.js': `${FILES['orders.js']}\n` }],
+    ['an importer that may hand the helper something', true, { 'orders.js': `${FILES['orders.js']}\n` }],
+    ['a file that nothing imports', false, { 'unrelated.js': `${FILES['unrelated.js']}\n` }],
     ['a file that only code without transactions imports', false, { 'other.js': '\n' }],
   ])('changes with %s: %s', (_, changes, files) => {
     const project = new TestProject(FILES);

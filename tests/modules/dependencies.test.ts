@@ -134,8 +134,9 @@ describe('a mistake in a helper', () => {
     expect([project.lint('helper.js'), project.lint('orders.js')]).toEqual([MISTAKE, []]);
   });
 
-  it('is otherwise reported at the call, with its place and without a fix', () => {
+  it('in another package is otherwise reported at the call, with its place and without a fix', () => {
     const project = new TestProject({
+      'lib/package.json': '{}',
       'kafka.js': KAFKA_MODULE,
       'lib/helper.js': `${mistake('').replace('(record)', '(producer, record)')} export { place };`,
       'orders.js': `${from('./kafka.js')} import { place } from './lib/helper.js';\nexport const handle = (record) => place(producer, record);`,
