@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 00d683f1202510d38845a2e0d5b425f3f165f871
+    rev: 8cd6c8ad408543c516293c2c98be3facc315a4b7
     hooks:
       - id: kafka-transactions
         args: [--fix]
