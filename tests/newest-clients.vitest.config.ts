@@ -8,5 +8,7 @@ export default defineConfig({
     ...shared,
     root: path.join(import.meta.dirname, '..'),
     include: ['.cache/newest-clients/tests/clients/*.test.ts'],
+    // It lints programs, and needs no installed client.
+    exclude: ['**/forks.test.ts'],
   },
 });

@@ -29,12 +29,9 @@ function run(command: string, args: string[], cwd: string): void {
 
 rmSync(folder, { recursive: true, force: true });
 mkdirSync(folder, { recursive: true });
-const dependencies = Object.fromEntries(PACKAGES.map((name) => [name, 'latest']));
-writeFileSync(
-  path.join(folder, 'package.json'),
-  JSON.stringify({ private: true, type: 'module', dependencies }),
-);
-run('npm', ['install', '--ignore-scripts', '--no-audit', '--no-fund'], folder);
+writeFileSync(path.join(folder, 'package.json'), JSON.stringify({ private: true, type: 'module' }));
+const newest = PACKAGES.map((name) => `${name}@latest`);
+run('npm', ['install', '--ignore-scripts', '--no-audit', '--no-fund', ...newest], folder);
 run('npm', ['ls', '--depth=0'], folder);
 
 symlinkSync(path.join(root, 'src'), path.join(folder, 'src'), 'junction');

@@ -40,6 +40,9 @@ const SUPERS = {
   SerializationError: 'KafkaJSError',
   KeySerializationError: 'SerializationError',
   ValueSerializationError: 'SerializationError',
+  DeserializationError: 'KafkaJSError',
+  KeyDeserializationError: 'DeserializationError',
+  ValueDeserializationError: 'DeserializationError',
 } as const;
 
 type ConfluentClass = keyof typeof SUPERS;

@@ -32,6 +32,8 @@ const SUPERS = {
   UnsupportedFormatError: 'GenericError',
   UnsupportedError: 'GenericError',
   UserError: 'GenericError',
+  // Only version 2 has it.
+  SchemaValidationError: 'UserError',
 } as const;
 
 type PlatformaticClass = keyof typeof SUPERS;
@@ -40,7 +42,8 @@ const CHAINS = chainsOf({ ...SUPERS, AggregateError: 'Error' });
 
 /** `static code` of a class, such as `PLT_KFK_UNSUPPORTED_API`; GenericError has none. Source: dist/errors.js. */
 const staticCodeOf = (name: Exclude<PlatformaticClass, 'GenericError'>): string => {
-  const words = name.replace(/Errors?$/, '').split(/(?=[A-Z])/);
+  const owner = name === 'SchemaValidationError' ? 'UserError' : name;
+  const words = owner.replace(/Errors?$/, '').split(/(?=[A-Z])/);
   return `PLT_KFK_${words.join('_').toUpperCase()}`;
 };
 
@@ -202,10 +205,13 @@ const UNKNOWN_CODE: Original = alone(TYPE_ERROR);
 
 /** State errors of the client itself: dist/clients/producer, dist/clients/base/base.js (kCheckNotClosed). */
 function localErrors(operation: Operation): readonly ErrorVariant[] {
-  const closed: Original = alone(genericError('NetworkError', { canRetry: true, closed: true }));
+  // Version 1 calls it retriable, and 2.15 does not.
+  const closed = [true, false].map((canRetry) =>
+    alone(genericError('NetworkError', { canRetry, closed: true })),
+  );
   return operation === 'create' || operation === 'close'
     ? [variant('local', alone(USER))]
-    : [variant('local', alone(USER)), variant('local', closed)];
+    : [alone(USER), ...closed].map((error) => variant('local', error));
 }
 
 const variantsOfOperation = onceByKey((operation: Operation): readonly ErrorVariant[] => {

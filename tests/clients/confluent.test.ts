@@ -16,7 +16,9 @@ const profile = profileOf('confluent');
 const { version } = require(`${NAME}/package.json`) as { version: string };
 const IS_1_11 = satisfies(version, '>=1.11.0');
 /** The classes and methods of a later version than the installed one. */
-const LATER = IS_1_11 ? [] : ['SerializationError', 'KeySerializationError', 'ValueSerializationError'];
+const LATER = IS_1_11
+  ? []
+  : ['', 'Key', 'Value'].flatMap((part) => [`${part}SerializationError`, `${part}DeserializationError`]);
 const LATER_METHODS = IS_1_11 ? [] : ['clusterId'];
 
 interface Producer {

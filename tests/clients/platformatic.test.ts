@@ -57,7 +57,12 @@ describe('the tables of Platformatic', () => {
     const installed = Object.fromEntries(
       errorClasses.map(([name, { prototype }]) => [name, [name, ...classesOf(prototype as object)]]),
     );
-    expect(profile.errorClasses).toEqual({ ...installed, AggregateError: ['AggregateError', 'Error'] });
+    expect(profile.errorClasses).toEqual({
+      // Only version 2 has it.
+      SchemaValidationError: ['SchemaValidationError', 'UserError', 'GenericError', 'Error'],
+      ...installed,
+      AggregateError: ['AggregateError', 'Error'],
+    });
   });
 
   it('has the constants and tests that stand on the error classes', () => {
