@@ -90,12 +90,6 @@ export function isTracked(value: Value): boolean {
 export const isTrackedIn = (state: State, value: Value): boolean =>
   value.taint === OWN_ERROR ? state.errors.some(({ bit }) => bit === OWN_ERROR) : isTracked(value);
 
-/** Whether a tracked value is reachable from `roots`. */
-export function holdsTracked(values: Values, state: State, roots: readonly Value[], extent: Extent): boolean {
-  for (const value of reachable(values, state, roots, extent)) if (isTrackedIn(state, value)) return true;
-  return false;
-}
-
 /** The addresses of this path's heap that other entry points can reach. */
 export const sharedAddresses = (state: State): Value[] =>
   [...state.heap]

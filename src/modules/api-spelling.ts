@@ -34,7 +34,7 @@ const declaresTransaction = (text: string): boolean =>
  */
 export function operationsIn(text: string): Operations {
   if (
-    /\.sendOffsets/.test(text) ||
+    text.includes('.sendOffsets') ||
     declaresTransaction(text) ||
     (CALLED_BEGIN.test(text) && (SEND.test(text) || /kafka|producer|\btopic|\babort/i.test(text)))
   )

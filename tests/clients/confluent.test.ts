@@ -18,7 +18,7 @@ const IS_1_11 = satisfies(version, '>=1.11.0');
 /** The classes and methods of a later version than the installed one. */
 const LATER = IS_1_11
   ? []
-  : ['', 'Key', 'Value'].flatMap((part) => [`${part}SerializationError`, `${part}DeserializationError`]);
+  : ['SerializationError', 'DeserializationError'].flatMap((name) => [name, `Key${name}`, `Value${name}`]);
 const LATER_METHODS = IS_1_11 ? [] : ['clusterId'];
 
 interface Producer {

@@ -159,6 +159,9 @@ describe('in a large project, the check for changes', () => {
 
 it.each(['check', 'map'])('`%s` checks for changes once, however many files it reads', async (command) => {
   const { root } = projectOf({});
+  // The stamp of a new file changes when it is two seconds old.
+  vi.useFakeTimers({ toFake: ['Date'] });
+  onTestFinished(() => void vi.useRealTimers());
   await invoked([command, '.'], root);
   let reads = 0;
   observed(
