@@ -1,5 +1,13 @@
 /* A call that the client does not have, or understands otherwise than it is meant. */
-import { methodsOf, profileOf, typeOf, type ArgumentShape, type ClientId } from '../clients/index.js';
+import { oncePer } from '../cache/memoize.js';
+import {
+  methodsOf,
+  profileOf,
+  typeOf,
+  type ApiType,
+  type ArgumentShape,
+  type ClientId,
+} from '../clients/index.js';
 import type { State } from '../domain/state.js';
 import { fieldNameOf, isFunction, isNullish, textOf, type Value } from '../domain/values.js';
 import { kindOf } from '../kafka/api.js';
@@ -106,6 +114,12 @@ function detailOf(event: ClientCall, usesGetter: boolean): string | undefined {
   return givesHandle && code?.isDiscarded && code.isAwaited && !usesGetter ? 'discarded-handle' : undefined;
 }
 
+const transactionGettersOf = oncePer(({ members }: ApiType): string[] =>
+  Object.entries(members).flatMap(([name, member]) =>
+    member.is === 'value' && member.type === 'transaction' ? [name] : [],
+  ),
+);
+
 export const invalidCall: Check = ({ m, report }) => ({
   called(event) {
     const {
@@ -116,9 +130,7 @@ export const invalidCall: Check = ({ m, report }) => ({
     } = event;
     if (operation === undefined || operation === 'create') return;
     const { names } = m.project.linted.main;
-    const usesGetter = Object.entries(typeOf(client, type).members).some(
-      ([name, member]) => member.is === 'value' && member.type === 'transaction' && names.has(name),
-    );
+    const usesGetter = transactionGettersOf(typeOf(client, type)).some((name) => names.has(name));
     const detail = detailOf(event, usesGetter);
     const wrong = detail === undefined ? wrongArgument(event) : undefined;
     // Promisifying a method that takes no callback is the same mistake, made in the library.

@@ -78,8 +78,9 @@ export const membersOf = onceByKey((client: ClientId) =>
 export const ALL_MEMBERS = profiles.flatMap(({ id }) => membersOf(id));
 
 /** The named constants of a client and their values (`ERR__TIMED_OUT` is -185). */
-export const constantsOf = (client: ClientId): readonly (readonly [string, string | number])[] =>
-  membersOf(client).flatMap(({ member }) => (member.is === 'codes' ? Object.entries(member.values) : []));
+export const constantsOf = onceByKey((client: ClientId): readonly (readonly [string, string | number])[] =>
+  membersOf(client).flatMap(({ member }) => (member.is === 'codes' ? Object.entries(member.values) : [])),
+);
 
 const isTransactional = (kind: ApiType['kind']) => kind === 'producer' || kind === 'transaction';
 

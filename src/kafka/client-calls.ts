@@ -202,7 +202,6 @@ export class ClientCalls {
     const payload = operation === 'send' ? payloadOf(m.values, event) : undefined;
     if (payload) this.#sends.add(site);
     const full: OperationEvent = {
-      ...event,
       m,
       operation,
       state,
@@ -212,6 +211,8 @@ export class ClientCalls {
       payload,
       sends: this.#sends,
       isRoutine: this.#routine.has(site),
+      // Last, because V8 is slow to add properties to a copy.
+      ...event,
     };
     // Nothing fails in a second call, which ends at its first begin, or in code that is run only for the values that it leaves.
     if (m.previous || m.isMuted) {

@@ -5,7 +5,14 @@ type VisitorKeys = Readonly<Record<string, readonly string[] | undefined>>;
 /** The nodes directly below a node, in the order of the text. `keys` are the parser's visitor keys. */
 export function childrenOf(node: TSESTree.Node, keys: VisitorKeys): TSESTree.Node[] {
   const fields = node as unknown as Record<string, unknown>;
-  return (keys[node.type] ?? []).flatMap((key) => fields[key]).filter(isNode);
+  // `flatMap` takes several times as long, and this runs for every node.
+  const children: TSESTree.Node[] = [];
+  for (const key of keys[node.type] ?? []) {
+    const field = fields[key];
+    if (Array.isArray(field)) for (const child of field.filter(isNode)) children.push(child);
+    else if (isNode(field)) children.push(field);
+  }
+  return children;
 }
 
 const isNode = (value: unknown): value is TSESTree.Node =>
