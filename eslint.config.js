@@ -44,6 +44,8 @@ export default defineConfig(
       '@typescript-eslint/consistent-type-imports': 'error',
       // The strict preset forbids the `!` that this one would prefer.
       '@typescript-eslint/non-nullable-type-assertion-style': 'off',
+      // The slowest rule, and no enum is declared here.
+      '@typescript-eslint/no-unsafe-enum-assignment': 'off',
       '@typescript-eslint/restrict-template-expressions': ['error', { allowNumber: true }],
       '@typescript-eslint/switch-exhaustiveness-check': [
         'error',

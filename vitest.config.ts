@@ -8,7 +8,9 @@ const HOST_TESTS = ['tests/packed/*.test.ts', 'tests/linters.test.ts', 'tests/ma
 
 /** Tests that generate, transform, run or type-check many programs. */
 const PROPERTY_TESTS = [
-  'tests/oracle/{generated,offers,real}/**/*.test.ts',
+  'tests/oracle/{fakes,generated,offers,real}/**/*.test.ts',
+  'tests/guide/guide.test.ts',
+  'tests/runner/{behaviour,rivals}.test.ts',
   'tests/refactorings/*.test.ts',
   'tests/robustness.test.ts',
   'tests/fixes/fixpoint.test.ts',
@@ -28,6 +30,8 @@ export const shared = {
     '--import=@oxc-node/core/register',
     // Runs and analyses leave much short-lived garbage: with Node's own young generation they take a quarter longer.
     '--max-semi-space-size=64',
+    // No core is free for the collector's helper threads.
+    '--single-threaded-gc',
     // The optimising compiler has no core of its own, and little code is hot for long: with all that it does they take a quarter longer.
     hasMaglev ? '--no-turbofan' : '--no-turbo-inlining',
   ],

@@ -3,9 +3,10 @@ import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { rules } from '../src/rules/index.js';
 import { labelledPrograms, PROGRAMS_ROOT, type Label } from './labelled-programs.js';
-import type { Report } from './lint.js';
+import { lint, type Report } from './lint.js';
 import { expectConsistent } from './map/consistency.js';
 import { lintedAndMapped } from './map/map-of.js';
+import { IS_EXHAUSTIVE } from './thoroughness.js';
 
 const covers = ({ rule, lines: [first, last] }: Label, report: Report): boolean =>
   rule === report.rule && first <= report.line && report.line <= last;
@@ -30,10 +31,12 @@ const mismatches = (labels: readonly Label[], reports: readonly Report[]): Recor
 });
 
 describe('the reports match the labels, and the handling map matches the reports', () => {
-  for (const { name, text, labels } of labelledPrograms) {
+  for (const [index, { name, text, labels }] of labelledPrograms.entries()) {
     it(name, () => {
       const file = path.basename(name);
-      const { reports, map } = lintedAndMapped(text, file);
+      // The map takes as long as the lint.
+      const isMapped = IS_EXHAUSTIVE || index % 4 === 0;
+      const { reports, map } = isMapped ? lintedAndMapped(text, file) : { reports: lint(text, file) };
 
       expect(mismatches(labels, reports)).toEqual({
         missed: [],
@@ -41,7 +44,7 @@ describe('the reports match the labels, and the handling map matches the reports
         unexpected: [],
         duplicated: [],
       });
-      expectConsistent(file, map, reports);
+      if (map) expectConsistent(file, map, reports);
     });
   }
 });

@@ -42,11 +42,15 @@ export function lintTyped(
   ]);
 }
 
-/** Lints the labelled programs of a folder with all rules. */
-export function lintPrograms(folder: 'correct' | 'lookalikes', types: boolean): Promise<TypedReport[]> {
+/** Lints labelled programs of a folder with all rules. */
+export function lintPrograms(
+  folder: 'correct' | 'lookalikes',
+  files: readonly string[],
+  types: boolean,
+): Promise<TypedReport[]> {
   const cwd = resolve(import.meta.dirname, 'programs', folder);
   const project = resolve(import.meta.dirname, 'fixtures', 'programs.tsconfig.json');
-  return reportsOf(cwd, ['.'], types ? { project } : {}, [
+  return reportsOf(cwd, files, types ? { project } : {}, [
     plugin.configs.strict,
     { settings: { 'kafka-transactions': { types } } },
   ]);

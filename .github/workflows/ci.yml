@@ -23,7 +23,7 @@ jobs:
       # Includes `npm run test:hosts`, and installs the tools that it needs.
       - run: .ci/run
 
-  # .ci/run takes a sample of the versions and package managers.
+  # .ci/run takes a sample of the versions, package managers and generated programs.
   all-hosts:
     runs-on: ubuntu-latest
     timeout-minutes: 40
@@ -37,6 +37,9 @@ jobs:
           cache: npm
       - run: npm ci
       - run: npm run test:hosts
+      - run: npx vitest run tests/programs.test.ts
+      - run: npm run prove
+      - run: npm run demo
 
   # .ci/run tests kafkajs and Platformatic 1 on a broker. These clients need a compiler or a newer Node.js.
   broker-extra-clients:

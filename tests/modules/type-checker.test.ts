@@ -47,9 +47,11 @@ describe('what the type checker finds that the text does not', () => {
 });
 
 it.each(['lookalikes', 'correct'] as const)('types add no report to the programs in %s', async (folder) => {
-  const withoutTypes = await lintPrograms(folder, false);
+  const withTypes = await lintPrograms(folder, ['.'], true);
+  const reported = withTypes.map(({ file }) => file);
+  const withoutTypes = reported.length > 0 ? await lintPrograms(folder, reported, false) : [];
 
-  expect(withoutTypes).toEqual(expect.arrayContaining(await lintPrograms(folder, true)));
+  expect(withoutTypes).toEqual(expect.arrayContaining(withTypes));
 });
 
 describe('what the type checker is asked for', () => {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { IS_EXHAUSTIVE } from '../thoroughness.js';
-import { INSTALL, copied, run, succeeds } from './fresh-project.js';
+import { BIN, INSTALL, copied, run, succeeds } from './fresh-project.js';
 import { committedRepository, IDENTITY } from './repository.js';
 
 const SLOW = 600_000;
@@ -82,12 +82,12 @@ describe('husky with lint-staged', () => {
   it(
     'agrees with ESLint and CI from the first baseline to a new mistake',
     async () => {
-      const CHECK = 'npx kafka-transactions check --preset eslint';
+      const CHECK = `${BIN}kafka-transactions check --preset eslint`;
       const write = (file: string, text: string): Promise<void> => writeFile(path.join(folder, file), text);
       const read = (file: string): Promise<string> => readFile(path.join(folder, file), 'utf8');
       /** The exit codes of ESLint, the step in CI and the hook. */
       const statuses = async (): Promise<number[]> =>
-        [await run('npx eslint .', folder), await run(CHECK, folder), await commit()].map(
+        [await run(`${BIN}eslint .`, folder), await run(CHECK, folder), await commit()].map(
           ({ status }) => status,
         );
       // Only the setting reveals the old mistake, and `strict` would record another.
@@ -97,11 +97,11 @@ describe('husky with lint-staged', () => {
       await write('src/old.ts', (await fixable()).replace("'kafkajs'", "'@acme/kafka'"));
       await write('src/unsafe.js', (await read('src/publish.js')).replace(', idempotent: true', ''));
 
-      const refused = await run('npx kafka-transactions check --suppress-all', folder);
+      const refused = await run(`${BIN}kafka-transactions check --suppress-all`, folder);
       expect(refused.status).toBe(2);
       await succeeds(`npx ${/`(kafka-transactions check .*?)`/.exec(refused.stderr)?.[1] ?? ''}`, folder);
       expect(await read('eslint-suppressions.json')).toContain('no-abort-after-commit');
-      await succeeds('npx eslint . && git add -A && git commit --no-verify -m baseline', folder);
+      await succeeds(`${BIN}eslint . && git add -A && git commit --no-verify -m baseline`, folder);
 
       const comment = '// eslint-disable-next-line kafka-transactions/require-transaction-end -- reviewed';
       await write('src/reviewed.js', BAD);
@@ -111,7 +111,7 @@ describe('husky with lint-staged', () => {
       await write('src/reviewed.js', lines.toSpliced(line - 1, 0, comment).join('\n'));
       expect(await statuses()).toEqual([0, 0, 0]);
 
-      await succeeds('npx eslint . --fix --pass-on-unpruned-suppressions', folder);
+      await succeeds(`${BIN}eslint . --fix --pass-on-unpruned-suppressions`, folder);
       expect(await read('src/reviewed.js')).toContain(comment);
       expect((await run(`${CHECK} --fix`, folder)).stdout).toContain('ESLint fails on that.');
       expect(await statuses()).toEqual([2, 1, 1]);

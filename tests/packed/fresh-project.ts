@@ -112,6 +112,9 @@ export async function copied(example: string): Promise<Project> {
   return { folder, remove: () => rm(folder, { recursive: true, force: true }) };
 }
 
+/** Where a project's commands are. Calling them there saves the start of npx. */
+export const BIN = 'node_modules/.bin/';
+
 /** What gets a project's dependencies, sooner from npm's cache than from the registry. */
 export const INSTALL = 'npm install --prefer-offline --no-audit --no-fund';
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { IS_EXHAUSTIVE } from '../thoroughness.js';
-import { INSTALL, packed, run, succeeds } from './fresh-project.js';
+import { BIN, INSTALL, packed, run, succeeds } from './fresh-project.js';
 import { committedRepository, served } from './repository.js';
 
 const setups = path.join(import.meta.dirname, '../../examples/setups');
@@ -59,7 +59,6 @@ async function expectWorkingInstall(
   await succeeds(`${exec}eslint --fix packages`, folder);
 }
 
-const BIN = 'node_modules/.bin/';
 const PNPM_WORKSPACE = { 'pnpm-workspace.yaml': 'packages: [packages/*]' };
 const PNPM_ADD = `${PNPM} add --prefer-offline --save-dev --workspace-root`;
 const YARN_4_PROJECT = {
@@ -130,10 +129,10 @@ describe('the tarball from `npm pack`', () => {
       ? [
           ['npm', `${INSTALL} --save-dev eslint`, BIN, {}] as const,
           ['Yarn 1', `${YARN_1} add --dev --prefer-offline ${ESLINT}`, BIN, {}] as const,
+          ["Yarn 4 and Plug'n'Play", `${YARN_4} add --dev ${ESLINT}`, `${YARN_4} `, YARN_4_PROJECT] as const,
         ]
       : []),
     ['pnpm', `${PNPM_ADD} eslint`, BIN, PNPM_WORKSPACE],
-    ["Yarn 4 and Plug'n'Play", `${YARN_4} add --dev ${ESLINT}`, `${YARN_4} `, YARN_4_PROJECT],
   ])('works with %s', async (_, install, exec, files) => {
     await expectWorkingInstall(`${install} ${tarball}`, exec, files);
   });

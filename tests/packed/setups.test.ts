@@ -2,6 +2,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import plugin from '../../src/index.js';
+import { IS_EXHAUSTIVE } from '../thoroughness.js';
 import { installed, run, succeeds, type Project } from './fresh-project.js';
 
 const SLOW = 300_000;
@@ -50,9 +51,9 @@ describe('the packed plugin, installed as the example says', () => {
   it.each([
     ['esm', 'v10'],
     ['commonjs', 'v10'],
-    ['typescript', 'v10'],
     ['eslint-9', 'v9'],
     ['eslintrc', 'v8'],
+    ...(IS_EXHAUSTIVE ? [['typescript', 'v10']] : []),
   ])(
     '%s: reports and fixes with ESLint %s',
     async (name, version) => {
@@ -85,7 +86,7 @@ describe('the packed plugin, installed as the example says', () => {
     SLOW,
   );
 
-  it(
+  it.runIf(IS_EXHAUSTIVE)(
     'monorepo: reports what the types of another package tell, from the root and from the package',
     async () => {
       const { folder } = await setUp('monorepo');
