@@ -33,7 +33,7 @@ const SETUPS = {
   'no rules': () => [],
   // What ESLint itself spends on as many rules as the plugin has.
   'empty rules': () => {
-    const names = Array.from({ length: 21 }, (_, index) => `rule-${index}`);
+    const names = Array.from({ length: 23 }, (_, index) => `rule-${index}`);
     const rules = Object.fromEntries(
       names.map((name) => [name, { meta: { schema: [] }, create: () => ({}) }]),
     );

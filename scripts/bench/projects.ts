@@ -7,6 +7,7 @@ import { root } from '../root.js';
 import type { Job } from './lint-process.js';
 import { measure } from './measure.js';
 import { table } from './table.js';
+import { tsconfigFor } from './tsconfig-for.js';
 
 type Setup = Job['setup'];
 
@@ -40,16 +41,7 @@ function compare(
   const files = sourcesIn(cwd);
   if (files.length === 0) return `${title}: no source files.\n`;
   return inTemporaryFolder((folder) => {
-    // A checkout's own tsconfig may omit files, or extend a package that is not installed.
-    const tsconfig = join(folder, 'tsconfig.json');
-    const compilerOptions = {
-      target: 'esnext',
-      module: 'preserve',
-      jsx: 'preserve',
-      allowJs: true,
-      strict: true,
-    };
-    writeFileSync(tsconfig, JSON.stringify({ compilerOptions, files }));
+    const tsconfig = tsconfigFor(files, folder);
     const all = ['no rules', ...setups];
     const usages = measure(
       'lint-process.js',

@@ -1,8 +1,9 @@
-// What the plugin adds to the lint of whole repositories, beside eslint-plugin-promise.
+// What the plugin adds to the lint of whole repositories, without and with type information.
 
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { measure, type Usage } from './measure.js';
+import type { Job } from './repository-process.js';
 import { table } from './table.js';
 
 /** The repository in a folder, or the checkouts in it if it is none. */
@@ -18,55 +19,90 @@ export function checkoutsIn(path: string) {
   return checkouts;
 }
 
-const geometricMean = (ratios: readonly number[]) =>
-  Math.exp(ratios.reduce((sum, ratio) => sum + Math.log(ratio), 0) / ratios.length);
+type Setup = Job['setup'] | 'check';
 
-function benchRepository(cwd: string, rounds: number): { plugin: number; peer: number; row: string[] } {
-  const run = (additions: readonly string[], count: number): Usage[] =>
-    measure(
-      'repository-process.js',
-      additions.map((addition) => ({ cwd, addition })),
-      count,
-    );
-  const [without, withPlugin, withPeer] = run(['nothing', 'this plugin', 'eslint-plugin-promise'], rounds);
-  // Timing each rule has a cost of its own, which must not enter the ratio.
-  const [timed] = run(['this plugin, timed'], 1);
-  if (!without || !withPlugin || !withPeer || !timed?.slowest)
-    throw new Error(`--project: no file of ${cwd} could be linted.`);
-  const [plugin, peer] = [withPlugin.time / without.time, withPeer.time / without.time];
-  const { files, unparsed, reports, limits } = withPlugin;
-  const row = [
-    basename(cwd),
-    `${files ?? 0}${unparsed > 0 ? ` (${unparsed} not parsed)` : ''}`,
-    (without.time / 1000).toFixed(1),
-    plugin.toFixed(2),
-    peer.toFixed(2),
-    String(reports),
-    String(limits),
-    `${timed.slowest.file}: ${(timed.slowest.time / 1000).toFixed(2)}`,
-  ];
-  return { plugin, peer, row };
+/** A ratio of the CPU times of two set-ups. */
+interface Column {
+  readonly title: string;
+  readonly of: Setup;
+  readonly to: Setup;
 }
 
-export function benchRepositories(checkouts: readonly string[], rounds: number): string {
-  const results = checkouts.map((cwd) => benchRepository(cwd, rounds));
-  const meanOf = (key: 'plugin' | 'peer') => geometricMean(results.map((result) => result[key])).toFixed(2);
+const UNTYPED: readonly Column[] = [
+  { title: 'With this plugin', of: 'recommended, this plugin', to: 'recommended' },
+  { title: 'check', of: 'check', to: 'recommended' },
+];
+
+const TYPED: readonly Column[] = [
+  { title: 'Type-checked lint', of: 'type-checked', to: 'recommended' },
+  { title: 'That with this plugin', of: 'type-checked, this plugin', to: 'type-checked' },
+];
+
+const geometricMean = (ratios: readonly number[]): number =>
+  Math.exp(ratios.reduce((sum, ratio) => sum + Math.log(ratio), 0) / ratios.length);
+
+function median(ratios: readonly number[]): number {
+  const sorted = ratios.toSorted((a, b) => a - b);
+  return geometricMean(sorted.slice((sorted.length - 1) >> 1, (sorted.length >> 1) + 1));
+}
+
+const withRange = (ratios: readonly number[]): string =>
+  `${median(ratios).toFixed(2)} (${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)})`;
+
+function usageOf(cwd: string, setup: Setup): Usage {
+  const script = setup === 'check' ? 'check-process.js' : 'repository-process.js';
+  const [usage] = measure(script, [{ cwd, setup }], 1);
+  if (!usage || usage.files === 0) throw new Error(`--project: no file of ${cwd} could be linted.`);
+  return usage;
+}
+
+function benchRepository(
+  cwd: string,
+  columns: readonly Column[],
+  rounds: number,
+): { medians: number[]; row: string[] } {
+  const setups = [...new Set(columns.flatMap(({ of, to }) => [to, of]))];
+  // A ratio is taken within a round, because the speed of a machine drifts.
+  const times = Array.from(
+    { length: rounds },
+    () => new Map(setups.map((setup) => [setup, usageOf(cwd, setup).time])),
+  );
+  const ratios = columns.map(({ of, to }) =>
+    times.map((time) => (time.get(of) ?? NaN) / (time.get(to) ?? NaN)),
+  );
+  // Timing each rule has a cost of its own, which must not enter the ratios.
+  const { files = 0, unparsed, reports, limits = 0, slowest } = usageOf(cwd, 'this plugin, timed');
+  const row = [
+    basename(cwd),
+    `${files}${unparsed > 0 ? ` (${unparsed} not parsed)` : ''}`,
+    (median(times.map((time) => time.get('recommended') ?? NaN)) / 1000).toFixed(1),
+    ...ratios.map(withRange),
+    String(reports),
+    String(limits),
+    slowest ? `${slowest.file}: ${(slowest.time / 1000).toFixed(2)}` : '',
+  ];
+  return { medians: ratios.map(median), row };
+}
+
+export function benchRepositories(checkouts: readonly string[], rounds: number, isTyped: boolean): string {
+  const columns = isTyped ? [...UNTYPED, ...TYPED] : UNTYPED;
+  const results = checkouts.map((cwd) => benchRepository(cwd, columns, rounds));
+  const means = columns.map((_, index) =>
+    geometricMean(results.map(({ medians }) => medians[index] ?? NaN)).toFixed(2),
+  );
   return table(
     [
       'Repository',
       'Files',
       'Baseline, s',
-      'This plugin',
-      'eslint-plugin-promise',
+      ...columns.map(({ title }) => title),
       'Reports',
       'Limits',
       'Slowest file, s',
     ],
     [
       ...results.map(({ row }) => row),
-      ...(results.length > 1
-        ? [['Geometric mean', '', '', meanOf('plugin'), meanOf('peer'), '', '', '']]
-        : []),
+      ...(results.length > 1 ? [['Geometric mean', '', '', ...means, '', '', '']] : []),
     ],
   );
 }

@@ -1,9 +1,10 @@
 // Measures what the plugin costs, as ratios of CPU time. Every measurement runs in a process of its own.
 //
-//   npm run bench -- [peers] [startup] [no-kafka] [growth] [--project FOLDER]... [--rounds 3]
+//   npm run bench -- [peers] [startup] [no-kafka] [growth] [--project FOLDER]... [--typed] [--rounds 3]
 //
 // Without arguments it runs the four parts. --project lints a repository, or each checkout in a folder that is not a repository itself;
-// it writes nothing there and runs none of its code. The exit code is 1 if a larger program loses findings or takes over a minute.
+// it writes nothing there and runs none of its code. --typed adds a type-checked lint of each.
+// The exit code is 1 if a larger program loses findings or takes over a minute.
 
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
@@ -23,7 +24,11 @@ const PARTS: Readonly<Record<string, (rounds: number) => string>> = {
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { project: { type: 'string', multiple: true }, rounds: { type: 'string', default: '3' } },
+  options: {
+    project: { type: 'string', multiple: true },
+    typed: { type: 'boolean', default: false },
+    rounds: { type: 'string', default: '3' },
+  },
 });
 const unknown = positionals.find((name) => !Object.hasOwn(PARTS, name));
 if (unknown !== undefined)
@@ -31,6 +36,7 @@ if (unknown !== undefined)
 const rounds = Number(values.rounds);
 if (!Number.isSafeInteger(rounds) || rounds < 1)
   throw new RangeError(`--rounds must be a positive integer: ${values.rounds}`);
+if (values.typed && !values.project) throw new RangeError('--typed needs --project.');
 const checkouts = values.project?.flatMap(checkoutsIn);
 
 // A loader for TypeScript would add its own cost to every measured process.
@@ -44,9 +50,9 @@ await build({
   logLevel: 'warn',
 });
 process.stdout.write(
-  `CPU time, least of ${rounds} runs. ${availableParallelism()} cores, Node.js ${process.versions.node}, ESLint ${ESLint.version}.\n`,
+  `CPU time, ${rounds} rounds. ${availableParallelism()} cores, Node.js ${process.versions.node}, ESLint ${ESLint.version}.\n`,
 );
 const isAll = positionals.length === 0 && !checkouts;
 for (const [name, part] of Object.entries(PARTS))
   if (isAll || positionals.includes(name)) process.stdout.write(`\n${part(rounds)}`);
-if (checkouts) process.stdout.write(`\n${benchRepositories(checkouts, rounds)}`);
+if (checkouts) process.stdout.write(`\n${benchRepositories(checkouts, rounds, values.typed)}`);

@@ -1,0 +1,17 @@
+// Runs the built `check` in a repository, and prints the cost of the whole process in place of the reports.
+
+import { readFileSync, writeSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { cpuTime, peakMemory } from './measure.js';
+
+const { cwd } = JSON.parse(readFileSync(0, 'utf8')) as { cwd: string };
+
+process.chdir(cwd);
+process.argv.splice(2, Infinity, 'check');
+for (const stream of [process.stdout, process.stderr]) stream.write = () => true;
+process.on('exit', (status) => {
+  // 1 means that something was reported.
+  if (status === 1) process.exitCode = 0;
+  writeSync(1, JSON.stringify({ time: cpuTime(), memory: peakMemory() }));
+});
+createRequire(import.meta.url)('../../dist/cli.cjs');
