@@ -1,7 +1,7 @@
 // The `prepare` script. It runs after `npm ci` and `npm install` in a clone, before `npm pack`, and when the package is installed from git.
 // It is JavaScript because it may run before anything is installed.
 
-import { execSync } from 'node:child_process';
+import { execSync, spawn } from 'node:child_process';
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -19,6 +19,15 @@ function isBuilt() {
   );
 }
 
+// Only a contributor runs `npm ci`: an install from git runs `npm install` in its clone. The build does not wait for these packages.
+if (process.env.npm_command === 'ci')
+  spawn('npm run test:install', { shell: true, stdio: ['ignore', process.stderr, process.stderr] }).on(
+    'exit',
+    (status) => {
+      if (status !== 0) process.exitCode = 1;
+    },
+  );
+
 if (!isBuilt()) {
   // `npm pack` in a fresh clone, or a global install from git, as by pre-commit 4. The flags undo what such a command passes down.
   if (!existsSync('node_modules/tsdown'))
@@ -27,6 +36,3 @@ if (!isBuilt()) {
     );
   run('npm run build --no-global');
 }
-
-// Only a contributor runs `npm ci`: an install from git runs `npm install` in its clone.
-if (process.env.npm_command === 'ci') run('npm run test:install');

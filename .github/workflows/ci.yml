@@ -26,7 +26,7 @@ jobs:
   # .ci/run takes a sample of the versions, package managers and generated programs.
   all-hosts:
     runs-on: ubuntu-latest
-    timeout-minutes: 40
+    timeout-minutes: 60
     env:
       PROVE: all
     steps:
@@ -37,7 +37,9 @@ jobs:
           cache: npm
       - run: npm ci
       - run: npm run test:hosts
-      - run: npx vitest run tests/programs.test.ts
+      - run: npm run test -- tests/programs.test.ts
+      - run: npm run test:properties -- robustness offers/fixes
+      - run: npm run test:broker -- fixes
       - run: npm run prove
       - run: npm run demo
 

@@ -1,9 +1,10 @@
 // The policy of docs/fixes.md on a real broker: each change that the plugin offers for a case, before and after, under each fault.
-// `npm run test:broker` runs the autofixes for its clients, and `test:broker:extra` everything else.
+// `npm run test:broker` runs the autofixes for its clients (under half of the faults, unless PROVE=all), and `test:broker:extra` everything else.
 
 import { describe, expect, it } from 'vitest';
 import { rules } from '../../src/rules/index.js';
 import { messagesOf } from '../lint.js';
+import { IS_EXHAUSTIVE } from '../thoroughness.js';
 import type { TestClient } from './clients/client.js';
 import { CLIENTS, clientsOf, IS_EXTRA, STANDARD_CLIENTS } from './clients/index.js';
 import {
@@ -42,14 +43,17 @@ const OFFERS = FIX_CASES.flatMap((one) => offersFor(one).map((offer) => ({ ...on
 const clientsFor = ({ kind }: Offer): readonly TestClient[] =>
   kind === 'autofix' ? CLIENTS : IS_EXTRA ? [...STANDARD_CLIENTS, ...CLIENTS] : [];
 
-const faultsFor = ({ before }: Offer) =>
-  ALL_FAULTS.filter(({ needsOffsets }) => isPipeline(before) || !needsOffsets);
+/** In the sample, successive offers take turns with the faults. */
+const faultsFor = ({ before }: Offer, turn: number) =>
+  ALL_FAULTS.filter(({ needsOffsets }) => isPipeline(before) || !needsOffsets).filter(
+    (_, index) => IS_EXHAUSTIVE || IS_EXTRA || (index + turn) % 2 === 0,
+  );
 
-const RUNS = OFFERS.flatMap((offer) =>
+const RUNS = OFFERS.filter((offer) => clientsFor(offer).length > 0).flatMap((offer, turn) =>
   clientsFor(offer)
     .filter(({ profile }) => profile === offer.profile)
     .flatMap((client) =>
-      faultsFor(offer).map(
+      faultsFor(offer, turn).map(
         (fault) =>
           [
             `${offer.rule}, ${offer.name}, ${offer.kind}: ${client.name}, ${fault.name}`,

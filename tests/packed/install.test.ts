@@ -66,7 +66,8 @@ const YARN_4_PROJECT = {
   '.yarnrc.yml': 'enableTelemetry: false\nenableImmutableInstalls: false',
 };
 
-describe('from a git URL', () => {
+// Each of these builds the package once more. Without PROVE=all, the test of pre-commit covers that.
+describe.runIf(IS_EXHAUSTIVE)('from a git URL', () => {
   it('npx checks a project that has nothing installed, and leaves nothing in it', async () => {
     const folder = await newProject({ '.npmrc': 'legacy-peer-deps=true' });
     const before = await readdir(folder, { recursive: true });
@@ -79,36 +80,33 @@ describe('from a git URL', () => {
     expect(await readdir(folder, { recursive: true })).toEqual(before);
   });
 
-  // Each of these builds the package once more.
-  if (IS_EXHAUSTIVE) {
-    it('npm installs it', () =>
-      expectWorkingInstall(`${INSTALL} --save-dev eslint git+file://${repository.folder}`, BIN));
+  it('npm installs it', () =>
+    expectWorkingInstall(`${INSTALL} --save-dev eslint git+file://${repository.folder}`, BIN));
 
-    it('pnpm installs it in a workspace', async () => {
-      const url = `git+file://${repository.folder}#${repository.revision}`;
+  it('pnpm installs it in a workspace', async () => {
+    const url = `git+file://${repository.folder}#${repository.revision}`;
 
-      await expectWorkingInstall(
-        `${PNPM_ADD} --allow-build="${NAME}@${url}" eslint "${url}"`,
-        BIN,
-        PNPM_WORKSPACE,
-      );
-    });
+    await expectWorkingInstall(
+      `${PNPM_ADD} --allow-build="${NAME}@${url}" eslint "${url}"`,
+      BIN,
+      PNPM_WORKSPACE,
+    );
+  });
 
-    it('Yarn 1 installs it', () =>
-      expectWorkingInstall(`${YARN_1} add --dev ${ESLINT} git+file://${repository.folder}`, BIN));
+  it('Yarn 1 installs it', () =>
+    expectWorkingInstall(`${YARN_1} add --dev ${ESLINT} git+file://${repository.folder}`, BIN));
 
-    // Yarn 4 takes no `file:` URL for a repository.
-    it('Yarn 4 installs it', async () => {
-      const url = await served(repository.folder);
-      const approve = `${YARN_4} config set approvedGitRepositories --json '["${url}"]'`;
+  // Yarn 4 takes no `file:` URL for a repository.
+  it('Yarn 4 installs it', async () => {
+    const url = await served(repository.folder);
+    const approve = `${YARN_4} config set approvedGitRepositories --json '["${url}"]'`;
 
-      await expectWorkingInstall(
-        `${approve} && ${YARN_4} add --dev ${ESLINT} ${NAME}@git+${url}`,
-        `${YARN_4} `,
-        YARN_4_PROJECT,
-      );
-    });
-  }
+    await expectWorkingInstall(
+      `${approve} && ${YARN_4} add --dev ${ESLINT} ${NAME}@git+${url}`,
+      `${YARN_4} `,
+      YARN_4_PROJECT,
+    );
+  });
 });
 
 describe('the tarball from `npm pack`', () => {

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { IS_EXHAUSTIVE } from '../../thoroughness.js';
 import { runsOf } from '../generated/runs.js';
 import { nameOf, newViolations } from './new-violations.js';
 import { fixedText } from './offers.js';
@@ -6,7 +7,7 @@ import { servicePrograms } from './service-programs.js';
 
 /** How many programs are tried, and the least number with an autofix. */
 const TRIED = [
-  { client: 'kafkajs', programs: 400, least: 15 },
+  { client: 'kafkajs', programs: IS_EXHAUSTIVE ? 400 : 200, least: IS_EXHAUSTIVE ? 15 : 7 },
   { client: 'confluent', programs: 40, least: 0 },
   { client: 'platformatic', programs: 40, least: 0 },
   { client: 'rdkafka', programs: 60, least: 1 },
