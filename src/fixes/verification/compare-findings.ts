@@ -1,6 +1,7 @@
 /* Compares the findings before and after a change. */
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { Analysis, Finding } from '../../analysis/result.js';
+import { oncePer } from '../../cache/memoize.js';
 import type { FindingKind } from '../../checks/finding-kind.js';
 import type { ChangedText, ToOld } from '../editing/change.js';
 
@@ -21,7 +22,7 @@ export function compareFindings(
   changed: ChangedText,
 ): Comparison {
   const toOld: ToOld = (offset) => changed.oldPosition(offset);
-  const old = findingsByKey(before, (offset) => offset);
+  const old = originalFindings(before);
   const now = findingsByKey(after, toOld);
   // A producer that was kept all along is reported once its error is no longer swallowed or retried. Only a branch that becomes reachable
   // can add a reuse, and `losesRecovery` finds a producer that is newly kept.
@@ -61,5 +62,9 @@ function findingsByKey({ allFindings }: Analysis, toOld: ToOld): Map<string, Gro
   }
   return groups;
 }
+
+const originalFindings = oncePer((analysis: Analysis): ReadonlyMap<string, Group> =>
+  findingsByKey(analysis, (offset) => offset),
+);
 
 const keyOf = ({ kind, node }: Finding, toOld: ToOld): string => `${kind} ${toOld(node.range[0]) ?? 'new'}`;

@@ -1,5 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import type { Analysis } from '../../analysis/result.js';
+import { oncePer } from '../../cache/memoize.js';
 import { topLevelOf } from '../../syntax/enclosing.js';
 import { isFunction } from '../../syntax/node-kinds.js';
 import { isAddedTo } from '../../syntax/usage.js';
@@ -60,14 +61,13 @@ function relevantStatements(
   idle: ReadonlySet<number>,
 ): ReadonlySet<Statement> {
   const { body } = source.ast;
-  const seeds = [...analysis.sources, ...analysis.allFindings].map(({ node }) => topLevelOf(node));
+  const seeds = [...statementsWithOperations(analysis)];
   for (const { range } of change)
     seeds.push(
       ...body.filter((statement) => statement.range[0] <= range[1] && range[0] <= statement.range[1]),
     );
 
-  const uses = new Graph();
-  const users = new Graph();
+  const { uses, users } = dependenciesIn(source);
   const kept = body.filter((statement) => !isRemovable(statement));
   // New text may mention a top-level name, whose declaration must then stay for the binding check.
   const mentioned = new Set(
@@ -77,9 +77,25 @@ function relevantStatements(
       ),
     ),
   );
-  for (const scope of source.scopeManager?.scopes ?? []) {
+  for (const scope of source.scopeManager?.scopes ?? [])
     if (scope.block.type === T.Program)
       for (const name of mentioned) kept.push(...(scope.set.get(name)?.identifiers.map(topLevelOf) ?? []));
+  const involved = [...users.reachableFrom(seeds)].filter(
+    (statement) => !idle.has(definitionIn(statement)?.range[0] ?? -1),
+  );
+  return uses.reachableFrom([...kept, ...involved]);
+}
+
+const statementsWithOperations = oncePer(
+  ({ sources, allFindings }: Analysis): ReadonlySet<Statement> =>
+    new Set([...sources, ...allFindings].map(({ node }) => topLevelOf(node))),
+);
+
+/** For each top-level statement, those that it needs and those that refer to it. */
+const dependenciesIn = oncePer((source: Source): { uses: Graph; users: Graph } => {
+  const uses = new Graph();
+  const users = new Graph();
+  for (const scope of source.scopeManager?.scopes ?? []) {
     for (const reference of scope.references) {
       const declaration = reference.resolved?.defs[0]?.name;
       if (!declaration) continue;
@@ -93,11 +109,8 @@ function relevantStatements(
       if (reference.isWrite() || isAddedTo(identifier) || isConnected(identifier)) uses.add(to, from);
     }
   }
-  const involved = [...users.reachableFrom(seeds)].filter(
-    (statement) => !idle.has(definitionIn(statement)?.range[0] ?? -1),
-  );
-  return uses.reachableFrom([...kept, ...involved]);
-}
+  return { uses, users };
+});
 
 /** Whether a name is the object of `connect`. That is no operation, but the operations depend on it. */
 const isConnected = ({ parent }: TSESTree.Node): boolean =>
