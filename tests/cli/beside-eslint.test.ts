@@ -153,6 +153,22 @@ describe('another preset', () => {
   );
 
   it.each([
+    ['keeps', '@acme/eslint-plugin', 2],
+    ['keeps', 'acme-lint', 2],
+    ['prunes', 'typescript-eslint', 0],
+    ['prunes', '@eslint/js', 0],
+  ])('%s an entry if the configuration shows only a preset of %s', async (effect, name, code) => {
+    const folder = project({
+      [CONFIG]: `const shared = require('${name}');\nmodule.exports = [shared.configs.recommended];`,
+      'a.js': 'wrapper.commit();',
+      [FILE]: allowing(RULE),
+    });
+
+    expect(await checked(folder, '--prune-suppressions')).toMatchObject({ code });
+    expect(read(folder, FILE).includes(RULE)).toBe(effect === 'keeps');
+  });
+
+  it.each([
     ['recommended', [{ kind: 'comment-conflict', file: 'a.js', line: 2 }]],
     ['strict', []],
   ])('notes a comment that ESLint with %s would delete', async (preset, notes) => {

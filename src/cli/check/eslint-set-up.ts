@@ -28,6 +28,9 @@ const COMMENT = /^\s*(?:\/\/|#).*/gm;
 /** A relative import or a shared configuration, either of which can add rules and settings. */
 const OTHER_CONFIG =
   /(?:from|require\(|import\(|extends['"]?:)\s*\[?\s*['"](?:\.|[^'"]*config(?<!['"]eslint\/config)(?!-prettier))/;
+/** An import of a package that may be a team's own, and so may have the plugin in its presets. */
+const UNKNOWN_PACKAGE =
+  /(?:from|require\(|import\()\s*['"](?!node:|eslint-config-prettier|(?:@?eslint|@?typescript-eslint|globals)['"/])/;
 const PLUGIN_IMPORT = /([\w$]+)\s*(?:from|=\s*require\()\s*['"]eslint-plugin-kafka-transactions['"]/;
 const PRESET =
   /(?:([\w$]+|\))\.configs(?:\.|\[['"])|kafka-transactions\/)(strict|recommended)(-type-checked)?\b/g;
@@ -45,7 +48,8 @@ function presetsIn(text: string): { name: string | undefined; isTypeChecked: boo
 
 function severitiesIn(text: string): Severities | undefined {
   const presets = new Set(presetsIn(text).map(({ name }) => name));
-  if (presets.size > 1 || (presets.size === 0 && text.includes(NAMESPACE))) return undefined;
+  if (presets.size > 1 || (presets.size === 0 && (text.includes(NAMESPACE) || UNKNOWN_PACKAGE.test(text))))
+    return undefined;
   const severities =
     presets.size === 0 ? {} : severitiesOfPreset(presets.has('strict') ? 'strict' : 'recommended');
   const own = Array.from(text.matchAll(RULE), ([, rule = '', level = '']) => {
