@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 8cd6c8ad408543c516293c2c98be3facc315a4b7
+    rev: 80f78dc8d9f668de599b132066ab687effcc55e1
     hooks:
       - id: kafka-transactions
         args: [--fix]
