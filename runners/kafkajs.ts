@@ -41,17 +41,18 @@ function adapt(producer: Producer, verifySends: boolean): Adapter<Methods> {
   async function verified(send: (watch: Watch) => Promise<RecordMetadata[]>): Promise<RecordMetadata[]> {
     if (!verifySends) return send((record) => record);
     const { failures } = log;
-    const { watch, isWrittenOnce } = watchMessages(log);
+    const { watch, judge } = watchMessages(log);
     const results = await send(watch);
-    if (isWrittenOnce(Array.isArray(results) ? results : [])) return results;
+    const verdict = judge(Array.isArray(results) ? results.filter(Boolean) : []);
+    if (verdict === 'once' || log.isMock) return results;
     if (log.failures > failures)
       throw new UnverifiedSendError('kafkajs has retried the send, which may have lost or doubled records');
-    if (!log.isSeen) {
-      if (log.isMock) return results;
+    if (!log.isSeen)
       throw new UnverifiedSendError(
         'The send cannot be verified: a wrapper must pass on the logger() of kafkajs, and a mock needs verifySends: false',
       );
-    }
+    if (verdict === 'missing')
+      throw new UnverifiedSendError('A record was not acknowledged: its topic may lack its partition');
     // A wrapper hides the messages, so no retry can be accepted. One is common soon after a commit, but not on a new producer.
     isReusable = false;
     return results;
@@ -95,18 +96,18 @@ type Groups = Record<string, [Message, ...Message[]]>;
 class UnverifiedSendError extends Error {}
 
 /**
- * Each retry of kafkajs partitions the messages anew, skips a partition that has moved to a broker which has answered, and writes again
- * to a broker that is only slow. No public API shows this, and the retries are needed after most commits. So `watch` relies on how kafkajs
- * reads messages: it groups them by partition with `reduce`, and reads `headers` when it writes a request.
+ * kafkajs skips a partition that its metadata lacks. Each retry partitions the messages anew, skips a partition that has moved to a broker
+ * which has answered, and writes again to a broker that is only slow. No public API shows this, and the retries are needed after most commits.
+ * So `watch` relies on how kafkajs reads messages: it groups them by partition with `reduce`, and reads `headers` when it writes a request.
  */
 function watchMessages(log: ReturnType<typeof watchLog>) {
-  const batches: { topic: string; partition: number; size: number; writes: number }[] = [];
-  const grouped = new Map<Message[], { groups: Groups; failures: number }>();
-  let sent: Message[] = [];
+  const batches: { topic: string; partition: number; writes: number }[] = [];
+  /** `seen`: how many messages kafkajs has grouped, unless a wrapper hides them. */
+  const sent: (TopicMessages & { seen?: number })[] = [];
 
   function countWrites(topic: string, groups: Groups): Groups {
     for (const [partition, messages] of Object.entries(groups)) {
-      const batch = { topic, partition: Number(partition), size: messages.length, writes: 0 };
+      const batch = { topic, partition: Number(partition), writes: 0 };
       const [first] = messages;
       const get = () => {
         batch.writes += 1;
@@ -119,41 +120,57 @@ function watchMessages(log: ReturnType<typeof watchLog>) {
   }
 
   const watch: Watch = (record) => {
-    // The copies that a wrapper makes with `map`, `filter`, `slice` or `concat` are of this class too.
-    class Watched extends Array<Message> {
-      override reduce(...args: unknown[]): never {
-        const reduce = () => super.reduce(...(args as [never])) as never;
-        if (!String(args[0]).includes('partitionMetadata')) return reduce();
-        const last = grouped.get(this);
-        // A retry keeps the partitions. Without a failure in between, a wrapper is sending the array again.
-        const isRetry = last && (!log.isSeen || log.failures > last.failures);
-        const groups = isRetry ? last.groups : countWrites(record.topic, reduce());
-        grouped.set(this, { groups, failures: log.failures });
-        return groups as never;
-      }
+    const entry: (typeof sent)[number] = { topic: record.topic, messages: [...record.messages] };
+    const grouped = new Map<Message[], { groups: Groups; failures: number }>();
+    function reduce(this: Message[], ...args: [never, never]): unknown {
+      const group = () => Array.prototype.reduce.apply(this, args) as Groups;
+      if (!String(args[0]).includes('partitionMetadata')) return group();
+      log.isMock = false;
+      const last = grouped.get(this);
+      if (!last) entry.seen = (entry.seen ?? 0) + this.length;
+      // A retry keeps the partitions. Without a failure in between, a wrapper is sending the array again.
+      const isRetry = last && (!log.isSeen || log.failures > last.failures);
+      const groups = isRetry ? last.groups : countWrites(record.topic, group());
+      grouped.set(this, { groups, failures: log.failures });
+      return groups;
     }
-    sent = sent.concat(record.messages);
-    return { ...record, messages: Watched.from(record.messages) };
+    // A wrapper's copies from `map`, `filter`, `slice` or `concat` are of this class too. A mock gets a plain array.
+    class Watched extends Array<Message> {}
+    const messages = (log.isMock ? Array : Watched).from(record.messages);
+    Object.defineProperty(log.isMock ? messages : Watched.prototype, 'reduce', { value: reduce });
+    sent.push(entry);
+    return { ...record, messages };
   };
 
-  /** Whether each record is known to be written once. A lone batch is repeated with its sequence number, so the broker stores it once. */
-  function isWrittenOnce(results: RecordMetadata[]): boolean {
-    const [first] = sent;
-    if (!first) return results.length === 0;
-    if (batches.length === 0)
-      return sent.length === 1 && results.length <= 1 && (first.partition ?? first.key ?? null) !== null;
-    return (
-      results.length === batches.length &&
-      batches.reduce((sum, { size }) => sum + size, 0) >= sent.length &&
-      batches.every(
-        ({ topic, partition, writes }) =>
-          (writes === 1 || (writes > 1 && batches.length === 1)) &&
-          results.some((one) => one.partition === partition && one.topicName.endsWith(topic)),
-      )
-    );
+  function judge(results: RecordMetadata[]): 'once' | 'once unless retried' | 'missing' {
+    // A wrapper may extend the names of topics, or rename the only one.
+    const topics = sent.map(({ topic }) => topic).sort((a, b) => b.length - a.length);
+    const topicOf = (name = '') => topics.find((topic) => topics.length === 1 || name.includes(topic));
+    const hasResult = (topic: string, partition?: number) =>
+      results.some(
+        (one) => one.partition === Number(partition ?? one.partition) && topicOf(one.topicName) === topic,
+      );
+
+    if (batches.some(({ writes }) => writes === 0)) return 'missing';
+    const hidden = sent.filter(({ messages, seen = 0 }) => seen < messages.length);
+    for (const { topic, messages, seen } of hidden)
+      if (seen !== 0 && !messages.every(({ partition }) => hasResult(topic, partition))) return 'missing';
+
+    // A lone batch is repeated with its sequence number, so the broker stores it once if its partition stays the same.
+    const [first, second] = hidden[0]?.messages ?? [];
+    const isOnce = first
+      ? !second &&
+        sent.length === 1 &&
+        results.length === 1 &&
+        (first.partition ?? first.key ?? null) !== null
+      : results.length === batches.length &&
+        batches.every(
+          (one) => (one.writes === 1 || batches.length === 1) && hasResult(one.topic, one.partition),
+        );
+    return isOnce ? 'once' : 'once unless retried';
   }
 
-  return { watch, isWrittenOnce };
+  return { watch, judge };
 }
 
 /** Counts the failed attempts of a producer, each of which kafkajs logs, whatever its log level. */
@@ -167,7 +184,7 @@ function watchLog(producer: Producer) {
     const write = logger?.[level]?.bind(logger);
     Reflect.set(logger ?? {}, level, (message: string, extra?: object) => {
       // Only the logger that kafkajs itself uses hears of the producer's epoch.
-      if ('producerEpoch' in Object(extra)) log.isSeen = true;
+      if ('producerEpoch' in Object(extra)) Object.assign(log, { isSeen: true, isMock: false });
       if ('retryCount' in Object(extra)) log.failures += 1;
       write?.(message, extra);
     });

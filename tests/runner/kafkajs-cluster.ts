@@ -5,6 +5,7 @@ import type { Message, Producer } from 'kafkajs';
 
 const require = createRequire(import.meta.url);
 const createProducer = require('kafkajs/src/producer') as (options: object) => Producer;
+const Cluster = require('kafkajs/src/cluster') as { prototype: { findLeaderForPartitions: unknown } };
 const { createLogger } = require('kafkajs/src/loggers') as { createLogger: (options: object) => object };
 const { createErrorFromCode } = require('kafkajs/src/protocol/error') as {
   createErrorFromCode: (code: number) => Error;
@@ -84,11 +85,7 @@ export class KafkajsCluster {
       refreshMetadata: () => (leaders = [...this.leaders]),
       findTopicPartitionMetadata: (topic: string) =>
         leaders.slice(0, topic === 'narrow' ? 1 : 2).map((leader, partitionId) => ({ partitionId, leader })),
-      findLeaderForPartitions(_: string, partitions: string[]) {
-        const led: Record<number, number[]> = {};
-        for (const partition of partitions.map(Number)) (led[leaders[partition] ?? 0] ??= []).push(partition);
-        return led;
-      },
+      findLeaderForPartitions: Cluster.prototype.findLeaderForPartitions,
       findBroker: ({ nodeId }: { nodeId: string }) => brokers[Number(nodeId)],
       findControllerBroker: () => brokers[0],
       findGroupCoordinator: () => brokers[0],

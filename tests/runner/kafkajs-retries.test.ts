@@ -1,5 +1,6 @@
 // The kafkajs runner against the client's own retries, with and without a wrapper around the producer.
 
+import { deepStrictEqual } from 'node:assert';
 import type { Message, Producer } from 'kafkajs';
 import { describe, expect, it, vi } from 'vitest';
 import type * as Runner from '../../runners/kafkajs.js';
@@ -14,6 +15,7 @@ const KEYED = [
   { key: '1', value: 'b' },
 ];
 const RETRIED = 'kafkajs has retried the send, which may have lost or doubled records';
+const MISSING = 'A record was not acknowledged: its topic may lack its partition';
 
 function start(wrapper: Wrapper, change = (producer: Producer) => producer) {
   const cluster = new KafkajsCluster();
@@ -55,6 +57,16 @@ describe.each(Object.entries(WRAPPERS))('with a wrapper that %s', (_, wrapper) =
     );
     expect(values()).toEqual(['a', 'a', 'b', 'b']);
   });
+
+  it.each([0, 2])(
+    'aborts when a record beside %i others names a partition that the topic lacks',
+    async (others) => {
+      const { publish, values } = start(wrapper);
+
+      expect(await publish([...KEYED.slice(0, others), { partition: 9, value: 'c' }])).toBe(MISSING);
+      expect([await publish(KEYED), values()]).toEqual(['committed', ['a', 'b']]);
+    },
+  );
 
   it('aborts when a leader moves to a broker that has answered', async () => {
     const { cluster, publish, values } = start(wrapper);
@@ -160,14 +172,26 @@ it('leaves the log of kafkajs as it is', async () => {
   );
 });
 
-it('commits with a mock whose `on` reports no connection', async () => {
-  const transaction = { send: () => [], commit: vi.fn() };
+it('commits with a mock whose `on` reports no connection, and gives it a plain record', async () => {
+  const transaction = { send: vi.fn(() => []), commit: vi.fn() };
   const producer = { on: vi.fn(), connect: vi.fn(), transaction: () => transaction };
   await createTransactionRunner(() => producer as never).run(({ send }) =>
     send({ topic: 'orders', messages: KEYED }),
   );
 
   expect(transaction.commit).toHaveBeenCalledOnce();
+  // Unlike `toStrictEqual`, this compares the prototypes of arrays.
+  deepStrictEqual(transaction.send.mock.calls, [[{ topic: 'orders', messages: KEYED }]]);
+});
+
+it('does not take a wrapper for a mock once kafkajs has read its messages', async () => {
+  const { publish, values } = start(
+    WRAPPERS['passes the record on'],
+    (producer) => ({ ...producer, on: vi.fn(), logger: undefined }) as never,
+  );
+  await publish([...KEYED, { partition: 9, value: 'c' }]);
+
+  expect(values()).toEqual([]);
 });
 
 describe('with a mock that has neither `on` nor `logger`', () => {
