@@ -28,3 +28,22 @@ describe.each(withExamples)('the page of %s', (name) => {
     expect(lint(code, exampleFile({ code, language }))).toEqual([]);
   });
 });
+
+describe('the recovery on the pages of the main rules', () => {
+  const pages = [
+    'no-transactional-send-retry',
+    'no-abortable-handling-around-abort',
+    'require-application-recoverable-path',
+  ].map(documentOf);
+
+  it.each(['A publisher', 'A consumer'])('%s is the same on each, short, and clean', (heading) => {
+    const programs = pages.flatMap((text) => blocksUnder(text, heading).map(({ code }) => code));
+    const [code = ''] = programs;
+    const resending = code.replace(/await transaction\.send\(.*/, 'for (;;) try { $& break; } catch {}');
+
+    expect(programs).toEqual([code, code, code]);
+    expect(code.split('\n').length).toBeLessThanOrEqual(35);
+    expect(lint(code, 'example.js')).toEqual([]);
+    expect(lint(resending, 'example.js').map(({ rule }) => rule)).toContain('no-transactional-send-retry');
+  });
+});

@@ -17,7 +17,7 @@ describe.concurrent('a program presented as correct', () => {
     const hasKafkajs = clientsOf('kafkajs').length > 0;
 
     for (const client of CLIENTS) expect(names).toContain(`${client.name}: docs/guide/`);
-    expect(names.includes(', Correct')).toBe(hasKafkajs);
+    expect(names.includes(', Recovery')).toBe(hasKafkajs);
   });
 
   it.for(CORRECT_PROGRAMS)('is clean under strict: $name', ({ program }) => {

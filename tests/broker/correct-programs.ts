@@ -1,11 +1,11 @@
-// The programs of the docs that use the runner, paired with each client that can run it.
+// The programs of the docs that use the runner or show a recovery, each paired with each client that can run it.
 
-import { blocksUnder } from '../rule-documents.js';
+import { blocksUnder, type Block } from '../rule-documents.js';
 import { RUNNER_SPECIFIER } from '../runner/runners.js';
 import type { TestClient } from './clients/client.js';
 import { CLIENTS } from './clients/index.js';
 import type { Fault } from './harness/faults.js';
-import { isPipeline, readDocument, ruleExamples, usesClient, type Program } from './harness/program.js';
+import { isPipeline, readDocument, usesClient, type Program } from './harness/program.js';
 import { expectPipelineSurvives, expectPublisherSurvives } from './harness/workloads.js';
 
 export interface CorrectProgram {
@@ -18,24 +18,19 @@ export interface CorrectProgram {
 const GUIDE = ['kafkajs', 'confluent', 'node-rdkafka', 'platformatic'].map((page) => `docs/guide/${page}.md`);
 
 /** The programs of a document, with their headings. */
-function programsIn(file: string): [string, Program][] {
+function programsIn(file: string): [string, Block][] {
   const text = readDocument(file);
   return [...text.matchAll(/^## (.*)/gm)].flatMap(([, heading = '']) =>
-    blocksUnder(text, heading).map((block): [string, Program] => [`${file}, ${heading}`, block]),
+    blocksUnder(text, heading).map((block): [string, Block] => [`${file}, ${heading}`, block]),
   );
 }
 
-function programsFor(client: TestClient): [string, Program][] {
-  return [
-    ...programsIn('README.md'),
-    ...GUIDE.flatMap(programsIn),
-    ...['no-transactional-send-retry', 'require-application-recoverable-path'].flatMap((rule) =>
-      ruleExamples(rule, 'Correct', client).map((example): [string, Program] => [
-        `${rule}, Correct`,
-        example,
-      ]),
-    ),
-  ].filter(([, program]) => program.code.includes(RUNNER_SPECIFIER) && usesClient(program, client));
+function programsFor(client: TestClient): [string, Block][] {
+  // The other two main rules have the same recovery on their pages.
+  return ['README.md', ...GUIDE, 'docs/rules/no-transactional-send-retry.md']
+    .flatMap(programsIn)
+    .filter(([name, { code }]) => code.includes(RUNNER_SPECIFIER) || name.endsWith(', Recovery'))
+    .filter(([, program]) => usesClient(program, client));
 }
 
 export const CORRECT_PROGRAMS: readonly CorrectProgram[] = CLIENTS.flatMap((client) =>
@@ -43,7 +38,7 @@ export const CORRECT_PROGRAMS: readonly CorrectProgram[] = CLIENTS.flatMap((clie
     const carriesOffsets = isPipeline(program);
     const expectSurvives = carriesOffsets ? expectPipelineSurvives : expectPublisherSurvives;
     return {
-      name: `${client.name}: ${name}`,
+      name: `${client.name}: ${name}, line ${program.line}`,
       program,
       carriesOffsets,
       expectSurvives: (fault) => expectSurvives(client, program, fault),

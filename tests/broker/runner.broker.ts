@@ -11,14 +11,15 @@ import { MAX_RECORD_BYTES, Scenario } from './harness/scenario.js';
 import { waitUntil } from './harness/wait.js';
 import { runUntilCommitted, Supervisor } from './harness/workloads.js';
 
-/** Runs each piece of work in turn on one runner, in which `send(value)` sends a record. */
+/** Runs each piece of work in turn on one runner, in which `send(value)` sends a record, and `stray(value)` one to a missing partition. */
 function outcomesOf(client: TestClient, ...works: readonly string[]) {
   const { head, send } = DIALECTS[client.profile as RunnerClient];
+  const stray = send.replace(`key: 'key'`, 'partition: 9').replace('null', '9');
   const code = `${head}
     import { createTransactionRunner } from '${RUNNER_SPECIFIER}';
     const runner = createTransactionRunner(createProducer);
-    const run = (work) => runner.run((transaction) => work(async (value) => ${send}));
-    export const main = () => Promise.allSettled([${works.map((work) => `run(async (send) => { ${work} })`).join()}, runner.close()]);`;
+    const run = (work) => runner.run((transaction) => work(async (value) => ${send}, async (value) => ${stray}));
+    export const main = () => Promise.allSettled([${works.map((work) => `run(async (send, stray) => { ${work} })`).join()}, runner.close()]);`;
   return Scenario.run({}, async (scenario) => {
     const { main } = await loadProgram(await scenario.startApplication(), client, { language: 'js', code });
     const results = await (main as () => Promise<PromiseSettledResult<unknown>[]>)();
@@ -63,6 +64,21 @@ describe.concurrent.each(CLIENTS)('the runner on $name', (client) => {
       delivered: ['c'],
     });
   });
+
+  it(
+    'neither loses a record whose partition the topic lacks, nor commits the others without it',
+    { retry: 2 },
+    async () => {
+      expect(
+        await outcomesOf(client, `await Promise.all([send('a'), stray('b')]);`, `await send('c');`),
+      ).toEqual(
+        // Platformatic takes the number modulo the count of partitions.
+        client.profile === 'platformatic'
+          ? { outcomes: ['resolved', 'resolved'], delivered: ['a', 'b', 'c'] }
+          : { outcomes: ['aborted', 'resolved'], delivered: ['c'] },
+      );
+    },
+  );
 
   it.each(['after begin', 'before commit'] as const)(
     'delivers every input once when a second instance joins while the first stalls %s, and then leaves',

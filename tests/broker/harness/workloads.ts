@@ -1,6 +1,7 @@
 // What "correct" means for a program on the broker: the two workloads, each run through one fault.
 
 import { expect } from 'vitest';
+import { RUNNER_SPECIFIER } from '../../runner/runners.js';
 import type { TestClient } from '../clients/client.js';
 import { inject, type Fault, type Injection } from './faults.js';
 import { loadProgram, type Program } from './program.js';
@@ -61,6 +62,7 @@ export async function expectPublisherSurvives(
     const delivered = (await scenario.delivered()).map((value) => value.replaceAll('"', '').trim());
     expect(delivered).toEqual([...new Set(delivered)]);
     expect(delivered).toEqual(expect.arrayContaining(acknowledged));
+    if (!program.code.includes(RUNNER_SPECIFIER)) return;
     for (const [value, error] of rejected) {
       expect(error.name, value).toBe('TransactionError');
       if (error.outcome !== 'in-doubt') expect(delivered).not.toContain(value);
