@@ -68,8 +68,8 @@ type AbortableTests = Map<Site, { readonly question: Question; readonly faults: 
 
 /** What else the handlers do with the errors of aborts. */
 interface AbortTests {
-  /** The activations that have tested the error of an abort which was then repeated. */
-  readonly beforeResume: Set<Site | undefined>;
+  /** The calls that have tested the error of an abort which was then repeated. The rounds of a recursion count as one call. */
+  readonly beforeResume: Set<Location | undefined>;
   /** The calls from a handler that also ask for other kinds of errors than abortable ones. */
   readonly classifiers: Set<Site>;
 }
@@ -91,7 +91,7 @@ function reportAbortableTests(
     if (
       isShared &&
       classifiers.has(callFrom(fault.handler, site)) &&
-      (beforeResume.has(userSite(site).caller) || !hasSecondAbort(m, fault, site))
+      (beforeResume.has(userSite(site).caller?.at) || !hasSecondAbort(m, fault, site))
     )
       continue;
     const { client } = fault.call.table;
@@ -182,7 +182,7 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
       if (session.isEscaped) withEscapes.add(m.entry);
       for (const { table, faults } of operation === 'abort' ? state.errors : [])
         for (const { choices } of table?.operation === 'abort' ? faults : [])
-          for (const { site } of choices) ofAborts.beforeResume.add(userSite(site).caller);
+          for (const { site } of choices) ofAborts.beforeResume.add(userSite(site).caller?.at);
     },
     tested(state, test, at, isBranch) {
       const question = questionOf(test);
