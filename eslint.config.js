@@ -5,7 +5,7 @@ import tseslint from 'typescript-eslint';
 
 /** The layers of src. Each imports only from those before it. */
 const LAYERS = [
-  ['cache', 'invariant.ts', 'syntax'],
+  ['cache', 'invariant.ts', 'syntax', 'work-list.ts'],
   ['taxonomy'],
   ['clients'],
   ['settings.ts'],

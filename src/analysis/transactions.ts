@@ -13,6 +13,7 @@ import { rootOf, type Site } from '../domain/sites.js';
 import { maskOf, type VariantTable } from '../domain/variants.js';
 import type { Location } from '../ir/instructions.js';
 import { readSource } from '../modules/file-system.js';
+import { reachableFrom } from '../work-list.js';
 import { runInProject } from './contracts.js';
 import { DOUBT_REASONS } from './doubt-reasons.js';
 import { errorIdOf, nodeOf, type Nodes } from './findings.js';
@@ -216,16 +217,11 @@ export function reportedFor(
 ): Finding | undefined {
   const node = nodeOf(nodes, site);
   const error = fault?.call && errorIdOf(nodes, fault.site, fault.call.table.operation);
-  const candidates = new Set(
+  const candidates = reachableFrom(
     allFindings.filter((one) => one.kind === kind && one.node === node && one.error === error),
+    (finding) => allFindings.filter((other) => isSameMistake(other, finding) || supersedes(other, finding)),
   );
-  // A set's iterator also visits what is added meanwhile.
-  for (const finding of candidates) {
-    if (findings.includes(finding)) return finding;
-    for (const other of allFindings)
-      if (isSameMistake(other, finding) || supersedes(other, finding)) candidates.add(other);
-  }
-  return undefined;
+  return [...candidates].find((finding) => findings.includes(finding));
 }
 
 /** Runs a module again with the timeline recorder. `run` is the run that has given the findings. */

@@ -1,6 +1,7 @@
 /* Finds the package behind a name as a package manager would link it, whether or not the dependencies are installed. */
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { isClientPackage } from '../clients/packages.js';
+import { reachableFrom } from '../work-list.js';
 import { perProject } from './epoch.js';
 import { foldersUpTo, isFolder, isInside, realPathOf } from './file-system.js';
 import { dependenciesIn, majorVersionOf, manifestIn, packageFolderOf } from './manifest.js';
@@ -68,15 +69,14 @@ const declaresClient = (folder: string): boolean =>
 const hasClientMember = perProject((_, root) => [...membersOf(root)].some(declaresClient));
 
 const hasClientFrom = perProject((own, root): boolean => {
-  const packages = new Set([...foldersUpTo(own, root)].filter(manifestIn));
-  if (packages.size === 0 || [...packages].some(declaresClient) || hasClientMember('', root)) return true;
-  // A set's iterator also visits what is added meanwhile.
-  for (const folder of packages)
-    for (const name of dependenciesIn(folder).keys()) {
+  const packages = [...foldersUpTo(own, root)].filter(manifestIn);
+  if (packages.length === 0 || packages.some(declaresClient) || hasClientMember('', root)) return true;
+  const linkedTo = (folder: string): string[] =>
+    [...dependenciesIn(folder).keys()].flatMap((name) => {
       const found = findPackage(name, folder, root);
-      if (found.kind === 'own') packages.add(found.folder);
-    }
-  return [...packages].some(declaresClient);
+      return found.kind === 'own' ? found.folder : [];
+    });
+  return [...reachableFrom(packages, linkedTo)].some(declaresClient);
 });
 
 /** Whether a file's package, a package that is linked to it, or its workspace depends on a client. Without a manifest it may. */

@@ -1,6 +1,7 @@
 /* The import graph of a project, from the text of its files. Nothing is parsed here. */
 import { onceByKey } from '../cache/memoize.js';
 import { isClientPackage } from '../clients/packages.js';
+import { reachableFrom } from '../work-list.js';
 import { perProject } from './epoch.js';
 import { declaredExportsOf, scanFile } from './file-scan.js';
 import type { ScannedImport } from './import-scan.js';
@@ -21,18 +22,16 @@ export const importedFiles = (file: string, root: string): string[] =>
 
 const exportersIn = perProject((file, root) =>
   onceByKey((name: string): readonly string[] => {
-    const visited = new Set([file]);
     const found: string[] = [];
-    // A set's iterator also visits what is added meanwhile.
-    for (const at of visited) {
+    reachableFrom([file], (at) => {
       const { stars, forwarded } = scanFile(at);
       const specifier = forwarded.get(name);
       const next = filesNamedBy(specifier === undefined ? stars : [specifier], at, root);
       // A name that is forwarded to CommonJS, or to a package, has no declaration that a scan can find.
       const isLast = specifier !== undefined && !next.some(isEsModule);
       if (isLast || mentions(declaredExportsOf(at), name)) found.push(at);
-      for (const one of next) visited.add(one);
-    }
+      return next;
+    });
     return found;
   }),
 );

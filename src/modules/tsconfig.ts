@@ -3,6 +3,7 @@
  * be missing, or lie in a member of the workspace that is not linked yet; the library then rejects the whole file.
  */
 import { dirname, join, resolve, sep } from 'node:path';
+import { reachableFrom } from '../work-list.js';
 import { fieldsOf, readConfig, stringsOf, type Fields } from './config-file.js';
 import { perProject } from './epoch.js';
 import { foldersUpTo, isFile, isInside, namesIn, realPathOf } from './file-system.js';
@@ -165,16 +166,13 @@ export const tsconfigsIn = perProject((folder, root): readonly Tsconfig[] =>
 /** The configuration that includes a file: the given one, or one that it refers to, directly or indirectly. */
 function findIncluding(file: string, config: Tsconfig, root: string): Tsconfig | undefined {
   const isIncluded = config.includes(file);
-  const reached = new Set(config.references);
-  // A set's iterator also visits what is added meanwhile.
-  for (const path of reached) {
-    // A configuration that includes everything may leave its files to the parts that it refers to, but not to other packages.
-    if (path === config.file || (isIncluded && !isInside(dirname(config.file), path))) continue;
-    const part = tsconfigAt(path, root);
-    if (part.includes(file)) return part;
-    for (const next of part.references) reached.add(next);
-  }
-  return isIncluded ? config : undefined;
+  // A configuration that includes everything may leave its files to the parts that it refers to, but not to other packages.
+  const partsOf = ({ references }: Tsconfig): Tsconfig[] =>
+    references
+      .filter((path) => path !== config.file && (!isIncluded || isInside(dirname(config.file), path)))
+      .map((path) => tsconfigAt(path, root));
+  const parts = [...reachableFrom(partsOf(config), partsOf)];
+  return parts.find((part) => part.includes(file)) ?? (isIncluded ? config : undefined);
 }
 
 /**

@@ -1,5 +1,6 @@
 /* Workspaces of npm, Yarn, Bun, pnpm and Lerna. */
 import { dirname, join } from 'node:path';
+import { reachableFrom } from '../work-list.js';
 import { fieldsOf, readConfig, stringsOf } from './config-file.js';
 import { observed, perEpoch } from './epoch.js';
 import { isFile, realPathOf } from './file-system.js';
@@ -40,14 +41,13 @@ const manifestsBelow = observed(
 );
 
 /** The folders of a workspace's members, and of the members of workspaces among them. */
-export const membersOf = perEpoch((root): ReadonlySet<string> => {
-  const folders = new Set([root]);
-  // A set's iterator also visits what is added meanwhile.
-  for (const folder of folders)
-    for (const file of isWorkspaceRoot(folder) ? manifestsBelow(folder) : [])
-      folders.add(realPathOf(dirname(join(folder, file))));
-  return folders;
-});
+export const membersOf = perEpoch((root): ReadonlySet<string> =>
+  reachableFrom([root], (folder) =>
+    (isWorkspaceRoot(folder) ? manifestsBelow(folder) : []).map((file) =>
+      realPathOf(dirname(join(folder, file))),
+    ),
+  ),
+);
 
 /** The folder of each member, by the package's name. */
 export const membersByName = perEpoch(
