@@ -60,7 +60,8 @@ function adapt(producer: Producer, attempts: number): Adapter<Methods> {
               () => transaction.sendBatch({ ...batch, topicMessages: topicMessages.map(copyOf) }),
               true,
             ),
-          sendOffsets: (offsets) => calls.start('sendOffsets', () => transaction.sendOffsets(offsets), true),
+          // librdkafka refuses overlapping calls.
+          sendOffsets: (offsets) => calls.start('sendOffsets', () => transaction.sendOffsets(offsets)),
         },
         commit: () => resuming(() => transaction.commit(), isTimeOut, attempts),
         abort: () => resuming(() => transaction.abort(), isTimeOut, attempts),

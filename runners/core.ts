@@ -1,5 +1,7 @@
 // What the runners of all clients share. scripts/build/runner-source.ts joins it with one adapter into the module that users print.
 
+import { AsyncResource } from 'node:async_hooks';
+
 /** The error categories of KIP-1050. */
 export type Category =
   | 'producer-retriable'
@@ -59,16 +61,17 @@ interface Signal {
   removeEventListener(type: 'abort', listener: () => void): void;
 }
 
+type WorkWith<Methods, T> = (transaction: Methods) => T | Promise<T>;
+/** A number, which `works.map(runner.run)` passes, is ignored. */
+type RunOptions = { signal?: Signal | undefined } | number;
+
 export interface Runner<Methods> {
   /**
    * Runs `work` in a transaction after all earlier calls, commits, and resolves to the result of `work`. Rejects with a
    * TransactionError if Kafka fails, or with the error of `work` after an abort. `work` must not wait for `run` or `close`.
    * Until the commit or abort starts, `signal` cancels the call: it rejects with the signal's reason, and commits nothing.
    */
-  run<T>(
-    work: (transaction: Methods) => T | Promise<T>,
-    options?: { signal?: Signal | undefined },
-  ): Promise<T>;
+  run<T>(work: WorkWith<Methods, T>, options?: RunOptions): Promise<T>;
   /** Waits for the earlier calls of `run`, and closes the producer. Later calls reject. */
   close(): Promise<void>;
 }
@@ -130,27 +133,35 @@ export class Calls {
   }
 }
 
+/** The calls with one signal share one listener: Node.js warns of more than ten. */
+const cancelsOf = new WeakMap<Signal, Set<() => void>>();
+function onAbort(this: Signal): void {
+  for (const cancel of cancelsOf.get(this) ?? []) cancel();
+}
+
+type Deadline = ReturnType<typeof startDeadline>;
+
 /** Cancels one call of `run` when its time is up or its signal is aborted. */
 function startDeadline(timeout: number, signal: Signal | undefined) {
-  let end: { reason: unknown } | undefined;
   let reject: (reason: unknown) => void;
   const cancelled = new Promise<never>((_, rejectCall) => (reject = rejectCall));
   const cancel = () => {
     const message = `The transaction did not reach its commit within ${timeout} ms`;
-    end ??= { reason: signal?.aborted ? signal.reason : namedError('TimeoutError', message) };
-    reject(end.reason);
+    reject(signal?.aborted ? signal.reason : namedError('TimeoutError', message));
   };
-  signal?.addEventListener('abort', cancel);
+  const cancels = (signal && cancelsOf.get(signal)) ?? new Set<() => void>();
+  signal?.addEventListener('abort', onAbort);
+  if (signal) cancelsOf.set(signal, cancels.add(cancel));
   const timer = timeout === Infinity ? undefined : setTimeout(cancel, timeout);
   if (signal?.aborted) cancel();
   return {
-    race: <T>(value: T | Promise<T>): Promise<T> => Promise.race([value, cancelled]),
-    check() {
-      if (end) throw end.reason;
-    },
+    due: Date.now() + timeout,
+    cancel,
+    /** Rejects if the call is cancelled, now or before `value` settles. */
+    race: <T>(value: T | Promise<T>): Promise<T> => Promise.race([cancelled, value]),
     stop() {
       clearTimeout(timer);
-      signal?.removeEventListener('abort', cancel);
+      if (cancels.delete(cancel) && cancels.size === 0) signal?.removeEventListener('abort', onAbort);
     },
   };
 }
@@ -164,9 +175,10 @@ export function createRunner<P, Methods>(
   if (maxPending !== Infinity) checkRange('maxPending', maxPending);
   let current: Adapter<Methods> | undefined;
   let previous: P | undefined;
-  let queue: Promise<unknown> = Promise.resolve();
+  const waiting: { deadline: Deadline; start: () => Promise<void> }[] = [];
+  let serving: Promise<void> | undefined;
+  let closing: Promise<void> | undefined;
   let pending = 0;
-  let isClosed = false;
 
   /** The next producer ends whatever transaction this one leaves open, so a failure to close loses nothing. */
   async function discardProducer(before?: () => Promise<unknown>): Promise<void> {
@@ -210,26 +222,19 @@ export function createRunner<P, Methods>(
     return Object.assign(target as object, { abortError });
   }
 
-  async function transact<T>(
-    work: (transaction: Methods) => T | Promise<T>,
-    deadline: ReturnType<typeof startDeadline>,
-  ): Promise<T> {
-    deadline.check();
+  async function transact<T>(work: WorkWith<Methods, T>, deadline: Deadline): Promise<T> {
+    await deadline.race(undefined);
     const calls = new Calls();
     const transaction = await begin(calls);
-    let result: T;
+    const result = deadline.race(undefined).then(() => deadline.race(work(transaction.methods)));
+    await errorOf(() => result);
+    // A call that is still under way must not reach the next transaction.
+    calls.isOpen = false;
+    await errorOf(() => deadline.race(calls.settled));
+    // The outcome of a commit or abort is worth waiting for.
+    deadline.stop();
     try {
-      try {
-        deadline.check();
-        result = await deadline.race(work(transaction.methods));
-      } finally {
-        // A call that is still under way must not reach the next transaction.
-        calls.isOpen = false;
-        await errorOf(() => deadline.race(calls.settled));
-        // The outcome of a commit or abort is worth waiting for.
-        deadline.stop();
-      }
-      deadline.check();
+      await deadline.race(result);
       if (calls.failure) throw calls.failure;
     } catch (error) {
       if (calls.running === 0) throw await abort(transaction, calls.failure ?? error, !!calls.failure);
@@ -251,27 +256,50 @@ export function createRunner<P, Methods>(
     return result;
   }
 
+  /** Under overload the oldest call has almost no time left. Serving it would commit nothing, and cost a producer. */
+  async function serve(): Promise<void> {
+    let durations: number[] = [];
+    for (let call = waiting.shift(); call; call = waiting.shift()) {
+      const now = Date.now();
+      // The slowest of the latest calls may be an outlier.
+      const [, slow = 0] = [...durations].sort((a, b) => b - a);
+      const newest = waiting[waiting.length - 1] ?? call;
+      // A call gives way only to one that has clearly more time.
+      if (call.deadline.due - now < Math.min(1.5 * slow, 0.9 * (newest.deadline.due - now))) {
+        call.deadline.cancel();
+      } else {
+        await call.start();
+        durations = [Date.now() - now, ...durations.slice(0, 15)];
+      }
+    }
+    serving = undefined;
+  }
+
   return {
-    async run(work, { signal } = {}) {
-      if (isClosed) throw new Error('The transaction runner is closed');
+    async run<T>(work: WorkWith<Methods, T>, options: RunOptions = {}) {
+      if (closing) throw new Error('The transaction runner is closed');
       if (pending >= maxPending)
         throw namedError('QueueFullError', `The transaction runner already has ${pending} pending calls`);
-      const deadline = startDeadline(timeout, signal);
+      const deadline = startDeadline(timeout, typeof options === 'number' ? undefined : options.signal);
+      const result = new Promise<T>((resolve, reject) => {
+        // The work keeps its caller's AsyncLocalStorage context.
+        const start = AsyncResource.bind(() => transact(work, deadline).then(resolve, reject));
+        waiting.push({ deadline, start });
+      });
       pending += 1;
-      const result = queue.then(() => transact(work, deadline));
-      queue = errorOf(() => result);
+      serving ??= Promise.resolve().then(serve);
       try {
         return await deadline.race(result);
+      } catch (error) {
+        const index = waiting.findIndex((call) => call.deadline === deadline);
+        if (index >= 0) waiting.splice(index, 1);
+        throw error;
       } finally {
         deadline.stop();
         pending -= 1;
       }
     },
-    async close() {
-      isClosed = true;
-      queue = queue.then(() => discardProducer());
-      await queue;
-    },
+    close: () => (closing ??= Promise.resolve(serving).then(() => discardProducer())),
   };
 }
 

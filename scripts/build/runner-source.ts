@@ -42,11 +42,11 @@ export function runnerSource(client: RunnerClient): string {
         ),
     );
   const own = adapter.replaceAll(LINK, '').replace('export function categoryOf', 'function categoryOf');
+  const modules = [...shared, own];
   const parts = [
     head,
-    own.match(PACKAGE_IMPORT)?.join('') ?? '',
-    ...shared,
-    own.replaceAll(PACKAGE_IMPORT, ''),
+    modules.flatMap((code) => code.match(PACKAGE_IMPORT) ?? []).join(''),
+    ...modules.map((code) => code.replaceAll(PACKAGE_IMPORT, '')),
     runnerCodes(codes?.names ?? [], client === 'confluent' || client === 'rdkafka'),
   ];
   return `${parts.map((part) => part.trim()).join('\n\n')}\n`;

@@ -14,9 +14,7 @@ function withoutTypes(source: string) {
   const { outputText } = ts.transpileModule(source.replaceAll('\n\n', `\n${BLANK_LINE}\n`), {
     compilerOptions: { target: ts.ScriptTarget.ES2022, module: ts.ModuleKind.ES2022 },
   });
-  // The comment at the top goes with the import of types that follows it.
-  const header = source.slice(0, source.indexOf('\n\n'));
-  return `${header}\n\n${outputText.replace(header, '').replaceAll(BLANK_LINE, '')}`;
+  return outputText.replaceAll(BLANK_LINE, '');
 }
 
 /** The compiler's own CommonJS is not meant for reading. The runners have only named imports and exported declarations. */

@@ -76,6 +76,10 @@ describe.each(RUNNER_CLIENTS)('the runner for %s', (client) => {
     });
   });
 
+  it('is clean without its head comment', async () => {
+    expect(lint((await printed(client, 'ts')).replace(/^(?:\/\/.*\n)+/, ''), 'runner.ts')).toEqual([]);
+  });
+
   it('is clean under calls that all start at once', async () => {
     const body = `export const publish = (values) => Promise.all(values.map((value) => runner.run((transaction) => ${send})));`;
 

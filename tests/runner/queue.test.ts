@@ -1,6 +1,10 @@
 // Nested calls, deadlines and the other options, on a producer that only records its calls.
 
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { getEventListeners } from 'node:events';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Runner } from '../../runners/core.js';
 import { RUNNER_CLIENTS, runnerExports, type RunnerClient } from './runners.js';
@@ -66,7 +70,7 @@ const TIMED_OUT = expect.objectContaining({
   message: 'The transaction did not reach its commit within 100 ms',
 }) as unknown;
 
-beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }));
+beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] }));
 afterEach(() => void vi.useRealTimers());
 
 describe.each(RUNNER_CLIENTS)('the runner for %s', (client) => {
@@ -189,6 +193,29 @@ describe.each(RUNNER_CLIENTS)('the runner for %s', (client) => {
     expect([vi.getTimerCount(), getEventListeners(signal, 'abort')]).toEqual([0, []]);
   });
 
+  it('adds one listener to a signal of many calls and runners', async () => {
+    const controller = new AbortController();
+    const runners = [start(client).runner, start(client).runner];
+    const calls = runners.flatMap((runner) => [1, 2, 3].map(() => runner.run(never, controller)));
+    await start(client).runner.run(() => undefined, controller);
+    expect(getEventListeners(controller.signal, 'abort')).toHaveLength(1);
+    controller.abort('shutdown');
+
+    expect(await outcomesOf(...calls)).toEqual(Array(6).fill('shutdown'));
+    expect(getEventListeners(controller.signal, 'abort')).toEqual([]);
+  });
+
+  it('does not let calls that send offsets overlap', async () => {
+    const { runner, steps, sendOffsets } = start(
+      client,
+      {},
+      (step) => step === 'offsets' && sleep(10).then(() => steps.push('sent')),
+    );
+    await outcomesOf(runner.run((transaction) => Promise.all([transaction, transaction].map(sendOffsets))));
+
+    expect(steps.slice(1, 5)).toEqual(['offsets', 'sent', 'offsets', 'sent']);
+  });
+
   it('refuses calls while the queue is full', async () => {
     const { runner } = start(client, { maxPending: 2 });
     const run = () => runner.run(() => 'done');
@@ -220,6 +247,76 @@ describe.each(RUNNER_CLIENTS)('the runner for %s', (client) => {
       category: 'application-recoverable',
       cause: { name: 'Error', message: 'own', code: 9999 },
     });
+  });
+});
+
+describe('the queue', () => {
+  it('takes `run` as the callback of `map`', async () => {
+    const { runner } = start('kafkajs');
+    // eslint-disable-next-line @typescript-eslint/unbound-method -- That is the use under test.
+    const results: string[] = await Promise.all([() => 'a', () => 'b'].map(runner.run));
+
+    expect(results).toEqual(['a', 'b']);
+  });
+
+  it('runs each work in the context of its caller', async () => {
+    const { runner } = start('kafkajs');
+    const context = new AsyncLocalStorage();
+    const calls = ['a', 'b'].map((id) => context.run(id, () => runner.run(() => context.getStore())));
+
+    expect(await Promise.all(calls)).toEqual(['a', 'b']);
+    context.disable();
+  });
+
+  it('does not hold the work of cancelled calls while the producer connects', async () => {
+    const { runner } = start('kafkajs', { timeout: 100 }, (step) => step === 'connect' && sleep(1000));
+    const works = Array.from({ length: 50 }, () => {
+      const work = () => undefined;
+      void failureOf(runner.run(work));
+      return new WeakRef(work);
+    });
+    await vi.advanceTimersByTimeAsync(100);
+    await nextTurn();
+    setFlagsFromString('--expose-gc');
+    (runInNewContext('gc') as () => void)();
+
+    expect(works.filter((work) => work.deref()).length).toBeLessThan(5);
+    await outcomesOf(runner.close());
+  });
+
+  it.each([
+    [30, [40]],
+    [4, [40]],
+    [20, [5, 60, 10, 120, 30, 15]],
+    [100, [600]],
+  ])('commits near its capacity, in order, when calls come every %i ms and take %j', async (gap, times) => {
+    let [served, useful] = [0, 0];
+    const timeOf = (turn: number) => times[turn % times.length] ?? 0;
+    const { runner, sendOffsets } = start('kafkajs', { timeout: 1000 }, (step) =>
+      step === 'connect' ? sleep(100) : step === 'offsets' && sleep(timeOf(++served)),
+    );
+    const committed: number[] = [];
+    const span = 500 * Math.max(gap, 20);
+    for (let now = 0; now < span; now += gap) {
+      const call = runner.run((transaction) => sendOffsets(transaction).then(() => timeOf(served)));
+      void failureOf(call.then((time) => [committed.push(now), (useful += time)]));
+      await vi.advanceTimersByTimeAsync(gap);
+    }
+
+    expect(useful / span).toBeGreaterThan(0.9);
+    expect(committed).toEqual(committed.toSorted((a, b) => a - b));
+  });
+
+  it.each([
+    ['a burst that just fits', 0, [300, 300, 300, 30, 30, 30]],
+    ['calls behind one slow call', 100, [900, 1, 1, 1, 1, 1, 1, 1]],
+  ])('drops nothing of %s', async (_, gap, times) => {
+    const { runner } = start('kafkajs', { timeout: 1000 });
+    const calls = times.map((time, index) =>
+      sleep(index * gap).then(() => runner.run(() => sleep(time).then(() => time))),
+    );
+
+    expect(await outcomesOf(...calls)).toEqual(times);
   });
 });
 
