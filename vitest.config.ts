@@ -10,7 +10,7 @@ const HOST_TESTS = ['tests/packed/*.test.ts', 'tests/linters.test.ts', 'tests/ma
 const PROPERTY_TESTS = [
   'tests/oracle/{fakes,generated,offers,real}/**/*.test.ts',
   'tests/guide/guide.test.ts',
-  'tests/runner/{behaviour,rivals}.test.ts',
+  'tests/runner/{behaviour,generated,rivals}.test.ts',
   'tests/refactorings/*.test.ts',
   'tests/robustness.test.ts',
   'tests/fixes/fixpoint.test.ts',

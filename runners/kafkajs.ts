@@ -104,12 +104,14 @@ function watchMessages(log: ReturnType<typeof watchLog>) {
   const batches: { topic: string; partition: number; writes: number }[] = [];
   /** `seen`: how many messages kafkajs has grouped, unless a wrapper hides them. */
   const sent: (TopicMessages & { seen?: number })[] = [];
+  let isJudged = false;
 
   function countWrites(topic: string, groups: Groups): Groups {
     for (const [partition, messages] of Object.entries(groups)) {
       const batch = { topic, partition: Number(partition), writes: 0 };
       const [first] = messages;
       const get = () => {
+        if (isJudged) throw new Error('A request of an earlier attempt would write its records again');
         batch.writes += 1;
         return first.headers;
       };
@@ -143,6 +145,7 @@ function watchMessages(log: ReturnType<typeof watchLog>) {
   };
 
   function judge(results: RecordMetadata[]): 'once' | 'once unless retried' | 'missing' {
+    isJudged = true;
     // A wrapper may extend the names of topics, or rename the only one.
     const topics = sent.map(({ topic }) => topic).sort((a, b) => b.length - a.length);
     const topicOf = (name = '') => topics.find((topic) => topics.length === 1 || name.includes(topic));
@@ -156,18 +159,11 @@ function watchMessages(log: ReturnType<typeof watchLog>) {
     for (const { topic, messages, seen } of hidden)
       if (seen !== 0 && !messages.every(({ partition }) => hasResult(topic, partition))) return 'missing';
 
-    // A lone batch is repeated with its sequence number, so the broker stores it once if its partition stays the same.
-    const [first, second] = hidden[0]?.messages ?? [];
-    const isOnce = first
-      ? !second &&
-        sent.length === 1 &&
-        results.length === 1 &&
-        (first.partition ?? first.key ?? null) !== null
-      : results.length === batches.length &&
-        batches.every(
-          (one) => (one.writes === 1 || batches.length === 1) && hasResult(one.topic, one.partition),
-        );
-    return isOnce ? 'once' : 'once unless retried';
+    // A lone batch is repeated with its sequence number, so the broker stores it once.
+    const isOnce = ({ topic, partition, writes }: (typeof batches)[number]) =>
+      (writes === 1 || batches.length === 1) && hasResult(topic, partition);
+    const isComplete = hidden.length === 0 && results.length === batches.length;
+    return isComplete && batches.every(isOnce) ? 'once' : 'once unless retried';
   }
 
   return { watch, judge };

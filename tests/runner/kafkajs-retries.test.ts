@@ -4,6 +4,7 @@ import { deepStrictEqual } from 'node:assert';
 import type { Message, Producer } from 'kafkajs';
 import { describe, expect, it, vi } from 'vitest';
 import type * as Runner from '../../runners/kafkajs.js';
+import { signal } from '../broker/harness/wait.js';
 import { CONCURRENT_TRANSACTIONS, KafkajsCluster, REQUEST_TIMED_OUT } from './kafkajs-cluster.js';
 import { wrapped, WRAPPERS, type Wrapper } from './kafkajs-wrappers.js';
 import { runnerExports } from './runners.js';
@@ -115,15 +116,16 @@ describe.each(['passes the record on', 'maps the messages', 'prefixes the topic'
 describe('with a wrapper that hides the messages', () => {
   const wrapper = WRAPPERS['copies the messages'];
 
-  it.each([
-    [{ key: '0', value: 'a' }, 'committed', ['a']],
-    [{ value: 'a' }, RETRIED, []],
-  ])('the retry of the one record %j ends as: %s', async (message, outcome, committed) => {
-    const { publish, values, failOnce } = start(wrapper);
-    failOnce('produce', 0, REQUEST_TIMED_OUT);
+  // Even a key can get another partition: from a custom partitioner, or because the topic has grown.
+  it.each([{ key: '0', value: 'a' }, { value: 'a' }])(
+    'the retry of the one record %j is aborted',
+    async (message) => {
+      const { publish, values, failOnce } = start(wrapper);
+      failOnce('produce', 0, REQUEST_TIMED_OUT);
 
-    expect([await publish([message]), values()]).toEqual([outcome, committed]);
-  });
+      expect([await publish([message]), values()]).toEqual([RETRIED, []]);
+    },
+  );
 
   it('each transaction has a new producer, which does not meet the end of the last one', async () => {
     const { cluster, publish } = start(wrapper);
@@ -145,6 +147,26 @@ describe('with a wrapper that hides the messages', () => {
       [],
     ]);
   });
+});
+
+it('does not let a request that is left from an earlier attempt write after the send has resolved', async () => {
+  const cluster = new KafkajsCluster();
+  const [answered, connected] = [signal(), signal()];
+  let [attempts, requests] = [0, 0];
+  // The second attempt queues a copy for the slow broker 0. The third has that broker's answer, and does not wait for the copy.
+  cluster.prepare = (_, node) => (node === 0 && ++requests === 2 ? connected.done : undefined);
+  cluster.respond = (request, node) => {
+    if (node === 0) return request === 'produce' ? answered.done : undefined;
+    if (++attempts === 2) answered.fire();
+    return attempts <= 2 ? CONCURRENT_TRANSACTIONS : undefined;
+  };
+  await createTransactionRunner(() => cluster.producer()).run(async ({ send }) => {
+    await send({ topic: 'orders', messages: KEYED });
+    connected.fire();
+    await send({ topic: 'orders', messages: [{ key: '0', value: 'c' }] });
+  });
+
+  expect(cluster.committed).toEqual(['orders 0 a', 'orders 1 b', 'orders 0 c']);
 });
 
 it('partitions the records anew for a second topic of a wrapper', async () => {
