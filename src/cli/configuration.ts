@@ -68,6 +68,8 @@ const TYPESCRIPT = {
   languageOptions: { parser: typescriptParser as Linter.Parser },
 };
 
+const NO_FLAT_CONFIG =
+  '--preset eslint needs a flat ESLint configuration, and ESLint 8.57 or later in the project.';
 const defaultsOf = (file: string): Linter.Config => (/\.[cm]?tsx?$/.test(file) ? TYPESCRIPT : SCRIPTS);
 
 function readSettings(option: string, cwd: string): unknown {
@@ -102,6 +104,7 @@ async function projectESLint({
   cwd,
   config,
   'config-lookup': findsConfig,
+  needsRules,
 }: ConfigurationOptions): Promise<{ eslint: ESLint; Linter: typeof Linter } | undefined> {
   if (config === undefined && !findsConfig) return undefined;
   const installed = installedESLint(join(cwd, 'package.json')) ?? installedESLint();
@@ -111,8 +114,13 @@ async function projectESLint({
   // Before version 10, ESLint also has a class for .eslintrc.
   const loadESLint: (options: { useFlatConfig: true }) => Promise<typeof ESLint> = installed.loadESLint;
   const FlatESLint = await loadESLint({ useFlatConfig: true });
-  const eslint = new FlatESLint({ cwd, overrideConfigFile: config, baseConfig: [SCRIPTS, TYPESCRIPT] });
-  return config !== undefined || (await eslint.findConfigFile())
+  // The defaults match files that ESLint itself would pass over. Since version 10, it finds a configuration beside each file.
+  const eslint = new FlatESLint({
+    cwd,
+    overrideConfigFile: config,
+    baseConfig: needsRules ? [] : [SCRIPTS, TYPESCRIPT],
+  });
+  return config !== undefined || needsRules || (await eslint.findConfigFile())
     ? { eslint, Linter: installed.Linter }
     : undefined;
 }
@@ -141,10 +149,7 @@ export async function loadConfiguration(options: ConfigurationOptions): Promise<
   const { cwd, config, 'config-lookup': findsConfig, needsRules = false } = options;
   const settings = options.settings === undefined ? undefined : readSettings(options.settings, cwd);
   const project = await projectESLint(options);
-  if (needsRules && !project)
-    throw new UsageError(
-      '--preset eslint needs a flat ESLint configuration, and ESLint 8.57 or later in the project.',
-    );
+  if (needsRules && !project) throw new UsageError(NO_FLAT_CONFIG);
   const { Linter } = project ?? linterClasses();
   let eslint = project?.eslint;
   const warnings = new Set(findsConfig && !eslint ? unusedConfigWarnings(cwd) : []);
@@ -152,8 +157,10 @@ export async function loadConfiguration(options: ConfigurationOptions): Promise<
 
   async function configOf(file: string): Promise<FileConfig | undefined> {
     try {
-      const found = eslint ? ((await eslint.calculateConfigForFile(file)) as unknown) : defaultsOf(file);
       const source = await eslint?.findConfigFile(file);
+      if (needsRules && source === undefined)
+        throw new Error(`${NO_FLAT_CONFIG} None applies to ${nameOf(file, cwd)}.`);
+      const found = eslint ? ((await eslint.calculateConfigForFile(file)) as unknown) : defaultsOf(file);
       if (source !== undefined) sources.add(nameOf(source, cwd));
       const own = found ? fileConfigOf(found, settings) : undefined;
       return needsRules && Object.keys(own?.severities ?? {}).length === 0 ? undefined : own;

@@ -31,6 +31,16 @@ describe('--preset eslint', () => {
     expect(result.reports.map(({ severity }) => severity)).toEqual(['error', 'warning']);
   });
 
+  it('finds the configuration beside a file, and passes over the files that it does not match', async () => {
+    const folder = project({
+      [`app/${CONFIG}`]: config('recommended'),
+      'app/a.js': FLOATING,
+      'app/b.ts': FLOATING,
+    });
+
+    expect(placesIn(await checked(folder, '--preset', 'eslint', 'app'))).toEqual([`app/a.js:6 ${RULE}`]);
+  });
+
   it.each([
     [{}, '--preset eslint needs a flat ESLint configuration'],
     [
