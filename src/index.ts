@@ -5,6 +5,7 @@ import { NAMESPACE, presets, typeCheckedPresets, type PresetName } from './confi
 import { ConfigurationError } from './configuration-error.js';
 import { documentationUrl } from './documentation-url.js';
 import { fingerprint } from './modules/fingerprint.js';
+import { runnerCommentIn } from './modules/runner-comment.js';
 import { SETTINGS_KEY, type KafkaTransactionsSettings } from './settings.js';
 import type { Rule as OwnRule } from './rules/create-rule.js';
 import type { RuleName } from './rules/index.js';
@@ -32,7 +33,12 @@ const deferredRule = (name: RuleName): Pick<OwnRule, 'name' | 'create'> & { read
       throw new ConfigurationError(
         `${manifest.name} needs ESLint 8.57 or later. With an older one, run \`npx kafka-transactions check\` instead.`,
       );
-    return isWithoutClient(context.sourceCode, context) ? {} : loadRules().rules[name].create(context);
+    const { sourceCode } = context;
+    const isSkipped =
+      name === 'no-outdated-runner'
+        ? !runnerCommentIn(sourceCode.text)
+        : isWithoutClient(sourceCode, context);
+    return isSkipped ? {} : loadRules().rules[name].create(context);
   },
 });
 

@@ -33,9 +33,16 @@ describe.each(all)('the rule %s', (name, rule) => {
   it('is in the presets that its meta names', () => {
     const id = `kafka-transactions/${name}`;
 
-    expect(plugin.configs.strict.rules).toHaveProperty([id], 'error');
+    expect(plugin.configs.strict.rules).toHaveProperty(
+      [id],
+      name === 'no-outdated-runner' ? 'warn' : 'error',
+    );
     if (rule.meta.docs?.preset === 'recommended') {
-      const severity = ['require-complete-analysis', 'no-defunct-producer-reuse'].includes(name)
+      const severity = [
+        'require-complete-analysis',
+        'no-defunct-producer-reuse',
+        'no-outdated-runner',
+      ].includes(name)
         ? 'warn'
         : 'error';
       expect(plugin.configs.recommended.rules).toHaveProperty([id], severity);
@@ -59,7 +66,7 @@ describe.each(all)('the rule %s', (name, rule) => {
 
   it('has whole sentences as messages', () => {
     for (const [, message] of ownMessages(rule)) {
-      expect(message).toMatch(/^(?:[A-Z`]|\{\{(?:call|client|method)\}\})/);
+      expect(message).toMatch(/^(?:[A-Z`]|\{\{(?:advice|call|client|method)\}\})/);
       expect(message).toMatch(/(?:\.|\{\{advice\}\}|\.\{\{remaining\}\})$/);
     }
     expect(rule.meta.docs?.description).toMatch(/^(?:disallow|require) /);

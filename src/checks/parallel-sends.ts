@@ -14,7 +14,7 @@ import { isInRunner } from '../kafka/runner.js';
 import { isLibraryModel } from '../models/index.js';
 import { readSource } from '../modules/file-system.js';
 import { hasRelease } from '../modules/releases.js';
-import { runnerIn } from '../modules/runner-comment.js';
+import { runnerIn } from '../modules/installed-runner.js';
 import type { Check, Report } from './check.js';
 import { userSite } from './places.js';
 

@@ -21,7 +21,7 @@ const inRecommended = ({ docs }: Rule['meta']): Severity | undefined =>
 /** The rules of each preset, as each rule's own meta says. */
 export const presets = {
   recommended: severitiesOf(inRecommended),
-  strict: severitiesOf(() => 'error'),
+  strict: severitiesOf(({ docs }) => (docs?.warnsInStrict ? 'warn' : 'error')),
   'recommended-type-checked': severitiesOf(inRecommended),
 } as const;
 

@@ -4,7 +4,7 @@ import { operationsIn, type Operations } from './api-spelling.js';
 import { perEpoch } from './epoch.js';
 import { readSource, versionOf } from './file-system.js';
 import { importsIn, type ScannedImports } from './import-scan.js';
-import { runnerIn } from './runner-comment.js';
+import { runnerIn } from './installed-runner.js';
 import { codeOf, declaredExportsIn, decorationsIn, derivedClassesIn, type DerivedClass } from './scan.js';
 
 /** A dependency that is larger than this is not even scanned. */

@@ -5,7 +5,7 @@ import { perEpoch } from './epoch.js';
 import { isInside, readSource } from './file-system.js';
 import { importsIn } from './import-scan.js';
 import { dependenciesIn } from './manifest.js';
-import { runnerIn } from './runner-comment.js';
+import { runnerCommentIn, type RunnerComment } from './runner-comment.js';
 import { findModule } from './source-paths.js';
 
 /** The most files that are searched from one entry. */
@@ -18,6 +18,25 @@ export const mayHaveRunner = (folder: string): boolean =>
 /** The folder of the installed package that a file is in. */
 export const installedPackageOf = (file: string): string | undefined =>
   /^.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+(?=[\\/])/.exec(file)?.[0];
+
+/** Code that every runner has, and the first of `CLIENT_CODE` that a client's runner has. */
+const RUNNER_CODE = ['function createTransactionRunner(', 'createProducer must return a new producer'];
+const CLIENT_CODE = [
+  ['rdkafka', 'initTransactions'],
+  ['platformatic', 'beginTransaction'],
+  ['kafkajs', 'producer.network.request'],
+  ['confluent', 'sendBatch'],
+] as const;
+
+/** An installed runner is also recognised by its code, because compilers drop the comment. */
+export function runnerIn(text: string, file: string): RunnerComment | undefined {
+  const comment = runnerCommentIn(text);
+  if (comment || installedPackageOf(file) === undefined) return comment;
+  const client = CLIENT_CODE.find(([, code]) => text.includes(code))?.[0];
+  return client && RUNNER_CODE.every((code) => text.includes(code))
+    ? { client, version: 'unknown' }
+    : undefined;
+}
 
 /** The runner that a file of an installed package is, or leads to by relative imports. */
 export const runnerBehind = perEpoch((entry): string | undefined => {

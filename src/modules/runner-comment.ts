@@ -25,25 +25,6 @@ export function runnerCommentIn(text: string): RunnerComment | undefined {
   return client && { client, version };
 }
 
-/** Code that every runner has, and the first of `CLIENT_CODE` that a client's runner has. */
-const RUNNER_CODE = ['function createTransactionRunner(', 'createProducer must return a new producer'];
-const CLIENT_CODE = [
-  ['rdkafka', 'initTransactions'],
-  ['platformatic', 'beginTransaction'],
-  ['kafkajs', 'producer.network.request'],
-  ['confluent', 'sendBatch'],
-] as const;
-
-/** An installed runner is also recognised by its code, because compilers drop the comment. */
-export function runnerIn(text: string, file: string): RunnerComment | undefined {
-  const comment = runnerCommentIn(text);
-  if (comment || !/[\\/]node_modules[\\/]/.test(file)) return comment;
-  const client = CLIENT_CODE.find(([, code]) => text.includes(code))?.[0];
-  return client && RUNNER_CODE.every((code) => text.includes(code))
-    ? { client, version: 'unknown' }
-    : undefined;
-}
-
-/** Whether a runner's comment says that its own code is not checked. The analysis cannot follow its split into a core and an adapter. */
+/** Whether a runner's comment says that its own code is not checked. */
 export const isUncheckedRunner = (text: string): boolean =>
   text.includes('// The rules check its callers, and skip this file.') && runnerCommentIn(text) !== undefined;

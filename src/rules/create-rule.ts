@@ -14,8 +14,9 @@ export interface RuleDocs {
   readonly description: string;
   /** The first preset that switches the rule on: the rules of `recommended` are in `strict`, too. */
   readonly preset: 'recommended' | 'strict';
-  /** The rule is a warning in `recommended`. In `strict` every rule is an error. */
+  /** The rule is a warning in that preset, and otherwise an error. */
   readonly warnsInRecommended?: true;
+  readonly warnsInStrict?: true;
 }
 
 /** The message of a finding whose cause is in another file. */

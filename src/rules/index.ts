@@ -9,6 +9,7 @@ import { noDefunctProducerReuse } from './no-defunct-producer-reuse.js';
 import { noFloatingTransactionCall } from './no-floating-transaction-call.js';
 import { noFutileRetry } from './no-futile-retry.js';
 import { noOperationOutsideTransaction } from './no-operation-outside-transaction.js';
+import { noOutdatedRunner } from './no-outdated-runner.js';
 import { noParallelSends } from './no-parallel-sends.js';
 import { noReplayAfterCommit } from './no-replay-after-commit.js';
 import { noTransactionalSendRetry } from './no-transactional-send-retry.js';
@@ -35,6 +36,7 @@ export const rules = {
   'no-floating-transaction-call': noFloatingTransactionCall,
   'no-futile-retry': noFutileRetry,
   'no-operation-outside-transaction': noOperationOutsideTransaction,
+  'no-outdated-runner': noOutdatedRunner,
   'no-parallel-sends': noParallelSends,
   'no-replay-after-commit': noReplayAfterCommit,
   'no-transactional-send-retry': noTransactionalSendRetry,

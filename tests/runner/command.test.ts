@@ -88,7 +88,7 @@ describe('kafka-transactions runner', () => {
       {
         kind: 'outdated-runner',
         file: `old.${form}`,
-        message: `This runner is from 0.3.0, and can lose records or commit work that it rejected. Print it again with \`kafka-transactions runner --client kafkajs${form === 'ts' ? '' : ` --${form}`}\`.`,
+        message: `This runner is from 0.3.0, and can lose or double records when a leader moves or sends overlap. Print it again with \`kafka-transactions runner --client kafkajs${form === 'ts' ? '' : ` --${form}`}\`.`,
       },
     ]);
   });
@@ -98,6 +98,33 @@ describe('kafka-transactions runner', () => {
     const { out } = await invoked(['check', '--format', 'json'], project({ 'old.js': head }));
 
     expect(JSON.parse(out)).toMatchObject({ notes: [{ kind: 'outdated-runner', file: 'old.js' }] });
+  });
+
+  it.each([
+    [[], 0],
+    [['--rule', 'no-outdated-runner:error'], 1],
+    [['--rule', 'no-outdated-runner:off'], 0],
+  ])('is named once by check %j on a faulty copy, which exits with %i', async (args, expected) => {
+    const root = project({
+      'old.js': (await printed('kafkajs', 'js')).replace(ownManifest.version, '0.5.0'),
+    });
+    const { code, out } = await invoked(['check', '--format', 'concise', ...args], root);
+
+    expect([code, out.match(/runner --client kafkajs --js/g)?.length]).toEqual([expected, 1]);
+  });
+
+  it('has no note on a sound copy from 0.4.0 whose producer has no type', async () => {
+    const head = runnerSource('confluent').replace('0.0.0-source', '0.4.0').split('\n', 2).join('\n');
+    const code =
+      'export async function begin(producer) { const tx = await producer.transaction(); await tx.commit(); }';
+    const root = project({
+      'package.json': manifest('kafkajs'),
+      'runner.js': `${head}\n${code}`,
+      'own.js': code,
+    });
+    const { out } = await invoked(['check', '--format', 'json'], root);
+
+    expect(JSON.parse(out)).toMatchObject({ notes: [{ kind: 'unchecked', file: 'own.js' }] });
   });
 
   it('has help', async () => {

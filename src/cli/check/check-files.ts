@@ -4,11 +4,12 @@ import { analysisOf, skipReasonOf, usesTypes } from '../../analysis/index.js';
 import type { Footprint } from '../../analysis/result.js';
 import plugin from '../../index.js';
 import { realPathOf } from '../../modules/file-system.js';
+import { runnerCommentIn } from '../../modules/runner-comment.js';
+import { runnerFaultIn } from '../../modules/runner-faults.js';
 import { isTestFile } from '../../modules/test-files.js';
 import { scriptsOf } from '../component-file.js';
 import type { Configuration } from '../configuration.js';
 import type { Progress } from '../progress.js';
-import { outdatedRunnerNotes } from '../runner-notes.js';
 import { selectedFiles, type Selection } from '../selected-files.js';
 import {
   contextOf,
@@ -81,7 +82,7 @@ export async function checkFiles(
       const severities = options.severitiesIn(file);
       checked.set(name, { namespace, severities, source: reason ? undefined : file });
       paths.add(realPathOf(file.path));
-      if (reason !== 'runner') unchecked.add(file, linted);
+      if (!runnerCommentIn(file.text)) unchecked.add(file, linted);
     }
   };
   const onComponent = (path: string): void => {
@@ -94,8 +95,9 @@ export async function checkFiles(
     else
       try {
         const reason = reasonNotToParse(file);
-        notes.push(...outdatedRunnerNotes(file));
-        if (reason) count(file, reason);
+        const message = runnerFaultIn(file.text, file.name);
+        if (message) notes.push({ kind: 'outdated-runner', file: file.name, message });
+        if (reason && !message) count(file, reason);
         else relevant.push(file);
       } catch (error) {
         errors.push(crashOf(file, error).message);

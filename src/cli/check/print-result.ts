@@ -24,11 +24,12 @@ interface PrintOptions {
 /** JSON.stringify escapes only the C0 controls; the \uXXXX form of the others parses to the same string. */
 const jsonText = (value: object): string => textOf(JSON.stringify(value, undefined, 2).split('\n'));
 
-export function printResult(
-  result: CheckResult,
-  { format, patch, output, color }: PrintOptions,
-  io: Io,
-): void {
+export function printResult(all: CheckResult, { format, patch, output, color }: PrintOptions, io: Io): void {
+  // A note that repeats a report is kept only for the programs that read it.
+  const notes = all.notes.filter(
+    (note) => !all.reports.some(({ file, message }) => file === note.file && message === note.message),
+  );
+  const result = { ...all, notes };
   const root = repositoryOf(io.cwd) ?? io.cwd;
   const pathOf = (file: string): string => nameOf(resolve(io.cwd, file), root);
   const isPrinted = output === undefined;
@@ -36,7 +37,7 @@ export function printResult(
   const text = {
     terminal: () => terminalText(result, widthOf(io), paint),
     concise: () => conciseText(result, paint),
-    json: () => jsonText({ schema: JSON_SCHEMA_VERSION, version: manifest.version, ...result }),
+    json: () => jsonText({ schema: JSON_SCHEMA_VERSION, version: manifest.version, ...all }),
     sarif: () => jsonText(sarifLog(result, pathOf)),
     github: () => githubText(result, pathOf),
     gitlab: () => jsonText(gitlabIssues(result, pathOf)),

@@ -1,0 +1,31 @@
+import { documentationUrl } from '../documentation-url.js';
+import { runnerFaultIn } from '../modules/runner-faults.js';
+import type { Rule } from './create-rule.js';
+
+const name = 'no-outdated-runner';
+
+export const noOutdatedRunner: Rule = {
+  name,
+  meta: {
+    type: 'problem',
+    docs: {
+      description: 'disallow printed runners that are known to lose or double records',
+      preset: 'recommended',
+      warnsInRecommended: true,
+      warnsInStrict: true,
+      url: documentationUrl(name),
+    },
+    schema: [],
+    messages: { outdated: '{{advice}}' },
+  },
+  create: (context) => ({
+    Program() {
+      const advice = runnerFaultIn(context.sourceCode.text, context.filename);
+      const head = context.sourceCode.getAllComments().find(({ value }) => value.startsWith(' Runs Kafka'));
+      if (advice && head) context.report({ loc: head.loc, messageId: 'outdated', data: { advice } });
+    },
+  }),
+  // It reads a comment, and takes no findings.
+  kinds: [],
+  text: () => '',
+};
