@@ -154,7 +154,7 @@ export const swallowed: Check = (context) => {
         const isExcused =
           context.fatalAborts.has(abort) ||
           !(fault.mask & ~(handled.get(fault.site) ?? 0n)) ||
-          (cleanUps.has(userSite(fault.site).at) && !isOnlyFatal);
+          (fault.call?.table.operation === 'abort' && cleanUps.has(userSite(fault.site).at) && !isOnlyFatal);
         if (fault.handler && !isExcused && !isReactedTo(suspect))
           reportFault(context, fault, { kind: 'swallowed', site: fault.handler });
       }

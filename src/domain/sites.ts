@@ -56,3 +56,17 @@ export function isRecursion(origin: Site, site: Site): boolean {
     (depth < 0 && again > 0 && origin.at === site.at)
   );
 }
+
+/** An activation as a closure that was made in a loop sees it: some variables have cells of their own, and the others are the activation's. */
+export class Iteration extends Site {
+  constructor(
+    private readonly activation: Site,
+    private readonly variables: readonly object[],
+  ) {
+    super(activation.at, activation.caller);
+  }
+
+  override child(key: object, at: Location): Site {
+    return this.variables.includes(key) ? super.child(key, at) : this.activation.child(key, at);
+  }
+}

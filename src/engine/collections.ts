@@ -3,7 +3,7 @@
 import { heapObject, type HeapObject } from '../domain/heap.js';
 import { digest, isTracked } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
-import { MAX_FACTS, type State } from '../domain/state.js';
+import { MAX_FACTS, newMark, type State } from '../domain/state.js';
 import { Flag, rootsOf, shapeOf, union, type Ref, type Term, type Value } from '../domain/values.js';
 import type { Location } from '../ir/instructions.js';
 import { isModelCode } from '../modules/project.js';
@@ -15,6 +15,9 @@ import { itemShape } from './shapes.js';
 const MAX_PLAIN_ITEMS = 24;
 
 const MAX_UNROLLED = 48;
+
+/** The path goes through a known list element by element. */
+export const UNROLLING = newMark();
 
 /** Any element of an unknown collection. */
 export function elementOf(m: Machine, source: Value, shape = shapeOf(source)): Term {
@@ -154,6 +157,8 @@ export function advance(m: Machine, state: State, iterator: Value, site: Site): 
   const size = list ? sizeOf(m, state, source, list) : m.values.field(source, 'length');
   if (index === 0 && size.kind === 'term')
     state.facts = [...state.facts.slice(-MAX_FACTS), { term: size, holds: true, site }];
+  if (isExact && items.length > 1)
+    state.marks = index < items.length ? state.marks | UNROLLING : state.marks & ~UNROLLING;
   if (index < items.length) return at(state, index);
   if (isExact || items.length === 0 || hasFailedAlone(state, site, isModelCode(site.at))) return [{ state }];
   const again = state.fork();

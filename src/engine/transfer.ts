@@ -16,7 +16,7 @@ import { evaluate, step } from './operators.js';
 import { awaitValue } from './promises.js';
 import { lazyType, resolveType } from './shapes.js';
 import { escape } from './unknown-calls.js';
-import { readVariable, writeVariable } from './variables.js';
+import { newClosure, readVariable, writeVariable } from './variables.js';
 
 export const valueOf = (m: Machine, state: State, operand: Operand): Value =>
   typeof operand === 'number'
@@ -202,7 +202,7 @@ export function transfer(
     case 'list':
       return newList(m, state, code, at());
     case 'closure': {
-      const closure = values.closure(code.fn, frame.scopes, frame.site.child(code.fn, code.at));
+      const closure = newClosure(m, state, frame, code.fn, at);
       if (code.prototype !== undefined)
         state.set(closure, heapObject('record', { prototype: valueOf(m, state, code.prototype) }));
       return closure;

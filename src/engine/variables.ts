@@ -1,14 +1,15 @@
 /* Reads and writes captured variables, which live in heap cells. */
 import { cell } from '../domain/heap.js';
-import type { Site } from '../domain/sites.js';
+import { Iteration, type Site } from '../domain/sites.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
-import { Flag, shapeOf, type Value } from '../domain/values.js';
+import { Flag, shapeOf, textOf, type Value } from '../domain/values.js';
 import type { IrFunction, Variable } from '../ir/instructions.js';
+import { UNROLLING } from './collections.js';
 import { errorsIn, surface } from './error-flow.js';
-import type { Frame, Machine } from './machine.js';
+import type { Frame, Machine, Position } from './machine.js';
 import { noteEffect } from './reactions.js';
 import { resolveType } from './shapes.js';
-import { initialValues } from './shared-state.js';
+import { initialValues, publish } from './shared-state.js';
 
 export const cellOf = (m: Machine, scope: Site, variable: Variable): Value =>
   m.values.ref(scope.child(variable, scope.at));
@@ -19,6 +20,41 @@ export function closureIn(m: Machine, scopes: readonly Site[], inner: IrFunction
   while (fn && fn.depth > scopes.length) fn = fn.parent;
   const scope = scopes.at(-1);
   return fn && scope && m.values.closure(fn, scopes, scope.child(fn, fn.at));
+}
+
+/** Whether a value decides which code a closure runs. One that an iteration has made does not count, so that their number is finite. */
+function selectsCode(value: Value): boolean {
+  if (value.kind === 'bound') return value.target.kind !== 'bound' && selectsCode(value.target);
+  if (value.kind === 'closure') return !value.scopes.some((scope) => scope instanceof Iteration);
+  return textOf(value) !== undefined || shapeOf(value)?.is === 'member';
+}
+
+/** Makes a closure. In a loop over a known list, it keeps the names and functions that it has captured when the next iteration rebinds them. */
+export function newClosure(
+  m: Machine,
+  state: State,
+  frame: Frame,
+  fn: IrFunction,
+  at: () => Position,
+): Value {
+  let site = frame.site.child(fn, fn.at);
+  for (const scope of frame.scopes) if (scope instanceof Iteration) site = site.child(scope, fn.at);
+  if (!(state.marks & UNROLLING) || state.isBusy || !at().isInLoop)
+    return m.values.closure(fn, frame.scopes, site);
+  const kept = new Map<Variable, Value>();
+  for (const variable of fn.captures) {
+    const isConstant = variable.depth === fn.depth - 1 && variable.writeCount === 1;
+    const value = isConstant ? state.heap.get(cellOf(m, frame.site, variable))?.items[0] : undefined;
+    if (!value || !selectsCode(value)) continue;
+    kept.set(variable, value);
+    site = site.child(variable, fn.at).child(value, fn.at);
+  }
+  const scopes =
+    kept.size === 0 ? frame.scopes : frame.scopes.with(-1, new Iteration(frame.site, [...kept.keys()]));
+  const closure = m.values.closure(fn, scopes, site);
+  for (const [variable, value] of kept)
+    state.set(cellOf(m, closure.scopes.at(-1) ?? site, variable), cell(value));
+  return closure;
 }
 
 /** One outcome for each value, with `remember` applied to its state. */
@@ -100,4 +136,6 @@ export function writeVariable(
   if (isForeign && (variable.depth === 0 || state.shared.has(address)))
     onSharedStore(m, state, state.get(address)?.items[0], value, site);
   state.set(address, cell(value));
+  // A handler that was registered earlier also runs after this assignment.
+  if (!isForeign && variable.writeCount > 1 && state.shared.has(address)) publish(m, state, [address]);
 }

@@ -237,6 +237,7 @@ export class Builder {
         register: this.register(),
         depth: this.fn.depth,
         isCaptured: false,
+        writeCount: 0,
         writers: [],
         type: undefined,
       };
@@ -277,6 +278,7 @@ export class Builder {
   write(name: string, from: Operand, node: TSESTree.Node, isPrimitive = typeof from === 'object'): void {
     const variable = this.resolve(name);
     if (!variable) return;
+    variable.writeCount++;
     if (variable.depth < this.fn.depth) variable.writers.push({ fn: this.fn, isPrimitive });
     this.emit({
       op: 'write',

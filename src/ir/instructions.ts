@@ -25,6 +25,8 @@ export interface Variable {
   /** The nesting depth of its function; 0 for the top level. */
   readonly depth: number;
   isCaptured: boolean;
+  /** How many instructions write it, its declaration included. */
+  writeCount: number;
   /** The assignments in inner functions. */
   readonly writers: Writer[];
   type: TypeExpression | undefined;

@@ -46,6 +46,8 @@ export function lowerLoop(b: Builder, node: LoopNode, labels: readonly string[])
     if (node.type !== T.DoWhileStatement) lowerTest(b, node.test, done);
   }
   b.enclosures.push({ kind: 'target', labels, isImplicit: true, breakTo: done, continueTo: latch });
+  // The first block of the body has been entered already.
+  b.block.isInLoop = true;
   b.module.lowerStatements(b, [node.body]);
   b.enclosures.pop();
   b.enter(latch);

@@ -114,6 +114,13 @@ const objectEntries = computing((m, call, source) => {
     : uninterpreted(m, source, call, 'built-in', { name: 'Object.entries' });
 });
 
+const fromEntries = computing((m, call, source) => {
+  const { fields, isOpen } = mapOf(m, call, source);
+  return isOpen
+    ? uninterpreted(m, m.values.undefined, call, 'built-in', { name: 'Object.fromEntries' })
+    : allocate(m, call.state, call.site, heapObject('record', { fields }));
+});
+
 const parse: Native = (m, call) => [
   returning(call.state, uninterpreted(m, m.values.undefined, call, 'built-in', { name: 'JSON.parse' })),
   ...(mayThrow(m, call.state, call) ? [throwOwnError(m, call.state.fork(), call.site)] : []),
@@ -158,6 +165,7 @@ const NATIVES: ReadonlyMap<string, Native> = new Map([
   ['Object.assign', assign],
   ['Object.values', objectValues],
   ['Object.entries', objectEntries],
+  ['Object.fromEntries', fromEntries],
   ['Object.freeze', identity],
   ['structuredClone', identity],
   ['bluebird:promisifyAll', identity],

@@ -3,7 +3,7 @@ import { cell } from '../domain/heap.js';
 import { digest, isTracked, reachable } from '../domain/reachability.js';
 import { returning } from '../domain/state.js';
 import { Flag, isNullish, rootsOf, type Value } from '../domain/values.js';
-import { append, elementsOf } from '../engine/collections.js';
+import { allocate, append, elementsOf } from '../engine/collections.js';
 import { endPath } from '../engine/limits.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
 import { forgetAssignedFlags } from '../engine/shared-state.js';
@@ -65,9 +65,13 @@ export const INTRINSICS: ReadonlyMap<string, Native> = new Map<string, Native>([
   // `list.push(value)` by a library, which does not count as the user storing an error.
   [
     'append',
-    computing((_, { state }, list, value) => {
-      const object = state.get(list);
-      if (object) state.set(list, append(object, value));
+    computing((m, { state, site }, list, value) => {
+      const [object, pair] = [state.get(list), state.heap.get(value)];
+      const key = pair?.kind === 'list' && pair.items.length === 2 ? pair.items[0] : undefined;
+      // The next `[key, value]` pair is allocated at the same site, so this one is moved.
+      const item =
+        pair && key?.kind === 'constant' ? allocate(m, state, site.child(key, site.at), pair) : value;
+      if (object) state.set(list, append(object, item));
       return list;
     }),
   ],

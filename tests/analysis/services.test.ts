@@ -250,3 +250,48 @@ it('a producer of an unknown fork is recognised by its sends', () => {
 
   expect(lint(text)).toEqual(['no-commit-after-failed-send']);
 });
+
+it('a classifier that commit and abort share may ask for abortable errors when the resume is recursive', () => {
+  const text = `${RDKAFKA}
+    const verdictOn = (error) => (error.isTxnRequiresAbort ? 'abort' : error.isRetriable ? 'resume' : 'fatal');
+    async function end(call, attempt) {
+      try { await call(); } catch (error) {
+        if (attempt < 3 && verdictOn(error) === 'resume') return end(call, attempt + 1);
+        throw error;
+      }
+    }
+    export const confirm = () => end(commit, 1);
+    export const cancel = () => end(abort, 1);`;
+
+  expect(lint(text)).toEqual([]);
+});
+
+it.each([
+  'const calls = {}; for (const name of NAMES) calls[name] = promisify(producer[name]).bind(producer);',
+  'const calls = {}; for (const name of NAMES) calls[name] = (...args) => promisify((done) => producer[name](...args, done))();',
+  'const calls = {}; NAMES.forEach((name) => { calls[name] = promisify(producer[name].bind(producer)); });',
+  'const calls = Object.fromEntries(NAMES.map((name) => [name, promisify(producer[name].bind(producer))]));',
+])('each closure of a loop has its own variables: %s', (loop) => {
+  const text = (handler: string): string => `${RDKAFKA}
+    const NAMES = ['beginTransaction', 'produce', 'commitTransaction', 'abortTransaction']; ${loop}
+    export async function write(value) {
+      await calls.beginTransaction();
+      try { await calls.produce('t', null, value, 'k', 0); } catch (error) { await calls.abortTransaction().catch(console.warn); throw error; }
+      await calls.commitTransaction()${handler};
+    }`;
+
+  expect(lint(text(''))).toEqual([]);
+  expect(lint(text('.catch(console.warn)'))).toEqual([SWALLOWED]);
+});
+
+it('a handler sees what is assigned after it was registered', () => {
+  const text = `${KAFKA_MODULE} ${ATOMICALLY} import cron from 'node-cron';
+    export async function start(cache, record) {
+      let isReady = false;
+      cron.schedule('* * * * *', async () => { if (isReady) await atomically((tx) => tx.send(record)); });
+      await cache.fill();
+      isReady = true;
+    }`;
+
+  expect(lint(text)).toEqual(['no-defunct-producer-reuse']);
+});
