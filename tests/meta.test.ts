@@ -56,7 +56,11 @@ describe.each(all)('the rule %s', (name, rule) => {
   it('has a test for each of its messages', () => {
     const test = ['tests/rules', 'tests/fixes']
       .map((folder) => path.join(root, folder, `${name}.test.ts`))
-      .concat(path.join(root, 'tests/runner/contract.test.ts'))
+      .concat(
+        ['runner/contract', 'rules/pipeline-mistakes'].map((file) =>
+          path.join(root, `tests/${file}.test.ts`),
+        ),
+      )
       .filter((file) => existsSync(file))
       .map((file) => readFileSync(file, 'utf8'))
       .join('');

@@ -10,7 +10,7 @@ import { defunctReuse } from './defunct-reuse.js';
 import { errorChecks, type TestRecord } from './error-checks.js';
 import { floating } from './floating.js';
 import { futileRetry } from './futile-retry.js';
-import { invalidCall } from './invalid-call.js';
+import { invalidCall, undefinedGroup } from './invalid-call.js';
 import { invalidOrder } from './invalid-order.js';
 import { invalidProducer } from './invalid-producer.js';
 import { keptProducer } from './kept-producer.js';
@@ -44,6 +44,7 @@ const CHECKS: readonly Check[] = [
   outside,
   unguardedAbort,
   invalidCall,
+  undefinedGroup,
   invalidProducer,
   rawOffset,
   missingRewind,

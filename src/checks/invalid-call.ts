@@ -10,6 +10,7 @@ import {
 } from '../clients/index.js';
 import type { State } from '../domain/state.js';
 import { fieldNameOf, isFunction, isNullish, textOf, type Value } from '../domain/values.js';
+import type { Location } from '../ir/instructions.js';
 import { kindOf } from '../kafka/api.js';
 import { callbackOf } from '../kafka/client-calls.js';
 import type { ClientCall } from '../kafka/events.js';
@@ -119,6 +120,33 @@ const transactionGettersOf = oncePer(({ members }: ApiType): string[] =>
     member.is === 'value' && member.type === 'transaction' ? [name] : [],
   ),
 );
+
+/** Reports a group id that is written, but is `undefined` on every path. One such path among others may be infeasible. */
+export const undefinedGroup: Check = ({ report }) => {
+  const reports = new Map<Location, Report | undefined>();
+  return {
+    operation({ operation, client, state, site, invocation: { args } }) {
+      const offsets =
+        operation === 'sendOffsets' && client === 'kafkajs' && args[0] && state.heap.get(args[0]);
+      if (!offsets) return;
+      const group = offsets.fields.get('consumerGroupId');
+      const place = site.beside(offsets.written?.get('consumerGroupId'));
+      if (!group || !isNullish(group) || offsets.isOpen) reports.set(site.at, undefined);
+      else if (!reports.has(site.at))
+        reports.set(site.at, {
+          kind: 'invalid-call',
+          detail: 'no-group',
+          site: place,
+          client,
+          operation,
+          call: site,
+        });
+    },
+    finish() {
+      for (const found of reports.values()) if (found) report(found);
+    },
+  };
+};
 
 export const invalidCall: Check = ({ m, report }) => ({
   called(event) {

@@ -6,13 +6,20 @@ import type { Machine } from '../engine/machine.js';
 import type { Location } from '../ir/instructions.js';
 import type { Creation } from '../kafka/events.js';
 import { firstSetting, settingIn, type Setting } from '../kafka/settings-reader.js';
+import { durationOf, LONGEST_TRANSACTION } from '../models/events.js';
 import { hasTestName } from '../modules/test-files.js';
 import type { Check } from './check.js';
 import { exportedBy } from './exits.js';
 
 interface Problem {
   readonly detail:
-    'no-id' | 'random-id' | 'random-by-default' | 'misplaced-id' | 'setting' | 'fenced-on-restart';
+    | 'no-id'
+    | 'random-id'
+    | 'random-by-default'
+    | 'misplaced-id'
+    | 'setting'
+    | 'fenced-on-restart'
+    | 'long-timeout';
   readonly at: Location | undefined;
   readonly quoted?: Readonly<Record<string, string>>;
 }
@@ -27,7 +34,26 @@ const changesAtStart = (value: Value): boolean =>
   /^process[.:]p?pid$/.test(libraryNameOf(value) ?? '') ||
   (value.kind === 'term' && value.args.some(changesAtStart));
 
-function judge(m: Machine, { client, state, settings, path, at }: Creation): Verdict {
+function longTimeouts(
+  m: Machine,
+  { client, state, settings, topicSettings = settings, at }: Creation,
+): Problem[] {
+  const limits = profileOf(client).transactional.timeoutKeys?.map((key) =>
+    firstSetting(m, state, settings, key),
+  );
+  const given = limits?.find((setting) => setting !== 'absent');
+  if (!limits || given === 'unknown') return [];
+  const limit = given ? durationOf(given.value) : LONGEST_TRANSACTION;
+  return ['message.timeout.ms', 'delivery.timeout.ms'].flatMap((setting) => {
+    const timeout = firstSetting(m, state, topicSettings, [setting]);
+    return typeof timeout === 'object' && durationOf(timeout.value) > limit
+      ? { detail: 'long-timeout', at: timeout.written ?? at, quoted: { setting, limit: String(limit) } }
+      : [];
+  });
+}
+
+function judge(m: Machine, creation: Creation): Verdict {
+  const { client, state, settings, path, at } = creation;
   const {
     idKeys,
     refusedIdKeys = [],
@@ -74,6 +100,7 @@ function judge(m: Machine, { client, state, settings, path, at }: Creation): Ver
     .map((one) => (one === last ? one.path.join('.') : `${one.path.join('.')}: ${String(one.value)}`))
     .join(', ');
   if (last) problems.push({ detail: 'setting', at, quoted: { setting, value: String(last.value) } });
+  problems.push(...longTimeouts(m, creation));
   return { hasId: ids.some((id) => typeof id === 'object'), problems };
 }
 

@@ -25,6 +25,8 @@ export const leftOpen: Check = ({ m, report }) => {
   const onProducers: { readonly report: Report; readonly producer: Value; readonly hasFailed: boolean }[] =
     [];
   const endedElsewhere = new Map<Value, Set<string>>();
+  /** The begins whose result is used as a handle, as with kafkajs. A method that closes the producer is not meant to end these. */
+  const withHandle = new Set<Site>();
   const isOpen = (state: State, session: Session): boolean =>
     session.phase === 'open' &&
     !session.isClosed &&
@@ -47,8 +49,10 @@ export const leftOpen: Check = ({ m, report }) => {
         ]
       : [];
   return {
-    operation({ state, site, operation, session, producer, call }) {
+    operation({ state, site, operation, session, producer, call, method, invocation }) {
       transactions.note(call);
+      if (operation === 'begin' && method.returns === 'this' && !invocation.code?.isDiscarded)
+        withHandle.add(site);
       if (operation === 'begin' && isOpen(state, session) && state.pending.length === 0)
         reports.push(...describe(session, 'again', site));
       if (!session.begin || operation === 'abort')
@@ -96,7 +100,8 @@ export const leftOpen: Check = ({ m, report }) => {
           !isMadeHere ||
           exported.has(producer) ||
           m.returned.has(producer) ||
-          ['abort', 'close', hasFailed ? 'own abort' : 'commit'].some((end) => others?.has(end));
+          (others?.has('close') === true && !withHandle.has(found.call)) ||
+          ['abort', hasFailed ? 'own abort' : 'commit'].some((end) => others?.has(end));
         if (!hasHolder) reports.push(found);
       }
       for (const found of reports) report({ ...found, site: transactions.callTo(found.site, found.site) });

@@ -1,12 +1,14 @@
 /*
  * A transaction sends what it derives from a consumed record, and is committed without any offsets. Silent if some path sends offsets in it,
- * or if unknown code gets the transaction. A send that only follows an error is taken for a dead letter.
+ * if unknown code gets the transaction, or if the consumers have other brokers.
+ * A send that only follows an error is taken for a dead letter.
  */
 import { reachable } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
 import type { Value } from '../domain/values.js';
 import { derivesFrom, isDelivered } from '../kafka/batches.js';
-import type { OperationEvent } from '../kafka/events.js';
+import { clusterOf } from '../kafka/creations.js';
+import type { Creation, OperationEvent } from '../kafka/events.js';
 import type { Check } from './check.js';
 
 export const missingOffsets: Check = ({ m, report }) => {
@@ -15,7 +17,20 @@ export const missingOffsets: Check = ({ m, report }) => {
   const committed = new Set<Site>();
   /** The begins whose transactions may get offsets, and the producers that get some in a transaction whose begin was not seen. */
   const withOffsets = new Set<Site | Value>();
+  const producers = new Map<Value, Creation>();
+  const consumers = new Map<Value, Creation>();
+  /** A transaction cannot commit the offsets of another cluster. */
+  const isMirror = (producer: Creation | undefined): boolean => {
+    const target = producer && clusterOf(m, producer);
+    const sources = [...consumers.values()].map((consumer) => clusterOf(m, consumer));
+    return (
+      target !== undefined && sources.length > 0 && sources.every((source) => source && source !== target)
+    );
+  };
   return {
+    created: (creation) => producers.set(creation.created, { ...creation, state: creation.state.fork() }),
+    createdConsumer: (creation) =>
+      consumers.set(creation.created, { ...creation, state: creation.state.fork() }),
     // A function that is not executed may pass on the transaction that it captures.
     calledUnknown(_, { state, args }) {
       if (!state.isBusy || !args.some(({ kind }) => kind === 'closure')) return;
@@ -41,7 +56,12 @@ export const missingOffsets: Check = ({ m, report }) => {
       // After a limit, the path that sends the offsets may not have been followed.
       if (m.limits.length > 0) return;
       for (const [begin, { site, client, producer }] of sends)
-        if (committed.has(begin) && !withOffsets.has(begin) && !withOffsets.has(producer))
+        if (
+          committed.has(begin) &&
+          !withOffsets.has(begin) &&
+          !withOffsets.has(producer) &&
+          !isMirror(producers.get(producer))
+        )
           report({ kind: 'missing-offsets', site, client, operation: 'begin', call: begin, related: begin });
     },
   };

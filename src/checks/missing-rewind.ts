@@ -1,6 +1,7 @@
 /*
  * After an error, a transaction that carries consumed offsets is aborted and the next record is taken, so that the next commit skips the
- * aborted input. If `resolveOffset` has passed that input, the next record is taken even after a throw. Silent if the handler touches the consumer, sends anything, or calls unknown code.
+ * aborted input. If `resolveOffset` has passed that input, the next record is taken even after a throw.
+ * Silent if the handler moves or stops the consumer, sends a dead letter that is not aborted, or calls unknown code.
  */
 import { has, newStatus, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { hasEnded, isActive } from '../domain/sessions.js';
@@ -24,6 +25,9 @@ const REWOUND = newStatus();
 /** The path has resolved an offset of its batch that no transaction has committed. */
 const RESOLVED = newMark();
 
+/** The path has aborted a transaction together with its dead letter, and has not rewound since. */
+const DISCARDED = newMark();
+
 /** The methods of a consumer that leave its position alone. */
 const READ_ONLY: ReadonlySet<string> = new Set([
   'position',
@@ -32,6 +36,8 @@ const READ_ONLY: ReadonlySet<string> = new Set([
   'committed',
   'isConnected',
   'logger',
+  'pause',
+  'resume',
 ]);
 
 /** The faults of an error that was followed by an abort, and by nothing that may rewind the consumer or end its work. */
@@ -39,7 +45,8 @@ function abortedFaults(state: State, error: ErrorRecord): Fault[] {
   const { abort } = error;
   // A new producer does not move the consumer back, but one that is only closed consumes nothing more.
   const isShutDown =
-    has(error, Status.Recovered) && !isInRunner(abort) && state.sessions.every(({ isClosed }) => isClosed);
+    (state.marks & STOPPED) !== 0 ||
+    (has(error, Status.Recovered) && !isInRunner(abort) && state.sessions.every(({ isClosed }) => isClosed));
   return !abort || isShutDown || has(error, REWOUND | Status.Reused) || state.errors.length > 1
     ? []
     : certainFaults(error, error.table?.raised);
@@ -68,6 +75,7 @@ export const missingRewind: Check = ({ m, report }) => {
   const rewound = new Map<Site, bigint>();
   const rewind = (state: State, at: Site, isSeek = false): void => {
     mark(state, caughtErrors(state), REWOUND);
+    state.marks &= ~DISCARDED;
     for (const { site, mask, handler } of state.errors.flatMap(({ faults }) => faults))
       if (isSeek || (handler && isWithin(at, handler))) rewound.set(site, (rewound.get(site) ?? 0n) | mask);
   };
@@ -90,8 +98,19 @@ export const missingRewind: Check = ({ m, report }) => {
       if (!resolves.has(scope)) resolves.set(scope, call);
     }
   };
+  /** For each begin, the fault whose handler has sent a dead letter in that transaction. The send ends an error of the application's own. */
+  const letters = new Map<Site | undefined, Fault>();
+  let discarded: (typeof suspects)[number] | undefined;
+  const followLetter = ({ operation, state, site, session }: OperationEvent): void => {
+    const fault = letters.get(session.begin);
+    if (operation !== 'abort' || state.errors.length > 0 || !fault?.handler || !isWithin(site, fault.handler))
+      return;
+    state.marks |= DISCARDED;
+    discarded = { fault, abort: site };
+  };
   return {
     operation(event) {
+      followLetter(event);
       const { operation, session, state, site, invocation } = event;
       if (operation === 'sendOffsets' && session.begin) offsets.set(session.begin, event);
       if (operation !== 'begin') return;
@@ -112,21 +131,26 @@ export const missingRewind: Check = ({ m, report }) => {
       const { method, name, receiver } = call;
       const { state, site } = call.invocation;
       if (method.role === 'resolve-offset') resolve(call);
-      // Whatever a handler does to the consumer but read on may be the rewind: a seek, a pause, a new assignment or stream.
+      // Whatever a handler does to the consumer but read on may be the rewind: a seek, a new assignment or stream.
       if (kindOf(receiver) === 'consumer' && method.record === undefined && !READ_ONLY.has(name))
         rewind(state, site, name === 'seek');
       if (method.operation !== 'send' && method.role !== 'outside-send') return;
-      for (const { loop, faults } of state.errors)
-        for (const { handler } of loop ? [] : faults) sending.add(handler);
+      const open = method.membership === 'join' ? state.sessionOf(call.producer)?.begin : undefined;
+      for (const { loop, abort, faults } of state.errors)
+        for (const fault of loop ? [] : faults)
+          if (open && open === fault.begin && !abort) letters.set(open, fault);
+          else sending.add(fault.handler);
     },
     abandoned(state, error) {
       if (hasAdvanced(error)) judge(state, error);
     },
     exit({ state, kind, entry }) {
-      if ((kind === 'return' || kind === 'throw') && state.marks & RESOLVED && !(state.marks & STOPPED))
+      if ((kind === 'return' || kind === 'throw') && state.marks & RESOLVED)
         for (const error of state.errors) passed.push(...abortedFaults(state, error));
-      if (kind === 'return' && traitsOf(entry).consumes)
-        for (const error of state.errors) if (!error.loop) judge(state, error);
+      if (kind !== 'return' || !traitsOf(entry).consumes) return;
+      for (const error of state.errors) if (!error.loop) judge(state, error);
+      if (discarded && state.errors.length === 0 && (state.marks & (DISCARDED | STOPPED)) === DISCARDED)
+        suspects.push(discarded);
     },
     finish() {
       for (const call of new Set(passed.filter(isUnhandled).flatMap((fault) => resolveBefore(fault) ?? []))) {
@@ -138,6 +162,7 @@ export const missingRewind: Check = ({ m, report }) => {
         if (!sent || !fault.handler || !isUnhandled(fault)) continue;
         report({
           kind: 'missing-rewind',
+          detail: letters.get(fault.begin)?.handler === fault.handler ? 'dead-letter' : '',
           site: fault.handler,
           client: sent.client,
           operation: 'sendOffsets',

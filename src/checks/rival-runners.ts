@@ -7,18 +7,9 @@ import { digest } from '../domain/reachability.js';
 import { rootOf, type Site } from '../domain/sites.js';
 import { fieldNameOf, textOf, type Term, type Value } from '../domain/values.js';
 import type { Machine } from '../engine/machine.js';
-import { idsOf } from '../kafka/creations.js';
+import { clusterOf, idsOf } from '../kafka/creations.js';
 import type { Creation } from '../kafka/events.js';
-import { firstSetting } from '../kafka/settings-reader.js';
 import type { Check } from './check.js';
-
-const BROKER_KEYS = [
-  ['brokers'],
-  ['kafkaJS', 'brokers'],
-  ['bootstrap.servers'],
-  ['metadata.broker.list'],
-  ['bootstrapBrokers'],
-];
 
 type Runner = Term & { readonly site: Site };
 
@@ -30,14 +21,10 @@ const isRunner = (value: Value | undefined): value is Runner =>
 
 /** Equal for producers that fence each other; undefined if the id is not a constant. */
 function identityOf(m: Machine, creation: Creation): string | undefined {
-  const { state, settings, clientSettings, path } = creation;
   const id = textOf(idsOf(m, creation).find((setting) => typeof setting === 'object')?.value);
-  const objects = clientSettings ? [clientSettings, ...settings] : settings;
-  const brokers = BROKER_KEYS.map((key) => firstSetting(m, state, objects, [...path, ...key])).find(
-    (setting) => typeof setting === 'object',
-  );
-  const cluster = brokers?.value ?? objects[0];
-  return id === undefined || !cluster ? undefined : `${digest(m.values, state, cluster).id} ${id}`;
+  const { state, settings, clientSettings = settings[0] } = creation;
+  const cluster = clusterOf(m, creation) ?? (clientSettings && digest(m.values, state, clientSettings));
+  return id === undefined || !cluster ? undefined : `${cluster.id} ${id}`;
 }
 
 /** The outermost call that makes a runner and not its rival, as one function may make both. */

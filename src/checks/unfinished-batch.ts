@@ -1,5 +1,6 @@
 /*
- * A loop over a batch is left early, and the transaction then commits the offset of the batch's last record.
+ * A loop over a batch is left early, and the transaction then commits the offset of the batch's last record. Or it commits the
+ * partition's high watermark, which can lie beyond the batch.
  *
  * Silent if a test that cannot be decided follows the loop, since it may tell that the loop was left early, or if there is a second loop.
  * Missed: a loop with an index.
@@ -7,7 +8,7 @@
 import { isWithin, rootOf, type Site } from '../domain/sites.js';
 import { newMark, type State } from '../domain/state.js';
 import { kindOf } from '../kafka/api.js';
-import { derivesFrom, isBatchRecords, isEndOfBatch } from '../kafka/batches.js';
+import { derivesFrom, isBatchRecords, isEndOfBatch, isHighWatermark } from '../kafka/batches.js';
 import type { OperationEvent } from '../kafka/events.js';
 import { isModelCode } from '../modules/project.js';
 import type { Check } from './check.js';
@@ -26,6 +27,13 @@ interface Loop {
   offsets?: OperationEvent;
   commit?: Site;
 }
+
+/** A transaction that sends nothing skips to the end on purpose, and one that also reads its records' offsets may choose between the two. */
+const sendsWatermark = ({ m, operation, session, invocation }: OperationEvent): boolean =>
+  operation === 'sendOffsets' &&
+  session.payloads.length > 0 &&
+  derivesFrom(m, invocation, isHighWatermark) &&
+  !derivesFrom(m, invocation, (source) => isBatchRecords(source) || isEndOfBatch(source));
 
 export const unfinishedBatch: Check = ({ m, report }) => {
   /** The first loop over a batch under each entry point. */
@@ -67,7 +75,9 @@ export const unfinishedBatch: Check = ({ m, report }) => {
       if (name === 'seek' && kindOf(receiver) === 'consumer') state.marks &= ~UNFINISHED;
     },
     operation(event) {
-      const { operation, state, site } = event;
+      const { operation, state, site, client } = event;
+      if (sendsWatermark(event))
+        report({ kind: 'unfinished-batch', detail: 'watermark', site, client, operation, call: site });
       const loop = unfinishedLoop(state, site);
       if (!loop) return;
       if (operation === 'abort') state.marks &= ~UNFINISHED;

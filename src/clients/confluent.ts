@@ -338,6 +338,8 @@ export const confluent: ClientProfile = {
       { path: ['kafkaJS', 'idempotent'], value: true, whenAbsent: 'fine' },
       { path: ['enable.idempotence'], value: true, whenAbsent: 'fine' },
     ],
+    // librdkafka/src/rdkafka_conf.c, rd_kafka_topic_conf_finalize
+    timeoutKeys: [['transaction.timeout.ms'], ['kafkaJS', 'transactionTimeout']],
     randomByDefault: false,
     // lib/kafkajs/_kafka.js, #mergeConfiguration
     inheritsFromKafka: true,

@@ -366,6 +366,7 @@ export const KAFKAJS_TYPES = {
     kind: 'other',
     members: {
       commitOffsetsIfNecessary: { ...promise(), role: 'consumer-commit' },
+      pause: { ...sync, role: 'pause' },
       resolveOffset: { ...sync, role: 'resolve-offset' },
     },
     // src/consumer/runner.js, src/consumer/batch.js

@@ -50,13 +50,14 @@ export interface MethodMember {
   /** The type that the call returns or resolves to. `this` is the receiver itself. */
   readonly returns?: TypeName;
   /**
-   * Other roles: a consumer's own offset commit, a move of its position past a record of a batch, a query of the transaction's state, an end that the broker is not told of, or a
-   * wrapper's function that may return a different object on each call.
+   * Other roles: a consumer's own offset commit, a move of its position past a record of a batch, a pause that returns its resume function,
+   * a query of the transaction's state, an end that the broker is not told of, or a wrapper's function that may return a different object on each call.
    */
   readonly role?:
     | 'outside-send'
     | 'consumer-commit'
     | 'resolve-offset'
+    | 'pause'
     | 'is-active'
     | 'local-end'
     | 'flush'
@@ -215,6 +216,8 @@ export interface TransactionalConfig {
   }[];
   /** Settings without which the broker refuses a transactional id that has been used before, with their values as source text. */
   readonly toReuseId?: Readonly<Record<string, string>>;
+  /** Paths of the transaction's time-out, if the client refuses a longer time-out for messages. The first that is given counts. */
+  readonly timeoutKeys?: readonly (readonly string[])[];
   /** Does the client generate a random id when none is given? */
   readonly randomByDefault: boolean;
   /** Do producers inherit the settings passed to `new Kafka(...)`? */

@@ -477,6 +477,8 @@ export const rdkafka: ClientProfile = {
     idKeys: [['transactional.id']],
     // librdkafka/CONFIGURATION.md, enable.idempotence: set by transactional.id, and an error when switched off.
     required: [{ path: ['enable.idempotence'], value: true, whenAbsent: 'fine' }],
+    // librdkafka/src/rdkafka_conf.c, rd_kafka_topic_conf_finalize
+    timeoutKeys: [['transaction.timeout.ms']],
     randomByDefault: false,
     inheritsFromKafka: false,
   },

@@ -26,6 +26,8 @@ const isBatch = (value: Value | undefined): boolean => isBatchPayload(shapeOf(ow
 /** Whether a value is `batch.messages`. */
 export const isBatchRecords = (value: Value | undefined): boolean => isBatch(ownerOf(value, 'messages'));
 
+export const isHighWatermark = (value: Value): boolean => isBatch(ownerOf(value, 'highWatermark'));
+
 /** Whether the arguments of a call hold a value that passes a test, or that is computed from one. */
 export function derivesFrom(
   m: Machine,

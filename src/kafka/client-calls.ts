@@ -100,6 +100,7 @@ export class ClientCalls {
   #resultOf({ client, method, receiver, producer, invocation: { site } }: ClientCall): Value {
     const { values } = this.m;
     if (method.returns === 'this') return receiver;
+    if (method.role === 'pause') return values.library('resumeConsumer');
     if (method.record === 'given' || method.record === 'counted')
       return values.term('consumed', [], {
         site,
@@ -327,7 +328,9 @@ export class ClientCalls {
       mark(state, caughtErrors(state), Status.Cancelled);
       if (session) state.putSession({ ...session, phase: 'aborted' });
     }
-    if (kindOf(receiver) === 'consumer' && STOPPING.has(name)) state.marks |= STOPPED;
+    const isConsumer = kindOf(receiver) === 'consumer' || method.role === 'pause';
+    if (isConsumer && STOPPING.has(name)) state.marks |= STOPPED;
+    if (isConsumer && name === 'resume') state.marks &= ~STOPPED;
     const onDelivery = state.errors.length === 0 ? listenerOf(event, 'delivery-report') : undefined;
     if (onDelivery && (this.creations.hasId(producer) ?? m.project.mayTransact(m.project.linted.main)))
       reportFailedDelivery(m, event, onDelivery, (table) => this.#bitOf(table));

@@ -1,6 +1,7 @@
 /* The creation of producers and consumers, by a class or by a factory method. */
 import { profileOf, type ClassMember } from '../clients/index.js';
 import { Status } from '../domain/errors.js';
+import { digest } from '../domain/reachability.js';
 import { newSession } from '../domain/sessions.js';
 import { returning, type Outcome } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
@@ -13,6 +14,27 @@ import { firstSetting, type Setting } from './settings-reader.js';
 /** What a producer's settings have under each key that can hold its transactional id. */
 export const idsOf = (m: Machine, { client, state, settings, path }: Creation): Setting[] =>
   profileOf(client).transactional.idKeys.map((key) => firstSetting(m, state, settings, [...path, ...key]));
+
+const BROKER_KEYS = [
+  ['brokers'],
+  ['kafkaJS', 'brokers'],
+  ['bootstrap.servers'],
+  ['metadata.broker.list'],
+  ['bootstrapBrokers'],
+];
+
+/** The brokers of a producer or a consumer, or else the unknown settings that have them. Equal values name the same cluster. */
+export function clusterOf(
+  m: Machine,
+  { state, settings, clientSettings, path }: Creation,
+): Value | undefined {
+  const objects = clientSettings ? [clientSettings, ...settings] : settings;
+  const brokers = BROKER_KEYS.map((key) => firstSetting(m, state, objects, [...path, ...key]));
+  const cluster =
+    brokers.find((setting) => typeof setting === 'object')?.value ??
+    (brokers.includes('unknown') ? clientSettings : undefined);
+  return cluster && digest(m.values, state, cluster);
+}
 
 export class Creations {
   /** The settings of each object that makes producers. */
@@ -65,6 +87,7 @@ export class Creations {
       site,
       created,
       settings: [settings],
+      topicSettings: args.slice(1, 2),
       path: path ?? [],
       at,
     };
@@ -82,8 +105,17 @@ export class Creations {
     const clientSettings = this.#inherited.get(receiver) ?? receiver;
     const inherited = profileOf(client).transactional.inheritsFromKafka ? [clientSettings] : [];
     const settings = [args[0] ?? rest ?? this.m.values.undefined, ...inherited];
-    const creation = { client, state, site, created, settings, path: [], at: code?.args[0]?.at ?? site.at };
-    if (isProducer) this.#create({ ...creation, clientSettings }, created);
+    const creation = {
+      client,
+      state,
+      site,
+      created,
+      settings,
+      clientSettings,
+      path: [],
+      at: code?.args[0]?.at ?? site.at,
+    };
+    if (isProducer) this.#create(creation, created);
     else this.observer.createdConsumer(creation);
   }
 }

@@ -49,6 +49,8 @@ export interface Creation {
   readonly settings: readonly Value[];
   /** The settings of the object whose method has made it. */
   readonly clientSettings?: Value;
+  /** The second argument of a class, from which alone node-rdkafka takes the settings of topics. */
+  readonly topicSettings?: readonly Value[];
   /** Where the settings stand in the first argument. */
   readonly path: readonly string[];
   readonly at: Location;

@@ -66,10 +66,10 @@ export function register(m: Machine, callback: Value, call: Invocation, kind: En
 }
 
 /** The default of `transaction.timeout.ms`. A transaction does not last until the next tick of a longer interval. */
-const LONGEST_TRANSACTION = 60_000;
+export const LONGEST_TRANSACTION = 60_000;
 
 /** A number or a product of numbers, as in `5 * 60 * 1000`; otherwise NaN. */
-function durationOf(value: Value | undefined): number {
+export function durationOf(value: Value | undefined): number {
   if (value?.kind === 'constant') return Number(value.value);
   return value?.kind === 'term' && nameIn(value, 'operator') === '*'
     ? durationOf(value.args[0]) * durationOf(value.args[1])
@@ -94,6 +94,12 @@ const timer =
 
 const clearInterval: Native = (m, { state }) => {
   state.marks |= STOPPED;
+  return [returning(state, m.values.undefined)];
+};
+
+/** What the `pause()` of a batch returns. */
+const resumeConsumer: Native = (m, { state }) => {
+  state.marks &= ~STOPPED;
   return [returning(state, m.values.undefined)];
 };
 
@@ -138,6 +144,7 @@ const TIMERS = ['setTimeout', 'setInterval', 'setImmediate'].flatMap((name) => [
 
 export const EVENT_NATIVES: ReadonlyMap<string, Native> = new Map([
   ...[...TIMERS, 'queueMicrotask', 'process.nextTick'].map((name) => [name, timer(name)] as const),
+  ['resumeConsumer', resumeConsumer],
   ['clearInterval', clearInterval],
   ['timers:clearInterval', clearInterval],
   ...['unknown', 'inherited'].flatMap((owner) => [

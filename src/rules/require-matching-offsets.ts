@@ -11,13 +11,15 @@ export const requireMatchingOffsets = createRule({
     messages: {
       missing:
         'This sends output of a consumed record, but the transaction begun {{at}} never gets its offset, so a restart can duplicate the output. Call {{methods}} before the commit.',
+      watermark:
+        "`highWatermark` is the end of the partition, not of the batch, so this commits records that were never processed. Send the batch's last offset plus one.",
       unfinished:
         "This loop can end before the batch does, but {{call}} commits the batch's last offset, which skips the other records. Send the offset after the last processed record, or abort.",
     },
   },
   kinds: ['missing-offsets', 'unfinished-batch'],
-  message: ({ kind, client, hasRunner }) => {
-    if (kind === 'unfinished-batch') return { messageId: 'unfinished' };
+  message: ({ kind, client, hasRunner }, ofDetail) => {
+    if (kind === 'unfinished-batch') return { messageId: ofDetail ?? 'unfinished' };
     // The runner promisifies librdkafka's method under another name.
     const names =
       hasRunner && client === 'rdkafka'

@@ -12,14 +12,16 @@ export const requireRewindAfterAbort = createRule({
     messages: {
       skipped:
         'This handler goes on to the next record after an abort, so the next commit skips the aborted input. {{advice}}',
+      deadLetter:
+        'The abort also discards the record that this handler sends, and the next commit skips the input. Abort first, then send the dead letter and the offset in a new transaction.',
       resolved:
         'This resolves an offset before the commit, so after an abort the consumer skips the aborted input, even if the handler throws. Call `resolveOffset()` after the commit.',
       rethrow: 'Rethrow `{{name}}`.{{remaining}}',
     },
   },
   kinds: ['missing-rewind', 'early-resolve'],
-  message: ({ kind, client, hasRunner }) => ({
-    messageId: kind === 'early-resolve' ? 'resolved' : 'skipped',
+  message: ({ kind, client, hasRunner }, ofDetail) => ({
+    messageId: kind === 'early-resolve' ? 'resolved' : (ofDetail ?? 'skipped'),
     data: {
       advice: hasRunner
         ? 'Whatever the `outcome`, rewind the consumer to its committed offsets, or exit.'
@@ -28,5 +30,8 @@ export const requireRewindAfterAbort = createRule({
           : 'Rethrow, or rewind the consumer to its committed offsets.',
     },
   }),
-  candidates: (context) => (context.finding.kind === 'early-resolve' ? [] : redelivered(context)),
+  candidates: (context) =>
+    context.finding.kind === 'early-resolve' || context.finding.detail === 'dead-letter'
+      ? []
+      : redelivered(context),
 });

@@ -20,6 +20,8 @@ export const validTransactionCall = createRule({
       foreignMethod: '{{client}} has no {{method}} on this object. {{advice}}',
       arguments: '{{client}} expects different arguments here. {{advice}}',
       missingProperty: 'There is no `{{absent}}` on that object, so {{method}} gets `undefined`. {{advice}}',
+      noGroup:
+        '`consumerGroupId` has no value here, so {{method}} fails. Pass the `groupId` that the consumer was created with.',
       rename: 'Call `{{name}}()` instead.',
       renameThenRest: 'Call `{{name}}()` instead. This uncovers another problem, which is then reported.',
     },

@@ -19,6 +19,8 @@ export const validTransactionalProducer = createRule({
         '{{client}} documents `{{setting}}: {{value}}` as required for transactions. Set that in the producer options.',
       fencedOnRestart:
         'Once this transactional id has been used, the broker refuses every new {{client}} producer with PRODUCER_FENCED, as after a restart. Set `{{settings}}`.',
+      longTimeout:
+        "`{{setting}}` is above the transaction's time-out of {{limit}} ms, so {{client}} refuses to connect this producer. Remove the setting, or raise `transaction.timeout.ms`.",
       setAll: 'Set `{{settings}}`.',
       setRequired: 'Set `{{setting}}: {{value}}`.',
     },
