@@ -1,4 +1,7 @@
+import '@oxc-node/core/register';
 import { format, resolveConfig } from 'prettier';
+
+const { withSourceLinks } = await import('./scripts/docs/rule-sources.js');
 
 /** @type {import('eslint-doc-generator').GenerateOptions} */
 export default {
@@ -13,5 +16,5 @@ export default {
     'recommended-type-checked-legacy',
   ],
   postprocess: async (content, path) =>
-    format(content, { ...(await resolveConfig(path)), parser: 'markdown' }),
+    format(withSourceLinks(content, path), { ...(await resolveConfig(path)), parser: 'markdown' }),
 };

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { withSourceLinks } from '../scripts/docs/rule-sources.js';
 import { rules } from '../src/rules/index.js';
 import { lint } from './lint.js';
 import { blocksUnder, documentOf } from './rule-documents.js';
@@ -26,6 +27,32 @@ describe.each(withExamples)('the page of %s', (name) => {
 
   it.each(correct)('has a correct example on line $line that no rule reports', ({ language, code }) => {
     expect(lint(code, exampleFile({ code, language }))).toEqual([]);
+  });
+});
+
+describe('the links at the end of a page', () => {
+  const name = 'no-transactional-send-retry';
+
+  it('lead to the rule, its check and its tests, and replace older ones', () => {
+    expect(
+      withSourceLinks('Text\n\n## Source\n\n[old](old.ts)\n', `${name}.md`, '').match(/(?<=\]\()[^)]+/g),
+    ).toEqual([
+      `../../src/rules/${name}.ts`,
+      '../../src/checks/resend.ts',
+      `../../tests/rules/${name}.test.ts`,
+      `../../tests/fixes/${name}.test.ts`,
+    ]);
+  });
+
+  it('lead to the repository once package.json names one', () => {
+    expect(withSourceLinks('', `${name}.md`, 'git+https://example.com/acme/plugin.git')).toContain(
+      '(https://example.com/acme/plugin/blob/HEAD/src/checks/resend.ts)',
+    );
+  });
+
+  it('name a check for each rule that takes findings', () => {
+    for (const rule of Object.values(rules))
+      expect(documentOf(rule.name).includes('- Check: '), rule.name).toBe(rule.kinds.length > 0);
   });
 });
 
