@@ -149,9 +149,10 @@ function watchMessages(log: ReturnType<typeof watchLog>) {
     // A wrapper may extend the names of topics, or rename the only one.
     const topics = sent.map(({ topic }) => topic).sort((a, b) => b.length - a.length);
     const topicOf = (name = '') => topics.find((topic) => topics.length === 1 || name.includes(topic));
-    const hasResult = (topic: string, partition?: number) =>
+    const hasResult = (topic: string, wanted?: number | string) =>
       results.some(
-        (one) => one.partition === Number(partition ?? one.partition) && topicOf(one.topicName) === topic,
+        ({ topicName, partition }) =>
+          partition === Number(wanted ?? partition) && topicOf(topicName) === topic,
       );
 
     if (batches.some(({ writes }) => writes === 0)) return 'missing';

@@ -148,7 +148,7 @@ describe('the kafkajs runner', () => {
       script: fc.array(fc.tuple(DELAYS, oneIn(4, RETRIABLE_FAULTS)), { minLength: 20, maxLength: 20 }),
     });
     const cases = retried.map(({ messages, ...rest }): Case => {
-      const sends = [{ topic: 'orders', messages }];
+      const sends = [{ topic: 'orders', messages }] as const;
       const call = {
         startsAt: 0,
         cancelledAfter: undefined,
