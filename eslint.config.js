@@ -10,7 +10,7 @@ const LAYERS = [
   ['clients'],
   ['settings.ts'],
   ['ir'],
-  ['modules'],
+  ['modules', 'selection'],
   ['domain'],
   ['engine'],
   ['models'],

@@ -4,7 +4,7 @@ import { isWithoutClient } from './analysis/index.js';
 import { NAMESPACE, presets, typeCheckedPresets, type PresetName } from './configs/index.js';
 import { ConfigurationError } from './configuration-error.js';
 import { documentationUrl } from './documentation-url.js';
-import { fingerprint } from './modules/fingerprint.js';
+import { fingerprint } from './selection/fingerprint.js';
 import { runnerCommentIn } from './modules/runner-comment.js';
 import { SETTINGS_KEY, type KafkaTransactionsSettings } from './settings.js';
 import type { Rule as OwnRule } from './rules/create-rule.js';

@@ -5,7 +5,7 @@ import { shapeOf } from '../domain/values.js';
 import type { Location } from '../ir/instructions.js';
 import { lowerModule, type Source } from '../ir/lower.js';
 import type { Operation } from '../taxonomy/index.js';
-import { keepContract, runInProject } from './contracts.js';
+import { runInProject, sharedRun } from './contracts.js';
 import { entryPointsOf } from './entry-points.js';
 import { errorIdOf, findingsOf, nodeOf, type Nodes } from './findings.js';
 import { footprintOf } from './footprint.js';
@@ -62,11 +62,12 @@ function analyseTree(
   environment: Environment,
   checkedTypeOf?: Source['checkedTypeOf'],
 ): Analysis {
-  const nodes = new Map<Location, TSESTree.Node>();
+  const lowered = new Map<Location, TSESTree.Node>();
   const { text, ast } = sourceCode;
-  const module = lowerModule({ file, text, ast, nodes, checkedTypeOf });
-  const run = runInProject(module, environment);
-  if (!checkedTypeOf) keepContract(run, text, environment);
+  const module = lowerModule({ file, text, ast, nodes: lowered, checkedTypeOf });
+  const run = (checkedTypeOf ? runInProject : sharedRun)(module, text, environment);
+  const { locations } = run.project.linted;
+  const nodes = new Map(Array.from(lowered, ([at, node], index) => [locations[index] ?? at, node]));
   const { allFindings, inherited } = findingsOf(run, nodes, environment);
   const operations = operationsByCall(run, nodes);
   const callees = new Map([...run.resolutions].map(([at, resolutions]) => [nodes.get(at), resolutions]));

@@ -1,19 +1,22 @@
 /* What the analysis of a dependency alone tells its importers. Each result is computed once, until a file changes. */
+import { onceByKey } from '../cache/memoize.js';
 import type { Check, Report } from '../checks/check.js';
 import type { FindingKind } from '../checks/finding-kind.js';
 import { userSite } from '../checks/places.js';
 import type { Site } from '../domain/sites.js';
 import type { IrModule } from '../ir/instructions.js';
-import { perEpoch } from '../modules/epoch.js';
 import { readSource } from '../modules/file-system.js';
 import { loadModule } from '../modules/parse.js';
 import type { Project } from '../modules/project.js';
-import type { Settings } from '../settings.js';
+import { rootTest } from '../selection/roots.js';
+import { isInProject, perScope, type Scope } from '../selection/scope.js';
+import { withinStack } from '../syntax/within-stack.js';
 import { runChecks, type Environment, type Run } from './run-checks.js';
 import { wiringOf } from './wiring.js';
 
 /** What a file has settled by itself, in terms that hold for every caller. */
 interface Contract {
+  readonly hasTransaction: boolean;
   /** The offsets of the begins whose transactions it also ends. */
   readonly transactions: ReadonlySet<number>;
   /** The mistakes that it reports, or that one of its own imports does. */
@@ -22,26 +25,16 @@ interface Contract {
 
 interface Results {
   contract?: Contract;
+  /** The run that has given the contract, until the file's own lint takes it. */
+  run?: Run | undefined;
   /** The file's own run is under way, and has led back here through an import cycle. */
   isRunning?: boolean;
 }
 
-const results = perEpoch(() => new WeakMap<Settings, Results>());
+const resultsIn = perScope(() => onceByKey<string, Results>(() => ({})));
 
-function resultsOf(file: string, { root = '', settings }: Environment): Results {
-  const bySettings = results(`${root} ${file}`);
-  const known = bySettings.get(settings) ?? {};
-  bySettings.set(settings, known);
-  return known;
-}
-
-/** The environment of a run that is about a dependency and not about the linted file. */
-const alone = ({ settings, cwd, root, parser }: Environment): Environment => ({
-  settings,
-  cwd,
-  root,
-  parser,
-});
+/** How often a contract was asked for during its own run. A run that meets such a cycle depends on where the cycle was entered. */
+let cycles = 0;
 
 const keyOf = (kind: FindingKind, site: Site): string =>
   `${kind} ${userSite(site).at.start} ${userSite(site).at.file}`;
@@ -52,26 +45,42 @@ function keysOf({ kind, site, offender, related }: Report): string[] {
   return [keyOf(kind, site), ...(isAbort ? [keyOf(kind, offender) + keyOf(kind, related)] : [])];
 }
 
-function contractFrom({ project, operations, reports }: Run): Contract {
+function contractFrom(run: Run): Contract {
+  const { project, operations, reports } = run;
   const begins = [...operations.values()].flatMap(({ table, begin }) =>
     table.operation === 'commit' && begin ? userSite(begin).at : [],
   );
   return {
+    hasTransaction: hasTransaction(run),
     transactions: new Set(begins.flatMap(({ file, start }) => (file === project.linted.file ? start : []))),
     mistakes: new Set(reports.flatMap(keysOf)),
   };
 }
 
-function contractOf(module: IrModule, environment: Environment): Contract | undefined {
-  const known = resultsOf(module.file, environment);
+function contractOf(module: IrModule, { settings, cwd, root, parser }: Scope): Contract | undefined {
+  if (root === undefined) return undefined;
+  const scope = { settings, cwd, root, parser };
+  const known = resultsIn(scope)(module.file);
+  if (known.isRunning) cycles++;
   if (known.contract || known.isRunning) return known.contract;
   known.isRunning = true;
   try {
-    return (known.contract = contractFrom(runInProject(module, alone(environment))));
+    const cyclesBefore = cycles;
+    const run = runInProject(module, readSource(module.file) ?? '', scope);
+    if (cycles === cyclesBefore) known.run = run;
+    return (known.contract = contractFrom(run));
   } finally {
     known.isRunning = false;
   }
 }
+
+/** A test of whether a file has a Kafka transaction, or depends on one that has. A candidate that cannot be analysed counts. */
+export const reachesRoot = perScope((scope) =>
+  rootTest(scope.root, (file) => {
+    const module = loadModule(file, scope.parser);
+    return (module && withinStack(() => contractOf(module, scope)?.hasTransaction)) ?? true;
+  }),
+);
 
 /** Whether a report in another file is also made without the linted one: by its own file, or one through which the calls lead there. */
 export function isInherited(report: Report, project: Project, environment: Environment): boolean {
@@ -85,13 +94,29 @@ export function isInherited(report: Report, project: Project, environment: Envir
   });
 }
 
-/** Keeps the contract and the IR of a linted text for its importers, if it is the text on disk. */
-export function keepContract(run: Run, text: string, environment: Environment): void {
-  const { file } = run.project.linted;
-  if (environment.assumedClient) return;
-  if (environment.root === undefined || environment.isSkipped || readSource(file) !== text) return;
-  loadModule(file, environment.parser, run.project.linted);
-  resultsOf(file, environment).contract ??= contractFrom(run);
+const haveSameLocations = ({ locations }: IrModule, { locations: others }: IrModule): boolean =>
+  // Parsers disagree on where the program starts.
+  locations.length === others.length &&
+  locations.every(({ start }, index) => index === 0 || start === others[index]?.start);
+
+/** The run of a linted text. If that is the text on disk, one run serves both its lint and its importers, so it may be of an equal module. */
+export function sharedRun(module: IrModule, text: string, environment: Environment): Run {
+  const isShared =
+    !environment.assumedClient &&
+    !environment.isSkipped &&
+    !environment.wiringFiles &&
+    isInProject(environment) &&
+    readSource(module.file) === text;
+  if (!isShared) return runInProject(module, text, environment);
+  const known = resultsIn(environment)(module.file);
+  loadModule(module.file, environment.parser, module);
+  const run =
+    known.run && haveSameLocations(known.run.project.linted, module)
+      ? known.run
+      : runInProject(module, text, environment);
+  known.run = undefined;
+  known.contract ??= contractFrom(run);
+  return run;
 }
 
 /** A file whose client was inferred is run again for the exact one only if it has taken fewer steps than this. */
@@ -105,14 +130,22 @@ const needsWiring = (run: Run): boolean =>
   !hasTransaction(run) || (run.assumptions.size > 0 && run.budget.spent < MAX_STEPS_TO_REFINE);
 
 /** Runs the checks on a module, with what is known of its dependencies, and if need be with what its importers hand to it. */
-export function runInProject(module: IrModule, environment: Environment, extraCheck?: Check): Run {
+export function runInProject(
+  module: IrModule,
+  text: string,
+  environment: Environment,
+  extraCheck?: Check,
+): Run {
   const hasContract = (begin: Site, project: Project): boolean => {
     const { file, start } = userSite(begin).at;
     const owner = file === module.file ? undefined : project.moduleOf(file);
     return owner !== undefined && (contractOf(owner, environment)?.transactions.has(start) ?? true);
   };
   const unwired = runChecks(module, { ...environment, hasContract }, extraCheck);
-  const wiringFiles = needsWiring(unwired) ? wiringOf(module.file, environment) : [];
+  const wiringFiles =
+    !environment.wiringFiles && isInProject(environment) && needsWiring(unwired)
+      ? wiringOf({ file: module.file, text, lower: () => module }, environment)
+      : [];
   if (wiringFiles.length === 0) return unwired;
   const wired = runChecks(module, { ...environment, hasContract, wiringFiles }, extraCheck);
   wired.budget.spent += unwired.budget.spent;

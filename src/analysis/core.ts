@@ -1,8 +1,9 @@
 /* The parts of the analysis that parse and execute code. The build makes this a file of its own; see load-core.ts. */
 export { reportedAmong } from './precedence.js';
 
-export { usesTransactionalName } from '../modules/transactional-names.js';
+export { mayUse, reachOf } from '../selection/reach.js';
 export { checkedTypesOf } from '../modules/type-checker.js';
 export { analyseSource } from './analyse.js';
-export { wiringOf } from './wiring.js';
+export { reachesRoot } from './contracts.js';
+export { isWired } from './wiring.js';
 export { explainSource } from './explain.js';

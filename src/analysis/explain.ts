@@ -44,7 +44,7 @@ function transactionsOf(
 ): ExplainedTransaction[] {
   let recording = newRecording();
   // The module may be run more than once. The last run counts.
-  const run = runInProject(module, environment, (context) =>
+  const run = runInProject(module, text, environment, (context) =>
     recordStops(context, (recording = newRecording())),
   );
   const operations = [...recording.operations.values()].filter(

@@ -7,9 +7,9 @@ import { noteLint } from '../modules/epoch.js';
 import { realPathOf } from '../modules/file-system.js';
 import type { Parser } from '../modules/parse.js';
 import { projectRootOf } from '../modules/project-root.js';
+import { reasonToSkip, type SkipReason } from '../selection/plan.js';
 import { SETTINGS_KEY, settingsOf, type Settings } from '../settings.js';
 import type { Explanation } from './explanation.js';
-import { reasonToSkip, type SkipReason } from './gate.js';
 import type { Analysis, Finding } from './result.js';
 import type { Environment } from './run-checks.js';
 
@@ -72,7 +72,7 @@ function lintOf(sourceCode: Source, context: FileContext): Lint {
       settings,
       path: context.filename,
       kinds: new Set(),
-      skipped: reasonToSkip(sourceCode, environmentOf(context)),
+      skipped: reasonToSkip(sourceCode, environmentOf(context), loadCore),
     };
     lints.set(sourceCode, lint);
   }
@@ -87,7 +87,7 @@ function lintOf(sourceCode: Source, context: FileContext): Lint {
 export const isWithoutClient = (sourceCode: Source, context: FileContext): boolean =>
   lintOf(sourceCode, context).skipped !== undefined;
 
-/** Why a file is not analysed; undefined if it is. `SKIP_REASONS` in gate.ts has a sentence for each reason. */
+/** Why a file is not analysed; undefined if it is. `SKIP_REASONS` has a sentence for each reason. */
 export const skipReasonOf = (sourceCode: Source, context: FileContext): SkipReason | undefined =>
   lintOf(sourceCode, context).skipped;
 

@@ -4,7 +4,7 @@ import { rootOf } from '../domain/sites.js';
 import { MAX_CALL_DEPTH, MAX_STATES } from '../engine/limits.js';
 import { MAX_FILE_BYTES } from '../modules/file-system.js';
 import { MAX_FILES, type FileLimit } from '../modules/project.js';
-import { namesBegin } from '../modules/relevance.js';
+import { namesBegin } from '../selection/relevance.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
 import { nodeOf, remoteLocationOf, type Nodes } from './findings.js';
 import type { ReachedLimit } from './result.js';
@@ -22,7 +22,7 @@ export function limitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): Reached
   const { project } = run;
   const { file: linted } = project.linted;
   const transactional = [...run.operations.values()].filter(
-    ({ table }) => table.operation !== 'create' && table.operation !== 'close',
+    ({ table }) => !['create', 'init', 'close'].includes(table.operation),
   );
   const hasTransaction = transactional.length > 0 || namesBegin(project.linted.main);
   const found = new Map<string, ReachedLimit>();

@@ -12,7 +12,6 @@ import { Budget } from '../engine/budget.js';
 import { Coverage } from '../engine/coverage.js';
 import type { Limit } from '../engine/machine.js';
 import { runEngine } from '../engine/run.js';
-import type { Handovers } from '../engine/wiring.js';
 import type { IrModule, Location } from '../ir/instructions.js';
 import { broadcast } from '../kafka/broadcast.js';
 import { ErrorTests } from '../kafka/error-tests.js';
@@ -21,18 +20,12 @@ import { KafkaHost } from '../kafka/host.js';
 import type { Assumptions } from '../kafka/inference.js';
 import { requeues } from '../kafka/records.js';
 import { modelsFor } from '../models/index.js';
-import type { Parser } from '../modules/parse.js';
 import { Project } from '../modules/project.js';
-import { namesBegin } from '../modules/relevance.js';
-import type { Settings } from '../settings.js';
+import type { Scope } from '../selection/scope.js';
+import type { Handovers } from '../selection/wiring.js';
 import { producerFates, type FateRecord } from './producer-fates.js';
 
-export interface Environment {
-  readonly settings: Settings;
-  readonly cwd: string;
-  /** The project's root; undefined if imports are not followed. */
-  readonly root: string | undefined;
-  readonly parser: Parser | undefined;
+export interface Environment extends Scope {
   readonly timelines?: boolean;
   /** The files that hand the module its dependencies. */
   readonly wiringFiles?: readonly string[];
@@ -85,21 +78,8 @@ function runOnce(
   } = environment;
   // An origin is unknown only if no import tells it, including those that lead to no client.
   const followsAll = assumptions.size > 0;
-  const seeds = settings.modules.flatMap(({ exports }) =>
-    [...exports].flatMap(([name, setting]) => [
-      name,
-      ...Object.keys('class' in setting ? setting.class.members : {}),
-    ]),
-  );
-  const project = new Project(module, { root, parser, seeds, followsAll });
-  const mayHaveClient =
-    followsAll ||
-    wiringFiles.length > 0 ||
-    settings.types ||
-    settings.modules.length > 0 ||
-    namesBegin(module.main) ||
-    project.hasClient;
-  const budget = new Budget(module, !mayHaveClient);
+  const project = new Project(module, { settings, cwd, root, parser, followsAll });
+  const budget = new Budget(module);
   const reports: Report[] = [];
   const operations = new Map<Site, OperationCall>();
   const tests = new Map<Location, TestRecord>();

@@ -234,7 +234,7 @@ export function timelinesOf(
 ): Timelines<Finding, ReachedLimit> {
   const { linted } = run.project;
   const recorder = new TimelineRecorder();
-  const recorded = runInProject(linted, environment, recorder.observe);
+  const recorded = runInProject(linted, text, environment, recorder.observe);
   const transactions = new Transactions({ file: linted.file, text }, nodes, recorder);
   // Only this run follows the failed abort of an imported transaction.
   const imported = recorded.reports.filter(

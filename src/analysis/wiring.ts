@@ -1,46 +1,35 @@
-/* Finds the files that hand a file its producer or publisher. Each candidate is run once for each version of the project. */
-import type { Handovers } from '../engine/wiring.js';
-import { perEpoch } from '../modules/epoch.js';
-import { readSource } from '../modules/file-system.js';
-import { namesAtHand } from '../modules/transactional-names.js';
+/* Runs the files that may wire another, each once for each version of the project. */
+import { onceByKey } from '../cache/memoize.js';
+import type { IrModule } from '../ir/instructions.js';
+import { lowerModule } from '../ir/lower.js';
 import { loadModule } from '../modules/parse.js';
-import { codeOf, mentions } from '../modules/scan.js';
-import { wiringCandidates } from '../modules/wiring-files.js';
-import type { Settings } from '../settings.js';
-import { runChecks, type Environment } from './run-checks.js';
+import { perScope, type ProjectScope } from '../selection/scope.js';
+import { selectWiring, type Subject } from '../selection/wiring.js';
+import { withinStack } from '../syntax/within-stack.js';
+import type { TSESTree } from '../syntax/estree.js';
+import { runChecks } from './run-checks.js';
 
-const NOTHING: Handovers = { recipients: new Set(), decorations: [] };
+const handoversIn = perScope((scope) =>
+  onceByKey((file: string) => {
+    const module = loadModule(file, scope.parser);
+    return (
+      module &&
+      withinStack(() => runChecks(module, { ...scope, wiringFiles: [file], isSearch: true }).handovers)
+    );
+  }),
+);
 
-const known = perEpoch(() => new WeakMap<Settings, Handovers>());
+export const wiringOf = (subject: Subject, scope: ProjectScope): string[] =>
+  selectWiring(subject, scope, handoversIn(scope));
 
-function search(file: string, { settings, cwd, root, parser }: Environment): Handovers {
-  const module = loadModule(file, parser);
-  const environment = { settings, cwd, root, parser, wiringFiles: [file], isSearch: true };
-  try {
-    return module ? runChecks(module, environment).handovers : NOTHING;
-  } catch (error) {
-    // The file's own analysis reports code that nests too deeply.
-    if (error instanceof RangeError) return NOTHING;
-    throw error;
-  }
-}
-
-function handoversOf(file: string, environment: Environment): Handovers {
-  const bySettings = known(`${environment.root ?? ''} ${file}`);
-  const handovers = bySettings.get(environment.settings) ?? search(file, environment);
-  bySettings.set(environment.settings, handovers);
-  return handovers;
-}
-
-/** The files whose code gives a file, as it is on disk, something that reaches a transaction. The outermost come first. */
-export function wiringOf(file: string, environment: Environment): string[] {
-  const { root, parser } = environment;
-  if (root === undefined) return [];
-  const code = codeOf(readSource(file) ?? '');
-  return wiringCandidates(file, code, root, (other) => namesAtHand(other, { root, parser })).filter(
-    (other) => {
-      const { recipients, decorations } = handoversOf(other, environment);
-      return recipients.has(file) || decorations.some((name) => mentions(code, name));
-    },
-  );
+/** Whether another file hands a text something that reaches a transaction. A text without a tree is the one on disk. */
+export function isWired(
+  { text, ast }: { readonly text: string; readonly ast?: TSESTree.Program },
+  file: string,
+  scope: ProjectScope,
+): boolean {
+  let module: IrModule | undefined;
+  const lower = (): IrModule | undefined =>
+    (module ??= ast ? withinStack(() => lowerModule({ file, text, ast })) : loadModule(file, scope.parser));
+  return wiringOf({ file, text, lower }, scope).length > 0;
 }

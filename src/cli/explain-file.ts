@@ -2,7 +2,7 @@
 import { relative, sep } from 'node:path';
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { ExplainedTransaction, Explanation, FileLine } from '../analysis/explanation.js';
-import type { SkipReason } from '../analysis/gate.js';
+import type { SkipReason } from '../selection/plan.js';
 import { analysisOf, explanationOf, skipReasonOf } from '../analysis/index.js';
 import type { Finding } from '../analysis/result.js';
 import type { MapLimit, MapReport, UnresolvedCall } from '../map/handling-map.js';

@@ -1,6 +1,6 @@
 /* The text of `explain`. The lines contain users' text as it is; the command escapes them. */
 import type { ClientEvidence, Stop, StopReason, StopSubject } from '../analysis/explanation.js';
-import { SKIP_REASONS } from '../analysis/gate.js';
+import { SKIP_REASONS } from '../selection/plan.js';
 import { functionNameAt } from '../map/function-name.js';
 import type { MapReport } from '../map/handling-map.js';
 import { fullPlace, shortCode } from '../map/places.js';

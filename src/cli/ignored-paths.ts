@@ -1,59 +1,9 @@
 /* Decides which paths a search leaves out. Git is asked where it can be, since only it knows what is tracked. */
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import ignore, { type Ignore } from 'ignore';
-import { foldersUpTo } from '../modules/file-system.js';
-import { nameOf, repositoryOf, statOf } from './paths.js';
-
-/** Patterns in the syntax of .gitignore, and the folder that they are relative to. */
-interface IgnoreList {
-  readonly folder: string;
-  readonly patterns: Ignore;
-}
-
-/** The paths that git has listed, or else the patterns that apply in a folder. */
-export type Ignored = Set<string> | readonly IgnoreList[];
-
-export const listOf = (folder: string, patterns: Parameters<Ignore['add']>[0]): IgnoreList => ({
-  folder,
-  patterns: ignore({ ignorecase: false, allowRelativePaths: true }).add(patterns),
-});
-
-const listsIn = (folder: string): IgnoreList[] =>
-  ['.git/info/exclude', '.gitignore']
-    .map((name) => join(folder, name))
-    .filter((file) => statOf(file)?.isFile())
-    .map((file) => listOf(folder, readFileSync(file, 'utf8')));
-
-/** As in git, the last list that mentions a path decides. */
-export function isIgnored(path: string, isFolder: boolean, lists: Ignored): boolean {
-  if (lists instanceof Set) return lists.has(path);
-  for (const { folder, patterns } of lists.toReversed()) {
-    const { ignored, unignored } = patterns.test(nameOf(path, folder) + (isFolder ? '/' : ''));
-    if (ignored || unignored) return ignored;
-  }
-  return false;
-}
-
-/** A list for use inside a folder that a later list has brought back. Without this, it would still ignore all that is in there. */
-function listInside(folder: string, list: IgnoreList): IgnoreList {
-  const name = `${nameOf(folder, list.folder)}/`;
-  return list.patterns.ignores(name)
-    ? listOf(list.folder, [list.patterns, `!/${name.replaceAll(/[\\*?[]/g, '\\$&')}`])
-    : list;
-}
-
-/** The lists of the folders above one: up to the root of its repository or, without one, to the working directory. */
-function listsAbove(start: string, cwd: string): IgnoreList[] {
-  const folders = [...foldersUpTo(start)];
-  const lists = folders
-    .slice(1, folders.indexOf(repositoryOf(start) ?? cwd) + 1)
-    .reverse()
-    .flatMap(listsIn);
-  // An ignored folder that is named explicitly is searched anyway.
-  return isIgnored(start, true, lists) ? [] : lists;
-}
+import { listsAbove, listsFor, type Ignored } from '../modules/ignore-lists.js';
+import { repositoryOf } from './paths.js';
 
 /** Undefined if git is missing, refuses the repository, or ignores the whole folder. */
 function ignoredByGit(folder: string): Set<string> | undefined {
@@ -77,9 +27,7 @@ function ignoredByGit(folder: string): Set<string> | undefined {
 /** What is ignored in a folder. `outer` is what is ignored in its parent, if the search comes from there. */
 export function ignoredIn(folder: string, cwd: string, outer?: Ignored): Ignored {
   if (outer && !existsSync(join(folder, '.git')))
-    return outer instanceof Set
-      ? outer
-      : [...outer.map((list) => listInside(folder, list)), ...listsIn(folder)];
+    return outer instanceof Set ? outer : listsFor(folder, outer);
   const listed = repositoryOf(folder) === undefined ? undefined : ignoredByGit(folder);
-  return listed ?? [...listsAbove(folder, cwd), ...listsIn(folder)];
+  return listed ?? listsFor(folder, listsAbove(folder, repositoryOf(folder) ?? cwd));
 }

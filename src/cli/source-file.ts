@@ -7,7 +7,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { dirname, extname } from 'node:path';
 import type { TSESLint } from '@typescript-eslint/utils';
 import type { Linter, Rule } from 'eslint';
-import { SKIP_REASONS } from '../analysis/gate.js';
+import { SKIP_REASONS } from '../selection/plan.js';
 import { generatedKindOf, MAX_SOURCE_BYTES, type GeneratedKind } from '../modules/generated-code.js';
 import type { FileContext } from '../analysis/index.js';
 import { ConfigurationError } from '../configuration-error.js';

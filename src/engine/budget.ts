@@ -4,8 +4,6 @@ import type { IrModule } from '../ir/instructions.js';
 /** The steps of a file: a base, and a share for each of its instructions, up to a maximum. */
 const STEPS = { base: 300_000, perInstruction: 200, maximum: 1_000_000 };
 
-const SEARCH_SHARE = 0.1;
-
 /** In a file that begins no transaction itself, an entry point must reach one within these steps to get the rest of its grant. */
 export const STEPS_TO_TRANSACTION = 12_000;
 
@@ -16,12 +14,9 @@ export class Budget {
   readonly #total: number;
   spent = 0;
 
-  /** @param isSearch - The run only looks for a transaction in the imports. */
-  constructor({ functions }: IrModule, isSearch: boolean) {
+  constructor({ functions }: IrModule) {
     const instructions = functions.reduce((sum, fn) => sum + fn.instructionCount, 0);
-    this.#total =
-      Math.min(STEPS.maximum, STEPS.base + STEPS.perInstruction * instructions) *
-      (isSearch ? SEARCH_SHARE : 1);
+    this.#total = Math.min(STEPS.maximum, STEPS.base + STEPS.perInstruction * instructions);
   }
 
   get left(): number {

@@ -7,7 +7,7 @@ import { Site } from '../domain/sites.js';
 import { State } from '../domain/state.js';
 import type { Closure, Value } from '../domain/values.js';
 import type { IrFunction, IrModule } from '../ir/instructions.js';
-import { namesBegin } from '../modules/relevance.js';
+import { namesBegin } from '../selection/relevance.js';
 import { STEPS_TO_TRANSACTION, type Budget } from './budget.js';
 import { traitsOf, type EntryKind } from './entry-kinds.js';
 import { exportedValue, runModule, scopeOf } from './imports.js';

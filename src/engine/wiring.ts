@@ -6,6 +6,7 @@ import { isActive } from '../domain/sessions.js';
 import type { State } from '../domain/state.js';
 import { shapeOf, type Closure, type Value } from '../domain/values.js';
 import type { IrFunction, IrModule } from '../ir/instructions.js';
+import type { Handovers } from '../selection/wiring.js';
 import { scopeOf } from './imports.js';
 import type { Entry, Invocation, Machine, WiringRun } from './machine.js';
 import { publish } from './shared-state.js';
@@ -15,14 +16,6 @@ import { closureIn } from './variables.js';
 const MAX_STEPS = 15_000;
 /** With how many different dependencies one function is entered. */
 const MAX_ENTRIES = 2;
-
-/** What some wiring files hand to others. */
-export interface Handovers {
-  /** The files that get a dependency as an argument. */
-  readonly recipients: ReadonlySet<string>;
-  /** The names under which dependencies are attached to Fastify. */
-  readonly decorations: readonly string[];
-}
 
 /** An entry point starts without sessions, so a producer with an open transaction becomes a value of the client's transaction type. */
 function outsideOfTransaction(m: Machine, state: State, value: Value): Value {
@@ -110,7 +103,7 @@ export class Wiring implements WiringRun {
     const outermost = module.functions.filter((fn) => fn.depth === 1 && this.#mayWire(fn));
     for (const closure of [undefined, ...outermost.map((fn) => closureIn(m, [scope], fn))]) {
       if (closure?.kind === 'closure') this.#callbacks.add(closure);
-      // A set's iterator also visits what is added meanwhile.
+      // A probe may expose further callbacks.
       for (const callback of this.#callbacks)
         if (m.fuel > 0 && !this.#entered.has(callback.fn))
           m.probe(callback, undefined, callback.fn.kind === 'constructor');

@@ -65,9 +65,11 @@ function lowerCall(
   let callee: Operand;
   let receiver = UNDEFINED;
   let isMethod = false;
+  const path = pathOf(target);
+  const isBound = /^(?:bind|call|apply)$/.test(path.at(-1) ?? '');
+  if (isBound || node.arguments.length === 0) b.mention(`${path.at(isBound ? -2 : -1) ?? ''}()`);
   // The receiver of `restart().catch(…)` is called for its effect.
-  const depth =
-    /^(?:then|catch|finally)$/.test(pathOf(target).at(-1) ?? '') || pathOf(target)[0] === 'Promise' ? 0 : 1;
+  const depth = /^(?:then|catch|finally)$/.test(path.at(-1) ?? '') || path[0] === 'Promise' ? 0 : 1;
   b.operandDepth += depth;
   if (target.type === T.Super) {
     callee = b.read(BASE_CLASS, node);
@@ -89,7 +91,7 @@ function lowerCall(
     isMethod,
     receiver,
     args,
-    path: pathOf(target),
+    path,
     isAwaited,
     isOptional,
     isDiscarded: b.discarded === node,
@@ -98,9 +100,7 @@ function lowerCall(
   });
   if (form === 'super') b.initialise?.(b);
   const typeArguments = form === 'new' ? typeArgumentsOf(node) : undefined;
-  return typeArguments
-    ? b.typed(result, { is: 'name', path: pathOf(target), args: typeArguments }, node)
-    : result;
+  return typeArguments ? b.typed(result, { is: 'name', path, args: typeArguments }, node) : result;
 }
 
 /** Lowers a call, a member access or a whole optional chain; any other expression as usual. */

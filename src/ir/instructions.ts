@@ -185,7 +185,7 @@ export interface IrFunction {
   instructionCount: number;
   /** The variables of outer functions that it or its inner functions use. */
   readonly captures: Set<Variable>;
-  /** The variable and property names that it or its inner functions use. */
+  /** The variable and property names that it or its inner functions use, and `name()` for one that is bound or called without arguments. */
   readonly names: Set<string>;
 }
 
@@ -208,6 +208,8 @@ export interface IrModule {
   /** The top level. Its variable `module` is the CommonJS module object. */
   readonly main: IrFunction;
   readonly functions: readonly IrFunction[];
+  /** In the order of lowering, which is the same for each tree of one text. */
+  readonly locations: readonly Location[];
   /** The top-level variables. */
   readonly variables: ReadonlyMap<string, Variable>;
   /** Imported values and types by local name, `require` included. */

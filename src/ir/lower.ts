@@ -77,7 +77,13 @@ export function lowerModule({ file, text, ast, checkedTypeOf, nodes }: Source): 
   b.end({ op: 'return', value: module, at });
   // Exports and `typeof` types read top-level variables after the top level has run.
   for (const variable of b.scope.variables.values()) variable.isCaptured = true;
-  const lowered: IrModule = { file, main: b.fn, variables: b.scope.variables, ...tables };
+  const lowered: IrModule = {
+    file,
+    main: b.fn,
+    variables: b.scope.variables,
+    locations: [...locations.values()],
+    ...tables,
+  };
   if (CHECKS_INVARIANTS) assertValidModule(lowered);
   return lowered;
 }

@@ -50,3 +50,14 @@ export function onlyReaches(call: Call, fn: IrFunction, test: (receiver: Call) =
   const isAccepted = (code: Code): boolean => code !== call && code.op === 'call' && test(code);
   return endsOf(call, fn, (code) => COMPUTATIONS.has(code.op) && !isAccepted(code)).every(isAccepted);
 }
+
+/** The instructions of one kind in some functions. */
+export const instructionsOf = <Op extends Instruction['op']>(
+  functions: readonly IrFunction[],
+  op: Op,
+): Extract<Instruction, { op: Op }>[] =>
+  functions.flatMap(({ blocks }) =>
+    blocks.flatMap(({ instructions }) =>
+      instructions.filter((one): one is Extract<Instruction, { op: Op }> => one.op === op),
+    ),
+  );

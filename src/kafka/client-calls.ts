@@ -14,6 +14,7 @@ import { toPromise } from '../engine/promises.js';
 import { STOPPED } from '../engine/second-call.js';
 import { isModelCode } from '../modules/project.js';
 import { mayHaveRelease } from '../modules/releases.js';
+import { mayUseOnProducer } from '../selection/relevance.js';
 import type { Operation } from '../taxonomy/index.js';
 import { clientShape, kindOf, partOf, RECORD, RECORDS } from './api.js';
 import type { Creations } from './creations.js';
@@ -121,7 +122,7 @@ export class ClientCalls {
   }
 
   /** Whether a send belongs to a transaction. With a client whose operations sit on the producer, a plain send looks the same. */
-  #isTransactional({ method, producer, receiver, client, invocation: { state } }: ClientCall): boolean {
+  #isTransactional({ method, producer, receiver, client, invocation: { state, code } }: ClientCall): boolean {
     if (method.operation !== 'send' && method.operation !== 'init') return true;
     if (method.membership === 'outside' || method.membership === 'rejects') return false;
     const { behaviour, types, isJavaPort } = profileOf(client);
@@ -133,7 +134,6 @@ export class ClientCalls {
     )
       return true;
     if (isJavaPort) return true;
-    const { names } = this.m.project.linted.main;
     const members = Object.entries(types['producer']?.members ?? {});
     return (
       this.creations.hasId(producer) ??
@@ -142,7 +142,7 @@ export class ClientCalls {
           ([name, member]) =>
             member.is === 'method' &&
             (member.operation === 'begin' || name.endsWith('Transaction')) &&
-            names.has(name),
+            mayUseOnProducer(this.m.project.linted, name, code?.path.at(-2)),
         ))
     );
   }

@@ -19,7 +19,7 @@ const LIFETIME_MS = 2000;
  * The command lines of ESLint and oxlint, and ESLint's workers, lint each file once and exit.
  *
  * `--fix` needs no exception. Each of its passes is analysed from the text that the linter passes in, which enters these caches only if it
- * equals the text on disk (see `keepContract`). ESLint writes the fixed files after the last lint, so its imports do not change meanwhile.
+ * equals the text on disk (see `sharedRun`). ESLint writes the fixed files after the last lint, so its imports do not change meanwhile.
  */
 const SEEMS_SINGLE_RUN =
   /[\\/](?:(?:\.bin|bin)[\\/](?:eslint|oxlint)(?:\.js)?|lib[\\/]eslint[\\/]worker\.js)$/.test(

@@ -1,18 +1,19 @@
 /* What is known of each file without parsing it. A scan outlives its epoch, so that saving one file does not make an editor read all others again. */
 import type { ClientId } from '../clients/index.js';
-import { operationsIn, type Operations } from './api-spelling.js';
+import { spellingOf, type Spelling } from '../selection/spelling.js';
+import { derivedClassesIn, type DerivedClass } from './derived-classes.js';
 import { perEpoch } from './epoch.js';
 import { readSource, versionOf } from './file-system.js';
 import { importsIn, type ScannedImports } from './import-scan.js';
 import { runnerIn } from './installed-runner.js';
-import { codeOf, declaredExportsIn, decorationsIn, derivedClassesIn, type DerivedClass } from './scan.js';
+import { codeOf, declaredExportsIn, decorationsIn } from './scan.js';
 
 /** A dependency that is larger than this is not even scanned. */
 const MAX_SCANNED_BYTES = 20_000_000;
 const MAX_KEPT_SCANS = 50_000;
 
 interface Scan extends ScannedImports {
-  readonly operations: Operations;
+  readonly spelling: Spelling;
   /** The client, if the file is a printed transaction runner. */
   readonly runner: ClientId | undefined;
   /** Whether it declares an interface, a type or an abstract class. */
@@ -25,7 +26,7 @@ function scanText(text: string, file: string): Scan {
   const code = codeOf(text);
   return {
     ...importsIn(text),
-    operations: operationsIn(code),
+    spelling: spellingOf(code),
     runner: runnerIn(text, file)?.client,
     declaresType: /\bexport (?:default )?(?:interface|type|abstract class) \w/.test(code),
     derivedClasses: derivedClassesIn(code),

@@ -1,6 +1,7 @@
 /* The libraries that read a project's configuration. Each is loaded on first use, since many runs need none of them. */
 import { createRequire } from 'node:module';
 import type * as GetTsconfig from 'get-tsconfig';
+import type ignore from 'ignore';
 import type * as JsYaml from 'js-yaml';
 import type * as JsoncParser from 'jsonc-parser';
 import type * as Minimatch from 'minimatch';
@@ -10,6 +11,7 @@ import type * as Tinyglobby from 'tinyglobby';
 
 interface Libraries {
   'get-tsconfig': typeof GetTsconfig;
+  ignore: typeof ignore;
   'js-yaml': typeof JsYaml;
   'jsonc-parser': typeof JsoncParser;
   minimatch: typeof Minimatch;

@@ -1,11 +1,14 @@
 /* The index of a package that depends on a client: who imports a file, and who attaches values to Fastify. It answers what a file's own imports cannot. */
 import { basename, dirname, join } from 'node:path';
+import { reachableFrom } from '../work-list.js';
 import { perProject } from './epoch.js';
 import { scanFile } from './file-scan.js';
 import { entriesIn } from './file-system.js';
+import { isIgnored, listsAbove, listsFor, type IgnoreList } from './ignore-lists.js';
 import { manifestIn, packageFolderOf } from './manifest.js';
 import { hasClientDependency } from './packages.js';
-import { importedFiles, isBarrel, providersOf } from './source-files.js';
+import { resolveSpecifier } from './resolver.js';
+import { importedFiles, isBarrel, providersFor } from './source-files.js';
 import { hasTestName, isTestFolder } from './test-files.js';
 
 /** A package with more source files than this has no index. */
@@ -14,27 +17,30 @@ export const MAX_INDEXED_FILES = 10_000;
 const SOURCE_FILE = /(?<!\.d)\.[cm]?[jt]sx?$/;
 const OUTPUT_FOLDER = /^(?:dist|build|out|coverage)$/;
 
-/** The sources of a package, without tests, the output of builds, and the packages inside it. */
-function sourcesOf(top: string): string[] {
-  const [folders, files] = [[top], [] as string[]];
-  // An array's iterator also visits what is added meanwhile.
-  for (const folder of folders) {
-    const entries = entriesIn(folder);
-    for (const entry of folder !== top && entries.includes('package.json') ? [] : entries) {
+/** The sources of a package, without tests, the output of builds, what git ignores, and the packages inside it. */
+function sourcesOf(top: string, root: string): string[] {
+  const files: string[] = [];
+  function addFrom(folder: string, outer: readonly IgnoreList[]): void {
+    const entries = files.length > MAX_INDEXED_FILES ? [] : entriesIn(folder);
+    if (folder !== top && entries.includes('package.json')) return;
+    const lists = listsFor(folder, outer);
+    for (const entry of entries) {
       const name = entry.replace(/\/$/, '');
-      if (name.startsWith('.') || name === 'node_modules') continue;
-      if (name === entry) {
-        if (SOURCE_FILE.test(name) && !hasTestName(name)) files.push(join(folder, name));
-      } else if (!isTestFolder(name) && !(folder === top && OUTPUT_FOLDER.test(name)))
-        folders.push(join(folder, name));
+      const [path, isFolder] = [join(folder, name), name !== entry];
+      const isSource = isFolder
+        ? name !== 'node_modules' && !isTestFolder(name) && !(folder === top && OUTPUT_FOLDER.test(name))
+        : SOURCE_FILE.test(name) && !hasTestName(name);
+      if (!isSource || name.startsWith('.') || isIgnored(path, isFolder, lists)) continue;
+      if (isFolder) addFrom(path, lists);
+      else files.push(path);
     }
-    if (files.length > MAX_INDEXED_FILES) return [];
   }
-  return files;
+  addFrom(top, listsAbove(top, root));
+  return files.length > MAX_INDEXED_FILES ? [] : files;
 }
 
-/** The last part of a path or a specifier, without an extension and a leading `#` or `@`. */
-const stemOf = (path: string): string => basename(path).replace(/^[#@]|\.[cm]?[jt]sx?$/g, '');
+/** The last part of a path or a specifier, without an extension. */
+const stemOf = (path: string): string => basename(path).replace(/(?:\.d)?\.[cm]?[jt]sx?$/, '');
 
 interface PackageIndex {
   /** The files that have an import, by the stem of its specifier. Only those are resolved that may name the file in question. */
@@ -47,9 +53,14 @@ const indexOfFolder = perProject((folder, root): PackageIndex => {
   const [byStem, decorators] = [new Map<string, string[]>(), new Map<string, string[]>()];
   const isIndexed =
     manifestIn(folder) !== undefined && hasClientDependency(join(folder, 'package.json'), root);
-  for (const file of isIndexed ? sourcesOf(folder) : []) {
+  for (const file of isIndexed ? sourcesOf(folder, root) : []) {
     const { imports, decorations } = scanFile(file);
-    for (const stem of new Set(imports.map(({ specifier }) => stemOf(specifier))))
+    // An alias need not resemble the file that it names.
+    const paths = imports.map(({ specifier }) => {
+      const target = specifier.startsWith('.') ? undefined : resolveSpecifier(specifier, file, root);
+      return target?.kind === 'file' ? target.file : specifier;
+    });
+    for (const stem of new Set(paths.map(stemOf)))
       if (!byStem.get(stem)?.push(file)) byStem.set(stem, [file]);
     for (const name of decorations) if (!decorators.get(name)?.push(file)) decorators.set(name, [file]);
   }
@@ -69,14 +80,11 @@ function directImportersOf(file: string, root: string): string[] {
     .filter((other) => importedFiles(other, root).includes(file));
 }
 
-const providersFor = perProject((file, root) => new Set(providersOf(scanFile(file).imports, file, root)));
-
 /** The sources of its package that import something from a file, through barrels too. */
 export const importersOf = perProject((file, root): readonly string[] => {
-  const found = new Set(directImportersOf(file, root));
-  const direct = new Set(found);
-  // A set's iterator also visits what is added meanwhile.
-  for (const one of found)
-    if (isBarrel(one)) for (const next of directImportersOf(one, root)) found.add(next);
-  return [...found].filter((one) => one !== file && (direct.has(one) || providersFor(one, root).has(file)));
+  const direct = new Set(directImportersOf(file, root));
+  const found = reachableFrom(direct, (one) => (isBarrel(one) ? directImportersOf(one, root) : []));
+  return [...found].filter(
+    (one) => one !== file && (direct.has(one) || providersFor(one, root).includes(file)),
+  );
 });

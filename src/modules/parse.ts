@@ -4,6 +4,7 @@ import { parse } from 'acorn';
 import { oncePer } from '../cache/memoize.js';
 import type { IrModule } from '../ir/instructions.js';
 import { lowerModule } from '../ir/lower.js';
+import { withinStack } from '../syntax/within-stack.js';
 import { MAX_FILE_BYTES, readSource, versionOf } from './file-system.js';
 import { generatedKindOf } from './generated-code.js';
 import { typescriptParser } from './typescript-parser.js';
@@ -71,13 +72,7 @@ let cachedBytes = 0;
 function lowerFile(file: string, parser: Parser | undefined): IrModule | undefined {
   const text = readSource(file);
   const ast = text === undefined || generatedKindOf(text) ? undefined : parseSource(text, file, parser);
-  try {
-    return text !== undefined && ast ? lowerModule({ file, text, ast }) : undefined;
-  } catch (error) {
-    // Generated code can nest deeper than the stack.
-    if (error instanceof RangeError) return undefined;
-    throw error;
-  }
+  return text !== undefined && ast ? withinStack(() => lowerModule({ file, text, ast })) : undefined;
 }
 
 let parserCount = 0;

@@ -2,21 +2,22 @@
 import { oncePer } from '../cache/memoize.js';
 import { moduleShapeOf, type ClientId } from '../clients/index.js';
 import type { Import, IrFunction, IrModule, Location, Writer } from '../ir/instructions.js';
-import { reaches } from './dependencies.js';
-import { scanFile } from './file-scan.js';
-import { MAX_FILE_BYTES, versionOf } from './file-system.js';
-import { implementationsIn, type Implementation } from './implementations.js';
-import type { ScannedImport } from './import-scan.js';
-import { transactionalNamesOf, importedTransactionalNames } from './transactional-names.js';
-import { loadModule, type Parser } from './parse.js';
+import { instructionsOf } from '../ir/uses.js';
+import { implementationsIn, type Implementation } from '../selection/implementations.js';
+import { importedNames, reachOf } from '../selection/reach.js';
 import {
   CLIENT_METHODS,
-  namesBegin,
   OFFSET_METHODS,
   relevanceOf,
   TRANSACTION_METHODS,
   type Relevance,
-} from './relevance.js';
+} from '../selection/relevance.js';
+import { reachesKafka } from '../selection/roots.js';
+import { isInProject, type Scope } from '../selection/scope.js';
+import { scanFile } from './file-scan.js';
+import { MAX_FILE_BYTES, versionOf } from './file-system.js';
+import type { ScannedImport } from './import-scan.js';
+import { loadModule } from './parse.js';
 import { resolveByName, resolveSpecifier, type Target } from './resolver.js';
 import { filesExporting, providersOf } from './source-files.js';
 
@@ -26,12 +27,7 @@ export const MODEL_PREFIX = '\0';
 
 export const isModelCode = ({ file }: Location): boolean => file.startsWith(MODEL_PREFIX);
 
-export interface ProjectOptions {
-  /** Undefined if imports are not followed. */
-  readonly root: string | undefined;
-  readonly parser: Parser | undefined;
-  /** Further names whose use makes a function relevant. */
-  readonly seeds: readonly string[];
+export interface ProjectOptions extends Scope {
   /** Whether to follow the imports that lead to no client, too. */
   readonly followsAll: boolean;
 }
@@ -47,15 +43,12 @@ interface Export {
 }
 
 /** Also those of `import()`, and of `require` inside an expression. */
-const importsOf = oncePer(({ imports, functions }: IrModule): ScannedImport[] => {
-  const inCode = functions.flatMap(({ blocks }) =>
-    blocks.flatMap(({ instructions }) => instructions.filter((one) => one.op === 'import')),
-  );
-  return [...imports.values(), ...inCode].map(({ specifier, name }) => ({
+const importsOf = oncePer(({ imports, functions }: IrModule): ScannedImport[] =>
+  [...imports.values(), ...instructionsOf(functions, 'import')].map(({ specifier, name }) => ({
     specifier,
     names: name === undefined ? undefined : [name],
-  }));
-});
+  })),
+);
 
 /** The imports of a module that look like the project's own, but are not followed. */
 export function unresolvedImportsOf(
@@ -135,8 +128,7 @@ export class Project {
     const { root, followsAll } = this.options;
     if (root === undefined) return false;
     if (followsAll) return true;
-    const reachesAny = (one: string): boolean =>
-      reaches(one, root, 'importsClient') || reaches(one, root, 'spellsOperation');
+    const reachesAny = (one: string): boolean => reachesKafka(one, root);
     const exporters = name !== undefined && reachesAny(file) ? this.#filesExporting(file, name) : [];
     return (exporters.length > 0 ? exporters : [file]).some(reachesAny);
   }
@@ -191,8 +183,7 @@ export class Project {
 
   /** The names of the transacting functions that a file exports or hands out. */
   transactionalNamesOf(file: string): readonly string[] {
-    const { root, parser } = this.options;
-    return root === undefined ? [] : transactionalNamesOf([file], { root, parser });
+    return isInProject(this.options) ? [...reachOf(file, this.options).names] : [];
   }
 
   /** Notes that a file has been handed a value that reaches a transaction through methods with these names. */
@@ -206,10 +197,18 @@ export class Project {
   }
 
   readonly #seedsOf = oncePer((module: IrModule): string[] => {
-    const { root, parser, seeds } = this.options;
-    if (root === undefined) return [...seeds];
-    const files = providersOf(importsOf(module), module.file, root);
-    return [...seeds, ...importedTransactionalNames(module, files, root, parser)];
+    const { options } = this;
+    const wrappers = options.settings.modules.flatMap(({ exports }) =>
+      [...exports].flatMap(([name, setting]) => [
+        name,
+        ...Object.keys('class' in setting ? setting.class.members : {}),
+      ]),
+    );
+    if (!isInProject(options)) return wrappers;
+    return [
+      ...wrappers,
+      ...importedNames(module, providersOf(importsOf(module), module.file, options.root), options),
+    ];
   });
 
   /** Whether a function uses one of `methods`, an imported or received transacting function, or a function of its file that does. */
@@ -237,26 +236,6 @@ export class Project {
       this.#received.has(file) ||
       (!isModelCode(fn.at) && this.reachesClient(file));
     return hasKafka && this.mayTransact(fn);
-  }
-
-  /** Whether a function of the linted module names a method that begins a transaction, and may have a client to call it on. */
-  mayBegin(fn: IrFunction): boolean {
-    return fn.at.file === this.linted.file && namesBegin(fn) && this.hasClient;
-  }
-
-  /** Whether the linted module, or one that it depends on, imports a client. */
-  get hasClient(): boolean {
-    const {
-      linted,
-      options: { root },
-    } = this;
-    const imports = importsOf(linted);
-    if (imports.some(({ specifier }) => moduleShapeOf(this.withoutAlias(specifier, linted.file))))
-      return true;
-    return (
-      root !== undefined &&
-      providersOf(imports, linted.file, root).some((file) => reaches(file, root, 'importsClient'))
-    );
   }
 
   /** Whether the file of a function, or the linted one, may send offsets. */

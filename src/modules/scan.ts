@@ -1,14 +1,11 @@
-/*
- * Reads what it can from a source text without parsing it. The results only decide what is worth parsing, so they may say too much, but
- * must not leave anything out.
- */
+/* Reads what it can from a source text without parsing it. The results only decide what is worth parsing. */
+import { reachableFrom } from '../work-list.js';
 
 /** Comments that start a line. Telling others from strings and regular expressions takes the lexer, which is too slow for every file. */
 const COMMENT = /^[ \t]*(?:\/\/.*|\/\*[*\s][^]*?\*\/)/gm;
 
 const EXPORT =
   /\bexport\s*(?:(?:type|const|let|var)\s*)?\{[^{}]*\}(?!\s*from\b)|\bexport\s(?!\s*(?:type\s*)?[{*])[^\n(;'"]{1,200}|\bexport\s*(?:type\s*)?\*\s*as\s+[\w$]+/g;
-const DERIVED_CLASS = /(?<!abstract )\bclass ([\w$]+)[^{;]*?\b((?:implements|extends)\s[^{;]+)/g;
 const DECORATION = /\.decorate(?:Request)?(?:<[^(]*>)?\(\s*['"`]([\w$]+)/g;
 
 /** A substring would keep the whole text in memory. */
@@ -23,18 +20,6 @@ export const codeOf = (text: string): string =>
 
 /** The parts of its `export` statements that have the names which a file itself declares. */
 export const declaredExportsIn = (code: string): string => copyOf(code.match(EXPORT)?.join(' ') ?? '');
-
-export interface DerivedClass {
-  readonly name: string;
-  /** The names after `extends` and `implements`, without type arguments. */
-  readonly bases: readonly string[];
-}
-
-export const derivedClassesIn = (code: string): DerivedClass[] =>
-  Array.from(code.matchAll(DERIVED_CLASS), ([, name = '', heritage = '']) => ({
-    name: copyOf(name),
-    bases: copyOf(heritage.replace(/<.*?>+/gs, '')).match(/[\w$]+/g) ?? [],
-  }));
 
 /** The names under which a text attaches values to a Fastify instance or request. */
 export const decorationsIn = (code: string): string[] =>
@@ -55,16 +40,16 @@ const DECLARATION = /\bconst ([\w$]+) = [\w$.?[\]]*$/;
 
 /** Whether a text may call what has a name, or pass it on. It does not if it only takes it apart, as in `const at = node.start; at.line`. */
 export function mayCall(code: string, name: string): boolean {
-  const names = new Set([name]);
-  // A set's iterator also visits what is added meanwhile.
-  for (const next of names)
+  let isCalled = false;
+  reachableFrom(code.includes(name) ? [name] : [], function* (next) {
     for (const at of occurrencesOf(code, next)) {
       const before = code.slice(Math.max(0, at - 200), at);
       const after = code.slice(at + next.length, at + next.length + 40);
       if (DATA_USE.test(after) || (next !== name && /(?<!export )const $/.test(before))) continue;
       const variable = after.startsWith(';') ? DECLARATION.exec(before)?.[1] : undefined;
-      if (variable === undefined) return true;
-      names.add(variable);
+      if (variable === undefined) isCalled = true;
+      else yield variable;
     }
-  return false;
+  });
+  return isCalled;
 }

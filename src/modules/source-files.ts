@@ -4,6 +4,7 @@ import { isClientPackage } from '../clients/packages.js';
 import { reachableFrom } from '../work-list.js';
 import { perProject } from './epoch.js';
 import { declaredExportsOf, scanFile } from './file-scan.js';
+import { readSource } from './file-system.js';
 import type { ScannedImport } from './import-scan.js';
 import { resolveSpecifier } from './resolver.js';
 import { mentions } from './scan.js';
@@ -23,7 +24,7 @@ export const importedFiles = (file: string, root: string): string[] =>
 const exportersIn = perProject((file, root) =>
   onceByKey((name: string): readonly string[] => {
     const found: string[] = [];
-    reachableFrom([file], (at) => {
+    const visited = reachableFrom([file], (at) => {
       const { stars, forwarded } = scanFile(at);
       const specifier = forwarded.get(name);
       const next = filesNamedBy(specifier === undefined ? stars : [specifier], at, root);
@@ -32,7 +33,9 @@ const exportersIn = perProject((file, root) =>
       if (isLast || mentions(declaredExportsOf(at), name)) found.push(at);
       return next;
     });
-    return found;
+    if (found.length > 0 || !isBarrel(file)) return found;
+    // The scan misses some declarations, such as the second in `export const a = f(), b = g()`. The parser decides on those.
+    return [...visited].filter((at) => at === file || mentions(readSource(at) ?? '', name));
   }),
 );
 
@@ -59,6 +62,10 @@ export function providersOf(imports: Iterable<ScannedImport>, file: string, root
   return [...providers];
 }
 
+export const providersFor = perProject((file, root): readonly string[] =>
+  providersOf(scanFile(file).imports, file, root),
+);
+
 /** Whether one of a file's imports names a client, under an alias too. */
 export const namesClient = (imports: readonly ScannedImport[], file: string, root: string): boolean =>
   imports.some(({ specifier }) => {
@@ -68,9 +75,3 @@ export const namesClient = (imports: readonly ScannedImport[], file: string, roo
 
 export const importsClient = (file: string, root: string): boolean =>
   namesClient(scanFile(file).imports, file, root);
-
-/** Whether a file may begin or end a Kafka transaction. */
-export function spellsOperation(file: string, root: string): boolean {
-  const { operations } = scanFile(file);
-  return operations === 'with-client' ? importsClient(file, root) : operations === 'some';
-}

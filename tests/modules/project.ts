@@ -35,9 +35,13 @@ export class TestProject {
     }
   }
 
-  messages(file: string, settings: KafkaTransactionsSettings = {}): Linter.LintMessage[] {
+  messages(
+    file: string,
+    settings: KafkaTransactionsSettings = {},
+    text = readFileSync(this.path(file), 'utf8'),
+  ): Linter.LintMessage[] {
     return new Linter({ cwd: this.root }).verify(
-      readFileSync(this.path(file), 'utf8'),
+      text,
       [
         { files: ['**/*.{ts,mts,cts,tsx}'], languageOptions: { parser } },
         { ...plugin.configs.strict, settings: { 'kafka-transactions': settings } },
@@ -47,8 +51,8 @@ export class TestProject {
   }
 
   /** The rules that report in a file. */
-  lint(file: string, settings?: KafkaTransactionsSettings): string[] {
-    return this.messages(file, settings).map(
+  lint(file: string, settings?: KafkaTransactionsSettings, unsaved?: string): string[] {
+    return this.messages(file, settings, unsaved).map(
       ({ ruleId, message }) => ruleId?.replace('kafka-transactions/', '') ?? message,
     );
   }

@@ -1,5 +1,5 @@
 /* Runs the rules on the files that pass the gate. Nothing is written. */
-import type { SkipReason } from '../../analysis/gate.js';
+import type { SkipReason } from '../../selection/plan.js';
 import { analysisOf, skipReasonOf, usesTypes } from '../../analysis/index.js';
 import type { Footprint } from '../../analysis/result.js';
 import plugin from '../../index.js';

@@ -1,8 +1,9 @@
 /* Code that is handed its publisher is checked in its own file. */
 import { describe, expect, it } from 'vitest';
+import { rmSync } from 'node:fs';
 import { refresh } from '../../src/modules/epoch.js';
-import { fingerprint } from '../../src/modules/fingerprint.js';
-import { ATOMICALLY, KAFKA_MODULE, NEW_PRODUCER, TestProject, type Files } from './project.js';
+import { fingerprint } from '../../src/selection/fingerprint.js';
+import { ATOMICALLY, KAFKA_MODULE, NEW_PRODUCER, TestProject, type Files } from '../modules/project.js';
 
 const RETRY = ['no-transactional-send-retry'];
 const ADAPTER = `${KAFKA_MODULE}\nexport ${ATOMICALLY}`;
@@ -79,10 +80,46 @@ describe('an interface', () => {
     expect(project.lint('orders.ts')).toEqual(RETRY);
   });
 
-  it('stands for none of two', () => {
-    const other = "import type { Bus } from './port.js'; export class Memory implements Bus {}";
+  const MEMORY = 'export class Memory implements Bus { async atomically(work) { await work({}); } }';
+  const PORT = "import type { Bus } from './port.js';";
 
-    expect(new TestProject({ ...FILES, 'memory.ts': other }).lint('orders.ts')).toEqual([]);
+  it.each([
+    ['in memory', { 'memory.ts': PORT + MEMORY }],
+    [
+      'in memory that imports types of the client',
+      { 'memory.ts': `import type { Message } from 'kafkajs'; ${PORT} ${MEMORY}` },
+    ],
+    ['in memory in the same file', { 'adapter.ts': FILES['adapter.ts'] + MEMORY }],
+    ['that git ignores', { '.gitignore': 'draft*', 'draft.ts': implementation('Draft') }],
+    [
+      'in a folder that git ignores',
+      { 'lib/.gitignore': '/old', 'lib/old/bus.ts': implementation('Old').replace('./port', '../../port') },
+    ],
+  ])('stands for the Kafka implementation beside one %s', (_, files) => {
+    expect(new TestProject({ ...FILES, ...files }).lint('orders.ts')).toEqual(RETRY);
+  });
+
+  it.each([
+    'KafkaBus extends Emitter<{ sent: [id: string]; idle: () => void }>',
+    'KafkaBus<T extends Map<string, Set<{}>>>',
+    'KafkaBus extends mixin({ a: 1 })',
+  ])('finds class %s', (head) => {
+    expect(new TestProject({ ...FILES, 'adapter.ts': implementation(head) }).lint('orders.ts')).toEqual(
+      RETRY,
+    );
+  });
+
+  it('stands for none of two that use Kafka, and the fingerprint notices when one is deleted', () => {
+    const project = new TestProject({
+      ...FILES,
+      'main.ts': "import './adapter.js';",
+      'other.ts': implementation('Other'),
+    });
+    const before = fingerprint(project.root);
+    expect(project.lint('orders.ts')).toEqual([]);
+
+    rmSync(project.path('other.ts'));
+    expect(fingerprint(project.root)).not.toBe(before);
   });
 
   it('makes its implementation part of the fingerprint', () => {
@@ -123,6 +160,43 @@ it('an import with a comment in it is followed', () => {
     'kafka.js': ADAPTER,
     'orders.js': `export async function place(record) {
       const { atomically } = await import(/* chunk: kafka */ './kafka.js'); ${retrying('atomically')} }`,
+  });
+
+  expect(project.lint('orders.js')).toEqual(RETRY);
+});
+
+describe('a function that is handed its publisher', () => {
+  const ORDERS = `export async function place(bus, record) { ${retrying('bus.atomically')} }`;
+  const wiredFrom = (specifier: string): Files => ({
+    'kafka.js': `${KAFKA_MODULE} export ${ATOMICALLY}`,
+    'main.js': `import * as bus from './kafka.js'; import { place } from '${specifier}'; await place(bus, input);`,
+  });
+
+  it('is checked when it is imported by an alias that does not resemble its path', () => {
+    const project = new TestProject({
+      ...wiredFrom('@shop/checkout'),
+      'jsconfig.json': JSON.stringify({ compilerOptions: { paths: { '@shop/*': ['./libs/*/api.js'] } } }),
+      'libs/checkout/api.js': ORDERS,
+    });
+
+    expect(project.lint('libs/checkout/api.js')).toEqual(RETRY);
+  });
+
+  it.each([
+    ['an empty body', 'export function place() {}'],
+    ['no such function', 'export {};'],
+  ])('is checked in an unsaved text whose copy on disk has %s', (_, saved) => {
+    const project = new TestProject({ ...wiredFrom('./orders.js'), 'orders.js': saved });
+
+    expect(project.lint('orders.js', {}, ORDERS)).toEqual(RETRY);
+  });
+});
+
+it('the second declarator of an export is found through a barrel', () => {
+  const project = new TestProject({
+    'kafka.js': `${KAFKA_MODULE} export const started = Date.now(), atomically = ${ATOMICALLY};`,
+    'all.js': "export * from './kafka.js';",
+    'orders.js': `import { atomically } from './all.js'; export async function place(record) { ${retrying('atomically')} }`,
   });
 
   expect(project.lint('orders.js')).toEqual(RETRY);

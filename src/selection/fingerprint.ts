@@ -1,14 +1,10 @@
 /* Hashes the files on which the findings of other files can depend. */
 import { readdirSync } from 'node:fs';
 import { join, relative, resolve, sep } from 'node:path';
-import { spellsTransactionUse } from './api-spelling.js';
-import { dependenciesOf, reaches } from './dependencies.js';
-import { refresh } from './epoch.js';
-import { readSource, realPathOf, versionOf } from './file-system.js';
-import { projectRootOf } from './project-root.js';
-import { codeOf } from './scan.js';
-import { importedFiles } from './source-files.js';
-import { possibleWiringOf } from './wiring-files.js';
+import { refresh } from '../modules/epoch.js';
+import { readSource, realPathOf, versionOf } from '../modules/file-system.js';
+import { projectRootOf } from '../modules/project-root.js';
+import { filesUsedBy, inputsOf } from './inputs.js';
 
 const LINTED_FILE = /\.(?:[cm]?[jt]sx?|vue|svelte|astro)$/;
 
@@ -31,29 +27,22 @@ function* sourcesIn(folder: string): Generator<string> {
 export function fingerprint(folder = '.'): string {
   refresh();
   const start = realPathOf(resolve(folder));
-  const imported = new Map<string, string>();
-  for (const file of sourcesIn(start)) {
+  const byRoot = new Map<string, string[]>();
+  for (const file of [...sourcesIn(start)].sort()) {
     const root = projectRootOf(file, start);
-    const text = readSource(file) ?? '';
-    if (spellsTransactionUse(text) || reaches(file, root, 'spellsOperation'))
-      for (const next of importedFiles(file, root)) imported.set(next, root);
-    for (const wiring of possibleWiringOf(file, codeOf(text), root)) imported.set(wiring, root);
+    if (!byRoot.get(root)?.push(file)) byRoot.set(root, [file]);
   }
-  // A map's iterator also visits what is added meanwhile.
-  for (const [file, root] of imported)
-    for (const next of [...importedFiles(file, root), ...dependenciesOf(file, root)])
-      imported.set(next, root);
-
   const nameOf = (file: string): string => relative(start, file).split(sep).join('/');
   // Not imported: loading it would add to every start.
   const hash = process.getBuiltinModule('node:crypto').createHash('sha256');
-  for (const [file, root] of [...imported].sort(([a], [b]) => (a < b ? -1 : 1)))
-    hash.update(
-      JSON.stringify([
-        nameOf(file),
-        readSource(file) ?? versionOf(file)?.size,
-        importedFiles(file, root).map(nameOf),
-      ]),
-    );
+  for (const [root, files] of byRoot)
+    for (const file of [...inputsOf(files, root)].sort())
+      hash.update(
+        JSON.stringify([
+          nameOf(file),
+          readSource(file) ?? versionOf(file)?.size,
+          filesUsedBy(file, root).map(nameOf),
+        ]),
+      );
   return hash.digest('hex');
 }

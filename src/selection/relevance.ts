@@ -2,13 +2,19 @@
  * Finds the functions that may lead to an operation, by the names that they use: a client's method, or the name of such a function. It only
  * decides what is worth executing; what a name stands for is decided by the engine.
  */
+import { oncePer } from '../cache/memoize.js';
 import { ALL_MEMBERS } from '../clients/index.js';
 import type { IrFunction, IrModule } from '../ir/instructions.js';
+import { instructionsOf } from '../ir/uses.js';
 import type { Operation } from '../taxonomy/index.js';
+import { reachableFrom } from '../work-list.js';
+
+/** Much else is named `transaction`, so that only a call without arguments counts. */
+const usedNameOf = (method: string): string => (method === 'transaction' ? 'transaction()' : method);
 
 function methodNames(operations: readonly Operation[]): string[] {
   return ALL_MEMBERS.flatMap(({ name, member }) =>
-    'operation' in member && operations.includes(member.operation) ? [name, `${name}Async`] : [],
+    'operation' in member && operations.includes(member.operation) ? [usedNameOf(name), `${name}Async`] : [],
   );
 }
 
@@ -25,12 +31,24 @@ export const TRANSACTION_METHODS: readonly string[] = methodNames([
 export const CLIENT_METHODS: readonly string[] = [
   ...TRANSACTION_METHODS,
   ...methodNames(['create', 'init', 'send', 'close']),
+  'transaction',
   'startTransaction',
   'rollback',
   'commitOffsets',
 ];
 
 export const namesBegin = ({ names }: IrFunction): boolean => BEGIN_METHODS.some((name) => names.has(name));
+
+const callsIn = oncePer(({ functions }: IrModule) => instructionsOf(functions, 'call'));
+
+/** Whether a module may use a method on the producer that has some name, and not just on a database. */
+export function mayUseOnProducer(module: IrModule, method: string, producer: string | undefined): boolean {
+  if (!module.main.names.has(usedNameOf(method))) return false;
+  const receivers = callsIn(module).flatMap(({ path }) => (path.at(-1) === method ? path.slice(-2, -1) : []));
+  return (
+    receivers.length === 0 || receivers.some((name) => name === producer || /producer|kafka/i.test(name))
+  );
+}
 
 export interface Relevance {
   readonly functions: ReadonlySet<IrFunction>;
@@ -44,15 +62,12 @@ export function relevanceOf(module: IrModule, seeds: Iterable<string>): Relevanc
     for (const name of fn.names) if (!users.get(name)?.push(fn)) users.set(name, [fn]);
   const functions = new Set<IrFunction>();
   const names = new Set<string>();
-  const known = new Set(seeds);
-  // A set's iterator also visits what is added meanwhile.
-  for (const name of known) {
+  reachableFrom(seeds, (name) => {
     const using = users.get(name) ?? [];
+    const derived = [...(module.aliases.get(name) ?? []), ...using.flatMap((fn) => fn.name ?? [])];
     for (const fn of using) functions.add(fn);
-    for (const derived of [...(module.aliases.get(name) ?? []), ...using.flatMap((fn) => fn.name ?? [])]) {
-      known.add(derived);
-      names.add(derived);
-    }
-  }
+    for (const one of derived) names.add(one);
+    return derived;
+  });
   return { functions, names };
 }

@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs';
 import type { TSESLint } from '@typescript-eslint/utils';
 import { Linter } from 'eslint';
 import { describe, expect, it } from 'vitest';
-import { SKIP_REASONS } from '../../src/analysis/gate.js';
+import { SKIP_REASONS } from '../../src/selection/plan.js';
 import { runnerSource } from '../runner/runners.js';
 import { skipReasonOf } from '../../src/analysis/index.js';
 import type { KafkaTransactionsSettings } from '../../src/settings.js';
-import { ATOMICALLY, caller, KAFKA_MODULE, mistake, MISTAKE, TestProject } from './project.js';
+import { ATOMICALLY, caller, KAFKA_MODULE, mistake, MISTAKE, TestProject } from '../modules/project.js';
 
 const WRONG = mistake(KAFKA_MODULE);
 
@@ -154,4 +154,48 @@ describe('a file that imports its way to a transaction', () => {
   ])('is analysed if it %s', (_, text) => {
     expect(reasonWith(text)).toBeUndefined();
   });
+});
+
+describe('SQL transactions beside a plain producer', () => {
+  it.each([
+    ['a builder', 'await db.transaction().execute(write);'],
+    [
+      'a handle',
+      'const t = await db.transaction(); try { await write(t); await t.commit(); } catch (error) { await t.rollback(); throw error; }',
+    ],
+    [
+      'a connection',
+      'await db.beginTransaction(); try { await write(db); await db.commit(); } catch (error) { await db.rollback(); throw error; }',
+    ],
+  ])('on %s make no send transactional, and select no caller', (_, sql) => {
+    const project = new TestProject({
+      'store.ts': `import type { KafkaJS } from '@confluentinc/kafka-javascript';
+        export async function save(db, write, out: KafkaJS.Producer) {
+          ${sql}
+          await out.send({ topic: 'saved', messages: [] }).catch(console.warn);
+        }`,
+      'route.js': "import { save } from './store.js'; export const route = (...args) => save(...args);",
+    });
+
+    expect(project.lint('store.ts')).toEqual([]);
+    expect(reasonFor(project, 'route.js')).toBe('no-transaction');
+  });
+});
+
+it('a function that only reads a field named transaction selects no caller', () => {
+  const project = new TestProject({
+    'kafka.js': `${KAFKA_MODULE} export ${ATOMICALLY} export const hashOf = (block) => block.transaction.hash;`,
+    'blocks.js': "import { hashOf } from './kafka.js'; console.log(hashOf(block));",
+  });
+
+  expect(reasonFor(project, 'blocks.js')).toBe('transaction-not-used');
+});
+
+it('a class that extends one with a transaction is analysed', () => {
+  const project = new TestProject({
+    'job.js': `${KAFKA_MODULE} export class Job { ${ATOMICALLY.replace('function ', '').replace('work(tx)', 'this.fill(tx)')} }`,
+    'orders.js': "import { Job } from './job.js'; export class Orders extends Job { fill(out) {} }",
+  });
+
+  expect(reasonFor(project, 'orders.js')).toBeUndefined();
 });

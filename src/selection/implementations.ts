@@ -1,0 +1,46 @@
+/* An interface or an abstract class stands for its one implementation that uses Kafka. Others, such as one in memory, do not matter. */
+import { perProject } from '../modules/epoch.js';
+import { declaredExportsOf, scanFile } from '../modules/file-scan.js';
+import { importersOf } from '../modules/package-index.js';
+import { importsClient, providersFor } from '../modules/source-files.js';
+import { reachableFrom } from '../work-list.js';
+
+export interface Implementation {
+  readonly file: string;
+  /** The name of the class. */
+  readonly name: string;
+}
+
+const ABSTRACT_TYPE = /(?<=\b(?:interface|type|abstract class) )[\w$]+/g;
+
+/** A type with more classes than this is a family, such as the handlers of commands, and stands for none of them. */
+const MAX_ALTERNATIVES = 4;
+
+/** The implementation of each exported type of a file that has one, by the type's name. */
+export const implementationsIn = perProject((port, root): ReadonlyMap<string, Implementation> => {
+  const classes = (scanFile(port).declaresType ? [port, ...importersOf(port, root)] : []).flatMap((file) =>
+    scanFile(file).derivedClasses.map((one) => ({ ...one, file })),
+  );
+  const types = classes.length > 0 ? (declaredExportsOf(port).match(ABSTRACT_TYPE) ?? []) : [];
+  /** What the port imports says nothing about one of its implementations. */
+  const uses = ({ file }: Implementation, test: (used: string) => boolean): boolean =>
+    [...reachableFrom([file], (at) => providersFor(at, root).filter((next) => next !== port))].some(test);
+  const narrowings: ((one: (typeof classes)[number]) => boolean)[] = [
+    (one) => uses(one, (used) => importsClient(used, root)),
+    (one) => uses(one, (used) => scanFile(used).spelling.isKafkaLike),
+    // Of the classes in one file, only their own code tells.
+    (one) => one.isKafkaLike || !classes.some(({ file, isKafkaLike }) => isKafkaLike && file === one.file),
+  ];
+  return new Map(
+    types.flatMap((type) => {
+      const [only, another] = narrowings.reduce(
+        (left, isKept) =>
+          left.length > 1 && left.length <= MAX_ALTERNATIVES && left.some(isKept)
+            ? left.filter(isKept)
+            : left,
+        classes.filter(({ bases }) => bases.includes(type)),
+      );
+      return only && !another ? [[type, { file: only.file, name: only.name }] as const] : [];
+    }),
+  );
+});

@@ -1,0 +1,116 @@
+/* The last step of the selection: whether a file needs the engine, or else why not. Most files are turned away without parsing anything. */
+import { CLIENT_PACKAGES } from '../clients/packages.js';
+import { isCompiled } from '../modules/compiled-code.js';
+import { derivedClassesIn } from '../modules/derived-classes.js';
+import { generatedKindOf, MAX_SOURCE_BYTES } from '../modules/generated-code.js';
+import { hasClientDependency } from '../modules/packages.js';
+import { isUncheckedRunner } from '../modules/runner-comment.js';
+import { codeOf } from '../modules/scan.js';
+import { namesClient, providersOf } from '../modules/source-files.js';
+import { isTestFile } from '../modules/test-files.js';
+import type { Settings } from '../settings.js';
+import type { Source } from '../syntax/estree.js';
+import type { mayUse, reachOf } from './reach.js';
+import { reachesCandidate, reachesClient } from './roots.js';
+import { isInProject, type ProjectScope, type Scope } from './scope.js';
+import { spellingOf } from './spelling.js';
+import { surroundingsOf } from './surroundings.js';
+
+/** The reasons for which a file is not analysed. Each text completes "The file is not analysed, because". */
+export const SKIP_REASONS = {
+  'test-file': 'it is a test file, and the setting `testFiles` is not true',
+  'imports-not-followed': 'it has no Kafka transaction of its own, and the setting `crossFile` is false',
+  'no-client-dependency':
+    'it has no Kafka transaction of its own, and neither its package nor its workspace depends on a Kafka client',
+  'no-transaction':
+    'there is no Kafka transaction in it, in the files that it imports, or in what other files hand to it',
+  'transaction-not-used': 'it uses none of the functions of its imports that begin or end a transaction',
+  runner: 'it is a printed transaction runner, of which only the callers are checked',
+  'too-large': `it is larger than ${MAX_SOURCE_BYTES / 1e6} MB`,
+  bundle: 'it is a bundle',
+  minified: 'it is minified',
+  compiled: 'it is compiled from a source in the project',
+} as const;
+
+export type SkipReason = keyof typeof SKIP_REASONS;
+
+/** The steps that parse or execute code. They are loaded when the first file needs them. */
+interface Core {
+  readonly mayUse: typeof mayUse;
+  readonly reachOf: typeof reachOf;
+  readonly reachesRoot: (scope: ProjectScope) => (file: string) => boolean;
+  readonly isWired: (source: Source, file: string, scope: ProjectScope) => boolean;
+  readonly checkedTypesOf: (source: Source) => unknown;
+}
+
+function mentionsWrapper(text: string, { modules }: Settings): boolean {
+  return modules.some(({ key }) => {
+    const names = key
+      .replace(/(\.d)?\.[cm]?[jt]sx?$/, '')
+      .replace(/(?<=.)\/index$/, '')
+      .split(/[/*]/)
+      .filter((part) => /[^.]/.test(part));
+    return text.includes(names.at(-1) ?? key);
+  });
+}
+
+/** Why neither the code of a file nor that around it is a reason to analyse it. */
+function reasonInCode(source: Source, file: string, scope: Scope, core: () => Core): SkipReason | undefined {
+  const { settings } = scope;
+  const code = codeOf(source.text);
+  const { identifiesClient, usesTransaction, isKafkaLike, sendsRecords } = spellingOf(code);
+  const hasClient =
+    (settings.types && core().checkedTypesOf(source)) || CLIENT_PACKAGES.some((name) => code.includes(name));
+  if (
+    identifiesClient ||
+    mentionsWrapper(code, settings) ||
+    (hasClient && (usesTransaction || /transaction/i.test(code)))
+  )
+    return undefined;
+  if (!isInProject(scope)) return 'imports-not-followed';
+  const { root } = scope;
+  if (settings.modules.length === 0 && !hasClientDependency(file, root)) return 'no-client-dependency';
+
+  const { imports, providers, importers } = surroundingsOf(file, source.text, root);
+  if (
+    usesTransaction &&
+    (namesClient(imports, file, root) || providers.some((one) => reachesClient(one, root)))
+  )
+    return undefined;
+  const reachesRoot = (other: string): boolean =>
+    reachesCandidate(other, root) && core().reachesRoot(scope)(other);
+  const transacting = providers.filter(reachesRoot);
+  if (transacting.length > 0) {
+    // It may send on a transaction whose type it imports, or override a method that its base class calls in one.
+    const bases = derivedClassesIn(code).flatMap((one) => one.bases);
+    const inherited = imports.filter(({ names }) => bases.some((base) => names?.includes(base) ?? true));
+    if (
+      sendsRecords ||
+      core().mayUse(code, transacting, scope) ||
+      providersOf(inherited, file, root).some((base) => core().reachOf(base, scope).transacts)
+    )
+      return undefined;
+  }
+  if (importers.some((one) => isKafkaLike || reachesRoot(one)) && core().isWired(source, file, scope))
+    return undefined;
+  return transacting.length > 0 ? 'transaction-not-used' : 'no-transaction';
+}
+
+/**
+ * Why a file is not analysed; undefined if it is.
+ *
+ * @throws Error when the settings ask for types that the parser does not give.
+ */
+export function reasonToSkip(
+  source: Source,
+  scope: Scope & { readonly file: string },
+  core: () => Core,
+): SkipReason | undefined {
+  const { text } = source;
+  const { file, cwd, settings } = scope;
+  if (!settings.testFiles && isTestFile(file, cwd)) return 'test-file';
+  const reason =
+    generatedKindOf(text) ?? (isUncheckedRunner(text) ? 'runner' : reasonInCode(source, file, scope, core));
+  // Last, because it reads other files.
+  return reason ?? (isCompiled(text, file, cwd) ? 'compiled' : undefined);
+}
