@@ -17,7 +17,7 @@ import { wiringOf } from './wiring.js';
 /** What a file has settled by itself, in terms that hold for every caller. */
 interface Contract {
   readonly hasTransaction: boolean;
-  /** The offsets of the begins whose transactions it also ends. */
+  /** The offsets of its calls that begin a transaction, perhaps through an adapter, which it also ends. */
   readonly transactions: ReadonlySet<number>;
   /** The mistakes that it reports, or that one of its own imports does. */
   readonly mistakes: ReadonlySet<string>;
@@ -47,12 +47,15 @@ function keysOf({ kind, site, offender, related }: Report): string[] {
 
 function contractFrom(run: Run): Contract {
   const { project, operations, reports } = run;
-  const begins = [...operations.values()].flatMap(({ table, begin }) =>
-    table.operation === 'commit' && begin ? userSite(begin).at : [],
+  const begins = [...operations.values()].flatMap(
+    ({ table, begin }) =>
+      (table.operation === 'commit'
+        ? begin?.chain.findLast(({ at }) => at.file === project.linted.file)?.at.start
+        : undefined) ?? [],
   );
   return {
     hasTransaction: hasTransaction(run),
-    transactions: new Set(begins.flatMap(({ file, start }) => (file === project.linted.file ? start : []))),
+    transactions: new Set(begins),
     mistakes: new Set(reports.flatMap(keysOf)),
   };
 }
@@ -137,9 +140,14 @@ export function runInProject(
   extraCheck?: Check,
 ): Run {
   const hasContract = (begin: Site, project: Project): boolean => {
-    const { file, start } = userSite(begin).at;
-    const owner = file === module.file ? undefined : project.moduleOf(file);
-    return owner !== undefined && (contractOf(owner, environment)?.transactions.has(start) ?? true);
+    const calls = begin.chain.map(({ at }) => at);
+    return calls
+      .slice(calls.findLastIndex(({ file }) => file === module.file) + 1)
+      .reverse()
+      .some(({ file, start }) => {
+        const owner = project.moduleOf(file);
+        return owner !== undefined && (contractOf(owner, environment)?.transactions.has(start) ?? true);
+      });
   };
   const unwired = runChecks(module, { ...environment, hasContract }, extraCheck);
   const wiringFiles =

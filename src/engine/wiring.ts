@@ -29,7 +29,7 @@ function outsideOfTransaction(m: Machine, state: State, value: Value): Value {
 export class Wiring implements WiringRun {
   /** The calls into the linted file that pass it a dependency. */
   readonly entries: (Entry & { readonly callee: Closure })[] = [];
-  readonly #recipients = new Set<string>();
+  readonly #recipients = new Map<string, Set<string>>();
   readonly #entered = new Set<IrFunction>();
   readonly #callbacks = new Set<Closure>();
 
@@ -63,12 +63,13 @@ export class Wiring implements WiringRun {
 
   note(
     callee: Closure,
-    { state, receiver: self }: Invocation,
+    { state, site, receiver: self }: Invocation,
     dependencies: readonly (Value | undefined)[],
   ): void {
     const { m, entries } = this;
     const { fn } = callee;
-    this.#recipients.add(fn.at.file);
+    const calls = this.#recipients.get(fn.at.file) ?? new Set<string>();
+    this.#recipients.set(fn.at.file, calls.add(`${site.at.start} ${site.at.file}`));
     if (fn.at.file !== m.project.linted.file) return;
     const args = dependencies.map((value) => value && outsideOfTransaction(m, state, value));
     const known = entries.filter((entry) => entry.callee.fn === fn);

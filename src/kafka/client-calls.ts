@@ -122,7 +122,13 @@ export class ClientCalls {
   }
 
   /** Whether a send belongs to a transaction. With a client whose operations sit on the producer, a plain send looks the same. */
-  #isTransactional({ method, producer, receiver, client, invocation: { state, code } }: ClientCall): boolean {
+  #isTransactional({
+    method,
+    producer,
+    receiver,
+    client,
+    invocation: { state, code, frame },
+  }: ClientCall): boolean {
     if (method.operation !== 'send' && method.operation !== 'init') return true;
     if (method.membership === 'outside' || method.membership === 'rejects') return false;
     const { behaviour, types, isJavaPort } = profileOf(client);
@@ -134,7 +140,8 @@ export class ClientCalls {
     )
       return true;
     if (isJavaPort) return true;
-    const members = Object.entries(types['producer']?.members ?? {});
+    // That the linted file has transactions says nothing about the producers of its imports.
+    const members = frame?.origin === 'imported' ? [] : Object.entries(types['producer']?.members ?? {});
     return (
       this.creations.hasId(producer) ??
       ((method.operation === 'init' && this.wrapped.includes(client)) ||

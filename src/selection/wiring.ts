@@ -12,8 +12,8 @@ import { surroundingsOf } from './surroundings.js';
 
 /** What a file hands to others. */
 export interface Handovers {
-  /** The files that get a dependency as an argument. */
-  readonly recipients: ReadonlySet<string>;
+  /** The files that get a dependency as an argument, each with the places of those calls. */
+  readonly recipients: ReadonlyMap<string, ReadonlySet<string>>;
   /** The names under which dependencies are attached to Fastify. */
   readonly decorations: readonly string[];
 }
@@ -72,8 +72,12 @@ export function selectWiring(
     isKafkaLike ||
     decorators.some((one) => one === other || dependenciesOf(other, root).includes(one)) ||
     (reachesCandidate(other, root) && (hasBoundary || sendsRecords || namesAtHand(scope)(other).some(calls)));
+  const seen = new Set<string>();
   return importers.filter(mayWire).filter((other) => {
     const { recipients, decorations = [] } = handoversOf(other) ?? {};
-    return recipients?.has(file) === true || decorations.some(uses) || usesUnsaved(other, subject, scope);
+    // Many files may lead to the same calls, and one of them is enough.
+    const added = [...(recipients?.get(file) ?? [])].filter((call) => !seen.has(call));
+    for (const call of added) seen.add(call);
+    return added.length > 0 || decorations.some(uses) || usesUnsaved(other, subject, scope);
   });
 }
