@@ -1,6 +1,9 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import type { CheckResult } from '../../src/cli/check/result.js';
+import { invoked } from '../cli/invoked.js';
+import { project } from '../cli/project.js';
 import { lint } from '../lint.js';
 
 const examples = path.resolve(import.meta.dirname, '../../examples');
@@ -39,6 +42,19 @@ it.each(services)('one mistake of %s gets one report', (service) => {
 
   expect(doubles).toEqual([]);
 });
+
+it.each(['monorepo', 'setups/husky/src', 'setups/pre-commit/src'])(
+  'check has no report or note on the correct code of %s',
+  async (example) => {
+    const folder = project({ 'package.json': '{}' });
+    cpSync(path.join(examples, example), folder, { recursive: true });
+    const { out } = await invoked(['check', '--format', 'json'], folder);
+    const { reports, notes, coverage } = JSON.parse(out) as CheckResult;
+
+    expect(coverage).not.toEqual([]);
+    expect([...reports, ...notes].filter(({ file }) => !file.includes('mistakes'))).toEqual([]);
+  },
+);
 
 it('finds the mistake of a handler whose producer and transaction are in other files', () => {
   const file = path.join(examples, 'order-service/src/mistakes/cancel-order.ts');

@@ -22,7 +22,7 @@ async function configOf(section: 'With types' | 'Without types'): Promise<Linter
 async function reportsWith(config: Linter.Config[]): Promise<string[]> {
   const eslint = new ESLint({ cwd, overrideConfigFile: true, overrideConfig: config });
   const results = await eslint.lintFiles(['packages']);
-  expect(results).toHaveLength(15);
+  expect(results).toHaveLength(16);
   return results.flatMap(({ filePath, messages }) =>
     messages.map(({ line, ruleId, message }) => {
       const file = relative(cwd, filePath).split(sep).join('/');

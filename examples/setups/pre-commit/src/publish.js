@@ -4,12 +4,13 @@ const kafka = new Kafka({ brokers: ['localhost:9092'] });
 const producer = kafka.producer({ transactionalId: 'orders', idempotent: true, maxInFlightRequests: 1 });
 
 export async function publish(messages) {
-  const transaction = await producer.transaction();
   try {
+    const transaction = await producer.transaction();
     await transaction.send({ topic: 'orders', messages });
+    await transaction.commit();
   } catch (error) {
-    await transaction.abort().catch(() => undefined);
-    throw error;
+    // The producer may be unusable. That of the next run ends its transaction.
+    console.error(error);
+    process.exit(1);
   }
-  await transaction.commit();
 }

@@ -23,6 +23,10 @@ export async function withTransaction<T>(work: (tx: Tx) => Promise<T>): Promise<
     }
     throw error;
   }
-  await tx.commit();
+  await tx.commit().catch((error: unknown) => {
+    // The outcome is unknown, and this producer can begin no other transaction.
+    console.error('the commit failed', error);
+    process.exit(1);
+  });
   return result;
 }
