@@ -107,7 +107,7 @@ export const analyseSource: typeof analyseTree = (sourceCode, ...rest) => {
       sources: [],
       errorTests: new Map(),
       entryPoints: [],
-      footprint: { begins: new Set(), commits: [] },
+      footprint: { begins: [], followed: new Set(), escapes: [], commits: [] },
       operationsAt: () => new Set(),
       calleesAt: () => [],
     };

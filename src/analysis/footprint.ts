@@ -1,13 +1,38 @@
 /* What a run has reached in all files, as plain data, so that `check` can compare the runs of different files. */
 import { userSite } from '../checks/places.js';
-import { lineKeyOf } from './line-key.js';
-import type { Footprint } from './result.js';
+import { contains, rootOf } from '../domain/sites.js';
+import type { Location } from '../ir/instructions.js';
+import { callKeyOf, lineKeyOf } from './line-key.js';
+import type { Begin, Footprint } from './result.js';
 import type { Run } from './run-checks.js';
 
-export function footprintOf({ operations, fates, coverage }: Run): Footprint {
-  const begins = [...operations.values()].flatMap(({ site, table }) =>
-    table.operation === 'begin' ? site.chain.map(({ at }) => lineKeyOf(at)) : [],
+function beginsOf({ operations, continued, project }: Run): Begin[] {
+  const all = [...operations.values()];
+  const callerOf = (at: Location): string | undefined =>
+    project.moduleOf(at.file)?.functions.findLast((fn) => fn.name !== undefined && contains(fn.at, at))?.name;
+  return all
+    .filter(({ table }) => table.operation === 'begin')
+    .map(({ site }) => ({
+      at: userSite(site).at,
+      entry: rootOf(site).at,
+      calls: site.chain.map(({ at }) => ({ at, caller: callerOf(at) })),
+      operations: [...(continued.get(site) ?? [])],
+    }));
+}
+
+function followedCalls({ operations, resolutions, escapes }: Run): Set<string> {
+  const unknown = new Set([...escapes.keys()].map(userSite));
+  const leading = [...operations.keys()].flatMap(({ chain }) =>
+    chain.flatMap((site) => (unknown.has(site) ? [] : site.at)),
   );
+  const resolved = [...resolutions].flatMap(([at, all]) =>
+    all.some(({ kind }) => kind === 'function') ? at : [],
+  );
+  return new Set([...leading, ...resolved].map(callKeyOf));
+}
+
+export function footprintOf(run: Run): Footprint {
+  const { fates, coverage, escapes } = run;
   const commits = [...coverage.entries].flatMap(([entry, { calls }]) => {
     const isKept = new Map<string, boolean>();
     for (const { faults, fate } of fates.filter((record) => record.entry === entry))
@@ -23,5 +48,5 @@ export function footprintOf({ operations, fates, coverage }: Run): Footprint {
       isKept: kept,
     }));
   });
-  return { begins: new Set(begins), commits };
+  return { begins: beginsOf(run), followed: followedCalls(run), escapes: [...escapes.values()], commits };
 }

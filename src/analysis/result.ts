@@ -5,6 +5,7 @@
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { FindingKind } from '../checks/finding-kind.js';
 import type { CallStyle, ClientId, ErrorVariant } from '../clients/index.js';
+import type { Location } from '../ir/instructions.js';
 import type { Operation, RowId } from '../taxonomy/index.js';
 import type { Timelines } from './timeline-result.js';
 
@@ -171,10 +172,36 @@ export interface CommitFate {
   readonly isKept: boolean;
 }
 
+/** A call of unknown code during a transaction. */
+export interface Escape {
+  readonly at: Location;
+  /** The line of the begin, if it was seen. */
+  readonly begin: string | undefined;
+  readonly callee: string | undefined;
+  /** The package or the unresolved import that the callee comes from. */
+  readonly specifier: string | undefined;
+  /** It gets the transaction, or a function that uses it. */
+  readonly isPassed: boolean;
+  /** The callee may be supplied by whoever imports the file. */
+  readonly isFromCaller: boolean;
+}
+
+/** A begin in one calling context. */
+export interface Begin {
+  readonly at: Location;
+  readonly entry: Location;
+  /** The calls that lead from the entry point to it, each with the name of the function that makes it. */
+  readonly calls: readonly { readonly at: Location; readonly caller: string | undefined }[];
+  /** The operations that some path reaches after it. */
+  readonly operations: readonly Operation[];
+}
+
 /** What a run has reached, in any file. */
 export interface Footprint {
-  /** The lines of the begins, and of the calls that lead to them. */
-  readonly begins: ReadonlySet<string>;
+  readonly begins: readonly Begin[];
+  /** The keys of the calls that were followed to an operation, or to a function of the project. */
+  readonly followed: ReadonlySet<string>;
+  readonly escapes: readonly Escape[];
   readonly commits: readonly CommitFate[];
 }
 

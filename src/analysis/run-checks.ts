@@ -15,7 +15,7 @@ import { runEngine } from '../engine/run.js';
 import type { IrModule, Location } from '../ir/instructions.js';
 import { broadcast } from '../kafka/broadcast.js';
 import { ErrorTests } from '../kafka/error-tests.js';
-import type { Observer } from '../kafka/events.js';
+import type { Observer, OperationEvent } from '../kafka/events.js';
 import { KafkaHost } from '../kafka/host.js';
 import type { Assumptions } from '../kafka/inference.js';
 import { requeues } from '../kafka/records.js';
@@ -23,7 +23,10 @@ import { modelsFor } from '../models/index.js';
 import { Project } from '../modules/project.js';
 import type { Scope } from '../selection/scope.js';
 import type { Handovers } from '../selection/wiring.js';
+import type { Operation } from '../taxonomy/index.js';
+import { recordEscapes } from './escapes.js';
 import { producerFates, type FateRecord } from './producer-fates.js';
+import type { Escape } from './result.js';
 
 export interface Environment extends Scope {
   readonly timelines?: boolean;
@@ -50,6 +53,9 @@ export interface Run {
   readonly reports: readonly Report[];
   readonly limits: readonly Limit[];
   readonly operations: ReadonlyMap<Site, OperationCall>;
+  /** The operations that follow each begin. */
+  readonly continued: ReadonlyMap<Site, ReadonlySet<Operation>>;
+  readonly escapes: ReadonlyMap<Site, Escape>;
   readonly tests: ReadonlyMap<Location, TestRecord>;
   readonly resolutions: ReadonlyMap<Location, readonly Resolution[]>;
   readonly coverage: Coverage;
@@ -82,6 +88,13 @@ function runOnce(
   const budget = new Budget(module);
   const reports: Report[] = [];
   const operations = new Map<Site, OperationCall>();
+  const continued = new Map<Site, Set<Operation>>();
+  const escapes = new Map<Site, Escape>();
+  const noteOperation = ({ site, call, operation }: OperationEvent): void => {
+    operations.set(site, call);
+    if (call.begin && operation !== 'begin')
+      continued.set(call.begin, new Set(continued.get(call.begin)).add(operation));
+  };
   const tests = new Map<Location, TestRecord>();
   const resolutions = new Map<Location, Resolution[]>();
   const resolved = ({ at }: Site, callee: Value, kind: Resolution['kind']): void => {
@@ -115,11 +128,12 @@ function runOnce(
       const checks = [
         ...startChecks(context, tests),
         producerFates(context, fates),
+        recordEscapes(context, escapes),
         fatalAborts,
         requeues,
         ...(extraCheck ? [extraCheck(context)] : []),
       ];
-      observer = broadcast(m, [...checks, { operation: ({ site, call }) => operations.set(site, call) }]);
+      observer = broadcast(m, [...checks, { operation: noteOperation }]);
       return (host = new KafkaHost(m, { settings, cwd, tests: errorTests, observer, resolved, assumptions }));
     },
   });
@@ -129,6 +143,8 @@ function runOnce(
     reports,
     limits,
     operations,
+    continued,
+    escapes,
     tests,
     resolutions,
     coverage,

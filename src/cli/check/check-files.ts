@@ -1,7 +1,7 @@
 /* Runs the rules on the files that pass the gate. Nothing is written. */
 import type { SkipReason } from '../../selection/plan.js';
 import { analysisOf, skipReasonOf, usesTypes } from '../../analysis/index.js';
-import type { Footprint } from '../../analysis/result.js';
+import type { Analysis, Footprint } from '../../analysis/result.js';
 import plugin from '../../index.js';
 import { realPathOf } from '../../modules/file-system.js';
 import { runnerCommentIn } from '../../modules/runner-comment.js';
@@ -22,7 +22,7 @@ import {
 import { coverageOf } from './coverage.js';
 import { keptProducerNotes, keptProducersIn, type KeptProducer } from './kept-producers.js';
 import { reportOf } from './reports.js';
-import type { CheckResult, FileCoverage, Note, Report } from './result.js';
+import type { CheckResult, Note, Report } from './result.js';
 import type { Severities } from './severities.js';
 import { UncheckedTransactions } from './unchecked.js';
 
@@ -105,7 +105,7 @@ export async function checkFiles(
   }
 
   const reports: Report[] = [];
-  const coverage: FileCoverage[] = [];
+  const operations = new Map<string, Analysis['sources']>();
   const fixable: SourceFile[] = [];
   const footprints: Footprint[] = [];
   const kept: KeptProducer[] = [];
@@ -125,12 +125,13 @@ export async function checkFiles(
     if (analysis) {
       footprints.push(analysis.footprint);
       kept.push(...keptProducersIn(file, analysis));
-      coverage.push(...coverageOf(file.name, analysis));
+      operations.set(file.name, analysis.sources);
     }
     if (messages.some(({ fix, suggestions }) => fix ?? (options.unsafeFixes && suggestions)))
       fixable.push(file);
   }
   notes.push(...keptProducerNotes(kept, footprints, paths), ...unchecked.notes(footprints));
+  const coverage = [...operations].flatMap(([name, sources]) => coverageOf(name, sources, unchecked.lost));
   const result = { reports, notes, coverage, files: checked.size, ...counts, fixed: [], errors };
   return { result, checked, comments, fixable };
 }

@@ -51,7 +51,14 @@ export interface Note {
   readonly message: string;
   /** Why a transaction is unchecked, as a stable name. */
   readonly reason?:
-    'unknown-package' | 'unresolved-import' | 'imports-not-followed' | 'unknown-origin' | 'component';
+    | 'unknown-package'
+    | 'unresolved-import'
+    | 'imports-not-followed'
+    | 'unknown-origin'
+    | 'component'
+    | 'lost-transaction'
+    | 'unknown-work'
+    | 'unfollowed-call';
   /** The setting that would have it checked. */
   readonly setting?: 'modules' | 'types' | 'crossFile';
 }

@@ -47,3 +47,28 @@ export function causeOfImport(specifier: string, target: Target, followsImports:
     ? unresolvedImport(`${NOT_CHECKED} its producer comes from`, specifier, target)
     : UNKNOWN_ORIGIN;
 }
+
+/** `entry` is the place of the outermost function that was followed. */
+export const lostTransaction = (entry: string): Cause => ({
+  reason: 'lost-transaction',
+  message: `${NOT_CHECKED} no send, commit or abort was reached from its begin: it is lost where the function at ${entry} ends. Give it the client's transaction type where it is used, or begin and end it in one async function.`,
+});
+
+/** The cause for a call of unknown code during a transaction. `library` is the package that it comes from. */
+export const unknownWork = (callee: string | undefined, library: string | undefined): Cause => ({
+  reason: 'unknown-work',
+  message: `The transaction is not checked inside ${callee ? `\`${callee}()\`` : 'this call'}, ${
+    library === undefined
+      ? "which could not be traced to a function. Import this file where that function is supplied, or give its parameter the client's transaction type."
+      : `because '${library}' is not analysed. Make sure that it does not repeat a send or an abort, or drop their errors.`
+  }`,
+});
+
+/** `target` is the place of the function that the call is spelled like; undefined for a send. */
+export const unfollowedCall = (name: string, target: string | undefined): Cause => ({
+  reason: 'unfollowed-call',
+  message:
+    target === undefined
+      ? `This \`${name}()\` is not checked, because it was not traced to a transaction. Give its receiver the client's transaction type, in TypeScript or JSDoc.`
+      : `This \`${name}()\` seems to run the transaction at ${target}, but was not traced there, so its work and its error handling are not checked. Import the function, or declare the receiver's class in TypeScript or JSDoc.`,
+});

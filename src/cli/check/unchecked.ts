@@ -1,44 +1,39 @@
 /* Names the transactions that a run could not check. */
-import { analysisOf, explanationOf } from '../../analysis/index.js';
-import { lineKeyOf } from '../../analysis/line-key.js';
-import type { Footprint } from '../../analysis/result.js';
-import { mayHaveUntracedBegin, untracedBegins } from '../../map/untraced-begins.js';
+import type { FileLine } from '../../analysis/explanation.js';
+import { analysisOf } from '../../analysis/index.js';
+import { callKeyOf, lineKeyOf } from '../../analysis/line-key.js';
+import type { Begin, Escape, Footprint } from '../../analysis/result.js';
+import { mayHaveUntracedBegin } from '../../map/kafka-lookalikes.js';
+import { untracedBegins } from '../../map/untraced-begins.js';
 import { scanFile } from '../../modules/file-scan.js';
 import { readSource, realPathOf } from '../../modules/file-system.js';
 import { hasClientDependency } from '../../modules/packages.js';
 import { projectRootOf } from '../../modules/project-root.js';
 import { resolveSpecifier } from '../../modules/resolver.js';
 import { SETTINGS_KEY, settingsOf } from '../../settings.js';
-import { importedFrom } from '../../syntax/imported-from.js';
-import { variableNamed } from '../../syntax/variables.js';
+import type { Operation } from '../../taxonomy/index.js';
 import { isComponent } from '../component-file.js';
 import { contextOf, parseSourceFile, type ParsedFile, type SourceFile } from '../source-file.js';
 import { notePlace, UNCHECKED, type Note } from './result.js';
-import { causeOfImport, COMPONENT, isMissing, UNKNOWN_ORIGIN, unresolvedImport } from './unchecked-causes.js';
+import {
+  causeOfImport,
+  COMPONENT,
+  isMissing,
+  lostTransaction,
+  unfollowedCall,
+  UNKNOWN_ORIGIN,
+  unknownWork,
+  unresolvedImport,
+  type Cause,
+} from './unchecked-causes.js';
+import { unfollowedCalls } from './unfollowed-calls.js';
 
 /** A file as the analysis sees it. */
 interface Place {
   readonly name: string;
   readonly file: string;
   readonly root: string;
-}
-
-/** The calls at which the analysis of a transaction has stopped because their import is not resolved. */
-function stopNotes({ sourceCode, context }: ParsedFile, { name, file, root }: Place): Note[] {
-  const { imports } = scanFile(file);
-  if (!imports.some(({ specifier }) => isMissing(resolveSpecifier(specifier, file, root)))) return [];
-  const stops = explanationOf(sourceCode, context).transactions.flatMap((one) => one.stops);
-  const [top = sourceCode.ast] = sourceCode.ast.body;
-  return stops.flatMap(({ at, callee = '' }) => {
-    const variable = at.file === file ? /^[\w$]+/.exec(callee)?.[0] : undefined;
-    const node =
-      variable === undefined ? undefined : variableNamed(sourceCode, variable, top)?.identifiers[0];
-    const specifier = node && importedFrom(sourceCode, node);
-    const target = specifier === undefined ? undefined : resolveSpecifier(specifier, file, root);
-    if (specifier === undefined || !target || !isMissing(target)) return [];
-    const cause = unresolvedImport('The transaction is not checked past this call into', specifier, target);
-    return { kind: UNCHECKED, file: name, line: at.line, ...cause };
-  });
+  readonly source: SourceFile;
 }
 
 const modulePathOf = (path: string): string =>
@@ -57,27 +52,32 @@ function importNotes({ name, file, root }: Place, transacting: readonly string[]
   });
 }
 
+function causeOfEscape({ callee, specifier }: Escape, { file, root }: Place): Cause {
+  const target = specifier === undefined ? undefined : resolveSpecifier(specifier, file, root);
+  return specifier !== undefined && target && isMissing(target)
+    ? unresolvedImport('The transaction is not checked past this call into', specifier, target)
+    : unknownWork(callee, specifier);
+}
+
 /** Collects the candidates file by file. Whether the run of another file has traced a begin is known only at the end. */
 export class UncheckedTransactions {
-  readonly #candidates: { readonly begin?: string; readonly note: Note }[] = [];
+  readonly #candidates: { readonly begin: string; readonly note: Note }[] = [];
   readonly #importers: Place[] = [];
-  readonly #transacting: string[] = [];
+  readonly #places = new Map<string, Place>();
+  /** The lines of the calls that lead to a transaction whose work was not seen. Complete after {@link notes}. */
+  readonly lost = new Set<string>();
 
   /** @param linted - The file as it was analysed, if it was. */
   add(source: SourceFile, linted?: ParsedFile): void {
     const { name, text, config } = source;
     const file = realPathOf(source.path);
     const root = projectRootOf(file, realPathOf(contextOf(source).cwd));
-    const place = { name, file, root };
+    const place = { name, file, root, source };
     const { crossFile } = settingsOf(config.settings[SETTINGS_KEY]);
     const isKafkaProject = hasClientDependency(file, root);
     const analysis = linted && analysisOf(linted.sourceCode, linted.context);
     if (crossFile && isKafkaProject && !isComponent(name)) this.#importers.push(place);
-    if (linted && crossFile && analysis?.footprint.begins.size) {
-      this.#transacting.push(modulePathOf(file));
-      this.#candidates.push(...stopNotes(linted, place).map((note) => ({ note })));
-    }
-
+    this.#places.set(file, place);
     if (!mayHaveUntracedBegin(text, isKafkaProject)) return;
     const parsed = linted ?? parseSourceFile(source);
     if ('failure' in parsed) return;
@@ -89,17 +89,78 @@ export class UncheckedTransactions {
           ? UNKNOWN_ORIGIN
           : causeOfImport(specifier, resolveSpecifier(specifier, file, root), crossFile);
       const note = { kind: UNCHECKED, file: name, line, ...cause };
-      this.#candidates.push({ begin: lineKeyOf({ file, line }), note });
+      this.#candidates.push({ begin: callKeyOf({ file, end: call.range[1] }), note });
     }
   }
 
-  notes(footprints: readonly Footprint[]): Note[] {
-    const direct = this.#candidates.flatMap(({ begin, note }) =>
-      begin !== undefined && footprints.some(({ begins }) => begins.has(begin)) ? [] : note,
+  #note({ file, line }: FileLine, causeIn: (place: Place) => Cause): Note[] {
+    const place = this.#places.get(file);
+    return place ? [{ kind: UNCHECKED, file: place.name, line, ...causeIn(place) }] : [];
+  }
+
+  #spell({ file, line }: FileLine): string {
+    return `${this.#places.get(file)?.name ?? file}:${line}`;
+  }
+
+  /** Whether code in the project may call into a file, as opposed to only the users of a library. */
+  #hasCallers(target: string): boolean {
+    return this.#importers.some(
+      ({ file, root, source }) =>
+        /\bawait\b|\bnew\b|=>|\bextends\b/.test(source.text) &&
+        scanFile(file).imports.some(({ specifier }) => {
+          const found = resolveSpecifier(specifier, file, root);
+          return found.kind === 'file' && found.file === target;
+        }),
     );
-    const indirect = this.#importers
-      .filter(({ name }) => this.#transacting.length > 0 && !direct.some(({ file }) => file === name))
-      .flatMap((place) => importNotes(place, this.#transacting));
-    return [...new Map([...direct, ...indirect].map((note) => [notePlace(note), note])).values()];
+  }
+
+  /** The notes on transactions that were seen to begin, but whose work was not followed. */
+  #workNotes(begins: readonly Begin[], escapes: readonly Escape[]): Note[] {
+    const linesWith = (...wanted: Operation[]): Set<string | undefined> =>
+      new Set(
+        begins.flatMap(({ at, operations }) =>
+          wanted.some((one) => operations.includes(one)) ? lineKeyOf(at) : [],
+        ),
+      );
+    const working = linesWith('send', 'sendOffsets').add(undefined);
+    const ending = linesWith('commit', 'abort');
+    const unknown = escapes.filter(
+      ({ at, begin, specifier, isPassed, isFromCaller }) =>
+        (isPassed ||
+          (!working.has(begin) && !escapes.some((other) => other.isPassed && other.begin === begin))) &&
+        (!isFromCaller || specifier !== undefined || this.#hasCallers(at.file)),
+    );
+    const notes = unknown.flatMap((escape) => this.#note(escape.at, (place) => causeOfEscape(escape, place)));
+    for (const { at, entry, calls } of begins) {
+      const line = lineKeyOf(at);
+      const isNoted = unknown.some(({ begin }) => begin === line);
+      if (working.has(line) || (ending.has(line) && !isNoted)) continue;
+      for (const call of calls) this.lost.add(this.#spell(call.at));
+      if (!isNoted) notes.push(...this.#note(at, () => lostTransaction(this.#spell(entry))));
+    }
+    return notes;
+  }
+
+  notes(footprints: readonly Footprint[]): Note[] {
+    const begins = footprints.flatMap((one) => one.begins);
+    const followed = new Set(footprints.flatMap((one) => [...one.followed]));
+    const escapes = footprints.flatMap((one) => one.escapes).filter(({ at }) => !followed.has(callKeyOf(at)));
+    const notes = [
+      ...this.#candidates.flatMap(({ begin, note }) => (followed.has(begin) ? [] : note)),
+      ...this.#workNotes(begins, escapes),
+    ];
+    if (begins.length > 0) {
+      const isUnnoted = (name: string): boolean => !notes.some(({ file }) => file === name);
+      const transacting = [...new Set(begins.map(({ entry }) => modulePathOf(entry.file)))];
+      notes.push(
+        ...this.#importers.flatMap((place) => (isUnnoted(place.name) ? importNotes(place, transacting) : [])),
+      );
+      const sources = new Map(this.#importers.map(({ file, source }) => [file, source]));
+      const calls = unfollowedCalls(sources, begins, followed).flatMap(({ at, name, target }) =>
+        this.#note(at, () => unfollowedCall(name, target && this.#spell(target))),
+      );
+      notes.push(...calls.filter(({ file }) => isUnnoted(file)));
+    }
+    return [...new Map(notes.map((note) => [notePlace(note), note])).values()];
   }
 }

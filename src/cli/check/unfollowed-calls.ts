@@ -1,0 +1,87 @@
+/*
+ * Finds the calls that no run has followed, but that are spelled like a send in a transaction, or like a function that runs one. A name
+ * alone is often a coincidence, so the receiver must be named after that function's file, or the name must have no other meaning.
+ */
+import { parse } from 'node:path';
+import { callKeyOf } from '../../analysis/line-key.js';
+import type { Begin } from '../../analysis/result.js';
+import type { Location } from '../../ir/instructions.js';
+import { spelledName, TRANSACTIONAL_SEND } from '../../map/kafka-lookalikes.js';
+import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../syntax/estree.js';
+import { isFunction } from '../../syntax/node-kinds.js';
+import { calledMethod, lastNameOf } from '../../syntax/static-name.js';
+import { walk } from '../../syntax/walk.js';
+import { parseSourceFile, type SourceFile } from '../source-file.js';
+
+export interface UnfollowedCall {
+  readonly at: Pick<Location, 'file' | 'line'>;
+  readonly name: string;
+  /** Where the function of that name leads to a begin; undefined for a send. */
+  readonly target: Location | undefined;
+}
+
+/** Methods that libraries have too. */
+const COMMON =
+  /^(?:(?:begin|start|with)?[Tt]ransaction|send(?:Batch|Message)?|produce|consume|connect|commit|run|start|stop|close|emit|write|add|push|get|set|create|save|update|delete|execute|next)$/;
+
+const letters = (text: string): string => text.toLowerCase().replace(/[^a-z]/g, '');
+
+/** Whether a receiver such as `orders`, `get(OrderService)` or `resolve('orderService')` is named after a file. */
+function isNamedAfter(source: Source, receiver: TSESTree.Node, file: string): boolean {
+  const [token] = receiver.type === T.CallExpression ? receiver.arguments : [];
+  const name = letters(token ? (lastNameOf(token) ?? source.getText(token)) : spelledName(receiver));
+  const base = letters(parse(file).name);
+  return (
+    name.length > 2 &&
+    !/^(?:producer|consumer|client|transaction)$/.test(name) &&
+    (base.endsWith(name) || base === `${name}service`)
+  );
+}
+
+function declaredName(node: TSESTree.Node): string | undefined {
+  if (!isFunction(node)) return undefined;
+  const { parent } = node;
+  const id =
+    node.id ?? ('key' in parent ? parent.key : parent.type === T.VariableDeclarator ? parent.id : undefined);
+  return id && lastNameOf(id);
+}
+
+/** @param files - By their real paths. */
+export function unfollowedCalls(
+  files: ReadonlyMap<string, SourceFile>,
+  begins: readonly Begin[],
+  followed: ReadonlySet<string>,
+): UnfollowedCall[] {
+  const targets = begins.flatMap(({ calls }) => calls.filter(({ at }) => files.has(at.file)));
+  const names = new Set(targets.flatMap(({ caller }) => caller ?? []));
+  const called = new Set(
+    begins.flatMap(({ calls }) => calls.flatMap(({ caller }) => (caller === calls[0]?.caller ? [] : caller))),
+  );
+  const ambiguous = new Set(
+    [...names].filter((name) => COMMON.test(name) || (called.has(name) && !/[A-Z]/.test(name))),
+  );
+  const found: (UnfollowedCall & { readonly isCertain: boolean })[] = [];
+  for (const [file, source] of files) {
+    const { text } = source;
+    const isCandidate =
+      TRANSACTIONAL_SEND.test(text) || text.match(/[\w$]+(?=\s*[(<=:])/g)?.some((word) => names.has(word));
+    const parsed = isCandidate ? parseSourceFile(source) : undefined;
+    if (!parsed || 'failure' in parsed) continue;
+    const { sourceCode } = parsed;
+    walk(sourceCode.ast, sourceCode.visitorKeys, (node) => {
+      const name = node.type === T.CallExpression ? spelledName(node) : (declaredName(node) ?? '');
+      const own = names.has(name) ? targets.flatMap(({ at, caller }) => (caller === name ? at : [])) : [];
+      if (isFunction(node) && !own.some((at) => at.file === file)) ambiguous.add(name);
+      if (node.type !== T.CallExpression || followed.has(callKeyOf({ file, end: node.range[1] }))) return;
+      const at = { file, line: node.loc.start.line };
+      const { receiver } = calledMethod(node) ?? {};
+      const others = own.filter((target) => target.file !== file);
+      const named = receiver && others.find((target) => isNamedAfter(sourceCode, receiver, target.file));
+      if (receiver && TRANSACTIONAL_SEND.test(`${spelledName(receiver)}.${name}(`))
+        found.push({ at, name, target: undefined, isCertain: true });
+      else if (others[0])
+        found.push({ at, name, target: named ?? others[0], isCertain: named !== undefined });
+    });
+  }
+  return found.filter(({ name, isCertain }) => isCertain || !ambiguous.has(name));
+}

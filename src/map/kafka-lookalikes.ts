@@ -1,0 +1,58 @@
+/* Judges by spelling alone whether a call belongs to a Kafka transaction. Databases spell theirs alike, so some sign of Kafka is required. */
+import { enclosingFunction } from '../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../syntax/estree.js';
+import { importedFrom } from '../syntax/imported-from.js';
+import { isFunction } from '../syntax/node-kinds.js';
+import { calledMethod, lastNameOf } from '../syntax/static-name.js';
+import { unwrapped } from '../syntax/unwrapped.js';
+import { assigneeOf } from '../syntax/usage.js';
+import { walk } from '../syntax/walk.js';
+
+const BEGINS: readonly string[] = ['transaction', 'beginTransaction'];
+const SENDS: readonly string[] = ['send', 'sendBatch', 'sendOffsets', 'sendOffsetsToTransaction', 'produce'];
+const ONLY_DATABASES: readonly string[] = ['rollback', 'rollbackTransaction', 'query'];
+const KAFKA = /kafka/i;
+const PRODUCER_NAME = /(?:producer|kafka(?:client|service)?)\d*$/i;
+
+/** The name of a variable or a member, or of the function that gives a value. */
+export function spelledName(expression: TSESTree.Node): string {
+  const node = unwrapped(expression);
+  if (node.type === T.AwaitExpression) return spelledName(node.argument);
+  return node.type === T.CallExpression ? spelledName(node.callee) : (lastNameOf(node) ?? '');
+}
+
+/** The methods that the function around a begin calls on its receiver, on its result, or on the parameter of its callback. */
+function methodsAround(source: Source, call: TSESTree.CallExpression, receiver: TSESTree.Node): string[] {
+  const parameters = call.arguments.flatMap((one) => (isFunction(one) ? one.params.slice(0, 1) : []));
+  const textOf = (node: TSESTree.Node): string =>
+    node.type === T.Identifier ? node.name : source.getText(unwrapped(node));
+  const holders = [receiver, assigneeOf(call) ?? receiver, ...parameters].map(textOf);
+  const methods: string[] = [];
+  walk(enclosingFunction(call) ?? source.ast, source.visitorKeys, (node) => {
+    const method = calledMethod(node);
+    if (method && holders.includes(textOf(method.receiver))) methods.push(method.name);
+  });
+  return methods;
+}
+
+export const mayHaveUntracedBegin = (text: string, isKafkaProject: boolean): boolean =>
+  /\.\s*(?:transaction|beginTransaction)\b/.test(text) &&
+  (KAFKA.test(text) || (isKafkaProject && /producer|\.\s*(?:send|produce)/i.test(text)));
+
+export function looksLikeBegin(source: Source, call: TSESTree.CallExpression): boolean {
+  const method = calledMethod(call);
+  if (!method || !BEGINS.includes(method.name)) return false;
+  const specifier = importedFrom(source, method.receiver);
+  const methods = methodsAround(source, call, method.receiver);
+  // A client's `transaction()` takes no arguments. A database's takes its work as a callback, and so may a wrapper's.
+  const hasWork = method.name === 'transaction' && call.arguments.length > 0;
+  const isNamedSo =
+    /^[^.].*kafka|^kafka/i.test(specifier ?? '') ||
+    (!hasWork && PRODUCER_NAME.test(spelledName(method.receiver)));
+  const isDatabase = methods.some((name) => ONLY_DATABASES.includes(name));
+  return !isDatabase && (isNamedSo || methods.some((name) => SENDS.includes(name)));
+}
+
+/** Finds, in a text, a send on something that is named like a transaction. */
+export const TRANSACTIONAL_SEND =
+  /(?:\bt|T)(?:r?xn?|ransaction)(?:\(\))?[!?]?\s*\.(?:send(?:Batch|Offsets)?|produce)\(/;
