@@ -24,7 +24,7 @@ export const recordEscapes = ({ m }: CheckContext, escapes: Map<Site, Escape>): 
           ),
     );
     const library = libraryNameOf(callee);
-    if (!isPassed && (library !== undefined || state.errors.length > 0 || code?.isOperand)) return;
+    if (!isPassed && (library !== undefined || state.errors.length > 0 || code?.isAwaited === false)) return;
     escapes.set(site, {
       at: userSite(site).at,
       begin: session.begin && lineKeyOf(userSite(session.begin).at),

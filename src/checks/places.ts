@@ -32,6 +32,14 @@ function functionAround(m: Machine, at: Location): Location | undefined {
     ?.functions.findLast((fn) => fn.depth > 0 && fn.at !== at && contains(fn.at, at))?.at;
 }
 
+/** Whether a site is in a file that imports its caller's, as an override or a plug-in does. Such code is no helper. */
+function isCalledBack({ project }: Machine, { at }: Site, caller: Site): boolean {
+  return [...(project.moduleOf(at.file)?.imports.values() ?? [])].some(({ specifier }) => {
+    const target = project.resolve(specifier, at.file);
+    return target.kind === 'file' && target.file === caller.at.file;
+  });
+}
+
 /** `step` on the path to `site`, or the call of its function if that is a helper which runs a function that its caller has written. */
 export function outsideHelper(m: Machine, step: Site, site: Site): Site {
   const outer = step.chain.slice(0, -1);
@@ -44,7 +52,7 @@ export function outsideHelper(m: Machine, step: Site, site: Site): Site {
   });
   // An imported function that calls its caller's code, and wraps what it gives it, is not where that code is changed.
   const depthOf = ({ at: { file } }: Site): number => step.chain.findIndex(({ at }) => at.file === file);
-  return caller && depthOf(caller) <= depthOf(step) ? caller : step;
+  return caller && depthOf(caller) <= depthOf(step) && !isCalledBack(m, step, caller) ? caller : step;
 }
 
 /** What makes an operation run again after a fault: a loop, a call that leads back, or the second call itself. */

@@ -81,7 +81,8 @@ export const passesDependency = (m: Machine, call: Invocation): boolean =>
 /** Tells the project what a call hands to another file. True if the wiring must follow it there, whatever that function names. */
 export function handOver(m: Machine, callee: Closure, call: Invocation): boolean {
   const { fn } = callee;
-  if (!call.frame || fn.at.file === call.site.at.file || isModelCode(call.site.at)) return false;
+  const isAcrossFiles = call.frame && fn.at.file !== call.site.at.file && !isModelCode(call.site.at);
+  if (!isAcrossFiles && !call.isInjection) return false;
   const dependencies = call.args.map((arg, index) => {
     const members = isWork(arg, call) ? undefined : transactingMembersOf(m, call.state, arg);
     const parameter = isCalled(arg) ? fn.parameterNames[index] : undefined;

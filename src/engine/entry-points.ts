@@ -33,6 +33,8 @@ export class EntryPoints {
   readonly #activations = new Map<IrFunction, number>();
   /** The methods that are entered only if nothing calls them. */
   readonly #reserve: Entry[] = [];
+  /** The transacting functions of imported base classes that call a method which this module overrides. They count as its own. */
+  readonly #templates = new Set<IrFunction>();
 
   constructor(
     private readonly m: Machine,
@@ -68,7 +70,7 @@ export class EntryPoints {
     if (value.kind === 'bound')
       return [value.target, ...value.args].some((part) => this.#isOwn(state, part, depth));
     if (value.kind !== 'closure') return false;
-    if (value.fn.at.file === module.file && isRelevant(m, value)) return true;
+    if (value.fn.at.file === module.file ? isRelevant(m, value) : this.#templates.has(value.fn)) return true;
     const cells = value.fn.depth > 1 && depth > 0 ? capturedCells(m.values, value) : [];
     const local = cells.filter((_, index) => ([...value.fn.captures][index]?.depth ?? 0) > 0);
     return local.some((address) =>
@@ -164,10 +166,21 @@ export class EntryPoints {
     visit(value, undefined);
   }
 
+  #addTemplates(state: State, prototype: Value): void {
+    const { project } = this.m;
+    const own = state.get(prototype);
+    const base = own?.prototype && state.get(own.prototype)?.fields.get('constructor');
+    if (base?.kind !== 'closure' || base.fn.at.file === this.module.file) return;
+    const hooks = [...(own?.fields.keys() ?? [])].filter((name) => name !== 'constructor');
+    for (const fn of project.moduleOf(base.fn.at.file)?.functions ?? [])
+      if (hooks.some((name) => fn.names.has(name)) && project.isTransacting(fn)) this.#templates.add(fn);
+  }
+
   /** Whether a value is a class of this module that has something to do with transactions. */
   #isClass(state: State, value: Value): boolean {
     if (value.kind !== 'closure' || value.fn.at.file !== this.module.file) return false;
     const prototype = state.get(value)?.fields.get('prototype');
+    if (prototype) this.#addTemplates(state, prototype);
     return (
       prototype !== undefined &&
       [...reachable(this.m.values, state, [prototype], 'data'), value].some((method) =>

@@ -59,6 +59,8 @@ export interface Invocation extends Position {
   /** The instruction, unless the engine or a model makes the call. */
   readonly code?: Call | undefined;
   readonly isNew?: boolean;
+  /** A container makes the call, to pass a service its dependencies. */
+  readonly isInjection?: boolean;
   /** The name of the built-in method that is called. */
   readonly method?: string;
 }
@@ -185,6 +187,10 @@ export interface Models {
   entryKindOf(name: string, file: string): EntryKind | undefined;
   /** Whether a library's function is middleware that never makes a request wait for another. */
   isPlainMiddleware(name: string): boolean;
+  /** The one instance that a container makes of a class, if it does. */
+  singletonOf(m: Machine, constructor: Closure): Value | undefined;
+  /** Has the containers make the services that the linted file defines or names. */
+  resolveServices(m: Machine): void;
   /** Whether an undeclared name is a built-in. */
   isGlobal(name: string): boolean;
   isLogger(path: readonly string[], library: string | undefined): boolean;
@@ -242,8 +248,8 @@ export interface Machine {
   isMuted: boolean;
   /** Set while the wiring files run. */
   wiring: WiringRun | undefined;
-  /** The publishers that Fastify's `decorate` has attached, by name. Every instance and request of an application has them. */
-  readonly fastifyMembers: Map<string, Value>;
+  /** The members that a framework or a container gives to unknown values, by name. Each gives undefined for a value that does not have it. */
+  readonly attached: Map<string, (owner: Term, state: State, site: Site) => Value | undefined>;
   /** The functions that the project's decorators have put in the place of methods, each with the place of its decorator. */
   readonly decorated: Map<Value, { readonly at: Location; readonly method: IrFunction }>;
   /** While an entry point runs for the second time: the errors that its first call has left behind. Nothing fails then. */

@@ -13,6 +13,7 @@ import {
   type Value,
 } from '../domain/values.js';
 import type { IrFunction } from '../ir/instructions.js';
+import { attach, isLocals } from './attached.js';
 import { append, elementsOf, sizeOf } from './collections.js';
 import { errorsIn, mark } from './error-flow.js';
 import { isComputed, loadComputed, nameOf } from './keys.js';
@@ -37,9 +38,10 @@ function instantiate(m: Machine, state: State, value: Term): Value {
   const constructor = module && m.variable(state, module, shape.name);
   if (constructor?.kind !== 'closure') return value;
   publish(m, state, [constructor]);
-  const made = m.probe(constructor, undefined, true).filter(({ isThrow }) => !isThrow);
+  const singleton = m.models.singletonOf(m, constructor);
+  const made = singleton ? [] : m.probe(constructor, undefined, true).filter(({ isThrow }) => !isThrow);
   for (const one of made) publish(m, one.state, [one.value]);
-  known.set(value, (instance = made[0]?.value ?? value));
+  known.set(value, (instance = singleton ?? made[0]?.value ?? value));
   return instance;
 }
 
@@ -47,17 +49,13 @@ function instantiate(m: Machine, state: State, value: Term): Value {
 export const resolveObject = (m: Machine, state: State, value: Value): Value =>
   value.kind === 'term' ? instantiate(m, state, value) : value;
 
-/** Plugins and routes get their instance and their request as arguments, often without a type. */
-const mayBeFastify = (value: Term): boolean =>
-  value.shape ? libraryNameOf(value)?.startsWith('fastify') === true : value.taint === 0;
-
 function loadFromTerm(m: Machine, state: State, object: Term, key: Value, { site }: Position): Value {
   const name = nameOf(key);
   const { shape } = object;
   const member = isComputed(name) ? undefined : m.host.member(state, object, name);
   if (member) return member;
-  const decoration = m.fastifyMembers.get(name);
-  if (decoration && mayBeFastify(object)) return decoration;
+  const attached = m.attached.get(name)?.(object, state, site);
+  if (attached) return attached;
   if (isComputed(name))
     return m.values.term('index', [object, key], { shape: shape?.is === 'list' ? shape.item() : undefined });
   const field = m.values.field(object, name, {
@@ -244,7 +242,7 @@ export function load(
 export const outcomesOf = (state: State, result: Value | Outcome[]): Outcome[] =>
   Array.isArray(result) ? result : [returning(state, result)];
 
-function patch(state: State, address: Value, name: string, value: Value): void {
+export function patch(state: State, address: Value, name: string, value: Value): void {
   state.set(address, withField(state.heap.get(address) ?? heapObject('patch'), name, value));
 }
 
@@ -279,6 +277,7 @@ export function store(
     // A property that is set on the error itself is not shared state, but the error now holds the value.
     if (!isErrorPath(address)) onSharedStore(m, state, overwritten(state, address, name), value, site);
     patch(state, address, name, value);
+    if (isLocals(address)) attach(m, state, name, value, isLocals);
   }
   mark(state, object?.prototype ? 0 : errorsIn(m, state, [value]), Status.Stored);
   m.events.retained(state, value, address, site);

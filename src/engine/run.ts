@@ -56,7 +56,7 @@ export function runEngine({ budget, createHost, wiringFiles, isSearch, ...parts 
     reserve: 0,
     isMuted: false,
     wiring: undefined,
-    fastifyMembers: new Map(),
+    attached: new Map(),
     decorated: new Map(),
     previous: undefined,
     call: (callee, call) => callValue(m, callee, call),

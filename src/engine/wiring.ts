@@ -39,7 +39,7 @@ export class Wiring implements WiringRun {
   ) {}
 
   get handovers(): Handovers {
-    return { recipients: this.#recipients, decorations: [...this.m.fastifyMembers.keys()] };
+    return { recipients: this.#recipients, decorations: [...this.m.attached.keys()] };
   }
 
   /** The dependencies that a function of the linted file is known to get. */
@@ -88,12 +88,12 @@ export class Wiring implements WiringRun {
     entries.push({ callee, receiver, kind: 'exported', args, isInTransaction });
   }
 
-  /** Whether a function of a wiring file uses an import or Fastify's `decorate`. */
+  /** Whether a function of a wiring file uses an import, or attaches something to a framework. */
   #mayWire(fn: IrFunction): boolean {
     const imported = this.has(fn) ? this.m.project.moduleOf(fn.at.file)?.imports.keys() : undefined;
     return (
       imported !== undefined &&
-      ['decorate', 'decorateRequest', ...imported].some((name) => fn.names.has(name))
+      ['decorate', 'decorateRequest', 'locals', ...imported].some((name) => fn.names.has(name))
     );
   }
 
@@ -122,7 +122,9 @@ export class Wiring implements WiringRun {
       this.#runFile(module);
       steps += MAX_STEPS - m.fuel;
     }
+    m.fuel = MAX_STEPS;
+    if (!this.files.includes(m.project.linted.file)) m.models.resolveServices(m);
     m.wiring = undefined;
-    return steps;
+    return steps + MAX_STEPS - m.fuel;
   }
 }

@@ -5,7 +5,7 @@ import { lowerKey } from './assignments.js';
 import { UNDEFINED, type Builder, type FunctionOptions } from './builder.js';
 import { lowerItems } from './calls.js';
 import { annotationOf, beginFunction, declareTypeParameters, lowerFunction } from './functions.js';
-import { BASE_CLASS, REST, type Operand, type Property } from './instructions.js';
+import { BASE_CLASS, injectedField, REST, type Import, type Operand, type Property } from './instructions.js';
 import { boundNames, keyName, pathOf } from './names.js';
 import type { TypeExpression } from './type-expression.js';
 
@@ -14,16 +14,20 @@ type Member = TSESTree.MethodDefinition | TSESTree.PropertyDefinition;
 const isField = (member: TSESTree.Node): member is TSESTree.PropertyDefinition =>
   member.type === T.PropertyDefinition;
 
+/** Only TypeScript's parser always gives the list. */
+const decoratorsOf = (node: { decorators?: TSESTree.Decorator[] }): TSESTree.Expression[] =>
+  (node.decorators ?? []).map(({ expression }) => expression);
+
+const importOf = (b: Builder, decorator: TSESTree.Expression): Import =>
+  b.module.imports.get(pathOf(decorator)[0] ?? '') ?? { specifier: '.', name: undefined };
+
 function optionsOf(b: Builder, member: Member): FunctionOptions {
   const kind = member.type === T.MethodDefinition ? member.kind : 'method';
   return {
     name: keyName(member.key, member.computed),
     isPrivate: member.key.type === T.PrivateIdentifier || member.accessibility === 'private',
     tags: b.module.tagsOf(member),
-    decorators: ((member.decorators as TSESTree.Decorator[] | undefined) ?? []).map(
-      ({ expression }) =>
-        b.module.imports.get(pathOf(expression)[0] ?? '') ?? { specifier: '.', name: undefined },
-    ),
+    decorators: decoratorsOf(member).map((one) => importOf(b, one)),
     ...(kind === 'get' ? { kind: 'getter' } : kind === 'set' ? { kind: 'setter' } : {}),
   };
 }
@@ -35,7 +39,7 @@ const typeOfField = (b: Builder, field: TSESTree.Node): TypeExpression | undefin
 function initialiseField(b: Builder, target: Operand, field: TSESTree.PropertyDefinition): void {
   const { name, isPrivate } = optionsOf(b, field);
   if (isPrivate && name !== undefined) b.module.privateFields.add(name);
-  const decorator = (field.decorators as TSESTree.Decorator[] | undefined)?.[0]?.expression;
+  const [decorator] = decoratorsOf(field);
   const value = field.value
     ? b.typed(b.expression(field.value, optionsOf(b, field)), typeOfField(b, field), field)
     : decorator && b.prim('injected', [b.expression(decorator)], field);
@@ -54,6 +58,7 @@ function lowerConstructor(
       member.kind === 'constructor' &&
       member.value.type === T.FunctionExpression,
   );
+  const decorators = decoratorsOf(node).map((one) => importOf(b, one));
   const initialise = (inner: Builder): void => {
     const self = inner.read('this', node);
     for (const parameter of written?.value.params ?? []) {
@@ -67,15 +72,22 @@ function lowerConstructor(
           initialiseField(inner, self, field);
         });
   };
-  if (written?.value.type === T.FunctionExpression)
-    return lowerFunction(
+  if (written?.value.type === T.FunctionExpression) {
+    const tags = b.module.tagsOf(written);
+    const made = lowerFunction(
       b,
       written.value,
-      { name, kind: 'constructor', initialise, tags: b.module.tagsOf(written) },
+      { name, kind: 'constructor', initialise, decorators, tags },
       base,
     );
+    for (const [index, parameter] of written.value.params.entries())
+      for (const one of decoratorsOf(parameter))
+        if (one.type === T.CallExpression && one.arguments[0] && importOf(b, one).name === 'inject')
+          b.store(made, { constant: injectedField(index) }, b.expression(one.arguments[0]), one);
+    return made;
+  }
   const at = b.at(node);
-  const inner = beginFunction(b.module, b, { name, kind: 'constructor', at });
+  const inner = beginFunction(b.module, b, { name, kind: 'constructor', decorators, at });
   if (base !== undefined) {
     inner.fn.restIndex = 0;
     const callee = inner.read(BASE_CLASS, node);
@@ -113,7 +125,7 @@ function fieldTypes(b: Builder, node: ClassNode): Map<string, TypeExpression> {
 function lowerDecorators(b: Builder, member: TSESTree.MethodDefinition, target: Operand): void {
   const { name, kind } = optionsOf(b, member);
   if (name === undefined || kind !== undefined) return;
-  for (const { expression } of ((member.decorators as TSESTree.Decorator[] | undefined) ?? []).toReversed())
+  for (const expression of decoratorsOf(member).toReversed())
     b.statement(() => {
       const at = b.at(expression);
       const isFactory = expression.type === T.CallExpression;

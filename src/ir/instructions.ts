@@ -169,7 +169,7 @@ export interface IrFunction {
   readonly isAsync: boolean;
   readonly isGenerator: boolean;
   readonly isPrivate: boolean;
-  /** The imports that its decorators call. */
+  /** The imports that its decorators call. A constructor has those of its class. */
   readonly decorators: readonly Import[];
   readonly parent: IrFunction | undefined;
   readonly depth: number;
@@ -196,6 +196,9 @@ export const EXCEPTION: Register = 2;
 
 /** The hidden variable that holds the base class. */
 export const BASE_CLASS = 'super';
+
+/** The hidden field of a class that holds the token in the `@inject()` of a constructor parameter. */
+export const injectedField = (index: number): string => `@inject ${index}`;
 
 /** An imported binding; `name` is undefined for the whole module. */
 export interface Import {

@@ -1,4 +1,5 @@
 /* The knowledge about built-ins and libraries, keyed by module and export. A model is a native, or JavaScript that is analysed like the user's. */
+import { decorate } from '../engine/attached.js';
 import type { Model, Models } from '../engine/machine.js';
 import { DECORATE_METHOD } from '../engine/operators.js';
 import type { Location } from '../ir/instructions.js';
@@ -8,17 +9,19 @@ import { isNamed, type Settings } from '../settings.js';
 import { parseJavaScript } from '../modules/parse.js';
 import { MODEL_PREFIX } from '../modules/project.js';
 import { ARRAY_MODELS, ARRAY_SOURCE } from './arrays.js';
+import { ASYNC_STORAGE_NATIVES } from './async-storage.js';
 import { findBuiltIn, isGlobal } from './built-ins.js';
 import { COLLECTION_METHODS } from './collections.js';
+import { findContainerMethod } from './containers.js';
 import { decorateMethod } from './decorators.js';
 import { EVENT_NATIVES } from './events.js';
-import { FASTIFY_NATIVES } from './fastify.js';
 import { entryKindOf, isPlainMiddleware } from './frameworks.js';
 import { INTRINSICS } from './intrinsics.js';
 import { isLogger } from './loggers.js';
 import { LIBRARIES } from './libraries/index.js';
 import type { Library } from './libraries/library.js';
 import { PROMISE_MODELS, PROMISE_NATIVES, PROMISE_SOURCE } from './promises.js';
+import { resolveServices, singletonOf } from './services.js';
 
 const SOURCES: readonly Library[] = [
   { source: PROMISE_SOURCE, exports: PROMISE_MODELS },
@@ -46,11 +49,14 @@ function find(key: string): Model | undefined {
   const written = WRITTEN.get(key);
   if (written) return { module: moduleOf(written.library), name: written.name };
   if (key === DECORATE_METHOD) return decorateMethod;
+  // A Fastify plugin gets its instance as an argument, so the receiver may be unknown.
+  if (key === 'unknown.decorate' || key === 'unknown.decorateRequest') return decorate;
   return (
     COLLECTION_METHODS.get(key) ??
     PROMISE_NATIVES.get(key) ??
     EVENT_NATIVES.get(key) ??
-    FASTIFY_NATIVES.get(key) ??
+    ASYNC_STORAGE_NATIVES.get(key) ??
+    findContainerMethod(key) ??
     INTRINSICS.get(key) ??
     findBuiltIn(key)
   );
@@ -59,6 +65,8 @@ function find(key: string): Model | undefined {
 export const modelsFor = (settings: Settings): Models => ({
   find,
   isGlobal,
+  singletonOf,
+  resolveServices,
   entryKindOf,
   isPlainMiddleware,
   isLogger: (path, library) => isLogger(path, library, settings),

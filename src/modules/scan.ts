@@ -6,7 +6,7 @@ const COMMENT = /^[ \t]*(?:\/\/.*|\/\*[*\s][^]*?\*\/)/gm;
 
 const EXPORT =
   /\bexport\s*(?:(?:type|const|let|var)\s*)?\{[^{}]*\}(?!\s*from\b)|\bexport\s(?!\s*(?:type\s*)?[{*])[^\n(;'"]{1,200}|\bexport\s*(?:type\s*)?\*\s*as\s+[\w$]+/g;
-const DECORATION = /\.decorate(?:Request)?(?:<[^(]*>)?\(\s*['"`]([\w$]+)/g;
+const DECORATION = /\.decorate(?:Request)?(?:<[^(]*>)?\(\s*['"`]([\w$]+)|\bapp\.locals\.([\w$]+) = /g;
 
 /** A substring would keep the whole text in memory. */
 export const copyOf = (part: string): string => Buffer.from(part).toString();
@@ -21,9 +21,9 @@ export const codeOf = (text: string): string =>
 /** The parts of its `export` statements that have the names which a file itself declares. */
 export const declaredExportsIn = (code: string): string => copyOf(code.match(EXPORT)?.join(' ') ?? '');
 
-/** The names under which a text attaches values to a Fastify instance or request. */
+/** The names under which a text attaches values to a Fastify instance or request, or to Express's `locals`. */
 export const decorationsIn = (code: string): string[] =>
-  Array.from(code.matchAll(DECORATION), ([, name = '']) => copyOf(name));
+  Array.from(code.matchAll(DECORATION), ([, name, local = '']) => copyOf(name ?? local));
 
 /** The offsets at which a text has a name as a word. */
 function* occurrencesOf(text: string, name: string): Generator<number> {

@@ -3,7 +3,7 @@ import { onceByKey } from '../cache/memoize.js';
 import type { IrModule } from '../ir/instructions.js';
 import { readSource } from '../modules/file-system.js';
 import { loadModule } from '../modules/parse.js';
-import { codeOf, mayCall } from '../modules/scan.js';
+import { codeOf, mayCall, mentions } from '../modules/scan.js';
 import { providedBy, reachOf } from './reach.js';
 import { dependenciesOf, reachesCandidate } from './roots.js';
 import { perScope, type ProjectScope } from './scope.js';
@@ -14,7 +14,7 @@ import { surroundingsOf } from './surroundings.js';
 export interface Handovers {
   /** The files that get a dependency as an argument, each with the places of those calls. */
   readonly recipients: ReadonlyMap<string, ReadonlySet<string>>;
-  /** The names under which dependencies are attached to Fastify. */
+  /** The names under which dependencies are attached to a framework or registered in a container. */
   readonly decorations: readonly string[];
 }
 
@@ -78,6 +78,10 @@ export function selectWiring(
     // Many files may lead to the same calls, and one of them is enough.
     const added = [...(recipients?.get(file) ?? [])].filter((call) => !seen.has(call));
     for (const call of added) seen.add(call);
-    return added.length > 0 || decorations.some(uses) || usesUnsaved(other, subject, scope);
+    return (
+      added.length > 0 ||
+      decorations.some((name) => mentions(code, name)) ||
+      usesUnsaved(other, subject, scope)
+    );
   });
 }

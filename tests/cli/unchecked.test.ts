@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { ATOMICALLY, KAFKA_MODULE } from '../modules/project.js';
 import { checked, CORRECT } from './checked.js';
 import { invoked } from './invoked.js';
 import { project } from './project.js';
@@ -111,4 +112,81 @@ it.each([
 
 it('a transaction in a test file or a comment is not named', async () => {
   expect(await notesIn({ 'a.test.js': BEGIN, 'b.js': '// producer.transaction()' })).toEqual([]);
+});
+
+describe('a transaction whose begin was traced', () => {
+  const HELPER = { 'ledger.js': `${KAFKA_MODULE} export ${ATOMICALLY}` };
+  const USED = {
+    ...HELPER,
+    'orders.js':
+      "import { atomically } from './ledger.js';\nexport const placeOrder = (record) => atomically((tx) => tx.send(record));",
+  };
+
+  async function textsIn(files: Record<string, string>) {
+    const { notes, coverage } = await checked(project({ ...MANIFEST, ...files }));
+    return {
+      notes: notes.flatMap(({ file, line = 0, reason, message }) =>
+        reason ? `${file}:${line} ${reason} ${message}` : [],
+      ),
+      counted: coverage.map(({ file }) => file),
+    };
+  }
+
+  it('is not counted if it is lost before any other operation', async () => {
+    expect(
+      await textsIn({
+        'a.js': `${KAFKA_MODULE} import { task } from 'tasks';\ntask(() =>\nproducer.transaction());`,
+      }),
+    ).toEqual({
+      counted: [],
+      notes: [
+        "a.js:4 lost-transaction This transaction is not checked, because no send, commit or abort was reached from its begin: it is lost where the function at a.js:3 ends. Give it the client's transaction type where it is used, or begin and end it in one async function.",
+      ],
+    });
+  });
+
+  it('is not counted if its work comes from callers that were not followed', async () => {
+    const main =
+      "import { provide } from 'injector'; import { atomically } from './ledger.js'; provide('unit', atomically);";
+
+    expect(await textsIn({ ...HELPER, 'main.js': main })).toEqual({
+      counted: [],
+      notes: [
+        "ledger.js:5 unknown-work The transaction is not checked inside `work()`, which could not be traced to a function. Import this file where that function is supplied, or give its parameter the client's transaction type.",
+      ],
+    });
+  });
+
+  it('is counted if it is for the users of a library, or its callers were followed', async () => {
+    expect(await textsIn({ ...HELPER, 'index.js': "export * from './ledger.js';" })).toEqual({
+      counted: ['ledger.js'],
+      notes: [],
+    });
+    expect(await notesIn(USED)).toEqual([]);
+  });
+
+  it.each([
+    [
+      "import { atomically } from './ledger.js'; import insist from 'insist'; export const f = (r) => atomically((tx) => insist(() => tx.send(r)));",
+      "unknown-work The transaction is not checked inside `insist()`, because 'insist' is not analysed. Make sure that it does not repeat a send or an abort, or drop their errors.",
+    ],
+    [
+      'export const f = (context, r) => context.tx.send(r);',
+      "unfollowed-call This `send()` is not checked, because it was not traced to a transaction. Give its receiver the client's transaction type, in TypeScript or JSDoc.",
+    ],
+    [
+      'export const f = (context, r) => context.services.placeOrder(r);',
+      "unfollowed-call This `placeOrder()` seems to run the transaction at orders.js:2, but was not traced there, so its work and its error handling are not checked. Import the function, or declare the receiver's class in TypeScript or JSDoc.",
+    ],
+  ])('has a note beside its checked callers: %s', async (text, note) => {
+    expect((await textsIn({ ...USED, 'a.js': text })).notes).toEqual([`a.js:1 ${note}`]);
+  });
+
+  it.each([
+    'class Table { placeOrder() {} } export const f = (table) => table.placeOrder();',
+    "import { placeOrder } from 'shop'; placeOrder();",
+    'export const f = (ctx, database) => ctx.send(database.atomically());',
+  ])('has none for a namesake: %s', async (text) => {
+    expect(await notesIn({ ...USED, 'a.js': text })).toEqual([]);
+  });
 });

@@ -7,9 +7,11 @@ import { mayHaveUntracedBegin } from '../../map/kafka-lookalikes.js';
 import { untracedBegins } from '../../map/untraced-begins.js';
 import { scanFile } from '../../modules/file-scan.js';
 import { readSource, realPathOf } from '../../modules/file-system.js';
+import { importersOf } from '../../modules/package-index.js';
 import { hasClientDependency } from '../../modules/packages.js';
 import { projectRootOf } from '../../modules/project-root.js';
 import { resolveSpecifier } from '../../modules/resolver.js';
+import { isBarrel } from '../../modules/source-files.js';
 import { SETTINGS_KEY, settingsOf } from '../../settings.js';
 import type { Operation } from '../../taxonomy/index.js';
 import { isComponent } from '../component-file.js';
@@ -103,14 +105,10 @@ export class UncheckedTransactions {
   }
 
   /** Whether code in the project may call into a file, as opposed to only the users of a library. */
-  #hasCallers(target: string): boolean {
-    return this.#importers.some(
-      ({ file, root, source }) =>
-        /\bawait\b|\bnew\b|=>|\bextends\b/.test(source.text) &&
-        scanFile(file).imports.some(({ specifier }) => {
-          const found = resolveSpecifier(specifier, file, root);
-          return found.kind === 'file' && found.file === target;
-        }),
+  #hasCallers(file: string): boolean {
+    const root = this.#places.get(file)?.root;
+    return (
+      root !== undefined && importersOf(file, root).some((one) => this.#places.has(one) && !isBarrel(one))
     );
   }
 

@@ -8,6 +8,7 @@ import type { Begin } from '../../analysis/result.js';
 import type { Location } from '../../ir/instructions.js';
 import { spelledName, TRANSACTIONAL_SEND } from '../../map/kafka-lookalikes.js';
 import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../syntax/estree.js';
+import { importedFrom } from '../../syntax/imported-from.js';
 import { isFunction } from '../../syntax/node-kinds.js';
 import { calledMethod, lastNameOf } from '../../syntax/static-name.js';
 import { walk } from '../../syntax/walk.js';
@@ -61,10 +62,13 @@ export function unfollowedCalls(
     [...names].filter((name) => COMMON.test(name) || (called.has(name) && !/[A-Z]/.test(name))),
   );
   const found: (UnfollowedCall & { readonly isCertain: boolean })[] = [];
+  /** A file that is seen to call a function makes its other calls of it on paths that were not explored. */
+  const traced = new Set<string>();
   for (const [file, source] of files) {
     const { text } = source;
     const isCandidate =
-      TRANSACTIONAL_SEND.test(text) || text.match(/[\w$]+(?=\s*[(<=:])/g)?.some((word) => names.has(word));
+      TRANSACTIONAL_SEND.test(text) ||
+      text.match(/(?<![\w$])[\w$]+(?=\s*[(<=:])/g)?.some((word) => names.has(word));
     const parsed = isCandidate ? parseSourceFile(source) : undefined;
     if (!parsed || 'failure' in parsed) continue;
     const { sourceCode } = parsed;
@@ -72,16 +76,22 @@ export function unfollowedCalls(
       const name = node.type === T.CallExpression ? spelledName(node) : (declaredName(node) ?? '');
       const own = names.has(name) ? targets.flatMap(({ at, caller }) => (caller === name ? at : [])) : [];
       if (isFunction(node) && !own.some((at) => at.file === file)) ambiguous.add(name);
-      if (node.type !== T.CallExpression || followed.has(callKeyOf({ file, end: node.range[1] }))) return;
+      if (node.type !== T.CallExpression) return;
+      if (followed.has(callKeyOf({ file, end: node.range[1] }))) {
+        if (own.length > 0) traced.add(`${file} ${name}`);
+        return;
+      }
       const at = { file, line: node.loc.start.line };
       const { receiver } = calledMethod(node) ?? {};
       const others = own.filter((target) => target.file !== file);
       const named = receiver && others.find((target) => isNamedAfter(sourceCode, receiver, target.file));
       if (receiver && TRANSACTIONAL_SEND.test(`${spelledName(receiver)}.${name}(`))
         found.push({ at, name, target: undefined, isCertain: true });
-      else if (others[0])
+      else if (others[0] && (receiver ?? importedFrom(sourceCode, node) === undefined))
         found.push({ at, name, target: named ?? others[0], isCertain: named !== undefined });
     });
   }
-  return found.filter(({ name, isCertain }) => isCertain || !ambiguous.has(name));
+  return found.filter(
+    ({ at, name, isCertain }) => (isCertain || !ambiguous.has(name)) && !traced.has(`${at.file} ${name}`),
+  );
 }

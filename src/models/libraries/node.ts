@@ -5,11 +5,6 @@ const ASSERT = ['assert:', 'assert/strict:'];
 
 export const NODE: Library = {
   source: `
-// Whatever the callback reaches can get the store back from getStore().
-function runWithStore(store, fn, ...args) {
-  unknown(store);
-  return fn(...args);
-}
 // The emitter does not escape: waiting for an event of a producer does nothing to its transaction.
 async function once() {
   return await unknown();
@@ -28,7 +23,6 @@ async function rejects(subject) {
 }
 `,
   exports: {
-    'async_hooks:AsyncLocalStorage().run': 'runWithStore',
     'events:once': 'once',
     ...Object.fromEntries(
       ASSERT.flatMap((module) => [

@@ -1,0 +1,173 @@
+/*
+ * The APIs of awilix (lib/container.js, lib/resolvers.js), tsyringe (dependency-container.js) and inversify (container/container.js, syntax/).
+ * A call that registers something is still a call of unknown code, whose result stands for the registration in the calls chained to it.
+ */
+import { oncePer } from '../cache/memoize.js';
+import { returning } from '../domain/state.js';
+import { libraryNameOf, textOf, type Value } from '../domain/values.js';
+import type { Invocation, Machine, Native } from '../engine/machine.js';
+import { callUnknown } from '../engine/unknown-calls.js';
+import { register, resolve, scopeCache, type Service } from './services.js';
+
+/** Gives the result of the call, unless that is the unknown `result`. */
+type Method = (m: Machine, call: Invocation, result: Value) => Value | undefined;
+
+/** The resolvers of awilix and the bindings of inversify. A container has one too, for its defaults. */
+const draftsOf = oncePer<Machine, [], Map<Value, Service>>(() => new Map());
+
+const DEFAULTS: Service = { kind: 'class', target: undefined, lifetime: 'transient', injection: 'declared' };
+
+/** The names of methods and of the members of enums, in lower case. */
+const OPTIONS = new Map<string | undefined, Partial<Service>>([
+  ['singleton', { lifetime: 'singleton' }],
+  ['scoped', { lifetime: 'scoped' }],
+  ['transient', { lifetime: 'transient' }],
+  ['classic', { injection: 'classic' }],
+  ['proxy', { injection: 'proxy' }],
+]);
+
+const optionOf = (value: Value | undefined): Partial<Service> =>
+  OPTIONS.get((textOf(value) ?? libraryNameOf(value)?.split('.').at(-1))?.toLowerCase()) ?? {
+    lifetime: undefined,
+  };
+
+function optionsIn({ state, args }: Invocation, index: number): Partial<Service> {
+  const fields = args[index] && state.get(args[index])?.fields;
+  if (!fields) return args[index] ? { lifetime: undefined } : {};
+  const given = ['lifetime', 'lifecycle', 'defaultScope', 'injectionMode'].flatMap(
+    (key) => fields.get(key) ?? [],
+  );
+  return given.reduce((all, value) => ({ ...all, ...optionOf(value) }), {});
+}
+
+const drafting =
+  (partsOf: (call: Invocation, container: Service | undefined) => Partial<Service>): Method =>
+  (m, call, result) => {
+    draftsOf(m).set(result, { ...DEFAULTS, ...partsOf(call, draftsOf(m).get(call.receiver)) });
+    return result;
+  };
+
+const resolver = (kind: Service['kind']): Method =>
+  drafting((call) => ({ kind, target: call.args[0], injection: undefined, ...optionsIn(call, 1) }));
+
+const configuring =
+  (parts?: Partial<Service>): Method =>
+  (m, { receiver, args }) => {
+    Object.assign(draftsOf(m).get(receiver) ?? {}, parts ?? optionOf(args[0]));
+    return receiver;
+  };
+
+/** Until then, the target of a binding is its token. */
+const binding =
+  (kind: Service['kind']): Method =>
+  (m, { state, receiver, args }, result) => {
+    const draft = draftsOf(m).get(receiver);
+    if (!draft?.target) return undefined;
+    const service = { ...draft, kind, target: args[0] ?? draft.target };
+    draftsOf(m).set(result, service);
+    register(m, state, draft.target, service);
+    return result;
+  };
+
+const bind = drafting(({ args, receiver }, container) => ({
+  target: args[0],
+  container: receiver,
+  lifetime: container?.lifetime,
+}));
+
+const PROVIDERS = { useClass: 'class', useFactory: 'factory', useValue: 'value', useToken: 'alias' } as const;
+
+const providing =
+  (parts: Partial<Service>): Method =>
+  (m, call) => {
+    const [token = m.values.undefined, given = token] = call.args;
+    const service = { ...DEFAULTS, target: given, container: call.receiver, ...optionsIn(call, 2), ...parts };
+    for (const [key, kind] of Object.entries(PROVIDERS)) {
+      const target = call.state.get(given)?.fields.get(key);
+      if (target) Object.assign(service, { kind, target });
+    }
+    register(m, call.state, token, service);
+    return call.receiver;
+  };
+
+const registerResolvers: Method = (m, { state, receiver, args: [first = receiver, second] }) => {
+  const { values, attached } = m;
+  const named = Array.from(
+    state.get(first)?.fields ?? [],
+    ([key, one]) => [values.constant(key), one] as const,
+  );
+  for (const [token, one] of second ? [[first, second] as const] : named) {
+    const draft = draftsOf(m).get(one) ?? DEFAULTS;
+    register(m, state, token, {
+      ...draft,
+      injection: draft.injection ?? draftsOf(m).get(receiver)?.injection,
+    });
+  }
+  // Middleware puts a scope on the request, where it has no type.
+  for (const name of ['resolve', 'cradle'])
+    attached.set(name, (owner) =>
+      /(?:scope|container)$/i.test(owner.name) ? values.library(`awilix:${name}`) : undefined,
+    );
+  return receiver;
+};
+
+const METHODS: Readonly<Record<string, Method | 'resolves' | undefined>> = {
+  'awilix createContainer': drafting((call) => ({ injection: 'proxy', ...optionsIn(call, 0) })),
+  'awilix createScope': (m, { state, receiver }) => {
+    state.remove([scopeCache(m)]);
+    return receiver;
+  },
+  'awilix asClass': resolver('class'),
+  'awilix asFunction': resolver('factory'),
+  'awilix asValue': resolver('value'),
+  'awilix aliasTo': resolver('alias'),
+  ...Object.fromEntries(Array.from(OPTIONS, ([name = '', parts]) => [`awilix ${name}`, configuring(parts)])),
+  'awilix setLifetime': configuring(),
+  'awilix disposer': configuring({}),
+  'awilix register': registerResolvers,
+  'awilix resolve': 'resolves',
+  'tsyringe register': providing({}),
+  'tsyringe registerSingleton': providing({ lifetime: 'singleton' }),
+  'tsyringe registerInstance': providing({ kind: 'value' }),
+  'tsyringe resolve': 'resolves',
+  'inversify Container': drafting((call) => optionsIn(call, 0)),
+  'inversify bind': bind,
+  'inversify rebind': bind,
+  'inversify to': binding('class'),
+  'inversify toSelf': binding('class'),
+  'inversify toDynamicValue': binding('factory'),
+  'inversify toConstantValue': binding('value'),
+  'inversify toService': binding('alias'),
+  'inversify inSingletonScope': configuring({ lifetime: 'singleton' }),
+  'inversify inTransientScope': configuring({ lifetime: 'transient' }),
+  'inversify inRequestScope': configuring({ lifetime: undefined }),
+  'inversify get': 'resolves',
+  'inversify getAsync': 'resolves',
+};
+
+export function findContainerMethod(name: string): Native | undefined {
+  const [, library, member] = /^(awilix|tsyringe|inversify):(?:.*\.)?(\w+)$/.exec(name) ?? [];
+  const method = library === undefined ? undefined : METHODS[`${library} ${member ?? ''}`];
+  if (!method) return undefined;
+  return (m, call) => {
+    const {
+      state,
+      site,
+      receiver,
+      args: [token],
+    } = call;
+    if (method === 'resolves') {
+      const instance = token && resolve(m, state, token, site);
+      // An unknown service is code of the project, and may be the recovery from an error.
+      return instance
+        ? [returning(state, instance)]
+        : callUnknown(m, m.values.field(receiver, 'resolve'), call, true);
+    }
+    const result = m.values.term('result', [], { site, shape: { is: 'library', name: `${name}()` } });
+    const value = method(m, call, result) ?? result;
+    return callUnknown(m, m.values.library(name), { ...call, isInTry: false }, true).map((outcome) => ({
+      ...outcome,
+      value,
+    }));
+  };
+}

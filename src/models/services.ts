@@ -1,0 +1,187 @@
+/*
+ * What the dependency injection containers have in common: services are registered under tokens, and made on first use. All containers
+ * of a run share one registry, so a token that is registered in two ways is unknown.
+ */
+import { oncePer } from '../cache/memoize.js';
+import { heapObject } from '../domain/heap.js';
+import { rootOf, Site } from '../domain/sites.js';
+import { State } from '../domain/state.js';
+import { libraryNameOf, nameIn, ownersOf, textOf, type Closure, type Value } from '../domain/values.js';
+import { allocate } from '../engine/collections.js';
+import { transactingMembersOf } from '../engine/dependencies.js';
+import { muted } from '../engine/invoke.js';
+import { nameOf } from '../engine/keys.js';
+import { outermost, type Machine } from '../engine/machine.js';
+import { patch } from '../engine/objects.js';
+import { resolveType } from '../engine/shapes.js';
+import { publish } from '../engine/shared-state.js';
+import { injectedField } from '../ir/instructions.js';
+import { instructionsOf } from '../ir/uses.js';
+
+export interface Service {
+  kind: 'class' | 'factory' | 'value' | 'alias';
+  /** Undefined if the service is unknown. */
+  target: Value | undefined;
+  /** Undefined if it is not known. One instance then stands for all, until something fails. */
+  lifetime: 'singleton' | 'scoped' | 'transient' | undefined;
+  /** How it gets its dependencies: in one object, by the names of its parameters, or by their decorators and types. */
+  injection: 'proxy' | 'classic' | 'declared' | undefined;
+  /** What a factory gets, to resolve its dependencies with. */
+  container?: Value;
+  instance?: Value;
+  isResolving?: boolean;
+}
+
+export const servicesOf = oncePer<Machine, [], Map<string, Service>>(() => new Map());
+
+/** The value whose fields hold the scoped instances of a path. */
+export const scopeCache = (m: Machine): Value => m.values.library('scope');
+
+/** `Symbol.for('Orders')` has the key of its text, so that a file which names it can be found. */
+function keyOf(token: Value): string {
+  const isSymbol = token.kind === 'term' && nameIn(token, 'built-in') === 'Symbol.for';
+  return nameOf((isSymbol ? token.args.at(-1) : undefined) ?? token);
+}
+
+export function register(m: Machine, state: State, token: Value, service: Service): void {
+  const key = keyOf(m.force(state, token));
+  const known = servicesOf(m).get(key);
+  if (service.target && !state.isBusy) publish(m, state, [service.target]);
+  if (state.isBusy || (known && known.target !== service.target))
+    servicesOf(m).set(key, { ...service, target: undefined });
+  else if (!known) servicesOf(m).set(key, service);
+  m.attached.set(key, (owner, path, site) =>
+    libraryNameOf(owner)?.endsWith('cradle') ? resolve(m, path, token, site) : undefined,
+  );
+}
+
+/** The class that a parameter's type stands for. */
+function declaredClass(m: Machine, state: State, { fn }: Closure, index: number): Value | undefined {
+  const type = instructionsOf([fn], 'hasType').find(({ from }) => from === fn.parameters[index])?.type;
+  const module = m.project.moduleOf(fn.at.file);
+  const shape = type && module && resolveType(m, module, type);
+  const owner = shape?.is === 'instance' && m.project.moduleOf(shape.file);
+  return owner ? m.variable(state, owner, shape.name) : undefined;
+}
+
+function argumentsFor(
+  m: Machine,
+  state: State,
+  { kind, container, injection = 'proxy' }: Service,
+  target: Closure,
+  site: Site,
+): Value[] {
+  const { values } = m;
+  const { names, parameterNames } = target.fn;
+  if (injection === 'proxy') {
+    // What it names is resolved now, so that the call is seen to pass it on. The rest is resolved when it is read.
+    const fields = new Map<string, Value>([['[...base]', values.library('awilix:cradle')]]);
+    for (const name of names) {
+      const dependency = resolve(m, state, values.constant(name), site);
+      if (dependency) fields.set(name, dependency);
+    }
+    return [allocate(m, state, site.child(names, site.at), heapObject('record', { fields, isOpen: true }))];
+  }
+  if (injection === 'declared' && kind === 'factory') return [container ?? values.term('unknown')];
+  return parameterNames.map((name = '', index) => {
+    const token =
+      injection === 'classic'
+        ? values.constant(name)
+        : (state.get(target)?.fields.get(injectedField(index)) ?? declaredClass(m, state, target, index));
+    return (
+      (token && resolve(m, state, token, site)) ??
+      values.term('parameter', [values.term('arguments', [], { site })], { name })
+    );
+  });
+}
+
+/** Calls a service's constructor or factory, and continues `state` with its first result. */
+function make(m: Machine, state: State, service: Service, target: Closure, site: Site): Value | undefined {
+  service.isResolving = true;
+  const args = argumentsFor(m, state, service, target, site);
+  const call = {
+    ...outermost(site),
+    state: state.fork(),
+    receiver: m.values.undefined,
+    args,
+    rest: m.values.term('arguments', [], { site }),
+    isNew: service.kind === 'class',
+    isInjection: true,
+  };
+  const made = muted(m, () => m.call(target, call)).find(({ isThrow }) => !isThrow);
+  service.isResolving = false;
+  if (!made) return undefined;
+  state.replaceHeap(new Map(made.state.heap));
+  [state.sessions, state.errors] = [made.state.sessions, made.state.errors];
+  return made.value;
+}
+
+const isDeclaredSingleton = ({ fn }: Closure): boolean =>
+  fn.decorators.some(({ specifier, name }) => specifier === 'tsyringe' && name === 'singleton');
+
+/** A class is its own token. It may be registered under another, or in a file that the run has not read. */
+const implicitServices = oncePer<Machine, [], Map<Value, Service>>(() => new Map());
+
+function serviceOfClass(m: Machine, target: Closure): Service {
+  const lifetime = isDeclaredSingleton(target) ? 'singleton' : undefined;
+  const service = implicitServices(m).get(target) ?? {
+    kind: 'class',
+    target,
+    lifetime,
+    injection: 'declared',
+  };
+  implicitServices(m).set(target, service);
+  return [...servicesOf(m).values()].find((one) => one.kind === 'class' && one.target === target) ?? service;
+}
+
+/** The value of a token; undefined if it is not known. */
+export function resolve(m: Machine, state: State, written: Value, from: Site): Value | undefined {
+  const token = m.force(state, written);
+  const service =
+    servicesOf(m).get(keyOf(token)) ?? (token.kind === 'closure' ? serviceOfClass(m, token) : undefined);
+  if (!service?.target || service.isResolving || --m.fuel <= 0) return undefined;
+  const { kind, lifetime } = service;
+  const target = m.force(state, service.target);
+  if (kind === 'value') return target;
+  if (kind === 'alias')
+    return servicesOf(m).get(keyOf(target))?.kind === 'alias' ? undefined : resolve(m, state, target, from);
+  if (target.kind !== 'closure' || (!lifetime && (m.previous ?? state.errors.length > 0))) return undefined;
+  const site = from.child(service, from.at);
+  if (lifetime === 'transient') return make(m, state, service, target, site);
+  if (lifetime === 'scoped') {
+    const key = `${rootOf(site).id} ${keyOf(token)}`;
+    const instance = state.heap.get(scopeCache(m))?.fields.get(key) ?? make(m, state, service, target, site);
+    if (instance) patch(state, scopeCache(m), key, instance);
+    return instance;
+  }
+  const own = state.fork();
+  [own.sessions, own.errors] = [[], []];
+  const instance =
+    service.instance ?? make(m, own, service, target, new Site(target.fn.at).child(service, target.fn.at));
+  if (instance && !service.instance) publish(m, own, [(service.instance = instance)]);
+  return instance;
+}
+
+export const singletonOf = (m: Machine, constructor: Closure): Value | undefined =>
+  serviceOfClass(m, constructor).lifetime === 'singleton'
+    ? resolve(m, new State(m.shared), constructor, new Site(constructor.fn.at))
+    : undefined;
+
+export function resolveServices(m: Machine): void {
+  const { file, main, exports, functions } = m.project.linted;
+  if (servicesOf(m).size === 0) return;
+  const texts = instructionsOf(functions, 'call').map(
+    ({ args: [first] }) => typeof first?.value === 'object' && first.value.constant,
+  );
+  const isOwn = (part: Value): boolean =>
+    part.kind === 'closure'
+      ? part.fn.at.file === file
+      : textOf(part) === file || exports.has(nameIn(part, 'field') ?? '');
+  for (const [key, { target }] of servicesOf(m)) {
+    if (!main.names.has(key) && !texts.includes(key) && !ownersOf(target).some(isOwn)) continue;
+    const state = new State(m.shared);
+    const instance = resolve(m, state, m.values.constant(key), new Site(main.at));
+    const members = instance && transactingMembersOf(m, state, instance);
+    if (members) m.project.receive(file, [key, ...members]);
+  }
+}
