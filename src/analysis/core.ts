@@ -2,6 +2,7 @@
 export { reportedAmong } from './precedence.js';
 
 export { mayUse, reachOf } from '../selection/reach.js';
+export { namesAtHand } from '../selection/wiring.js';
 export { checkedTypesOf } from '../modules/type-checker.js';
 export { analyseSource } from './analyse.js';
 export { reachesRoot } from './contracts.js';

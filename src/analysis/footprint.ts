@@ -1,6 +1,6 @@
 /* What a run has reached in all files, as plain data, so that `check` can compare the runs of different files. */
 import { userSite } from '../checks/places.js';
-import { contains, rootOf } from '../domain/sites.js';
+import { contains, rootOf, type Site } from '../domain/sites.js';
 import type { Location } from '../ir/instructions.js';
 import { callKeyOf, lineKeyOf } from './line-key.js';
 import type { Begin, Footprint } from './result.js';
@@ -22,11 +22,15 @@ function beginsOf({ operations, continued, project }: Run): Begin[] {
 
 function followedCalls({ operations, resolutions, escapes }: Run): Set<string> {
   const unknown = new Set([...escapes.keys()].map(userSite));
+  const places = new Set([...unknown].map(({ at }) => at));
+  // A callback that unknown code is taken to run has the place of that call.
+  const isUnknown = (site: Site): boolean =>
+    unknown.has(site) || (site.caller?.at === site.at && isUnknown(site.caller));
   const leading = [...operations.keys()].flatMap(({ chain }) =>
-    chain.flatMap((site) => (unknown.has(site) ? [] : site.at)),
+    chain.flatMap((site) => (isUnknown(site) ? [] : site.at)),
   );
   const resolved = [...resolutions].flatMap(([at, all]) =>
-    all.some(({ kind }) => kind === 'function') ? at : [],
+    !places.has(at) && all.some(({ kind }) => kind === 'function') ? at : [],
   );
   return new Set([...leading, ...resolved].map(callKeyOf));
 }

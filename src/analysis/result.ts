@@ -172,7 +172,7 @@ export interface CommitFate {
   readonly isKept: boolean;
 }
 
-/** A call of unknown code during a transaction. */
+/** A call of unknown code during a transaction, or around one. */
 export interface Escape {
   readonly at: Location;
   /** The line of the begin, if it was seen. */
@@ -182,6 +182,8 @@ export interface Escape {
   readonly specifier: string | undefined;
   /** It gets the transaction, or a function that uses it. */
   readonly isPassed: boolean;
+  /** Outside of a transaction: the function that it runs, and that may begin one. */
+  readonly wrapped: Location | undefined;
   /** The callee may be supplied by whoever imports the file. */
   readonly isFromCaller: boolean;
 }

@@ -131,6 +131,13 @@ const METHODS: Readonly<Record<string, Method | 'resolves' | undefined>> = {
   'tsyringe registerInstance': providing({ kind: 'value' }),
   'tsyringe resolve': 'resolves',
   'inversify Container': drafting((call) => optionsIn(call, 0)),
+  // Its callback gets `bind`, or since version 7 an object that has it. The library's name serves as both.
+  'inversify ContainerModule': (m, call) => {
+    const args = [m.values.library('inversify:bind')];
+    if (call.args[0])
+      m.call(call.args[0], { ...call, state: call.state.fork(), frame: undefined, isNew: false, args });
+    return undefined;
+  },
   'inversify bind': bind,
   'inversify rebind': bind,
   'inversify to': binding('class'),
@@ -143,10 +150,13 @@ const METHODS: Readonly<Record<string, Method | 'resolves' | undefined>> = {
   'inversify inRequestScope': configuring({ lifetime: undefined }),
   'inversify get': 'resolves',
   'inversify getAsync': 'resolves',
+  'typedi get': 'resolves',
+  '@nestjs/core get': 'resolves',
 };
 
 export function findContainerMethod(name: string): Native | undefined {
-  const [, library, member] = /^(awilix|tsyringe|inversify):(?:.*\.)?(\w+)$/.exec(name) ?? [];
+  const [, library, member] =
+    /^(awilix|tsyringe|inversify|typedi|@nestjs\/core):(?:.*\.)?(\w+)$/.exec(name) ?? [];
   const method = library === undefined ? undefined : METHODS[`${library} ${member ?? ''}`];
   if (!method) return undefined;
   return (m, call) => {

@@ -5,7 +5,7 @@ import { derivedClassesIn } from '../modules/derived-classes.js';
 import { generatedKindOf, MAX_SOURCE_BYTES } from '../modules/generated-code.js';
 import { hasClientDependency } from '../modules/packages.js';
 import { isUncheckedRunner } from '../modules/runner-comment.js';
-import { codeOf } from '../modules/scan.js';
+import { codeOf, mayCall } from '../modules/scan.js';
 import { namesClient, providersOf } from '../modules/source-files.js';
 import { isTestFile } from '../modules/test-files.js';
 import type { Settings } from '../settings.js';
@@ -15,6 +15,7 @@ import { reachesCandidate, reachesClient } from './roots.js';
 import { isInProject, type ProjectScope, type Scope } from './scope.js';
 import { spellingOf } from './spelling.js';
 import { surroundingsOf } from './surroundings.js';
+import type { namesAtHand } from './wiring.js';
 
 /** The reasons for which a file is not analysed. Each text completes "The file is not analysed, because". */
 export const SKIP_REASONS = {
@@ -37,6 +38,7 @@ export type SkipReason = keyof typeof SKIP_REASONS;
 /** The steps that parse or execute code. They are loaded when the first file needs them. */
 interface Core {
   readonly mayUse: typeof mayUse;
+  readonly namesAtHand: typeof namesAtHand;
   readonly reachOf: typeof reachOf;
   readonly reachesRoot: (scope: ProjectScope) => (file: string) => boolean;
   readonly isWired: (source: Source, file: string, scope: ProjectScope) => boolean;
@@ -87,7 +89,12 @@ function reasonInCode(source: Source, file: string, scope: Scope, core: () => Co
     if (
       sendsRecords ||
       core().mayUse(code, transacting, scope) ||
-      providersOf(inherited, file, root).some((base) => core().reachOf(base, scope).transacts)
+      providersOf(inherited, file, root).some((base) => core().reachOf(base, scope).transacts) ||
+      // It may handle the errors of a service to which it has handed the publisher.
+      (code.includes('catch') &&
+        core()
+          .namesAtHand(scope)(file)
+          .some((name) => mayCall(code, name)))
     )
       return undefined;
   }

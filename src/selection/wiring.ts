@@ -27,7 +27,7 @@ export interface Subject {
 }
 
 /** The names that a file imports or provides, and those of its imports that would transact if it handed these to them. */
-const namesAtHand = perScope((scope) =>
+export const namesAtHand = perScope((scope) =>
   onceByKey((file: string): readonly string[] => {
     const names = [...reachOf(file, scope).names];
     const received = dependenciesOf(file, scope.root).flatMap((other) => {

@@ -295,3 +295,11 @@ it('a handler sees what is assigned after it was registered', () => {
 
   expect(lint(text)).toEqual(['no-defunct-producer-reuse']);
 });
+
+it("a policy of cockatiel does not fail before it calls its function, whatever its caller's handlers", () => {
+  const text = `${KAFKA_MODULE} import { timeout } from 'cockatiel';
+    ${ATOMICALLY.replace('tx.commit()', 'timeout(500).execute(() => tx.commit())')}
+    export async function place(record) { try { await atomically((tx) => tx.send(record)); } finally { console.log('done'); } }`;
+
+  expect(lint(text)).toEqual([]);
+});

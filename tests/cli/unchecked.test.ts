@@ -183,6 +183,31 @@ describe('a transaction whose begin was traced', () => {
   });
 
   it.each([
+    'async function* all(r) { yield await placeOrder(r); } export async function f(r) { for await (const one of all(r)); }',
+    'export const f = (r) => new Guard().schedule(() => placeOrder(r));',
+    'const guard = new Guard(placeOrder); export async function f(r) { await guard.fire(r); }',
+  ])('has a note where a library runs it for a caller: %s', async (call) => {
+    const text = `import Guard from 'guard'; import { placeOrder } from './orders.js'; ${call}`;
+
+    expect((await textsIn({ ...USED, 'a.js': text })).notes).toEqual([
+      'a.js:1 unfollowed-call This call runs a transaction through code that is not analysed, so what happens to its errors from here on is not checked. Recover the producer inside the wrapped function.',
+    ]);
+  });
+
+  it.each([
+    'export const context = { order: placeOrder }; export const f = (given) => given.order(1);',
+    "import { bufferTime, concatMap, from } from 'rxjs'; export const f = (all) => from(all).pipe(bufferTime(9), concatMap((r) => placeOrder(r))).subscribe();",
+    'export class Handler { execute(r) { return placeOrder(r); } }',
+  ])('has a note for a call that is renamed, never reached or dispatched: %s', async (text) => {
+    const files = {
+      'a.js': `import { placeOrder } from './orders.js'; ${text}`,
+      'b.js': 'export const g = (commandBus) => commandBus.execute(1);',
+    };
+
+    expect((await notesIn({ ...USED, ...files })).map(([, reason]) => reason)).toEqual(['unfollowed-call']);
+  });
+
+  it.each([
     'class Table { placeOrder() {} } export const f = (table) => table.placeOrder();',
     "import { placeOrder } from 'shop'; placeOrder();",
     'export const f = (ctx, database) => ctx.send(database.atomically());',

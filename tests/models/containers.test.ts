@@ -120,6 +120,17 @@ it.each([
   ).toEqual(expected);
 });
 
+it.each([
+  "import { Container } from 'typedi'; const found = Container.get(Ledger);",
+  "import { NestFactory } from '@nestjs/core'; const found = (await NestFactory.createApplicationContext()).get(Ledger);",
+  `import { Container, ContainerModule } from 'inversify'; const box = new Container();
+    box.load(new ContainerModule((bind) => bind('a').to(Ledger))); const found = box.get('a');`,
+])('a class is found by %s', async (setUp) => {
+  const main = `import { Ledger } from './ledger.js'; ${setUp} export const place = (record) => found.atomically(${RESEND});`;
+
+  expect(await results({ 'ledger.js': ledger(), 'main.js': main })).toEqual([`main.js ${RETRY}`]);
+});
+
 describe.each<[string, (work: string) => Record<string, string>]>([
   [
     "Express's locals",

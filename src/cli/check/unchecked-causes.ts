@@ -72,3 +72,9 @@ export const unfollowedCall = (name: string, target: string | undefined): Cause 
       ? `This \`${name}()\` is not checked, because it was not traced to a transaction. Give its receiver the client's transaction type, in TypeScript or JSDoc.`
       : `This \`${name}()\` seems to run the transaction at ${target}, but was not traced there, so its work and its error handling are not checked. Import the function, or declare the receiver's class in TypeScript or JSDoc.`,
 });
+
+export const UNKNOWN_WRAPPER: Cause = {
+  reason: 'unfollowed-call',
+  message:
+    'This call runs a transaction through code that is not analysed, so what happens to its errors from here on is not checked. Recover the producer inside the wrapped function.',
+};

@@ -24,6 +24,7 @@ import {
   lostTransaction,
   unfollowedCall,
   UNKNOWN_ORIGIN,
+  UNKNOWN_WRAPPER,
   unknownWork,
   unresolvedImport,
   type Cause,
@@ -54,7 +55,8 @@ function importNotes({ name, file, root }: Place, transacting: readonly string[]
   });
 }
 
-function causeOfEscape({ callee, specifier }: Escape, { file, root }: Place): Cause {
+function causeOfEscape({ callee, specifier, wrapped }: Escape, { file, root }: Place): Cause {
+  if (wrapped) return UNKNOWN_WRAPPER;
   const target = specifier === undefined ? undefined : resolveSpecifier(specifier, file, root);
   return specifier !== undefined && target && isMissing(target)
     ? unresolvedImport('The transaction is not checked past this call into', specifier, target)
@@ -142,7 +144,13 @@ export class UncheckedTransactions {
   notes(footprints: readonly Footprint[]): Note[] {
     const begins = footprints.flatMap((one) => one.begins);
     const followed = new Set(footprints.flatMap((one) => [...one.followed]));
-    const escapes = footprints.flatMap((one) => one.escapes).filter(({ at }) => !followed.has(callKeyOf(at)));
+    const escapes = footprints
+      .flatMap((one) => one.escapes)
+      .filter(
+        ({ at, wrapped }) =>
+          !followed.has(callKeyOf(at)) &&
+          (!wrapped || begins.some(({ entry }) => callKeyOf(entry) === callKeyOf(wrapped))),
+      );
     const notes = [
       ...this.#candidates.flatMap(({ begin, note }) => (followed.has(begin) ? [] : note)),
       ...this.#workNotes(begins, escapes),

@@ -39,6 +39,17 @@ function isNamedAfter(source: Source, receiver: TSESTree.Node, file: string): bo
   );
 }
 
+/** Whether the spelling of a call in `file` points to the function of its name in `target`. A command bus points to any handler. */
+function pointsTo(source: Source, call: TSESTree.CallExpression, file: string, target: string): boolean {
+  const { receiver, name } = calledMethod(call) ?? {};
+  if (file === target) return !receiver || receiver.type === T.ThisExpression;
+  if (!receiver) return parse(importedFrom(source, call) ?? '').name === parse(target).name;
+  return (
+    isNamedAfter(source, receiver, target) ||
+    (name === 'execute' && /^(?:commandB|b)us$/.test(spelledName(receiver)))
+  );
+}
+
 function declaredName(node: TSESTree.Node): string | undefined {
   if (!isFunction(node)) return undefined;
   const { parent } = node;
@@ -54,6 +65,13 @@ export function unfollowedCalls(
   followed: ReadonlySet<string>,
 ): UnfollowedCall[] {
   const targets = begins.flatMap(({ calls }) => calls.filter(({ at }) => files.has(at.file)));
+  const byName = new Map(targets.map(({ caller, at }) => [caller, at]));
+  // `{ announce: publish }` gives a function a second name.
+  for (const { text } of files.values())
+    for (const [, caller, name = ''] of text.matchAll(/\b(\w+): *([a-z]\w*)\s*[,}]/g)) {
+      const at = byName.get(name);
+      if (at && !COMMON.test(name) && text.includes(`/${parse(at.file).name}`)) targets.push({ at, caller });
+    }
   const names = new Set(targets.flatMap(({ caller }) => caller ?? []));
   const called = new Set(
     begins.flatMap(({ calls }) => calls.flatMap(({ caller }) => (caller === calls[0]?.caller ? [] : caller))),
@@ -84,10 +102,10 @@ export function unfollowedCalls(
       const at = { file, line: node.loc.start.line };
       const { receiver } = calledMethod(node) ?? {};
       const others = own.filter((target) => target.file !== file);
-      const named = receiver && others.find((target) => isNamedAfter(sourceCode, receiver, target.file));
+      const named = own.find((target) => pointsTo(sourceCode, node, file, target.file));
       if (receiver && TRANSACTIONAL_SEND.test(`${spelledName(receiver)}.${name}(`))
         found.push({ at, name, target: undefined, isCertain: true });
-      else if (others[0] && (receiver ?? importedFrom(sourceCode, node) === undefined))
+      else if (named ?? (others[0] && (receiver ?? importedFrom(sourceCode, node) === undefined)))
         found.push({ at, name, target: named ?? others[0], isCertain: named !== undefined });
     });
   }

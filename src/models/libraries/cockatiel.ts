@@ -39,7 +39,7 @@ function retry(errors, { maxAttempts = Infinity } = {}) {
   return policy(async (fn) => {
     for (let attempt = 0; ; attempt++) {
       try {
-        return await fn({ attempt, signal: new AbortController().signal });
+        return await fn({ attempt, signal: AbortSignal.prototype });
       } catch (error) {
         if (!errors.handles(error)) throw error;
         if (maxAttempts !== Infinity && attempt >= maxAttempts) throw error;
@@ -48,7 +48,7 @@ function retry(errors, { maxAttempts = Infinity } = {}) {
   });
 }
 function once() {
-  return policy(async (fn) => await fn({ signal: new AbortController().signal }));
+  return policy(async (fn) => await fn({ signal: AbortSignal.prototype }));
 }
 function fallback(errors, substitute) {
   return policy(async (fn) => {
