@@ -85,7 +85,9 @@ function analyseTree(
     sources: distinct([...run.operations.values()].flatMap((call) => sourceOf(nodes, call))),
     errorTests: errorTestsOf(run, nodes),
     entryPoints: entryPointsOf(run, nodes),
-    footprint: footprintOf(run),
+    get footprint() {
+      return footprintOf(run);
+    },
     operationsAt: (call) => operations.get(call) ?? new Set(),
     calleesAt: (call) => (callees.get(call) ?? []).map((resolution) => calleeOf(nodes, resolution)),
   };

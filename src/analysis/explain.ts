@@ -10,11 +10,12 @@ import { unresolvedImportsOf } from '../modules/project.js';
 import { clientEvidenceOf } from './client-evidence.js';
 import type { ExplainedTransaction, Explanation, Stop } from './explanation.js';
 import { nodeOf, type Nodes } from './findings.js';
+import { locationKey } from './line-key.js';
 import type { Analysis } from './result.js';
 import { runInProject } from './contracts.js';
 import type { Environment } from './run-checks.js';
 import { newRecording, recordStops, type RecordedStop } from './stops.js';
-import { locationKey, reportedFor } from './transactions.js';
+import { reportedFor } from './transactions.js';
 
 /** One stop for each place and reason, without those that another one accounts for. */
 function merged(recorded: readonly RecordedStop[], calleeAt: (site: Site) => string | undefined): Stop[] {

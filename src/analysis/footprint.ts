@@ -2,7 +2,7 @@
 import { userSite } from '../checks/places.js';
 import { contains, rootOf, type Site } from '../domain/sites.js';
 import type { Location } from '../ir/instructions.js';
-import { callKeyOf, lineKeyOf } from './line-key.js';
+import { lineKeyOf, locationKey } from './line-key.js';
 import type { Begin, Footprint } from './result.js';
 import type { Run } from './run-checks.js';
 
@@ -32,7 +32,7 @@ function followedCalls({ operations, resolutions, escapes }: Run): Set<string> {
   const resolved = [...resolutions].flatMap(([at, all]) =>
     !places.has(at) && all.some(({ kind }) => kind === 'function') ? at : [],
   );
-  return new Set([...leading, ...resolved].map(callKeyOf));
+  return new Set([...leading, ...resolved].map(locationKey));
 }
 
 export function footprintOf(run: Run): Footprint {

@@ -11,13 +11,13 @@ import { userSite } from '../checks/places.js';
 import type { OperationCall } from '../domain/errors.js';
 import { rootOf, type Site } from '../domain/sites.js';
 import { maskOf, type VariantTable } from '../domain/variants.js';
-import type { Location } from '../ir/instructions.js';
 import { readSource } from '../modules/file-system.js';
 import { reachableFrom } from '../work-list.js';
 import { runInProject } from './contracts.js';
 import { DOUBT_REASONS } from './doubt-reasons.js';
 import { errorIdOf, nodeOf, type Nodes } from './findings.js';
 import { limitsOf } from './limits.js';
+import { locationKey } from './line-key.js';
 import { isSameMistake, supersedes } from './precedence.js';
 import type { Analysis, Finding, ReachedLimit } from './result.js';
 import type { Environment, Run } from './run-checks.js';
@@ -42,7 +42,6 @@ interface Group extends Omit<RecordedTransaction<Finding>, 'calls'> {
   readonly withoutError: Coverage<Finding>[];
 }
 
-export const locationKey = ({ file, start, end }: Location): string => `${file}:${start}-${end}`;
 const siteKey = (site: Site): string => `${site.caller ? siteKey(site.caller) : ''} ${locationKey(site.at)}`;
 
 const nodesUnder = (node: TimelineNode): TimelineNode[] => [node, ...node.children.flatMap(nodesUnder)];

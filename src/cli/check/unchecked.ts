@@ -1,7 +1,7 @@
 /* Names the transactions that a run could not check. */
 import type { FileLine } from '../../analysis/explanation.js';
 import { analysisOf } from '../../analysis/index.js';
-import { callKeyOf, lineKeyOf } from '../../analysis/line-key.js';
+import { lineKeyOf, locationKey } from '../../analysis/line-key.js';
 import type { Begin, Escape, Footprint } from '../../analysis/result.js';
 import { mayHaveUntracedBegin } from '../../map/kafka-lookalikes.js';
 import { untracedBegins } from '../../map/untraced-begins.js';
@@ -93,7 +93,7 @@ export class UncheckedTransactions {
           ? UNKNOWN_ORIGIN
           : causeOfImport(specifier, resolveSpecifier(specifier, file, root), crossFile);
       const note = { kind: UNCHECKED, file: name, line, ...cause };
-      this.#candidates.push({ begin: callKeyOf({ file, end: call.range[1] }), note });
+      this.#candidates.push({ begin: locationKey({ file, start: call.range[0], end: call.range[1] }), note });
     }
   }
 
@@ -148,8 +148,8 @@ export class UncheckedTransactions {
       .flatMap((one) => one.escapes)
       .filter(
         ({ at, wrapped }) =>
-          !followed.has(callKeyOf(at)) &&
-          (!wrapped || begins.some(({ entry }) => callKeyOf(entry) === callKeyOf(wrapped))),
+          !followed.has(locationKey(at)) &&
+          (!wrapped || begins.some(({ entry }) => locationKey(entry) === locationKey(wrapped))),
       );
     const notes = [
       ...this.#candidates.flatMap(({ begin, note }) => (followed.has(begin) ? [] : note)),

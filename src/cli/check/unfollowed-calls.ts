@@ -3,7 +3,7 @@
  * alone is often a coincidence, so the receiver must be named after that function's file, or the name must have no other meaning.
  */
 import { parse } from 'node:path';
-import { callKeyOf } from '../../analysis/line-key.js';
+import { locationKey } from '../../analysis/line-key.js';
 import type { Begin } from '../../analysis/result.js';
 import type { Location } from '../../ir/instructions.js';
 import { spelledName, TRANSACTIONAL_SEND } from '../../map/kafka-lookalikes.js';
@@ -95,7 +95,7 @@ export function unfollowedCalls(
       const own = names.has(name) ? targets.flatMap(({ at, caller }) => (caller === name ? at : [])) : [];
       if (isFunction(node) && !own.some((at) => at.file === file)) ambiguous.add(name);
       if (node.type !== T.CallExpression) return;
-      if (followed.has(callKeyOf({ file, end: node.range[1] }))) {
+      if (followed.has(locationKey({ file, start: node.range[0], end: node.range[1] }))) {
         if (own.length > 0) traced.add(`${file} ${name}`);
         return;
       }
