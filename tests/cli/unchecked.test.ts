@@ -210,6 +210,7 @@ describe('a transaction whose begin was traced', () => {
   it.each([
     'class Table { placeOrder() {} } export const f = (table) => table.placeOrder();',
     "import { placeOrder } from 'shop'; placeOrder();",
+    "import { placeOrder } from './legacy/orders.js'; placeOrder();",
     'export const f = (ctx, database) => ctx.send(database.atomically());',
   ])('has none for a namesake: %s', async (text) => {
     expect(await notesIn({ ...USED, 'a.js': text })).toEqual([]);

@@ -29,7 +29,7 @@ import {
   unresolvedImport,
   type Cause,
 } from './unchecked-causes.js';
-import { unfollowedCalls } from './unfollowed-calls.js';
+import { modulePathOf, unfollowedCalls } from './unfollowed-calls.js';
 
 /** A file as the analysis sees it. */
 interface Place {
@@ -38,9 +38,6 @@ interface Place {
   readonly root: string;
   readonly source: SourceFile;
 }
-
-const modulePathOf = (path: string): string =>
-  path.replaceAll('\\', '/').replace(/(?:\/index)?(?:\.[cm]?[jt]sx?)?$/, '');
 
 /** The unresolved imports that, after their alias, spell the path of a file with a transaction. */
 function importNotes({ name, file, root }: Place, transacting: readonly string[]): Note[] {

@@ -2,7 +2,7 @@
  * Finds the calls that no run has followed, but that are spelled like a send in a transaction, or like a function that runs one. A name
  * alone is often a coincidence, so the receiver must be named after that function's file, or the name must have no other meaning.
  */
-import { parse } from 'node:path';
+import { join, parse } from 'node:path';
 import { locationKey } from '../../analysis/line-key.js';
 import type { Begin } from '../../analysis/result.js';
 import type { Location } from '../../ir/instructions.js';
@@ -25,6 +25,9 @@ export interface UnfollowedCall {
 const COMMON =
   /^(?:(?:begin|start|with)?[Tt]ransaction|send(?:Batch|Message)?|produce|consume|connect|commit|run|start|stop|close|emit|write|add|push|get|set|create|save|update|delete|execute|next)$/;
 
+export const modulePathOf = (path: string): string =>
+  path.replaceAll('\\', '/').replace(/(?:\/index)?(?:\.[cm]?[jt]sx?)?$/, '');
+
 const letters = (text: string): string => text.toLowerCase().replace(/[^a-z]/g, '');
 
 /** Whether a receiver such as `orders`, `get(OrderService)` or `resolve('orderService')` is named after a file. */
@@ -42,8 +45,11 @@ function isNamedAfter(source: Source, receiver: TSESTree.Node, file: string): bo
 /** Whether the spelling of a call in `file` points to the function of its name in `target`. A command bus points to any handler. */
 function pointsTo(source: Source, call: TSESTree.CallExpression, file: string, target: string): boolean {
   const { receiver, name } = calledMethod(call) ?? {};
-  if (file === target) return !receiver || receiver.type === T.ThisExpression;
-  if (!receiver) return parse(importedFrom(source, call) ?? '').name === parse(target).name;
+  const isRecursive = (): boolean =>
+    source.getAncestors(call).some((node) => declaredName(node) === spelledName(call));
+  if (file === target) return (!receiver || receiver.type === T.ThisExpression) && !isRecursive();
+  if (!receiver)
+    return modulePathOf(join(file, '..', importedFrom(source, call) ?? '?')) === modulePathOf(target);
   return (
     isNamedAfter(source, receiver, target) ||
     (name === 'execute' && /^(?:commandB|b)us$/.test(spelledName(receiver)))
