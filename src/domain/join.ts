@@ -23,7 +23,10 @@ import {
 } from './values.js';
 
 /** How many states with one key are kept apart by their constants: during a transaction or a failure, and otherwise. */
-const PRECISE_STATES = { busy: 8, idle: 2 };
+export interface Precision {
+  readonly busy: number;
+  readonly idle: number;
+}
 
 /** How many states with one key are kept apart by the exceptions that no transaction has seen, and by the exits of a `finally` block. */
 const CROWDED_STATES = 4;
@@ -309,8 +312,7 @@ export class StateSet {
     private readonly values: Values,
     private readonly site: Site,
     private readonly live: readonly number[],
-    /** Whether states without an open transaction or an error are joined at once. */
-    private readonly joinsIdle = false,
+    private readonly precision: Precision,
   ) {}
 
   add(state: State): void {
@@ -327,8 +329,9 @@ export class StateSet {
 
   /** What may be given up to keep a state from being added to `count` others with its key. */
   #lossFor({ isBusy }: State, count: number): Loss {
-    if (!isBusy && this.joinsIdle) return Loss.Control;
-    if (count < PRECISE_STATES[isBusy ? 'busy' : 'idle']) return Loss.Unknowns;
+    const precise = this.precision[isBusy ? 'busy' : 'idle'];
+    if (precise === 0) return Loss.Control;
+    if (count < precise) return Loss.Unknowns;
     return count < CROWDED_STATES ? Loss.Constants : Loss.Control;
   }
 

@@ -24,7 +24,7 @@ import { isModelCode } from '../modules/project.js';
 import { branch } from './branches.js';
 import { advance, allocate, listOf } from './collections.js';
 import { onBackEdge, onThrow } from './error-flow.js';
-import { applyContract, originOf } from './imported-calls.js';
+import { applyContract, isUnderContract, originOf } from './imported-calls.js';
 import { MAX_STATES, noteLimit } from './limits.js';
 import type { Frame, Invocation, Machine, Position } from './machine.js';
 import { classified, noteResult } from './results.js';
@@ -32,6 +32,8 @@ import { transfer, valueOf } from './transfer.js';
 
 /** In a function with more instructions, paths without an open transaction or an error are joined at once. */
 const LONG_FUNCTION = 150;
+/** How many states with one typestate and error status are kept apart by their constants. */
+const PRECISE_STATES = { many: 8, few: 2 };
 const RESULT = [EXCEPTION];
 
 /** Paths without an error run first: their effects are the baseline for the paths with one. */
@@ -73,9 +75,18 @@ class Execution {
     collectGarbage(this.m.values, state, roots, inherited, keepsCells ? site : undefined);
   }
 
-  #newSet(site: Site, live: readonly number[]): StateSet {
+  #newSet(site: Site, live: readonly number[], [first]: readonly State[]): StateSet {
     const { m, frame } = this;
-    return new StateSet(m.values, site, live, frame.closure.fn.instructionCount > LONG_FUNCTION);
+    // No mistake is looked for in a wiring run, in an import whose own file has checked it, or in code that only computes values.
+    const isChecked = first !== undefined && isUnderContract(m, first, frame);
+    const isCoarse =
+      m.wiring !== undefined ||
+      frame.closure.fn.instructionCount > LONG_FUNCTION ||
+      (frame.origin !== 'linted' && !m.isMuted);
+    return new StateSet(m.values, site, live, {
+      busy: isChecked || frame.plainDepth > 0 ? PRECISE_STATES.few : PRECISE_STATES.many,
+      idle: isCoarse ? 0 : PRECISE_STATES.few,
+    });
   }
 
   #join(block: Block, states: State[]): State[] {
@@ -85,7 +96,7 @@ class Execution {
     const { fn } = this.frame.closure;
     const live = liveRegisters(block, fn);
     const site = this.frame.site.child(block, fn.at);
-    const set = this.#headers.get(block) ?? this.#newSet(site, live);
+    const set = this.#headers.get(block) ?? this.#newSet(site, live, states);
     if (block.isLoopHeader) this.#headers.set(block, set);
     for (const state of states) {
       if (block.isLoopHeader || state.heap !== first?.heap || state === first)
@@ -106,7 +117,7 @@ class Execution {
     if (this.frame.closure.fn.kind !== 'module')
       for (const state of states) this.#collect(state, RESULT, false);
     if (states.length > 1 && this.m.fuel > 0) {
-      const set = this.#newSet(this.frame.site, RESULT);
+      const set = this.#newSet(this.frame.site, RESULT, states);
       for (const state of states) set.add(state);
       this.m.fuel -= set.work;
       joined = set.take().sort(byErrorCount);

@@ -34,7 +34,7 @@ export class Summaries {
   /** The summaries of each call site, by their inputs. */
   readonly bySite = new Map<Site, Map<string, Summary>>();
   /** A call that takes fewer steps is executed each time. */
-  minSteps = 100;
+  minSteps = 30;
   /** How many calls were replaced by a summary. */
   applied = 0;
 }

@@ -1,4 +1,6 @@
 /* Parses and lowers dependencies, and caches their IR for the process. */
+import { createRequire } from 'node:module';
+import { join, sep } from 'node:path';
 import type { TSESTree } from '@typescript-eslint/utils';
 import { parse } from 'acorn';
 import { oncePer } from '../cache/memoize.js';
@@ -27,6 +29,23 @@ export function parseJavaScript(text: string): TSESTree.Program {
   }) as unknown as TSESTree.Program;
 }
 
+/**
+ * The typescript-estree that a loaded typescript-eslint parser is built on. It gives the same tree without tokens and scopes, in about
+ * half the time. Any other parser is returned as it is.
+ */
+const withoutScopes = oncePer((parser: Parser): Parser => {
+  const owner = Object.values(createRequire(import.meta.url).cache).find(
+    (module) =>
+      module?.id.includes(`typescript-eslint${sep}parser`) &&
+      module.children.some(isEstree) &&
+      (module.exports as Parser).parseForESLint === parser.parseForESLint,
+  );
+  return (owner?.children.find(isEstree)?.exports as Parser | undefined) ?? parser;
+});
+
+const isEstree = ({ id }: NodeJS.Module): boolean =>
+  id.endsWith(join('typescript-estree', 'dist', 'index.js'));
+
 function parseWith(parser: Parser | undefined, text: string, file: string): TSESTree.Program | undefined {
   const options = {
     filePath: file,
@@ -36,6 +55,7 @@ function parseWith(parser: Parser | undefined, text: string, file: string): TSES
     sourceType: 'module',
     ecmaFeatures: { jsx: !/\.[cm]?ts$/.test(file) },
     lib: [],
+    loggerFn: false,
     jsDocParsingMode: 'none',
   };
   return (parser?.parse?.(text, options) ?? parser?.parseForESLint?.(text, options).ast) as
@@ -46,7 +66,7 @@ function parseWith(parser: Parser | undefined, text: string, file: string): TSES
 function parseSource(text: string, file: string, parser: Parser | undefined): TSESTree.Program | undefined {
   const attempts = [
     () => (/\.[cm]?js$/.test(file) ? parseJavaScript(text) : undefined),
-    () => parseWith(parser, text, file),
+    () => parseWith(parser && withoutScopes(parser), text, file),
     () => parseWith(typescriptParser, text, file),
   ];
   for (const attempt of attempts) {
