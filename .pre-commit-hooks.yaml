@@ -3,7 +3,7 @@
 - id: kafka-transactions
   name: Kafka transactions
   description: Checks the error handling of Kafka transactions with the recommended preset
-  entry: kafka-transactions check --preset recommended
+  entry: kafka-transactions check --dependents --preset recommended
   language: node
   files: \.([cm]?[jt]s|[jt]sx)$
   require_serial: true
@@ -11,7 +11,7 @@
 - id: kafka-transactions-strict
   name: Kafka transactions (strict)
   description: Checks the error handling of Kafka transactions with the strict preset
-  entry: kafka-transactions check --preset strict
+  entry: kafka-transactions check --dependents --preset strict
   language: node
   files: \.([cm]?[jt]s|[jt]sx)$
   require_serial: true

@@ -6,5 +6,5 @@ export { namesAtHand } from '../selection/wiring.js';
 export { checkedTypesOf } from '../modules/type-checker.js';
 export { analyseSource } from './analyse.js';
 export { reachesRoot } from './contracts.js';
-export { isWired } from './wiring.js';
+export { wiringOfText } from './wiring.js';
 export { explainSource } from './explain.js';

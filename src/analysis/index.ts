@@ -2,12 +2,15 @@
 import { resolve } from 'node:path';
 import { loadCore } from '#load-core';
 import type { TSESLint } from '@typescript-eslint/utils';
+import { onceByKey } from '../cache/memoize.js';
 import type { FindingKind } from '../checks/finding-kind.js';
 import { noteLint } from '../modules/epoch.js';
 import { realPathOf } from '../modules/file-system.js';
 import type { Parser } from '../modules/parse.js';
 import { projectRootOf } from '../modules/project-root.js';
+import { dependenceOn } from '../selection/inputs.js';
 import { reasonToSkip, type SkipReason } from '../selection/plan.js';
+import { isInProject } from '../selection/scope.js';
 import { SETTINGS_KEY, settingsOf, type Settings } from '../settings.js';
 import type { Explanation } from './explanation.js';
 import type { Analysis, Finding } from './result.js';
@@ -126,7 +129,7 @@ export interface AnalyseOptions extends Pick<Environment, 'assumedClient'> {
   readonly skips?: ((offset: number) => boolean) | undefined;
 }
 
-/** Analyses a text in the place of the context's file, with no gate and no cache. */
+/** Analyses a text in the place of the context's file, whether or not the selection picks it. */
 export function analyse(
   sourceCode: Source,
   context: FileContext = STANDALONE,
@@ -152,3 +155,14 @@ export function explanationOf(sourceCode: Source, context: FileContext): Explana
 
 /** Whether the settings ask for type information. */
 export const usesTypes = (context: FileContext): boolean => settingsIn(context).types;
+
+/** A test of whether the findings of a saved text may depend on some other files, given by their real paths. */
+export function dependentTest(changed: ReadonlySet<string>): (text: string, context: FileContext) => boolean {
+  const testIn = onceByKey((root: string) => dependenceOn(changed, root));
+  return (text, context) => {
+    const { file, ...scope } = environmentOf(context);
+    return (
+      isInProject(scope) && testIn(scope.root)(file, () => loadCore().wiringOfText({ text }, file, scope))
+    );
+  };
+}

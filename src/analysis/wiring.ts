@@ -22,14 +22,14 @@ const handoversIn = perScope((scope) =>
 export const wiringOf = (subject: Subject, scope: ProjectScope): string[] =>
   selectWiring(subject, scope, handoversIn(scope));
 
-/** Whether another file hands a text something that reaches a transaction. A text without a tree is the one on disk. */
-export function isWired(
+/** The files that hand a text something that reaches a transaction. A text without a tree is the one on disk. */
+export function wiringOfText(
   { text, ast }: { readonly text: string; readonly ast?: TSESTree.Program },
   file: string,
   scope: ProjectScope,
-): boolean {
+): string[] {
   let module: IrModule | undefined;
   const lower = (): IrModule | undefined =>
     (module ??= ast ? withinStack(() => lowerModule({ file, text, ast })) : loadModule(file, scope.parser));
-  return wiringOf({ file, text, lower }, scope).length > 0;
+  return wiringOf({ file, text, lower }, scope);
 }

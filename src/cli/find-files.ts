@@ -57,6 +57,7 @@ export function findFiles(
   args: readonly string[],
   cwd: string,
   excluded: readonly string[] = [],
+  { mayBeEmpty = false } = {},
 ): FoundFiles {
   const exclusions = [listOf(cwd, excluded)];
   const named = new Set<string>();
@@ -96,7 +97,7 @@ export function findFiles(
     const isWanted: IsWanted = (one, isFolder) => glob?.match(nameOf(one, folder), isFolder) ?? true;
     const errorsBefore = errors.length;
     const files = statOf(folder)?.isDirectory() ? filesIn(folder, isWanted) : [];
-    if (files.length === 0 && errors.length === errorsBefore)
+    if (!mayBeEmpty && files.length === 0 && errors.length === errorsBefore)
       throw new UsageError(
         `No files matching '${argument}' were found.${stats ? ' Ignored files do not count.' : ''}`,
       );

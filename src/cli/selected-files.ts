@@ -1,4 +1,6 @@
 /* Reads all the files that the arguments of a command name. */
+import { MAX_SCANNED_BYTES } from '../modules/file-scan.js';
+import { readSource } from '../modules/file-system.js';
 import type { Configuration } from './configuration.js';
 import { findFiles } from './find-files.js';
 import type { Progress } from './progress.js';
@@ -14,8 +16,14 @@ export interface Selection {
   readonly onComponent?: (path: string) => void;
 }
 
+function mayConcernKafka(path: string): boolean {
+  const text = readSource(path, MAX_SCANNED_BYTES);
+  return text === undefined || /kafka|sendOffsets|initTransactions|transactional\W?id/i.test(text);
+}
+
 /**
- * Yields each file, or a message for one that cannot be read. A file that the ESLint configuration ignores is yielded only if it is named.
+ * Yields each file, or a message for one that cannot be read. A file that the ESLint configuration ignores, and a generated one that has
+ * nothing to do with Kafka, is yielded only if it is named.
  *
  * @throws UsageError if a path matches nothing, or the configuration is wrong.
  */
@@ -34,8 +42,9 @@ export async function* selectedFiles(
     else if ('text' in file) {
       progress.show('Reading', index, files.length, file.name);
       yield file;
-    } else if (file.kind !== 'ignored' || named.has(path)) yield file;
-    else ignored++;
+    } else if (named.has(path)) yield file;
+    else if (file.kind === 'ignored') ignored++;
+    else if (mayConcernKafka(path)) yield file;
   }
   const what = configuration.needsRules ? "turns on none of the plugin's rules for the" : 'ignores all';
   if (ignored > 0 && ignored === files.length)

@@ -117,7 +117,7 @@ function builtInMethod(m: Machine, { state, receiver }: Invocation, name: string
 export function callMethod(m: Machine, key: Value, original: Invocation): Outcome[] {
   const receiver = resolveObject(m, original.state, original.receiver);
   if (isNullish(receiver)) return endPath(m, original, 'nullish');
-  const call = { ...original, receiver };
+  const call = receiver === original.receiver ? original : { ...original, receiver };
   const name = nameOf(key);
   const model = builtInMethod(m, call, name);
   if (model) {
@@ -131,7 +131,7 @@ export function callMethod(m: Machine, key: Value, original: Invocation): Outcom
       loaded.value.kind === 'term' && receiver.kind === 'object' && !isRelevant(m, loaded.value)
         ? m.models.find(`inherited.${name}`)
         : undefined;
-    const next = { ...call, state: loaded.state };
+    const next = loaded.state === call.state ? call : { ...call, state: loaded.state };
     return inherited ? callModel(m, inherited, next) : callValue(m, loaded.value, next);
   });
 }

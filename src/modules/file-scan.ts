@@ -9,7 +9,7 @@ import { runnerIn } from './installed-runner.js';
 import { codeOf, declaredExportsIn, decorationsIn } from './scan.js';
 
 /** A dependency that is larger than this is not even scanned. */
-const MAX_SCANNED_BYTES = 20_000_000;
+export const MAX_SCANNED_BYTES = 20_000_000;
 const MAX_KEPT_SCANS = 50_000;
 
 interface Scan extends ScannedImports {

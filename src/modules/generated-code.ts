@@ -13,6 +13,9 @@ const BUNDLER_MARKS = Object.entries({
   FromCjs: /^[ \t]*function getDefaultExportFromCjs ?\(/m,
   Require: /^var parcelRequire = /m,
   '[function(require': /^\},\{\}\],\d+:\[function\(require,module,exports\)/m,
+  // The call with which webpack and Browserify run a module, whatever a minifier and a formatter have done to it
+  '.exports,':
+    /\b[\w$]+\[[\w$]+\](?:\[0\])?(?:\.call\(\s*([\w$]+)\.exports,\s*(?:\1,\s*\1\.exports,|function\b)|\(\s*([\w$]+),\s*\2\.exports,\s*[\w$]\s*\))/,
 });
 
 const LONG_LINE = 400;

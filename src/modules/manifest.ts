@@ -1,15 +1,28 @@
 /* What a package.json declares. */
 import { join } from 'node:path';
-import { fieldsOf, readConfig, type Fields } from './config-file.js';
+import { fieldsOf, type Fields } from './config-file.js';
 import { perEpoch } from './epoch.js';
-import { foldersUpTo } from './file-system.js';
+import { foldersUpTo, readSource } from './file-system.js';
 import { loadLibrary } from './load-library.js';
 
 const DEPENDENCY_FIELDS = ['peerDependencies', 'devDependencies', 'dependencies', 'optionalDependencies'];
 
-export const manifestIn = perEpoch((folder): Fields | undefined =>
-  readConfig(join(folder, 'package.json'), 'json'),
-);
+/** An invalid manifest still marks a package. */
+const readManifest = perEpoch((folder): { fields?: Fields; problem?: string } => {
+  const text = readSource(join(folder, 'package.json'));
+  if (text === undefined) return {};
+  try {
+    const fields = fieldsOf(JSON.parse(text));
+    return fields ? { fields } : { fields: {}, problem: 'It is not a JSON object.' };
+  } catch (error) {
+    return { fields: {}, problem: (error as SyntaxError).message.replace(/\s+/g, ' ') };
+  }
+});
+
+export const manifestIn = (folder: string): Fields | undefined => readManifest(folder).fields;
+
+/** Why the package.json in a folder is invalid, if it is. */
+export const manifestProblemIn = (folder: string): string | undefined => readManifest(folder).problem;
 
 /** The folder of the package that contains a folder; the root if there is none. */
 export const packageFolderOf = (folder: string, root: string): string =>

@@ -4,7 +4,13 @@ import { isClientPackage } from '../clients/packages.js';
 import { reachableFrom } from '../work-list.js';
 import { perProject } from './epoch.js';
 import { foldersUpTo, isFolder, isInside, realPathOf } from './file-system.js';
-import { dependenciesIn, majorVersionOf, manifestIn, packageFolderOf } from './manifest.js';
+import {
+  dependenciesIn,
+  majorVersionOf,
+  manifestIn,
+  manifestProblemIn,
+  packageFolderOf,
+} from './manifest.js';
 import { membersByName, membersOf } from './workspace.js';
 
 export type Package =
@@ -64,6 +70,7 @@ function fits(member: string, range: string): boolean {
 }
 
 const declaresClient = (folder: string): boolean =>
+  manifestProblemIn(folder) !== undefined ||
   [...dependenciesIn(folder)].some(([name, range]) => isClientPackage(name) || isClientPackage(range));
 
 const hasClientMember = perProject((_, root) => [...membersOf(root)].some(declaresClient));
@@ -79,6 +86,6 @@ const hasClientFrom = perProject((own, root): boolean => {
   return [...reachableFrom(packages, linkedTo)].some(declaresClient);
 });
 
-/** Whether a file's package, a package that is linked to it, or its workspace depends on a client. Without a manifest it may. */
+/** Whether a file's package, a package that is linked to it, or its workspace depends on a client. Without a valid manifest it may. */
 export const hasClientDependency = (file: string, root: string): boolean =>
   hasClientFrom(packageFolderOf(dirname(file), root), root);

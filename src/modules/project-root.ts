@@ -2,7 +2,7 @@
 import { dirname, join } from 'node:path';
 import { perEpoch } from './epoch.js';
 import { exists, foldersUpTo, isInside } from './file-system.js';
-import { dependenciesIn, majorVersionOf, manifestIn } from './manifest.js';
+import { dependenciesIn, majorVersionOf, manifestIn, manifestProblemIn } from './manifest.js';
 import { isWorkspaceRoot, membersOf } from './workspace.js';
 
 /** The nearest root of a repository, or of a workspace that is not itself a member of one. */
@@ -20,6 +20,17 @@ export function projectRootOf(file: string, cwd: string): string {
   const nearest = [...foldersUpTo(dirname(file))].find(manifestIn);
   if (nearest !== undefined && isInside(nearest, cwd)) return nearest;
   return isInside(cwd, file) ? cwd : (nearest ?? dirname(file));
+}
+
+/** The path and the problem of each invalid package.json between some files and their projects' roots. */
+export function invalidManifestsAbove(files: Iterable<string>, cwd: string): [string, string][] {
+  const folders = new Set(
+    [...files].flatMap((file) => [...foldersUpTo(dirname(file), projectRootOf(file, cwd))]),
+  );
+  return [...folders].flatMap((folder) => {
+    const problem = manifestProblemIn(folder);
+    return problem === undefined ? [] : [[join(folder, 'package.json'), problem]];
+  });
 }
 
 /** The range of a dependency in the nearest manifest that declares it. */

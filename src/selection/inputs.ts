@@ -1,9 +1,9 @@
-/* The files whose change can change the findings of others. Nothing is parsed, so the result may have too many. */
+/* The files whose change can change the findings of others. */
 import { scanFile } from '../modules/file-scan.js';
 import { readSource } from '../modules/file-system.js';
 import { importedFiles } from '../modules/source-files.js';
-import { reachableFrom } from '../work-list.js';
-import { dependenciesOf, reachesCandidate } from './roots.js';
+import { reachability, reachableFrom } from '../work-list.js';
+import { dependenciesOf, reachesCandidate, reachesKafka } from './roots.js';
 import { surroundingsOf } from './surroundings.js';
 
 /** The files that the analysis may read from a file, barrels included. */
@@ -13,15 +13,34 @@ export const filesUsedBy = (file: string, root: string): string[] => [
 ];
 
 /** The files that may wire a file, and its imports if it may have a transaction. */
-export function directInputsOf(file: string, root: string): string[] {
+function directInputsOf(file: string, root: string): string[] {
   const { importers } = surroundingsOf(file, readSource(file) ?? '', root);
   const mayTransact =
     importers.length > 0 || scanFile(file).spelling.usesTransaction || reachesCandidate(file, root);
   return mayTransact ? [...importers, ...filesUsedBy(file, root)] : [];
 }
 
+/** Nothing is parsed, so the result may have too many. */
 export const inputsOf = (files: readonly string[], root: string): Set<string> =>
   reachableFrom(
     files.flatMap((file) => directInputsOf(file, root)),
     (file) => filesUsedBy(file, root),
   );
+
+/** A test of whether a file imports one of some files, directly or indirectly, or is handed something from one by its wiring. */
+export function dependenceOn(
+  changed: ReadonlySet<string>,
+  root: string,
+): (file: string, wiring: () => readonly string[]) => boolean {
+  const importsChanged = reachability(
+    (file: string) => dependenciesOf(file, root),
+    (file) => [file, ...importedFiles(file, root)].some((one) => changed.has(one)),
+  );
+  const handsChanged = (file: string): boolean =>
+    changed.has(file) ||
+    dependenciesOf(file, root).some((one) => reachesKafka(one, root) && importsChanged(one));
+  return (file, wiring) =>
+    importsChanged(file) ||
+    (surroundingsOf(file, readSource(file) ?? '', root).importers.some(handsChanged) &&
+      wiring().some(handsChanged));
+}

@@ -6,7 +6,7 @@ import { generatedKindOf, MAX_SOURCE_BYTES } from '../modules/generated-code.js'
 import { hasClientDependency } from '../modules/packages.js';
 import { isUncheckedRunner } from '../modules/runner-comment.js';
 import { codeOf, mayCall } from '../modules/scan.js';
-import { namesClient, providersOf } from '../modules/source-files.js';
+import { importsClient, namesClient, providersOf } from '../modules/source-files.js';
 import { isTestFile } from '../modules/test-files.js';
 import type { Settings } from '../settings.js';
 import type { Source } from '../syntax/estree.js';
@@ -41,7 +41,7 @@ interface Core {
   readonly namesAtHand: typeof namesAtHand;
   readonly reachOf: typeof reachOf;
   readonly reachesRoot: (scope: ProjectScope) => (file: string) => boolean;
-  readonly isWired: (source: Source, file: string, scope: ProjectScope) => boolean;
+  readonly wiringOfText: (source: Source, file: string, scope: ProjectScope) => readonly string[];
   readonly checkedTypesOf: (source: Source) => unknown;
 }
 
@@ -60,7 +60,7 @@ function mentionsWrapper(text: string, { modules }: Settings): boolean {
 function reasonInCode(source: Source, file: string, scope: Scope, core: () => Core): SkipReason | undefined {
   const { settings } = scope;
   const code = codeOf(source.text);
-  const { identifiesClient, usesTransaction, isKafkaLike, sendsRecords } = spellingOf(code);
+  const { identifiesClient, usesTransaction, namesTransaction, isKafkaLike, sendsRecords } = spellingOf(code);
   const hasClient =
     (settings.types && core().checkedTypesOf(source)) || CLIENT_PACKAGES.some((name) => code.includes(name));
   if (
@@ -76,7 +76,8 @@ function reasonInCode(source: Source, file: string, scope: Scope, core: () => Co
   const { imports, providers, importers } = surroundingsOf(file, source.text, root);
   if (
     usesTransaction &&
-    (namesClient(imports, file, root) || providers.some((one) => reachesClient(one, root)))
+    (namesClient(imports, file, root) ||
+      providers.some((one) => (namesTransaction ? reachesClient : importsClient)(one, root)))
   )
     return undefined;
   const reachesRoot = (other: string): boolean =>
@@ -88,6 +89,7 @@ function reasonInCode(source: Source, file: string, scope: Scope, core: () => Co
     const inherited = imports.filter(({ names }) => bases.some((base) => names?.includes(base) ?? true));
     if (
       sendsRecords ||
+      usesTransaction ||
       core().mayUse(code, transacting, scope) ||
       providersOf(inherited, file, root).some((base) => core().reachOf(base, scope).transacts) ||
       // It may handle the errors of a service to which it has handed the publisher.
@@ -98,7 +100,10 @@ function reasonInCode(source: Source, file: string, scope: Scope, core: () => Co
     )
       return undefined;
   }
-  if (importers.some((one) => isKafkaLike || reachesRoot(one)) && core().isWired(source, file, scope))
+  if (
+    importers.some((one) => isKafkaLike || reachesRoot(one)) &&
+    core().wiringOfText(source, file, scope).length > 0
+  )
     return undefined;
   return transacting.length > 0 ? 'transaction-not-used' : 'no-transaction';
 }

@@ -19,6 +19,8 @@ export interface Spelling {
   readonly identifiesClient: boolean;
   /** It may configure or fill a transaction, if it has a client. */
   readonly usesTransaction: boolean;
+  /** It does so in words that are rare in other code. */
+  readonly namesTransaction: boolean;
   readonly sendsRecords: boolean;
 }
 
@@ -40,6 +42,12 @@ export function spellingOf(code: string): Spelling {
         (/\b(?:begin|commit|abort)Transaction\b/.test(code) && (sends || /Exception\b/.test(code))) ||
         (begins && (sends || hasOffsets) && /\btopic|Exception\b/.test(code))),
     usesTransaction: hasBoundary || (sends ? /transaction/i : /transactional\W?id/i).test(code),
+    namesTransaction:
+      begins ||
+      hasOffsets ||
+      /transactional\W?id|(?:commit|abort)Transaction|(?:tx|txn|transaction)\W{1,2}(?:send|commit|abort)/i.test(
+        code,
+      ),
     sendsRecords: sends && /\btopic|\.produce\b|\b(?:tx|txn|transaction|producer)\.send/i.test(code),
   };
 }

@@ -1,4 +1,6 @@
 /* The files from which a text can get a producer or a publisher. Nothing is parsed. */
+import { scanFile } from '../modules/file-scan.js';
+import { readSource } from '../modules/file-system.js';
 import { importsIn, type ScannedImport } from '../modules/import-scan.js';
 import { decoratorsNear, importersOf } from '../modules/package-index.js';
 import { codeOf, mentions } from '../modules/scan.js';
@@ -24,7 +26,7 @@ export interface Surroundings {
 /** The text takes the place of the file's copy on disk. */
 export function surroundingsOf(file: string, text: string, root: string): Surroundings {
   const code = codeOf(text);
-  const { imports } = importsIn(text);
+  const { imports } = readSource(file) === text ? scanFile(file) : importsIn(text);
   const decorators = [...decoratorsNear(file, root)].flatMap(([name, files]) =>
     mentions(code, name) ? files : [],
   );

@@ -29,6 +29,27 @@ describe('generated files', () => {
     }
   });
 
+  it('without Kafka get a note only if an argument names them', async () => {
+    const cwd = project({
+      'chart.js': 'var __commonJS = () => {};',
+      'menu.js': ';if(a)b()'.repeat(200),
+      'table.js': 'f();\n'.repeat(500_000),
+    });
+
+    expect(await checked(cwd)).toMatchObject({ code: 0, notes: [] });
+    expect((await checked(cwd, 'menu.js')).notes).toMatchObject([{ kind: 'minified' }]);
+  });
+
+  it.each([
+    ['webpack 4', 'a[b].call(c.exports, c, c.exports, d)'],
+    ['webpack 5', 'a[b](c, c.exports, d)'],
+    ['Browserify', 'a[b][0].call(\n  c.exports,\n  function (e) {},\n  c,\n)'],
+  ])('include a minified bundle of %s that a formatter has expanded', async (_, call) => {
+    const cwd = project({ 'a.js': `function d(b) {\n  return ${call}, c.exports;\n}\n${FLOATING}` });
+
+    expect(await checked(cwd)).toMatchObject({ code: 0, notes: [{ kind: 'bundle' }] });
+  });
+
   it('are not followed as imports', async () => {
     const coverageWith = async (head: string): Promise<readonly object[]> => {
       const folder = project({
@@ -115,7 +136,7 @@ describe('a producer that a failed commit can break', () => {
 });
 
 it('the terminal shows a note once, with all of its places', async () => {
-  const bundle = 'var __commonJS = () => {};';
+  const bundle = 'var __commonJS = () => {}, kafka;';
 
   expect((await invoked(['check'], project({ 'a.js': bundle, 'b.js': bundle }))).out).toContain(
     'note: The file is not analysed, because it is a bundle.\n  a.js\n  b.js\n',

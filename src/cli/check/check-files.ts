@@ -1,4 +1,5 @@
-/* Runs the rules on the files that pass the gate. Nothing is written. */
+/* Runs the rules on the files that the selection picks. Nothing is written. */
+import { invalidManifestsAbove } from '../../modules/project-root.js';
 import type { SkipReason } from '../../selection/plan.js';
 import { analysisOf, skipReasonOf, usesTypes } from '../../analysis/index.js';
 import type { Analysis, Footprint } from '../../analysis/result.js';
@@ -9,6 +10,7 @@ import { runnerFaultIn } from '../../modules/runner-faults.js';
 import { isTestFile } from '../../modules/test-files.js';
 import { scriptsOf } from '../component-file.js';
 import type { Configuration } from '../configuration.js';
+import { nameOf } from '../paths.js';
 import type { Progress } from '../progress.js';
 import { selectedFiles, type Selection } from '../selected-files.js';
 import {
@@ -20,6 +22,7 @@ import {
   type SourceFile,
 } from '../source-file.js';
 import { coverageOf } from './coverage.js';
+import { dependentsOf } from './dependents.js';
 import { keptProducerNotes, keptProducersIn, type KeptProducer } from './kept-producers.js';
 import { reportOf } from './reports.js';
 import type { CheckResult, Note, Report } from './result.js';
@@ -29,6 +32,8 @@ import { UncheckedTransactions } from './unchecked.js';
 export interface CheckOptions extends Selection {
   readonly severitiesIn: (file?: SourceFile) => Severities;
   readonly unsafeFixes: boolean;
+  /** Whether to check the files that depend on the selected ones too. Those are never fixed. */
+  readonly dependents: boolean;
 }
 
 export interface CheckedFile {
@@ -49,7 +54,7 @@ export interface CheckRun {
   readonly fixable: readonly SourceFile[];
 }
 
-/** Why a file need not be parsed. Without types, the gate reads only the text. */
+/** Why a file need not be parsed. Without types, the selection reads only the text. */
 function reasonNotToParse(file: SourceFile): SkipReason | undefined {
   const context = contextOf(file);
   return usesTypes(context)
@@ -103,6 +108,10 @@ export async function checkFiles(
         errors.push(crashOf(file, error).message);
       }
   }
+  const selectedCount = relevant.length;
+  if (options.dependents)
+    for await (const file of dependentsOf(options, configuration))
+      if (!reasonNotToParse(file)) relevant.push(file);
 
   const reports: Report[] = [];
   const operations = new Map<string, Analysis['sources']>();
@@ -127,11 +136,16 @@ export async function checkFiles(
       kept.push(...keptProducersIn(file, analysis));
       operations.set(file.name, analysis.sources);
     }
-    if (messages.some(({ fix, suggestions }) => fix ?? (options.unsafeFixes && suggestions)))
+    if (
+      index < selectedCount &&
+      messages.some(({ fix, suggestions }) => fix ?? (options.unsafeFixes && suggestions))
+    )
       fixable.push(file);
   }
   notes.push(...keptProducerNotes(kept, footprints, paths), ...unchecked.notes(footprints));
   const coverage = [...operations].flatMap(([name, sources]) => coverageOf(name, sources, unchecked.lost));
+  for (const [manifest, reason] of invalidManifestsAbove(paths, realPathOf(configuration.cwd)))
+    errors.push(`${nameOf(manifest, configuration.cwd)}: Cannot read the package's dependencies: ${reason}`);
   const result = { reports, notes, coverage, files: checked.size, ...counts, fixed: [], errors };
   return { result, checked, comments, fixable };
 }

@@ -30,6 +30,7 @@ const OPTIONS = {
   output: { type: 'string', short: 'o' },
   ...CONFIGURATION_OPTIONS,
   'ignore-pattern': { type: 'string', multiple: true },
+  dependents: { type: 'boolean', default: false },
   'suppress-all': { type: 'boolean' },
   'suppress-rule': { type: 'string', multiple: true },
   'prune-suppressions': { type: 'boolean', default: false },
@@ -61,6 +62,7 @@ export async function checkCommand(args: readonly string[], io: Io): Promise<num
   const options = {
     paths: positionals.length > 0 ? positionals : ['.'],
     excluded: values['ignore-pattern'],
+    dependents: values.dependents,
     severitiesIn: severitiesOf(preset, values.rule),
     unsafeFixes: values['unsafe-fixes'],
   };

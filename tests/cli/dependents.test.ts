@@ -1,0 +1,74 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { ATOMICALLY, caller, KAFKA_MODULE, MANIFEST } from '../modules/project.js';
+import { checked, FLOATING } from './checked.js';
+import { invoked } from './invoked.js';
+import { project } from './project.js';
+
+const FILES = {
+  'package.json': JSON.stringify(MANIFEST),
+  'kafka.js': `${KAFKA_MODULE} export ${ATOMICALLY}`,
+  'all.js': "export * from './kafka.js';",
+  'caller.js': caller("import { atomically } from './all.js';"),
+  'wired.js':
+    'export async function place(bus, record) { await bus.atomically(async (tx) => { tx.send(record); }); }',
+  'apart.js': FLOATING,
+  'sum.js': 'export const sum = (a, b) => a + b;',
+  'main.js': `import * as bus from './kafka.js'; import './apart.js'; import './sum.js';
+    import { place } from './wired.js'; await place(bus, input);`,
+};
+
+const reportedFiles = async (cwd: string, ...args: string[]): Promise<string[]> => [
+  ...new Set((await checked(cwd, ...args)).reports.map(({ file }) => file)),
+];
+
+describe('check --dependents', () => {
+  it.each([
+    ['kafka.js', ['caller.js', 'wired.js']],
+    ['all.js', ['caller.js']],
+    ['main.js', ['wired.js']],
+    ['sum.js', []],
+  ])('after a change of %s reports in %j', async (file, expected) => {
+    const cwd = project(FILES);
+
+    expect(await reportedFiles(cwd, file)).toEqual([]);
+    expect(await reportedFiles(cwd, '--dependents', file)).toEqual(expected);
+  });
+
+  it('leaves out ignored files', async () => {
+    const cwd = project({ ...FILES, '.gitignore': 'caller.js' });
+
+    expect(await reportedFiles(cwd, '--dependents', '--ignore-pattern', 'wired.js', 'kafka.js')).toEqual([]);
+  });
+
+  it('applies the baseline', async () => {
+    const cwd = project(FILES);
+    await invoked(['check', '--suppress-all'], cwd);
+
+    expect(await checked(cwd, '--dependents', 'kafka.js')).toMatchObject({ code: 0, reports: [] });
+  });
+
+  it('fixes only the given files', async () => {
+    const cwd = project(FILES);
+    const afterFixing = async (file: string): Promise<string> => {
+      await invoked(['check', '--dependents', '--fix', '--unsafe-fixes', file], cwd);
+      return readFileSync(join(cwd, 'caller.js'), 'utf8');
+    };
+
+    expect(await afterFixing('kafka.js')).toBe(FILES['caller.js']);
+    expect(await afterFixing('caller.js')).toContain('await tx.send');
+  });
+});
+
+it.each(['{ "dependencies": { "kafkajs": "2", } }', '[]', ''])(
+  'the package.json %j is named, and hides no report',
+  async (text) => {
+    const cwd = project({ ...FILES, 'package.json': text });
+    const { code, out, err } = await invoked(['check', 'wired.js'], cwd);
+
+    expect(code).toBe(2);
+    expect(out + err).toContain("package.json: Cannot read the package's dependencies: ");
+    expect(out).toContain('no-floating-transaction-call');
+  },
+);
