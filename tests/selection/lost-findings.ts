@@ -1,0 +1,42 @@
+import { readFileSync } from 'node:fs';
+import * as parser from '@typescript-eslint/parser';
+import { analyseSource } from '../../src/analysis/analyse.js';
+import { analysisOf, skipReasonOf } from '../../src/analysis/index.js';
+import type { Analysis } from '../../src/analysis/result.js';
+import { importersOf } from '../../src/modules/package-index.js';
+import { projectRootOf } from '../../src/modules/project-root.js';
+import type { SkipReason } from '../../src/selection/plan.js';
+import { reachesKafka } from '../../src/selection/roots.js';
+import { NO_SETTINGS } from '../../src/settings.js';
+import { reachableFrom } from '../../src/work-list.js';
+import { sourceOf } from '../source-of.js';
+
+/** The reasons that claim that there is nothing to find. */
+const CLAIMS: readonly SkipReason[] = ['no-client-dependency', 'no-transaction', 'transaction-not-used'];
+
+const findingsIn = (analysis: Analysis | undefined): string[] =>
+  analysis?.findings.map(({ kind, node }) => `${kind} on line ${node.loc.start.line}`) ?? [];
+
+/** The findings that a file has only without the selection: analysed whatever its text, and wired by every importer that has Kafka, at any distance. */
+export function lostFindings(file: string, cwd: string): string[] {
+  const source = sourceOf(readFileSync(file, 'utf8'), file);
+  const context = { filename: file, cwd, settings: {}, languageOptions: { parser } };
+  const reason = skipReasonOf(source, context);
+  if (reason && !CLAIMS.includes(reason)) return [];
+  const root = projectRootOf(file, cwd);
+  const importers = [...reachableFrom([file], (one) => importersOf(one, root))]
+    .slice(1)
+    .filter((one) => reachesKafka(one, root))
+    .reverse();
+  // Both analyses would be the same run.
+  if (!reason && importers.length === 0) return [];
+  const selected = findingsIn(analysisOf(source, context));
+  const everything = analyseSource(source, file, {
+    settings: NO_SETTINGS,
+    cwd,
+    root,
+    parser,
+    wiringFiles: importers,
+  });
+  return findingsIn(everything).filter((finding) => !selected.includes(finding));
+}
