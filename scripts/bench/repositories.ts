@@ -4,6 +4,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { measure, type Usage } from './measure.js';
 import type { Job } from './repository-process.js';
+import { geometricMean, median, withRange } from './statistics.js';
 import { table } from './table.js';
 
 /** The repository in a folder, or the checkouts in it if it is none. */
@@ -37,17 +38,6 @@ const TYPED: readonly Column[] = [
   { title: 'Type-checked lint', of: 'type-checked', to: 'recommended' },
   { title: 'That with this plugin', of: 'type-checked, this plugin', to: 'type-checked' },
 ];
-
-const geometricMean = (ratios: readonly number[]): number =>
-  Math.exp(ratios.reduce((sum, ratio) => sum + Math.log(ratio), 0) / ratios.length);
-
-function median(ratios: readonly number[]): number {
-  const sorted = ratios.toSorted((a, b) => a - b);
-  return geometricMean(sorted.slice((sorted.length - 1) >> 1, (sorted.length >> 1) + 1));
-}
-
-const withRange = (ratios: readonly number[]): string =>
-  `${median(ratios).toFixed(2)} (${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)})`;
 
 function usageOf(cwd: string, setup: Setup): Usage {
   const script = setup === 'check' ? 'check-process.js' : 'repository-process.js';

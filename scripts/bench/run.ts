@@ -1,15 +1,17 @@
 // Measures what the plugin costs, as ratios of CPU time. Every measurement runs in a process of its own.
 //
-//   npm run bench -- [peers] [startup] [no-kafka] [growth] [--project FOLDER]... [--typed] [--rounds 3]
+//   npm run bench -- [peers] [startup] [no-kafka] [growth] [--project FOLDER]... [--typed] [--edits] [--memory] [--rounds 3]
 //
 // Without arguments it runs the four parts. --project lints a repository, or each checkout in a folder that is not a repository itself;
-// it writes nothing there and runs none of its code. --typed adds a type-checked lint of each.
+// it writes nothing there and runs none of its code. --typed adds a type-checked lint of each. --edits and --memory measure edits of
+// its slowest file instead of the whole lint.
 // The exit code is 1 if a larger program loses findings or takes over a minute.
 
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { ESLint } from 'eslint';
 import { build } from 'tsdown';
+import { benchEdits, benchMemory } from './edits.js';
 import { COMPILED } from './measure.js';
 import { benchGrowth } from './growth.js';
 import { benchNoKafka, benchPeers, benchStartup } from './projects.js';
@@ -27,6 +29,8 @@ const { values, positionals } = parseArgs({
   options: {
     project: { type: 'string', multiple: true },
     typed: { type: 'boolean', default: false },
+    edits: { type: 'boolean', default: false },
+    memory: { type: 'boolean', default: false },
     rounds: { type: 'string', default: '3' },
   },
 });
@@ -36,7 +40,8 @@ if (unknown !== undefined)
 const rounds = Number(values.rounds);
 if (!Number.isSafeInteger(rounds) || rounds < 1)
   throw new RangeError(`--rounds must be a positive integer: ${values.rounds}`);
-if (values.typed && !values.project) throw new RangeError('--typed needs --project.');
+for (const flag of ['typed', 'edits', 'memory'] as const)
+  if (values[flag] && !values.project) throw new RangeError(`--${flag} needs --project.`);
 const checkouts = values.project?.flatMap(checkoutsIn);
 
 // A loader for TypeScript would add its own cost to every measured process.
@@ -55,4 +60,7 @@ process.stdout.write(
 const isAll = positionals.length === 0 && !checkouts;
 for (const [name, part] of Object.entries(PARTS))
   if (isAll || positionals.includes(name)) process.stdout.write(`\n${part(rounds)}`);
-if (checkouts) process.stdout.write(`\n${benchRepositories(checkouts, rounds, values.typed)}`);
+if (checkouts && values.edits) process.stdout.write(`\n${benchEdits(checkouts, rounds)}`);
+if (checkouts && values.memory) process.stdout.write(`\n${benchMemory(checkouts)}`);
+if (checkouts && (values.typed || !(values.edits || values.memory)))
+  process.stdout.write(`\n${benchRepositories(checkouts, rounds, values.typed)}`);
