@@ -77,14 +77,14 @@ class Execution {
 
   #newSet(site: Site, live: readonly number[], [first]: readonly State[]): StateSet {
     const { m, frame } = this;
-    // No mistake is looked for in a wiring run, in an import whose own file has checked it, or in code that only computes values.
+    // A wiring run looks for no mistakes, and an import's own file has looked for those in its transactions.
     const isChecked = first !== undefined && isUnderContract(m, first, frame);
     const isCoarse =
       m.wiring !== undefined ||
       frame.closure.fn.instructionCount > LONG_FUNCTION ||
       (frame.origin !== 'linted' && !m.isMuted);
     return new StateSet(m.values, site, live, {
-      busy: isChecked || frame.plainDepth > 0 ? PRECISE_STATES.few : PRECISE_STATES.many,
+      busy: isChecked ? PRECISE_STATES.few : PRECISE_STATES.many,
       idle: isCoarse ? 0 : PRECISE_STATES.few,
     });
   }

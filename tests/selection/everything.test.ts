@@ -32,8 +32,8 @@ it.each(['order-service', 'enrichment-pipeline', 'monorepo'])(
 
 it.each([
   [3, []],
-  [4, ['0.js: floating on line 1']],
-])('a publisher that is handed through %i files loses %j', async (distance, lost) => {
+  [4, ['floating on line 1']],
+])('a publisher that is handed through %i files loses %j', (distance, lost) => {
   const relays = Array.from(
     { length: distance - 1 },
     (_, index) =>
@@ -49,5 +49,5 @@ it.each([
     'main.js': `import * as bus from './kafka.js'; import { run } from './${distance - 1}.js'; await run(bus);`,
   });
 
-  expect(await lostIn(root)).toEqual(lost);
+  expect(lostFindings(join(root, '0.js'), root)).toEqual(lost);
 });
