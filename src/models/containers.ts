@@ -3,8 +3,10 @@
  * A call that registers something is still a call of unknown code, whose result stands for the registration in the calls chained to it.
  */
 import { oncePer } from '../cache/memoize.js';
+import { Status } from '../domain/errors.js';
 import { returning } from '../domain/state.js';
 import { libraryNameOf, textOf, type Value } from '../domain/values.js';
+import { caughtErrors, mark } from '../engine/error-flow.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
 import { callUnknown } from '../engine/unknown-calls.js';
 import { register, resolve, scopeCache, type Service } from './services.js';
@@ -111,6 +113,12 @@ const registerResolvers: Method = (m, { state, receiver, args: [first = receiver
   return receiver;
 };
 
+/** A container that drops its instances runs their disposers, and makes new ones when it is asked again. */
+const dispose: Method = (_, { state }) => {
+  mark(state, caughtErrors(state), Status.Recovered);
+  return undefined;
+};
+
 const METHODS: Readonly<Record<string, Method | 'resolves' | undefined>> = {
   'awilix createContainer': drafting((call) => ({ injection: 'proxy', ...optionsIn(call, 0) })),
   'awilix createScope': (m, { state, receiver }) => {
@@ -125,10 +133,13 @@ const METHODS: Readonly<Record<string, Method | 'resolves' | undefined>> = {
   'awilix setLifetime': configuring(),
   'awilix disposer': configuring({}),
   'awilix register': registerResolvers,
+  'awilix dispose': dispose,
   'awilix resolve': 'resolves',
   'tsyringe register': providing({}),
   'tsyringe registerSingleton': providing({ lifetime: 'singleton' }),
   'tsyringe registerInstance': providing({ kind: 'value' }),
+  'tsyringe dispose': dispose,
+  'tsyringe clearInstances': dispose,
   'tsyringe resolve': 'resolves',
   'inversify Container': drafting((call) => optionsIn(call, 0)),
   // Its callback gets `bind`, or since version 7 an object that has it. The library's name serves as both.
@@ -148,9 +159,12 @@ const METHODS: Readonly<Record<string, Method | 'resolves' | undefined>> = {
   'inversify inSingletonScope': configuring({ lifetime: 'singleton' }),
   'inversify inTransientScope': configuring({ lifetime: 'transient' }),
   'inversify inRequestScope': configuring({ lifetime: undefined }),
+  'inversify unbindAll': dispose,
+  'inversify unbindAllAsync': dispose,
   'inversify get': 'resolves',
   'inversify getAsync': 'resolves',
   'typedi get': 'resolves',
+  '@nestjs/core close': dispose,
   '@nestjs/core get': 'resolves',
 };
 

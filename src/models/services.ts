@@ -112,7 +112,11 @@ function make(m: Machine, state: State, service: Service, target: Closure, site:
   service.isResolving = false;
   if (!made) return undefined;
   state.replaceHeap(new Map(made.state.heap));
-  [state.sessions, state.errors] = [made.state.sessions, made.state.errors];
+  // A lifecycle hook may connect a new producer.
+  state.sessions = made.state.sessions.map((one) =>
+    state.sessions.includes(one) ? one : { ...one, setup: undefined },
+  );
+  state.errors = made.state.errors;
   return made.value;
 }
 

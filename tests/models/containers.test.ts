@@ -131,6 +131,23 @@ it.each([
   expect(await results({ 'ledger.js': ledger(), 'main.js': main })).toEqual([`main.js ${RETRY}`]);
 });
 
+it('a container that is disposed of after an error gives up its producer', async () => {
+  const main = `${AWILIX} import { Ledger } from './ledger.js';
+    const box = createContainer().register({ ledger: asClass(Ledger).singleton().disposer((one) => one.discard()) });
+    for (const record of process.argv) try { await box.resolve('ledger').atomically(${SEND}); } catch { await box.dispose(); }`;
+
+  expect(await results({ 'ledger.js': ledger(), 'main.js': main })).toEqual([]);
+});
+
+it('a lifecycle hook may connect a transient producer', async () => {
+  const main = `${INVERSIFY} import { Kafka } from 'kafkajs'; const box = new Container();
+    box.bind('p').toDynamicValue(() => ${NEW_PRODUCER}).onActivation((_, made) => made.connect().then(() => made));
+    const producer = await box.getAsync('p'); ${ATOMICALLY}
+    for (const record of process.argv) await atomically(${SEND});`;
+
+  expect(await results({ 'main.js': main })).toEqual([]);
+});
+
 describe.each<[string, (work: string) => Record<string, string>]>([
   [
     "Express's locals",
