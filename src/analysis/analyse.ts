@@ -4,6 +4,7 @@ import type { OperationCall } from '../domain/errors.js';
 import { shapeOf } from '../domain/values.js';
 import type { Location } from '../ir/instructions.js';
 import { lowerModule, type Source } from '../ir/lower.js';
+import { withinStack } from '../syntax/within-stack.js';
 import type { Operation } from '../taxonomy/index.js';
 import { runInProject, sharedRun } from './contracts.js';
 import { entryPointsOf } from './entry-points.js';
@@ -80,6 +81,7 @@ function analyseTree(
       ? timelinesOf(run, sourceCode, nodes, { findings, allFindings }, environment)
       : undefined,
     complete: run.limits.length + run.project.limits.length === 0,
+    wiringFiles: run.wiringFiles,
     budget: run.budget,
     limits: limitsOf(run, nodes, ast),
     sources: distinct([...run.operations.values()].flatMap((call) => sourceOf(nodes, call))),
@@ -94,24 +96,19 @@ function analyseTree(
 }
 
 /** Analyses a file. Code that nests deeper than the stack allows gives an incomplete result. */
-export const analyseSource: typeof analyseTree = (sourceCode, ...rest) => {
-  try {
-    return analyseTree(sourceCode, ...rest);
-  } catch (error) {
-    if (!(error instanceof RangeError && /call stack/i.test(error.message))) throw error;
-    return {
-      findings: [],
-      allFindings: [],
-      inherited: [],
-      complete: false,
-      budget: { spent: 0, left: 0 },
-      limits: [{ kind: 'nesting', node: sourceCode.ast, remote: undefined }],
-      sources: [],
-      errorTests: new Map(),
-      entryPoints: [],
-      footprint: { begins: [], followed: new Set(), escapes: [], commits: [] },
-      operationsAt: () => new Set(),
-      calleesAt: () => [],
-    };
-  }
-};
+export const analyseSource: typeof analyseTree = (sourceCode, ...rest) =>
+  withinStack(() => analyseTree(sourceCode, ...rest)) ?? {
+    findings: [],
+    allFindings: [],
+    inherited: [],
+    complete: false,
+    wiringFiles: [],
+    budget: { spent: 0, left: 0 },
+    limits: [{ kind: 'nesting', node: sourceCode.ast, remote: undefined }],
+    sources: [],
+    errorTests: new Map(),
+    entryPoints: [],
+    footprint: { begins: [], followed: new Set(), escapes: [], commits: [] },
+    operationsAt: () => new Set(),
+    calleesAt: () => [],
+  };

@@ -3,6 +3,7 @@ import { onceByKey } from '../cache/memoize.js';
 import type { Check, Report } from '../checks/check.js';
 import type { FindingKind } from '../checks/finding-kind.js';
 import { userSite } from '../checks/places.js';
+import { isOfTransaction } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import type { IrModule } from '../ir/instructions.js';
 import { readSource } from '../modules/file-system.js';
@@ -125,20 +126,14 @@ export function sharedRun(module: IrModule, text: string, environment: Environme
 /** A file whose client was inferred is run again for the exact one only if it has taken fewer steps than this. */
 const MAX_STEPS_TO_REFINE = 10_000;
 
-const hasTransaction = ({ operations }: Run): boolean =>
-  [...operations.values()].some(({ table }) => !['create', 'init', 'close'].includes(table.operation));
+const hasTransaction = ({ operations }: Run): boolean => [...operations.values()].some(isOfTransaction);
 
 /** A run that reaches a transaction by itself holds for all callers, which says more than a run with the arguments of one. */
 const needsWiring = (run: Run): boolean =>
   !hasTransaction(run) || (run.assumptions.size > 0 && run.budget.spent < MAX_STEPS_TO_REFINE);
 
-/** Runs the checks on a module, with what is known of its dependencies, and if need be with what its importers hand to it. */
-export function runInProject(
-  module: IrModule,
-  text: string,
-  environment: Environment,
-  extraCheck?: Check,
-): Run {
+/** Runs the checks on a module, with what is known of its dependencies. */
+export function runWithContracts(module: IrModule, environment: Environment, extraCheck?: Check): Run {
   const hasContract = (begin: Site, project: Project): boolean => {
     const calls = begin.chain.map(({ at }) => at);
     return calls
@@ -149,16 +144,17 @@ export function runInProject(
         return owner !== undefined && (contractOf(owner, environment)?.transactions.has(start) ?? true);
       });
   };
-  const unwired = runChecks(module, { ...environment, hasContract }, extraCheck);
-  const wiringFiles =
-    !environment.wiringFiles && isInProject(environment) && needsWiring(unwired)
-      ? wiringOf({ file: module.file, text, lower: () => module }, environment)
-      : [];
-  if (wiringFiles.length === 0) return unwired;
-  const wired = runChecks(module, { ...environment, hasContract, wiringFiles }, extraCheck);
-  wired.budget.spent += unwired.budget.spent;
+  return runChecks(module, { ...environment, hasContract }, extraCheck);
+}
+
+/** The same, and if need be with what its importers hand to it, unless the environment has the wiring already. */
+export function runInProject(module: IrModule, text: string, environment: Environment): Run {
+  const first = runWithContracts(module, environment);
+  if (environment.wiringFiles || !isInProject(environment) || !needsWiring(first)) return first;
+  const wiringFiles = wiringOf({ file: module.file, text, lower: () => module }, environment);
+  if (wiringFiles.length === 0) return first;
+  const wired = runWithContracts(module, { ...environment, wiringFiles });
+  wired.budget.spent += first.budget.spent;
   const isWorse = wired.limits.length > 0 || wired.assumptions.size > 0 || !hasTransaction(wired);
-  if (!hasTransaction(unwired) || !isWorse) return wired;
-  // The extra check keeps what it has seen last.
-  return extraCheck ? runChecks(module, { ...environment, hasContract }, extraCheck) : unwired;
+  return hasTransaction(first) && isWorse ? first : wired;
 }

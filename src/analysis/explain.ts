@@ -1,7 +1,7 @@
 /* Runs a module with the recorder of stops, and groups what it has recorded by transaction. The recorder changes no state, so that the run is the one that the rules see. */
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '../syntax/estree.js';
 import { userSite } from '../checks/places.js';
-import type { OperationCall } from '../domain/errors.js';
+import { isOfTransaction, type OperationCall } from '../domain/errors.js';
 import { rootOf, type Site } from '../domain/sites.js';
 import type { IrModule, Location } from '../ir/instructions.js';
 import { lowerModule, type Source } from '../ir/lower.js';
@@ -12,7 +12,7 @@ import type { ExplainedTransaction, Explanation, Stop } from './explanation.js';
 import { nodeOf, type Nodes } from './findings.js';
 import { locationKey } from './line-key.js';
 import type { Analysis } from './result.js';
-import { runInProject } from './contracts.js';
+import { runWithContracts } from './contracts.js';
 import type { Environment } from './run-checks.js';
 import { newRecording, recordStops, type RecordedStop } from './stops.js';
 import { reportedFor } from './transactions.js';
@@ -45,12 +45,10 @@ function transactionsOf(
 ): ExplainedTransaction[] {
   let recording = newRecording();
   // The module may be run more than once. The last run counts.
-  const run = runInProject(module, text, environment, (context) =>
+  const run = runWithContracts(module, { ...environment, wiringFiles: analysis.wiringFiles }, (context) =>
     recordStops(context, (recording = newRecording())),
   );
-  const operations = [...recording.operations.values()].filter(
-    ({ table }) => !['create', 'init', 'close'].includes(table.operation),
-  );
+  const operations = [...recording.operations.values()].filter(isOfTransaction);
   const begins = new Map(operations.flatMap(({ site, begin }) => (begin ? [[site, begin] as const] : [])));
   /** A helper in another file begins a transaction of its own for each call in the analysed file. */
   const keyOf = (site: Site, begin = begins.get(site)): string => {

@@ -25,6 +25,7 @@ export interface FileContext {
   /** Differs from `filename` for a block that a processor has extracted. */
   readonly physicalFilename?: string;
   readonly cwd: string;
+  readonly sourceCode?: object;
   readonly languageOptions?: { readonly parser?: unknown };
 }
 
@@ -64,7 +65,7 @@ interface Lint {
   findings?: readonly Finding[];
 }
 
-const lints = new WeakMap<Source, Lint>();
+const lints = new WeakMap<object, Lint>();
 
 function lintOf(sourceCode: Source, context: FileContext): Lint {
   const settings = settingsIn(context);
@@ -137,10 +138,17 @@ export function analyse(
 ): Analysis {
   const { analyseSource, checkedTypesOf } = loadCore();
   const { file, ...environment } = environmentOf(context);
+  // A fix is verified with the wiring that the lint has chosen.
+  const wiringFiles = skips && context.sourceCode && lints.get(context.sourceCode)?.analysis?.wiringFiles;
   return analyseSource(
     sourceCode,
     file,
-    { ...environment, ...options, isSkipped: skips && ((at) => at.file === file && skips(at.start)) },
+    {
+      ...environment,
+      ...options,
+      wiringFiles,
+      isSkipped: skips && ((at) => at.file === file && skips(at.start)),
+    },
     types ? checkedTypesOf(sourceCode) : undefined,
   );
 }

@@ -1,5 +1,6 @@
 /* Places the limits that an analysis has reached in the linted file. */
 import { userSite } from '../checks/places.js';
+import { isOfTransaction } from '../domain/errors.js';
 import { rootOf } from '../domain/sites.js';
 import { MAX_CALL_DEPTH, MAX_STATES } from '../engine/limits.js';
 import { MAX_FILE_BYTES } from '../modules/file-system.js';
@@ -21,9 +22,7 @@ const MAXIMA = {
 export function limitsOf(run: Run, nodes: Nodes, ast: TSESTree.Program): ReachedLimit[] {
   const { project } = run;
   const { file: linted } = project.linted;
-  const transactional = [...run.operations.values()].filter(
-    ({ table }) => !['create', 'init', 'close'].includes(table.operation),
-  );
+  const transactional = [...run.operations.values()].filter(isOfTransaction);
   const hasTransaction = transactional.length > 0 || namesBegin(project.linted.main);
   const found = new Map<string, ReachedLimit>();
   for (const { kind, site, mayHideMistake } of run.limits) {

@@ -217,6 +217,8 @@ export interface Analysis {
   readonly inherited: readonly Finding[];
   /** False if a limit was reached, so that findings may be missing. */
   readonly complete: boolean;
+  /** The files that were run for what they hand to this one. */
+  readonly wiringFiles: readonly string[];
   /** The steps that it has taken, and those that are left of the file's budget for verifying fixes. */
   readonly budget: { readonly spent: number; readonly left: number };
   /** The limits that were reached where a transaction is involved. */

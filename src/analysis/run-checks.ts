@@ -31,7 +31,7 @@ import type { Escape } from './result.js';
 export interface Environment extends Scope {
   readonly timelines?: boolean;
   /** The files that hand the module its dependencies. */
-  readonly wiringFiles?: readonly string[];
+  readonly wiringFiles?: readonly string[] | undefined;
   /** The run only asks what the module hands to other files. */
   readonly isSearch?: boolean;
   /** Whether an imported file's contract has the transaction of a begin. Without this, imports are executed in full. */
@@ -50,6 +50,7 @@ export interface Resolution {
 
 export interface Run {
   readonly project: Project;
+  readonly wiringFiles: readonly string[];
   readonly reports: readonly Report[];
   readonly limits: readonly Limit[];
   readonly operations: ReadonlyMap<Site, OperationCall>;
@@ -140,6 +141,7 @@ function runOnce(
   observer?.finish();
   return {
     project,
+    wiringFiles,
     reports,
     limits,
     operations,

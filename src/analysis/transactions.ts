@@ -13,7 +13,7 @@ import { rootOf, type Site } from '../domain/sites.js';
 import { maskOf, type VariantTable } from '../domain/variants.js';
 import { readSource } from '../modules/file-system.js';
 import { reachableFrom } from '../work-list.js';
-import { runInProject } from './contracts.js';
+import { runWithContracts } from './contracts.js';
 import { DOUBT_REASONS } from './doubt-reasons.js';
 import { errorIdOf, nodeOf, type Nodes } from './findings.js';
 import { limitsOf } from './limits.js';
@@ -233,7 +233,11 @@ export function timelinesOf(
 ): Timelines<Finding, ReachedLimit> {
   const { linted } = run.project;
   const recorder = new TimelineRecorder();
-  const recorded = runInProject(linted, text, environment, recorder.observe);
+  const recorded = runWithContracts(
+    linted,
+    { ...environment, wiringFiles: run.wiringFiles },
+    recorder.observe,
+  );
   const transactions = new Transactions({ file: linted.file, text }, nodes, recorder);
   // Only this run follows the failed abort of an imported transaction.
   const imported = recorded.reports.filter(

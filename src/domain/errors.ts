@@ -45,6 +45,9 @@ export interface OperationCall {
   readonly begin: Site | undefined;
 }
 
+export const isOfTransaction = ({ table }: OperationCall): boolean =>
+  !['create', 'init', 'close'].includes(table.operation);
+
 /** One step of what a path does after an error, for the handling map. */
 export interface MapStep {
   readonly kind: string;

@@ -42,7 +42,7 @@ function addReachable(
   unchanged?: Heap,
 ): void {
   const { heap, shared } = state;
-  // A set's iterator also visits what is added meanwhile.
+  // The loop of `reachableFrom`, written out because it is the engine's hottest and must not allocate.
   for (const value of found) {
     if (value.kind === 'promise') found.add(value.value);
     else if (value.kind === 'bound')

@@ -6,6 +6,7 @@ import { capturedCells } from '../domain/reachability.js';
 import type { State } from '../domain/state.js';
 import { shapeOf, textOf, type Closure, type Value } from '../domain/values.js';
 import { isModelCode } from '../modules/project.js';
+import { reachableFrom } from '../work-list.js';
 import type { Invocation, Machine } from './machine.js';
 
 /** A search through a value looks at no more parts than this. */
@@ -42,31 +43,27 @@ function exportsOf(m: Machine, value: Value): readonly string[] {
 /** The names of the methods through which a value reaches a client or a transaction; undefined if it reaches neither. */
 export function transactingMembersOf(m: Machine, state: State, root: Value): string[] | undefined {
   if (root.kind === 'constant') return undefined;
-  const holders = new Map<Value, { readonly name: string | undefined; readonly holder: Value }[]>([
-    [root, []],
-  ]);
-  const found = new Set<Value>();
+  const holders = new Map<Value, { readonly name: string | undefined; readonly holder: Value }[]>();
+  const found: Value[] = [];
   const names = new Set<string>();
-  // The iterators of maps and sets also visit what is added meanwhile.
-  for (const [value] of holders) {
+  reachableFrom<Value>([root], (value) => {
     const exported = exportsOf(m, value);
     for (const name of exported) names.add(name);
     const isTransacting =
       value.kind === 'closure'
         ? m.project.isTransacting(value.fn)
         : exported.length > 0 || CLIENT_SHAPES.has(shapeOf(value)?.is);
-    if (isTransacting) found.add(value);
-    else if (value.kind !== 'term' && holders.size < MAX_PARTS)
-      for (const [name, part] of partsOf(m, state, value))
-        if (part.kind !== 'constant' && !holders.get(part)?.push({ name, holder: value }))
-          holders.set(part, [{ name, holder: value }]);
-  }
-  if (found.size === 0) return undefined;
-  for (const value of found)
-    for (const { name, holder } of holders.get(value) ?? []) {
-      found.add(holder);
+    if (isTransacting) found.push(value);
+    if (isTransacting || value.kind === 'term' || holders.size >= MAX_PARTS) return [];
+    const parts = partsOf(m, state, value).filter(([, part]) => part.kind !== 'constant');
+    for (const [name, part] of parts)
+      holders.set(part, [...(holders.get(part) ?? []), { name, holder: value }]);
+    return parts.map(([, part]) => part);
+  });
+  if (found.length === 0) return undefined;
+  for (const value of reachableFrom(found, (part) => holders.get(part)?.map(({ holder }) => holder) ?? []))
+    for (const { name } of holders.get(value) ?? [])
       if (name !== undefined && name !== 'constructor' && isCalled(value)) names.add(name);
-    }
   return [...names];
 }
 

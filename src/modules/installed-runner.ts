@@ -1,6 +1,7 @@
 /* Finds a printed runner in an installed package. Such a package is the project's own code, published so that several services share it. */
 import { resolve } from 'node:path';
 import { isClientPackage } from '../clients/packages.js';
+import { reachableFrom } from '../work-list.js';
 import { perEpoch } from './epoch.js';
 import { isInside, readSource } from './file-system.js';
 import { importsIn } from './import-scan.js';
@@ -42,17 +43,17 @@ export function runnerIn(text: string, file: string): RunnerComment | undefined 
 export const runnerBehind = perEpoch((entry): string | undefined => {
   const folder = installedPackageOf(entry);
   if (folder === undefined) return undefined;
-  const files = new Set([entry]);
-  // A set's iterator also visits what is added meanwhile.
-  for (const file of files) {
-    const text = readSource(file) ?? '';
-    if (runnerIn(text, file)) return file;
-    for (const { specifier } of importsIn(text).imports) {
+  let runner: string | undefined;
+  let count = 0;
+  reachableFrom([entry], (file) => {
+    const text = runner === undefined && count++ < MAX_FILES ? (readSource(file) ?? '') : '';
+    if (runnerIn(text, file)) runner = file;
+    return importsIn(text).imports.flatMap(({ specifier }) => {
       const next = specifier.startsWith('.') ? findModule(resolve(file, '..', specifier), folder) : undefined;
-      if (next !== undefined && isInside(folder, next) && files.size < MAX_FILES) files.add(next);
-    }
-  }
-  return undefined;
+      return next !== undefined && isInside(folder, next) ? next : [];
+    });
+  });
+  return runner;
 });
 
 /** The runner from which a compiled barrel takes one of the runner's names. The helpers with which compilers re-export are not followed. */

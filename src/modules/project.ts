@@ -14,6 +14,7 @@ import {
 } from '../selection/relevance.js';
 import { reachesKafka } from '../selection/roots.js';
 import { isInProject, type Scope } from '../selection/scope.js';
+import { reachableFrom } from '../work-list.js';
 import { scanFile } from './file-scan.js';
 import { MAX_FILE_BYTES, versionOf } from './file-system.js';
 import type { ScannedImport } from './import-scan.js';
@@ -150,15 +151,14 @@ export class Project {
   /** An export that no file declares may come from `export * from 'package'`; a client is preferred. */
   #findInPackage(file: string, name: string): Export | undefined {
     const { root } = this.options;
-    const visited = new Set([file]);
     const found: [string, string][] = [];
-    for (const at of root === undefined ? [] : visited) {
-      for (const specifier of scanFile(at).stars) {
+    reachableFrom(root === undefined ? [] : [file], (at) =>
+      scanFile(at).stars.flatMap((specifier) => {
         const target = this.resolve(specifier, at);
-        if (target.kind === 'file') visited.add(target.file);
-        else if (target.kind === 'package') found.push([at, specifier]);
-      }
-    }
+        if (target.kind === 'package') found.push([at, specifier]);
+        return target.kind === 'file' ? target.file : [];
+      }),
+    );
     const [at, specifier] =
       found.find(([, one]) => moduleShapeOf(one)) ?? (found.length === 1 ? found[0] : undefined) ?? [];
     const module = at === undefined ? undefined : this.load(at);

@@ -62,7 +62,8 @@ function reasonInCode(source: Source, file: string, scope: Scope, core: () => Co
   const code = codeOf(source.text);
   const { identifiesClient, usesTransaction, namesTransaction, isKafkaLike, sendsRecords } = spellingOf(code);
   const hasClient =
-    (settings.types && core().checkedTypesOf(source)) || CLIENT_PACKAGES.some((name) => code.includes(name));
+    (settings.types && core().checkedTypesOf(source) !== undefined) ||
+    CLIENT_PACKAGES.some((name) => code.includes(name));
   if (
     identifiesClient ||
     mentionsWrapper(code, settings) ||

@@ -17,7 +17,7 @@ export interface Surroundings {
   readonly imports: readonly ScannedImport[];
   /** The files that provide what it imports. */
   readonly providers: readonly string[];
-  /** The files that attach to Fastify something that it names. */
+  /** The files that attach to a framework, or register in a container, something that it names. */
   readonly decorators: readonly string[];
   /** Those, and the files that import it or them, if they have to do with Kafka. The outermost come first, since values are handed inwards. */
   readonly importers: readonly string[];

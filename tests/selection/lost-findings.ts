@@ -1,15 +1,18 @@
 import { readFileSync } from 'node:fs';
-import * as parser from '@typescript-eslint/parser';
+import { parseForESLint } from '@typescript-eslint/parser';
 import { analyseSource } from '../../src/analysis/analyse.js';
 import { analysisOf, skipReasonOf } from '../../src/analysis/index.js';
 import type { Analysis } from '../../src/analysis/result.js';
 import { importersOf } from '../../src/modules/package-index.js';
+import type { Parser } from '../../src/modules/parse.js';
 import { projectRootOf } from '../../src/modules/project-root.js';
 import type { SkipReason } from '../../src/selection/plan.js';
 import { reachesKafka } from '../../src/selection/roots.js';
 import { NO_SETTINGS } from '../../src/settings.js';
 import { reachableFrom } from '../../src/work-list.js';
 import { sourceOf } from '../source-of.js';
+
+const parser = { parseForESLint } as Parser;
 
 /** The reasons that claim that there is nothing to find. */
 const CLAIMS: readonly SkipReason[] = ['no-client-dependency', 'no-transaction', 'transaction-not-used'];
