@@ -77,15 +77,11 @@ class Execution {
 
   #newSet(site: Site, live: readonly number[], [first]: readonly State[]): StateSet {
     const { m, frame } = this;
-    // A wiring run looks for no mistakes, and an import's own file has looked for those in its transactions.
+    // An import's own file has looked for the mistakes in its transactions.
     const isChecked = first !== undefined && isUnderContract(m, first, frame);
-    const isCoarse =
-      m.wiring !== undefined ||
-      frame.closure.fn.instructionCount > LONG_FUNCTION ||
-      (frame.origin !== 'linted' && !m.isMuted);
     return new StateSet(m.values, site, live, {
       busy: isChecked ? PRECISE_STATES.few : PRECISE_STATES.many,
-      idle: isCoarse ? 0 : PRECISE_STATES.few,
+      idle: frame.closure.fn.instructionCount > LONG_FUNCTION ? 0 : PRECISE_STATES.few,
     });
   }
 

@@ -201,3 +201,19 @@ it('the second declarator of an export is found through a barrel', () => {
 
   expect(project.lint('orders.js')).toEqual(RETRY);
 });
+
+it('an optional transaction keeps its type through the default of an imported helper', () => {
+  const project = new TestProject({
+    'emit.ts': `import type { Transaction } from 'kafkajs';
+      export interface Options { tx?: Transaction }
+      export async function send(topic: string, options?: Options) {
+        const { tx } = options ?? {};
+        if (tx) await tx.send({ topic, messages: [] });
+      }
+      export const finish = (tx: Transaction) => tx.commit();`,
+    'orders.ts': `import * as out from './emit.js';
+      export const place = (topic: string, options: out.Options) => out.send(topic, options).catch(() => out.send(topic, options));`,
+  });
+
+  expect(project.lint('orders.ts')).toEqual(RETRY);
+});
