@@ -43,7 +43,7 @@ Options:
                         configuration; its rules are used only with --preset eslint
       --ignore-pattern PATTERN
                         leave out files, in the syntax of .gitignore; can be repeated
-      --dependents      also check, but do not fix, the files that depend on the given ones
+      --dependents      also check, but do not fix, the dependents of the given files
       --suppress-all    record the current errors, so that only new ones are reported
       --suppress-rule NAME
                         record those of one rule; can be repeated
