@@ -112,10 +112,6 @@ export const DIFFERENCES: Readonly<Record<string, Difference>> = {
     cause:
       'The path ends at the wrong begin. The extracted handler is entered by itself, and shows a second real mistake.',
   },
-  'known-misses/regatta-results.js': {
-    changes: { 'method-to-field': '+swallowed' },
-    cause: 'The field is entered by itself, where the known miss shows as a swallowed error.',
-  },
   'known-misses/sensor-fusion.ts': {
     changes: { 'log-and-rethrow': '+left-open' },
     cause: 'Inside of a `try` block, a call that is not awaited is taken to throw.',
