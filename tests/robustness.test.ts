@@ -256,9 +256,12 @@ describe('no mutation of a program of the corpus', () => {
   });
 });
 
+const OUTDATED_RUNNER =
+  '// Runs Kafka transactions with kafkajs.\n// Printed by `kafka-transactions runner` 0.5.0.';
+
 it.each([
   [`import knex from 'knex'; await knex.transaction();`, 0],
-  [around('await producer.transaction();'), 1],
+  [OUTDATED_RUNNER + around('await producer.transaction();'), 1],
 ])('listens only where a file has a sign of a client: %#', (code, listeners) => {
   const context = { sourceCode: sourceOf(code), settings: {}, filename: 'program.ts', cwd: '.' };
 

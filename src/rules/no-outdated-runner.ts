@@ -18,13 +18,16 @@ export const noOutdatedRunner: Rule = {
     schema: [],
     messages: { outdated: '{{advice}}' },
   },
-  create: (context) => ({
-    Program() {
-      const advice = runnerFaultIn(context.sourceCode.text, context.filename);
-      const head = context.sourceCode.getAllComments().find(({ value }) => value.startsWith(' Runs Kafka'));
-      if (advice && head) context.report({ loc: head.loc, messageId: 'outdated', data: { advice } });
-    },
-  }),
+  create(context) {
+    const advice = runnerFaultIn(context.sourceCode.text, context.filename);
+    if (!advice) return {};
+    return {
+      Program() {
+        const head = context.sourceCode.getAllComments().find(({ value }) => value.startsWith(' Runs Kafka'));
+        if (head) context.report({ loc: head.loc, messageId: 'outdated', data: { advice } });
+      },
+    };
+  },
   // It reads a comment, and takes no findings.
   kinds: [],
   text: () => '',
