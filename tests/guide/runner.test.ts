@@ -20,7 +20,7 @@ function example(heading: string, index = 0) {
   const cluster = new KafkajsCluster();
   const kafkajs = {
     Kafka: function () {
-      return cluster;
+      return { producer: () => cluster.producer() };
     },
   };
   const { exports } = compiledProgram('guide.js', blocksUnder(text, heading)[index]?.code ?? '').instantiate({

@@ -42,9 +42,9 @@ type Hook = (request: Request, node: number) => Promise<unknown> | number | unde
 /** Picks one of `count` partitions. `turn` counts the producer's messages. */
 export type Partitioner = (message: Message, count: number, turn: number) => number;
 
-/** Like the default one, but with a fixed start, and keys are numbers. */
+/** Like the default one, but with a fixed start, and a key is its own hash, or 0 if it is no number. */
 export const byKey: Partitioner = ({ partition, key }, count, turn) =>
-  partition ?? Number(key ?? turn) % count;
+  partition ?? (Number(key ?? turn) || 0) % count;
 
 export class KafkajsCluster {
   /** The leader of each partition, or -1. A topic with `narrow` in its name has only the first partition. */
