@@ -25,7 +25,7 @@ export async function publish(messages) {
 `;
 
 const fixable = (): Promise<string> => readFile(path.join(setups, 'esm/src/publish.js'), 'utf8');
-const FIXED = '    throw error;\n  }\n  await transaction.commit();\n}\n';
+const good = (setup: string): Promise<string> => readFile(path.join(setups, setup, 'src/publish.js'), 'utf8');
 
 /** What the last commit holds of a file. */
 const committed = (folder: string, file: string): Promise<string> =>
@@ -49,7 +49,7 @@ describe('husky with lint-staged', () => {
     'lets a good commit pass',
     async () => {
       expect(await commits(folder)).toBe(1);
-      expect(await committed(folder, 'src/publish.js')).toContain(FIXED);
+      expect(await committed(folder, 'src/publish.js')).toBe(await good('husky'));
     },
     SLOW,
   );
@@ -176,7 +176,7 @@ describe.each(IS_EXHAUSTIVE ? ['pre-commit', 'pre-commit<4'] : ['pre-commit'])(
       'lets a good commit pass',
       async () => {
         expect(await commits(folder)).toBe(1);
-        expect(await committed(folder, 'src/publish.js')).toContain(FIXED);
+        expect(await committed(folder, 'src/publish.js')).toBe(await good('pre-commit'));
       },
       SLOW,
     );
