@@ -91,10 +91,11 @@ export const isTrackedIn = (state: State, value: Value): boolean =>
   value.taint === OWN_ERROR ? state.errors.some(({ bit }) => bit === OWN_ERROR) : isTracked(value);
 
 /** The addresses of this path's heap that other entry points can reach. */
-export const sharedAddresses = (state: State): Value[] =>
-  [...state.heap]
-    .filter(([address, { kind }]) => kind === 'patch' || state.shared.has(address))
-    .map(([address]) => address);
+export function sharedAddresses({ heap, shared }: State): Value[] {
+  const addresses: Value[] = [];
+  heap.forEach(({ kind }, address) => (kind === 'patch' || shared.has(address)) && addresses.push(address));
+  return addresses;
+}
 
 /** One key for each shared location that this path has read or assigned, with its value. */
 export const sharedContents = (state: State): string[] =>

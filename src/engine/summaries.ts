@@ -63,13 +63,15 @@ function inputsOf(
   const parts = state.facts.flatMap(({ term, holds }) =>
     isDerivedFrom(found, term) ? `${term.id}=${holds}` : [],
   );
-  for (const value of found) {
+  // Callbacks, because V8 takes long to optimise nested loops over iterators, and does so again for each new kind of value.
+  found.forEach((value) => {
     const isPending = state.pending.some(({ promise }) => promise === value);
     if (isPending || (value.kind !== 'promise' && isTrackedIn(state, value))) parts.push(String(value.id));
-    const { fields = [], items = [] } = state.heap.get(value) ?? {};
-    for (const [name, part] of [...fields, ...items.entries()])
-      if (part.kind === 'constant') parts.push(`${value.id}.${name}=${part.id}`);
-  }
+    const addConstant = (part: Value, name: string | number): unknown =>
+      part.kind === 'constant' && parts.push(`${value.id}.${name}=${part.id}`);
+    state.heap.get(value)?.fields.forEach(addConstant);
+    state.heap.get(value)?.items.forEach(addConstant);
+  });
   const reachesSession = state.sessions.some(
     ({ producer, handle }) => found.has(producer) || found.has(handle),
   );
