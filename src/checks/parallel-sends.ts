@@ -12,9 +12,7 @@ import { isCallResult } from '../engine/promises.js';
 import type { OperationEvent } from '../kafka/events.js';
 import { isInRunner } from '../kafka/runner.js';
 import { isLibraryModel } from '../models/index.js';
-import { readSource } from '../modules/file-system.js';
 import { hasRelease } from '../modules/releases.js';
-import { runnerIn } from '../modules/installed-runner.js';
 import type { Check, Report } from './check.js';
 import { userSite } from './places.js';
 
@@ -23,10 +21,6 @@ function losesParallelSends(client: ClientId, file: string): boolean {
   if (typeof parallelSends === 'string') return parallelSends === 'unsafe';
   return !hasRelease(file, parallelSends.package, parallelSends.safeSince);
 }
-
-/** The runners of 0.3.0, which name no version, start each send at once. */
-const isSerialisingRunner = (file: string): boolean =>
-  runnerIn(readSource(file) ?? '', file)?.version !== undefined;
 
 /** A promise that also covers a begin is that of another transaction. */
 const isSendBeside = ({ promise, site, call }: Pending, event: OperationEvent): boolean =>
@@ -65,7 +59,8 @@ export const parallelSends: Check = ({ m, report }) => {
       if (operation !== 'send' || state.errors.length > 0 || found.has(site)) return;
       const earlier = state.pending.find((one) => isSendBeside(one, event));
       if (!earlier || !losesParallelSends(client, m.project.linted.file)) return;
-      if (isInRunner(event.call.begin) && m.project.files.some(isSerialisingRunner)) return;
+      // The runner starts each send after the one before.
+      if (isInRunner(event.call.begin)) return;
       const start = userSite(earlier.site);
       const calls = site.chain.filter((step) => !start.caller?.chain.includes(step));
       const finding: Report = {

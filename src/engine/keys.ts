@@ -1,6 +1,5 @@
 /* Property keys, and reading a property whose key is not a constant. */
 import type { HeapObject } from '../domain/heap.js';
-import type { Site } from '../domain/sites.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
 import { Flag, isErrorPath, shapeOf, type Term, type Value } from '../domain/values.js';
 import { elementsOf } from './collections.js';
@@ -20,13 +19,6 @@ export function nameOf(key: Value): string {
 
 export const isComputed = (name: string): boolean => name.startsWith('[');
 
-/** The test whether a field of an error is one key of a table. */
-export function testForKey(m: Machine, state: State, field: Term, name: string, site: Site): Value {
-  const test = equals(m, field, m.values.constant(/^-?\d+$/.test(name) ? Number(name) : name));
-  if (test.kind === 'term') m.events.tested(state, test, site, false);
-  return test;
-}
-
 /** A table indexed by a field of an error selects each entry for the errors that have its key. */
 export function lookUpByError(
   m: Machine,
@@ -39,7 +31,9 @@ export function lookUpByError(
   let rest: State | undefined = state;
   for (const [name, value] of object.fields) {
     if (!rest) break;
-    const [yes, no] = assume(m, rest, testForKey(m, rest, key, name, site), site.child(value, site.at));
+    const test = equals(m, key, m.values.constant(/^-?\d+$/.test(name) ? Number(name) : name));
+    if (test.kind === 'term') m.events.tested(rest, test, site, false);
+    const [yes, no] = assume(m, rest, test, site.child(value, site.at));
     if (yes) outcomes.push(returning(yes, asErrorClass(m, value)));
     rest = no;
   }

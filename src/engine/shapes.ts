@@ -174,13 +174,6 @@ function resolve(m: Machine, module: IrModule, type: TypeExpression): Shape | un
       return namedType(m, module, type.path) ?? genericType(m, module, type.path.join('.'), type.args);
     case 'import':
       return importedType(m, module, { specifier: type.module, name: undefined }, type.path);
-    case 'module': {
-      const value = m.host.importModule(type.module, module.file);
-      return type.path.reduce(
-        (shape, member) => memberShape(m, shape, member),
-        value?.kind === 'term' ? value.shape : undefined,
-      );
-    }
     case 'typeof':
       return typeOfValue(m, module, type.path);
     case 'union':

@@ -4,7 +4,7 @@
  */
 import { isActive } from '../domain/sessions.js';
 import type { State } from '../domain/state.js';
-import { shapeOf, type Closure, type Value } from '../domain/values.js';
+import type { Closure, Value } from '../domain/values.js';
 import type { IrFunction, IrModule } from '../ir/instructions.js';
 import type { Handovers } from '../selection/wiring.js';
 import { scopeOf } from './imports.js';
@@ -16,15 +16,6 @@ import { closureIn } from './variables.js';
 const MAX_STEPS = 15_000;
 /** With how many different dependencies one function is entered. */
 const MAX_ENTRIES = 2;
-
-/** An entry point starts without sessions, so a producer with an open transaction becomes a value of the client's transaction type. */
-function outsideOfTransaction(m: Machine, state: State, value: Value): Value {
-  const shape = shapeOf(value);
-  const session = state.sessionOf(value);
-  return shape?.is === 'client' && session && isActive(session)
-    ? m.values.term('parameter', [m.values.term('arguments')], { shape: { ...shape, isInTransaction: true } })
-    : value;
-}
 
 export class Wiring implements WiringRun {
   /** The calls into the linted file that pass it a dependency. */
@@ -64,14 +55,13 @@ export class Wiring implements WiringRun {
   note(
     callee: Closure,
     { state, site, receiver: self }: Invocation,
-    dependencies: readonly (Value | undefined)[],
+    args: readonly (Value | undefined)[],
   ): void {
     const { m, entries } = this;
     const { fn } = callee;
     const calls = this.#recipients.get(fn.at.file) ?? new Set<string>();
     this.#recipients.set(fn.at.file, calls.add(`${site.at.start} ${site.at.file}`));
     if (fn.at.file !== m.project.linted.file) return;
-    const args = dependencies.map((value) => value && outsideOfTransaction(m, state, value));
     const known = entries.filter((entry) => entry.callee.fn === fn);
     if (
       known.length >= MAX_ENTRIES ||
@@ -84,7 +74,7 @@ export class Wiring implements WiringRun {
       state,
       [callee, receiver, ...args].filter((value) => value !== undefined),
     );
-    const isInTransaction = state.sessions.some((one) => isActive(one) && dependencies.includes(one.handle));
+    const isInTransaction = state.sessions.some((one) => isActive(one) && args.includes(one.handle));
     entries.push({ callee, receiver, kind: 'exported', args, isInTransaction });
   }
 

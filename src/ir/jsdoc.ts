@@ -2,7 +2,7 @@
  * Reads the types in JSDoc comments. A type that is only partly understood still gives that part, such as the producer in an object of
  * options. A complete parser such as jsdoc-type-pratt-parser rejects the whole type instead, also for some valid TypeScript.
  */
-import { asValue, OTHER_TYPE, type TypeExpression } from './type-expression.js';
+import { OTHER_TYPE, type TypeExpression } from './type-expression.js';
 
 /** Reads the text of a JSDoc type such as `import('kafkajs').Transaction | null`. What it cannot read is `other`. */
 function parseTypeText(text: string): TypeExpression {
@@ -57,9 +57,7 @@ function parseTypeText(text: string): TypeExpression {
       take(')');
       return { is: 'import', module, path: take('.') ? path() : [] };
     }
-    if (take('typeof')) {
-      return peek() === 'import' ? asValue(primary()) : { is: 'typeof', path: path() };
-    }
+    if (take('typeof')) return { is: 'typeof', path: path() };
     if (take('null') || take('undefined') || take('void')) return { is: 'nothing' };
     if (isName(peek())) return { is: 'name', path: path(), args: args() };
     at++;

@@ -9,8 +9,6 @@ export type TypeExpression =
       readonly args: readonly TypeExpression[];
     }
   | { readonly is: 'import'; readonly module: string; readonly path: readonly string[] }
-  /** `typeof import('kafkajs')`, or a value in it. */
-  | { readonly is: 'module'; readonly module: string; readonly path: readonly string[] }
   | { readonly is: 'union'; readonly parts: readonly TypeExpression[] }
   | { readonly is: 'list'; readonly item: TypeExpression }
   | { readonly is: 'tuple'; readonly items: readonly TypeExpression[] }
@@ -79,10 +77,6 @@ function importTypeOf(node: TSESTree.TSImportType): TypeExpression {
     : OTHER_TYPE;
 }
 
-/** What `typeof` makes of an `import(...)`. */
-export const asValue = (type: TypeExpression): TypeExpression =>
-  type.is === 'import' ? { ...type, is: 'module' } : OTHER_TYPE;
-
 /** Reads a type annotation of the syntax tree. */
 export function typeExpressionOf(node: TSESTree.TypeNode | undefined): TypeExpression {
   if (!node) return OTHER_TYPE;
@@ -116,7 +110,6 @@ export function typeExpressionOf(node: TSESTree.TypeNode | undefined): TypeExpre
         : OTHER_TYPE;
     }
     case T.TSTypeQuery: {
-      if (node.exprName.type === T.TSImportType) return asValue(typeExpressionOf(node.exprName));
       const path = pathOf(node.exprName);
       return path ? { is: 'typeof', path } : OTHER_TYPE;
     }

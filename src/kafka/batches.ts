@@ -1,7 +1,7 @@
 /* Recognises what a consumer gives to `eachMessage` and `eachBatch`. */
 import { typeOf } from '../clients/index.js';
 import { reachable } from '../domain/reachability.js';
-import { fieldNameOf, nameIn, shapeOf, type Value } from '../domain/values.js';
+import { fieldNameOf, shapeOf, type Value } from '../domain/values.js';
 import { traitsOf } from '../engine/entry-kinds.js';
 import type { Entry, Invocation, Machine } from '../engine/machine.js';
 
@@ -44,25 +44,8 @@ export function derivesFrom(
   return false;
 }
 
-/** Whether a value is `-1` or `batch.messages.length - 1`. */
-function isLastIndex(index: Value | undefined): boolean {
-  if (index?.kind !== 'term') return index?.kind === 'constant' && index.value === -1;
-  const [length, step] = index.args;
-  return (
-    nameIn(index, 'operator') === '-' &&
-    isBatchRecords(ownerOf(length, 'length')) &&
-    step?.kind === 'constant' &&
-    step.value === 1
-  );
-}
-
-/** Whether a value is `batch.lastOffset`, or the last of `batch.messages`. */
-export const isEndOfBatch = (value: Value): boolean =>
-  isBatch(ownerOf(value, 'lastOffset')) ||
-  (value.kind === 'term' &&
-    value.op === 'index' &&
-    isBatchRecords(value.args[0]) &&
-    isLastIndex(value.args[1]));
+/** Whether a value is `batch.lastOffset`. */
+export const isEndOfBatch = (value: Value): boolean => isBatch(ownerOf(value, 'lastOffset'));
 
 /** Whether a value is the record or the records that a consumer has delivered to the running entry point. */
 export function isDelivered({ entry }: Machine, value: Value): boolean {

@@ -6,7 +6,7 @@ import { returning, type Outcome } from '../domain/state.js';
 import { isErrorPath, shapeOf, type Value } from '../domain/values.js';
 import { allocate, append, elementOf, elementsOf, listOf } from '../engine/collections.js';
 import { age, errorsIn, mark } from '../engine/error-flow.js';
-import { hasConstantKeys, lookUpByError, nameOf, testForKey } from '../engine/keys.js';
+import { hasConstantKeys, lookUpByError, nameOf } from '../engine/keys.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
 import { equals } from '../engine/operators.js';
 import { observe } from '../engine/promises.js';
@@ -188,11 +188,6 @@ const get = method((m, call, map, key) => {
 const hasKey = method((m, call, map, key) => {
   if (map.fields.has(nameOf(key))) return m.values.constant(true);
   if (!map.isOpen && map.fields.size === 0) return m.values.constant(false);
-  if (isErrorPath(key) && hasConstantKeys(map))
-    return m.values.term(
-      'any',
-      [...map.fields.keys()].map((name) => testForKey(m, call.state, key, name, call.site)),
-    );
   return m.values.term('method', [call.receiver, key], { name: 'has' });
 });
 

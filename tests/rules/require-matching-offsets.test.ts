@@ -41,14 +41,6 @@ describe('a batch that is left early', () => {
     invalid: [
       unfinished('commits lastOffset()', eachBatch({ work: `${loop()} ${sendOffsets()}` })),
       unfinished(
-        'commits the offset of the last element',
-        eachBatch({ work: `${loop()} ${sendOffsets('batch.messages[batch.messages.length - 1].offset')}` }),
-      ),
-      unfinished(
-        'commits the offset of at(-1)',
-        eachBatch({ work: `${loop()} ${sendOffsets('batch.messages.at(-1).offset')}` }),
-      ),
-      unfinished(
         'stops at a record that fails',
         eachBatch({
           work: `${loop(`try { await lookUp(message); } catch { break; } ${SEND}`)} ${sendOffsets()}`,

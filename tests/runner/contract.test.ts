@@ -138,15 +138,6 @@ it.each([
   expect(await messagesOn(body, NEW_PRODUCER.replace("'orders'", 'process.env.ID'))).toEqual([]);
 });
 
-it('parallel sends are reported with a runner from 0.3.0', async () => {
-  const project = await projectWith(
-    'export const publish = (a, b) => runner.run((tx) => Promise.all([tx.send(a), tx.send(b)]));',
-  );
-  project.write({ 'runner.ts': (await printed('kafkajs', 'ts')).replace(/(?<=runner`) \d\S+/, '.') });
-
-  expect(project.lint('orders.ts')).toEqual(['no-parallel-sends']);
-});
-
 it.each(['map', 'explain'])('`%s` shows the run and no line of the runner', async (command) => {
   const { out } = await invoked([command, 'orders.ts'], (await projectWith(consuming(`await ${RUN};`))).root);
 

@@ -12,15 +12,6 @@ async function once() {
 function ok(value, message) {
   if (!value) throw new Error(message);
 }
-async function rejects(subject) {
-  try {
-    await (typeof subject === 'function' ? subject() : subject);
-  } catch (error) {
-    unknown(error);
-    return;
-  }
-  endPath();
-}
 `,
   exports: {
     'events:once': 'once',
@@ -28,7 +19,6 @@ async function rejects(subject) {
       ASSERT.flatMap((module) => [
         [module, 'ok'],
         [`${module}ok`, 'ok'],
-        [`${module}rejects`, 'rejects'],
       ]),
     ),
   },
