@@ -142,7 +142,7 @@ function runOnce(
   return {
     project,
     wiringFiles,
-    reports,
+    reports: reports.flatMap(({ unless, ...report }) => (unless?.() ? [] : report)),
     limits,
     operations,
     continued,

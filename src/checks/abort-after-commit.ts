@@ -1,17 +1,15 @@
 /* An abort follows a commit that has succeeded or is in doubt. It is excused if every path then rethrows the error and gives up the producer. */
 import type { ErrorRecord } from '../domain/errors.js';
-import type { Site } from '../domain/sites.js';
 import { inDoubtVariants } from '../kafka/effects.js';
 import { relationOf } from '../kafka/transitions.js';
-import { certainFaults, type Check, type Report } from './check.js';
+import { certainFaults, type Check } from './check.js';
 import { CleanUpAborts } from './clean-up-aborts.js';
 import { callFrom } from './places.js';
 
 const isAfterCommit = ({ table, faults }: ErrorRecord): boolean =>
   table ? table.operation === 'commit' : faults.some(({ commit }) => commit);
 
-export const abortAfterCommit: Check = (context) => {
-  const reports: (Report & { readonly offender: Site })[] = [];
+export const abortAfterCommit: Check = ({ m, report }) => {
   const cleanUps = new CleanUpAborts();
   return {
     operation(event) {
@@ -26,23 +24,21 @@ export const abortAfterCommit: Check = (context) => {
         client,
         operation: 'commit',
         call: session.end ?? site,
+        unless: () => cleanUps.has(site),
       } as const;
       if (
         session.phase === 'committed' &&
         state.errors.every((error) => certainFaults(error).length > 0 && error.table?.operation !== 'begin')
       )
-        reports.push({ ...parts, detail: 'done', earlier });
+        report({ ...parts, detail: 'done', earlier });
       for (const error of session.phase === 'committing' ? state.errors : []) {
         if (error.table?.operation !== 'commit' || relationOf(error, event) !== 'continuation') continue;
         for (const fault of certainFaults(error, inDoubtVariants(error.table)))
-          reports.push({ ...parts, detail: 'doubt', call: fault.site, fault });
+          report({ ...parts, detail: 'doubt', call: fault.site, fault });
       }
     },
     exit(exit) {
-      cleanUps.note(context.m, exit, exit.state.errors.filter(isAfterCommit));
-    },
-    finish() {
-      for (const report of reports) if (!cleanUps.has(report.offender)) context.report(report);
+      cleanUps.note(m, exit, exit.state.errors.filter(isAfterCommit));
     },
   };
 };

@@ -26,6 +26,8 @@ export interface Report {
   /** Identifies the producer, for a mistake that is reported once for each. */
   readonly producer?: string;
   readonly quoted?: Readonly<Record<string, string>>;
+  /** Withdraws the report. It is asked once all entry points have run. */
+  readonly unless?: () => boolean;
 }
 
 export interface CheckContext {
@@ -44,18 +46,17 @@ export function certainFaults(error: ErrorRecord, mask = -1n, harmless = 0): Fau
     .map((fault) => ({ ...fault, mask: fault.mask & mask }));
 }
 
+/** The parts of a report that is about a call, and is placed there. */
+export const about = ({ client, operation, site }: Pick<Report, 'client' | 'operation' | 'site'>) =>
+  ({ client, operation, site, call: site }) as const;
+
 /** Reports a finding about the error of an operation. */
 export function reportFault(
   { report }: Pick<CheckContext, 'report'>,
   fault: Fault,
   parts: Omit<Report, 'client' | 'operation' | 'call' | 'fault'>,
 ): void {
-  if (fault.call)
-    report({
-      client: fault.call.table.client,
-      operation: fault.call.table.operation,
-      call: fault.site,
-      fault,
-      ...parts,
-    });
+  if (!fault.call) return;
+  const { client, operation } = fault.call.table;
+  report({ client, operation, call: fault.site, fault, ...parts });
 }

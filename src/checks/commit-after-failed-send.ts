@@ -1,13 +1,11 @@
 /* A transaction is committed although one of its sends, or its offsets, failed. */
 import { Reason } from '../domain/doubts.js';
 import { has, Status, type Fault } from '../domain/errors.js';
-import type { Site } from '../domain/sites.js';
 import { maskOf } from '../domain/variants.js';
 import { relationOf } from '../kafka/transitions.js';
 import { certainFaults, reportFault, type Check } from './check.js';
 
 export const commitAfterFailedSend: Check = (context) => {
-  const suspects: { readonly fault: Fault; readonly commit: Site }[] = [];
   /** Whether a test that could not be evaluated may select only errors after which a commit is right: a full queue, or one of the application's own. */
   const mayBeRight = ({ doubt, call, handler }: Fault): boolean =>
     doubt !== undefined &&
@@ -24,30 +22,23 @@ export const commitAfterFailedSend: Check = (context) => {
           relationOf(error, event) !== 'continuation'
         )
           continue;
+        const sent = table.raised & ~maskOf(table, 'before-send');
         if (!error.abort)
-          for (const fault of certainFaults(
-            error,
-            table.raised & ~maskOf(table, 'before-send'),
-            Reason.ErrorTest,
-          ))
-            suspects.push({ fault, commit: site });
+          for (const fault of certainFaults(error, sent, Reason.ErrorTest))
+            reportFault(context, fault, {
+              kind: 'commit-after-failed-send',
+              detail: table.operation === 'send' ? 'send' : 'offsets',
+              site: fault.handler ?? site,
+              offender: site,
+              related: site,
+              unless: () => mayBeRight(fault),
+            });
         // After an abort the commit only fails, with an error that hides the first one.
         else if (!has(error, Status.Surfaced))
           for (const fault of certainFaults(error, table.raised & maskOf(table, 'recoverable')))
             if (fault.reactions.length === 0)
               reportFault(context, fault, { kind: 'swallowed', site: fault.handler ?? site });
       }
-    },
-    finish() {
-      for (const { fault, commit } of suspects)
-        if (!mayBeRight(fault))
-          reportFault(context, fault, {
-            kind: 'commit-after-failed-send',
-            detail: fault.call?.table.operation === 'send' ? 'send' : 'offsets',
-            site: fault.handler ?? commit,
-            offender: commit,
-            related: commit,
-          });
     },
   };
 };

@@ -4,7 +4,7 @@ import { reachable } from '../domain/reachability.js';
 import { isWithin, type Site } from '../domain/sites.js';
 import { defunctVariants, sequenceBreakingVariants, unusableVariants } from '../kafka/effects.js';
 import { isOnProducer, relationOf } from '../kafka/transitions.js';
-import { certainFaults, reportFault, type Check, type Report } from './check.js';
+import { certainFaults, reportFault, type Check } from './check.js';
 import { callFrom } from './places.js';
 
 /** The call in the handler, or in the loop that has gone on, that leads to the operation. */
@@ -12,7 +12,6 @@ const placeOf = ({ loop }: ErrorRecord, { handler }: Fault, site: Site): Site =>
   callFrom(handler && isWithin(site, handler) ? handler : loop, site);
 
 export const defunctReuse: Check = (context) => {
-  const suspects: { readonly abort: Site | undefined; readonly report: Report }[] = [];
   const report = (error: ErrorRecord, site: Site, detail: string, effect = unusableVariants): void => {
     // An abort that fails while it cleans up is the lesser error.
     if (
@@ -23,12 +22,13 @@ export const defunctReuse: Check = (context) => {
     )
       return;
     for (const fault of certainFaults(error, effect(error.table)))
-      reportFault({ report: (found) => suspects.push({ abort: error.abort, report: found }) }, fault, {
+      reportFault(context, fault, {
         kind: 'defunct-reuse',
         detail,
         site: detail === 'pooled' ? callFrom(fault.handler, site) : placeOf(error, fault, site),
         offender: site,
         related: fault.site,
+        unless: () => context.fatalAborts.has(error.abort),
       });
   };
   return {
@@ -54,10 +54,6 @@ export const defunctReuse: Check = (context) => {
         return;
       const held = reachable(context.m.values, state, [value], 'data');
       for (const error of state.errors) if (held.has(error.producer)) report(error, site, 'pooled');
-    },
-    finish() {
-      for (const suspect of suspects)
-        if (!context.fatalAborts.has(suspect.abort)) context.report(suspect.report);
     },
   };
 };

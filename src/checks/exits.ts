@@ -1,4 +1,5 @@
 /* What leaves an entry point. */
+import { oncePer } from '../cache/memoize.js';
 import { has, Status } from '../domain/errors.js';
 import { contentsOf } from '../domain/heap.js';
 import { reachable, sharedAddresses } from '../domain/reachability.js';
@@ -21,6 +22,10 @@ export function outliving(m: Machine, { state, value, entry, kind }: Exit): Read
   return reachable(m.values, state, kind === 'side' ? roots : [value, ...roots], 'all');
 }
 
-/** The values that the linted module's exports hold. */
-export const exportedBy = (m: Machine): ReadonlySet<Value> =>
-  reachable(m.values, new State(m.shared), m.exported, 'data');
+/** The values that the linted module's exports hold. Ask only once all entry points have run. */
+export const exportedBy = oncePer((m: Machine): ReadonlySet<Value> =>
+  reachable(m.values, new State(m.shared), m.exported, 'data'),
+);
+
+export const isHandedOut = (m: Machine, value: Value): boolean =>
+  exportedBy(m).has(value) || m.returned.has(value);

@@ -9,7 +9,7 @@ import { errorsIn } from '../engine/error-flow.js';
 import type { Exit, Machine } from '../engine/machine.js';
 import { codeOf } from '../ir/uses.js';
 import { firstSetting } from '../kafka/settings-reader.js';
-import { certainFaults, type Check } from './check.js';
+import { about, certainFaults, type Check } from './check.js';
 import { outliving } from './exits.js';
 import { userSite } from './places.js';
 
@@ -49,18 +49,12 @@ function isDropped(m: Machine, { state, kind, entry }: Exit, pending: Pending): 
 }
 
 export const floating: Check = ({ m, report }) => {
-  const note = (
-    { site, call }: Pick<Pending, 'site' | 'call'>,
-    detail: string,
-    related: Site | undefined,
-  ): void => {
+  const note = ({ site, call }: Pick<Pending, 'site' | 'call'>, detail: string, related: Site): void => {
     report({
+      ...about({ ...call.table, site: call.site }),
       kind: 'floating',
       detail,
       site,
-      client: call.table.client,
-      operation: call.table.operation,
-      call: call.site,
       offender: call.site,
       related,
     });

@@ -5,7 +5,7 @@ import type { Site } from '../domain/sites.js';
 import { maskOf, type VariantTable } from '../domain/variants.js';
 import { defunctVariants } from '../kafka/effects.js';
 import { isOnProducer, relationOf } from '../kafka/transitions.js';
-import { certainFaults, reportFault, type Check, type Report } from './check.js';
+import { certainFaults, reportFault, type Check } from './check.js';
 import { repetitionOf } from './places.js';
 
 /** The errors after which the same producer refuses a second attempt. */
@@ -24,35 +24,26 @@ function endlessVariants(error: ErrorRecord, table: VariantTable, site: Site): b
     : table.raised & maskOf(table, 'configuration');
 }
 
-export const futileRetry: Check = (context) => {
-  const suspects: { readonly abort: Site | undefined; readonly report: Report }[] = [];
-  return {
-    operation(event) {
-      const { state, site, producer, operation } = event;
-      for (const error of state.errors) {
-        const { table } = error;
-        const relation = relationOf(error, event);
-        if (!table || operation === 'abort' || (relation !== 'retry' && relation !== 'same-work')) continue;
-        // An abort that fails while it cleans up is the lesser error.
-        if (table.operation === 'abort' && state.errors.length > 1) continue;
-        if (has(error, Status.Recovered) || !isOnProducer(error, producer)) continue;
-        const endless = endlessVariants(error, table, site);
-        for (const fault of certainFaults(error, endless || incurableVariants(error, table)))
-          reportFault(
-            { report: (report) => suspects.push({ abort: endless ? undefined : error.abort, report }) },
-            fault,
-            {
-              kind: 'futile-retry',
-              detail: endless ? 'endless' : 'same-work',
-              site: repetitionOf(context.m, error, fault, site),
-              offender: site,
-              related: site,
-            },
-          );
-      }
-    },
-    finish() {
-      for (const { abort, report } of suspects) if (!context.fatalAborts.has(abort)) context.report(report);
-    },
-  };
-};
+export const futileRetry: Check = (context) => ({
+  operation(event) {
+    const { state, site, producer, operation } = event;
+    for (const error of state.errors) {
+      const { table } = error;
+      const relation = relationOf(error, event);
+      if (!table || operation === 'abort' || (relation !== 'retry' && relation !== 'same-work')) continue;
+      // An abort that fails while it cleans up is the lesser error.
+      if (table.operation === 'abort' && state.errors.length > 1) continue;
+      if (has(error, Status.Recovered) || !isOnProducer(error, producer)) continue;
+      const endless = endlessVariants(error, table, site);
+      for (const fault of certainFaults(error, endless || incurableVariants(error, table)))
+        reportFault(context, fault, {
+          kind: 'futile-retry',
+          detail: endless ? 'endless' : 'same-work',
+          site: repetitionOf(context.m, error, fault, site),
+          offender: site,
+          related: site,
+          unless: () => !endless && context.fatalAborts.has(error.abort),
+        });
+    }
+  },
+});

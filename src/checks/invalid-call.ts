@@ -16,7 +16,7 @@ import { callbackOf } from '../kafka/client-calls.js';
 import type { ClientCall } from '../kafka/events.js';
 import { isModelCode } from '../modules/project.js';
 import type { Operation } from '../taxonomy/index.js';
-import type { Check, Report } from './check.js';
+import { about, type Check, type Report } from './check.js';
 
 /** Whether a value is certainly not what a method wants. An unknown value is believed. */
 function isMismatch(state: State, value: Value, shape: ArgumentShape): boolean {
@@ -123,27 +123,18 @@ const transactionGettersOf = oncePer(({ members }: ApiType): string[] =>
 
 /** Reports a group id that is written, but is `undefined` on every path. One such path among others may be infeasible. */
 export const undefinedGroup: Check = ({ report }) => {
-  const reports = new Map<Location, Report | undefined>();
+  const withGroup = new Set<Location>();
   return {
-    operation({ operation, client, state, site, invocation: { args } }) {
-      const offsets =
-        operation === 'sendOffsets' && client === 'kafkajs' && args[0] && state.heap.get(args[0]);
+    operation(event) {
+      const { operation, client, state, site, invocation } = event;
+      const [options] = operation === 'sendOffsets' && client === 'kafkajs' ? invocation.args : [];
+      const offsets = options && state.heap.get(options);
       if (!offsets) return;
       const group = offsets.fields.get('consumerGroupId');
       const place = site.beside(offsets.written?.get('consumerGroupId'));
-      if (!group || !isNullish(group) || offsets.isOpen) reports.set(site.at, undefined);
-      else if (!reports.has(site.at))
-        reports.set(site.at, {
-          kind: 'invalid-call',
-          detail: 'no-group',
-          site: place,
-          client,
-          operation,
-          call: site,
-        });
-    },
-    finish() {
-      for (const found of reports.values()) if (found) report(found);
+      const unless = (): boolean => withGroup.has(site.at);
+      if (!group || !isNullish(group) || offsets.isOpen) withGroup.add(site.at);
+      else report({ ...about(event), kind: 'invalid-call', detail: 'no-group', site: place, unless });
     },
   };
 };
@@ -172,15 +163,8 @@ export const invalidCall: Check = ({ m, report }) => ({
       code?.isOptional === true ||
       state.facts.some(({ term }) => mentions(term, name)) ||
       m.project.propertyWriters(name).length > 0;
-    if (!isGuarded)
-      report({
-        kind: 'invalid-call',
-        detail: 'foreign-method',
-        site,
-        client,
-        operation,
-        call: site,
-        quoted: { method: name, advice: adviceFor(client, type, operation) },
-      });
+    if (isGuarded) return;
+    const quoted = { method: name, advice: adviceFor(client, type, operation) };
+    report({ ...about({ client, operation, site }), kind: 'invalid-call', detail: 'foreign-method', quoted });
   },
 });

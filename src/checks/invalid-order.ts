@@ -6,7 +6,7 @@ import { newMark, type State } from '../domain/state.js';
 import { Flag, hasFlag, PROGRESS } from '../domain/values.js';
 import type { OperationEvent } from '../kafka/events.js';
 import { relationOf } from '../kafka/transitions.js';
-import { certainFaults, type Check, type Report } from './check.js';
+import { about, certainFaults, type Check, type Report } from './check.js';
 
 type Refusal =
   | 'not-connected'
@@ -69,14 +69,11 @@ const isCommitAfterAbort = (event: OperationEvent): boolean =>
 
 export const invalidOrder: Check = ({ report }) => {
   const verdicts = new Map<Site, Report | undefined>();
-  const reportOf = ({ site, client, operation, session }: OperationEvent, detail: Refusal): Report => ({
+  const reportOf = (event: OperationEvent, detail: Refusal): Report => ({
+    ...about(event),
     kind: 'invalid-order',
     detail,
-    site,
-    client,
-    operation,
-    call: site,
-    related: session.end,
+    related: event.session.end,
   });
   return {
     branched(state, test) {

@@ -9,7 +9,7 @@ import { firstSetting, settingIn, type Setting } from '../kafka/settings-reader.
 import { durationOf, LONGEST_TRANSACTION } from '../models/events.js';
 import { hasTestName } from '../modules/test-files.js';
 import type { Check } from './check.js';
-import { exportedBy } from './exits.js';
+import { isHandedOut } from './exits.js';
 
 interface Problem {
   readonly detail:
@@ -141,7 +141,6 @@ export const invalidProducer: Check = ({ m, report }) => {
             site.at === at &&
             site.chain.length === 1,
         );
-      const exported = exportedBy(m);
       for (const [
         producer,
         {
@@ -151,8 +150,7 @@ export const invalidProducer: Check = ({ m, report }) => {
       ] of made) {
         const begin = begins.get(producer);
         // A producer with an id that the module hands out is there for transactions, wherever they begin.
-        const isOffered =
-          site.at.file === m.project.linted.file && (exported.has(producer) || m.returned.has(producer));
+        const isOffered = site.at.file === m.project.linted.file && isHandedOut(m, producer);
         const withId = verdicts.filter(({ hasId }) => hasId);
         const relevant =
           withId.length > 0 ? withId : begin && !isSharedBegin(producer, begin) ? verdicts : [];

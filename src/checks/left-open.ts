@@ -5,8 +5,8 @@ import type { Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
 import { maskOf } from '../domain/variants.js';
-import { certainFaults, type Check, type Report } from './check.js';
-import { exportedBy, outliving } from './exits.js';
+import { about, certainFaults, type Check, type Report } from './check.js';
+import { isHandedOut, outliving } from './exits.js';
 import { Transactions } from './places.js';
 
 /** Whether an error leaves a transaction that needs an abort. After the others there is nothing to abort, or nothing is certain. */
@@ -33,20 +33,14 @@ export const leftOpen: Check = ({ m, report }) => {
     !session.isEscaped &&
     !session.doubt &&
     state.errors.every(needsAbort);
-  const describe = ({ client, begin }: Session, detail: string, related?: Site, earlier?: Fault): Report[] =>
-    begin
-      ? [
-          {
-            kind: 'left-open',
-            detail,
-            site: begin,
-            client,
-            operation: 'begin',
-            call: begin,
-            related,
-            earlier,
-          },
-        ]
+  const describe = (
+    { client, begin: site }: Session,
+    detail: string,
+    related?: Site,
+    earlier?: Fault,
+  ): Report[] =>
+    site
+      ? [{ ...about({ client, operation: 'begin', site }), kind: 'left-open', detail, related, earlier }]
       : [];
   return {
     operation({ state, site, operation, session, producer, call, method, invocation }) {
@@ -89,7 +83,6 @@ export const leftOpen: Check = ({ m, report }) => {
       }
     },
     finish() {
-      const exported = exportedBy(m);
       for (const { report: found, producer, hasFailed } of onProducers) {
         const others = endedElsewhere.get(producer);
         const isMadeHere =
@@ -98,8 +91,7 @@ export const leftOpen: Check = ({ m, report }) => {
           producer.site?.at.file === m.project.linted.file;
         const hasHolder =
           !isMadeHere ||
-          exported.has(producer) ||
-          m.returned.has(producer) ||
+          isHandedOut(m, producer) ||
           (others?.has('close') === true && !withHandle.has(found.call)) ||
           ['abort', hasFailed ? 'own abort' : 'commit'].some((end) => others?.has(end));
         if (!hasHolder) reports.push(found);

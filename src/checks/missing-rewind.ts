@@ -17,7 +17,7 @@ import { isBatchHandler } from '../kafka/batches.js';
 import type { ClientCall, OperationEvent } from '../kafka/events.js';
 import { hasAdvanced } from '../kafka/records.js';
 import { isInRunner } from '../kafka/runner.js';
-import { certainFaults, type Check } from './check.js';
+import { about, certainFaults, type Check } from './check.js';
 
 /** The consumer may have been rewound since the error. */
 const REWOUND = newStatus();
@@ -161,12 +161,10 @@ export const missingRewind: Check = ({ m, report }) => {
         const sent = offsets.get(fault.begin);
         if (!sent || !fault.handler || !isUnhandled(fault)) continue;
         report({
+          ...about(sent),
           kind: 'missing-rewind',
           detail: letters.get(fault.begin)?.handler === fault.handler ? 'dead-letter' : '',
           site: fault.handler,
-          client: sent.client,
-          operation: 'sendOffsets',
-          call: sent.site,
           offender: abort,
           related: abort,
           fault,

@@ -2,8 +2,8 @@
 import { profileOf } from '../clients/index.js';
 import type { Value } from '../domain/values.js';
 import { idsOf } from '../kafka/creations.js';
-import type { Check, Report } from './check.js';
-import { exportedBy } from './exits.js';
+import { about, type Check } from './check.js';
+import { isHandedOut } from './exits.js';
 
 /** Whether a setting is certainly there, as opposed to a variable that may be unset. */
 const isText = (value: Value): boolean =>
@@ -11,8 +11,8 @@ const isText = (value: Value): boolean =>
 
 export const neverBegins: Check = ({ m, report }) => {
   const { linted } = m.project;
-  /** The sends on each producer that may be affected. */
-  const sends = new Map<Value, Report[]>();
+  /** The transactional producers on which no path has begun a transaction, and which no other code has got. */
+  const idle = new Set<Value>();
   const isInPublicField = (producer: Value): boolean =>
     [...m.shared.values()].some(
       ({ fields, prototype }) =>
@@ -23,27 +23,24 @@ export const neverBegins: Check = ({ m, report }) => {
     created(creation) {
       const { client, site, created } = creation;
       if (profileOf(client).behaviour.operationsOn !== 'producer' || site.at.file !== linted.file) return;
-      if (idsOf(m, creation).some((id) => typeof id === 'object' && isText(id.value))) sends.set(created, []);
+      if (idsOf(m, creation).some((id) => typeof id === 'object' && isText(id.value))) idle.add(created);
     },
-    operation({ operation, producer, site, client }) {
-      if (operation === 'begin') sends.delete(producer);
-      if (operation === 'send')
-        sends
-          .get(producer)
-          ?.push({ kind: 'invalid-order', detail: 'no-transaction', site, client, operation, call: site });
+    operation(event) {
+      const { operation, producer } = event;
+      if (operation === 'begin') idle.delete(producer);
+      const unless = (): boolean =>
+        !idle.has(producer) ||
+        m.project.mayTransact(linted.main) ||
+        isHandedOut(m, producer) ||
+        isInPublicField(producer);
+      if (operation === 'send' && idle.has(producer))
+        report({ ...about(event), kind: 'invalid-order', detail: 'no-transaction', unless });
     },
     escaped(_state, values) {
-      for (const producer of sends.keys()) if (values.has(producer)) sends.delete(producer);
+      for (const producer of idle) if (values.has(producer)) idle.delete(producer);
     },
     retained(_state, value, target) {
-      if (target.kind === 'term') sends.delete(value);
-    },
-    finish() {
-      if (sends.size === 0 || m.project.mayTransact(linted.main)) return;
-      const exported = exportedBy(m);
-      for (const [producer, reports] of sends)
-        if (!exported.has(producer) && !m.returned.has(producer) && !isInPublicField(producer))
-          reports.forEach(report);
+      if (target.kind === 'term') idle.delete(value);
     },
   };
 };

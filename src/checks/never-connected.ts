@@ -1,8 +1,8 @@
 /* A route uses a producer of its module that nothing connects. invalid-order.ts covers a use on the path that has made the producer. */
 import { profileOf } from '../clients/index.js';
 import type { Value } from '../domain/values.js';
-import type { Check, Report } from './check.js';
-import { exportedBy } from './exits.js';
+import { about, type Check, type Report } from './check.js';
+import { isHandedOut } from './exits.js';
 
 export const neverConnected: Check = ({ m, report }) => {
   /** The producers that the top level makes and unknown code never gets, each with its first use that needs a connection. */
@@ -15,25 +15,18 @@ export const neverConnected: Check = ({ m, report }) => {
     escaped(_state, values) {
       for (const producer of producers.keys()) if (values.has(producer)) producers.delete(producer);
     },
-    operation({ producer, operation, client, site, session }) {
+    operation(event) {
+      const { producer, operation, client, session } = event;
+      const site = session.begin ?? event.site;
       // Code that is only exported may be an excerpt. A route belongs to a whole program.
       const isFirstUse = m.entry?.kind === 'request' && producers.has(producer) && !producers.get(producer);
       if (isFirstUse && !session.setup && operation === profileOf(client).behaviour.needsConnect)
-        producers.set(producer, {
-          kind: 'invalid-order',
-          detail: 'not-connected',
-          site: session.begin ?? site,
-          client,
-          operation,
-          call: site,
-        });
+        producers.set(producer, { ...about(event), kind: 'invalid-order', detail: 'not-connected', site });
     },
     finish() {
       const { project } = m;
       if (project.files.some((file) => project.moduleOf(file)?.main.names.has('connect'))) return;
-      const exported = exportedBy(m);
-      for (const [producer, found] of producers)
-        if (found && !exported.has(producer) && !m.returned.has(producer)) report(found);
+      for (const [producer, found] of producers) if (found && !isHandedOut(m, producer)) report(found);
     },
   };
 };

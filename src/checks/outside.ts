@@ -1,6 +1,6 @@
 /* While a transaction is open, a record is sent past it or offsets are committed through the consumer. */
 import type { Site } from '../domain/sites.js';
-import type { Check, Report } from './check.js';
+import { about, type Check, type Report } from './check.js';
 import { Transactions } from './places.js';
 
 export const outside: Check = ({ report }) => {
@@ -17,16 +17,8 @@ export const outside: Check = ({ report }) => {
       for (const { phase, isClosed, begin, producer: owner } of state.sessions) {
         if (phase !== 'open' || isClosed || !begin || (isSend && owner !== producer)) continue;
         const detail = isSend ? (method.membership === 'rejects' ? 'rejects' : 'outside') : 'consumer';
-        found.set(site, {
-          kind: 'outside',
-          detail,
-          site,
-          client,
-          operation: isSend ? 'send' : 'sendOffsets',
-          call: site,
-          offender: site,
-          related: begin,
-        });
+        const call = about({ client, operation: isSend ? 'send' : 'sendOffsets', site });
+        found.set(site, { ...call, kind: 'outside', detail, offender: site, related: begin });
       }
     },
     finish() {

@@ -13,7 +13,7 @@ import type { OperationEvent } from '../kafka/events.js';
 import { isInRunner } from '../kafka/runner.js';
 import { isLibraryModel } from '../models/index.js';
 import { hasRelease } from '../modules/releases.js';
-import type { Check, Report } from './check.js';
+import type { Check } from './check.js';
 import { userSite } from './places.js';
 
 function losesParallelSends(client: ClientId, file: string): boolean {
@@ -42,8 +42,7 @@ function mayBeQueue(state: State, value: Value, call: Site | undefined): boolean
 }
 
 export const parallelSends: Check = ({ m, report }) => {
-  /** For each send, its report and the calls that lead to it from the function that holds the pending promise. */
-  const found = new Map<Site, { readonly finding: Report; readonly calls: readonly Site[] }>();
+  const reported = new Set<Site>();
   /** The calls that may wait for their turn: for an earlier operation, a lock or an unknown wrapper. */
   const queued = new Set<Site | undefined>();
   return {
@@ -56,14 +55,15 @@ export const parallelSends: Check = ({ m, report }) => {
     },
     operation(event) {
       const { operation, state, site, client } = event;
-      if (operation !== 'send' || state.errors.length > 0 || found.has(site)) return;
+      if (operation !== 'send' || state.errors.length > 0 || reported.has(site)) return;
       const earlier = state.pending.find((one) => isSendBeside(one, event));
       if (!earlier || !losesParallelSends(client, m.project.linted.file)) return;
       // The runner starts each send after the one before.
       if (isInRunner(event.call.begin)) return;
       const start = userSite(earlier.site);
       const calls = site.chain.filter((step) => !start.caller?.chain.includes(step));
-      const finding: Report = {
+      reported.add(site);
+      report({
         kind: 'parallel-sends',
         site: calls[0] ?? site,
         client,
@@ -72,12 +72,8 @@ export const parallelSends: Check = ({ m, report }) => {
         offender: site,
         // All sends that overlap with one send are one mistake.
         producer: `${start.at.file}:${start.at.start}`,
-      };
-      found.set(site, { finding, calls });
-    },
-    finish() {
-      for (const { finding, calls } of found.values())
-        if (!calls.some((call) => queued.has(call) || isLibraryModel(call.at))) report(finding);
+        unless: () => calls.some((call) => queued.has(call) || isLibraryModel(call.at)),
+      });
     },
   };
 };

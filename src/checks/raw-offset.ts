@@ -3,7 +3,7 @@ import { profileOf, typeOf } from '../clients/index.js';
 import type { State } from '../domain/state.js';
 import { fieldNameOf, nameIn, shapeOf, type Term, type Value, type Values } from '../domain/values.js';
 import type { Location } from '../ir/instructions.js';
-import type { Check } from './check.js';
+import { about, type Check } from './check.js';
 
 const TO_NUMBER: ReadonlySet<string> = new Set(['Number', 'BigInt', 'parseInt', 'unary+', 'Math.max']);
 
@@ -111,15 +111,9 @@ export const rawOffset: Check = ({ m, report }) => ({
     };
     for (const { value, at, isField } of positionsIn(state, args[0])) {
       const detail = detailOf(value, isField);
-      if (detail !== undefined)
-        report({
-          kind: 'raw-offset',
-          detail,
-          site: site.beside(at),
-          client,
-          operation: 'sendOffsets',
-          call: site,
-        });
+      if (detail === undefined) continue;
+      const call = about({ client, operation: 'sendOffsets', site });
+      report({ ...call, kind: 'raw-offset', detail, site: site.beside(at) });
     }
   },
 });

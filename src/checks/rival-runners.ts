@@ -5,13 +5,13 @@
 import { contentsOf } from '../domain/heap.js';
 import { digest } from '../domain/reachability.js';
 import { rootOf, type Site } from '../domain/sites.js';
-import { fieldNameOf, textOf, type Term, type Value } from '../domain/values.js';
+import { fieldNameOf, textOf, type Shape, type Term, type Value } from '../domain/values.js';
 import type { Machine } from '../engine/machine.js';
 import { clusterOf, idsOf } from '../kafka/creations.js';
 import type { Creation } from '../kafka/events.js';
-import type { Check } from './check.js';
+import { about, type Check } from './check.js';
 
-type Runner = Term & { readonly site: Site };
+type Runner = Term & { readonly site: Site; readonly shape: Extract<Shape, { is: 'runner' }> };
 
 const isRunner = (value: Value | undefined): value is Runner =>
   value?.kind === 'term' &&
@@ -101,17 +101,8 @@ export const rivalRunners: Check = ({ m, report }) => {
       for (const a of kept) for (const b of kept) if (canCoexist(a, b)) compare(a, b);
       for (const [runner, rival] of rivals) {
         const site = isOwn(runner) ? placeOf(runner, rival) : firstRuns.get(runner);
-        if (site && runner.shape?.is === 'runner') {
-          const { client } = runner.shape;
-          report({
-            kind: 'concurrent',
-            detail: 'two-runners',
-            site,
-            client,
-            operation: 'begin',
-            call: rival.site,
-          });
-        }
+        const call = about({ client: runner.shape.client, operation: 'begin', site: rival.site });
+        if (site) report({ ...call, kind: 'concurrent', detail: 'two-runners', site });
       }
     },
   };

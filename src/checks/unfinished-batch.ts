@@ -11,7 +11,7 @@ import { kindOf } from '../kafka/api.js';
 import { derivesFrom, isBatchRecords, isEndOfBatch, isHighWatermark } from '../kafka/batches.js';
 import type { OperationEvent } from '../kafka/events.js';
 import { isModelCode } from '../modules/project.js';
-import type { Check } from './check.js';
+import { about, type Check } from './check.js';
 
 /** The path has entered the loop over a batch, and has not come to its end. */
 const UNFINISHED = newMark();
@@ -75,9 +75,8 @@ export const unfinishedBatch: Check = ({ m, report }) => {
       if (name === 'seek' && kindOf(receiver) === 'consumer') state.marks &= ~UNFINISHED;
     },
     operation(event) {
-      const { operation, state, site, client } = event;
-      if (sendsWatermark(event))
-        report({ kind: 'unfinished-batch', detail: 'watermark', site, client, operation, call: site });
+      const { operation, state, site } = event;
+      if (sendsWatermark(event)) report({ ...about(event), kind: 'unfinished-batch', detail: 'watermark' });
       const loop = unfinishedLoop(state, site);
       if (!loop) return;
       if (operation === 'abort') state.marks &= ~UNFINISHED;
@@ -87,14 +86,7 @@ export const unfinishedBatch: Check = ({ m, report }) => {
     finish() {
       for (const { site, sends, collects, hasOther, offsets, commit } of loops.values())
         if (offsets && commit && (sends || collects) && !hasOther)
-          report({
-            kind: 'unfinished-batch',
-            site,
-            client: offsets.client,
-            operation: 'sendOffsets',
-            call: offsets.site,
-            related: offsets.site,
-          });
+          report({ ...about(offsets), kind: 'unfinished-batch', site, related: offsets.site });
     },
   };
 };
