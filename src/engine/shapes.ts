@@ -178,13 +178,6 @@ function resolve(m: Machine, module: IrModule, type: TypeExpression): Shape | un
       return typeOfValue(m, module, type.path);
     case 'union':
       return combine(type.parts.flatMap((part) => resolveType(m, module, part) ?? []));
-    case 'list':
-      return { is: 'list', item: lazyType(m, module, type.item) };
-    case 'tuple':
-      return {
-        is: 'object',
-        fields: new Map(type.items.map((item, index) => [String(index), lazyType(m, module, item)])),
-      };
     case 'object':
       return {
         is: 'object',
@@ -194,8 +187,6 @@ function resolve(m: Machine, module: IrModule, type: TypeExpression): Shape | un
       return memberShape(m, resolveType(m, module, type.object), type.key);
     case 'function':
       return { is: 'function', returns: lazyType(m, module, type.returns) };
-    case 'constructor':
-      return { is: 'function', returns: lazyType(m, module, type.makes) };
     default:
       return undefined;
   }

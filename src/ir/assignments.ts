@@ -1,13 +1,14 @@
 /* Lowers assignments and destructuring patterns. */
 import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
+import { staticName } from '../syntax/static-name.js';
 import { withoutWrappers } from '../syntax/unwrapped.js';
 import type { Builder } from './builder.js';
 import { lowerShortCircuit } from './conditions.js';
 import type { Operand } from './instructions.js';
-import { keyName, pathOf } from './names.js';
+import { pathOf } from './names.js';
 
 export function lowerKey(b: Builder, key: TSESTree.Node, computed: boolean): Operand {
-  const name = keyName(key, computed);
+  const name = staticName(key, computed);
   return name === undefined ? b.expression(key) : { constant: name };
 }
 
@@ -33,7 +34,7 @@ function placeOf(b: Builder, target: TSESTree.Node): Place {
   return {
     get: () => b.load(object, key, node),
     set(value, isPrimitive) {
-      const name = keyName(node.property, node.computed);
+      const name = staticName(node.property, node.computed);
       if (name !== undefined && b.fn.kind !== 'constructor' && b.fn.kind !== 'module') {
         const writers = b.module.propertyWriters.get(name) ?? [];
         writers.push({ fn: b.fn, isPrimitive });

@@ -1,6 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
 import type {
   Block,
+  Call,
   Import,
   Instruction,
   IrFunction,
@@ -201,6 +202,22 @@ export class Builder {
     this.emit({ op: 'store', object, key, from, at: this.at(node) });
   }
 
+  /** A call without a node of its own, unless `parts` say what is written. */
+  call(callee: Operand, at: Location, parts: Partial<Omit<Call, 'to'>>): Register {
+    const flags = { isMethod: false, isAwaited: false, isOptional: false };
+    return this.value({
+      op: 'call',
+      form: 'call',
+      callee,
+      receiver: UNDEFINED,
+      args: [],
+      path: [],
+      at,
+      ...flags,
+      ...parts,
+    });
+  }
+
   /** An object whose properties have no nodes of their own. */
   record(entries: readonly (readonly [string, Operand])[], at: Location): Register {
     const properties = entries.map(([name, value]) => ({ key: { constant: name }, value, at }));
@@ -208,9 +225,7 @@ export class Builder {
   }
 
   typed(from: Operand, type: TypeExpression | undefined, node: TSESTree.Node): Operand {
-    return !type || type.is === 'other' || type.is === 'nothing'
-      ? from
-      : this.value({ op: 'hasType', from, type, at: this.at(node) });
+    return !type || type.is === 'other' ? from : this.value({ op: 'hasType', from, type, at: this.at(node) });
   }
 
   /** Notes that the function uses a name. */

@@ -84,10 +84,8 @@ function lowerCall(
   const args = lowerItems(b, node.arguments, node);
   b.operandDepth -= depth;
   const isAwaited = chain.isAwaited ?? false;
-  const result = b.value({
-    op: 'call',
+  const result = b.call(callee, b.at(node), {
     form,
-    callee,
     isMethod,
     receiver,
     args,
@@ -96,7 +94,6 @@ function lowerCall(
     isOptional,
     isDiscarded: b.discarded === node,
     isOperand: b.operandDepth > 0 && !isAwaited,
-    at: b.at(node),
   });
   if (form === 'super') b.initialise?.(b);
   const typeArguments = form === 'new' ? typeArgumentsOf(node) : undefined;

@@ -1,12 +1,13 @@
 /* Lowers a class into a constructor function and a prototype object. */
 import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
 import type { ClassNode } from '../syntax/node-kinds.js';
+import { staticName } from '../syntax/static-name.js';
 import { lowerKey } from './assignments.js';
 import { UNDEFINED, type Builder, type FunctionOptions } from './builder.js';
 import { lowerItems } from './calls.js';
 import { annotationOf, beginFunction, declareTypeParameters, lowerFunction } from './functions.js';
 import { BASE_CLASS, injectedField, REST, type Import, type Operand, type Property } from './instructions.js';
-import { boundNames, keyName, pathOf } from './names.js';
+import { boundNames, pathOf } from './names.js';
 import type { TypeExpression } from './type-expression.js';
 
 type Member = TSESTree.MethodDefinition | TSESTree.PropertyDefinition;
@@ -24,7 +25,7 @@ const importOf = (b: Builder, decorator: TSESTree.Expression): Import =>
 function optionsOf(b: Builder, member: Member): FunctionOptions {
   const kind = member.type === T.MethodDefinition ? member.kind : 'method';
   return {
-    name: keyName(member.key, member.computed),
+    name: staticName(member.key, member.computed),
     isPrivate: member.key.type === T.PrivateIdentifier || member.accessibility === 'private',
     tags: b.module.tagsOf(member),
     decorators: decoratorsOf(member).map((one) => importOf(b, one)),
@@ -92,18 +93,7 @@ function lowerConstructor(
     inner.fn.restIndex = 0;
     const callee = inner.read(BASE_CLASS, node);
     const args = [{ value: REST, isSpread: true, at }];
-    inner.value({
-      op: 'call',
-      form: 'super',
-      callee,
-      isMethod: false,
-      receiver: inner.read('this', node),
-      args,
-      path: [],
-      isAwaited: false,
-      isOptional: false,
-      at,
-    });
+    inner.call(callee, at, { form: 'super', receiver: inner.read('this', node), args });
   }
   initialise(inner);
   inner.end({ op: 'return', value: UNDEFINED, at });
@@ -114,7 +104,7 @@ function fieldTypes(b: Builder, node: ClassNode): Map<string, TypeExpression> {
   const types = new Map<string, TypeExpression>();
   for (const member of node.body.body) {
     if (member.type !== T.PropertyDefinition && member.type !== T.TSAbstractPropertyDefinition) continue;
-    const name = keyName(member.key, member.computed);
+    const name = staticName(member.key, member.computed);
     const type = typeOfField(b, member);
     if (name !== undefined && type) types.set(name, type);
   }
@@ -135,18 +125,7 @@ function lowerDecorators(b: Builder, member: TSESTree.MethodDefinition, target: 
         ...operands.map((value) => ({ value, isSpread: false, at })),
         ...lowerItems(b, isFactory ? expression.arguments : [], expression),
       ];
-      b.value({
-        op: 'call',
-        form: 'call',
-        callee: b.prim('decorator', [], expression),
-        isMethod: false,
-        receiver: UNDEFINED,
-        args,
-        path: [],
-        isAwaited: false,
-        isOptional: false,
-        at,
-      });
+      b.call(b.prim('decorator', [], expression), at, { args });
     });
 }
 

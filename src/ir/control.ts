@@ -112,7 +112,7 @@ export function lowerTryFinally(
   });
   b.enter(handler);
   runFinally(b, enclosure, b.value({ op: 'catch', isFinally: true, at }), at, (value) => {
-    b.end({ op: 'throw', value, isRethrow: true, at });
+    b.end({ op: 'throw', value, at });
   });
   b.enter(enclosure.body);
   finalize(enclosure.value);

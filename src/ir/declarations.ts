@@ -1,17 +1,18 @@
 /* Lowers declarations, and records imports, exports and types. */
 import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
+import { staticName } from '../syntax/static-name.js';
 import { lowerBinding } from './assignments.js';
 import { addAlias, UNDEFINED, type Builder } from './builder.js';
 import { requiredSpecifier } from './calls.js';
 import { annotationOf, lowerFunction } from './functions.js';
 import type { Property } from './instructions.js';
-import { declarationOf, hoistedNames, keyName, lexicalNames, pathOf } from './names.js';
+import { declarationOf, hoistedNames, lexicalNames, pathOf } from './names.js';
 import { fieldsOf, typeArgumentsOf, typeExpressionOf, type TypeExpression } from './type-expression.js';
 
 /** The hidden variable that holds `export default …`. */
 export const DEFAULT_EXPORT = 'default';
 
-const nameOf = (node: TSESTree.Node): string => keyName(node, false) ?? '';
+const nameOf = (node: TSESTree.Node): string => staticName(node, false) ?? '';
 
 function recordImport({ module }: Builder, node: TSESTree.ImportDeclaration): void {
   for (const part of node.specifiers) {

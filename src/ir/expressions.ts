@@ -1,4 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
+import { staticName } from '../syntax/static-name.js';
 import { withoutWrappers } from '../syntax/unwrapped.js';
 import { lowerAssignment, lowerBinding, lowerKey, lowerUpdate } from './assignments.js';
 import { UNDEFINED, type Builder, type FunctionOptions } from './builder.js';
@@ -8,7 +9,6 @@ import { lowerConditional, lowerShortCircuit } from './conditions.js';
 import { lowerReturn } from './control.js';
 import { lowerFunctionExpression } from './functions.js';
 import type { Operand, Property } from './instructions.js';
-import { keyName } from './names.js';
 import { typeExpressionOf } from './type-expression.js';
 
 function lowerProperty(b: Builder, node: TSESTree.ObjectLiteralElement): Property[] {
@@ -17,7 +17,7 @@ function lowerProperty(b: Builder, node: TSESTree.ObjectLiteralElement): Propert
   if (node.kind === 'set') return [];
   const key = lowerKey(b, node.key, node.computed);
   const options: FunctionOptions = {
-    name: keyName(node.key, node.computed),
+    name: staticName(node.key, node.computed),
     tags: b.module.tagsOf(node),
     ...(node.kind === 'get' && { kind: 'getter' }),
   };

@@ -146,9 +146,7 @@ export type Terminator =
       readonly at: Location;
     }
   | { readonly op: 'resume'; readonly token: Register; readonly targets: readonly Block[] }
-  | { readonly op: 'return'; readonly value: Operand; readonly at: Location }
-  /** `isRethrow` at the end of a `finally` block. */
-  | { readonly op: 'throw'; readonly value: Operand; readonly isRethrow: boolean; readonly at: Location }
+  | { readonly op: 'return' | 'throw'; readonly value: Operand; readonly at: Location }
   | { readonly op: 'unreachable' };
 
 export interface Block {

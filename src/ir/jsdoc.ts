@@ -2,7 +2,7 @@
  * Reads the types in JSDoc comments. A type that is only partly understood still gives that part, such as the producer in an object of
  * options. A complete parser such as jsdoc-type-pratt-parser rejects the whole type instead, also for some valid TypeScript.
  */
-import { OTHER_TYPE, type TypeExpression } from './type-expression.js';
+import { collectionOf, OTHER_TYPE, type TypeExpression } from './type-expression.js';
 
 /** Reads the text of a JSDoc type such as `import('kafkajs').Transaction | null`. What it cannot read is `other`. */
 function parseTypeText(text: string): TypeExpression {
@@ -58,18 +58,17 @@ function parseTypeText(text: string): TypeExpression {
       return { is: 'import', module, path: take('.') ? path() : [] };
     }
     if (take('typeof')) return { is: 'typeof', path: path() };
-    if (take('null') || take('undefined') || take('void')) return { is: 'nothing' };
     if (isName(peek())) return { is: 'name', path: path(), args: args() };
     at++;
     return OTHER_TYPE;
   };
   const postfix = (): TypeExpression => {
-    const optional = take('?');
+    take('?');
     take('!');
     let type = primary();
     while (take('[')) {
       if (take(']')) {
-        type = { is: 'list', item: type };
+        type = collectionOf(type);
         continue;
       }
       const key = tokens[at++]?.slice(1, -1) ?? '';
@@ -77,7 +76,7 @@ function parseTypeText(text: string): TypeExpression {
       type = { is: 'index', object: type, key };
     }
     take('=');
-    return optional ? { is: 'union', parts: [type, { is: 'nothing' }] } : type;
+    return type;
   };
   const union = (): TypeExpression => {
     take('|');

@@ -1,14 +1,8 @@
 /* What declarations and callees are called, read from the syntax alone. */
 import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
 import { nestedStatements } from '../syntax/nested-statements.js';
+import { staticName } from '../syntax/static-name.js';
 import { unwrapped } from '../syntax/unwrapped.js';
-
-/** The name of a property key that is written out. */
-export function keyName(key: TSESTree.Node, computed: boolean): string | undefined {
-  if (key.type === T.Literal) return String(key.value);
-  if (key.type === T.PrivateIdentifier) return `#${key.name}`;
-  return key.type === T.Identifier && !computed ? key.name : undefined;
-}
 
 /** The names that spell an expression: `this.log().warn` is `['this', 'log', 'warn']`. */
 export function pathOf(expression: TSESTree.Node): string[] {
@@ -19,7 +13,7 @@ export function pathOf(expression: TSESTree.Node): string[] {
     case T.ThisExpression:
       return ['this'];
     case T.MemberExpression:
-      return [...pathOf(node.object), keyName(node.property, node.computed) ?? ''];
+      return [...pathOf(node.object), staticName(node.property, node.computed) ?? ''];
     case T.CallExpression:
       return pathOf(node.callee);
     default:

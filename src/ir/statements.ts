@@ -170,7 +170,7 @@ function lowerStatement(b: Builder, statement: TSESTree.Node, labels: readonly s
       );
       break;
     case T.ThrowStatement:
-      b.end({ op: 'throw', value: b.expression(node.argument), isRethrow: false, at: b.at(node) });
+      b.end({ op: 'throw', value: b.expression(node.argument), at: b.at(node) });
       break;
     case T.FunctionDeclaration:
       break;
@@ -188,17 +188,11 @@ function lowerDisposal(b: Builder, node: TSESTree.VariableDeclaration): void {
   const at = b.at(node);
   for (const name of lexicalNames(node).reverse()) {
     const callee = { constant: isAwaited ? 'Symbol.asyncDispose' : 'Symbol.dispose' };
-    const from = b.value({
-      op: 'call',
-      form: 'call',
-      callee,
+    const from = b.call(callee, at, {
       isMethod: true,
       receiver: b.read(name, node),
-      args: [],
-      path: [],
       isAwaited,
       isOptional: true,
-      at,
     });
     if (isAwaited) b.value({ op: 'await', from, at });
   }
@@ -206,12 +200,8 @@ function lowerDisposal(b: Builder, node: TSESTree.VariableDeclaration): void {
 
 /** A failed disposal throws a SuppressedError, which holds both errors. */
 function throwSuppressed(b: Builder, errors: readonly Operand[], at: Location): void {
-  const value = b.value({
-    op: 'list',
-    items: errors.map((error) => ({ value: error, isSpread: false, at })),
-    at,
-  });
-  b.end({ op: 'throw', value, isRethrow: true, at });
+  const items = errors.map((value) => ({ value, isSpread: false, at }));
+  b.end({ op: 'throw', value: b.value({ op: 'list', items, at }), at });
 }
 
 function lowerSequence(b: Builder, statements: readonly TSESTree.Node[]): void {

@@ -3,30 +3,26 @@ import type { ClientId } from '../clients/index.js';
 
 /** A type as it stands in an annotation or a JSDoc comment, in one form for both. */
 export type TypeExpression =
-  | {
-      readonly is: 'name';
-      readonly path: readonly string[];
-      readonly args: readonly TypeExpression[];
-    }
+  | { readonly is: 'name'; readonly path: readonly string[]; readonly args: readonly TypeExpression[] }
   | { readonly is: 'import'; readonly module: string; readonly path: readonly string[] }
   | { readonly is: 'union'; readonly parts: readonly TypeExpression[] }
-  | { readonly is: 'list'; readonly item: TypeExpression }
-  | { readonly is: 'tuple'; readonly items: readonly TypeExpression[] }
   | { readonly is: 'index'; readonly object: TypeExpression; readonly key: string }
   | { readonly is: 'typeof'; readonly path: readonly string[] }
-  | {
-      readonly is: 'object';
-      readonly fields: ReadonlyMap<string, TypeExpression>;
-    }
+  | { readonly is: 'object'; readonly fields: ReadonlyMap<string, TypeExpression> }
+  /** A function or a constructor. */
   | { readonly is: 'function'; readonly returns: TypeExpression }
-  /** `new (...) => T` */
-  | { readonly is: 'constructor'; readonly makes: TypeExpression }
   /** A client's type, as the type checker has determined it. */
   | { readonly is: 'client'; readonly client: ClientId; readonly type: string }
-  | { readonly is: 'nothing' }
   | { readonly is: 'other' };
 
 export const OTHER_TYPE: TypeExpression = { is: 'other' };
+
+/** An array or a dictionary. */
+export const collectionOf = (item: TypeExpression): TypeExpression => ({
+  is: 'name',
+  path: ['Array'],
+  args: [item],
+});
 
 interface ImportType {
   readonly source?: TSESTree.Literal;
@@ -43,27 +39,14 @@ interface Instantiation {
 export const typeArgumentsOf = (node: Instantiation): TypeExpression[] | undefined =>
   ('typeArguments' in node ? node.typeArguments : node.typeParameters)?.params.map(typeExpressionOf);
 
-const pathOf = (name: TSESTree.EntityName | TSESTree.TSImportType): string[] | undefined => {
-  switch (name.type) {
-    case T.Identifier:
-      return [name.name];
-    case T.TSQualifiedName: {
-      const left = pathOf(name.left);
-      return left && [...left, name.right.name];
-    }
-    default:
-      return undefined;
-  }
-};
-/** `{ [key: string]: T }` is another way to say `Record<string, T>`. */
+function pathOf(name: TSESTree.EntityName | TSESTree.TSImportType): string[] {
+  if (name.type === T.TSQualifiedName) return [...pathOf(name.left), name.right.name];
+  return [name.type === T.Identifier ? name.name : ''];
+}
 function literalTypeOf(node: TSESTree.TSTypeLiteral): TypeExpression {
   const [only] = node.members;
   return only?.type === T.TSIndexSignature && node.members.length === 1
-    ? {
-        is: 'name',
-        path: ['Record'],
-        args: [OTHER_TYPE, typeExpressionOf(only.typeAnnotation?.typeAnnotation)],
-      }
+    ? collectionOf(typeExpressionOf(only.typeAnnotation?.typeAnnotation))
     : { is: 'object', fields: fieldsOf(node.members) };
 }
 
@@ -72,33 +55,26 @@ function importTypeOf(node: TSESTree.TSImportType): TypeExpression {
   const given = node as ImportType;
   const source = given.source ?? (given.argument ?? given.parameter)?.literal;
   const path = node.qualifier ? pathOf(node.qualifier) : [];
-  return source && typeof source.value === 'string' && path
-    ? { is: 'import', module: source.value, path }
-    : OTHER_TYPE;
+  return typeof source?.value === 'string' ? { is: 'import', module: source.value, path } : OTHER_TYPE;
 }
 
 /** Reads a type annotation of the syntax tree. */
 export function typeExpressionOf(node: TSESTree.TypeNode | undefined): TypeExpression {
-  if (!node) return OTHER_TYPE;
-  switch (node.type) {
-    case T.TSTypeReference: {
-      const path = pathOf(node.typeName);
-      if (!path) return OTHER_TYPE;
-      return {
-        is: 'name',
-        path,
-        args: typeArgumentsOf(node) ?? [],
-      };
-    }
+  switch (node?.type) {
+    case T.TSTypeReference:
+      return { is: 'name', path: pathOf(node.typeName), args: typeArgumentsOf(node) ?? [] };
     case T.TSImportType:
       return importTypeOf(node);
     case T.TSUnionType:
     case T.TSIntersectionType:
       return { is: 'union', parts: node.types.map(typeExpressionOf) };
     case T.TSArrayType:
-      return { is: 'list', item: typeExpressionOf(node.elementType) };
+      return collectionOf(typeExpressionOf(node.elementType));
     case T.TSTupleType:
-      return { is: 'tuple', items: node.elementTypes.map(typeExpressionOf) };
+      return {
+        is: 'object',
+        fields: new Map(node.elementTypes.map((item, at) => [String(at), typeExpressionOf(item)])),
+      };
     case T.TSNamedTupleMember:
       return typeExpressionOf(node.elementType);
     case T.TSTypeOperator:
@@ -109,20 +85,13 @@ export function typeExpressionOf(node: TSESTree.TypeNode | undefined): TypeExpre
         ? { is: 'index', object: typeExpressionOf(node.objectType), key: String(index.literal.value) }
         : OTHER_TYPE;
     }
-    case T.TSTypeQuery: {
-      const path = pathOf(node.exprName);
-      return path ? { is: 'typeof', path } : OTHER_TYPE;
-    }
+    case T.TSTypeQuery:
+      return { is: 'typeof', path: pathOf(node.exprName) };
     case T.TSTypeLiteral:
       return literalTypeOf(node);
     case T.TSFunctionType:
-      return { is: 'function', returns: typeExpressionOf(node.returnType?.typeAnnotation) };
     case T.TSConstructorType:
-      return { is: 'constructor', makes: typeExpressionOf(node.returnType?.typeAnnotation) };
-    case T.TSNullKeyword:
-    case T.TSUndefinedKeyword:
-    case T.TSVoidKeyword:
-      return { is: 'nothing' };
+      return { is: 'function', returns: typeExpressionOf(node.returnType?.typeAnnotation) };
     default:
       return OTHER_TYPE;
   }

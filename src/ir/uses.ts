@@ -56,8 +56,6 @@ export const instructionsOf = <Op extends Instruction['op']>(
   functions: readonly IrFunction[],
   op: Op,
 ): Extract<Instruction, { op: Op }>[] =>
-  functions.flatMap(({ blocks }) =>
-    blocks.flatMap(({ instructions }) =>
-      instructions.filter((one): one is Extract<Instruction, { op: Op }> => one.op === op),
-    ),
+  functions.flatMap((fn) =>
+    codeOf(fn).filter((one): one is Extract<Instruction, { op: Op }> => one.op === op),
   );
