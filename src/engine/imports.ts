@@ -9,7 +9,7 @@ import { fieldNameOf, isNullish, type Term, type Value } from '../domain/values.
 import type { Import, IrModule } from '../ir/instructions.js';
 import { runnerForwardedBy } from '../modules/installed-runner.js';
 import { muted } from './invoke.js';
-import { outermost, type Machine } from './machine.js';
+import { outerCall, outermost, type Machine } from './machine.js';
 import { load, outcomesOf } from './objects.js';
 import { publish } from './shared-state.js';
 import { readVariable } from './variables.js';
@@ -24,7 +24,7 @@ export function runModule(m: Machine, module: IrModule): { site: Site; outcomes:
   scopes(m).set(module, site);
   const closure = m.values.closure(module.main, [], site);
   const state = new State(m.shared);
-  const outcomes = m.call(closure, { ...outermost(site), state, receiver: m.values.undefined, args: [] });
+  const outcomes = m.call(closure, outerCall(m, state, site));
   const rank = ({ state: { errors }, isThrow }: Outcome): number => errors.length + (isThrow ? 2 : 0);
   const ranked = outcomes.toSorted((a, b) => rank(a) - rank(b) || b.state.heap.size - a.state.heap.size);
   const finals = ranked

@@ -65,6 +65,24 @@ export interface Invocation extends Position {
   readonly method?: string;
 }
 
+/** A call that no analysed function makes. */
+export function outerCall(m: Machine, state: State, site: Site, args: readonly Value[] = []): Invocation {
+  return { ...outermost(site), state, receiver: m.values.undefined, args };
+}
+
+/** A call that the engine or a model makes in the course of another. It has no instruction and no receiver. */
+export function innerCall(m: Machine, call: Invocation, site: Site, args: readonly Value[]): Invocation {
+  return {
+    ...call,
+    site,
+    args,
+    rest: undefined,
+    code: undefined,
+    isNew: false,
+    receiver: m.values.undefined,
+  };
+}
+
 /** A built-in or a library function that is implemented in TypeScript. */
 export type Native = (machine: Machine, call: Invocation) => Outcome[];
 

@@ -4,7 +4,7 @@ import { Site } from '../domain/sites.js';
 import { State } from '../domain/state.js';
 import { isFunction, libraryNameOf, type Value } from '../domain/values.js';
 import type { IrFunction } from '../ir/instructions.js';
-import { outermost, type Entry, type Machine } from './machine.js';
+import { outerCall, type Entry, type Machine } from './machine.js';
 import { publish } from './shared-state.js';
 
 /** The function that a value stands for. Middleware is often made by a call of an imported factory, which was not followed when it ran. */
@@ -40,7 +40,7 @@ function stateAtNext(m: Machine, middleware: Value, site: Site): State | undefin
     ? [request, next]
     : [request, values.term('parameter', [request], { name: '1' }), next];
   state.set(called, cell(values.constant(false)));
-  const outcomes = m.call(callee, { ...outermost(site), state, receiver: values.undefined, args });
+  const outcomes = m.call(callee, outerCall(m, state, site, args));
   const passing = outcomes.filter(
     (outcome) => outcome.state.get(called)?.items[0] !== values.constant(false),
   );
@@ -53,9 +53,8 @@ export function initialState(m: Machine, { middleware = [] }: Entry, site: Site)
   const state = new State(m.shared);
   for (const one of middleware) {
     const before = stateAtNext(m, one, new Site(site.at));
-    const position = outermost(site);
     if (before) state.marks |= before.marks;
-    else m.events.calledUnknown(one, { ...position, state, receiver: m.values.undefined, args: [] }, true);
+    else m.events.calledUnknown(one, outerCall(m, state, site), true);
   }
   return state;
 }

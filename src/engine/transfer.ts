@@ -3,7 +3,13 @@ import { Status } from '../domain/errors.js';
 import { heapObject } from '../domain/heap.js';
 import type { Outcome, State } from '../domain/state.js';
 import { isNullish, libraryNameOf, shapeOf, type Value } from '../domain/values.js';
-import { EXCEPTION, type Call, type Instruction, type Operand } from '../ir/instructions.js';
+import {
+  EXCEPTION,
+  type Call,
+  type Instruction,
+  type InstructionOf,
+  type Operand,
+} from '../ir/instructions.js';
 import { isModelCode } from '../modules/project.js';
 import { allocate, elementsOf, listOf } from './collections.js';
 import { errorsIn, mark, onCatch } from './error-flow.js';
@@ -33,18 +39,8 @@ function invocationOf(m: Machine, state: State, code: Call, position: Position):
     else args.push(...(elements?.items ?? [value]));
   }
   const { site, frame, isInTry, isInLoop } = position;
-  return {
-    site,
-    frame,
-    isInTry,
-    isInLoop,
-    state,
-    receiver: valueOf(m, state, code.receiver),
-    args,
-    rest,
-    code,
-    isNew: code.form === 'new',
-  };
+  const receiver = valueOf(m, state, code.receiver);
+  return { site, frame, isInTry, isInLoop, state, receiver, args, rest, code, isNew: code.form === 'new' };
 }
 
 /** `super()` of a class that is not the project's: an error keeps its arguments, and a client becomes the object's prototype. */
@@ -89,12 +85,7 @@ function primitive(
   return hidden === 0 ? value : m.values.term('holding', [value], { taint: hidden });
 }
 
-function withType(
-  m: Machine,
-  state: State,
-  value: Value,
-  code: Extract<Instruction, { op: 'hasType' }>,
-): Value {
+function withType(m: Machine, state: State, value: Value, code: InstructionOf<'hasType'>): Value {
   const object = value.kind === 'object' ? state.heap.get(value) : undefined;
   const isDictionary = object?.kind === 'record' && object.fields.size === 0 && !object.prototype;
   const isCollection = (object?.kind === 'list' || object?.kind === 'map' || isDictionary) && !object.shape;
@@ -106,12 +97,7 @@ function withType(
   return m.values.typed(value, shape);
 }
 
-function newObject(
-  m: Machine,
-  state: State,
-  code: Extract<Instruction, { op: 'object' }>,
-  { site }: Position,
-): Value {
+function newObject(m: Machine, state: State, code: InstructionOf<'object'>, { site }: Position): Value {
   const properties = code.properties.map(({ key, value, at }) => ({
     key: key === undefined ? undefined : valueOf(m, state, key),
     value: valueOf(m, state, value),
@@ -126,37 +112,13 @@ function newObject(
   return allocate(m, state, site, { ...object, types, prototype });
 }
 
-function newList(
-  m: Machine,
-  state: State,
-  code: Extract<Instruction, { op: 'list' }>,
-  { site }: Position,
-): Value {
+function newList(m: Machine, state: State, code: InstructionOf<'list'>, { site }: Position): Value {
   const items = code.items.map((item) => ({ ...item, value: valueOf(m, state, item.value) }));
   const parts = items.map(({ value }) => value);
   if (items.some(({ isSpread }) => isSpread) && !isModelCode(code.at))
     mark(state, errorsIn(m, state, parts), Status.Stored);
   return allocate(m, state, site, listOf(m, state, items));
 }
-
-function write(
-  m: Machine,
-  state: State,
-  code: Extract<Instruction, { op: 'write' }>,
-  frame: Frame,
-  at: () => Position,
-): void {
-  const value = valueOf(m, state, code.from);
-  if (code.isAssignment && !isModelCode(code.at)) mark(state, errorsIn(m, state, [value]), Status.Stored);
-  if (code.variable.isCaptured) writeVariable(m, state, frame, code.variable, value, at().site);
-  else state.registers[code.variable.register] = value;
-}
-
-const globalOf = (
-  { values, models }: Machine,
-  { name, at }: Extract<Instruction, { op: 'global' }>,
-): Value =>
-  isModelCode(at) || models.isGlobal(name) ? values.library(name) : values.term('global', [], { name });
 
 /** Executes an instruction. Gives its result, or its outcomes if the path may fork; undefined if it has no result. */
 export function transfer(
@@ -167,35 +129,34 @@ export function transfer(
   at: () => Position,
 ): Value | Outcome[] | undefined {
   const { values } = m;
+  const get = (operand: Operand): Value => valueOf(m, state, operand);
   switch (code.op) {
     case 'move':
-      return valueOf(m, state, code.from);
+      return get(code.from);
     case 'token':
       return values.completion(1n << BigInt(code.index), code.isReturn);
     case 'read':
       return code.variable.isCaptured
         ? readVariable(m, state, frame.scopes, code.variable)
-        : valueOf(m, state, code.variable.register);
-    case 'write':
-      write(m, state, code, frame, at);
+        : get(code.variable.register);
+    case 'write': {
+      const value = get(code.from);
+      if (code.isAssignment && !isModelCode(code.at)) mark(state, errorsIn(m, state, [value]), Status.Stored);
+      if (code.variable.isCaptured) writeVariable(m, state, frame, code.variable, value, at().site);
+      else state.registers[code.variable.register] = value;
       return undefined;
+    }
     case 'global':
-      return code.isOutOfScope && state.isBusy
-        ? endPath(m, { state, site: at().site }, 'out-of-scope')
-        : globalOf(m, code);
+      if (code.isOutOfScope && state.isBusy) return endPath(m, { state, site: at().site }, 'out-of-scope');
+      return isModelCode(code.at) || m.models.isGlobal(code.name)
+        ? values.library(code.name)
+        : values.term('global', [], { name: code.name });
     case 'import':
       return m.import(state, code.specifier, code.name, code.at.file);
     case 'load':
-      return load(m, state, valueOf(m, state, code.object), valueOf(m, state, code.key), at());
+      return load(m, state, get(code.object), get(code.key), at());
     case 'store':
-      store(
-        m,
-        state,
-        valueOf(m, state, code.object),
-        valueOf(m, state, code.key),
-        valueOf(m, state, code.from),
-        at(),
-      );
+      store(m, state, get(code.object), get(code.key), get(code.from), at());
       return undefined;
     case 'object':
       return newObject(m, state, code, at());
@@ -204,29 +165,16 @@ export function transfer(
     case 'closure': {
       const closure = newClosure(m, state, frame, code.fn, at);
       if (code.prototype !== undefined)
-        state.set(closure, heapObject('record', { prototype: valueOf(m, state, code.prototype) }));
+        state.set(closure, heapObject('record', { prototype: get(code.prototype) }));
       return closure;
     }
     case 'prim':
-      return primitive(
-        m,
-        state,
-        code.operator,
-        code.args.map((arg) => valueOf(m, state, arg)),
-        at(),
-      );
+      return primitive(m, state, code.operator, code.args.map(get), at());
     case 'step':
-      return step(
-        m,
-        state,
-        valueOf(m, state, code.from),
-        code.operator,
-        valueOf(m, state, code.by),
-        at().site,
-      );
+      return step(m, state, get(code.from), code.operator, get(code.by), at().site);
     case 'call': {
       const call = invocationOf(m, state, code, at());
-      const callee = valueOf(m, state, code.callee);
+      const callee = get(code.callee);
       return code.form === 'super'
         ? callBase(m, callee, call)
         : code.isMethod
@@ -234,15 +182,15 @@ export function transfer(
           : m.call(callee, call);
     }
     case 'await':
-      return awaitValue(m, state, valueOf(m, state, code.from), at());
+      return awaitValue(m, state, get(code.from), at());
     case 'hasType':
-      return withType(m, state, valueOf(m, state, code.from), code);
+      return withType(m, state, get(code.from), code);
     case 'iterate': {
-      const source = valueOf(m, state, code.from);
+      const source = get(code.from);
       return isNullish(source) ? endPath(m, { state, site: at().site }, 'nullish') : values.cursor(0, source);
     }
     case 'catch': {
-      const exception = valueOf(m, state, EXCEPTION);
+      const exception = get(EXCEPTION);
       onCatch(m, state, exception, at().site, code.isFinally);
       return exception;
     }

@@ -20,7 +20,7 @@ import {
 } from '../domain/values.js';
 import { isPassedOn } from '../ir/uses.js';
 import { age, caughtErrors, doubt, errorsIn, errorsWhere, surface, throwOwnError } from './error-flow.js';
-import type { Invocation, Machine, Registration } from './machine.js';
+import { innerCall, type Invocation, type Machine, type Registration } from './machine.js';
 import { awaitValue, mayThrow, observe } from './promises.js';
 import { noteEffect } from './reactions.js';
 import { STOPPED } from './second-call.js';
@@ -128,15 +128,11 @@ function registrationOf(
 const STOPPING =
   /^AbortController\(\)\.abort$|\.(?:close|stop|destroy|pause|cancel|unsubscribe|off|remove(?:All)?Listeners?)$/;
 
-const callbackInvocation = (m: Machine, callback: Value, call: Invocation, shape?: Shape): Invocation => ({
-  ...call,
-  site: call.site.child(callback, call.site.at),
-  code: undefined,
-  isNew: false,
-  receiver: m.values.undefined,
-  args: shape ? [m.values.term('unknown', [], { shape })] : [],
-  rest: m.values.term('unknown', [], { site: call.site }),
-});
+function callbackInvocation(m: Machine, callback: Value, call: Invocation, shape?: Shape): Invocation {
+  const args = shape ? [m.values.term('unknown', [], { shape })] : [];
+  const rest = m.values.term('unknown', [], { site: call.site });
+  return { ...innerCall(m, call, call.site.child(callback, call.site.at), args), rest };
+}
 
 /**
  * Whether unknown code is taken to run its one callback once and pass the outcome on, as a tracer's span does. A caller that keeps the result
@@ -160,12 +156,8 @@ export function callThrough(m: Machine, callee: Value, call: Invocation, isTrace
   const { state, args, site } = call;
   const callback = args.find(isFunction) ?? m.values.undefined;
   if (!isTracer) {
-    escape(
-      m,
-      state,
-      args.filter((arg) => arg !== callback),
-      site,
-    );
+    const others = args.filter((arg) => arg !== callback);
+    escape(m, state, others, site);
     m.events.calledUnknown(callee, call, true);
   }
   return m.call(callback, callbackInvocation(m, callback, call, isTracer ? LOGGER : undefined));

@@ -122,6 +122,8 @@ export type Instruction = { readonly at: Location } & (
   | { readonly op: 'catch'; readonly to: Register; readonly isFinally: boolean }
 );
 
+export type InstructionOf<Op extends Instruction['op']> = Extract<Instruction, { op: Op }>;
+
 export interface Branch {
   readonly op: 'branch';
   readonly test: Operand;

@@ -1,6 +1,6 @@
 /* Where the result of a call goes within its function, whatever the path. */
 import { oncePer } from '../cache/memoize.js';
-import type { Call, Instruction, IrFunction, Register, Terminator } from './instructions.js';
+import type { Call, Instruction, InstructionOf, IrFunction, Register, Terminator } from './instructions.js';
 import { operandsOf, targetOf } from './liveness.js';
 
 type Code = Instruction | Terminator;
@@ -55,7 +55,5 @@ export function onlyReaches(call: Call, fn: IrFunction, test: (receiver: Call) =
 export const instructionsOf = <Op extends Instruction['op']>(
   functions: readonly IrFunction[],
   op: Op,
-): Extract<Instruction, { op: Op }>[] =>
-  functions.flatMap((fn) =>
-    codeOf(fn).filter((one): one is Extract<Instruction, { op: Op }> => one.op === op),
-  );
+): InstructionOf<Op>[] =>
+  functions.flatMap((fn) => codeOf(fn).filter((one): one is InstructionOf<Op> => one.op === op));

@@ -1,17 +1,19 @@
 /* Calls of a client's methods: their styles of completion, and the methods that are no operations. */
 import { onceByKey } from '../cache/memoize.js';
 import { profileOf, typeOf, type CallStyle, type ClientId } from '../clients/index.js';
+import type { MethodMember } from '../clients/profile.js';
 import { newError, Status, type OperationCall } from '../domain/errors.js';
 import { isActive, newSession, type Session } from '../domain/sessions.js';
 import type { Site } from '../domain/sites.js';
 import { returning, type Outcome } from '../domain/state.js';
-import { isFunction, shapeOf, type Shape, type Value } from '../domain/values.js';
+import { isFunction, shapeOf, type Shape, type Term, type Value } from '../domain/values.js';
 import { variantTable, type VariantTable } from '../domain/variants.js';
 import { age, caughtErrors, mark, onCatch } from '../engine/error-flow.js';
 import { endPath } from '../engine/limits.js';
 import type { Invocation, Machine } from '../engine/machine.js';
 import { toPromise } from '../engine/promises.js';
 import { STOPPED } from '../engine/second-call.js';
+import { activationOf } from '../models/events.js';
 import { isModelCode } from '../modules/project.js';
 import { mayHaveRelease } from '../modules/releases.js';
 import { mayUseOnProducer } from '../selection/relevance.js';
@@ -68,6 +70,25 @@ const isMisunderstood = ({ method, invocation: { args } }: ClientCall): boolean 
 
 /** The methods with which a consumer is told to deliver no more records. */
 const STOPPING: ReadonlySet<string> = new Set(['disconnect', 'close', 'stop', 'pause', 'unsubscribe']);
+
+/** A call on a producer that is not written: the runner or a wrapper makes it. */
+export function impliedCall(
+  client: ClientId,
+  producer: Term,
+  parts: Required<Pick<MethodMember, 'operation' | 'style' | 'returns'>>,
+  invocation: Invocation,
+): ClientCall {
+  const method = { is: 'method', ...parts } as const;
+  return {
+    client,
+    type: 'producer',
+    name: parts.operation,
+    receiver: producer,
+    producer,
+    method,
+    invocation,
+  };
+}
 
 export class ClientCalls {
   readonly #bits = new Map<VariantTable, number>();
@@ -278,13 +299,7 @@ export class ClientCalls {
     const { m } = this;
     const result = method.returns === 'this' ? receiver : m.values.undefined;
     return outcomes.flatMap(({ state, value, isThrow }) => {
-      if (isThrow)
-        onCatch(
-          m,
-          state,
-          value,
-          invocation.site.child(callback, callback.kind === 'closure' ? callback.fn.at : invocation.site.at),
-        );
+      if (isThrow) onCatch(m, state, value, activationOf(callback, invocation.site));
       const args = isThrow ? [value] : [m.values.constant(null), value];
       return callBack(m, callback, { ...invocation, state }, args, result);
     });

@@ -1,5 +1,6 @@
 /* The creation of producers and consumers, by a class or by a factory method. */
 import { profileOf, type ClassMember } from '../clients/index.js';
+import type { ClientId } from '../clients/profile.js';
 import { Status } from '../domain/errors.js';
 import { digest } from '../domain/reachability.js';
 import { newSession } from '../domain/sessions.js';
@@ -36,6 +37,9 @@ export function clusterOf(
   return cluster && digest(m.values, state, cluster);
 }
 
+const creationBy = ({ state, site, code }: Invocation, created: Value) =>
+  ({ state, site, created, at: code?.args[0]?.at ?? site.at }) as const;
+
 export class Creations {
   /** The settings of each object that makes producers. */
   readonly #inherited = new Map<Value, Value>();
@@ -68,11 +72,8 @@ export class Creations {
     this.observer.created({ ...creation, created: producer });
   }
 
-  construct(
-    client: ClientCall['client'],
-    member: ClassMember,
-    { state, site, args, code }: Invocation,
-  ): Outcome[] {
+  construct(client: ClientId, member: ClassMember, invocation: Invocation): Outcome[] {
+    const { state, site, args } = invocation;
     const { values } = this.m;
     const shape = clientShape(client, member.constructs);
     const created = values.term('resource', [], { site, shape });
@@ -80,16 +81,12 @@ export class Creations {
     this.#inherited.set(created, settings);
     if (shape.is !== 'client') return [returning(state, created)];
     const { operation, producerSettings: path } = member;
-    const at = code?.args[0]?.at ?? site.at;
     const creation = {
+      ...creationBy(invocation, created),
       client: shape.client,
-      state,
-      site,
-      created,
       settings: [settings],
       topicSettings: args.slice(1, 2),
       path: path ?? [],
-      at,
     };
     if (kindOf(created) === 'consumer') this.observer.createdConsumer(creation);
     if (operation ?? path)
@@ -101,20 +98,11 @@ export class Creations {
   noteResult({ client, method, receiver, invocation }: ClientCall, created: Value): void {
     const isProducer = method.operation === 'create';
     if (!isProducer && (kindOf(created) !== 'consumer' || kindOf(receiver) !== 'kafka')) return;
-    const { state, site, args, rest, code } = invocation;
+    const { args, rest } = invocation;
     const clientSettings = this.#inherited.get(receiver) ?? receiver;
     const inherited = profileOf(client).transactional.inheritsFromKafka ? [clientSettings] : [];
     const settings = [args[0] ?? rest ?? this.m.values.undefined, ...inherited];
-    const creation = {
-      client,
-      state,
-      site,
-      created,
-      settings,
-      clientSettings,
-      path: [],
-      at: code?.args[0]?.at ?? site.at,
-    };
+    const creation = { ...creationBy(invocation, created), client, settings, clientSettings, path: [] };
     if (isProducer) this.#create(creation, created);
     else this.observer.createdConsumer(creation);
   }

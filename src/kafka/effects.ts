@@ -1,15 +1,20 @@
 /* What each error means for the producer and its transaction, from the taxonomy and the client's profile. */
 import { LIBRDKAFKA_CODES } from '../clients/codes/librdkafka.js';
 import { profileOf } from '../clients/index.js';
+import type { ErrorLayer } from '../clients/profile.js';
 import { maskOf, type VariantTable } from '../domain/variants.js';
+
+/** The variants whose outermost error passes a test. */
+const variantsWith = (table: VariantTable, test: (fields: ErrorLayer['fields']) => boolean): bigint =>
+  table.variants.reduce(
+    (mask, { layers }, index) => (test(layers[0].fields) ? mask | (1n << BigInt(index)) : mask),
+    0n,
+  );
 
 /** The retriable errors, and those of the client's own state that it flags as retriable. */
 export const retriableVariants = (table: VariantTable): bigint =>
-  table.variants.reduce(
-    (mask, { row, layers: [{ fields }] }, index) =>
-      row === 'local' && fields['retriable'] === true ? mask | (1n << BigInt(index)) : mask,
-    maskOf(table, 'retriable') & table.raised,
-  );
+  (maskOf(table, 'retriable') & table.raised) |
+  (variantsWith(table, (fields) => fields['retriable'] === true) & ~table.raised);
 
 /** The errors after which the producer is unusable. */
 export function defunctVariants(table: VariantTable): bigint {
@@ -50,9 +55,5 @@ export const lastingVariants = (table: VariantTable): bigint =>
   ['send', 'sendOffsets', 'commit'].includes(table.operation) ? unusableVariants(table) : 0n;
 
 /** The errors with which librdkafka says that the call itself has timed out, and must be resumed. */
-export const timeOuts = ({ variants }: VariantTable): bigint =>
-  variants.reduce(
-    (mask, { layers: [{ fields }] }, index) =>
-      fields['code'] === LIBRDKAFKA_CODES.ERR__TIMED_OUT ? mask | (1n << BigInt(index)) : mask,
-    0n,
-  );
+export const timeOuts = (table: VariantTable): bigint =>
+  variantsWith(table, (fields) => fields['code'] === LIBRDKAFKA_CODES.ERR__TIMED_OUT);

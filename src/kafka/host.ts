@@ -31,7 +31,7 @@ import {
   producerOf,
   RECORD,
 } from './api.js';
-import { ClientCalls } from './client-calls.js';
+import { ClientCalls, impliedCall } from './client-calls.js';
 import { Creations } from './creations.js';
 import { lastingVariants } from './effects.js';
 import type { ErrorTests } from './error-tests.js';
@@ -169,21 +169,14 @@ export class KafkaHost implements Host {
       shape: clientShape(given.client, 'producer'),
     });
     const returns = profileOf(given.client).behaviour.operationsOn === 'handle' ? given.type : 'this';
-    const method = {
-      is: 'method',
-      operation: 'begin',
-      style: result?.is === 'promise' ? 'promise' : 'sync',
-      returns,
-    } as const;
-    return this.#calls.call({
-      client: given.client,
-      type: 'producer',
-      name: fieldNameOf(callee) ?? '',
+    const style = result?.is === 'promise' ? 'promise' : 'sync';
+    const begin = impliedCall(
+      given.client,
       receiver,
-      producer: receiver,
-      method,
-      invocation: { ...call, args: [] },
-    });
+      { operation: 'begin', style, returns },
+      { ...call, args: [] },
+    );
+    return this.#calls.call({ ...begin, name: fieldNameOf(callee) ?? '' });
   }
 
   /** A method that the receiver does not have, but another client's producer or transaction does. */

@@ -9,7 +9,7 @@ import { variantTable, type VariantTable } from '../domain/variants.js';
 import { mark, onCatch } from '../engine/error-flow.js';
 import type { Invocation, Machine } from '../engine/machine.js';
 import { observe } from '../engine/promises.js';
-import { callDetached, register } from '../models/events.js';
+import { activationOf, callDetached, register } from '../models/events.js';
 import { clientShape, kindOf, RECORD } from './api.js';
 import { consumerKind } from './consumers.js';
 import type { ClientCall } from './events.js';
@@ -110,7 +110,7 @@ export function reportFailedDelivery(
   const payloads = [m.values.term('payload', [report])];
   state.putSession({ ...newSession(client, producer, producer), phase: 'open' });
   state.putError(newError(bit, producer, { site, call, begin: undefined, mask: table.all, payloads }));
-  onCatch(m, state, error, site.child(listener, listener.kind === 'closure' ? listener.fn.at : site.at));
+  onCatch(m, state, error, activationOf(listener, site));
   mark(state, bit, Status.Surfaced);
   callDetached(m, listener, { ...invocation, state }, [error, report]);
 }

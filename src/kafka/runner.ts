@@ -11,13 +11,13 @@ import { returning, throwing, type Outcome, type State } from '../domain/state.j
 import { fieldNameOf, shapeOf, type Closure, type Term, type Value } from '../domain/values.js';
 import { allocate } from '../engine/collections.js';
 import { onCatch, onThrow } from '../engine/error-flow.js';
-import type { Invocation, Machine, Position } from '../engine/machine.js';
+import { innerCall, type Invocation, type Machine, type Position } from '../engine/machine.js';
 import { awaitValue, runAsync } from '../engine/promises.js';
 import type { Location } from '../ir/instructions.js';
 import { MODEL_PREFIX } from '../modules/project.js';
 import type { Operation } from '../taxonomy/index.js';
 import { clientShape, handleTypeOf, kindOf, memberOf, memberValue, partOf } from './api.js';
-import type { ClientCalls } from './client-calls.js';
+import { impliedCall, type ClientCalls } from './client-calls.js';
 
 /** Like a library's model, the runner has no lines: what happens in it is placed at the user's call. */
 const IN_RUNNER: Location = { file: `${MODEL_PREFIX}runner`, start: 0, end: 0, line: 1, column: 0 };
@@ -35,9 +35,8 @@ class Run {
   ) {}
 
   #invocation(step: string, state: State, args: readonly Value[] = []): Invocation {
-    const { values } = this.m;
-    const site = this.call.site.child(values.constant(step), IN_RUNNER);
-    return { ...this.call, site, state, args, receiver: values.undefined, rest: undefined, code: undefined };
+    const site = this.call.site.child(this.m.values.constant(step), IN_RUNNER);
+    return { ...innerCall(this.m, this.call, site, args), state };
   }
 
   #awaited(outcomes: readonly Outcome[], position: Position): Outcome[] {
@@ -64,19 +63,9 @@ class Run {
   #operate(operation: Operation, state: State, producer: Term): Outcome[] {
     const { client, runner } = this;
     const returns = operation === 'begin' ? handleTypeOf(client) : 'other';
-    const method = { is: 'method', operation, style: 'promise', returns } as const;
     const invocation = this.#invocation(operation, state);
-    const event = {
-      client,
-      type: 'producer',
-      name: operation,
-      receiver: producer,
-      producer,
-      runner,
-      method,
-      invocation,
-    };
-    return this.#awaited(this.calls.call(event), invocation);
+    const event = impliedCall(client, producer, { operation, style: 'promise', returns }, invocation);
+    return this.#awaited(this.calls.call({ ...event, runner }), invocation);
   }
 
   /** What the work gets. For a client that takes callbacks, `sendOffsets` is promisified. */

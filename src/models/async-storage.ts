@@ -1,6 +1,6 @@
 /* `AsyncLocalStorage`. An asynchronous callback runs at once, so its store is a field that is set for the time of the call. */
 import type { Value } from '../domain/values.js';
-import type { Invocation, Machine, Native } from '../engine/machine.js';
+import { innerCall, type Invocation, type Machine, type Native } from '../engine/machine.js';
 import { patch } from '../engine/objects.js';
 import { escape } from '../engine/unknown-calls.js';
 import { computing } from './intrinsics.js';
@@ -18,12 +18,7 @@ const run: Native = (m, call) => {
   // Code that is not executed can get the store too.
   escape(m, state, [store], site);
   patch(state, receiver, STORE, store);
-  const outcomes = m.call(m.force(state, callback), {
-    ...call,
-    code: undefined,
-    receiver: m.values.undefined,
-    args,
-  });
+  const outcomes = m.call(m.force(state, callback), { ...innerCall(m, call, site, args), rest: call.rest });
   for (const { state: after } of outcomes)
     if (outer) after.set(receiver, outer);
     else after.remove([receiver]);

@@ -17,17 +17,8 @@ import { computing } from './intrinsics.js';
 
 type Method = (m: Machine, call: Invocation, object: HeapObject, first: Value) => Value | Outcome[];
 
-const method =
-  (run: Method): Native =>
-  (m, call) => {
-    const result = run(
-      m,
-      call,
-      call.state.get(call.receiver) ?? heapObject('list'),
-      call.args[0] ?? m.values.undefined,
-    );
-    return Array.isArray(result) ? result : [returning(call.state, result)];
-  };
+const method = (run: Method): Native =>
+  computing((m, call, first) => run(m, call, call.state.get(call.receiver) ?? heapObject('list'), first));
 
 /** A method whose result depends on its receiver and arguments alone. */
 export const pure: Native = (m, call) => {
@@ -219,6 +210,11 @@ export const valuesOf = (object: HeapObject): HeapObject =>
 
 const self = method((_, { receiver }) => receiver);
 
+const forEachValue: Method = (m, call, map) => {
+  const receiver = allocate(m, call.state, call.site.child(valuesOf, call.site.at), valuesOf(map));
+  return m.callMethod(m.values.constant('forEach'), { ...call, receiver });
+};
+
 /** A method of an unknown collection that gives some of its elements, or one of them. */
 const part = (isElement: boolean): Native =>
   computing((m, call) => {
@@ -272,19 +268,7 @@ export const COLLECTION_METHODS: ReadonlyMap<string, Native> = new Map([
   ['map.values', method((m, { state, site }, map) => allocate(m, state, site, valuesOf(map)))],
   ['map.keys', pure],
   ['map.entries', self],
-  [
-    'map.forEach',
-    (m, call) =>
-      m.callMethod(m.values.constant('forEach'), {
-        ...call,
-        receiver: allocate(
-          m,
-          call.state,
-          call.site.child(valuesOf, call.site.at),
-          valuesOf(call.state.get(call.receiver) ?? heapObject('map')),
-        ),
-      }),
-  ],
+  ['map.forEach', method(forEachValue)],
   ...each('unknown', 'pop shift splice', takeUnknown),
   ...each('unknown', 'push unshift', addToUnknown),
   ...each('unknown', 'slice sort reverse toSorted toReversed values', part(false)),
@@ -299,12 +283,8 @@ export const COLLECTION_METHODS: ReadonlyMap<string, Native> = new Map([
   // Platformatic's function form of `error.findBy(name, value)`.
   [
     'findErrorBy',
-    (m, call) =>
-      pure(m, {
-        ...call,
-        method: 'findBy',
-        receiver: call.args[0] ?? m.values.undefined,
-        args: call.args.slice(1),
-      }),
+    computing((m, call, receiver) =>
+      pure(m, { ...call, method: 'findBy', receiver, args: call.args.slice(1) }),
+    ),
   ],
 ]);

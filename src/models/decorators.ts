@@ -1,22 +1,17 @@
 /* Applies the project's own method decorators: TypeScript's legacy ones, which get a descriptor, and standard ones, which get the method. */
 import { heapObject, withField } from '../domain/heap.js';
 import { capturedCells } from '../domain/reachability.js';
+import { Site } from '../domain/sites.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
 import { isNullish, textOf, type Closure, type Value } from '../domain/values.js';
 import { allocate } from '../engine/collections.js';
 import { muted } from '../engine/invoke.js';
-import { outermost, type Invocation, type Machine, type Native } from '../engine/machine.js';
+import { outerCall, type Invocation, type Machine, type Native } from '../engine/machine.js';
 import { isRelevant } from '../engine/unknown-calls.js';
 
 /** The first result of calling a function. It is executed whatever its size. */
-function resultOf(
-  m: Machine,
-  callee: Closure,
-  args: readonly Value[],
-  { state, site }: Pick<Invocation, 'state' | 'site'>,
-): Outcome | undefined {
-  const position = outermost(site.child(callee, site.at));
-  const call = { ...position, state, receiver: m.values.undefined, args, rest: undefined, isNew: false };
+function resultOf(m: Machine, state: State, site: Site, callee: Closure, args: Value[]): Outcome | undefined {
+  const call = outerCall(m, state, site.child(callee, site.at), args);
   return muted(m, () => m.call(callee, call)).find(({ isThrow }) => !isThrow);
 }
 
@@ -30,12 +25,12 @@ function replacementOf(
   const record = (fields: Record<string, Value>): Value =>
     allocate(m, state, site, heapObject('record', { fields: new Map(Object.entries(fields)), isOpen: true }));
   if (decorator.fn.parameters.length < 3)
-    return resultOf(m, decorator, [method, record({ kind: m.values.constant('method'), name: key })], {
-      state,
-      site,
-    });
+    return resultOf(m, state, site, decorator, [
+      method,
+      record({ kind: m.values.constant('method'), name: key }),
+    ]);
   const descriptor = record({ value: method });
-  const result = resultOf(m, decorator, [target, key, descriptor], { state, site });
+  const result = resultOf(m, state, site, decorator, [target, key, descriptor]);
   const value = result?.state.get(isNullish(result.value) ? descriptor : result.value)?.fields.get('value');
   return result && value && returning(result.state, value);
 }
@@ -61,7 +56,7 @@ export const decorateMethod: Native = (m, { state, site, args }) => {
 
   const made =
     isFactory === m.values.constant(true)
-      ? resultOf(m, callee, factoryArgs, { state: state.fork(), site })
+      ? resultOf(m, state.fork(), site, callee, factoryArgs)
       : returning(state.fork(), callee);
   const { state: after, value: wrapper } =
     (made?.value.kind === 'closure'

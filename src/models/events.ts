@@ -1,13 +1,19 @@
 /* Timers and event emitters. */
 import { reachable } from '../domain/reachability.js';
+import { Site } from '../domain/sites.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
 import { isFunction, libraryNameOf, nameIn, textOf, type Value } from '../domain/values.js';
 import type { EntryKind } from '../engine/entry-kinds.js';
 import { caughtErrors } from '../engine/error-flow.js';
-import type { Invocation, Machine, Native } from '../engine/machine.js';
+import { innerCall, type Invocation, type Machine, type Native } from '../engine/machine.js';
 import { STOPPED } from '../engine/second-call.js';
 import { forgetAssignedFlags } from '../engine/shared-state.js';
 import { callUnknown, isRelevant } from '../engine/unknown-calls.js';
+import { computing } from './intrinsics.js';
+
+/** The site at which a function runs that a call has received. */
+export const activationOf = (callback: Value, site: Site): Site =>
+  site.child(callback, callback.kind === 'closure' ? callback.fn.at : site.at);
 
 /** Calls a function whose result is discarded. A path on which it throws ends the process. */
 export function callDetached(
@@ -17,17 +23,8 @@ export function callDetached(
   args: readonly Value[],
   rest?: Value,
 ): Outcome[] {
-  const site = call.site.child(callback, callback.kind === 'closure' ? callback.fn.at : call.site.at);
-  const inner = {
-    ...call,
-    site,
-    code: undefined,
-    isNew: false,
-    isInTry: false,
-    receiver: m.values.undefined,
-    args,
-    rest,
-  };
+  const site = activationOf(callback, call.site);
+  const inner = { ...innerCall(m, call, site, args), isInTry: false, rest };
   call.state.unfinished = undefined;
   return m.call(callback, inner).filter(({ state, value, isThrow }) => {
     if (isThrow && m.entry) m.host.exit({ state, kind: 'throw', value, entry: m.entry, site });
@@ -92,16 +89,12 @@ const timer =
     return [returning(call.state, handle)];
   };
 
-const clearInterval: Native = (m, { state }) => {
-  state.marks |= STOPPED;
-  return [returning(state, m.values.undefined)];
-};
-
-/** What the `pause()` of a batch returns. */
-const resumeConsumer: Native = (m, { state }) => {
-  state.marks &= ~STOPPED;
-  return [returning(state, m.values.undefined)];
-};
+/** A function that stops what calls an entry point, or starts it again. */
+const stopping = (isStopped: boolean): Native =>
+  computing((m, { state }) => {
+    state.marks = isStopped ? state.marks | STOPPED : state.marks & ~STOPPED;
+    return m.values.undefined;
+  });
 
 /** The listeners of an event are unknown code. */
 const emit: Native = (m, call) =>
@@ -144,9 +137,10 @@ const TIMERS = ['setTimeout', 'setInterval', 'setImmediate'].flatMap((name) => [
 
 export const EVENT_NATIVES: ReadonlyMap<string, Native> = new Map([
   ...[...TIMERS, 'queueMicrotask', 'process.nextTick'].map((name) => [name, timer(name)] as const),
-  ['resumeConsumer', resumeConsumer],
-  ['clearInterval', clearInterval],
-  ['timers:clearInterval', clearInterval],
+  // What the `pause()` of a batch returns.
+  ['resumeConsumer', stopping(false)],
+  ['clearInterval', stopping(true)],
+  ['timers:clearInterval', stopping(true)],
   ...['unknown', 'inherited'].flatMap((owner) => [
     [`${owner}.emit`, emit] as const,
     ...['on', 'once', 'addListener', 'addEventListener'].map(

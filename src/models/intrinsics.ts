@@ -1,22 +1,23 @@
 /* The functions that models written in JavaScript call for what JavaScript cannot say. */
 import { cell } from '../domain/heap.js';
 import { digest, isTracked, reachable } from '../domain/reachability.js';
-import { returning } from '../domain/state.js';
+import { returning, type Outcome } from '../domain/state.js';
 import { Flag, isNullish, rootsOf, type Value } from '../domain/values.js';
 import { allocate, append, elementsOf } from '../engine/collections.js';
 import { endPath } from '../engine/limits.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
+import { outcomesOf } from '../engine/objects.js';
 import { forgetAssignedFlags } from '../engine/shared-state.js';
 import { callUnknown, isRelevant } from '../engine/unknown-calls.js';
 import { declaredMajorVersion } from '../modules/project-root.js';
 import { isModelCode } from '../modules/project.js';
 
-/** A native that has one result. */
+/** A native that gets its first two arguments, and may give a value in place of its outcomes. */
 export const computing =
-  (compute: (m: Machine, call: Invocation, first: Value, second: Value) => Value): Native =>
+  (compute: (m: Machine, call: Invocation, first: Value, second: Value) => Value | Outcome[]): Native =>
   (m, call) => {
     const [first = m.values.undefined, second = m.values.undefined] = call.args;
-    return [returning(call.state, compute(m, call, first, second))];
+    return outcomesOf(call.state, compute(m, call, first, second));
   };
 
 export const INTRINSICS: ReadonlyMap<string, Native> = new Map<string, Native>([

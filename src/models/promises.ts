@@ -4,7 +4,7 @@ import { heapObject } from '../domain/heap.js';
 import { returning, throwing } from '../domain/state.js';
 import { allocate } from '../engine/collections.js';
 import { doubt, errorsIn, onThrow } from '../engine/error-flow.js';
-import type { Native } from '../engine/machine.js';
+import { innerCall, type Native } from '../engine/machine.js';
 import { awaitValue, observe, settleChains, toPromise } from '../engine/promises.js';
 import { escape } from '../engine/unknown-calls.js';
 import { computing } from './intrinsics.js';
@@ -104,14 +104,7 @@ const construct: Native = (m, call) => {
   );
   const before = state.last;
   state.last = undefined;
-  const inner = {
-    ...call,
-    site: site.child(construct, site.at),
-    code: undefined,
-    isNew: false,
-    receiver: values.undefined,
-    args,
-  };
+  const inner = innerCall(m, call, site.child(construct, site.at), args);
   return m.call(call.args[0] ?? values.undefined, inner).map((outcome) => {
     const { state: after, isThrow } = outcome;
     const object = after.get(deferred) ?? heapObject('deferred');

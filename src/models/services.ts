@@ -11,7 +11,7 @@ import { allocate } from '../engine/collections.js';
 import { transactingMembersOf } from '../engine/dependencies.js';
 import { muted } from '../engine/invoke.js';
 import { nameOf } from '../engine/keys.js';
-import { outermost, type Machine } from '../engine/machine.js';
+import { outerCall, type Machine } from '../engine/machine.js';
 import { patch } from '../engine/objects.js';
 import { resolveType } from '../engine/shapes.js';
 import { publish } from '../engine/shared-state.js';
@@ -100,10 +100,7 @@ function make(m: Machine, state: State, service: Service, target: Closure, site:
   service.isResolving = true;
   const args = argumentsFor(m, state, service, target, site);
   const call = {
-    ...outermost(site),
-    state: state.fork(),
-    receiver: m.values.undefined,
-    args,
+    ...outerCall(m, state.fork(), site, args),
     rest: m.values.term('arguments', [], { site }),
     isNew: service.kind === 'class',
     isInjection: true,
