@@ -1,12 +1,6 @@
-import {
-  isCanonicalName,
-  rowByProtocolCode,
-  rowByProtocolName,
-  rows,
-  rowsUnder,
-  type RowId,
-} from '../taxonomy/index.js';
-import { constantsOf, profiles, spellingsOf } from './index.js';
+import { isRowId, rows, supersOf, type RowId } from '../taxonomy/index.js';
+import type { Row } from '../taxonomy/rows.js';
+import { constantsOf, profiles, spellingsOf, type Spellings } from './index.js';
 import type { ClientId } from './profile.js';
 
 /** A row that an error name or code refers to. */
@@ -17,15 +11,35 @@ export interface Called {
   readonly field: string | undefined;
 }
 
-const sameName = (a: string, b: string): boolean => a.toLowerCase() === b.toLowerCase();
+const FIELDS = { classes: 'class', names: 'name', types: 'type', codes: 'code', apiIds: 'apiId' } as const;
 
-const FIELDS = {
-  classes: 'class',
-  names: 'name',
-  types: 'type',
-  codes: 'code',
-  apiIds: 'apiId',
-} as const;
+/** Every name and code of a row, each with where it is used. */
+function namesOf({
+  id: row,
+  protocolName,
+  protocolCode,
+}: Row): (readonly [string | number | null, Called])[] {
+  const called = (as: Called['as'], field?: string): Called => ({ row, as, field });
+  const bases = supersOf(row).filter((name) => !isRowId(name));
+  const inClients = profiles.flatMap(({ id: client }) =>
+    Object.entries(FIELDS).flatMap(([key, field]) => {
+      const values: readonly (string | number)[] = spellingsOf(row, client)[key as keyof Spellings];
+      const constants = constantsOf(client).flatMap(([name, value]) => (values.includes(value) ? name : []));
+      const where = called(client, field);
+      return [...values, ...constants].map((name) => [name, where] as const);
+    }),
+  );
+  return [
+    [row, called('class')],
+    ...bases.map((name) => [name, called('base class')] as const),
+    [protocolName, called('protocol name')],
+    [protocolCode, called('protocol code')],
+    ...inClients,
+  ];
+}
+
+let table: ReturnType<typeof namesOf> | undefined;
+const allNames = (): NonNullable<typeof table> => (table ??= rows.flatMap(namesOf));
 
 /**
  * The rows that a text refers to: the name of a Java exception, a name or code of Kafka's protocol, or a client's own spelling
@@ -35,57 +49,15 @@ const FIELDS = {
  * @returns The rows, in the table's order, each with where it is called so; nothing where no one calls an error that.
  */
 export function rowsCalled(text: string): readonly Called[] {
-  const asked = text.trim();
-  if (asked === '') return [];
-  const found: Called[] = [];
-  const canonical = canonicalNames().find((name) => sameName(name, asked));
-  if (canonical !== undefined && isCanonicalName(canonical)) {
-    const own = rows.find((row) => row.id === canonical);
-    if (own) found.push({ row: own.id, as: 'class', field: undefined });
-    else
-      for (const { id } of rowsUnder(canonical)) found.push({ row: id, as: 'base class', field: undefined });
-  }
-  const named = rowByProtocolName(asked.toUpperCase());
-  if (named) found.push({ row: named.id, as: 'protocol name', field: undefined });
-  const number = /^-?\d+$/.test(asked) ? Number(asked) : undefined;
-  const coded = number === undefined ? undefined : rowByProtocolCode(number);
-  if (coded) found.push({ row: coded.id, as: 'protocol code', field: undefined });
-  for (const { id: client } of profiles) {
-    const constant = constantsOf(client).find(([name]) => sameName(name, asked))?.[1];
-    for (const { id: row } of rows) {
-      const spellings = spellingsOf(row, client);
-      for (const key of ['classes', 'names', 'types', 'codes', 'apiIds'] as const) {
-        const values: readonly (string | number)[] = spellings[key];
-        const isIt = values.some(
-          (value) =>
-            (typeof value === 'number' ? value === number : sameName(value, asked)) ||
-            (constant !== undefined && value === constant),
-        );
-        if (isIt) found.push({ row, as: client, field: FIELDS[key] });
-      }
-    }
-  }
-  const order = rows.map((row) => row.id);
-  return found.sort((a, b) => order.indexOf(a.row) - order.indexOf(b.row));
+  const asked = text.trim().toLowerCase();
+  const isAsked = (name: string | number | null): boolean =>
+    typeof name === 'number'
+      ? /^-?\d+$/.test(asked) && name === Number(asked)
+      : name?.toLowerCase() === asked;
+  return [...new Set(allNames().flatMap(([name, called]) => (isAsked(name) ? called : [])))];
 }
 
-const canonicalNames = (): readonly string[] => [
-  ...new Set(rows.flatMap((row) => [row.id, row.extends ?? row.id])),
+/** Every name that {@link rowsCalled} knows. A number is close to other numbers by chance, and is left out. */
+export const knownNames = (): readonly string[] => [
+  ...new Set(allNames().flatMap(([name]) => (typeof name === 'string' && !/^-?\d+$/.test(name) ? name : []))),
 ];
-
-/** Every name that {@link rowsCalled} knows. */
-export function knownNames(): readonly string[] {
-  const names = new Set<string>(canonicalNames());
-  for (const { id, protocolName } of rows) {
-    if (protocolName !== null) names.add(protocolName);
-    for (const { id: client } of profiles) {
-      const { classes, types, codes, apiIds } = spellingsOf(id, client);
-      for (const value of [...classes, ...types, ...codes, ...apiIds])
-        if (typeof value === 'string') names.add(value);
-    }
-  }
-  for (const { id } of profiles)
-    for (const [name] of constantsOf(id)) if (rowsCalled(name).length > 0) names.add(name);
-  // A number is close to other numbers by chance.
-  return [...names].filter((name) => !/^-?\d+$/.test(name));
-}

@@ -236,7 +236,7 @@ const TYPES = {
       commit: promise('commit'),
       abort: promise('abort'),
       isActive: { ...sync, role: 'is-active' },
-      flush: { ...promise(), role: 'flush' },
+      flush: promise(),
       logger: sync,
       setSaslCredentials: sync,
       setSaslCredentialProvider: sync,

@@ -50,26 +50,17 @@ export interface MethodMember {
   /** The type that the call returns or resolves to. `this` is the receiver itself. */
   readonly returns?: TypeName;
   /**
-   * Other roles: a consumer's own offset commit, a move of its position past a record of a batch, a pause that returns its resume function,
-   * a query of the transaction's state, an end that the broker is not told of, or a wrapper's function that may return a different object on each call.
+   * Other roles: a send past the transaction, a consumer's own offset commit, a move of its position past a record of a batch, a pause that
+   * returns its resume function, a query of the transaction's state, or an end that the broker is not told of.
    */
-  readonly role?:
-    | 'outside-send'
-    | 'consumer-commit'
-    | 'resolve-offset'
-    | 'pause'
-    | 'is-active'
-    | 'local-end'
-    | 'flush'
-    | 'delivery-callback'
-    | 'factory';
+  readonly role?: 'outside-send' | 'consumer-commit' | 'resolve-offset' | 'pause' | 'is-active' | 'local-end';
 }
 
 export interface ValueMember {
   readonly is: 'value';
   readonly type: TypeName;
-  /** A getter for whether the transaction is active, or whether it has ended successfully (Platformatic's `completed`). */
-  readonly role?: 'is-active' | 'is-ended';
+  /** A getter for whether the transaction has ended successfully (Platformatic's `completed`). */
+  readonly role?: 'is-ended';
 }
 
 export interface ClassMember {

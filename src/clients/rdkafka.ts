@@ -347,7 +347,7 @@ const PRODUCER = {
   sendOffsetsToTransaction: { ...callback('sendOffsets'), takes: [POSITIONS, { is: 'consumer' }] },
   commitTransaction: callback('commit'),
   abortTransaction: callback('abort'),
-  flush: { ...callback(), role: 'flush', returns: 'this' },
+  flush: { ...callback(), returns: 'this' },
   poll: chained,
   setPollInterval: chained,
   setPollInBackground: sync,
@@ -381,7 +381,7 @@ const TYPES = {
     kind: 'producer',
     members: {
       ...PRODUCER,
-      produce: { ...callback('send'), membership: 'join', role: 'delivery-callback' },
+      produce: { ...callback('send'), membership: 'join' },
       setKeySerializer: sync,
       setValueSerializer: sync,
       setTopicKeySerializer: sync,
