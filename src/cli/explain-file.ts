@@ -7,7 +7,7 @@ import { analysisOf, explanationOf, skipReasonOf } from '../analysis/index.js';
 import type { Finding } from '../analysis/result.js';
 import type { MapLimit, MapReport, UnresolvedCall } from '../map/handling-map.js';
 import { mapLimitOf } from '../map/limits.js';
-import { hasRule, reportOf } from '../map/reports.js';
+import { reportOf } from '../map/reports.js';
 import { unresolvedCalls } from '../map/unresolved-calls.js';
 import { realPathOf } from '../modules/file-system.js';
 import { hasClientDependency } from '../modules/packages.js';
@@ -58,9 +58,7 @@ function explain(
     path === realFile ? file.name : relative(realCwd, path).split(sep).join('/');
   const analysis = analysisOf(sourceCode, context);
   const explanation = explanationOf(sourceCode, context);
-  const findings = (analysis?.findings ?? [])
-    .filter(({ kind }) => hasRule(kind))
-    .sort((a, b) => a.node.range[0] - b.node.range[0]);
+  const findings = (analysis?.findings ?? []).toSorted((a, b) => a.node.range[0] - b.node.range[0]);
   const reports = new Map(findings.map((finding, index) => [finding, reportOf(finding, index)]));
   const suppressed = suppressedReports([...reports.values()], sourceCode, file);
   const reportsWhere = (isWanted: (finding: Finding) => boolean): MapReport[] =>

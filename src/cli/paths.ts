@@ -1,5 +1,5 @@
 import { existsSync, statSync, type Stats } from 'node:fs';
-import { dirname, join, relative, resolve, sep } from 'node:path';
+import { join, relative, resolve, sep } from 'node:path';
 import { foldersUpTo, isInside, realPathOf } from '../modules/file-system.js';
 
 /** A path relative to a folder, with forward slashes. */
@@ -23,7 +23,5 @@ export function statOf(path: string): Stats | undefined {
 }
 
 /** The root of the git repository that a folder is in. */
-export function repositoryOf(folder: string): string | undefined {
-  if (existsSync(join(folder, '.git'))) return folder;
-  return dirname(folder) === folder ? undefined : repositoryOf(dirname(folder));
-}
+export const repositoryOf = (folder: string): string | undefined =>
+  [...foldersUpTo(folder)].find((one) => existsSync(join(one, '.git')));

@@ -1,8 +1,9 @@
 /* Chooses the runner, and the package that it takes its types from, by `--client` and the project's package.json. */
-import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { forksOf } from '../clients/forks.js';
-import type { Fields } from '../modules/config-file.js';
+import { foldersUpTo } from '../modules/file-system.js';
+import { dependenciesIn, manifestProblemIn } from '../modules/manifest.js';
+import { repositoryOf } from './paths.js';
 import { UsageError } from './usage-error.js';
 
 const withForks = (name: string): readonly [string, ...string[]] => [name, ...forksOf(name)];
@@ -18,7 +19,6 @@ const PACKAGES = {
 type Client = keyof typeof PACKAGES;
 
 const CLIENTS = Object.keys(PACKAGES) as Client[];
-const DEPENDENCY_FIELDS = ['dependencies', 'devDependencies', 'peerDependencies', 'optionalDependencies'];
 
 export interface RunnerChoice {
   readonly client: Client;
@@ -28,22 +28,17 @@ export interface RunnerChoice {
   readonly installed: string;
 }
 
-function dependenciesIn(file: string): readonly string[] {
-  try {
-    const manifest = JSON.parse(readFileSync(file, 'utf8').replace(/^\uFEFF/, '')) as Fields;
-    return DEPENDENCY_FIELDS.flatMap((field) => Object.keys(manifest[field] ?? {}));
-  } catch (error) {
-    throw new UsageError(`Cannot read ${file}: ${error instanceof Error ? error.message : String(error)}`);
-  }
+function clientPackagesIn(folder: string): readonly string[] {
+  const problem = manifestProblemIn(folder);
+  if (problem !== undefined)
+    throw new UsageError(`Cannot read ${path.join(folder, 'package.json')}: ${problem}`);
+  return CLIENTS.flatMap((client) => PACKAGES[client]).filter((name) => dependenciesIn(folder).has(name));
 }
 
 /** The clients' packages in the nearest package.json that has any. */
-function clientPackagesAt(folder: string): readonly string[] {
-  const file = path.join(folder, 'package.json');
-  const dependencies = existsSync(file) ? dependenciesIn(file) : [];
-  const found = CLIENTS.flatMap((client) => PACKAGES[client]).filter((name) => dependencies.includes(name));
-  const isTop = path.dirname(folder) === folder || existsSync(path.join(folder, '.git'));
-  return found.length > 0 || isTop ? found : clientPackagesAt(path.dirname(folder));
+function clientPackagesAt(start: string): readonly string[] {
+  const folder = [...foldersUpTo(start, repositoryOf(start))].find((one) => clientPackagesIn(one).length > 0);
+  return folder === undefined ? [] : clientPackagesIn(folder);
 }
 
 function clientOf(asked: string | undefined, packages: readonly string[]): Client {

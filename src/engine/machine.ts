@@ -9,6 +9,7 @@ import type { Project } from '../modules/project.js';
 import type { Coverage } from './coverage.js';
 import type { EntryKind } from './entry-kinds.js';
 import type { Summaries } from './summaries.js';
+import type { Wiring } from './wiring.js';
 
 /** One activation of a function. */
 export interface Frame {
@@ -218,18 +219,6 @@ export interface Models {
   isSurfacing(path: readonly string[]): boolean;
 }
 
-/** What the engine tells the run of the wiring files. */
-export interface WiringRun {
-  /** Whether a function is in one of these files. */
-  has(fn: IrFunction): boolean;
-  /** Such a function is executed. */
-  entered(fn: IrFunction): void;
-  /** Unknown code has received a value, and may call the functions in it. */
-  exposed(state: State, value: Value): void;
-  /** A call passes `dependencies`, the arguments that reach a transaction, to another file. */
-  note(callee: Closure, call: Invocation, dependencies: readonly (Value | undefined)[]): void;
-}
-
 /** The engine's global data, and the entry points of its mutually recursive parts. */
 export interface Machine {
   readonly values: Values;
@@ -265,7 +254,7 @@ export interface Machine {
   /** True while code runs only for the values that it leaves. */
   isMuted: boolean;
   /** Set while the wiring files run. */
-  wiring: WiringRun | undefined;
+  wiring: Wiring | undefined;
   /** The members that a framework or a container gives to unknown values, by name. Each gives undefined for a value that does not have it. */
   readonly attached: Map<string, (owner: Term, state: State, site: Site) => Value | undefined>;
   /** The functions that the project's decorators have put in the place of methods, each with the place of its decorator. */

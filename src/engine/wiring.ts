@@ -8,7 +8,7 @@ import type { Closure, Value } from '../domain/values.js';
 import type { IrFunction, IrModule } from '../ir/instructions.js';
 import type { Handovers } from '../selection/wiring.js';
 import { scopeOf } from './imports.js';
-import type { Entry, Invocation, Machine, WiringRun } from './machine.js';
+import type { Entry, Invocation, Machine } from './machine.js';
 import { publish } from './shared-state.js';
 import { closureIn } from './variables.js';
 
@@ -17,7 +17,7 @@ const MAX_STEPS = 15_000;
 /** With how many different dependencies one function is entered. */
 const MAX_ENTRIES = 2;
 
-export class Wiring implements WiringRun {
+export class Wiring {
   /** The calls into the linted file that pass it a dependency. */
   readonly entries: (Entry & { readonly callee: Closure })[] = [];
   readonly #recipients = new Map<string, Set<string>>();
@@ -38,6 +38,7 @@ export class Wiring implements WiringRun {
     return this.entries.find(({ callee }) => callee.fn === fn)?.args;
   }
 
+  /** Whether a function is in one of the wiring files. */
   has({ at }: IrFunction): boolean {
     return this.files.includes(at.file);
   }
@@ -46,12 +47,14 @@ export class Wiring implements WiringRun {
     this.#entered.add(fn);
   }
 
+  /** Unknown code has received a value, and may call the functions in it. */
   exposed(state: State, value: Value): void {
     if (value.kind !== 'closure' || !this.#mayWire(value.fn)) return;
     publish(this.m, state, [value]);
     this.#callbacks.add(value);
   }
 
+  /** A call passes `args`, of which only those that reach a transaction are given, to another file. */
   note(
     callee: Closure,
     { state, site, receiver: self }: Invocation,

@@ -4,6 +4,7 @@ import { reachable } from '../domain/reachability.js';
 import { fieldNameOf, shapeOf, type Value } from '../domain/values.js';
 import { traitsOf } from '../engine/entry-kinds.js';
 import type { Entry, Invocation, Machine } from '../engine/machine.js';
+import { reachableFrom } from '../work-list.js';
 
 /** A value without the types that declarations have given it. */
 const untyped = (value: Value | undefined): Value | undefined =>
@@ -34,14 +35,11 @@ export function derivesFrom(
   { state, args }: Invocation,
   test: (source: Value) => boolean,
 ): boolean {
-  const sources = reachable(m.values, state, args, 'local');
-  // A set's iterator also visits what is added meanwhile.
-  for (const source of sources) {
-    if (test(source)) return true;
-    if (source.kind === 'term') for (const arg of source.args) sources.add(arg);
-    sources.add(m.awaited.get(source) ?? source);
-  }
-  return false;
+  const sources = reachableFrom(reachable(m.values, state, args, 'local'), (source) => [
+    ...(source.kind === 'term' ? source.args : []),
+    m.awaited.get(source) ?? source,
+  ]);
+  return [...sources].some(test);
 }
 
 /** Whether a value is `batch.lastOffset`. */

@@ -9,7 +9,7 @@ import type { HandlingMap, Place } from './handling-map.js';
 import { hasLostPath } from './layout.js';
 import { mapLimitOf } from './limits.js';
 import { lineOf } from './places.js';
-import { hasRule, reportOf } from './reports.js';
+import { reportOf } from './reports.js';
 import { findingsIn, tableOf } from './table.js';
 import { unresolvedCalls } from './unresolved-calls.js';
 
@@ -33,8 +33,7 @@ export function handlingMapOf(sourceCode: Readonly<TSESLint.SourceCode>, context
     tableOf(transaction, { isComplete: limits.length === 0, placeAt }),
   );
   const inTables = new Set(transactions.flatMap(findingsIn));
-  const others =
-    analysis?.findings.filter((finding) => hasRule(finding.kind) && !inTables.has(finding)) ?? [];
+  const others = analysis?.findings.filter((finding) => !inTables.has(finding)) ?? [];
   const isKafkaProject = hasClientDependency(realFile, projectRootOf(realFile, realCwd));
   const unresolved = unresolvedCalls(sourceCode, analysis, isKafkaProject);
   const cells = tables.flatMap(({ operations }) => operations.flatMap((line) => line.cells));

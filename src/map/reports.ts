@@ -24,10 +24,8 @@ const RULES = new Map<string, Rule>(
   Object.values(rules).flatMap((rule) => rule.kinds.map((kind) => [kind, rule])),
 );
 
-export const hasRule = (kind: string): boolean => RULES.has(kind);
-
 /** Whether findings of a kind make a cell wrong. The others are listed after the tables. */
-export const isAboutHandling = (kind: string): boolean => HANDLING_KINDS.has(kind) && hasRule(kind);
+export const isAboutHandling = (kind: string): boolean => HANDLING_KINDS.has(kind);
 
 /** The report of the finding at an index of a list. */
 export function reportOf(finding: Finding, index: number): MapReport {
