@@ -1,7 +1,7 @@
 /* Applies the project's own method decorators: TypeScript's legacy ones, which get a descriptor, and standard ones, which get the method. */
 import { heapObject, withField } from '../domain/heap.js';
 import { capturedCells } from '../domain/reachability.js';
-import { Site } from '../domain/sites.js';
+import type { Site } from '../domain/sites.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
 import { isNullish, textOf, type Closure, type Value } from '../domain/values.js';
 import { allocate } from '../engine/collections.js';

@@ -1,6 +1,6 @@
 /* Timers and event emitters. */
 import { reachable } from '../domain/reachability.js';
-import { Site } from '../domain/sites.js';
+import type { Site } from '../domain/sites.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
 import { isFunction, libraryNameOf, nameIn, textOf, type Value } from '../domain/values.js';
 import type { EntryKind } from '../engine/entry-kinds.js';
