@@ -9,6 +9,7 @@ import type { Project } from '../modules/project.js';
 import type { Coverage } from './coverage.js';
 import type { EntryKind } from './entry-kinds.js';
 import type { Summaries } from './summaries.js';
+import type { Wiring } from './wiring.js';
 
 /** One activation of a function. */
 export interface Frame {
@@ -63,6 +64,24 @@ export interface Invocation extends Position {
   readonly isInjection?: boolean;
   /** The name of the built-in method that is called. */
   readonly method?: string;
+}
+
+/** A call that no analysed function makes. */
+export function outerCall(m: Machine, state: State, site: Site, args: readonly Value[] = []): Invocation {
+  return { ...outermost(site), state, receiver: m.values.undefined, args };
+}
+
+/** A call that the engine or a model makes in the course of another. It has no instruction and no receiver. */
+export function innerCall(m: Machine, call: Invocation, site: Site, args: readonly Value[]): Invocation {
+  return {
+    ...call,
+    site,
+    args,
+    rest: undefined,
+    code: undefined,
+    isNew: false,
+    receiver: m.values.undefined,
+  };
 }
 
 /** A built-in or a library function that is implemented in TypeScript. */
@@ -200,18 +219,6 @@ export interface Models {
   isSurfacing(path: readonly string[]): boolean;
 }
 
-/** What the engine tells the run of the wiring files. */
-export interface WiringRun {
-  /** Whether a function is in one of these files. */
-  has(fn: IrFunction): boolean;
-  /** Such a function is executed. */
-  entered(fn: IrFunction): void;
-  /** Unknown code has received a value, and may call the functions in it. */
-  exposed(state: State, value: Value): void;
-  /** A call passes `dependencies`, the arguments that reach a transaction, to another file. */
-  note(callee: Closure, call: Invocation, dependencies: readonly (Value | undefined)[]): void;
-}
-
 /** The engine's global data, and the entry points of its mutually recursive parts. */
 export interface Machine {
   readonly values: Values;
@@ -247,7 +254,7 @@ export interface Machine {
   /** True while code runs only for the values that it leaves. */
   isMuted: boolean;
   /** Set while the wiring files run. */
-  wiring: WiringRun | undefined;
+  wiring: Wiring | undefined;
   /** The members that a framework or a container gives to unknown values, by name. Each gives undefined for a value that does not have it. */
   readonly attached: Map<string, (owner: Term, state: State, site: Site) => Value | undefined>;
   /** The functions that the project's decorators have put in the place of methods, each with the place of its decorator. */

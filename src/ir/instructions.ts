@@ -122,6 +122,8 @@ export type Instruction = { readonly at: Location } & (
   | { readonly op: 'catch'; readonly to: Register; readonly isFinally: boolean }
 );
 
+export type InstructionOf<Op extends Instruction['op']> = Extract<Instruction, { op: Op }>;
+
 export interface Branch {
   readonly op: 'branch';
   readonly test: Operand;
@@ -146,9 +148,7 @@ export type Terminator =
       readonly at: Location;
     }
   | { readonly op: 'resume'; readonly token: Register; readonly targets: readonly Block[] }
-  | { readonly op: 'return'; readonly value: Operand; readonly at: Location }
-  /** `isRethrow` at the end of a `finally` block. */
-  | { readonly op: 'throw'; readonly value: Operand; readonly isRethrow: boolean; readonly at: Location }
+  | { readonly op: 'return' | 'throw'; readonly value: Operand; readonly at: Location }
   | { readonly op: 'unreachable' };
 
 export interface Block {

@@ -1,9 +1,10 @@
 /* Recognises what a consumer gives to `eachMessage` and `eachBatch`. */
 import { typeOf } from '../clients/index.js';
 import { reachable } from '../domain/reachability.js';
-import { fieldNameOf, nameIn, shapeOf, type Value } from '../domain/values.js';
+import { fieldNameOf, shapeOf, type Value } from '../domain/values.js';
 import { traitsOf } from '../engine/entry-kinds.js';
 import type { Entry, Invocation, Machine } from '../engine/machine.js';
+import { reachableFrom } from '../work-list.js';
 
 /** A value without the types that declarations have given it. */
 const untyped = (value: Value | undefined): Value | undefined =>
@@ -34,35 +35,15 @@ export function derivesFrom(
   { state, args }: Invocation,
   test: (source: Value) => boolean,
 ): boolean {
-  const sources = reachable(m.values, state, args, 'local');
-  // A set's iterator also visits what is added meanwhile.
-  for (const source of sources) {
-    if (test(source)) return true;
-    if (source.kind === 'term') for (const arg of source.args) sources.add(arg);
-    sources.add(m.awaited.get(source) ?? source);
-  }
-  return false;
+  const sources = reachableFrom(reachable(m.values, state, args, 'local'), (source) => [
+    ...(source.kind === 'term' ? source.args : []),
+    m.awaited.get(source) ?? source,
+  ]);
+  return [...sources].some(test);
 }
 
-/** Whether a value is `-1` or `batch.messages.length - 1`. */
-function isLastIndex(index: Value | undefined): boolean {
-  if (index?.kind !== 'term') return index?.kind === 'constant' && index.value === -1;
-  const [length, step] = index.args;
-  return (
-    nameIn(index, 'operator') === '-' &&
-    isBatchRecords(ownerOf(length, 'length')) &&
-    step?.kind === 'constant' &&
-    step.value === 1
-  );
-}
-
-/** Whether a value is `batch.lastOffset`, or the last of `batch.messages`. */
-export const isEndOfBatch = (value: Value): boolean =>
-  isBatch(ownerOf(value, 'lastOffset')) ||
-  (value.kind === 'term' &&
-    value.op === 'index' &&
-    isBatchRecords(value.args[0]) &&
-    isLastIndex(value.args[1]));
+/** Whether a value is `batch.lastOffset`. */
+export const isEndOfBatch = (value: Value): boolean => isBatch(ownerOf(value, 'lastOffset'));
 
 /** Whether a value is the record or the records that a consumer has delivered to the running entry point. */
 export function isDelivered({ entry }: Machine, value: Value): boolean {
