@@ -3,6 +3,7 @@ import { joinChoices, Status, type Fault } from '../domain/errors.js';
 import { isWithin, type Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import { Flag, isNullish, type Value } from '../domain/values.js';
+import { instructionsOf } from '../ir/uses.js';
 import { isModelCode } from '../modules/project.js';
 import { caughtErrors, errorsIn, errorsWhere, mark, setHandler, updateFaults } from './error-flow.js';
 import type { Frame, Machine } from './machine.js';
@@ -31,6 +32,9 @@ export function classified(m: Machine, state: State, result: Value, site: Site):
 const handledBy = (state: State, test: (handler: Site) => boolean): number =>
   errorsWhere(state, ({ faults }) => faults.some(({ handler }) => handler && test(handler)));
 
+const isFinally = ({ closure }: Frame, { at }: Site): boolean =>
+  instructionsOf([closure.fn], 'catch').some((one) => one.isFinally && one.at === at);
+
 /** A handler that returns a status tells its caller of the failure. One that returns the error leaves it to the caller. */
 export function noteResult(m: Machine, state: State, frame: Frame, result: Value, site: Site): void {
   const value = result.kind === 'promise' ? result.value : result;
@@ -43,7 +47,8 @@ export function noteResult(m: Machine, state: State, frame: Frame, result: Value
     setHandler(state, held & handledBy(state, (handler) => handler.chain.includes(frame.site)), frame.site);
   }
   if (isModelCode(site.at) || (value.kind !== 'constant' && value.kind !== 'object')) return;
-  // A return that paths without an error also take, as in a finally block, does not report the failure.
+  // A return that discards a thrown error does not report the failure. Nor does one that paths without an error also take.
+  if (handledBy(state, (handler) => isWithin(site, handler) && isFinally(frame, handler)) !== 0) return;
   const key = `return ${site.id}`;
   if (state.isRoutine) m.routine.add(key);
   else if (!m.routine.has(key))

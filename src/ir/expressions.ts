@@ -67,6 +67,7 @@ export function lowerExpression(b: Builder, node: TSESTree.Node, options?: Funct
     case T.Literal:
       if ('regex' in node)
         return b.prim('regexp', [{ constant: node.regex.pattern }, { constant: node.regex.flags }], node);
+      if (typeof node.value === 'string' && node.value.endsWith('Exception')) b.mention(node.value);
       return { constant: node.value };
     case T.Identifier:
       return b.read(node.name, node);

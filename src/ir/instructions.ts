@@ -185,7 +185,7 @@ export interface IrFunction {
   instructionCount: number;
   /** The variables of outer functions that it or its inner functions use. */
   readonly captures: Set<Variable>;
-  /** The variable and property names that it or its inner functions use, and `name()` for one that is bound or called without arguments. */
+  /** The variable, property and exception names that it or its inner functions use, and `name()` for one that is bound or called without arguments. */
   readonly names: Set<string>;
 }
 

@@ -14,7 +14,7 @@ import {
 import { categoryOfVariant, type VariantTable } from '../domain/variants.js';
 import type { Primitive } from '../ir/instructions.js';
 import { categoryOfCode, type Settings } from '../settings.js';
-import { isCanonicalName, supersOf } from '../taxonomy/index.js';
+import { isCanonicalName, isRowId, supersOf } from '../taxonomy/index.js';
 import { memberOf } from './api.js';
 import { isRunnerErrorClass, runnerErrorOf } from './runner-error.js';
 
@@ -118,6 +118,10 @@ export class Evaluation {
 
   #equals(subject: Value | undefined, other: Value | undefined): Concrete {
     const [left, right] = [this.of(subject), this.of(other)];
+    const field = subject && fieldNameOf(subject);
+    const javaName = primitiveOf(right);
+    if (!left && NAMING_FIELDS.has(field) && isRowId(String(javaName)) && isErrorPath(subject))
+      return known(javaNamesOf(this.variant)[0] === javaName);
     if (!left || !right || left === TEXT) {
       const isSpecific = isErrorPath(subject) || left === TEXT;
       return isSpecific && ['string', 'number'].includes(typeof primitiveOf(right))
@@ -129,7 +133,6 @@ export class Evaluation {
       return 'value' in left || 'value' in right ? known(false) : undefined;
     const { value } = right;
     if (left.value === value) return known(true);
-    const field = subject && fieldNameOf(subject);
     if (!NAMING_FIELDS.has(field)) return known(false);
     const declared =
       categoryOfCode(this.settings, value) ??

@@ -14,7 +14,7 @@ import {
   type Term,
   type Value,
 } from '../domain/values.js';
-import type { Invocation, Machine } from '../engine/machine.js';
+import type { Frame, Invocation, Machine } from '../engine/machine.js';
 import { awaitedShape, resultShape } from '../engine/shapes.js';
 import type { Location } from '../ir/instructions.js';
 import { isCanonicalName } from '../taxonomy/index.js';
@@ -63,6 +63,20 @@ function hasFields(value: Value, names: readonly string[]): boolean {
 function declaresOffsets(m: Machine, { shape }: Term): boolean {
   const result = awaitedShape(resultShape(m, shape));
   return result?.is === 'object' && result.fields.has('sendOffsets');
+}
+
+/** Whether a function spells an exception of KIP-1050, itself or through a function or constant of its file. */
+function namesException({ project }: Machine, frame: Frame | undefined): boolean {
+  if (!frame) return false;
+  const { names, at } = frame.closure.fn;
+  const { functions = [], aliases } = project.moduleOf(at.file) ?? {};
+  const users = functions.filter(({ name }) => name !== undefined && names.has(name));
+  return (
+    [names, ...users.map((fn) => fn.names)].some((used) => [...used].some(isCanonicalName)) ||
+    [...(aliases ?? [])].some(
+      ([name, holders]) => isCanonicalName(name) && [...holders].some((one) => names.has(one)),
+    )
+  );
 }
 
 export class Inference {
@@ -114,11 +128,13 @@ export class Inference {
     usage.calls.add(site.at);
     if (BOUNDARIES.includes(name)) {
       usage.hasCallback ||= isFunction(args.at(-1));
-      usage.namesException ||= [...(frame?.closure.fn.names ?? [])].some(isCanonicalName);
+      usage.namesException ||= namesException(this.m, frame);
     }
     const wanted = KAFKAJS_ARGUMENTS[name];
     const argument = wanted && args[0] && inputsOf(this.m, digest(this.m.values, state, args[0]));
-    const isEvidence = argument ? hasFields(argument, wanted) : declaresOffsets(this.m, callee);
+    const isEvidence = argument
+      ? hasFields(argument, wanted) || namesException(this.m, frame)
+      : declaresOffsets(this.m, callee);
     const producer = isEvidence ? this.#producerOf(argument ? receiver : callee) : undefined;
     const owner = producer && this.#usages.get(producer);
     if (owner && !this.#hasOtherOrigin(producer)) owner.hasKafkajsTransaction = true;
