@@ -91,6 +91,7 @@ function analyseTree(
       return footprintOf(run);
     },
     operationsAt: (call) => operations.get(call) ?? new Set(),
+    truthOf: (condition) => [...run.coverage.sides].find(([at]) => nodes.get(at) === condition)?.[1],
     calleesAt: (call) => (callees.get(call) ?? []).map((resolution) => calleeOf(nodes, resolution)),
   };
 }
@@ -110,5 +111,6 @@ export const analyseSource: typeof analyseTree = (sourceCode, ...rest) =>
     entryPoints: [],
     footprint: { begins: [], followed: new Set(), escapes: [], commits: [] },
     operationsAt: () => new Set(),
+    truthOf: () => undefined,
     calleesAt: () => [],
   };

@@ -106,7 +106,6 @@ const haveSameLocations = ({ locations }: IrModule, { locations: others }: IrMod
 /** The run of a linted text. If that is the text on disk, one run serves both its lint and its importers, so it may be of an equal module. */
 export function sharedRun(module: IrModule, text: string, environment: Environment): Run {
   const isShared =
-    !environment.assumedClient &&
     !environment.isSkipped &&
     !environment.wiringFiles &&
     isInProject(environment) &&

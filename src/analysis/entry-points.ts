@@ -1,32 +1,45 @@
 /* Describes the entry points of a run in terms of the linted file's nodes. */
 import type { TSESTree } from '@typescript-eslint/utils';
 import { rowsIn } from '../domain/variants.js';
+import { isArgument } from '../engine/invoke.js';
 import type { IrFunction } from '../ir/instructions.js';
 import { nodeOf, type Nodes } from './findings.js';
 import type { EntryPoint, ErrorOutcome } from './result.js';
 import type { Run } from './run-checks.js';
 
-export function entryPointsOf({ coverage, fates, project }: Run, nodes: Nodes): EntryPoint[] {
+export function entryPointsOf({ coverage, fates, project, consumers }: Run, nodes: Nodes): EntryPoint[] {
   const outcomes = new Map<IrFunction, ErrorOutcome[]>();
   const seen = new Set<string>();
-  for (const { entry, faults, fate, isFailure } of fates) {
+  for (const { entry, faults, fate, isFailure, isThrown } of fates) {
     for (const { site, call, mask } of faults) {
-      const key = `${site.id} ${fate} ${isFailure} ${mask}`;
+      const key = `${site.id} ${fate} ${isFailure} ${isThrown} ${mask}`;
       const node = seen.has(key) ? undefined : nodeOf(nodes, site);
       if (!node || !call) continue;
       seen.add(key);
       const { client, operation } = call.table;
-      const outcome = { call: node, client, operation, fate, isFailure, rows: rowsIn(call.table, mask) };
+      const outcome = {
+        call: node,
+        client,
+        operation,
+        fate,
+        isFailure,
+        isThrown,
+        isInjected: isArgument(call.producer),
+        rows: rowsIn(call.table, mask),
+      };
       if (!outcomes.get(entry)?.push(outcome)) outcomes.set(entry, [outcome]);
     }
   }
+  const consuming = new Set(consumers.values());
   const nodesOf = (functions: Iterable<IrFunction>): Set<TSESTree.Node> =>
     new Set([...functions].flatMap(({ at }) => nodes.get(at) ?? []));
-  return [...coverage.entries].map(([fn, { calls, registers, steps }]) => ({
+  return [...coverage.entries].map(([fn, { calls, registers, lateFailures, steps }]) => ({
     node: fn === project.linted.main ? undefined : nodes.get(fn.at),
     calls: nodesOf(calls),
     registers: nodesOf(registers),
     steps,
     outcomes: outcomes.get(fn) ?? [],
+    isConsumer: consuming.has(fn),
+    lateFailures: Array.from(lateFailures, ({ chain }) => chain.flatMap(({ at }) => nodes.get(at) ?? [])),
   }));
 }

@@ -7,7 +7,7 @@ import type { TSESTree } from '@typescript-eslint/utils';
 import type { Report } from '../checks/check.js';
 import { userSite } from '../checks/places.js';
 import { joinChoices } from '../domain/errors.js';
-import type { Site } from '../domain/sites.js';
+import { rootOf, type Site } from '../domain/sites.js';
 import { rowsIn, variantsIn } from '../domain/variants.js';
 import type { Location } from '../ir/instructions.js';
 import { isInRunner } from '../kafka/runner.js';
@@ -53,11 +53,11 @@ function merged(reports: readonly Report[], nodes: Nodes): Report[] {
   return [...byKey.values()];
 }
 
-function findingOf(report: Report, nodes: Nodes, linted: string): Finding | undefined {
+function findingOf(report: Report, nodes: Nodes, { project, consumers }: Run): Finding | undefined {
   const { kind, detail = '', site, client, operation, fault, quoted, producer } = report;
   const node = nodeOf(nodes, site);
   const remote = (place: Site | undefined): RemoteLocation | undefined =>
-    place && remoteLocationOf(linted, userSite(place).at);
+    place && remoteLocationOf(project.linted.file, userSite(place).at);
   return (
     node && {
       kind,
@@ -79,6 +79,7 @@ function findingOf(report: Report, nodes: Nodes, linted: string): Finding | unde
       remoteCall: remote(report.call),
       remoteRelated: remote(report.related),
       hasRunner: [report.call, report.related, fault?.begin].some(isInRunner),
+      isInConsumer: consumers.has(rootOf(report.call)),
       traceOf: (error) => traceOf(report, error),
     }
   );
@@ -86,14 +87,15 @@ function findingOf(report: Report, nodes: Nodes, linted: string): Finding | unde
 
 /** The findings of the linted file, and those that it inherits from its imports. */
 export function findingsOf(
-  { reports, project }: Run,
+  run: Run,
   nodes: Nodes,
   environment: Environment,
 ): Pick<Analysis, 'allFindings' | 'inherited'> {
+  const { reports, project } = run;
   const placed = reports.filter(({ site }) => nodeOf(nodes, site));
   const inherited = new Set(placed.filter((report) => isInherited(report, project, environment)));
   const findings = (some: readonly Report[]): Finding[] =>
-    merged(some, nodes).flatMap((report) => findingOf(report, nodes, project.linted.file) ?? []);
+    merged(some, nodes).flatMap((report) => findingOf(report, nodes, run) ?? []);
   return {
     allFindings: findings(placed.filter((report) => !inherited.has(report))),
     inherited: findings([...inherited]),

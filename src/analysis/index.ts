@@ -121,7 +121,7 @@ export function reportedFindings(sourceCode: Source, context: FileContext): read
   return (lint.findings ??= loadCore().reportedAmong(allFindings.filter(isOn), inherited.filter(isOn)));
 }
 
-export interface AnalyseOptions extends Pick<Environment, 'assumedClient'> {
+export interface AnalyseOptions {
   /** Ask the type checker. Only a text that is on disk has types. */
   readonly types?: boolean;
   /** Record what the program does after each error. This takes a second run. */

@@ -3,12 +3,9 @@
  * use it to tell whether a change is safe on every path.
  */
 import type { CheckContext } from '../checks/check.js';
-import { exportedBy, outliving } from '../checks/exits.js';
+import { exportedBy, outliving, recoveryOf } from '../checks/exits.js';
 import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
-import { contentsOf } from '../domain/heap.js';
-import { sharedAddresses } from '../domain/reachability.js';
-import type { State } from '../domain/state.js';
-import { isNullish, type Value } from '../domain/values.js';
+import type { Value } from '../domain/values.js';
 import { isArgument } from '../engine/invoke.js';
 import type { Exit } from '../engine/machine.js';
 import type { IrFunction } from '../ir/instructions.js';
@@ -22,16 +19,7 @@ export interface FateRecord {
   readonly faults: readonly Fault[];
   readonly fate: Fate;
   readonly isFailure: boolean;
-}
-
-/** Whether the path has emptied a shared variable or field, as code does that creates its producer on demand. */
-const hasClearedShared = (state: State): boolean =>
-  sharedAddresses(state).some((address) => contentsOf(state.heap.get(address)).some(isNullish));
-
-/** A producer that is only closed can be connected again, which does not make it new. */
-function recoveryOf(state: State, error: ErrorRecord): Fate | undefined {
-  if (!has(error, Status.Recovered)) return undefined;
-  return state.sessionOf(error.producer)?.isClosed && !hasClearedShared(state) ? 'closed' : 'replaced';
+  readonly isThrown: boolean;
 }
 
 function fateAt({ state, kind, entry, site }: Exit, error: ErrorRecord): Fate {
@@ -59,7 +47,7 @@ export function producerFates({ m }: CheckContext, records: FateRecord[]): Obser
       for (const error of state.errors) {
         if (!error.table || !has(error, Status.Caught)) continue;
         const fate = recoveryOf(state, error) ?? (isOnProducer(error, producer) ? 'kept' : undefined);
-        if (fate) records.push({ entry, faults: error.faults, fate, isFailure: false });
+        if (fate) records.push({ entry, faults: error.faults, fate, isFailure: false, isThrown: false });
       }
     },
     exit(exit) {
@@ -73,7 +61,8 @@ export function producerFates({ m }: CheckContext, records: FateRecord[]): Obser
           fate !== 'replaced' &&
           makers.get(producer) === entry &&
           !outliving(m, exit).has(producer);
-        const record = { entry, faults, fate, isFailure: exit.kind !== 'return' };
+        const isThrown = exit.kind === 'throw' && exit.state.errors.length === 1;
+        const record = { entry, faults, fate, isFailure: exit.kind !== 'return', isThrown };
         if (isOwn) unshared.push({ ...record, producer });
         else records.push(record);
       }

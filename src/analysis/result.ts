@@ -71,6 +71,8 @@ export interface Finding {
   readonly remoteRelated?: RemoteLocation | undefined;
   /** The transaction runner has begun the transaction, and aborts it and replaces the producer by itself. */
   readonly hasRunner: boolean;
+  /** The transaction is for consumed records, which are delivered again if their handler throws. */
+  readonly isInConsumer: boolean;
   /**
    * The path in the order of execution, with the wrong action last. Empty for a finding that is not about an error's path.
    *
@@ -147,6 +149,10 @@ export interface ErrorOutcome {
   readonly fate: Fate;
   /** The entry point throws, or ends the process. */
   readonly isFailure: boolean;
+  /** The producer was passed in by unknown code, as to a factory or a constructor. */
+  readonly isInjected: boolean;
+  /** It throws, although no other operation has failed. */
+  readonly isThrown: boolean;
 }
 
 /** The module's top level, or a function that code outside of the analysis can call. */
@@ -160,6 +166,10 @@ export interface EntryPoint {
   /** The work that it has taken. */
   readonly steps: number;
   readonly outcomes: readonly ErrorOutcome[];
+  /** It gets the records of a consumer. */
+  readonly isConsumer: boolean;
+  /** The code whose own errors it throws after a commit has succeeded, each with the calls that lead there. */
+  readonly lateFailures: readonly (readonly TSESTree.Node[])[];
 }
 
 /** What one entry point does after a failure of one commit. Places are keys from line-key.ts. */
@@ -232,6 +242,8 @@ export interface Analysis {
   readonly footprint: Footprint;
   /** The operations that a call performs, itself or through the functions that it runs. */
   operationsAt(call: TSESTree.Node): ReadonlySet<Operation>;
+  /** The truth value that a condition has had on every path with an error, if it has had only one. */
+  truthOf(condition: TSESTree.Node): boolean | undefined;
   /** What a call was seen to call. Empty for a call that the analysis did not reach. */
   calleesAt(call: TSESTree.Node): readonly Callee[];
 }

@@ -5,15 +5,15 @@ import type { TestRecord } from '../checks/error-checks.js';
 import { FatalAborts } from '../checks/fatal-aborts.js';
 import { startChecks } from '../checks/index.js';
 import type { OperationCall } from '../domain/errors.js';
-import type { ClientId } from '../clients/index.js';
-import type { Site } from '../domain/sites.js';
+import { rootOf, type Site } from '../domain/sites.js';
 import type { Value } from '../domain/values.js';
 import { Budget } from '../engine/budget.js';
 import { Coverage } from '../engine/coverage.js';
 import type { Limit } from '../engine/machine.js';
 import { runEngine } from '../engine/run.js';
-import type { IrModule, Location } from '../ir/instructions.js';
+import type { IrFunction, IrModule, Location } from '../ir/instructions.js';
 import { broadcast } from '../kafka/broadcast.js';
+import { isRedelivering } from '../kafka/consumers.js';
 import { ErrorTests } from '../kafka/error-tests.js';
 import type { Observer, OperationEvent } from '../kafka/events.js';
 import { KafkaHost } from '../kafka/host.js';
@@ -25,6 +25,7 @@ import type { Scope } from '../selection/scope.js';
 import type { Handovers } from '../selection/wiring.js';
 import type { Operation } from '../taxonomy/index.js';
 import { recordEscapes } from './escapes.js';
+import { lateFailures } from './late-failures.js';
 import { producerFates, type FateRecord } from './producer-fates.js';
 import type { Escape } from './result.js';
 
@@ -38,8 +39,6 @@ export interface Environment extends Scope {
   readonly hasContract?: (begin: Site, project: Project) => boolean;
   /** Whether to leave out the entry point of the function at a location. */
   readonly isSkipped?: ((at: Location) => boolean) | undefined;
-  /** The client of the producers of unknown origin that have the API of kafkajs. */
-  readonly assumedClient?: ClientId | undefined;
 }
 
 /** What a call was resolved to. */
@@ -56,6 +55,8 @@ export interface Run {
   readonly operations: ReadonlyMap<Site, OperationCall>;
   /** The operations that follow each begin. */
   readonly continued: ReadonlyMap<Site, ReadonlySet<Operation>>;
+  /** The entry points that get the records of a consumer, by their sites. */
+  readonly consumers: ReadonlyMap<Site, IrFunction>;
   readonly escapes: ReadonlyMap<Site, Escape>;
   readonly tests: ReadonlyMap<Location, TestRecord>;
   readonly resolutions: ReadonlyMap<Location, readonly Resolution[]>;
@@ -91,8 +92,12 @@ function runOnce(
   const operations = new Map<Site, OperationCall>();
   const continued = new Map<Site, Set<Operation>>();
   const escapes = new Map<Site, Escape>();
-  const noteOperation = ({ site, call, operation }: OperationEvent): void => {
+  const consumers = new Map<Site, IrFunction>();
+  const noteOperation = ({ m, site, call, operation, invocation }: OperationEvent): void => {
     operations.set(site, call);
+    // Code that sends offsets serves some consumer, unless it reads them from the broker.
+    const hasInput = operation === 'sendOffsets' && !invocation.frame?.closure.fn.names.has('fetchOffsets');
+    if (hasInput || isRedelivering(m.entry)) consumers.set(rootOf(site), m.coverage.current);
     if (call.begin && operation !== 'begin')
       continued.set(call.begin, new Set(continued.get(call.begin)).add(operation));
   };
@@ -129,6 +134,7 @@ function runOnce(
       const checks = [
         ...startChecks(context, tests),
         producerFates(context, fates),
+        lateFailures(context),
         recordEscapes(context, escapes),
         fatalAborts,
         requeues,
@@ -146,6 +152,7 @@ function runOnce(
     limits,
     operations,
     continued,
+    consumers,
     escapes,
     tests,
     resolutions,
@@ -169,12 +176,7 @@ const NEED_EXACT_CLIENT: ReadonlySet<Report['kind']> = new Set([
 export function runChecks(module: IrModule, environment: Environment, extraCheck?: Check): Run {
   const first = runOnce(module, environment, extraCheck, new Map());
   if (first.inferred.size === 0) return first;
-  const { assumedClient: client = 'kafkajs-like' } = environment;
-  const assumed = [...first.inferred].map(
-    ([at, shape]) =>
-      [at, shape.is === 'client' && shape.client === 'kafkajs-like' ? { ...shape, client } : shape] as const,
-  );
-  const second = runOnce(module, environment, extraCheck, new Map(assumed));
+  const second = runOnce(module, environment, extraCheck, first.inferred);
   second.budget.spent += first.budget.spent;
   const clients = new Set(
     [...first.inferred.values()].flatMap((shape) => (shape.is === 'client' ? [shape.client] : [])),

@@ -1,10 +1,10 @@
 /* What leaves an entry point. */
 import { oncePer } from '../cache/memoize.js';
-import { has, Status } from '../domain/errors.js';
+import { has, Status, type ErrorRecord } from '../domain/errors.js';
 import { contentsOf } from '../domain/heap.js';
 import { reachable, sharedAddresses } from '../domain/reachability.js';
 import { State } from '../domain/state.js';
-import type { Value } from '../domain/values.js';
+import { isNullish, type Value } from '../domain/values.js';
 import { errorsIn, errorsWhere } from '../engine/error-flow.js';
 import type { Exit, Machine } from '../engine/machine.js';
 
@@ -29,3 +29,13 @@ export const exportedBy = oncePer((m: Machine): ReadonlySet<Value> =>
 
 export const isHandedOut = (m: Machine, value: Value): boolean =>
   exportedBy(m).has(value) || m.returned.has(value);
+
+/** Whether the path has emptied a shared variable or field, as code does that creates its producer on demand. */
+const hasClearedShared = (state: State): boolean =>
+  sharedAddresses(state).some((address) => contentsOf(state.heap.get(address)).some(isNullish));
+
+/** How a path has given up the producer of an error. One that is only closed can be connected again, which does not make it new. */
+export function recoveryOf(state: State, error: ErrorRecord): 'closed' | 'replaced' | undefined {
+  if (!has(error, Status.Recovered)) return undefined;
+  return state.sessionOf(error.producer)?.isClosed && !hasClearedShared(state) ? 'closed' : 'replaced';
+}

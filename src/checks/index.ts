@@ -22,6 +22,7 @@ import { neverConnected } from './never-connected.js';
 import { outside } from './outside.js';
 import { parallelSends } from './parallel-sends.js';
 import { rawOffset } from './raw-offset.js';
+import { redelivery } from './redelivery.js';
 import { replay } from './replay.js';
 import { resend } from './resend.js';
 import { rivalRunners } from './rival-runners.js';
@@ -35,6 +36,7 @@ const CHECKS: readonly Check[] = [
   swallowed,
   abortAfterCommit,
   replay,
+  redelivery,
   commitAfterFailedSend,
   leftOpen,
   futileRetry,

@@ -10,6 +10,7 @@ import { reactionsTo } from '../engine/reactions.js';
 import { lastingVariants } from '../kafka/effects.js';
 import { isInRunner } from '../kafka/runner.js';
 import { certainFaults, reportFault, type Check } from './check.js';
+import { recoveryOf } from './exits.js';
 
 /** Equal for the producers that one place in the code makes. */
 const originOf = (producer: Value): string =>
@@ -18,19 +19,31 @@ const originOf = (producer: Value): string =>
     : String(producer.id);
 
 export const keptProducer: Check = (context) => {
+  const { m } = context;
   const suspects: { readonly fault: Fault; readonly begin: Site; readonly error: ErrorRecord }[] = [];
   /** An answer to the request, such as `response.sendStatus(503)` or `next(error)`, does not stop the server. */
   const mayEndProcess = (fault: Fault): boolean =>
-    reactionsTo(context.m, fault).some(({ kind, callee }) => kind === 'call' && !isArgument(callee));
+    reactionsTo(m, fault).some(({ kind, callee }) => kind === 'call' && !isArgument(callee));
   /** Where each runner is made whose factory returns a producer that it has not created. */
   const runners = new Map<Value, Site>();
+  /** The errors after which the producer is given up on every path on which nothing else fails. */
+  const isGivenUp = new Map<Site, boolean>();
   return {
+    exit({ state, kind }) {
+      const [error, other] = state.errors;
+      if (error?.table && !other && kind !== 'side')
+        for (const { site } of certainFaults(error, lastingVariants(error.table)))
+          isGivenUp.set(
+            site,
+            isGivenUp.get(site) !== false && (kind === 'exit' || recoveryOf(state, error) === 'replaced'),
+          );
+    },
     operation({ runner, producer, site }) {
       const made = producer.kind === 'term' && producer.op === 'resource' ? producer.site : undefined;
       if (runner?.site && made && !made.chain.some(isInRunner))
         runners.set(
           producer,
-          runner.site.at.file === context.m.project.linted.file ? runner.site : site.beside(runner.site.at),
+          runner.site.at.file === m.project.linted.file ? runner.site : site.beside(runner.site.at),
         );
     },
     raised(_state, { producer, faults: [fault] }) {
@@ -56,9 +69,10 @@ export const keptProducer: Check = (context) => {
         if (!mayEndProcess(fault) && !context.fatalAborts.has(error.abort))
           reportFault(context, fault, {
             kind: 'defunct-reuse',
-            detail: 'next-call',
+            ...(error.abort && isGivenUp.get(fault.site)
+              ? { detail: 'failed-abort', related: error.abort }
+              : { detail: 'next-call', related: fault.site }),
             site: begin,
-            related: fault.site,
             producer: originOf(error.producer),
           });
     },

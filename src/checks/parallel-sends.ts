@@ -46,7 +46,7 @@ export const parallelSends: Check = ({ m, report }) => {
   /** The calls that may wait for their turn: for an earlier operation, a lock or an unknown wrapper. */
   const queued = new Set<Site | undefined>();
   return {
-    awaited(state, value, { caller }) {
+    awaited(state, value, { site: { caller } }) {
       if (mayBeQueue(state, value, caller)) queued.add(caller);
     },
     calledUnknown(_, { site, code, args }, isWrapper) {

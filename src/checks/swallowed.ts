@@ -58,6 +58,9 @@ function withDecidingHandler(fault: Fault, frame: Frame | undefined): Fault {
   return fault;
 }
 
+/** Whether the last handler has tested which error it is. */
+const isListed = ({ choices, handler }: Fault): boolean => choices.some((one) => one.handler === handler);
+
 interface Suspect {
   readonly fault: Fault;
   /** The abort that has followed the error. */
@@ -156,7 +159,11 @@ export const swallowed: Check = (context) => {
           !(fault.mask & ~(handled.get(fault.site) ?? 0n)) ||
           (fault.call?.table.operation === 'abort' && cleanUps.has(userSite(fault.site).at) && !isOnlyFatal);
         if (fault.handler && !isExcused && !isReactedTo(suspect))
-          reportFault(context, fault, { kind: 'swallowed', site: fault.handler });
+          reportFault(context, fault, {
+            kind: 'swallowed',
+            detail: isListed(fault) ? 'listed' : '',
+            site: fault.handler,
+          });
       }
     },
   };

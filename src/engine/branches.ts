@@ -87,6 +87,7 @@ export function branch(m: Machine, state: State, code: Branch, test: Value, posi
     if (!code.loopExit && mayCountAttempts(state, test, position)) markBounded(state, Status.Counted);
   }
   const [yes, no] = assume(m, state, test, position.site);
+  if (state.errors.length > 0) m.coverage.branched(code.at, yes && no ? undefined : yes !== undefined);
   // The host has noted the doubts of a test on an error.
   if (!yes || !no || isOnError) return [yes, no];
   for (const path of [yes, no]) {

@@ -147,7 +147,7 @@ export interface EngineEvents {
   branched(state: State, test: Value, code: Branch, site: Site): void;
   /** The loop at a site takes an element of `source`, or finds that there is none left. */
   iterated(state: State, source: Value, site: Site, isDone: boolean): void;
-  awaited(state: State, value: Value, site: Site): void;
+  awaited(state: State, value: Value, position: Position): void;
   /** Unknown code is called. `isWrapper` if it is taken to run its callback. */
   calledUnknown(callee: Value, call: Invocation, isWrapper: boolean): void;
   /** Unknown code has received these values. */

@@ -96,7 +96,7 @@ export function settleChains(m: Machine, state: State, promise: Value): void {
 }
 
 export function awaitValue(m: Machine, state: State, value: Value, position: Position): Outcome[] {
-  m.events.awaited(state, value, position.site);
+  m.events.awaited(state, value, position);
   state.last = observe(state, value) ?? state.last;
   state.unfinished = undefined;
   if (position.frame && !isModelCode(position.site.at)) settleChains(m, state, value);

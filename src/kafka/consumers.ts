@@ -2,8 +2,9 @@
 import type { ClientId } from '../clients/index.js';
 import type { State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
-import type { EntryKind } from '../engine/entry-kinds.js';
-import type { Machine } from '../engine/machine.js';
+import { traitsOf, type EntryKind } from '../engine/entry-kinds.js';
+import type { Entry, Machine } from '../engine/machine.js';
+import { isBatchHandler } from './batches.js';
 import { firstSetting, settingIn, type Setting } from './settings-reader.js';
 
 const constantOf = (setting: Setting): unknown =>
@@ -23,6 +24,10 @@ export function consumerKind(m: Machine, state: State, options: Value, name: str
       ? 'parallel-consumer'
       : 'consumer';
 }
+
+/** Whether a consumer calls an entry point again with the same records if it throws. */
+export const isRedelivering = (entry: Entry | undefined): boolean =>
+  traitsOf(entry).consumes === true || isBatchHandler(entry);
 
 interface AutoCommit {
   /** The method whose options count first; only they count if `keys` is empty. */

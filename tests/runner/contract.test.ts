@@ -25,6 +25,8 @@ const messagesOn = async (body: string, factory?: string): Promise<unknown[]> =>
 
 const consuming = (body: string): string =>
   `await new Kafka({}).consumer({ groupId: 'g' }).run({ autoCommit: false, eachMessage: async ({ message: record }) => { ${body} } });`;
+const exitingInDoubt = (run: string): string =>
+  `await ${run}.catch((error) => { if (error.outcome === 'in-doubt') process.exit(1); throw error; });`;
 const retryingIf = (test: string, parameters = 'record', after = ''): string =>
   `export async function publish(${parameters}) { for (let n = 1; ; n++) try { await ${RUN}; ${after} return; } catch (error) { if (!(${test}) || n === 3) throw error; } }`;
 
@@ -44,6 +46,12 @@ describe('a caller is reported if it', () => {
       consuming(`${RUN_WITH_OFFSETS};`),
       'dropped',
       'This drops the promise from `run()` (line 4), so the code continues even if it fails. Await or return it.',
+    ],
+    [
+      'lets a commit in doubt reach the consumer',
+      consuming(`await ${RUN_WITH_OFFSETS};`),
+      'runRedelivered',
+      "This can duplicate records: `run()` (line 4) may have committed despite a producer-retriable error such as REQUEST_TIMED_OUT, and a throw delivers them again. Exit if the error's `outcome` is 'in-doubt'.",
     ],
     ['retries by category', retryingIf("error.category === 'producer-retriable'"), 'runInDoubt', IN_DOUBT],
     [
@@ -84,7 +92,7 @@ describe('a caller is reported if it', () => {
   });
 
   it('returns one producer from the factory', async () => {
-    expect(await messagesOn(consuming(`await ${RUN_WITH_OFFSETS};`), 'producer')).toEqual([
+    expect(await messagesOn(consuming(exitingInDoubt(RUN_WITH_OFFSETS)), 'producer')).toEqual([
       [
         'factory',
         'This factory returns the same producer each time, so every `run()` after the first Kafka failure rejects. Create the producer inside the factory.',
@@ -94,7 +102,7 @@ describe('a caller is reported if it', () => {
 });
 
 it.each([
-  ['lets the rejection reach the consumer', consuming(`await ${RUN_WITH_OFFSETS};`)],
+  ['lets only an aborted run reach the consumer', consuming(exitingInDoubt(RUN_WITH_OFFSETS))],
   ['retries by outcome', retryingIf("error instanceof TransactionError && error.outcome === 'aborted'")],
   [
     'tests the cause',
@@ -115,7 +123,7 @@ it.each([
   [
     'sends a dead letter after failed work',
     consuming(
-      `try { await runner.run(async (tx) => { await tx.send(await convert(record)); await tx.sendOffsets({ consumerGroupId: 'g', topics }); }); } catch (error) { if (error instanceof TransactionError) throw error; await ${RUN_WITH_OFFSETS}; }`,
+      `try { await runner.run(async (tx) => { await tx.send(await convert(record)); await tx.sendOffsets({ consumerGroupId: 'g', topics }); }); } catch (error) { if (error instanceof TransactionError) process.exit(1); ${exitingInDoubt(RUN_WITH_OFFSETS)} }`,
     ),
   ],
 ])('a caller is clean if it %s', async (_, body) => {
@@ -133,7 +141,7 @@ it.each([
   ['{ orders: TransactionRunner } = container.get(RUNNERS)', '', 'runners.orders'],
 ])('a caller is clean with runners in a %s', async (declaration, fill, element) => {
   const key = (text: string) => text.replaceAll('0', 'record.partition');
-  const body = `const runners: ${declaration}; ${consuming(key(`${fill} await ${RUN_WITH_OFFSETS.replace('runner', element)};`))}`;
+  const body = `const runners: ${declaration}; ${consuming(key(`${fill} ${exitingInDoubt(RUN_WITH_OFFSETS.replace('runner', element))}`))}`;
 
   expect(await messagesOn(body, NEW_PRODUCER.replace("'orders'", 'process.env.ID'))).toEqual([]);
 });

@@ -1,0 +1,76 @@
+/*
+ * A consumer's callback throws after a commit has timed out, and the next delivery of the same records gets a new producer. The consumer
+ * delivers from its own position, so it repeats a commit that has succeeded. Silent if the program may read the committed offsets again,
+ * or may tell the consumer not to retry.
+ */
+import type { ErrorRecord, Fault } from '../domain/errors.js';
+import { rootOf, type Site } from '../domain/sites.js';
+import type { State } from '../domain/state.js';
+import { reactionsTo } from '../engine/reactions.js';
+import { STOPPED } from '../engine/second-call.js';
+import { isRedelivering } from '../kafka/consumers.js';
+import { retriableVariants } from '../kafka/effects.js';
+import { isInRunner } from '../kafka/runner.js';
+import { settingIn } from '../kafka/settings-reader.js';
+import { certainFaults, reportFault, type Check } from './check.js';
+import { recoveryOf } from './exits.js';
+
+/** The names by which code reads the committed offsets, moves the consumer, or marks an error as final. */
+const PRECAUTIONS: readonly string[] = ['fetchOffsets', 'committed', 'seek', 'KafkaJSNonRetriableError'];
+
+/** The producer was replaced, or belongs to a runner, or was made by this call of the entry point. */
+function isFollowedByNewProducer(state: State, error: ErrorRecord, entry: Site): boolean {
+  const { producer, faults } = error;
+  const made = producer.kind === 'term' && producer.op === 'resource' ? producer.site : undefined;
+  const recovery = recoveryOf(state, error);
+  return (
+    recovery === 'replaced' ||
+    faults.some(({ site }) => isInRunner(site)) ||
+    (recovery === 'closed' && made !== undefined && rootOf(made) === rootOf(entry))
+  );
+}
+
+export const redelivery: Check = (context) => {
+  const { m } = context;
+  const suspects: Fault[] = [];
+  const withOffsets = new Set<Site | undefined>();
+  let isCautious = false;
+  return {
+    // Without retries, kafkajs restarts the consumer from the committed offsets.
+    createdConsumer({ state, settings }) {
+      isCautious ||= settings.some((one) => {
+        const retries = settingIn(m, state, one, ['retry', 'retries']);
+        return typeof retries === 'object' && retries.value === m.values.constant(0);
+      });
+    },
+    operation({ operation, session }) {
+      if (operation === 'sendOffsets') withOffsets.add(session.begin);
+    },
+    exit({ state, kind, entry, site }) {
+      if (kind !== 'throw' || !isRedelivering(entry) || state.marks & STOPPED) return;
+      for (const error of state.errors)
+        if (error.table?.operation === 'commit' && isFollowedByNewProducer(state, error, site))
+          suspects.push(...certainFaults(error, retriableVariants(error.table)));
+    },
+    finish() {
+      if (suspects.length === 0 || isCautious) return;
+      const functions = [
+        m.project.linted.main,
+        ...[...m.coverage.entries.values()].flatMap(({ calls }) => [...calls]),
+      ];
+      if (functions.some(({ names }) => PRECAUTIONS.some((name) => names.has(name)))) return;
+      for (const fault of suspects)
+        if (
+          withOffsets.has(fault.begin) &&
+          fault.payloads.length > 0 &&
+          reactionsTo(m, fault).every(({ kind }) => kind !== 'call')
+        )
+          reportFault(context, fault, {
+            kind: 'replay',
+            detail: 'redelivered',
+            site: fault.handler ?? fault.site,
+            related: fault.site,
+          });
+    },
+  };
+};
