@@ -3,6 +3,7 @@ import type { Analysis, Finding } from '../analysis/result.js';
 import type { FindingKind } from '../checks/finding-kind.js';
 import type { ClientId } from '../clients/index.js';
 import type { Source } from '../syntax/estree.js';
+import { NEEDS_REVIEW, weakest, type Applicability } from './applicability.js';
 import type { Change } from './editing/change.js';
 import type { Target } from './target.js';
 
@@ -12,8 +13,8 @@ export type Context = Readonly<TSESLint.RuleContext<string, readonly unknown[]>>
 /** A change that may resolve a finding. */
 export interface Candidate<MessageIds extends string> {
   readonly change: Change;
-  /** Whether its preconditions allow it as an autofix. Verification then checks that it removes the finding and adds none. */
-  readonly isSafe?: boolean;
+  /** What its preconditions allow; by default, a complete suggestion. Verification can only lower that. */
+  readonly applicability?: Applicability;
   /** The findings that it removes together, if there are several. */
   readonly resolves?: readonly Finding[];
   /** The statement or promise from which an error will propagate, where the program carries on today. */
@@ -22,6 +23,8 @@ export interface Candidate<MessageIds extends string> {
   readonly rebinds?: boolean;
   /** Suggested only if no earlier candidate is. It can still be the autofix. */
   readonly isLastResort?: boolean;
+  /** It also replaces the producer or ends the process, so it is suggested beside an autofix too. */
+  readonly recovers?: boolean;
   /** The message if it becomes a suggestion. */
   readonly messageId: MessageIds;
   readonly data?: Readonly<Record<string, string>>;
@@ -32,9 +35,19 @@ export interface Candidate<MessageIds extends string> {
   readonly followUps?: Readonly<Partial<Record<FindingKind | 'any', MessageIds>>>;
 }
 
+/** A candidate to which its rule adds the message. */
+export type Unnamed = Omit<Candidate<never>, 'messageId'>;
+
 /** Candidates of which only the first that works is suggested. */
 export const alternatives = <Ids extends string>(candidates: readonly Candidate<Ids>[]): Candidate<Ids>[] =>
   candidates.map((candidate) => ({ ...candidate, isLastResort: true }));
+
+/** Candidates that are at most as applicable as a limit. */
+export const limited = <One extends Pick<Candidate<string>, 'applicability'>>(
+  candidates: readonly One[],
+  limit: Applicability,
+): One[] =>
+  candidates.map((one) => ({ ...one, applicability: weakest(limit, one.applicability ?? NEEDS_REVIEW) }));
 
 /** A change, and the findings that it is meant to remove. */
 export interface Proposal extends Pick<Candidate<string>, 'change' | 'rebinds'> {

@@ -8,25 +8,50 @@ import type { Analysis, Finding } from '../analysis/result.js';
 import { oncePer } from '../cache/memoize.js';
 import { enclosingFunction } from '../syntax/enclosing.js';
 import { isFunction } from '../syntax/node-kinds.js';
-import type { Candidate, Context, Proposal, Source } from './candidate.js';
+import {
+  NEEDS_REVIEW,
+  OTHER_FILE,
+  OTHER_SHAPE,
+  OUTDATES_COMMENT,
+  SAFE,
+  safeIf,
+  STILL_BROKEN,
+  STILL_CONSUMING,
+  TOO_COSTLY,
+  UNKNOWN_CLIENT,
+  UNRESOLVED,
+  weakest,
+  type Applicability,
+} from './applicability.js';
+import type { Candidate, Context, FixContext, Proposal, Source } from './candidate.js';
 import { inOrder, inserted, spanOf, textOf, type Change } from './editing/change.js';
 import { losesComment } from './editing/statements.js';
+import { withoutUnused } from './editing/unused.js';
+import { outdatesComment } from './preconditions/comments.js';
+import { propagationFrom } from './preconditions/rejection.js';
+import { targetOf } from './target.js';
 import { expectedCost, verify, type Verdict } from './verification/verify.js';
 
 /** What a report offers. */
-export type Offer<MessageIds extends string> = Pick<TSESLint.ReportDescriptor<MessageIds>, 'fix' | 'suggest'>;
+export interface Offer<MessageIds extends string> {
+  readonly fix: TSESLint.ReportFixFunction | null;
+  readonly suggest: {
+    readonly descriptor: TSESLint.SuggestionReportDescriptor<MessageIds>;
+    readonly tier: Applicability['tier'];
+  }[];
+  /** Why there is neither. */
+  readonly refusal: string | undefined;
+}
 
 /** A candidate together with its finding. */
-type Option<MessageIds extends string> = Candidate<MessageIds> & Proposal & { readonly finding: Finding };
+type Option<MessageIds extends string> = Candidate<MessageIds> &
+  Proposal & { readonly of: FixContext; readonly applicability: Applicability };
 
 /** The analyses that one rule may spend on batches in one file: enough to isolate a failing change among a hundred. */
 const MAX_BATCHES = 16;
 
 /** The part of a file's budget that all rules may spend on suggestions. Later findings get their offers once earlier ones are gone. */
 const MAX_SUGGESTION_STEPS = 30_000;
-
-/** Fills `{{remaining}}` in the message of a suggestion after which a broken producer can stay in use. */
-const REMAINING = ' A broken producer must still be recreated.';
 
 /** What the rules have spent on a file, and have learnt. */
 interface FileState {
@@ -44,6 +69,9 @@ const stateOf = oncePer<Analysis, [], FileState>(() => ({
   sharedUnits: new Set(),
 }));
 
+const isSafe = ({ applicability }: Pick<Verdict, 'applicability'>): boolean =>
+  applicability.tier === 'autofix';
+
 const keyOf = ({ change, resolves }: Proposal): string =>
   JSON.stringify([change, resolves.map(({ kind, node }) => [kind, node.range])]);
 
@@ -60,76 +88,132 @@ function verdictOn(
     rebinds: batch.every(({ rebinds }) => rebinds),
   };
   const known = state.verdicts.get(keyOf(proposal));
-  const isSuggested = batch.some(({ isSafe }) => !isSafe);
+  const isSuggested = !batch.every(isSafe);
   const allowed = isSuggested ? MAX_SUGGESTION_STEPS - state.suggestionSteps : Infinity;
   const left = Math.min(allowed, analysis.budget.left - state.steps);
   if (known || left <= 0 || expectedCost(proposal, analysis) > left) return known;
   const verdict = verify(proposal, analysis, context);
   state.steps += verdict.cost;
   if (isSuggested) state.suggestionSteps += verdict.cost;
-  const holdsForEach = isSuggested && verdict.status !== 'rejected' && verdict.newKinds.size === 0;
+  const holdsForEach =
+    isSuggested &&
+    ['autofix', 'complete'].includes(verdict.applicability.tier) &&
+    verdict.newKinds.size === 0;
   for (const one of holdsForEach ? batch : [proposal]) state.verdicts.set(keyOf(one), verdict);
   return verdict;
+}
+
+/** Adds to a candidate what the analysis of the changed text would not show: the effect on comments, and where a new exception goes. */
+function optionOf<Ids extends string>(candidate: Candidate<Ids>, of: FixContext): Option<Ids> {
+  const { change, raisesAt, applicability: own = NEEDS_REVIEW } = candidate;
+  const applicability = weakest(
+    own,
+    outdatesComment(of.sourceCode, change)
+      ? OUTDATES_COMMENT
+      : safeIf(own.tier === 'autofix' && !losesComment(of.sourceCode, change)),
+    raisesAt ? propagationFrom(of, raisesAt) : SAFE,
+  );
+  return { resolves: [of.finding], ...candidate, of, applicability };
 }
 
 /**
  * Chooses what to offer for each finding. The first safe candidate that passes verification is the autofix. Without one, the candidates
  * that remove the finding are suggestions, provided that they add no finding or say what remains to be done.
  *
- * @param candidates - The candidates for each finding of one rule, best first.
+ * @param generate - Gives the candidates for a finding, best first.
  */
-export function offersFor<MessageIds extends string>(
-  candidates: ReadonlyMap<Finding, readonly Candidate<MessageIds>[]>,
-  analysis: Analysis,
+export function offersFor<Ids extends string>(
+  findings: readonly Finding[],
+  generate: (context: FixContext) => readonly Candidate<Ids>[],
+  file: Omit<FixContext, 'finding'>,
   context: Context,
-): ReadonlyMap<Finding, Offer<MessageIds>> {
-  const isSafe = (one: Candidate<string>): boolean =>
-    one.isSafe === true && !losesComment(context.sourceCode, one.change);
-  const options = [...candidates].map(([finding, all]) =>
-    all.map((one) => ({ resolves: [finding], ...one, finding, isSafe: isSafe(one) })),
+): ReadonlyMap<Finding, Offer<Ids>> {
+  const { analysis } = file;
+  const options = new Map(
+    findings.map((finding) => {
+      const of = { ...file, finding };
+      // A finding that stands in for that of a rule that is off has no fix.
+      const isOwn = !finding.remote && analysis.findings.includes(finding);
+      return [finding, isOwn ? generate(of).map((candidate) => optionOf(candidate, of)) : []];
+    }),
   );
-  const offers = new Map<Finding, Offer<MessageIds>>();
-  const pending = disjointBatches(options.flatMap((all) => all.find((one) => one.isSafe) ?? []));
+  const fixes = new Map<Finding, TSESLint.ReportFixFunction>();
+  const pending = disjointBatches([...options.values()].flatMap((all) => all.find(isSafe) ?? []));
   for (let count = 0; count < MAX_BATCHES && pending.length > 0; count++) {
     const batch = pending.shift() ?? [];
     const verdict = verdictOn(batch, analysis, context);
     const half = Math.ceil(batch.length / 2);
-    if (verdict?.status === 'verified')
-      for (const [finding, fix] of autofixes(batch, analysis, context)) offers.set(finding, { fix });
+    // An autofix after which nothing stays broken needs no suggestion beside it.
+    if (verdict && isSafe(verdict) && verdict.unrecovered.length === 0)
+      for (const { of } of batch) options.set(of.finding, []);
+    if (verdict && isSafe(verdict))
+      for (const [finding, fix] of autofixes(batch, analysis, context)) fixes.set(finding, fix);
     else if (verdict && batch.length > 1) pending.unshift(batch.slice(0, half), batch.slice(half));
   }
 
-  const open = options.filter(([first]) => first && !offers.has(first.finding));
-  const isUntried = (option: Option<MessageIds>): boolean =>
-    !option.isSafe && !option.rebinds && !stateOf(analysis).verdicts.has(keyOf(option));
-  for (const batch of disjointBatches(open.flatMap((all) => all.slice(0, 1)).filter(isUntried)))
-    verdictOn(batch, analysis, context);
-  for (const all of open) if (all[0]) offers.set(all[0].finding, offerAmong(all, analysis, context));
-  return offers;
+  const isUntried = (option: Option<Ids>): boolean =>
+    !isSafe(option) && !option.rebinds && !stateOf(analysis).verdicts.has(keyOf(option));
+  const firsts = [...options].flatMap(([finding, all]) =>
+    fixes.has(finding) ? [] : (all.find(({ applicability }) => applicability.tier !== 'none') ?? []),
+  );
+  for (const batch of disjointBatches(firsts.filter(isUntried))) verdictOn(batch, analysis, context);
+  return new Map(
+    [...options].map(([finding, all]) => [finding, offerAmong(finding, all, fixes.get(finding), context)]),
+  );
 }
 
 /** Tries the options of one finding in turn. */
 function offerAmong<Ids extends string>(
+  finding: Finding,
   options: readonly Option<Ids>[],
-  analysis: Analysis,
+  known: TSESLint.ReportFixFunction | undefined,
   context: Context,
 ): Offer<Ids> {
-  const suggest: TSESLint.SuggestionReportDescriptor<Ids>[] = [];
+  let fix = known ?? null;
+  let suggest: Offer<Ids>['suggest'] = [];
+  let refusal: Applicability | undefined;
   for (const option of options) {
-    const { finding, change, data, followUps = {}, isSafe, isLastResort } = option;
-    if (isLastResort && suggest.length > 0) continue;
-    const verdict = verdictOn([option], analysis, context);
-    if (!verdict || verdict.status === 'rejected') continue;
-    if (isSafe && verdict.status === 'verified')
-      return { fix: autofixes([option], analysis, context)[0]?.[1] ?? null };
-    const messages = [...verdict.newKinds].map((kind) => followUps[kind] ?? followUps.any);
-    if (messages.includes(undefined)) continue;
-    const [start, end] = (enclosingFunction(finding.call) ?? finding.call).range;
-    const remaining = verdict.unrecovered.some((call) => start <= call && call < end) ? REMAINING : '';
-    const fix = fixOf(change, context.sourceCode);
-    suggest.push({ messageId: messages[0] ?? option.messageId, data: { ...data, remaining }, fix });
+    const { of, change, data, followUps = {}, isLastResort, recovers } = option;
+    if (!recovers && (fix || (isLastResort && suggest.length > 0))) continue;
+    const verdict =
+      option.applicability.tier === 'none' ? undefined : verdictOn([option], of.analysis, context);
+    const messages = [...(verdict?.newKinds ?? [])].map((kind) => followUps[kind] ?? followUps.any);
+    const found = weakest(
+      option.applicability,
+      verdict?.applicability ?? TOO_COSTLY,
+      messages.includes(undefined) ? UNRESOLVED : SAFE,
+    );
+    if (found.tier === 'none')
+      refusal = option.resolves.length === 1 && !recovers ? found : (refusal ?? found);
+    else if (found.tier === 'autofix')
+      [fix, suggest] = [autofixes([option], of.analysis, context)[0]?.[1] ?? null, []];
+    else {
+      const [start, end] = (enclosingFunction(finding.call) ?? finding.call).range;
+      const isLeftBroken =
+        verdict?.unrecovered.some((call) => start <= call && call < end) &&
+        !found.reasons.join().includes('producer');
+      const all =
+        isLeftBroken && !recovers
+          ? weakest(found, finding.isInConsumer ? STILL_CONSUMING : STILL_BROKEN)
+          : found;
+      const remaining = all.reasons.map((reason) => ` ${reason}`).join('');
+      const edits = fixOf(withoutUnused(of, change), of.sourceCode);
+      const descriptor = {
+        messageId: messages[0] ?? option.messageId,
+        data: { ...data, remaining },
+        fix: edits,
+      };
+      suggest.push({ descriptor, tier: all.tier });
+    }
   }
-  return { suggest };
+  const { reasons } =
+    refusal ??
+    (finding.remote
+      ? OTHER_FILE
+      : finding.kind.startsWith('abort-') && finding.client === 'kafkajs-like' && !targetOf(context).client
+        ? UNKNOWN_CLIENT
+        : OTHER_SHAPE);
+  return { fix, suggest, refusal: fix || suggest.length > 0 ? undefined : reasons[0] };
 }
 
 /** Splits changes into batches that ESLint can apply in one pass: within a batch no two of them touch. */
@@ -161,11 +245,11 @@ function autofixes(
     units.filter((unit, index) => units.indexOf(unit) < index && !sharedUnits.has(unit)),
   );
   for (const unit of shared) sharedUnits.add(unit);
-  return batch.map(({ finding, change }, index) => {
+  return batch.map(({ of, change }, index) => {
     const unit = units[index] ?? source.ast;
     const bounds =
       shared.has(unit) || unit === source.ast ? [] : unit.range.map((offset) => inserted(offset));
-    return [finding, fixOf([...bounds, ...change], source)];
+    return [of.finding, fixOf([...bounds, ...withoutUnused(of, change)], source)];
   });
 }
 

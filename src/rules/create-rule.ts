@@ -4,8 +4,7 @@ import type { Finding } from '../analysis/result.js';
 import type { FindingKind } from '../checks/finding-kind.js';
 import { documentationUrl } from '../documentation-url.js';
 import type { Candidate, FixContext } from '../fixes/candidate.js';
-import { harmlessCandidates } from '../fixes/harmless-candidates.js';
-import { offersFor } from '../fixes/offers.js';
+import { offersFor, type Offer } from '../fixes/offers.js';
 import { targetOf } from '../fixes/target.js';
 import { wordsOf } from './wording.js';
 
@@ -51,6 +50,8 @@ export type Rule = TSESLint.RuleModule<string, readonly [], RuleDocs> & {
   readonly kinds: readonly FindingKind[];
   /** The message of a finding of these kinds, with its words filled in. */
   readonly text: (finding: Finding) => string;
+  /** What the report of a finding has offered. ESLint's messages do not carry the tiers. */
+  readonly offerFor?: (finding: Finding) => Offer<string> | undefined;
 };
 
 /**
@@ -74,6 +75,7 @@ export function createRule<MessageIds extends string>({
     const text = filledIn(templates[messageId], data);
     return { messageId: 'remote', data: { message: text, file, line: String(line) } };
   };
+  const made = new WeakMap<Finding, Offer<string>>();
   // Not by ESLintUtils.RuleCreator, which clones a rule's options for every file: there are none.
   return {
     name,
@@ -95,28 +97,24 @@ export function createRule<MessageIds extends string>({
           const reported = reportedFindings(sourceCode, context);
           const findings = reported.filter(({ kind }) => kinds.includes(kind));
           if (!analysis || findings.length === 0) return;
-          const target = targetOf(context);
-          // A finding has no fix if its cause is in another file, or if it stands in for that of a rule that is off.
-          const candidatesFor = (finding: Finding): readonly Candidate<MessageIds>[] =>
-            candidates && !finding.remote && analysis.findings.includes(finding)
-              ? harmlessCandidates(candidates, { finding, reported, analysis, sourceCode, target })
-              : [];
-          const offers = offersFor(
-            new Map(findings.map((finding) => [finding, candidatesFor(finding)])),
-            analysis,
-            context,
-          );
+          const file = { reported, analysis, sourceCode, target: targetOf(context) };
+          const offers = candidates && offersFor(findings, candidates, file, context);
           for (const finding of findings) {
+            const offer = offers?.get(finding);
+            if (offer) made.set(finding, offer);
+            const { fix = null, suggest = [] } = offer ?? {};
             context.report({
               loc: headOf(finding.node, sourceCode),
               ...messageOf(finding),
-              ...offers.get(finding),
+              fix,
+              suggest: suggest.map(({ descriptor }) => descriptor),
             });
           }
         },
       };
     },
     kinds,
+    offerFor: (finding) => made.get(finding),
     text: (finding: Finding) => {
       const { messageId, data } = messageOf(finding);
       return filledIn(templates[messageId], data);

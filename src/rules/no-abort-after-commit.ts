@@ -5,8 +5,12 @@ import { withoutLateAbort } from '../fixes/rules/no-abort-after-commit/index.js'
 import { createRule } from './create-rule.js';
 import { WHOLE_HANDLER_MESSAGES } from './whole-handler-messages.js';
 
-function messageIdOf({ detail, client }: Finding): 'done' | 'ended' | 'anyClient' | 'inDoubt' {
-  if (detail === 'done') return 'done';
+function messageIdOf({
+  detail,
+  client,
+  isInConsumer,
+}: Finding): 'done' | 'doneInConsumer' | 'ended' | 'anyClient' | 'inDoubt' {
+  if (detail === 'done') return isInConsumer ? 'doneInConsumer' : 'done';
   if (profileOf(client).behaviour.stuckAfterFailedEnd) return 'ended';
   return breaksOnFailedEnd(client) ? 'anyClient' : 'inDoubt';
 }
@@ -21,12 +25,14 @@ export const noAbortAfterCommit = createRule({
     fixable: 'code',
     messages: {
       inDoubt:
-        'This can abort while the commit {{at}} is in doubt after {{error}}. Retry a timed-out commit, abort a refused one, or else recreate the producer.',
+        'This can abort while the commit {{at}} is in doubt after {{error}}. Retry a timed-out commit, abort a refused one, or else {{recover}}.',
       anyClient:
-        'This can abort while the commit {{at}} is in doubt after {{error}}. Abort only before the commit, and recreate the producer if the commit fails.',
+        'This can abort while the commit {{at}} is in doubt after {{error}}. Abort only before the commit, and {{recover}} if the commit fails.',
       ended:
-        '{{client}} cannot abort after the commit {{at}} fails, even with {{error}}. Abort only before the commit, and recreate the producer if it fails.',
+        '{{client}} cannot abort after the commit {{at}} fails, even with {{error}}. Abort only before the commit, and {{recover}} if it fails.',
       done: 'This abort can run after the commit {{at}} has succeeded, when there is nothing to abort. Abort only for errors before the commit.',
+      doneInConsumer:
+        'This abort can run after the commit {{at}} has succeeded. Abort only before the commit, and let no later error reach the consumer, which would repeat the output.',
       moveCommit: 'Move the commit after the `try`.{{remaining}}',
       removeAbort: 'Remove the abort.{{remaining}}',
       ...WHOLE_HANDLER_MESSAGES,

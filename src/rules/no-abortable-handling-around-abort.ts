@@ -25,17 +25,16 @@ export const noAbortableHandlingAroundAbort = createRule({
     fixable: 'code',
     messages: {
       abortableTest:
-        'This checks the error from {{call}} for `{{spelling}}`, but KIP-1050 rules out producer-abortable errors from an abort. Remove the branch and recreate the producer.',
+        'This checks the error from {{call}} for `{{spelling}}`, but KIP-1050 rules out producer-abortable errors from an abort. Remove the branch and {{recover}}.',
       sharedTest:
-        'This passes the error from {{call}} to a check for `{{spelling}}`, but KIP-1050 rules out producer-abortable errors from an abort. Recreate the producer instead.',
+        'This passes the error from {{call}} to a check for `{{spelling}}`, but KIP-1050 rules out producer-abortable errors from an abort. {{Recover}} instead.',
       again:
-        'This repeats {{call}} even after {{error}}. Retry an abort only after a timeout; otherwise recreate the producer.',
-      anyClient:
-        'This repeats {{call}} even after {{error}}. Abort once, and recreate the producer if that fails.',
+        'This repeats {{call}} even after {{error}}. Retry an abort only after a timeout; otherwise {{recover}}.',
+      anyClient: 'This repeats {{call}} even after {{error}}. Abort once, and {{recover}} if that fails.',
       ended:
-        '{{client}} rejects a second abort once {{call}} has failed, even with {{error}}. Recreate the producer instead.',
+        '{{client}} rejects a second abort once {{call}} has failed, even with {{error}}. {{Recover}} instead.',
       removeBranch: 'Remove the check and its branch.',
-      throwInLoop: 'Rethrow `{{name}}` instead of aborting again.{{remaining}}',
+      abortOnce: 'Abort once and let the error propagate.{{remaining}}',
     },
   },
   kinds: ['abortable-test', 'abort-loop'],

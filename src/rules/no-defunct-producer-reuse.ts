@@ -11,9 +11,11 @@ export const noDefunctProducerReuse = createRule({
     },
     messages: {
       reused:
-        'This reuses a producer left unusable by {{error}} from {{call}}. Recreate the producer; an abort is not enough.',
+        'This reuses a producer left unusable by {{error}} from {{call}}. {{Recover}}; an abort is not enough.',
       nextCall:
-        'The next call gets this producer, left unusable by {{error}} from {{call}}. Replace it, as `kafka-transactions runner` does.',
+        'The next call gets this producer, left unusable by {{error}} from {{call}}. {{Recover}} after such an error.',
+      failedAbort:
+        'The next call gets this unusable producer if {{call}} fails and the abort {{at}} fails too. Catch the error of the abort, so that the recovery after it runs.',
       pooled:
         'This keeps a producer for reuse after {{error}} from {{call}} has made it unusable. Close it and keep a new one.',
       factory:
@@ -24,6 +26,7 @@ export const noDefunctProducerReuse = createRule({
   message(finding) {
     const words = wordsOf(finding, 'application-recoverable');
     if (finding.detail === 'factory') return { messageId: 'factory' };
+    if (finding.detail === 'failed-abort') return { messageId: 'failedAbort', data: words };
     if (finding.detail !== 'next-call')
       return { messageId: finding.detail === 'pooled' ? 'pooled' : 'reused', data: words };
     // The message of a remote finding already ends with a place in that file.

@@ -1,5 +1,5 @@
 import { createRule } from './create-rule.js';
-import { wordsOf } from './wording.js';
+import { RESTART, wordsOf } from './wording.js';
 
 export const noFutileRetry = createRule({
   name: 'no-futile-retry',
@@ -9,8 +9,7 @@ export const noFutileRetry = createRule({
       preset: 'recommended',
     },
     messages: {
-      sameWork:
-        'This retry cannot succeed on the same producer after {{error}} from {{call}}. Retry with a new producer, or exit.',
+      sameWork: 'This retry cannot succeed on the same producer after {{error}} from {{call}}. {{advice}}',
       endless:
         'This retries {{call}} without a limit after {{error}}. Limit the attempts, then close the producer and rethrow.',
     },
@@ -18,6 +17,9 @@ export const noFutileRetry = createRule({
   kinds: ['futile-retry'],
   message: (finding) => ({
     messageId: finding.detail === 'endless' ? 'endless' : 'sameWork',
-    data: wordsOf(finding, finding.detail === 'endless' ? undefined : 'application-recoverable'),
+    data: {
+      ...wordsOf(finding, finding.detail === 'endless' ? undefined : 'application-recoverable'),
+      advice: finding.isInConsumer ? RESTART : 'Retry with a new producer, or exit.',
+    },
   }),
 });

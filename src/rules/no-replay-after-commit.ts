@@ -9,22 +9,22 @@ export const noReplayAfterCommit = createRule({
     },
     messages: {
       inDoubt:
-        'This can duplicate records: the commit {{at}} may have succeeded despite {{error}}. Recreate the producer, and resend only what was not committed.',
+        'This can duplicate records: the commit {{at}} may have succeeded despite {{error}}. Retry only after errors before the commit, and pass this one on.',
+      redelivered:
+        'This can duplicate records: the commit {{at}} may have succeeded despite {{error}}, and a throw delivers them again. Exit, and restart from the committed offsets.',
       done: 'This can duplicate records: it resends them after the commit {{at}} has succeeded. Move the code that follows the commit out of the retry.',
       runInDoubt:
         "This can duplicate records: {{call}} may have committed despite {{error}}. Retry only if the error's `outcome` is 'aborted'.",
+      runRedelivered:
+        "This can duplicate records: {{call}} may have committed despite {{error}}, and a throw delivers them again. Exit if the error's `outcome` is 'in-doubt'.",
       runDone:
         'This can duplicate records: it resends them after the run {{at}} has committed. Move the code that follows the run out of the retry.',
     },
   },
   kinds: ['replay'],
-  message: (finding) => ({
-    messageId: finding.hasRunner
-      ? finding.detail === 'done'
-        ? 'runDone'
-        : 'runInDoubt'
-      : finding.detail === 'done'
-        ? 'done'
-        : 'inDoubt',
-  }),
+  message({ detail, hasRunner }) {
+    if (detail === 'redelivered') return { messageId: hasRunner ? 'runRedelivered' : 'redelivered' };
+    if (detail === 'done') return { messageId: hasRunner ? 'runDone' : 'done' };
+    return { messageId: hasRunner ? 'runInDoubt' : 'inDoubt' };
+  },
 });

@@ -1,5 +1,5 @@
 import { breaksOnFailedSend } from '../clients/possible-clients.js';
-import { singleSend } from '../fixes/rules/no-transactional-send-retry/index.js';
+import { singleSend } from '../fixes/rules/no-transactional-send-retry.js';
 import { createRule } from './create-rule.js';
 
 export const noTransactionalSendRetry = createRule({

@@ -1,6 +1,8 @@
 import { surfaced } from '../fixes/rules/require-application-recoverable-path.js';
+import { listedErrorsOf } from '../syntax/listed-errors.js';
 import { createRule } from './create-rule.js';
 import { WHOLE_HANDLER_MESSAGES } from './whole-handler-messages.js';
+import { RESTART } from './wording.js';
 
 export const requireApplicationRecoverablePath = createRule({
   name: 'require-application-recoverable-path',
@@ -13,15 +15,25 @@ export const requireApplicationRecoverablePath = createRule({
     fixable: 'code',
     messages: {
       swallowed:
-        'This handler swallows application-recoverable errors from {{call}}, which leave the producer unusable. Recreate the producer and rethrow, or exit.',
+        'This handler swallows application-recoverable errors from {{call}}, which leave the producer unusable. {{advice}}',
+      noDefault:
+        'This handler lists errors and has no default, so unknown errors from {{call}} skip the recovery. {{advice}}',
+      makeDefault: 'Use the branch for application-recoverable errors as the default.{{remaining}}',
       rethrow: 'Rethrow `{{name}}`.{{remaining}}',
       removeCatch: 'Remove the handler so that the error propagates.{{remaining}}',
       ...WHOLE_HANDLER_MESSAGES,
-      exitCode: 'Set a non-zero exit code.',
+      exitCode: 'Set a non-zero exit code.{{remaining}}',
       callBack: 'Pass `{{name}}` to the callback.{{remaining}}',
     },
   },
   kinds: ['swallowed'],
-  message: () => ({ messageId: 'swallowed' }),
+  message({ detail, node, rows, isInConsumer }) {
+    const isSkipped = detail === 'listed' && rows.has('unknown') && listedErrorsOf(node).lacksDefault;
+    const usual = `${isSkipped ? 'For those, recreate' : 'Recreate'} the producer and rethrow, or exit.`;
+    return {
+      messageId: isSkipped ? 'noDefault' : 'swallowed',
+      data: { advice: isInConsumer ? RESTART : usual },
+    };
+  },
   candidates: surfaced,
 });

@@ -58,6 +58,9 @@ function methodOf({ client, operation, call, remoteCall, method }: Finding): str
 const placeOf = (node: TSESTree.Node, remote: RemoteLocation | undefined): string =>
   remote ? `${remote.file}:${remote.line}` : `line ${node.loc.start.line}`;
 
+/** The advice for a consumer whose producer is broken. */
+export const RESTART = 'Exit, and restart from the committed offsets.';
+
 /** The placeholders that all messages can use, besides those of {@link Finding.quoted}. */
 export interface Words extends Record<string, string> {
   /** The method whose error or promise the finding is about: "`send()`". */
@@ -66,6 +69,10 @@ export interface Words extends Record<string, string> {
   readonly call: string;
   /** See {@link errorPhrase}. */
   readonly error: string;
+  /** What to do about a broken producer. A consumer that only recreates it would repeat a commit that is in doubt. */
+  readonly recover: string;
+  /** The same, as the start of a sentence. */
+  readonly Recover: string;
   /** The client, as the first word of a sentence. */
   readonly client: string;
   /** The place of {@link Finding.related}: "line 11" or "outbox.ts:11". */
@@ -84,11 +91,14 @@ export function wordsOf(finding: Finding, about?: Category): Words {
   const { label } = profileOf(finding.client);
   const remote = finding.remoteRelated ?? (finding.related ? undefined : finding.remoteCall);
   const place = placeOf(finding.related ?? finding.call, remote);
+  const recover = finding.isInConsumer ? 'exit the process' : 'recreate the producer';
   return {
     ...finding.quoted,
     method,
     call: `${method} (${placeOf(finding.call, finding.remoteCall)})`,
     error: errorPhrase(finding, about),
+    recover,
+    Recover: recover.charAt(0).toUpperCase() + recover.slice(1),
     // A package name keeps its case; a description is capitalised.
     client: /^(?:an?|the|this) /.test(label) ? label.charAt(0).toUpperCase() + label.slice(1) : label,
     place,

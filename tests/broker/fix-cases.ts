@@ -169,12 +169,43 @@ const mapping = ({ replacing, transaction, send }: typeof kafkajs, around: strin
     `const values = ['first-' + value, 'second-' + value, value];\n${transaction(`${around}(values.map(async (value) => {\n${send}\n}));`)}`,
   );
 
+/** Replaces the producer only after it was fenced. */
+const fencing = (before: string): string =>
+  `${kafkajs.start}\ntry {\n${before}${kafkajs.send}\n${COMMIT}\n} catch (error) {\nif (transaction.isActive()) ${ABORT}\nconsole.error(error);\nif (error.type === 'INVALID_PRODUCER_EPOCH') {\n${kafkajs.replace}\nthrow error;\n}\n}`;
+
+const CREATION = /createProducer = \(\) =>\s*([^;]*);/.exec(kafkajs.head)?.[1] ?? '';
+const CLIENT = kafkajs.head.slice(0, kafkajs.head.indexOf('const createProducer'));
+const ABORTING = commitInTry('await transaction.abort();\nthrow error;');
+
+/** The send and the commit in a `try`, and the abort in its `catch`, with a producer that is kept. */
+const MANUAL = {
+  inVariable: `${CLIENT}const producer = ${CREATION};
+await producer.connect();
+export async function publish(value) {\n${ABORTING}\n}`,
+  inField: {
+    code: `${CLIENT}export class Orders {
+producer = ${CREATION};
+async publish(value) {\nawait this.producer.connect();\n${ABORTING.replace('producer.', 'this.producer.')}\n}\n}`,
+    withCaller: (code: string) =>
+      `${code}\nconst service = new Orders();\nexport const publish = (value) => service.publish(value);`,
+  },
+  inConsumer: pipeline('')
+    .replace('await charge(payload);', 'await forward(payload);')
+    .replace(/async function charge[^]*?\n\}\n/, '')
+    .replace(
+      `} catch (error) {\n${ABORT}\nthrow error;\n}\n${COMMIT}`,
+      `${COMMIT}\nawait notify(message);\n} catch (error) {\nawait transaction.abort();\nthrow error;\n}`,
+    )
+    .replace('async function forward', 'const notify = globalThis.notify ?? (() => {});\n$&'),
+};
+
 // prettier-ignore
 export const FIX_CASES: readonly FixCase[] = [
   ...casesOf('no-transactional-send-retry', [
     ['a loop, and a new producer', 'kafkajs', kafkajs.replacing(kafkajs.transaction(kafkajs.retryLoop))],
     ['a resend, and an exit', 'platformatic', platformatic.exiting(platformatic.transaction(platformatic.resend))],
     ['a loop', 'confluent', confluent.keeping(confluent.transaction(confluent.retryLoop))],
+    ['a resend, for unknown callers', 'confluent', confluent.exporting(confluent.transaction(confluent.resend))],
     ["a loop on the caller's producer", 'kafkajs', borrowing(kafkajs.transaction(kafkajs.retryLoop))],
     ["a resend on the caller's producer", 'kafkajs', borrowing(kafkajs.transaction(kafkajs.resend))],
   ]),
@@ -182,6 +213,11 @@ export const FIX_CASES: readonly FixCase[] = [
     ['a check', 'platformatic', platformatic.replacing(aborting(platformatic, abortableCheck("abortError.findBy('apiId', 'TRANSACTION_ABORTABLE')")))],
     ['a check with a comment', 'confluent', confluent.keeping(aborting(confluent, abortableCheck('abortError.abortable /* KIP-890 */')))],
     ['a check', 'rdkafka', rdkafka(`try {\n${RDKAFKA_SEND}\n${rdkafkaCall('commitTransaction')}\n} catch (error) {\nif (!error.isTxnRequiresAbort) throw error;\n${abortableCheck('abortError.abortable').replace('await transaction.abort();', rdkafkaCall('abortTransaction'))}\nthrow error;\n}`)],
+    ['a second abort', 'kafkajs', kafkajs.replacing(aborting(kafkajs, `try {\nawait transaction.abort();\n} catch {\nawait transaction.abort();\n}`))],
+    ["a loop on the caller's transaction", 'kafkajs', {
+      code: `/** @param {import('kafkajs').Transaction} transaction */\nexport async function rollBack(transaction) {\n${abortLoop}\n}`,
+      withCaller: (code) => `${kafkajs.replacing(aborting(kafkajs, 'await rollBack(transaction).catch((abortError) => console.error(abortError));'))}\n${code}`,
+    }],
     ['a loop in a function', 'kafkajs', `${kafkajs.keeping(aborting(kafkajs, 'await rollBack(transaction).catch((abortError) => console.error(abortError));'))}\nasync function rollBack(transaction) {\n${abortLoop}\n}`],
   ]),
   ...casesOf('require-application-recoverable-path', [
@@ -195,6 +231,10 @@ export const FIX_CASES: readonly FixCase[] = [
     ['a whole handler, for unknown callers', 'kafkajs', kafkajs.relaying(commitInTry(LOG_AND_ABORT))],
     ['a whole handler', 'confluent', confluent.relaying(commitInTry(LOG_AND_ABORT, confluent), '')],
     ['eachMessage', 'kafkajs', pipeline('')],
+    ['a branch for fencing', 'kafkajs', kafkajs.exporting(fencing(''))],
+    ['a branch for fencing, around other code', 'kafkajs', kafkajs.exporting(fencing('globalThis.validate?.(value);\n'))],
+    ['the shape of the manual', 'kafkajs', MANUAL.inVariable.replace('\nthrow error;', '')],
+    ['the shape of the manual, in a consumer', 'kafkajs', MANUAL.inConsumer.replace('await notify(message);\n', '').replace('abort();\nthrow error;', 'abort();')],
     ['eachMessage, and an exit', 'kafkajs', pipeline('process.exit(1);')],
     ['a function with a callback', 'platformatic', {
       code: `${platformatic.head}\nexport async function save(value, done) {\n${platformatic.transaction(platformatic.send).replace(COMMIT, 'transaction.commit((error) => {\nif (error) console.error(error);\ndone(null);\n});')}\n}`,
@@ -218,6 +258,10 @@ export const FIX_CASES: readonly FixCase[] = [
       code: kafkajs.relaying(commitInTry('await transaction.abort();\nawait park(value);')),
       withCaller: (code) => `${code}\nasync function park() {}`,
     }],
+    ['a handler that closes a fenced producer', 'kafkajs', kafkajs.exporting(commitInTry(`${ABORT}\nif ((error.cause ?? error).type === 'INVALID_PRODUCER_EPOCH') {\n${kafkajs.replace}\n}\nthrow error;`))],
+    ['the shape of the manual', 'kafkajs', MANUAL.inVariable],
+    ['the shape of the manual, in a class', 'kafkajs', MANUAL.inField],
+    ['the shape of the manual, in a consumer', 'kafkajs', MANUAL.inConsumer],
     ['a commit to resume', 'confluent', confluent.keeping(commitInTry(ABORT_AND_THROW, confluent))],
     ['a commit to resume', 'platformatic', platformatic.keeping(commitInTry(ABORT_AND_THROW, platformatic))],
     ['a commit to resume', 'rdkafka', keepingRdkafka(`try {\n${RDKAFKA_SEND}\n${rdkafkaCall('commitTransaction')}\n} catch (error) {\n${rdkafkaCall('abortTransaction')}\nthrow error;\n}`)],
@@ -240,7 +284,6 @@ export const WITHHELD_CASES: readonly FixCase[] = [
     ['eachMessage, and a new producer', 'kafkajs', pipeline(kafkajs.replace)],
   ]),
   ...casesOf('no-abort-after-commit', [
-    ['a handler that closes a fenced producer', 'kafkajs', kafkajs.exporting(commitInTry(`${ABORT}\nif ((error.cause ?? error).type === 'INVALID_PRODUCER_EPOCH') {\n${kafkajs.replace}\n}\nthrow error;`))],
     ['a commit to resume, on an unknown producer', 'kafkajs', untyped(kafkajs)],
     ['a commit to resume, on an unknown producer', 'confluent', untyped(confluent)],
   ]),

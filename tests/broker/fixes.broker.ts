@@ -114,6 +114,22 @@ describe.concurrent('on a real broker', { retry: 2 }, () => {
     },
   );
 
+  it.for(
+    OFFERS.filter(
+      ({ rule, kind }) => rule === 'no-abort-after-commit' && ['replaceProducer', 'exit'].includes(kind),
+    )
+      .filter(({ name }) => name.startsWith('the shape of the manual'))
+      .flatMap((offer) => clientsOf('kafkajs').map((client) => ({ ...offer, client })))
+      .flatMap((run) =>
+        [FAULTS.endTxnLost, FAULTS.fencedBeforeCommit, FAULTS.produceLost].map((fault) => ({
+          ...run,
+          fault,
+        })),
+      ),
+  )('$name, $kind: recovers from $fault.name', async ({ client, after, fault }) => {
+    expect(await damageUnder(client, after, fault)).toEqual([]);
+  });
+
   it.each(RUNS)('%s', async (_, { kind, before, after }, client, fault) => {
     const [was, is] = await Promise.all([
       damageUnder(client, before, fault),

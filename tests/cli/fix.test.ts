@@ -81,7 +81,7 @@ describe('check --fix', () => {
     const { code, notes } = await checked(folder, '--fix', '--unsafe-fixes');
 
     expect(code).toBe(0);
-    expect(notes[0]?.message).toBe('Unsafe fix: Rethrow `error`.');
+    expect(notes[0]?.message).toBe('Unsafe fix: Rethrow `error`. An error then ends the script.');
     expect(read(folder, 'a.js')).toBe(`\uFEFF${SWALLOWED.replace('(error);', '(error);\n    throw error;')}`);
     expect((await checked(folder, '--fix', '--unsafe-fixes')).fixed).toEqual([]);
   });

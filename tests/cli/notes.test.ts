@@ -93,7 +93,9 @@ describe('a producer that a failed commit can break', () => {
         {
           kind: 'kept-producer',
           line: 7,
-          message: expect.stringMatching(/`this\.producer`.*runner/) as string,
+          message: expect.stringMatching(
+            /`this\.producer`.*rule require-application-recoverable-path/,
+          ) as string,
         },
       ],
     });

@@ -6,12 +6,12 @@ import { project } from '../cli/project.js';
 import { messagesOf } from '../lint.js';
 import { CONSUMER, KAFKAJS, supervised } from './preludes.js';
 
-/** The texts that the reports of a rule offer to write. */
+/** The texts that the reports of a rule offer to write. A partial suggestion, which asks for a check, is left out. */
 function offersOf(rule: string, code: string): string[] {
   const reports = messagesOf(code, 'program.ts').filter(({ ruleId }) => ruleId?.endsWith(`/${rule}`));
   expect(reports).not.toEqual([]);
   return reports.flatMap(({ fix, suggestions = [] }) =>
-    fix ? fix.text : suggestions.map((one) => one.fix.text),
+    fix ? fix.text : suggestions.flatMap((one) => (/[Cc]heck that/.test(one.desc) ? [] : one.fix.text)),
   );
 }
 
@@ -67,7 +67,7 @@ describe('without a fault, an offer changes no call', () => {
   );
 });
 
-describe('a rethrow is not offered', () => {
+describe('a rethrow is no autofix or complete suggestion', () => {
   const RULE = 'require-application-recoverable-path';
   const harmless = supervised(exported(SWALLOWS));
 
@@ -159,7 +159,7 @@ it('names an error that was called _', () => {
   ]);
 });
 
-describe('the last report about a producer that stays broken is not removed', () => {
+describe('the last report about a producer that stays broken is removed only by a partial suggestion', () => {
   const RULE = 'no-abort-after-commit';
   const late = exported(transaction(ABORTS));
   const service = `export class Orders {
@@ -167,11 +167,16 @@ describe('the last report about a producer that stays broken is not removed', ()
     async place(m) { ${transaction(ABORTS, undefined, 'this.')} }
   }`;
 
-  itWithholds('from a module that keeps it', RULE, late, supervised(late));
+  itWithholds(
+    'from a module that keeps it',
+    RULE,
+    `producer.on('producer.connect', library.log); ${late}`,
+    supervised(late),
+  );
   itWithholds(
     'from a class whose instance the file keeps',
     RULE,
-    `${service} export default new Orders();`,
+    `${service.replace('make();', 'make(); plain = (m) => this.producer.send(m);')} export default new Orders();`,
     service,
   );
   const factory = `export const open = (producer: import('kafkajs').Producer) => ({
@@ -189,15 +194,6 @@ describe('the last report about a producer that stays broken is not removed', ()
     `library.consumer.run({ async eachMessage(m) { ${SWALLOWS} } });`,
     `${CONSUMER}.run({ async eachMessage(m) { ${SWALLOWS} } });`,
   );
-
-  it('by --fix, nor without a warning, where the callers own the instance', () => {
-    const [report] = messagesOf(`${KAFKAJS}\n${service}`, 'program.ts');
-
-    expect(report?.fix).toBeUndefined();
-    expect(report?.suggestions?.map(({ desc }) => desc)).toEqual([
-      'Move the commit after the `try`. A broken producer must still be recreated.',
-    ]);
-  });
 });
 
 describe('where the code does not tell the client', () => {

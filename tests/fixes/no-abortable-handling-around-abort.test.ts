@@ -9,6 +9,7 @@ export async function rollBack(library) {
   try {
     await abort();
   } catch (error) {${branch}
+    console.error(error);
     throw error;
   }
 }
@@ -25,6 +26,7 @@ export async function cancel() {
   try {
     await transaction.abort();
   } catch (error) {${branch}
+    console.error(error);
     throw error;
   }
 }
@@ -110,17 +112,17 @@ new RuleTester().run('fixes of no-abortable-handling-around-abort', noAbortableH
       errors: [{ messageId: 'abortableTest' }],
     },
     {
-      name: 'removes what is negated',
+      name: 'removes what is negated, and a handler that would only rethrow',
       diff: confluent(`
  export async function rollBack() {
-   try {
-     await producer.abort();
-   } catch (error) {
+-  try {
+-    await producer.abort();
+-  } catch (error) {
 -    if (!error.abortable) {
 -      throw error;
 -    }
-+    throw error;
-   }
+-  }
++  await producer.abort();
  }
 `),
       errors: [{ messageId: 'abortableTest' }],
@@ -198,51 +200,82 @@ new RuleTester().run('fixes of no-abortable-handling-around-abort', noAbortableH
    }
  }
  export async function cancel() {
-   try {
-     await abort();
-   } catch (error) {
+-  try {
+-    await abort();
+-  } catch (error) {
 -    if (needsAbort(error)) console.warn('still to be aborted');
-     throw error;
-   }
+-    throw error;
+-  }
++  await abort();
  }
 `),
       errors: [
         {
           messageId: 'sharedTest',
-          suggestions: [
-            {
-              messageId: 'removeBranch',
-            },
-          ],
           message:
             'This passes the error from `abort()` (line 13) to a check for `isTxnRequiresAbort`, but KIP-1050 rules out producer-abortable errors from an abort. Recreate the producer instead.',
         },
       ],
     },
     {
-      name: 'suggests ending a loop',
+      name: 'removes a loop around an abort of kafkajs',
       diff: supervised(
         kafkajs(`
  export async function rollBack() {
    const transaction = await producer.transaction();
-   for (;;) {
-     try {
-       await transaction.abort();
-       return;
-     } catch (error) {
-       console.warn(error);
-+      throw error;
-     }
-   }
+-  for (;;) {
+-    try {
+-      await transaction.abort();
+-      return;
+-    } catch (error) {
+-      console.warn(error);
+-    }
+-  }
++  await transaction.abort();
  }
 `),
       ),
+      errors: [{ messageId: 'ended' }],
+    },
+    {
+      name: 'leaves that to the editor where unknown callers would get a new rejection',
+      diff: kafkajs(`
+ export async function rollBack(/** @type {import('kafkajs').Transaction} */ transaction) {
+-  for (let left = 3; left > 0; left--) {
+-    try {
+-      return await transaction.abort();
+-    } catch {}
+-  }
++  return await transaction.abort();
+ }
+`),
       errors: [
         {
           messageId: 'ended',
-          suggestions: [{ messageId: 'throwInLoop', desc: 'Rethrow `error` instead of aborting again.' }],
+          suggestions: [
+            {
+              messageId: 'abortOnce',
+              desc: 'Abort once and let the error propagate. Check that every caller handles the rejection. A broken producer must still be recreated.',
+            },
+          ],
         },
       ],
+    },
+    {
+      name: 'removes a second abort of kafkajs, and keeps the log',
+      diff: kafkajs(`
+ export async function rollBack() {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.abort();
+   } catch (error) {
+     console.warn(error);
+-    await transaction.abort();
++    throw error;
+   }
+ }
+`),
+      errors: [{ messageId: 'ended' }],
     },
     {
       name: 'keeps a loop with a client for which a second abort can succeed',
@@ -277,19 +310,10 @@ export async function rollBack() {
       ],
     })),
     {
-      name: 'suggests removing the call of a predicate',
+      name: 'removes the call of a predicate, and the predicate',
       code: cancel(`error instanceof Error && error.findBy('apiId', id) !== null`),
-      errors: [
-        {
-          messageId: 'abortableTest',
-          suggestions: [
-            {
-              messageId: 'removeBranch',
-              output: cancel(`error instanceof Error && error.findBy('apiId', id) !== null`, ''),
-            },
-          ],
-        },
-      ],
+      output: cancel('', '').replace(/const has.*\n/, ''),
+      errors: [{ messageId: 'abortableTest' }],
     },
     {
       name: 'offers nothing where the predicate is true for other errors too',

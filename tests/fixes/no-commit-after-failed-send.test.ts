@@ -288,7 +288,7 @@ export async function publish(messages) {
       errors: [{ messageId: 'records', suggestions: [] }],
     },
     {
-      name: 'offers nothing where an unknown caller would get a new rejection',
+      name: 'asks for a check where an unknown caller would get a new rejection',
       code: confluent(`
 /** @param {import('@confluentinc/kafka-javascript').KafkaJS.Producer} given */
 export async function publish(given, messages) {
@@ -298,7 +298,43 @@ export async function publish(given, messages) {
   await given.commit();
 }
 `),
-      errors: [{ messageId: 'records' }, { messageId: 'records' }],
+      errors: [
+        {
+          messageId: 'records',
+          suggestions: [
+            {
+              messageId: 'removeCatch',
+              desc: 'Remove the handler so that the error propagates. The transaction must still be aborted. Check that every caller handles the rejection. A broken producer must still be recreated.',
+              output: confluent(`
+/** @param {import('@confluentinc/kafka-javascript').KafkaJS.Producer} given */
+export async function publish(given, messages) {
+  await given.transaction();
+  await given.send({ topic: 'orders', messages });
+  await Promise.allSettled([given.send({ topic: 'bills', messages })]);
+  await given.commit();
+}
+`),
+            },
+          ],
+        },
+        {
+          messageId: 'records',
+          suggestions: [
+            {
+              messageId: 'all',
+              output: confluent(`
+/** @param {import('@confluentinc/kafka-javascript').KafkaJS.Producer} given */
+export async function publish(given, messages) {
+  await given.transaction();
+  await given.send({ topic: 'orders', messages }).catch(() => {});
+  await Promise.all([given.send({ topic: 'bills', messages })]);
+  await given.commit();
+}
+`),
+            },
+          ],
+        },
+      ],
     },
   ],
 });

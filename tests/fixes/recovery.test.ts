@@ -70,10 +70,12 @@ describe('a resend becomes an abort', () => {
     expect(offer(code)).toEqual([]);
   });
 
-  it("by a suggestion where the producer is the caller's", () => {
+  it("by a partial suggestion where the producer is the caller's", () => {
     const code = `${KAFKAJS}\n${inTransaction(RETRY, "producer: import('kafkajs').Producer, m")}`;
 
-    expect(offer(code)).toEqual([`Rethrow \`error\` instead of sending again. ${REMAINING}`]);
+    expect(offer(code)).toEqual([
+      'Rethrow `error` instead of sending again. Check that every caller then replaces the producer.',
+    ]);
   });
 
   it('not at all where the retry also waits for a full queue', () => {
@@ -81,7 +83,9 @@ describe('a resend becomes an abort', () => {
       `${CONFLUENT}\n${inTransaction(`for (;;) { try { await tx.send(m); break; } catch (e) { if (e.code !== ErrorCodes.${code} && e.code !== ErrorCodes.ERR__MSG_TIMED_OUT) throw e; } }`)}`;
 
     expect(offer(retry('ERR__QUEUE_FULL'))).toEqual([]);
-    expect(offer(retry('ERR__TIMED_OUT'))).toHaveLength(1);
+    expect(offer(retry('ERR__TIMED_OUT'))).toBe(
+      `${CONFLUENT.replace('ErrorCodes, ', '')}\n${inTransaction('await tx.send(m);')}`,
+    );
   });
 });
 
@@ -108,7 +112,9 @@ describe('a swallowed error in eachMessage is rethrown', () => {
   });
 
   it('by a suggestion where kafkajs would drop the redelivered record', () => {
-    expect(offer(`${KAFKAJS}\n${consumed(run())}`)).toEqual([`Rethrow \`e\`. ${REMAINING}`]);
+    expect(offer(`${KAFKAJS}\n${consumed(run())}`)).toEqual([
+      'Rethrow `e`. The process must still exit if the producer breaks.',
+    ]);
   });
 
   it('not at all where a new producer would repeat a commit that may have succeeded', () => {
@@ -223,7 +229,7 @@ export async function run(m) {
 
   it('is removed with the code that only it leads to', () => {
     expect(offer("if (!e.abortable) throw e;\n    console.warn('again');\n    await tx.abort();")).toBe(
-      program('throw e;'),
+      program('').replace(/try \{[^]*\n {2}\}/, 'await tx.abort();'),
     );
   });
 

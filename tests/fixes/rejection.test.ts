@@ -3,12 +3,14 @@ import { CONFLUENT, consumed, CONSUMER, WRITE } from './preludes.js';
 import { messagesOf } from '../lint.js';
 
 /** What the only report of a program offers. */
-function offerIn(code: string): 'autofix' | 'suggestion' | 'nothing' {
+function offerIn(code: string): 'autofix' | 'suggestion' | 'partial' | 'nothing' {
   const messages = messagesOf(`${CONFLUENT}\n${WRITE}\n${code}`, 'program.ts', 'recommended').filter(
     ({ severity }) => severity === 2,
   );
   expect(messages).toHaveLength(1);
-  return messages[0]?.fix ? 'autofix' : messages[0]?.suggestions ? 'suggestion' : 'nothing';
+  const { fix, suggestions: [first] = [] } = messages[0] ?? {};
+  if (fix || !first) return fix ? 'autofix' : 'nothing';
+  return first.desc.includes('Check that every caller handles the rejection.') ? 'partial' : 'suggestion';
 }
 
 const SWALLOWS = '(m) { try { await write(m); } catch (e) { console.error(e); } }';
@@ -35,10 +37,23 @@ describe('a swallowed error is rethrown', () => {
     'export default place;',
     'module.exports = place;',
     'export async function run(m) { await place(m); }',
-    'export const handler = library.wrap(place);',
     `${CONSUMER}.run({ eachMessage: place }); export { place };`,
-  ])('not at all when a caller is unknown: %s', (use) => {
-    expect(offerIn(program(use))).toBe('nothing');
+  ])('by a partial suggestion when a caller is unknown: %s', (use) => {
+    expect(offerIn(program(use))).toBe('partial');
+  });
+
+  it('by a suggestion when the rejection ends a script', () => {
+    expect(offerIn(program('async function main() { await place([]); await place([1]); } main();'))).toBe(
+      'suggestion',
+    );
+  });
+
+  it('by an autofix when unknown callers get such errors of the same operations already', () => {
+    const code = `export async function place${SWALLOWS}`;
+
+    expect(
+      offerIn(code.replace('console.error(e);', 'if (e.code === ErrorCodes.ERR__FENCED) throw e; $&')),
+    ).toBe('autofix');
   });
 
   const RETHROWS =
@@ -50,6 +65,9 @@ describe('a swallowed error is rethrown', () => {
 
   it.each([
     callback('place(m);'),
+    'export const handler = library.wrap(place);',
+    'place([]); export const other = () => write([]);',
+    'async function main() { await place([]); library.lock.release(); } main();',
     callback('await place(m); library.lock.release();'),
     callback('for (const one of m) await place(one);'),
     callback('try { await library.work(); } finally { await place(m); }'),
@@ -65,7 +83,7 @@ describe('a swallowed error is rethrown', () => {
 
   it.each([
     ['private', 'autofix'],
-    ['public', 'nothing'],
+    ['public', 'partial'],
   ])('in a %s method by: %s', (modifier, offer) => {
     const code = `export class Orders {
       start() { return ${CONSUMER}.run({ eachMessage: this.place.bind(this) }); }

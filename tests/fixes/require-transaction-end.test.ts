@@ -60,7 +60,7 @@ new RuleTester().run('fixes of require-transaction-end', requireTransactionEnd, 
           suggestions: [
             {
               messageId: 'wrap',
-              desc: 'Abort the transaction if anything fails before the commit. A broken producer must still be recreated.',
+              desc: 'Abort the transaction if anything fails before the commit. The process must still exit if the producer breaks.',
             },
           ],
         },

@@ -58,7 +58,7 @@ it.each([
   [
     'lets a failed commit reach the response',
     'await tx.abort(); response.status(500).end(error.message);',
-    'if (tx.isActive()) { await tx.abort(); } response.status(500).end(error.message);',
+    `if (tx.isActive()) { await tx.abort()${GUARD}; } response.status(500).end(error.message);`,
   ],
   [
     'keeps a log that stands beside the abort',

@@ -457,6 +457,25 @@ export class Orders {
   }
 }
 `),
+      output: nestjs(`
+export class Orders {
+  constructor(private readonly client: ClientKafka) {}
+  async publish(messages: { value: string }[]) {
+    const producer: Producer = await this.client.connect();
+    const transaction: Transaction = await producer.transaction();
+    try {
+      await transaction.send({ topic: 'orders', messages });
+    } catch (error) {
+      await this.rollBack(transaction);
+      throw error;
+    }
+    await transaction.commit();
+  }
+  private async rollBack(transaction: Transaction) {
+    await transaction.abort().catch(() => undefined);
+  }
+}
+`),
 
       errors: [
         {

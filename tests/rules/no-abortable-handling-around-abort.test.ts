@@ -306,11 +306,7 @@ export async function publish(messages) {
   try {
     await transaction.send({ topic: 'orders', messages });
   } catch (error) {
-    try {
-      await transaction.abort();
-    } catch (abortError) {
-      throw abortError;
-    }
+    await transaction.abort();
     throw error;
   }
   await transaction.commit();
@@ -380,11 +376,7 @@ export class Orders {
 export class Orders {
   constructor(private readonly client: ClientKafka) {}
   async rollBack(transaction: Transaction) {
-    try {
-      await transaction.abort();
-    } catch (error) {
-      throw error;
-    }
+    await transaction.abort();
   }
 }
 `),

@@ -240,7 +240,6 @@ export async function publish(messages) {
       ),
       output: supervised(
         kafkajs(`
-import pRetry from 'p-retry';
 export async function publish(messages) {
   const transaction = await producer.transaction();
   await transaction.send({ topic: 'orders', messages });

@@ -298,6 +298,22 @@ export async function start() {
           column: 5,
           endLine: 5,
           endColumn: 18,
+          suggestions: [
+            {
+              messageId: 'rethrow',
+              desc: 'Rethrow `error`. Check that every caller handles the rejection. A broken producer must still be recreated.',
+              output: confluent(`
+export async function start() {
+  try {
+    await producer.connect();
+  } catch (error) {
+    console.error(error);
+    throw error;
+  }
+}
+`),
+            },
+          ],
         },
       ],
     },
@@ -322,6 +338,23 @@ export async function publish(messages) {
           column: 36,
           endLine: 6,
           endColumn: 41,
+          suggestions: [
+            {
+              messageId: 'rethrow',
+              desc: 'Rethrow `error`. Check that every caller handles the rejection. A broken producer must still be recreated.',
+              output: platformatic(`
+const failures = { count: 0 };
+export async function publish(messages) {
+  const transaction = await producer.beginTransaction();
+  await transaction.send({ messages });
+  await transaction.commit().catch((error) => {
+    failures.count += 1;
+    throw error;
+  });
+}
+`),
+            },
+          ],
         },
       ],
     },
@@ -377,6 +410,28 @@ export class Orders {
           column: 7,
           endLine: 10,
           endColumn: 20,
+          suggestions: [
+            {
+              messageId: 'rethrow',
+              desc: 'Rethrow `error`. Check that every caller handles the rejection. A broken producer must still be recreated.',
+              output: nestjs(`
+export class Orders {
+  constructor(private readonly client: ClientKafka) {}
+  async publish(messages: { value: string }[]) {
+    const producer: Producer = await this.client.connect();
+    try {
+      const transaction: Transaction = await producer.transaction();
+      await transaction.send({ topic: 'orders', messages });
+      await transaction.commit();
+    } catch (error) {
+      console.error(error);
+      throw error;
+    }
+  }
+}
+`),
+            },
+          ],
         },
       ],
     },

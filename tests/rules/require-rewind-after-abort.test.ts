@@ -99,7 +99,7 @@ const reported = (
       suggestions: [
         {
           messageId: 'rethrow',
-          desc: 'Rethrow `error`. A broken producer must still be recreated.',
+          desc: 'Rethrow `error`. The process must still exit if the producer breaks.',
           output: program(fixed),
         },
       ],

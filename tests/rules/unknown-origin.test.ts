@@ -119,7 +119,7 @@ consumer.run({ eachMessage: handle });`;
     };
   }
 
-  it('rethrow in place of the second send', () => {
+  it('remove the second send, with its handler and its import', () => {
     const program = (reaction: string): string =>
       handler(`
   try {
@@ -132,7 +132,10 @@ consumer.run({ eachMessage: handle });`;
 `);
 
     expect(offersOf(program('await producer.send(record);'), RETRY)).toEqual({
-      fix: program('throw error;'),
+      fix: handler('\n  await producer.send(record);\n  await producer.commitTransaction();\n').replace(
+        ' TimeoutException,',
+        '',
+      ),
       suggestions: [],
     });
   });
@@ -156,10 +159,10 @@ consumer.run({ eachMessage: handle });`;
         ),
         ABORT,
       ),
-    ).toEqual({ fix: program(''), suggestions: [] });
+    ).toEqual({ fix: program('').replace(', TransactionAbortableException }', ' }'), suggestions: [] });
   });
 
-  it('rethrow the swallowed error only if the broken producer is not kept', () => {
+  it('rethrow the swallowed error by an autofix only if the broken producer is not kept', () => {
     const program = (end: string): string =>
       handler(`
   await producer.send(record);
@@ -176,7 +179,10 @@ consumer.run({ eachMessage: handle });`;
         'export const run = (m) => handle(m).catch(() => process.exit(1));',
       );
 
-    expect(offersOf(program(''), SWALLOWED)).toEqual({ fix: undefined, suggestions: [] });
+    expect(offersOf(program(''), SWALLOWED)).toEqual({
+      fix: undefined,
+      suggestions: [program('\n    throw error;')],
+    });
     expect(offersOf(exiting(''), SWALLOWED)).toEqual({ fix: exiting('\n    throw error;'), suggestions: [] });
   });
 });

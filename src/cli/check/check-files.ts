@@ -25,7 +25,7 @@ import { coverageOf } from './coverage.js';
 import { dependentsOf } from './dependents.js';
 import { keptProducerNotes, keptProducersIn, type KeptProducer } from './kept-producers.js';
 import { reportOf } from './reports.js';
-import type { CheckResult, Note, Report } from './result.js';
+import { unsafeFixOf, type CheckResult, type Note, type Report } from './result.js';
 import type { Severities } from './severities.js';
 import { UncheckedTransactions } from './unchecked.js';
 
@@ -130,7 +130,8 @@ export async function checkFiles(
     count(file, skipReasonOf(sourceCode, context), linted);
     counts.suppressed += linted.suppressed.length;
     comments.push(...linted.suppressed.map((message) => reportOf(message, file, linted)));
-    reports.push(...messages.map((message) => reportOf(message, file, linted)));
+    const own = messages.map((message) => reportOf(message, file, linted));
+    reports.push(...own);
     if (analysis) {
       footprints.push(analysis.footprint);
       kept.push(...keptProducersIn(file, analysis));
@@ -138,7 +139,7 @@ export async function checkFiles(
     }
     if (
       index < selectedCount &&
-      messages.some(({ fix, suggestions }) => fix ?? (options.unsafeFixes && suggestions))
+      own.some((report) => report.fix ?? (options.unsafeFixes && unsafeFixOf(report)))
     )
       fixable.push(file);
   }

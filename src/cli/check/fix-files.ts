@@ -5,7 +5,8 @@ import { lintSourceFile, type SourceFile } from '../source-file.js';
 import { reasonOf } from '../usage-error.js';
 import type { CheckOptions, CheckRun } from './check-files.js';
 import { replaceFile } from './replace-file.js';
-import type { Note } from './result.js';
+import { reportOf } from './reports.js';
+import { unsafeFixOf, type Note } from './result.js';
 
 export interface FileChange {
   readonly file: SourceFile;
@@ -24,15 +25,25 @@ function changeOf(file: SourceFile, { severitiesIn, unsafeFixes }: CheckOptions)
   const notes: Note[] = [];
   const severities = severitiesIn(file);
   const mark = file.text.startsWith('\uFEFF') ? 1 : 0;
-  for (let { text } = file; ;) {
-    const linted = lintSourceFile({ ...file, text }, { rules: plugin.rules, severities, fix: true });
+  // A suggestion beside an autofix goes further, and would be gone after it. So a lint without fixes comes first.
+  for (let { text } = file, fix = !unsafeFixes; ;) {
+    const linted = lintSourceFile({ ...file, text }, { rules: plugin.rules, severities, fix });
     if ('failure' in linted) return `${linted.message} (after a fix, which is not written)`;
     text = linted.output ?? text;
-    const report = linted.messages.find(({ suggestions }) => unsafeFixes && suggestions);
-    if (!report?.suggestions?.[0] || notes.length === MAX_SUGGESTIONS) return { file, text, notes };
-    const { fix, desc } = report.suggestions[0];
-    text = text.slice(0, mark + fix.range[0]) + fix.text + text.slice(mark + fix.range[1]);
-    notes.push({ kind: 'unsafe-fix', file: file.name, line: report.line, message: `Unsafe fix: ${desc}` });
+    const messages = unsafeFixes && notes.length < MAX_SUGGESTIONS ? linted.messages : [];
+    const reports = messages.filter((one) => fix || one.fix).map((one) => reportOf(one, file, linted));
+    const report = reports.find(unsafeFixOf);
+    const edit = report && unsafeFixOf(report);
+    if (!edit && fix) return { file, text, notes };
+    fix = !edit;
+    if (!edit) continue;
+    text = text.slice(0, mark + edit.range[0]) + edit.text + text.slice(mark + edit.range[1]);
+    notes.push({
+      kind: 'unsafe-fix',
+      file: file.name,
+      line: report.line,
+      message: `Unsafe fix: ${edit.description}`,
+    });
   }
 }
 

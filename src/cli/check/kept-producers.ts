@@ -17,6 +17,7 @@ export interface KeptProducer {
   readonly line: number;
   /** As the note names it. */
   readonly producer: string;
+  readonly isInjected: boolean;
 }
 
 /** A producer that survives some failed commits may rightly be kept after those, by code that recovers from the others. */
@@ -58,19 +59,21 @@ export function keptProducersIn(source: SourceFile, analysis: Analysis): KeptPro
     const isImported = analysis.calleesAt(call).some((callee) => callee.kind === 'function');
     return isImported || !keepsBrokenProducer(outcome, all)
       ? []
-      : { source, line: call.loc.start.line, producer: producerAt(call) };
+      : { source, line: call.loc.start.line, producer: producerAt(call), isInjected: outcome.isInjected };
   });
 }
 
 /** Whether the run has checked each importer of the file, and none of the outermost callers keeps the producer. */
 function isRecoveredByCallers(
-  { source, line }: KeptProducer,
+  { source, line, isInjected }: KeptProducer,
   commits: readonly CommitFate[],
   checked: ReadonlySet<string>,
 ): boolean {
   const file = realPathOf(source.path);
   const fates = commits.filter(({ commit }) => commit === lineKeyOf({ file, line }));
   const outermost = fates.filter(({ entry }) => !fates.some(({ imported }) => imported.includes(entry)));
+  // Whoever has passed the producer in can replace it, unless the run has seen that they do not.
+  if (isInjected) return !outermost.some(({ isKept, imported }) => isKept && imported.length > 0);
   if (outermost.length === 0 || outermost.some(({ isKept }) => isKept)) return false;
   const root = projectRootOf(file, realPathOf(contextOf(source).cwd));
   return importersOf(file, root).every((importer) => checked.has(importer));
@@ -97,6 +100,6 @@ export function keptProducerNotes(
     kind: 'kept-producer',
     file: source.name,
     line,
-    message: `One failed commit can break ${producer} for good, and this code keeps it. Unless every caller exits or replaces it, use the module that \`kafka-transactions runner\` prints.`,
+    message: `One failed commit can break ${producer} for good, and this code keeps it. Unless every caller then exits, recover as \`kafka-transactions rule require-application-recoverable-path\` shows.`,
   }));
 }

@@ -1,44 +1,54 @@
 import type { Linter } from 'eslint';
 import { reportedFindings } from '../../analysis/index.js';
+import type { Finding } from '../../analysis/result.js';
 import { readSource, realPathOf } from '../../modules/file-system.js';
+import type { Rule } from '../../rules/create-rule.js';
 import { rules, type RuleName } from '../../rules/index.js';
 import { errorNamedIn } from '../../rules/wording.js';
 import { nameOf } from '../paths.js';
 import type { LintedFile, SourceFile } from '../source-file.js';
 import type { Report, Step } from './result.js';
 
-/** The trace of the finding from which a rule has made a message. */
+/** The finding from which a rule has made a message. */
+function findingOf(
+  reported: Linter.LintMessage,
+  rule: Rule,
+  { sourceCode, context }: LintedFile,
+): Finding | undefined {
+  return reportedFindings(sourceCode, context).find(
+    (one) =>
+      rule.kinds.includes(one.kind) &&
+      one.node.loc.start.line === reported.line &&
+      one.node.loc.start.column + 1 === reported.column &&
+      rule.text(one) === reported.message,
+  );
+}
+
 function traceOf(
   reported: Linter.LintMessage,
-  name: string,
+  finding: Finding,
   file: SourceFile,
-  { sourceCode, context }: LintedFile,
+  { sourceCode }: LintedFile,
 ): Step[] {
-  // A comment that names an unknown rule is reported under that name.
-  if (!Object.hasOwn(rules, name)) return [];
-  const rule = rules[name as RuleName];
-  const findings = reportedFindings(sourceCode, context).filter(
-    ({ kind, node: { loc } }) =>
-      rule.kinds.includes(kind) &&
-      loc.start.line === reported.line &&
-      loc.start.column + 1 === reported.column,
-  );
-  const finding = findings.find((one) => rule.text(one) === reported.message);
-  return (finding?.traceOf(errorNamedIn(reported.message, finding)) ?? []).map(
-    ({ file: path, line, column, length, message }) => {
+  return finding
+    .traceOf(errorNamedIn(reported.message, finding))
+    .map(({ file: path, line, column, length, message }) => {
       const isOwn = path === realPathOf(file.path);
       const source =
         (isOwn ? sourceCode.lines : readSource(path)?.split(/\r\n|[\r\n\u2028\u2029]/))?.[line - 1] ?? '';
       const endColumn = Math.min(column + length, source.length + 1);
       const shown = isOwn ? file.name : nameOf(path, realPathOf(file.configuration.cwd));
       return { file: shown, line, column, endColumn, message, source };
-    },
-  );
+    });
 }
 
 export function reportOf(message: Linter.LintMessage, file: SourceFile, linted: LintedFile): Report {
   const { line, column, endLine = line, endColumn = column, fix, suggestions = [] } = message;
   const rule = message.ruleId?.slice(file.config.namespace.length + 1) ?? '';
+  // A comment that names an unknown rule is reported under that name.
+  const own = Object.hasOwn(rules, rule) ? rules[rule as RuleName] : undefined;
+  const finding = own && findingOf(message, own, linted);
+  const { suggest = [], refusal } = (finding && own.offerFor?.(finding)) ?? {};
   return {
     file: file.name,
     line,
@@ -49,8 +59,13 @@ export function reportOf(message: Linter.LintMessage, file: SourceFile, linted: 
     severity: message.severity === 2 ? 'error' : 'warning',
     message: message.message,
     source: linted.sourceCode.lines[line - 1] ?? '',
-    trace: traceOf(message, rule, file, linted),
+    trace: finding ? traceOf(message, finding, file, linted) : [],
     ...(fix ? { fix } : {}),
-    suggestions: suggestions.map((suggestion) => ({ description: suggestion.desc, ...suggestion.fix })),
+    suggestions: suggestions.map((suggestion, index) => ({
+      description: suggestion.desc,
+      tier: suggest[index]?.tier === 'partial' ? 'partial' : 'complete',
+      ...suggestion.fix,
+    })),
+    ...(refusal !== undefined && { noFixReason: refusal }),
   };
 }

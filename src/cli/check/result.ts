@@ -27,8 +27,17 @@ export interface Report {
   /** The path of the error, from the operation that fails to the wrong action. Empty for other reports. */
   readonly trace: readonly Step[];
   readonly fix?: Edit;
-  readonly suggestions: readonly (Edit & { readonly description: string })[];
+  /** `--unsafe-fixes` applies the first complete one. Only an editor offers a partial one. */
+  readonly suggestions: readonly (Edit & {
+    readonly description: string;
+    readonly tier: 'complete' | 'partial';
+  })[];
+  /** Why a rule that has fixes offers none here. */
+  readonly noFixReason?: string;
 }
+
+export const unsafeFixOf = ({ suggestions }: Report): Report['suggestions'][number] | undefined =>
+  suggestions.find(({ tier }) => tier === 'complete');
 
 /** The transactions of one client in one file. */
 export interface FileCoverage {

@@ -1,6 +1,6 @@
 import { counted } from '../../map/words.js';
 import { UNKNOWN_CLIENT } from './coverage.js';
-import { UNCHECKED, type CheckResult, type FileCoverage, type Report } from './result.js';
+import { UNCHECKED, unsafeFixOf, type CheckResult, type FileCoverage, type Report } from './result.js';
 
 export const countOf = (reports: readonly Report[], severity: Report['severity']): number =>
   reports.filter((report) => report.severity === severity).length;
@@ -20,7 +20,7 @@ function problemsText({
   errors,
 }: CheckResult): string {
   const fixable = reports.filter(({ fix }) => fix).length;
-  const suggested = reports.filter(({ fix, suggestions }) => !fix && suggestions.length > 0).length;
+  const suggested = reports.filter((report) => !report.fix && unsafeFixOf(report)).length;
   const counts = (['error', 'warning'] as const)
     .filter((severity) => countOf(reports, severity) > 0)
     .map((severity) => counted(countOf(reports, severity), severity));

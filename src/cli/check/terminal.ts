@@ -3,7 +3,7 @@ import { withVisibleControls } from '../../map/control-characters.js';
 import type { Paint } from '../../map/terminal.js';
 import { wrapped } from '../../map/wrap.js';
 import { textOf } from '../output.js';
-import { notePlace, noteText, type CheckResult, type Report, type Step } from './result.js';
+import { notePlace, noteText, unsafeFixOf, type CheckResult, type Report, type Step } from './result.js';
 
 const INDENT = '  ';
 const STYLES = { error: 'wrong', warning: 'open' } as const;
@@ -74,12 +74,21 @@ function reportLines(report: Report, width: number, paint: Paint): string[] {
   // A trace shows the cause.
   const message = report.trace.length > 0 ? report.message.replace(/ \(cause: .*\)$/, '') : report.message;
   const [problem, remedy] = partsOf(message);
-  const [suggestion] = report.suggestions;
+  const { suggestions, noFixReason } = report;
+  const suggestion = unsafeFixOf(report) ?? suggestions[0];
   const body = [
     ...wrapped(problem, width),
     ...sourceLines(report, width, paint),
     ...(remedy ? labelled('help', remedy, width, paint) : []),
-    ...(suggestion ? labelled('unsafe fix', suggestion.description, width, paint) : []),
+    ...(suggestion
+      ? labelled(
+          suggestion.tier === 'complete' ? 'unsafe fix' : 'editor fix',
+          suggestion.description,
+          width,
+          paint,
+        )
+      : []),
+    ...(noFixReason === undefined ? [] : labelled('no fix', noFixReason, width, paint)),
   ];
   return [headOf(report, paint), ...body.map((line) => INDENT + line)];
 }

@@ -1,4 +1,4 @@
-/* The guard that logs the failure of an abort, so that the handler goes on with its own error. */
+/* The guard that logs the failure of an abort or of other clean-up, so that the handler goes on with its own error. */
 import { methodsOf, type ClientId } from '../../clients/index.js';
 import { enclosingCatch, enclosingFunction } from '../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
@@ -14,7 +14,11 @@ import { namesIn } from './names.js';
 export const hasAbortMethod = (client: ClientId): boolean =>
   methodsOf(client, 'abort').some(({ name }) => name === 'abort');
 
-const MESSAGE = 'Failed to abort the transaction:';
+const MESSAGES = {
+  abort: 'Failed to abort the transaction:',
+  connect: 'Failed to connect the new producer:',
+  disconnect: 'Failed to disconnect the old producer:',
+};
 
 /** Whether a path such as `this.logger` has the same value at another place of its function. */
 function isAvailableAt(source: Source, path: TSESTree.Node, place: TSESTree.Node): boolean {
@@ -47,7 +51,7 @@ function logFunctionOf(
 }
 
 /** The logger of the handler around a place, or else of its `try` block or its function, or else the console. */
-function logFunctionAt(context: FixContext, place: TSESTree.Node): string | undefined {
+export function logFunctionAt(context: FixContext, place: TSESTree.Node): string | undefined {
   const { sourceCode } = context;
   const fn = enclosingFunction(place);
   const found: string[] = [];
@@ -61,23 +65,29 @@ function logFunctionAt(context: FixContext, place: TSESTree.Node): string | unde
   return found[0] ?? (isGlobalName(sourceCode, 'console', place) ? 'console.error' : undefined);
 }
 
-/** The `.catch(...)` to append to an abort at a place. Undefined if a name that it needs is taken. */
-export function abortGuard(context: FixContext, place: TSESTree.Node): string | undefined {
+/** The `.catch(...)` to append to the call of a method at a place. Undefined if a name that it needs is taken. */
+export function guardOf(
+  context: FixContext,
+  place: TSESTree.Node,
+  method: keyof typeof MESSAGES = 'abort',
+): string | undefined {
   const { sourceCode, target } = context;
   const taken = namesIn(sourceCode, enclosingCatch(place) ?? place);
-  const name = ['abortError', 'abortFailure'].find((free) => !taken.has(free));
+  const name = [`${method}Error`, `${method}Failure`].find((free) => !taken.has(free));
   const log = logFunctionAt(context, place);
   if (name === undefined || log === undefined) return undefined;
   const { quote } = layoutOf(sourceCode);
   // Loggers disagree on where the error goes, but all take one string.
   const entry =
-    log === 'console.error' ? `${quote}${MESSAGE}${quote}, ${name}` : `\`${MESSAGE} \${String(${name})}\``;
+    log === 'console.error'
+      ? `${quote}${MESSAGES[method]}${quote}, ${name}`
+      : `\`${MESSAGES[method]} \${String(${name})}\``;
   // If the transaction has the type `any`, a parameter without a type is an error under `noImplicitAny`.
   return `.catch((${name}${target.isTyped ? ': unknown' : ''}) => ${log}(${entry}))`;
 }
 
 /** Appends the guard to an abort, if there is one to write. */
 export function guarded(context: FixContext, abort: TSESTree.Node): Change {
-  const guard = abortGuard(context, abort);
+  const guard = guardOf(context, abort);
   return guard === undefined ? [] : [inserted(abort.range[1], guard)];
 }

@@ -93,6 +93,14 @@ export function isKept({ range: [start] }: { readonly range: TSESTree.Range }, c
   return !change.some(({ range }) => covers(range)) || change.some(({ pieces }) => pieces.some(covers));
 }
 
+/** The words in the new text of a change. */
+export const namesWrittenBy = (change: Change): ReadonlySet<string> =>
+  new Set(
+    change
+      .flatMap(({ pieces }) => pieces)
+      .flatMap((piece) => (typeof piece === 'string' ? (piece.match(/[\p{ID_Continue}$]+/gu) ?? []) : [])),
+  );
+
 /** The range from the first to the last of some edits or nodes. */
 export const spanOf = (parts: readonly { readonly range: TSESTree.Range }[]): TSESTree.Range => [
   Math.min(...parts.map(({ range }) => range[0])),

@@ -1,9 +1,9 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { contains, enclosingCatch } from '../../syntax/enclosing.js';
+import { contains } from '../../syntax/enclosing.js';
 import { alwaysLeaves } from '../../syntax/exits.js';
 import { someNode } from '../../syntax/walk.js';
 import type { FixContext, Source } from '../candidate.js';
-import { hasOtherFailures, isInert, NO_OPERATIONS } from '../preconditions/effects.js';
+import { isInert, NO_OPERATIONS } from '../preconditions/effects.js';
 import { removed, replaced, type Change, type Edit } from './change.js';
 import { indentAt, moved } from './layout.js';
 import {
@@ -17,19 +17,11 @@ import {
   withParentheses,
 } from './statements.js';
 
-/** Whether errors that the analysis knows nothing about can reach the test of a finding, and may make it true. */
-export function maySeeOtherErrors(context: FixContext): boolean {
-  const { finding, analysis } = context;
-  const attempt = enclosingCatch(finding.node)?.parent;
-  return (
-    analysis.errorTests.get(finding.node)?.seesOtherErrors !== false ||
-    (attempt !== undefined && hasOtherFailures(context, attempt.block))
-  );
-}
-
 /** A change that removes a test. */
-interface Removal {
+export interface Removal {
   readonly change: Change;
+  /** The branch that is now always taken. */
+  readonly kept?: TSESTree.Statement | null;
   /** The code that only the test leads to. */
   readonly dropped?: readonly TSESTree.Node[];
 }
@@ -50,7 +42,7 @@ export function withoutTest(context: FixContext, node: TSESTree.Node): Removal |
 }
 
 /** Removes an expression whose truth value is constant. */
-function decided(context: FixContext, node: TSESTree.Node, truth: boolean): Removal | undefined {
+export function decided(context: FixContext, node: TSESTree.Node, truth: boolean): Removal | undefined {
   const { sourceCode } = context;
   const { parent } = node;
   switch (parent?.type) {
@@ -113,7 +105,7 @@ function withoutBranch(source: Source, node: TSESTree.IfStatement, truth: boolea
   const following = kept && alwaysLeaves(kept) ? siblingsAfter(node) : [];
   const endOf = ({ range }: TSESTree.Node): number => endOfLineComments(source, range[1]);
   const unreachable = following.slice(-1).map((last) => removed([endOf(node), endOf(last)]));
-  return edit && { change: [edit, ...unreachable], dropped: [...(other ? [other] : []), ...following] };
+  return edit && { change: [edit, ...unreachable], kept, dropped: [...(other ? [other] : []), ...following] };
 }
 
 /** Replaces an `if` with one of its branches, which may be missing. */

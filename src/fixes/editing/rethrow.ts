@@ -1,23 +1,18 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { enclosingCatch, isInLoop } from '../../syntax/enclosing.js';
 import { alwaysLeaves, exitsOf, isJump, type Exit } from '../../syntax/exits.js';
+import { listedErrorsOf } from '../../syntax/listed-errors.js';
 import { isFunction, type FunctionNode } from '../../syntax/node-kinds.js';
 import { chainEnd, discardOf, rejectionHandlerOf } from '../../syntax/promise-chain.js';
 import { calledMethod } from '../../syntax/static-name.js';
 import { unwrapped } from '../../syntax/unwrapped.js';
-import type { Candidate, FixContext, Source } from '../candidate.js';
+import { ASSUMES_ABORT, RECOVERS, SAFE, safeIf, type Applicability } from '../applicability.js';
+import { limited, type Candidate, type FixContext, type Source } from '../candidate.js';
 import { canBeGuarded } from '../preconditions/after-abort.js';
-import {
-  directOperationsAt,
-  ENDS,
-  hasOtherFailures,
-  isInert,
-  skipsCleanup,
-} from '../preconditions/effects.js';
+import { directOperationsAt, ENDS, hasOtherFailures, isInert, performs } from '../preconditions/effects.js';
 import { isUnguarded, recoversByItself } from '../preconditions/handlers.js';
-import { isRejectionHandled, isThrowHandled } from '../preconditions/rejection.js';
 import { guarded } from './abort-guard.js';
-import { removed, replaced, type Change, type Edit } from './change.js';
+import { inserted, removed, replaced, type Change, type Edit } from './change.js';
 import { indentAt, layoutOf } from './layout.js';
 import { errorNameOf } from './names.js';
 import {
@@ -42,19 +37,15 @@ export function rethrown(
   handler: TSESTree.Node,
   isSend = false,
 ): Candidate<MessageIds>[] {
-  // The runner has replaced the producer, so that a redelivery would repeat a commit that is in doubt.
-  if (context.finding.hasRunner && !isSend) return [];
-  if (handler.type === T.CatchClause)
-    return recoversByItself(context, handler, handler.parent.block)
-      ? []
-      : fromCatch(context, handler, isSend);
   const call = handler.parent;
-  const isChained = call?.type === T.CallExpression && rejectionHandlerOf(call) === handler;
-  return isChained &&
-    isFunction(handler) &&
-    !discardOf(chainEnd(call)) &&
-    !recoversByItself(context, handler, call.callee)
-    ? fromRejectionHandler(context, handler, call, isSend)
+  const isChained =
+    call?.type === T.CallExpression && rejectionHandlerOf(call) === handler && !discardOf(chainEnd(call));
+  const limit = (own: TSESTree.CatchClause | FunctionNode, attempt: TSESTree.Node): Applicability =>
+    recoversByItself(context, own, attempt) ? RECOVERS : SAFE;
+  if (handler.type === T.CatchClause)
+    return limited(fromCatch(context, handler, isSend), limit(handler, handler.parent.block));
+  return isChained && isFunction(handler)
+    ? limited(fromRejectionHandler(context, handler, call, isSend), limit(handler, call.callee))
     : [];
 }
 
@@ -66,25 +57,24 @@ function fromCatch(
   const { sourceCode } = context;
   const attempt = handler.parent;
   const { body } = handler;
-  const mayThrow =
-    isThrowHandled(context, handler) &&
-    !skipsCleanup(context, attempt) &&
-    !hasOtherFailures(context, attempt.block);
+  const mayThrow = !hasOtherFailures(context, attempt.block);
   const isSafe = isInert(context, body) && mayThrow;
   // A throw skips the rest of the function and of any loop.
   const skipsNothing = isSafe && (isSend || (!isInLoop(handler) && isInertAfter(context, attempt)));
   if (body.body.length === 0) {
     const change = unwrappedTry(sourceCode, attempt);
-    if (change) return [{ change, isSafe: skipsNothing, raisesAt: attempt, messageId: 'removeCatch' }];
+    if (change)
+      return [{ change, applicability: safeIf(skipsNothing), raisesAt: attempt, messageId: 'removeCatch' }];
   }
   const named = errorNameOf(sourceCode, handler);
-  if (!named || !abortsIn(context, handler).every((abort) => canBeGuarded(context, abort))) return [];
+  if (!named) return [];
   const { name, binding } = named;
   // Now that errors leave the handler, that of an abort must not replace the one being handled.
   const guards = isSend ? [] : guardsIn(context, handler);
-  const candidate = (edits: Change, safe: boolean): Candidate<MessageIds> => ({
-    change: [...binding, ...guards, ...edits],
-    isSafe: safe,
+  const isGuardable = abortsIn(context, handler).every((abort) => canBeGuarded(context, abort));
+  const candidate = (edits: Change, safe: boolean, added = guards): Candidate<MessageIds> => ({
+    change: [...binding, ...added, ...edits],
+    applicability: isGuardable ? safeIf(safe) : ASSUMES_ABORT,
     raisesAt: attempt,
     messageId: 'rethrow',
     data: { name },
@@ -98,12 +88,37 @@ function fromCatch(
   const candidates = returns.map((exit, index) =>
     candidate(edits.slice(index, index + 1), mayThrow && isInertBefore(exit)),
   );
+  const otherwise = isSend ? undefined : thrownByDefault(context, handler, name);
+  if (otherwise)
+    candidates.push({ ...candidate([otherwise], skipsNothing, []), applicability: safeIf(skipsNothing) });
   if (!alwaysLeaves(body))
     return [...candidates, candidate([appended(sourceCode, body, `throw ${name}`)], skipsNothing)];
   if (edits.length > 1) candidates.push(candidate(edits, false));
   const last = body.body.at(-1);
   if (last && isJump(last)) candidates.push(candidate([thrownAt(sourceCode, last, name)], isSend && isSafe));
   return candidates;
+}
+
+/** Throws in the last `else` of a handler that aborts for some errors, so that it still recovers from those. */
+function thrownByDefault(context: FixContext, handler: TSESTree.CatchClause, name: string): Edit | undefined {
+  const { sourceCode } = context;
+  const { branches } = listedErrorsOf(handler);
+  const last = branches.at(-1);
+  const aborts = branches.some(
+    (one) => one.type === T.IfStatement && performs(context, one.consequent, 'abort'),
+  );
+  if (last?.type !== T.IfStatement || !aborts || context.finding.detail !== 'listed') return undefined;
+  if (last.alternate)
+    return last.alternate.type === T.BlockStatement && !alwaysLeaves(last.alternate)
+      ? appended(sourceCode, last.alternate, `throw ${name}`)
+      : undefined;
+  const { newline, indent, semicolon } = layoutOf(sourceCode);
+  const [line, statement] = [newline + indentAt(sourceCode, last.range[0]), `throw ${name}${semicolon}`];
+  const hasBraces = last.consequent.type === T.BlockStatement;
+  return inserted(
+    last.range[1],
+    hasBraces ? ` else {${line}${indent}${statement}${line}}` : `${line}else ${statement}`,
+  );
 }
 
 /** The aborts whose failure leaves a handler. */
@@ -137,35 +152,28 @@ function fromRejectionHandler(
   const { sourceCode } = context;
   const isAwaited = call.parent.type === T.AwaitExpression;
   const statement = enclosingStatement(call);
-  const isSafe =
-    isRejectionHandled(context, call) &&
-    !skipsCleanup(context, call) &&
+  const applicability = safeIf(
     isInert(context, fn.body) &&
-    !hasOtherFailures(context, call.callee) &&
-    (isSend ||
-      (!isInLoop(call) &&
-        (!isAwaited || (statement?.type === T.ExpressionStatement && isInertAfter(context, statement)))));
+      !hasOtherFailures(context, call.callee) &&
+      (isSend ||
+        (!isInLoop(call) &&
+          (!isAwaited || (statement?.type === T.ExpressionStatement && isInertAfter(context, statement))))),
+  );
   const method = calledMethod(call);
   const isEmpty = /^(\{\s*\}|undefined|null|void 0)$/.test(sourceCode.getText(fn.body));
   if (isEmpty && method?.name === 'catch') {
     const change = keepingComments(sourceCode, [
       removed([withParentheses(sourceCode, method.receiver)[1], call.range[1]]),
     ]);
-    return change ? [{ change, isSafe, raisesAt: call, messageId: 'removeCatch' }] : [];
+    return change ? [{ change, applicability, raisesAt: call, messageId: 'removeCatch' }] : [];
   }
   const named = errorNameOf(sourceCode, fn);
   const change = named && endingWith(sourceCode, fn, `throw ${named.name}`);
-  return change
-    ? [
-        {
-          change: [...named.binding, ...change],
-          isSafe,
-          raisesAt: call,
-          messageId: 'rethrow',
-          data: { name: named.name },
-        },
-      ]
-    : [];
+  if (!change) return [];
+  const data = { name: named.name };
+  return [
+    { change: [...named.binding, ...change], applicability, raisesAt: call, messageId: 'rethrow', data },
+  ];
 }
 
 /** Appends a statement to a function. Undefined if its result is needed or a comment would be lost. */

@@ -10,7 +10,7 @@ import { exitsOf, isProcessExit } from '../../syntax/exits.js';
 import { declaredFunction } from '../../syntax/function-references.js';
 import { isFunction, isLoop, type FunctionNode } from '../../syntax/node-kinds.js';
 import { isChainCall } from '../../syntax/promise-chain.js';
-import { calledMethod } from '../../syntax/static-name.js';
+import { calledMethod, lastNameOf } from '../../syntax/static-name.js';
 import { isAwaited, isWritten } from '../../syntax/usage.js';
 import { globalPathOf, resolved, variableOf } from '../../syntax/variables.js';
 import { childrenOf } from '../../syntax/walk.js';
@@ -50,6 +50,8 @@ export function localCallee(
 ): FunctionNode | undefined {
   const [callee, ...others] = analysis.calleesAt(call);
   const node = callee?.kind === 'function' && others.length === 0 ? callee.node : undefined;
+  // An empty function is the default of a hook, which the analysis prefers to an unknown one.
+  if (node && isFunction(node) && sourceCode.getText(node.body) === '{}') return undefined;
   return node && isFunction(node) ? node : declaredFunction(sourceCode, call.callee);
 }
 
@@ -70,6 +72,14 @@ function isHarmless({ analysis, sourceCode }: FixContext, call: TSESTree.CallExp
   if (PURE_GLOBAL.test(global) || global.startsWith('console.') || isChainCall(call)) return true;
   if (global === 'Object.assign') return /^(Object|New)Expression$/.test(call.arguments[0]?.type ?? '');
   const name = calledMethod(call)?.name ?? '';
+  // These make a promise of a callback.
+  const executor = variableOf(sourceCode, call.callee)?.defs[0]?.node;
+  const settles =
+    executor &&
+    isFunction(executor) &&
+    executor.parent.type === T.NewExpression &&
+    globalPathOf(sourceCode, executor.parent.callee) === 'Promise';
+  if (settles || name === 'bind' || lastNameOf(call.callee) === 'promisify') return true;
   const callees = analysis.calleesAt(call);
   if (callees.length > 0 && callees.every(({ kind }) => kind === 'logger')) return !LOGGER_CLEANUP.test(name);
   return PURE_METHOD.test(name) && !isAwaited(call) && call.parent.type !== T.ExpressionStatement;
@@ -140,16 +150,17 @@ const beginsTransaction = (context: FixContext, code: TSESTree.Node): boolean =>
 /**
  * Whether a new exception at a node would skip a statement with an effect, such as the release of a lock, or replace another exception in a
  * `finally`.
+ *
+ * @param isFinal - The exception ends the process, so Kafka's operations do not count.
  */
-export function skipsCleanup(context: FixContext, node: TSESTree.Node): boolean {
+export function skipsCleanup(context: FixContext, node: TSESTree.Node, isFinal = false): boolean {
   for (let at = node; at.parent && !isFunction(at); at = at.parent) {
     const { parent } = at;
     if (parent.type === T.TryStatement && parent.finalizer === at) return true;
     if (parent.type === T.TryStatement && parent.block === at && parent.handler) return false;
     const matters = (next: TSESTree.Node): boolean =>
       hasExternalEffects(context, next) ||
-      beginsTransaction(context, next) ||
-      performs(context, next, 'close');
+      (!isFinal && (beginsTransaction(context, next) || performs(context, next, 'close')));
     if (siblingsAfter(at).some((next) => !isFunction(next) && matters(next))) return true;
   }
   return false;

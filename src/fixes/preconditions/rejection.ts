@@ -1,26 +1,38 @@
 /*
- * Decides whether a fix may add an exception. It may only if every path that the exception can take is visible in this file and ends in a
- * handler, or in a consumer callback whose contract is to throw. An exported function or a public method has unknown callers, one of which
- * may not await it, and an unhandled rejection ends the process.
+ * Follows a new exception through the file. It needs no review if every path ends in a handler, in a consumer callback whose contract is to
+ * throw, or in a function that already rejects for such errors. Otherwise a caller may not await it, and an unhandled rejection ends the process.
  */
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import type { Finding } from '../../analysis/result.js';
 import { enclosingFunction, enclosingTry } from '../../syntax/enclosing.js';
 import { exitsOf } from '../../syntax/exits.js';
 import { declaredFunction, referencesTo } from '../../syntax/function-references.js';
 import { isFunction, type FunctionNode } from '../../syntax/node-kinds.js';
 import { parametersOf } from '../../syntax/parameters.js';
-import { isChainCall, nextInChain, rejectionHandlerOf } from '../../syntax/promise-chain.js';
+import { discardOf, isChainCall, nextInChain, rejectionHandlerOf } from '../../syntax/promise-chain.js';
 import { calledMethod, staticName } from '../../syntax/static-name.js';
 import { wrapped } from '../../syntax/unwrapped.js';
 import { globalPathOf, variableOf } from '../../syntax/variables.js';
+import { categoryOf } from '../../taxonomy/index.js';
+import {
+  ENDS_SCRIPT,
+  NEEDS_REVIEW,
+  SAFE,
+  safeIf,
+  SKIPS_WORK,
+  UNHANDLED,
+  UNKNOWN_CALLERS,
+  weakest,
+  type Applicability,
+} from '../applicability.js';
 import type { FixContext, Source } from '../candidate.js';
 import { endsLoop, localCallee, reaches, skipsCleanup } from './effects.js';
 
 interface Search extends FixContext {
-  /** The search is for a suggestion, which may end a script, or reach unknown callers through a handler that rethrows. */
-  readonly isLenient?: boolean;
-  /** The exception has passed such a handler, so the callers in other files expect errors already. */
+  /** The exception has passed a handler that rethrows, so the callers in other files expect some errors. */
   readonly isExpected?: boolean;
+  /** It is safe only if a caller in this file handles it. */
+  readonly needsHandler: boolean;
 }
 
 /** The functions whose callers are being checked. A recursive call adds no new caller. */
@@ -43,57 +55,68 @@ export const isConsumerCallback = (source: Source, fn: TSESTree.Node | undefined
   isFunction(fn) &&
   [fn, ...(referencesTo(source, fn) ?? [])].map(bound).some(isGivenToConsumer);
 
-/** Whether an exception thrown at a node is known to be handled. */
-export function isThrowHandled(context: Search, node: TSESTree.Node, callers: Callers = new Set()): boolean {
+/**
+ * How a change may be applied that lets an error propagate from a place where the program used to carry on.
+ *
+ * @param place - The statement that will throw, or the promise that will reject.
+ */
+export const propagationFrom = (
+  context: FixContext,
+  place: TSESTree.Node,
+  needsHandler = false,
+): Applicability =>
+  leaving(
+    context,
+    place,
+    (place.type === T.CallExpression ? rejectionOf : throwAt)({ ...context, needsHandler }, place, new Set()),
+  );
+
+/** Adds the statements that an exception skips after a node. A script that ends need not run its other transactions, nor close its producer. */
+const leaving = (context: FixContext, node: TSESTree.Node, further: Applicability): Applicability =>
+  skipsCleanup(context, node, endsScript(further)) || endsLoop(context, node) ? SKIPS_WORK : further;
+
+export const endsScript = ({ reasons }: Applicability): boolean =>
+  reasons.join() === ENDS_SCRIPT.reasons.join();
+
+function throwAt(context: Search, node: TSESTree.Node, callers: Callers): Applicability {
   const attempt = enclosingTry(node);
-  if (attempt) {
-    const { handler } = attempt;
-    const isAbsorbed = handler !== null && !mayRethrow(context, handler);
-    const mayLeave = !isAbsorbed || exitsOf(handler.body.body).length > 0;
-    if (mayLeave && (skipsCleanup(context, attempt) || endsLoop(context, attempt))) return false;
-    return isAbsorbed || isThrowHandled(handler ? pastHandler(context) : context, attempt, callers);
+  if (!attempt) {
+    const fn = enclosingFunction(node);
+    return fn ? (fn.async ? rejectionBy(context, fn, callers) : UNHANDLED) : ENDS_SCRIPT;
   }
-  const fn = enclosingFunction(node);
-  return fn ? fn.async && mayReject(context, fn, callers) : context.isLenient === true;
+  const { handler } = attempt;
+  if (handler && !mayRethrow(context, handler))
+    return exitsOf(handler.body.body).length > 0 ? leaving(context, attempt, SAFE) : SAFE;
+  return leaving(context, attempt, throwAt(handler ? pastHandler(context) : context, attempt, callers));
 }
 
-const pastHandler = (search: Search): Search => ({ ...search, isExpected: search.isLenient === true });
+const pastHandler = (search: Search): Search => ({ ...search, isExpected: true });
 
-/** Whether a rejection of the promise that an expression gives is known to be handled. */
-export function isRejectionHandled(
-  context: Search,
-  promise: TSESTree.Node,
-  callers: Callers = new Set(),
-): boolean {
+function rejectionOf(context: Search, promise: TSESTree.Node, callers: Callers): Applicability {
   const next = nextInChain(promise);
   if (next) {
     const handler = rejectionHandlerOf(next);
-    if (!handler) return isRejectionHandled(context, next, callers);
-    return !mayRethrow(context, handler) || isRejectionHandled(pastHandler(context), next, callers);
+    if (handler && !mayRethrow(context, handler)) return SAFE;
+    return rejectionOf(handler ? pastHandler(context) : context, next, callers);
   }
   const node = wrapped(promise);
   const { parent } = node;
+  const fn = enclosingFunction(node);
   switch (parent?.type) {
-    case T.AwaitExpression: {
-      // In a caller, the exception must not skip cleanup or end a loop over other work.
-      const isCaller = callers.size > 0;
-      if (isCaller && (skipsCleanup(context, parent) || endsLoop(context, parent))) return false;
-      return isThrowHandled(context, parent, callers);
-    }
+    case T.AwaitExpression:
+      return leaving(context, parent, throwAt(context, parent, callers));
     case T.ReturnStatement:
-    case T.ArrowFunctionExpression: {
-      const fn = enclosingFunction(node);
-      return fn !== undefined && mayReject(context, fn, callers);
-    }
+    case T.ArrowFunctionExpression:
+      return fn ? rejectionBy(context, fn, callers) : UNHANDLED;
     case T.ArrayExpression:
-      return isRejectionHandled(context, parent, callers);
+      return rejectionOf(context, parent, callers);
     case T.CallExpression:
-      return (
-        globalPathOf(context.sourceCode, parent.callee) === 'Promise.all' &&
-        isRejectionHandled(context, parent, callers)
-      );
+      return globalPathOf(context.sourceCode, parent.callee) === 'Promise.all'
+        ? rejectionOf(context, parent, callers)
+        : UNHANDLED;
     default:
-      return false;
+      // `main();`, in a file that does nothing else.
+      return !fn && discardOf(node) && context.analysis.entryPoints.length === 1 ? ENDS_SCRIPT : UNHANDLED;
   }
 }
 
@@ -111,31 +134,55 @@ function mayRethrow(context: Search, handler: TSESTree.Node): boolean {
   });
 }
 
-/** Whether a function may reject more often than it does. */
-function mayReject(context: Search, fn: FunctionNode, callers: Callers): boolean {
-  if (callers.has(fn)) return true;
+/** Unknown callers expect a rejection if they already get the application-recoverable errors of the same operations. */
+function rejectionToUnknown(
+  { analysis, finding, isExpected, needsHandler }: Search,
+  fn: FunctionNode,
+): Applicability {
+  const outcomes = analysis.entryPoints.flatMap((entry) => (entry.node === fn ? entry.outcomes : []));
+  const isRejected = ({ operation }: Finding): boolean =>
+    outcomes.some(
+      (one) =>
+        one.operation === operation &&
+        one.isThrown &&
+        [...one.rows].some((row) => categoryOf(row, operation) === 'application-recoverable'),
+    );
+  const alike = analysis.allFindings.filter(
+    ({ kind, node }) => kind === finding.kind && node === finding.node,
+  );
+  return alike.every(isRejected) ? safeIf(!needsHandler) : isExpected ? NEEDS_REVIEW : UNKNOWN_CALLERS;
+}
+
+function rejectionBy(context: Search, fn: FunctionNode, callers: Callers): Applicability {
+  if (callers.has(fn)) return SAFE;
   const references = fn.generator ? undefined : referencesTo(context.sourceCode, fn);
   const more = new Set(callers).add(fn);
   // A function without a reference may be called by another script.
-  if (!references?.length) return context.isExpected === true;
-  return references.every((reference) => isUseHandled(context, reference, more));
+  if (!references?.length) return rejectionToUnknown(context, fn);
+  return weakest(...references.map((reference) => rejectionAt(context, fn, reference, more)));
 }
 
-/** Whether the rejections of a function are handled wherever one reference to it leads. */
-function isUseHandled(context: Search, reference: TSESTree.Node, callers: Callers): boolean {
+/** What becomes of the rejections of a function wherever one reference to it leads. */
+function rejectionAt(
+  context: Search,
+  fn: FunctionNode,
+  reference: TSESTree.Node,
+  callers: Callers,
+): Applicability {
   const use = bound(reference);
   const { parent } = use;
-  if (parent?.type !== T.CallExpression) return isGivenToConsumer(use) || context.isExpected === true;
+  if (parent?.type !== T.CallExpression)
+    return isGivenToConsumer(use) ? SAFE : rejectionToUnknown(context, fn);
   if (parent.callee === use || isChainCall(parent) || calledMethod(parent)?.name === 'map')
-    return isRejectionHandled(context, parent, callers);
+    return rejectionOf(context, parent, callers);
   const callee = localCallee(context, parent);
   const parameter = callee && parametersOf(callee)[parent.arguments.findIndex((one) => one === use)];
   const reads = parameter && variableOf(context.sourceCode, parameter)?.references;
-  if (!reads) return false;
+  if (!reads) return UNHANDLED;
   // A function of this file that awaits its callback: only this call of it rejects more often.
   const inside = new Set(callers).add(callee);
-  return (
-    (callers.has(callee) || reads.every(({ identifier }) => isUseHandled(context, identifier, inside))) &&
-    isRejectionHandled(context, parent, callers)
-  );
+  const uses = callers.has(callee)
+    ? []
+    : reads.map(({ identifier }) => rejectionAt(context, fn, identifier, inside));
+  return weakest(...uses, rejectionOf(context, parent, callers));
 }

@@ -1,88 +1,96 @@
+import { profileOf } from '../../clients/index.js';
+import { enclosingCatch } from '../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import type { ErrorTest } from '../../analysis/result.js';
-import { profileOf, type ClientId } from '../../clients/index.js';
 import { alwaysLeaves, exitsOf } from '../../syntax/exits.js';
 import { isLoop } from '../../syntax/node-kinds.js';
-import { unwrapped, wrapped } from '../../syntax/unwrapped.js';
-import type { Candidate, FixContext } from '../candidate.js';
-import { maySeeOtherErrors, withoutTest } from '../editing/dead-branch.js';
-import { errorNameOf } from '../editing/names.js';
-import { appended } from '../editing/statements.js';
-import { isInert, localCallee, NO_OPERATIONS } from '../preconditions/effects.js';
+import { wrapped } from '../../syntax/unwrapped.js';
+import { variableOf } from '../../syntax/variables.js';
+import { isCanonicalName } from '../../taxonomy/index.js';
+import { SAFE, safeIf } from '../applicability.js';
+import { clientOf, limited, type Candidate, type FixContext, type Unnamed } from '../candidate.js';
+import { isKept } from '../editing/change.js';
+import { decided, withoutTest, type Removal } from '../editing/dead-branch.js';
+import { isOnlyRethrowAfter, unwrappedTry } from '../editing/unwrapped-try.js';
+import { withoutLoop } from '../editing/without-loop.js';
+import { withoutRepeat } from '../editing/without-repeat.js';
+import { hasOtherFailures, isInert, NO_OPERATIONS } from '../preconditions/effects.js';
 
-type MessageIds = 'removeBranch' | 'throwInLoop';
+type MessageIds = 'removeBranch' | 'abortOnce';
 
-/** Removes a test for abortable errors from the handler of an abort, or ends a loop around an abort. */
-export const abortHandling = (context: FixContext): Candidate<MessageIds>[] =>
-  context.finding.kind === 'abortable-test' ? withoutAbortableTest(context) : withoutRetry(context);
+/** Removes a test for abortable errors from the handler of an abort, or a second abort that the client always refuses. */
+export function abortHandling(context: FixContext): Candidate<MessageIds>[] {
+  const { kind, node } = context.finding;
+  if (kind === 'abortable-test') return withoutAbortableTest(context);
+  if (profileOf(clientOf(context)).behaviour.resumesAbort) return [];
+  return (isLoop(node) ? withoutLoop(context, node) : withoutRepeat(context, node)).map((one) => ({
+    ...one,
+    messageId: 'abortOnce',
+  }));
+}
 
-/** Ends a loop around an abort at the first failure, for clients with which a second abort cannot succeed. */
-function withoutRetry({ finding, sourceCode }: FixContext): Candidate<MessageIds>[] {
-  const { handler, node, client } = finding;
-  if (profileOf(client).behaviour.resumesAbort) return [];
-  if (handler?.type !== T.CatchClause || !isLoop(node) || alwaysLeaves(handler.body)) return [];
-  const named = errorNameOf(sourceCode, handler);
-  if (!named) return [];
-  const { name, binding } = named;
-  return [
-    {
-      change: [...binding, appended(sourceCode, handler.body, `throw ${name}`)],
-      raisesAt: node,
-      messageId: 'throwInLoop',
-      data: { name },
-    },
-  ];
+/** Removes the condition that a test is part of, or that a constant takes it to, if that has had only one truth value. */
+function withoutCondition(context: FixContext, node: TSESTree.Node): Removal | undefined {
+  const truth = context.analysis.truthOf(node);
+  if (truth !== undefined) return decided(context, node, truth);
+  const { parent } = node;
+  if (parent?.type !== T.VariableDeclarator)
+    return parent?.type.endsWith('Expression') ? withoutCondition(context, parent) : undefined;
+  const [read, other] =
+    variableOf(context.sourceCode, parent.id)?.references.filter(({ init }) => !init) ?? [];
+  return read && !other ? withoutCondition(context, read.identifier) : undefined;
 }
 
 function withoutAbortableTest(context: FixContext): Candidate<MessageIds>[] {
   const { finding, analysis } = context;
-  const { node, offender = node, client } = finding;
-  const test = analysis.errorTests.get(offender);
-  if (!test || !analysis.complete) return [];
-  const isDirect = offender === node;
-  if (isDirect ? test.canBeTrue : !isDecidedBy(context, node, offender)) return [];
-  const removal = withoutTest(context, node);
-  if (!removal) return [];
-  const mayRun = mayBeTrueWithLibrdkafka(client, test) && !guardsOnlyLogging(context, node);
-  return [
-    {
-      change: removal.change,
-      isSafe: isDirect && !mayRun && !maySeeOtherErrors(context),
-      messageId: 'removeBranch',
-    },
-  ];
+  const test = analysis.errorTests.get(finding.node);
+  const removal =
+    (test?.canBeTrue === false ? withoutTest(context, finding.node) : undefined) ??
+    withoutCondition(context, finding.node);
+  if (!removal || !analysis.complete) return [];
+  const handler = enclosingCatch(finding.node);
+  const seesOnlyAbort = handler
+    ? !hasOtherFailures(context, handler.parent.block) && handler === finding.handler
+    : test?.seesOtherErrors === false;
+  const mayRun = mayBeTrueWithLibrdkafka(context) && !guardsOnlyLogging(context, finding.node);
+  const changes = handler
+    ? withoutLeftovers(context, handler, removal)
+    : [{ change: removal.change, applicability: SAFE }];
+  return limited(changes, safeIf(seesOnlyAbort && !mayRun)).map((one) => ({
+    ...one,
+    messageId: 'removeBranch',
+  }));
 }
 
-/** Whether a call runs a predicate of one expression that is false whenever a test in it is. */
-function isDecidedBy(context: FixContext, call: TSESTree.Node, test: TSESTree.Node): boolean {
-  const predicate = call.type === T.CallExpression ? localCallee(context, call) : undefined;
-  if (!predicate || predicate.async) return false;
-  const { body } = predicate;
-  const [first] = body.type === T.BlockStatement ? body.body : [];
-  const requires = (expression: TSESTree.Node): boolean => {
-    const node = unwrapped(expression);
-    if (node === unwrapped(test)) return true;
-    if (node.type === T.LogicalExpression)
-      return node.operator === '&&' && (requires(node.left) || requires(node.right));
-    // `error.findBy('apiId', id) !== null`
-    return (
-      node.type === T.BinaryExpression &&
-      node.operator.startsWith('!=') &&
-      context.sourceCode.getText(node.right) === 'null' &&
-      unwrapped(node.left).type === T.CallExpression &&
-      requires(node.left)
-    );
-  };
-  return requires((first?.type === T.ReturnStatement ? first.argument : undefined) ?? body);
+/** Also removes a `catch` that would only rethrow, and a loop that would run once. */
+function withoutLeftovers(
+  context: FixContext,
+  handler: TSESTree.CatchClause,
+  { change, kept }: Removal,
+): Unnamed[] {
+  const { sourceCode } = context;
+  const { body, parent: attempt } = handler;
+  const isRethrow = isOnlyRethrowAfter(sourceCode, handler, change);
+  const loop = [attempt.parent, attempt.parent.parent].find((node) => node !== undefined && isLoop(node));
+  const leaves = alwaysLeaves(body) || (kept?.parent.parent === body && alwaysLeaves(kept));
+  const repeats = exitsOf(body.body).some(
+    (exit) => exit.type === T.ContinueStatement && isKept(exit, change),
+  );
+  const runsOnce = loop && leaves && !repeats && alwaysLeaves(attempt.block);
+  const once = loop && leaves && !repeats ? withoutLoop(context, loop, { edits: change, isRethrow }) : [];
+  const bare = isRethrow ? unwrappedTry(sourceCode, attempt) : change;
+  return once.length > 0
+    ? once
+    : [{ change: bare ?? change, applicability: safeIf(bare !== undefined && !runsOnce) }];
 }
 
 /**
  * Contrary to KIP-1050, librdkafka can mark a refused abort as abortable, and a second abort then recovers the producer. Only injected
- * errors are known to cause that, so the removal is suggested but not applied.
+ * errors are known to cause that, so the removal is suggested but not applied. It never uses the name of Java's class.
  */
-const mayBeTrueWithLibrdkafka = (client: ClientId, { property }: ErrorTest): boolean =>
+const mayBeTrueWithLibrdkafka = ({ finding: { client, quoted = {} } }: FixContext): boolean =>
   (client === 'rdkafka' || client === 'confluent') &&
-  !profileOf(client).behaviour.alwaysFalse.includes(property);
+  !profileOf(client).behaviour.alwaysFalse.includes(quoted['property'] ?? '') &&
+  !isCanonicalName(quoted['spelling'] ?? '');
 
 /** Whether a test is, or is a conjunct of, the condition of an `if` that has no `else` and only logs. */
 function guardsOnlyLogging(context: FixContext, test: TSESTree.Node): boolean {

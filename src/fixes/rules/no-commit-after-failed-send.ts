@@ -4,8 +4,9 @@ import { alwaysLeaves } from '../../syntax/exits.js';
 import { unwrapped } from '../../syntax/unwrapped.js';
 import { isAddedTo } from '../../syntax/usage.js';
 import { globalPathOf, variableOf } from '../../syntax/variables.js';
-import type { Candidate, FixContext } from '../candidate.js';
-import { abortGuard, hasAbortMethod } from '../editing/abort-guard.js';
+import { STILL_OPEN, safeIf } from '../applicability.js';
+import { limited, type Candidate, type FixContext } from '../candidate.js';
+import { guardOf, hasAbortMethod } from '../editing/abort-guard.js';
 import { replaced } from '../editing/change.js';
 import { allowsParallelSends, inTurn } from '../editing/in-turn.js';
 import { layoutOf } from '../editing/layout.js';
@@ -14,7 +15,6 @@ import { rethrown } from '../editing/rethrow.js';
 import { appended, awaitingStatement, declaresNames, innerIndent } from '../editing/statements.js';
 import { hasOtherFailures } from '../preconditions/effects.js';
 import { recoversByItself } from '../preconditions/handlers.js';
-import { isRejectionHandled } from '../preconditions/rejection.js';
 
 type MessageIds = 'rethrow' | 'removeCatch' | 'all' | 'inTurn' | 'abortAndThrow';
 
@@ -28,7 +28,7 @@ export function surfacedSend(context: FixContext): Candidate<MessageIds>[] {
     node.type === T.CallExpression ? allOf(context, node) : rethrown(context, node, true);
   if (isAbortedAround(context)) return propagating;
   const aborted = node.type === T.CatchClause ? abortedSend(context, node) : [];
-  return aborted.length > 0 ? aborted : propagating.map((candidate) => ({ ...candidate, isSafe: false }));
+  return aborted.length > 0 ? aborted : limited(propagating, STILL_OPEN);
 }
 
 /** Aborts and rethrows in the handler that swallows a send error. */
@@ -47,7 +47,7 @@ function abortedSend(context: FixContext, handler: TSESTree.CatchClause): Candid
   const { name, binding } = named;
   const { newline, semicolon } = layoutOf(sourceCode);
   const inner = innerIndent(sourceCode, handler.body);
-  const guard = abortGuard(context, handler.body);
+  const guard = guardOf(context, handler.body);
   if (guard === undefined) return [];
   const abort = `await ${sourceCode.getText(callee.object)}.abort()${guard}${semicolon}`;
   return [
@@ -84,10 +84,10 @@ function allOf(context: FixContext, call: TSESTree.CallExpression): Candidate<Me
   if (!sends || statement?.type !== T.ExpressionStatement) return [];
   const isParallel = allowsParallelSends(context.finding);
   const change = isParallel ? [replaced(callee.property.range, 'all')] : inTurn(sourceCode, sends, statement);
-  const isSafe =
-    isRejectionHandled(context, call) &&
-    !sourcesOf(context, call).some((code) => hasOtherFailures(context, code));
-  return change ? [{ change, isSafe, raisesAt: statement, messageId: isParallel ? 'all' : 'inTurn' }] : [];
+  const applicability = safeIf(!sourcesOf(context, call).some((code) => hasOtherFailures(context, code)));
+  return change
+    ? [{ change, applicability, raisesAt: statement, messageId: isParallel ? 'all' : 'inTurn' }]
+    : [];
 }
 
 /** A call, and the expressions that fill the array that it is passed. */

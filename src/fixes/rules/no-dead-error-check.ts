@@ -17,13 +17,14 @@ import {
   type Operation,
   type RowId,
 } from '../../taxonomy/index.js';
-import type { Candidate, FixContext, Source } from '../candidate.js';
+import { safeIf } from '../applicability.js';
+import { limited, type Candidate, type FixContext, type Source } from '../candidate.js';
 import { inserted, replaced, type Edit } from '../editing/change.js';
-import { maySeeOtherErrors, withoutTest } from '../editing/dead-branch.js';
+import { withoutTest } from '../editing/dead-branch.js';
 import { losesComment } from '../editing/statements.js';
-import { endsProcess, isInert, NO_OPERATIONS } from '../preconditions/effects.js';
+import { endsProcess, hasOtherFailures, isInert, NO_OPERATIONS } from '../preconditions/effects.js';
 import { alwaysThrows } from '../preconditions/handlers.js';
-import { isThrowHandled } from '../preconditions/rejection.js';
+import { propagationFrom } from '../preconditions/rejection.js';
 
 type MessageIds = 'spell' | 'askCause' | 'find' | 'table' | 'removeTest';
 
@@ -35,10 +36,17 @@ export function liveTest(context: FixContext): Candidate<MessageIds>[] {
   const needsReview =
     live.length > 0 &&
     (maySeeOtherErrors(context) || rethrowsOthers(finding.node) || mayAddRejection(context, finding.node));
-  return [
-    ...live.map((candidate) => (needsReview ? { ...candidate, isSafe: false } : candidate)),
-    ...removal(context),
-  ];
+  return [...limited(live, safeIf(!needsReview)), ...removal(context)];
+}
+
+/** Whether errors that the analysis knows nothing about can reach the test of a finding, and may make it true. */
+function maySeeOtherErrors(context: FixContext): boolean {
+  const { finding, analysis } = context;
+  const attempt = enclosingCatch(finding.node)?.parent;
+  return (
+    analysis.errorTests.get(finding.node)?.seesOtherErrors !== false ||
+    (attempt !== undefined && hasOtherFailures(context, attempt.block))
+  );
 }
 
 /** The value that a test compares with. A finding is at a whole comparison, or at the value itself in a `case` or a list. */
@@ -55,7 +63,7 @@ function mayAddRejection(context: FixContext, test: TSESTree.Node, isInPredicate
     return uses?.some((use) => mayAddRejection(context, use, true)) ?? true;
   }
   const throws = exitsOf(handler.body.body).some(({ type }) => type === T.ThrowStatement);
-  return throws && !alwaysThrows(handler.body) && !isThrowHandled(context, handler);
+  return throws && !alwaysThrows(handler.body) && propagationFrom(context, handler.parent).tier !== 'autofix';
 }
 
 /** `if (error.type !== TYPE) throw error`: once the test works, one error is no longer rethrown. */
@@ -127,7 +135,7 @@ function spelled(node: TSESTree.Literal, value: string | number, isSafe: boolean
   if (isAlternative(node, value)) return [];
   const quote = typeof value === 'string' ? node.raw.charAt(0) : '';
   const change = [replaced(node.range, `${quote}${value}${quote}`)];
-  return [{ change, isSafe, messageId: 'spell', data: { spelling: String(value) } }];
+  return [{ change, applicability: safeIf(isSafe), messageId: 'spell', data: { spelling: String(value) } }];
 }
 
 /** Replaces a string that names no error with the closest one that reaches the test. That is a guess, so it is only suggested. */
@@ -217,7 +225,7 @@ function testsNestedError(context: FixContext): Candidate<MessageIds>[] {
     return [
       {
         change: [inserted(member.property.range[0], 'cause?.')],
-        isSafe: isUntyped && caused.every(isOfRow),
+        applicability: safeIf(isUntyped && caused.every(isOfRow)),
         messageId: 'askCause',
         data: { property },
       },
@@ -231,7 +239,7 @@ function testsNestedError(context: FixContext): Candidate<MessageIds>[] {
   return [
     {
       change: [replaced(comparison.range, not, receiver, `findBy?.('${property}', ${node.raw})`)],
-      isSafe: isUntyped && found.every(isOfRow),
+      applicability: safeIf(isUntyped && found.every(isOfRow)),
       messageId: 'find',
       data: { property },
     },
@@ -260,7 +268,7 @@ function table(context: FixContext): Candidate<MessageIds>[] {
   return [
     {
       change: [edit],
-      isSafe: !hidesMistake,
+      applicability: safeIf(!hidesMistake),
       messageId: 'table',
       data: { name: right },
       followUps: { any: 'table' },

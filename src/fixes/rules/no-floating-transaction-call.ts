@@ -11,6 +11,7 @@ import {
 } from '../../syntax/promise-chain.js';
 import { calledMethod } from '../../syntax/static-name.js';
 import { isGlobalName } from '../../syntax/variables.js';
+import { safeIf, type Applicability } from '../applicability.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { guarded } from '../editing/abort-guard.js';
 import { inserted, replaced } from '../editing/change.js';
@@ -39,11 +40,11 @@ function awaitCandidates(context: FixContext): Candidate<MessageIds>[] {
     return [{ change: [inserted(call.range[0], 'await ')], messageId: 'await' }];
   // Only a callback of a promise chain may become async.
   if (!place || (fn && (fn.generator || !(fn.async || isChainCall(fn.parent))))) return [];
-  const isSafe = fn !== undefined && canAwait(context, whole, fn);
+  const applicability = safeIf(fn !== undefined && canAwait(context, whole, fn));
   const isGuarded = isAbort(context, call) || rejectionHandlerOf(whole) !== undefined;
   // Unless the error goes to a handler, it must not skip a response or the release of a resource.
   if (!isGuarded && !enclosingTry(whole)?.handler && skipsCleanup(context, whole)) return [];
-  const candidate = awaiting(context, call, place, isSafe);
+  const candidate = awaiting(context, call, place, applicability);
   if (!candidate || fn?.async !== false) return candidate ? [candidate] : [];
   return [{ change: [inserted(fn.range[0], 'async '), ...candidate.change], messageId: 'makeAsync' }];
 }
@@ -58,26 +59,30 @@ function awaiting(
   context: FixContext,
   call: TSESTree.CallExpression,
   place: Discard,
-  isSafe: boolean,
+  applicability: Applicability,
 ): Candidate<MessageIds> | undefined {
   const { finding, sourceCode } = context;
   const [start] = place.range;
   const isVoid = place.type === T.UnaryExpression;
   const wait = isVoid ? replaced([start, start + 'void'.length], 'await') : inserted(start, 'await ');
   const name = calledMethod(call)?.name;
-  if (nextInChain(call)) return { change: [wait], isSafe, messageId: 'await' };
+  if (nextInChain(call)) return { change: [wait], applicability, messageId: 'await' };
   if (name !== 'map' && name !== 'forEach') {
     const guard = isAbort(context, call) ? guardOf(context, call) : undefined;
-    return { change: [wait, ...(guard?.change ?? [])], isSafe: guard?.isSafe ?? isSafe, messageId: 'await' };
+    return {
+      change: [wait, ...(guard?.change ?? [])],
+      applicability: guard?.applicability ?? applicability,
+      messageId: 'await',
+    };
   }
   if (name === 'map' && allowsParallelSends(finding) && isGlobalName(sourceCode, 'Promise', call))
     return {
       change: [wait, replaced(call.range, 'Promise.all(', call.range, ')')],
-      isSafe,
+      applicability,
       messageId: 'awaitAll',
     };
   const change = inTurn(sourceCode, call, isVoid ? place.parent : place);
-  return change && { change, isSafe, messageId: 'loop', data: { name } };
+  return change && { change, applicability, messageId: 'loop', data: { name } };
 }
 
 /**
@@ -99,12 +104,12 @@ function canAwait(context: FixContext, whole: TSESTree.Node, fn: FunctionNode): 
 function guardOf(
   context: FixContext,
   abort: TSESTree.Node,
-): Pick<Candidate<string>, 'change' | 'isSafe'> | undefined {
+): Pick<Candidate<string>, 'change' | 'applicability'> | undefined {
   const handler = enclosingCatch(abort);
   const isSafe = handler !== undefined && isPlainHandler(context, handler) && !endsProcess(context, handler);
   const fn = enclosingFunction(abort);
   const isInHandler = handler !== undefined || (fn !== undefined && rejectionHandlerOf(fn.parent) === fn);
   return isInHandler || skipsCleanup(context, abort)
-    ? { change: guarded(context, abort), isSafe }
+    ? { change: guarded(context, abort), applicability: safeIf(isSafe) }
     : undefined;
 }

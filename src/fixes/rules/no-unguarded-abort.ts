@@ -1,5 +1,6 @@
 import { AST_NODE_TYPES as T } from '../../syntax/estree.js';
 import { enclosingCatch } from '../../syntax/enclosing.js';
+import { safeIf } from '../applicability.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { guarded } from '../editing/abort-guard.js';
 import { awaitingStatement } from '../editing/statements.js';
@@ -15,7 +16,9 @@ export function guardedAbort(context: FixContext): Candidate<'guard'>[] {
     return [];
   const change = guarded(context, node);
   const isSafe = isPlainHandler(context, handler) && !endsProcess(context, handler);
-  return change.length > 0 && !isTested(context) ? [{ change, isSafe, messageId: 'guard' }] : [];
+  return change.length > 0 && !isTested(context)
+    ? [{ change, applicability: safeIf(isSafe), messageId: 'guard' }]
+    : [];
 }
 
 /** Whether an outer handler tests the abort's error, which it would no longer get. */

@@ -6,17 +6,23 @@ import { chainEnd, discardOf, rejectionHandlerOf } from '../../syntax/promise-ch
 import { isGlobalName, variableOf } from '../../syntax/variables.js';
 import { alternatives, type Candidate, type FixContext } from '../candidate.js';
 import { inserted, replaced } from '../editing/change.js';
+import { defaultBranch } from '../editing/default-branch.js';
 import { endingWith, rethrown } from '../editing/rethrow.js';
 import { lastExpression } from '../editing/statements.js';
-import { wholeHandler } from './no-abort-after-commit/conditional-abort.js';
+import { exiting, wholeHandler, type WholeHandlerIds } from './no-abort-after-commit/whole-handler.js';
 
-type MessageIds = 'rethrow' | 'removeCatch' | 'exitCode' | 'callBack' | 'mendHandler' | 'resumeAndRethrow';
+type MessageIds = 'rethrow' | 'removeCatch' | 'makeDefault' | 'exitCode' | 'callBack' | WholeHandlerIds;
 
 /** Surfaces a swallowed error in the way that its handler allows: by a throw, a callback or the exit code. */
 export function surfaced(context: FixContext): Candidate<MessageIds>[] {
   const { node } = context.finding;
   if (!isFunction(node))
-    return alternatives<MessageIds>([...wholeHandler(context), ...rethrown(context, node)]);
+    return alternatives<MessageIds>([
+      ...wholeHandler(context),
+      ...defaultBranch(context, node),
+      ...rethrown(context, node),
+      ...exiting(context),
+    ]);
   const call = node.parent;
   if (call.type !== T.CallExpression) return [];
   if (rejectionHandlerOf(call) !== node) return fromCallback(context, node);

@@ -8,6 +8,7 @@ import { calledMethod, lastNameOf, memberName } from '../../syntax/static-name.j
 import { unwrapped } from '../../syntax/unwrapped.js';
 import { isCalled } from '../../syntax/usage.js';
 import { initialiserOf, isGlobalName, isReassigned, resolved, variableOf } from '../../syntax/variables.js';
+import { safeIf } from '../applicability.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { inserted, replaced, type Piece } from '../editing/change.js';
 import { statementsBefore } from '../editing/statements.js';
@@ -34,7 +35,7 @@ export function nextOffset(context: FixContext): Candidate<MessageIds>[] {
     isForThisCall(context, node) &&
     // A handler may intend to resume at the failed record.
     !enclosingCatch(node);
-  return [{ change: [edit], isSafe, messageId: 'addOne' }];
+  return [{ change: [edit], applicability: safeIf(isSafe), messageId: 'addOne' }];
 }
 
 /** How many expressions and variables are followed back from an offset. */

@@ -6,7 +6,7 @@ import { unwrapped } from '../../syntax/unwrapped.js';
 import { variableOf } from '../../syntax/variables.js';
 import { walk } from '../../syntax/walk.js';
 import type { Candidate, FixContext } from '../candidate.js';
-import { abortGuard, hasAbortMethod } from '../editing/abort-guard.js';
+import { guardOf, hasAbortMethod } from '../editing/abort-guard.js';
 import { inserted, replaced, type Change } from '../editing/change.js';
 import { indentAt, isFirstOnLine, layoutOf, moved } from '../editing/layout.js';
 import { namesIn, sharesVariables } from '../editing/names.js';
@@ -151,7 +151,7 @@ function leadsToAnother(exit: Exit, exits: readonly Exit[]): boolean {
 
 /** Inserts an abort before a statement. It must not replace the error being handled or about to be thrown, nor keep a handler from returning. */
 function withAbort(context: FixContext, exit: TSESTree.Statement, abort: string): Change {
-  const guard = enclosingCatch(exit) || exit.type === T.ThrowStatement ? abortGuard(context, exit) : '';
+  const guard = enclosingCatch(exit) || exit.type === T.ThrowStatement ? guardOf(context, exit) : '';
   return guard === undefined ? [] : prepended(context.sourceCode, exit, `await ${abort}${guard}`);
 }
 
@@ -173,7 +173,7 @@ function wrappedInTry(context: FixContext, { statement, abort }: Beginning): Can
   const [start] = rangeWithComments(sourceCode, first);
   const [, stop] = rangeWithComments(sourceCode, last);
   const own = indentAt(sourceCode, start);
-  const guard = abortGuard(context, first);
+  const guard = guardOf(context, first);
   if (guard === undefined) return [];
   const handler = [' catch (error) {', `await ${abort}${guard}${semicolon}`, `throw error${semicolon}`];
   const pieces = ['try ', ...inBlock(sourceCode, [start, stop]), handler.join(newline + own + indent)];

@@ -28,6 +28,9 @@ export function compareFindings(
   // can add a reuse, and `losesRecovery` finds a producer that is newly kept.
   const mayUncoverReuse = resolved.every(({ kind }) => kind !== 'dead-test');
   for (const [key, { kind }] of now) if (mayUncoverReuse && kind === 'defunct-reuse') now.delete(key);
+  // Where the failure of a second abort has replaced an error, that of the first now does.
+  for (const { kind, call, node, offender } of resolved)
+    if (kind === 'abort-loop' && node === offender) now.delete(`unguarded-abort ${call.range[0]}`);
   const isNew = (key: string): boolean => (old.get(key)?.nodes.size ?? 0) < (now.get(key)?.nodes.size ?? 0);
   const targets = resolved.map((finding) => keyOf(finding, (offset) => offset));
   return {

@@ -2,9 +2,8 @@
 import type { EntryPoint, ErrorOutcome, Fate, Finding } from '../../analysis/result.js';
 import { breaksOnFailedEnd, breaksOnFailedSend } from '../../clients/possible-clients.js';
 import { categoryOf } from '../../taxonomy/index.js';
-import type { Source } from '../candidate.js';
+import { CALLERS_PRODUCER, LOSES_RECORD, SAFE, type Applicability } from '../applicability.js';
 import type { ToOld } from '../editing/change.js';
-import { isConsumerCallback } from '../preconditions/rejection.js';
 
 /** One error after which a new producer is needed, and what one path does with the old one. */
 export interface Breakage extends Pick<ErrorOutcome, 'operation' | 'fate'> {
@@ -28,7 +27,7 @@ export const breakagesOf = (entryPoints: readonly EntryPoint[], toOld: ToOld): B
 
 const RECOVERED: readonly Fate[] = ['replaced', 'closed', 'exits'];
 const CARRIED_ON: readonly Fate[] = ['kept', 'returned'];
-const NEVER_REUSED: readonly Fate[] = ['replaced', 'exits', 'discarded'];
+export const NEVER_REUSED: readonly Fate[] = ['replaced', 'exits', 'discarded'];
 
 const errorsWith = (breakages: readonly Breakage[], fates: readonly Fate[]): Set<string> =>
   new Set(
@@ -43,34 +42,6 @@ export function losesRecovery(before: readonly Breakage[], after: readonly Break
   return [...errorsWith(after, CARRIED_ON)].some((error) => was.has(error) && !is.has(error));
 }
 
-/**
- * The calls after whose failure a consumer delivers a record again that can then be lost or doubled. It is lost if it goes to a producer
- * that drops it as a duplicate. It is doubled if another producer repeats a commit that succeeded. Offsets in the transaction prevent
- * that only after a restart: a running consumer delivers again from its own position.
- */
-export function riskyRedeliveries(
-  entryPoints: readonly EntryPoint[],
-  source: Source,
-  toOld: ToOld,
-): { readonly at: number | undefined; readonly effect: 'lost' | 'doubled' }[] {
-  return entryPoints.flatMap(({ node, outcomes }) => {
-    const sendsOffsets = outcomes.some(({ operation }) => operation === 'sendOffsets');
-    const risky = outcomes.filter(
-      ({ client, operation, fate, isFailure }) =>
-        isFailure &&
-        (NEVER_REUSED.includes(fate)
-          ? operation === 'commit' && !(sendsOffsets && fate === 'exits')
-          : operation === 'send' && breaksOnFailedSend(client)),
-    );
-    return risky.length > 0 && isConsumerCallback(source, node)
-      ? risky.map(({ call, operation }) => ({
-          at: toOld(call.range[0]),
-          effect: operation === 'commit' ? 'doubled' : 'lost',
-        }))
-      : [];
-  });
-}
-
 /** The offsets of the calls after whose error a producer that needs replacing can stay in use. */
 export const unrecoveredCalls = (breakages: readonly Breakage[]): number[] => [
   ...new Set(breakages.flatMap(({ at, fate }) => (at !== undefined && CARRIED_ON.includes(fate) ? at : []))),
@@ -83,13 +54,16 @@ export const unrecoveredCalls = (breakages: readonly Breakage[]): number[] => [
 export function safetyOfAbort(
   { kind, client, call, rows }: Finding,
   after: readonly Breakage[],
-): 'safe' | 'up-to-caller' | 'unsafe' {
-  if (kind !== 'resend' || !breaksOnFailedSend(client)) return 'safe';
+): Applicability {
+  if (kind !== 'resend' || !breaksOnFailedSend(client)) return SAFE;
   const retried: ReadonlySet<string> = rows;
   const fates = after
     .filter(({ at, operation, row }) => at === call.range[0] && operation === 'send' && retried.has(row))
     .map(({ fate }) => fate);
-  const open = fates.filter((fate) => !NEVER_REUSED.includes(fate));
-  if (fates.length === 0 || open.some((fate) => fate !== 'returned')) return 'unsafe';
-  return open.length > 0 ? 'up-to-caller' : 'safe';
+  // Unlike that of kafkajs, a closed producer of Platformatic cannot be connected again.
+  const open = fates.filter(
+    (fate) => !NEVER_REUSED.includes(fate) && (fate !== 'closed' || client !== 'platformatic'),
+  );
+  if (fates.length === 0 || open.some((fate) => fate !== 'returned')) return LOSES_RECORD;
+  return open.length > 0 ? CALLERS_PRODUCER : SAFE;
 }

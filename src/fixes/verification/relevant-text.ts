@@ -4,8 +4,9 @@ import { oncePer } from '../../cache/memoize.js';
 import { topLevelOf } from '../../syntax/enclosing.js';
 import { isFunction } from '../../syntax/node-kinds.js';
 import { isAddedTo } from '../../syntax/usage.js';
+import { reachableFrom } from '../../work-list.js';
 import type { Source } from '../candidate.js';
-import { ChangedText, replaced, type Change } from '../editing/change.js';
+import { ChangedText, namesWrittenBy, replaced, type Change } from '../editing/change.js';
 
 type Statement = TSESTree.ProgramStatement;
 
@@ -70,13 +71,7 @@ function relevantStatements(
   const { uses, users } = dependenciesIn(source);
   const kept = body.filter((statement) => !isRemovable(statement));
   // New text may mention a top-level name, whose declaration must then stay for the binding check.
-  const mentioned = new Set(
-    change.flatMap(({ pieces }) =>
-      pieces.flatMap((piece) =>
-        typeof piece === 'string' ? (piece.match(/[\p{ID_Continue}$]+/gu) ?? []) : [],
-      ),
-    ),
-  );
+  const mentioned = namesWrittenBy(change);
   for (const scope of source.scopeManager?.scopes ?? [])
     if (scope.block.type === T.Program)
       for (const name of mentioned) kept.push(...(scope.set.get(name)?.identifiers.map(topLevelOf) ?? []));
@@ -137,10 +132,7 @@ class Graph {
   }
 
   reachableFrom(start: readonly Statement[]): Set<Statement> {
-    const reached = new Set(start);
-    // Iterating a set also visits what is added meanwhile.
-    for (const statement of reached) this.#edges.get(statement)?.forEach((next) => reached.add(next));
-    return reached;
+    return reachableFrom(start, (statement) => this.#edges.get(statement) ?? []);
   }
 }
 

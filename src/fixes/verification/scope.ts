@@ -5,6 +5,7 @@
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { Analysis, EntryPoint } from '../../analysis/result.js';
 import type { FindingKind } from '../../checks/finding-kind.js';
+import { reachableFrom } from '../../work-list.js';
 import type { Proposal } from '../candidate.js';
 
 /** The part of a file that is analysed again. */
@@ -43,16 +44,6 @@ function innermost(
   return found;
 }
 
-/** Adds to a set of entry points all that a relation leads to. */
-function extend(
-  found: Set<EntryPoint>,
-  all: readonly EntryPoint[],
-  isRelated: (member: EntryPoint, other: EntryPoint) => boolean,
-): void {
-  // Iterating a set also visits what is added meanwhile.
-  for (const member of found) for (const other of all) if (isRelated(member, other)) found.add(other);
-}
-
 const registers = (parent: EntryPoint, { node }: EntryPoint): boolean =>
   node !== undefined && parent.registers.has(node);
 
@@ -63,16 +54,18 @@ export function scopeOf({ resolves, change }: Proposal, analysis: Analysis): Sco
   const changed = [...resolves.map(({ node }) => node), ...change].map(({ range }) =>
     innermost(executed, range),
   );
-  const selected = new Set(all.filter(({ calls }) => changed.some((fn) => fn && calls.has(fn))));
+  const running = all.filter(({ calls }) => changed.some((fn) => fn && calls.has(fn)));
   // What the top level does can matter to every entry point.
-  if (changed.includes(undefined) || [...selected].some(({ node }) => !node)) return wholeFile(analysis);
-  extend(selected, all, registers);
+  if (changed.includes(undefined) || running.some(({ node }) => !node)) return wholeFile(analysis);
+  const concerned = reachableFrom(running, (member) => all.filter((other) => registers(member, other)));
   // An error test in a shared function may be alive only because of the changed code.
   const testing = [...analysis.errorTests.keys()]
     .flatMap(({ range }) => innermost(executed, [range[0] + 1, range[1] - 1]) ?? [])
-    .filter((fn) => [...selected].some(({ calls }) => calls.has(fn)));
-  for (const entry of all) if (testing.some((fn) => entry.calls.has(fn))) selected.add(entry);
-  extend(selected, all, (member, other) => !other.node || registers(other, member));
+    .filter((fn) => [...concerned].some(({ calls }) => calls.has(fn)));
+  for (const entry of all) if (testing.some((fn) => entry.calls.has(fn))) concerned.add(entry);
+  const selected = reachableFrom(concerned, (member) =>
+    all.filter((other) => !other.node || registers(other, member)),
+  );
 
   const needed = new Set([...selected].flatMap(({ calls }) => [...calls]));
   const idle = [...executed].filter((fn) => !needed.has(fn)).map(({ range }) => range[0]);

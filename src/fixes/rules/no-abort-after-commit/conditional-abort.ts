@@ -4,12 +4,12 @@ import { contains, enclosingCatch, enclosingTry } from '../../../syntax/enclosin
 import { AST_NODE_TYPES as T, type TSESTree } from '../../../syntax/estree.js';
 import { alwaysLeaves, exitsOf } from '../../../syntax/exits.js';
 import { chainEnd, discardOf, rejectionHandlerOf } from '../../../syntax/promise-chain.js';
+import { ASSUMES_ABORT, safeIf } from '../../applicability.js';
 import type { Candidate, FixContext, Source } from '../../candidate.js';
 import { guarded } from '../../editing/abort-guard.js';
 import { replaced, type Change } from '../../editing/change.js';
 import { indentAt, isFirstOnLine, layoutOf, moved } from '../../editing/layout.js';
 import { errorNameOf } from '../../editing/names.js';
-import { rethrown } from '../../editing/rethrow.js';
 import {
   awaitingStatement,
   conditional,
@@ -30,14 +30,14 @@ import { alwaysThrows, isUnguarded, onlyRethrows } from '../../preconditions/han
 import { abortConditionOf, type AbortCondition } from './abort-condition.js';
 
 /** An abort that can be skipped without skipping anything else. */
-interface LateAbort {
+export interface LateAbort {
   readonly statement: TSESTree.Statement;
   readonly condition: AbortCondition;
   /** Its failure leaves the statement, so what follows does not run after a commit today. */
   readonly mayThrow: boolean;
 }
 
-function lateAbortOf(context: FixContext): LateAbort | undefined {
+export function lateAbortOf(context: FixContext): LateAbort | undefined {
   const { node, offender = node, call, related = call } = context.finding;
   // A helper that does more than abort must still be called.
   const abort = isInert(context, node) ? node : offender;
@@ -65,7 +65,7 @@ function lateAbortOf(context: FixContext): LateAbort | undefined {
  *
  * @param edits - Other edits of the handler, such as a guard for the abort.
  */
-function skipping(source: Source, { statement, condition }: LateAbort, edits: Change = []): Change {
+export function skipping(source: Source, { statement, condition }: LateAbort, edits: Change = []): Change {
   const { test, change } = condition;
   const { range, loc } = statement;
   const outer = (listOf(statement)?.length === 1 ? statement.parent : statement).parent;
@@ -93,30 +93,10 @@ function skipping(source: Source, { statement, condition }: LateAbort, edits: Ch
 }
 
 /** The `catch` that gets the commit's error and leads to the abort. */
-function handlerOf({ node, related = node }: Finding): TSESTree.CatchClause | undefined {
+export function handlerOf({ node, related = node }: Finding): TSESTree.CatchClause | undefined {
   let handler = enclosingCatch(node);
   while (handler && !contains(handler.parent.block, related)) handler = enclosingCatch(handler.parent);
   return handler;
-}
-
-/** One change for a handler that aborts after a commit and swallows its error. Both reports offer it. */
-export function wholeHandler(context: FixContext): Candidate<'mendHandler' | 'resumeAndRethrow'>[] {
-  const { finding, reported, sourceCode } = context;
-  const handler = finding.kind === 'swallowed' ? finding.node : handlerOf(finding);
-  const swallowed = reported.find(({ kind, node }) => kind === 'swallowed' && node === handler);
-  const late = reported.find((one) => one.kind === 'abort-after-commit' && handlerOf(one) === handler);
-  const abort = swallowed && late && lateAbortOf({ ...context, finding: late });
-  if (!abort || (finding !== late && finding !== swallowed)) return [];
-  if (abort.mayThrow && mentionsRollback(sourceCode, restAfter(abort.statement))) return [];
-  const { test, resumes } = abort.condition;
-  const rethrows = rethrown(context, swallowed.node).map((rethrow) => ({
-    change: skipping(sourceCode, abort, rethrow.change),
-    raisesAt: rethrow.raisesAt,
-    resolves: [swallowed, late],
-    isSafe: rethrow.isSafe === true && !resumes,
-    data: { ...rethrow.data, test },
-  }));
-  return rethrows.map((one) => ({ ...one, messageId: resumes ? 'resumeAndRethrow' : 'mendHandler' }));
 }
 
 /** Skips the abort after a commit. The commit's failure stays as visible to the caller as it was. */
@@ -131,14 +111,13 @@ export function conditionalAbort(
   const endsHandler = handler && abort.mayThrow;
   const rest = [...new Set([abort.statement, finding.node].flatMap(restAfter))];
   if (endsHandler && !reportsFailure(context, handler, rest)) return throwing(context, abort, handler);
-  if (abort.mayThrow && mentionsRollback(sourceCode, rest)) return [];
   // A caller may retry on a wrapped error, which a failed commit did not cause so far.
-  const isSafe = isInertUntilThrow(context, handler) && (!endsHandler || onlyRethrows(handler));
-  if (!resumes)
-    return [{ change: skipping(sourceCode, abort), isSafe, messageId: 'checkActive', data: { test } }];
-  // A refused commit is still aborted, and the abort's failure must not hide it.
-  const guard = endsHandler && isUnguarded(finding.node) ? guarded(context, finding.node) : [];
-  return [{ change: skipping(sourceCode, abort, guard), messageId: 'resumeCommit' }];
+  const isSafe = !resumes && isInertUntilThrow(context, handler) && (!endsHandler || onlyRethrows(handler));
+  const applicability = abort.mayThrow && mentionsRollback(sourceCode, rest) ? ASSUMES_ABORT : safeIf(isSafe);
+  // The abort's failure must not hide the error being handled. After an autofix, `no-unguarded-abort` sees to that.
+  const guard = !isSafe && endsHandler && isUnguarded(finding.node) ? guarded(context, finding.node) : [];
+  const change = skipping(sourceCode, abort, guard);
+  return [{ change, applicability, messageId: resumes ? 'resumeCommit' : 'checkActive', data: { test } }];
 }
 
 /** Throws the commit's error in place of the abort's, so that the same statements run as before. */
@@ -164,7 +143,7 @@ function throwing(
 }
 
 /** Whether the rest of a handler suits a failed commit, and always ends by throwing, by returning a result, or by responding. */
-function reportsFailure(
+export function reportsFailure(
   context: FixContext,
   { param, body }: TSESTree.CatchClause,
   rest: StatementList,

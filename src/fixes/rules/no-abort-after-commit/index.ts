@@ -3,7 +3,15 @@ import { contains, enclosingFunction, enclosingTry } from '../../../syntax/enclo
 import { AST_NODE_TYPES as T, type TSESTree } from '../../../syntax/estree.js';
 import { isFunction } from '../../../syntax/node-kinds.js';
 import { discardOf, nextInChain, rejectionHandlerOf } from '../../../syntax/promise-chain.js';
-import { alternatives, clientOf, type Candidate, type FixContext, type Source } from '../../candidate.js';
+import { DOUBLES_RECORD, SAFE, safeIf } from '../../applicability.js';
+import {
+  alternatives,
+  clientOf,
+  limited,
+  type Candidate,
+  type FixContext,
+  type Source,
+} from '../../candidate.js';
 import { inserted, removed, type Change } from '../../editing/change.js';
 import { indentAt, isFirstOnLine, layoutOf, moved, trimmed } from '../../editing/layout.js';
 import { namesIn, sharesVariables } from '../../editing/names.js';
@@ -19,31 +27,38 @@ import {
   prepended,
   removedWithLine,
   separatorBefore,
+  statementsAfter,
   statementsBefore,
 } from '../../editing/statements.js';
 import { isRethrow, unwrappedTry } from '../../editing/unwrapped-try.js';
 import { mentionsRollback, restAfter, suitsFailedCommit } from '../../preconditions/after-abort.js';
-import { ENDS, endsProcess, isInert } from '../../preconditions/effects.js';
+import { ENDS, endsProcess, hasOtherFailures, isInert } from '../../preconditions/effects.js';
 import { alwaysThrows, onlyRethrows } from '../../preconditions/handlers.js';
-import { conditionalAbort, wholeHandler } from './conditional-abort.js';
+import { conditionalAbort } from './conditional-abort.js';
+import { exiting, wholeHandler, type WholeHandlerIds } from './whole-handler.js';
 
 type MessageIds =
-  | 'moveCommit'
-  | 'removeAbort'
-  | 'mendHandler'
-  | 'resumeAndRethrow'
-  | 'checkActive'
-  | 'rethrowEnded'
-  | 'resumeCommit';
+  'moveCommit' | 'removeAbort' | 'checkActive' | 'rethrowEnded' | 'resumeCommit' | WholeHandlerIds;
 
 /** Keeps the abort away from the errors of the commit. */
 export function withoutLateAbort(context: FixContext): Candidate<MessageIds>[] {
-  const { call, related: commit = call } = context.finding;
+  const { call, isInConsumer, related: commit = call } = context.finding;
   // With any other client the abort may be what frees the producer after a refused commit.
   const simplest = profileOf(clientOf(context)).behaviour.stuckAfterFailedEnd
     ? [...withoutAbort(context, commit), ...commitAfterTry(context, commit)]
     : inCallback(context, commit);
-  return alternatives<MessageIds>([...wholeHandler(context), ...simplest, ...conditionalAbort(context)]);
+  const attempt = enclosingTry(commit);
+  const later = statementsAfter(commit).filter((one) => attempt && contains(attempt.block, one));
+  const isRedelivered =
+    isInConsumer &&
+    attempt?.handler &&
+    alwaysThrows(attempt.handler.body) &&
+    later.some((one) => hasOtherFailures(context, one));
+  const changes = [...wholeHandler(context), ...simplest, ...conditionalAbort(context)];
+  return alternatives<MessageIds>([
+    ...limited(changes, isRedelivered ? DOUBLES_RECORD : SAFE),
+    ...exiting(context),
+  ]);
 }
 
 /** Whether a statement is one expression, perhaps under an `if` or in a `try`. */
@@ -87,7 +102,11 @@ function commitAfterTry(context: FixContext, commit: TSESTree.Node): Candidate<M
   const disposes = kept.some((one) => one.type === T.VariableDeclaration && one.kind.includes('using'));
   if (disposes || sharesVariables(context.sourceCode, kept, block.body.slice(index))) return [];
   return [
-    { change: movedAfter(context.sourceCode, attempt, statement), isSafe: true, messageId: 'moveCommit' },
+    {
+      change: movedAfter(context.sourceCode, attempt, statement),
+      applicability: SAFE,
+      messageId: 'moveCommit',
+    },
   ];
 }
 
@@ -130,13 +149,19 @@ function withoutAbort(context: FixContext, commit: TSESTree.Node): Candidate<Mes
   const { body, error, removal } = ownHandlerOf(sourceCode, commit) ?? {};
   if (body?.type !== T.BlockStatement || !isInert(context, commit, ENDS)) return [];
   if (removal && onlyAborts(context, body, error))
-    return [{ change: removal, isSafe: true, messageId: 'removeAbort' }];
+    return [{ change: removal, applicability: SAFE, messageId: 'removeAbort' }];
   const statement = enclosingStatement(finding.node);
   if (statement?.type !== T.ExpressionStatement || statement.parent !== body) return [];
   const name = error?.type === T.Identifier ? error.name : undefined;
   if (!isInert(context, statement) || !suitsFailedCommit(context, restAfter(statement), name)) return [];
   const isSafe = isInert(context, body) && alwaysThrows(body) && onlyRethrows({ param: error, body });
-  return [{ change: [removedWithLine(sourceCode, statement.range)], isSafe, messageId: 'removeAbort' }];
+  return [
+    {
+      change: [removedWithLine(sourceCode, statement.range)],
+      applicability: safeIf(isSafe),
+      messageId: 'removeAbort',
+    },
+  ];
 }
 
 /** In the callback of node-rdkafka's commit, aborts only if the error asks for it. Other errors go where the abort's callback leads. */

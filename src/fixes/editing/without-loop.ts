@@ -1,31 +1,31 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../../../syntax/estree.js';
-import { contains, enclosingFunction } from '../../../syntax/enclosing.js';
-import { alwaysLeaves, exitsOf, isJump } from '../../../syntax/exits.js';
-import type { LoopNode } from '../../../syntax/node-kinds.js';
-import { isWritten } from '../../../syntax/usage.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import { contains, enclosingFunction } from '../../syntax/enclosing.js';
+import { alwaysLeaves, exitsOf, isJump } from '../../syntax/exits.js';
+import type { LoopNode } from '../../syntax/node-kinds.js';
+import { isWritten } from '../../syntax/usage.js';
 import {
   isDeclaredAsExport,
   isReassigned,
   resolved,
   variableOf,
   type Variable,
-} from '../../../syntax/variables.js';
-import { someNode } from '../../../syntax/walk.js';
-import type { Candidate, FixContext } from '../../candidate.js';
-import { inserted, isKept, replaced, spanOf, type Change, type Edit } from '../../editing/change.js';
-import { withoutIf } from '../../editing/dead-branch.js';
-import { indentAt, layoutOf, moved } from '../../editing/layout.js';
-import { errorNameOf } from '../../editing/names.js';
+} from '../../syntax/variables.js';
+import { someNode } from '../../syntax/walk.js';
+import { safeIf } from '../applicability.js';
+import type { FixContext, Unnamed } from '../candidate.js';
+import { inserted, isKept, replaced, spanOf, type Change, type Edit } from './change.js';
+import { withoutIf } from './dead-branch.js';
+import { indentAt, layoutOf, moved } from './layout.js';
+import { errorNameOf } from './names.js';
 import {
   bodyOf,
   isThrowOf,
-  keepingComments,
   listOf,
   removedWithLine,
   siblingsAfter,
   type StatementList,
-} from '../../editing/statements.js';
-import { isRethrow } from '../../editing/unwrapped-try.js';
+} from './statements.js';
+import { isRethrow } from './unwrapped-try.js';
 import {
   hasOtherFailures,
   isBackoff,
@@ -34,8 +34,7 @@ import {
   performs,
   suitsEveryError,
   testsOnlyError,
-} from '../../preconditions/effects.js';
-import { isThrowHandled } from '../../preconditions/rejection.js';
+} from '../preconditions/effects.js';
 
 /** A loop around a `try`, and the variables that only control it. */
 interface Retry {
@@ -69,14 +68,18 @@ function retryOf(context: FixContext, loop: LoopNode): Retry | undefined {
   );
 }
 
-/** Reduces a retry loop to one attempt, and rethrows where the `catch` retried. */
-export function withoutLoop(context: FixContext, loop: LoopNode): Candidate<'sendOnce'>[] {
+/**
+ * Reduces a retry loop to one attempt, and rethrows where the `catch` retried.
+ *
+ * @param own - The edits that keep the `catch` from retrying, if the caller has them.
+ */
+export function withoutLoop(context: FixContext, loop: LoopNode, own?: Cleaned): Unnamed[] {
   const { sourceCode } = context;
   const retry = retryOf(context, loop);
   const work = retry && workOf(retry);
   if (!work || work.statements.some((statement) => dependsOnIteration(retry, statement))) return [];
   const { attempt, handler, binding } = retry;
-  const cleaned = cleanedHandler(retry);
+  const cleaned = own ?? cleanedHandler(retry);
   const needsLoop =
     mentionsControls(retry, handler.body, cleaned.edits) ||
     exitsOf(handler.body.body).some((exit) => isJump(exit) && isKept(exit, cleaned.edits));
@@ -89,13 +92,17 @@ export function withoutLoop(context: FixContext, loop: LoopNode): Candidate<'sen
   const isSafe =
     runsAtLeastOnce(retry) &&
     !isOutcomeReadLater(retry, whole) &&
-    !separatesErrors(retry) &&
-    // The retry may be right for code other than the send.
-    !hasOtherFailures(context, attempt.block) &&
-    isThrowHandled(context, loop);
+    (own !== undefined || !separatesErrors(retry)) &&
+    // The retry may be right for code other than the client's.
+    !hasOtherFailures(context, attempt.block);
   const givesUp = work.following ?? exitsOf(handler.body.body).find(({ type }) => type === T.ThrowStatement);
-  const change = [...declarationsOf(retry), replaced(whole, ...pieces)];
-  return [{ change, isSafe, raisesAt: givesUp ? undefined : loop, messageId: 'sendOnce' }];
+  return [
+    {
+      change: [replaced(whole, ...pieces)],
+      applicability: safeIf(isSafe),
+      raisesAt: (own ?? givesUp) ? undefined : loop,
+    },
+  ];
 }
 
 const variablesIn = ({ sourceCode }: FixContext): Variable[] =>
@@ -261,17 +268,6 @@ function isReadOnlyBy(context: FixContext, statement: TSESTree.Statement, reader
     .flatMap(({ references }) => references)
     .every(({ identifier, init }) => init === true || contains(reader, identifier));
 }
-
-/** Removes the declarations of the control variables before the loop. */
-const declarationsOf = ({ context, loop, controls }: Retry): Change =>
-  controls.flatMap(({ defs }) => {
-    const { sourceCode } = context;
-    const declaration = defs[0]?.node.parent;
-    if (declaration?.type !== T.VariableDeclaration || declaration.range[0] >= loop.range[0]) return [];
-    if (declaration.declarations.length > 1 || !listOf(declaration) || !isBackoff(context, declaration))
-      return [];
-    return keepingComments(sourceCode, [removedWithLine(sourceCode, declaration.range)]) ?? [];
-  });
 
 /** Whether the loop's condition depends only on its control variables and constants. */
 function runsAtLeastOnce(retry: Retry): boolean {
