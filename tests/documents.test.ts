@@ -18,7 +18,10 @@ import type { CheckResult } from '../src/cli/check/result.js';
 import { categoryOf, rowsCalled } from '../src/exports/taxonomy.js';
 import plugin from '../src/index.js';
 import { CLIENT_MODULES } from '../src/settings.js';
+import { changesIn } from './documented-changes.js';
+import { checked } from './cli/checked.js';
 import { invoked } from './cli/invoked.js';
+import { project } from './cli/project.js';
 import { parses } from './lint.js';
 import { exampleFile, RUNNER_SPECIFIER } from './runner/runners.js';
 
@@ -217,6 +220,21 @@ describe('the code outside the rule pages', () => {
 
 const SEND = /transaction\.(?:send|produce)\([^()]*\)/;
 
+it('docs/fixes.md shows one change of each tier', async () => {
+  const changes = changesIn('docs/fixes.md');
+  const offered = [];
+  for (const { before } of changes) {
+    const { reports } = await checked(project({ 'a.js': before }));
+    const [fix, suggestion] = [reports[0]?.fix, reports[0]?.suggestions[0]];
+    const { range = [0, 0], text = '' } = fix ?? suggestion ?? {};
+    offered.push([suggestion?.tier ?? 'autofix', before.slice(0, range[0]) + text + before.slice(range[1])]);
+  }
+
+  expect(offered).toEqual(
+    ['autofix', 'complete', 'partial'].map((tier, index) => [tier, changes[index]?.after]),
+  );
+});
+
 describe('README.md', () => {
   const { blocks } = read('README.md');
   const text = textOf('README.md');
@@ -226,14 +244,29 @@ describe('README.md', () => {
     const { out } = await invoked([...command, '--format', 'json'], root);
     const { reports, notes } = JSON.parse(out) as CheckResult;
     const section = text.slice(text.indexOf('## Three mistakes'), text.indexOf('## Use it'));
-    const source = textOf('examples/three-mistakes/src/orders.ts').replaceAll(/^ {2}/gm, '');
+    const source = textOf('examples/three-mistakes/src/orders.js');
 
     expect([reports.length, notes]).toEqual([3, []]);
-    expect([...section.matchAll(/\]\(docs\/rules\/(.+?)\.md/g)].map(([, rule]) => rule)).toEqual(
+    expect([...section.matchAll(/\]\(docs\/rules\/(.+?)\.md\)/g)].map(([, rule]) => rule)).toEqual(
       reports.map(({ rule }) => rule),
     );
-    expect(blocks.slice(1, 4).filter(({ code }) => source.includes(code))).toHaveLength(3);
+    expect(
+      changesIn('README.md')
+        .map(({ before }) => before)
+        .join('\n'),
+    ).toBe(source);
   });
+
+  it.for(changesIn('README.md'))(
+    'shows what --fix makes of example %#, which then has no report',
+    ({ before, after }) => {
+      expect(new Linter().verifyAndFix(before, plugin.configs.strict)).toEqual({
+        fixed: true,
+        output: after,
+        messages: [],
+      });
+    },
+  );
 
   it('gives each example error its category', () => {
     const rows = [...text.matchAll(/^\| ([a-z-]+) +\| `(\w+Exception)`/gm)];

@@ -11,7 +11,6 @@ import { root } from '../root.js';
 const PROJECTS = [
   '.',
   'runners',
-  'examples/three-mistakes',
   'examples/order-service',
   'examples/enrichment-pipeline',
   'examples/monorepo',
