@@ -2,7 +2,8 @@ import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { IS_EXHAUSTIVE } from '../thoroughness.js';
-import { copied, installed, packed, run, succeeds, type Project } from './fresh-project.js';
+import { changesIn } from '../documented-changes.js';
+import { BIN, copied, installed, packed, run, succeeds, type Project } from './fresh-project.js';
 
 const SLOW = 300_000;
 const VERSIONS = IS_EXHAUSTIVE ? ['5.4', '5.6', '5.9', '6.0'] : ['5.4', '6.0'];
@@ -72,6 +73,27 @@ describe('the types', () => {
     await writeFile(path.join(project.folder, 'types.tsconfig.json'), JSON.stringify(TSCONFIG));
   }, SLOW);
   afterAll(() => project.remove());
+
+  it(
+    'come with rules that fix the examples as the README says',
+    async () => {
+      const changes = changesIn('README.md');
+      const files = changes.map((_, index) => path.join(project.folder, `example-${index}.js`));
+      const configuration =
+        "import plugin from 'eslint-plugin-kafka-transactions';\nexport default [plugin.configs.recommended];";
+      await writeFile(path.join(project.folder, 'readme.config.mjs'), configuration);
+      await Promise.all(files.map((file, index) => writeFile(file, changes[index]?.before ?? '')));
+      await succeeds(
+        `${BIN}eslint --config readme.config.mjs --fix example-0.js example-1.js example-2.js`,
+        project.folder,
+      );
+
+      expect(await Promise.all(files.map((file) => readFile(file, 'utf8')))).toEqual(
+        changes.map(({ after }) => after),
+      );
+    },
+    SLOW,
+  );
 
   it('are stated to be right for these versions', async () => {
     expect(await readme()).toMatch(
