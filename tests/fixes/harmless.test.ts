@@ -142,6 +142,17 @@ describe('an abort', () => {
     exported(`${transaction('throw e;', 'await tx.send(m);')} await tx.commit();`),
   );
 
+  const retrying = (resend: string): string =>
+    exported(
+      `for (let n = 0; n < 3; n++) { ${transaction(`${resend} continue;`, 'await tx.send(m);')} await tx.commit(); return; }`,
+    ).replace('const tx =', 'const producer = make(); await producer.connect(); const tx =');
+  itWithholds(
+    'is not added where a resend hides what the next round does',
+    'require-transaction-end',
+    retrying('await tx.send(m).catch(console.warn);'),
+    retrying(''),
+  );
+
   it('is skipped without braces in a file that omits them', () => {
     const code = `${KAFKAJS}\n${supervised(exported(`if (!m) return; ${transaction(`console.warn(e); ${ABORTS}`)}`))}`;
 

@@ -121,8 +121,12 @@ function abortedBefore(context: FixContext, begin: Beginning): Candidate<Message
   if (!fn?.async || fn.body.type !== T.BlockStatement) return [];
   const scope = handle && variableOf(sourceCode, handle)?.scope.block;
   const all = exitsOf(fn.body.body);
+  // A resend hides whether the loop that an abort lets go on ever ends.
+  const mayContinue = !context.analysis.findings.some(
+    ({ kind, node }) => kind === 'resend' && contains(fn, node),
+  );
   walk(fn.body, sourceCode.visitorKeys, (node) => {
-    if (node.type === T.ContinueStatement && enclosingFunction(node) === fn) all.push(node);
+    if (mayContinue && node.type === T.ContinueStatement && enclosingFunction(node) === fn) all.push(node);
   });
   const exits = all.filter(
     (exit) =>

@@ -46,7 +46,7 @@ function* harmAfterFault(before: Trace, after: Trace): Generator<string> {
   const responds = (calls: readonly string[]): boolean => calls.includes('response.end()');
   if (is.includes(ANNOUNCEMENT) && !was.includes(ANNOUNCEMENT) && after.events.some(isFailedCommit))
     yield 'announces an abort after a commit';
-  if (crashes(after) && !crashes(before)) yield 'leaves a rejection unhandled';
+  if (crashes(after) && before.unhandled.length === 0) yield 'leaves a rejection unhandled';
   // A process that ends holds nothing.
   if (after.exit || crashes(before)) return;
   for (const call of new Set(was))

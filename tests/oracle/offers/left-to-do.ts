@@ -17,6 +17,10 @@ export const LEFT_TO_DO: Readonly<Record<string, Left>> = {
     breaks: ['left-open'],
     why: 'The error now propagates, and only the author knows where the abort belongs.',
   },
+  'no-operation-outside-transaction sendInside': {
+    breaks: ['stale-sequence'],
+    why: 'The send is now transactional, so a retry around it, which has a report of its own, also keeps the producer after a failed send.',
+  },
   'require-transaction-end assignThenCommit': {
     brings: ['abort-after-commit'],
     breaks: ['aborted-after-commit'],
