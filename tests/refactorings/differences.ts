@@ -32,6 +32,11 @@ export const DIFFERENCES: Readonly<Record<string, Difference>> = {
     changes: { 'move-helpers': '+swallowed' },
     cause: 'The move exports the base object, whose own hook does swallow the error.',
   },
+  'incorrect/no-commit-after-failed-send/regatta-results.js': {
+    changes: { 'for-of-to-index': '-commit-after-failed-send' },
+    cause:
+      'A name that is read by its index is not known, so the methods that the loop promisifies are not either.',
+  },
   'incorrect/no-concurrent-transactions/sail-loft.js': {
     changes: { 'move-variables': '-concurrent -defunct-reuse' },
     cause: 'An import that leads to no client is not resolved, so the router is not known to be one.',
