@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 80f78dc8d9f668de599b132066ab687effcc55e1
+    rev: 0377c959fa284532aac307c43f8bd44be723b40a
     hooks:
       - id: kafka-transactions
         args: [--fix]
