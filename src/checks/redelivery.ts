@@ -8,6 +8,7 @@ import { rootOf, type Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import { reactionsTo } from '../engine/reactions.js';
 import { STOPPED } from '../engine/second-call.js';
+import { instructionsOf } from '../ir/uses.js';
 import { isRedelivering } from '../kafka/consumers.js';
 import { retriableVariants } from '../kafka/effects.js';
 import { isInRunner } from '../kafka/runner.js';
@@ -15,7 +16,7 @@ import { settingIn } from '../kafka/settings-reader.js';
 import { certainFaults, reportFault, type Check } from './check.js';
 import { recoveryOf } from './exits.js';
 
-/** The names by which code reads the committed offsets, moves the consumer, or marks an error as final. */
+/** The methods and the class with which code reads the committed offsets, moves the consumer, or marks an error as final. */
 const PRECAUTIONS: readonly string[] = ['fetchOffsets', 'committed', 'seek', 'KafkaJSNonRetriableError'];
 
 /** The producer was replaced, or belongs to a runner, or was made by this call of the entry point. */
@@ -55,10 +56,11 @@ export const redelivery: Check = (context) => {
     finish() {
       if (suspects.length === 0 || isCautious) return;
       const functions = [
-        m.project.linted.main,
+        ...m.project.linted.functions,
         ...[...m.coverage.entries.values()].flatMap(({ calls }) => [...calls]),
       ];
-      if (functions.some(({ names }) => PRECAUTIONS.some((name) => names.has(name)))) return;
+      const calls = instructionsOf(functions, 'call');
+      if (calls.some(({ path }) => PRECAUTIONS.includes(path.at(-1) ?? ''))) return;
       for (const fault of suspects)
         if (
           withOffsets.has(fault.begin) &&

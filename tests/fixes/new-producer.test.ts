@@ -95,6 +95,10 @@ export async function publish(record) {
 
   it.each([
     ['it has a listener', publishing(`${CONNECTED}\nproducer.on('producer.connect', console.info);`)],
+    [
+      'another variable holds it',
+      publishing(`${CONNECTED}\nconst brokenProducer = producer;\nexport const leak = () => brokenProducer;`),
+    ],
     ['it is exported', publishing(`export ${CONNECTED}`)],
     ['other code holds it', publishing(`${CONNECTED}\nexport const health = { producer };`)],
     [

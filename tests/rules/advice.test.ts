@@ -29,7 +29,19 @@ describe('a consumer', () => {
     ]);
   });
 
+  it('is reported although a variable has the name of a method that reads offsets', () => {
+    expect(
+      idsOf(
+        consuming(`${ABORT} ${RECREATE} throw error;`, 'const committed = true; console.info(committed);'),
+      ),
+    ).toEqual(['redelivered']);
+  });
+
   it.each([
+    [
+      'marks the error as final',
+      `import { KafkaJSNonRetriableError } from 'kafkajs'; ${consuming(`${ABORT} ${RECREATE} throw new KafkaJSNonRetriableError(error);`)}`,
+    ],
     ['exits', consuming(`${ABORT} process.exit(1);`)],
     ['stops', consuming(`${ABORT} ${RECREATE} void consumer.disconnect(); throw error;`)],
     ['seeks', consuming(`${ABORT} ${RECREATE} consumer.seek(await committedOffset()); throw error;`)],

@@ -2,11 +2,12 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { alwaysLeaves, exitsOf } from '../../syntax/exits.js';
 import { listedErrorsOf } from '../../syntax/listed-errors.js';
 import { variableNamed } from '../../syntax/variables.js';
-import { categoryOf, isRowId } from '../../taxonomy/index.js';
+import { categoryOf } from '../../taxonomy/index.js';
 import { RECOVERS, safeIf } from '../applicability.js';
 import type { Candidate, FixContext, Source } from '../candidate.js';
 import { hasExternalEffects, hasOtherFailures, performs } from '../preconditions/effects.js';
 import { recoversByItself } from '../preconditions/handlers.js';
+import { rowNamed } from '../rules/no-dead-error-check.js';
 import { inserted, removed, replaced, type Change } from './change.js';
 import { withoutIf } from './dead-branch.js';
 import { namesIn } from './names.js';
@@ -14,17 +15,20 @@ import { isOnlyRethrowAfter, unwrappedTry } from './unwrapped-try.js';
 
 type Branch = TSESTree.IfStatement | TSESTree.SwitchCase;
 
-/** Whether a test selects an application-recoverable error: it, or a constant or function that it uses, has a name for one. */
+/** Whether a test selects an application-recoverable error: it, or a constant or function that it uses, has Java's or a client's name for one. */
 function selectsRecoverable(source: Source, test: TSESTree.Node): boolean {
   const own = source.getText(test);
   const used = [...namesIn(source, test)].flatMap((name) => variableNamed(source, name, test)?.defs ?? []);
   const texts = used.map(({ node }) => (node.type === T.CatchClause ? '' : source.getText(node)));
-  const words = (own.includes('Exception') ? own : [own, ...texts].join()).match(/\w+/g) ?? [];
-  const isRecoverable = (word: string): boolean =>
-    isRowId(word)
-      ? categoryOf(word, 'commit') === 'application-recoverable'
-      : /fenced|fatal|epoch/i.test(word);
-  return !/^!|[( ]!|!=/.test(own) && words.some(isRecoverable);
+  const text = own.includes('Exception') ? own : [own, ...texts].join();
+  const isRecoverable = (word: string): boolean => {
+    const row = rowNamed(word);
+    return row !== undefined && categoryOf(row, 'commit') === 'application-recoverable';
+  };
+  return (
+    !/^!|[( ]!|!=/.test(own) &&
+    (/ERR__(?:FENCED|FATAL)\b|\.isFatal\b/.test(text) || (text.match(/\w+/g) ?? []).some(isRecoverable))
+  );
 }
 
 /** Whether TypeScript accepts a branch only because its test has narrowed the type of the error. */

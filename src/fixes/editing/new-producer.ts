@@ -90,14 +90,16 @@ function fieldHolder(
   };
 }
 
-/** What is done with a use of the producer: the name of a member that it reads, or `alone` if nothing can keep or change it. */
-function roleOf(use: TSESTree.Node): string | undefined {
+/** The member that a use of the producer reads. `none` for an assignment, a test, or a variable through which it is only disconnected. */
+function roleOf(source: Source, use: TSESTree.Node): string | undefined {
   const { parent } = wrapped(use);
   if (parent?.type === T.MemberExpression) return memberName(parent);
-  const isOld = parent?.type === T.VariableDeclarator && lastNameOf(parent.id) === OLD;
-  return isOld || isWritten(use) || parent?.type === T.UnaryExpression || parent?.type === T.IfStatement
-    ? 'alone'
-    : undefined;
+  const alias = parent?.type === T.VariableDeclarator ? variableOf(source, parent.id) : undefined;
+  const isDisconnected = alias?.references.every(
+    ({ init, identifier }) => init === true || lastNameOf(identifier.parent) === 'disconnect',
+  );
+  const isTested = parent?.type === T.UnaryExpression || parent?.type === T.IfStatement;
+  return isDisconnected || isTested || isWritten(use) ? 'none' : undefined;
 }
 
 /**
@@ -125,7 +127,9 @@ export function newProducer(
   const receiver = unwrapped(written);
   const isField = receiver.type === T.MemberExpression && receiver.object.type === T.ThisExpression;
   const holder = isField ? fieldHolder(context, receiver) : variableHolder(source, receiver);
-  if (!holder?.uses.every((use) => /^(?:alone|connect|disconnect|transaction)$/.test(roleOf(use) ?? '')))
+  if (
+    !holder?.uses.every((use) => /^(?:none|connect|disconnect|transaction)$/.test(roleOf(source, use) ?? ''))
+  )
     return undefined;
 
   const assigned = holder.uses.flatMap(({ parent }) =>
@@ -141,7 +145,7 @@ export function newProducer(
     return undefined;
   const creation = hasFactory ? source.getText(value) : `${isField ? 'this.' : ''}${FACTORY}()`;
 
-  const usesAs = (role: string): TSESTree.Node[] => holder.uses.filter((use) => roleOf(use) === role);
+  const usesAs = (role: string): TSESTree.Node[] => holder.uses.filter((use) => roleOf(source, use) === role);
   const isConnectedByCalls = usesAs('transaction').every((use) =>
     usesAs('connect').some(
       (one) =>
