@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 0377c959fa284532aac307c43f8bd44be723b40a
+    rev: 6b78365e7b091a1e947a5a80b9422a7e0bfb1095
     hooks:
       - id: kafka-transactions
         args: [--fix]
