@@ -70,7 +70,7 @@ function withoutLeftovers(
   const { sourceCode } = context;
   const { body, parent: attempt } = handler;
   const isRethrow = isOnlyRethrowAfter(sourceCode, handler, change);
-  const loop = [attempt.parent, attempt.parent.parent].find((node) => node !== undefined && isLoop(node));
+  const loop = [attempt.parent, attempt.parent.parent].find((node) => !!node && isLoop(node));
   const leaves = alwaysLeaves(body) || (kept?.parent.parent === body && alwaysLeaves(kept));
   const repeats = exitsOf(body.body).some(
     (exit) => exit.type === T.ContinueStatement && isKept(exit, change),
