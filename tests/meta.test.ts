@@ -57,13 +57,9 @@ describe.each(all)('the rule %s', (name, rule) => {
     const test = ['tests/rules', 'tests/fixes']
       .map((folder) => path.join(root, folder, `${name}.test.ts`))
       .concat(
-        [
-          'runner/contract',
-          'rules/pipeline-mistakes',
-          'rules/advice',
-          'fixes/by-form',
-          'fixes/new-producer',
-        ].map((file) => path.join(root, `tests/${file}.test.ts`)),
+        ['runner/contract', 'rules/pipeline-mistakes', 'rules/advice', 'fixes/by-form', 'fixes/exit'].map(
+          (file) => path.join(root, `tests/${file}.test.ts`),
+        ),
       )
       .filter((file) => existsSync(file))
       .map((file) => readFileSync(file, 'utf8'))

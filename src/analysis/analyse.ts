@@ -6,6 +6,7 @@ import type { Location } from '../ir/instructions.js';
 import { lowerModule, type Source } from '../ir/lower.js';
 import { withinStack } from '../syntax/within-stack.js';
 import type { Operation } from '../taxonomy/index.js';
+import { callersOf } from './callers.js';
 import { runInProject, sharedRun } from './contracts.js';
 import { entryPointsOf } from './entry-points.js';
 import { errorIdOf, findingsOf, nodeOf, type Nodes } from './findings.js';
@@ -26,8 +27,8 @@ const distinct = (sources: readonly ErrorSource[]): ErrorSource[] => [
 ];
 
 function calleeOf(nodes: Nodes, { callee, kind }: Resolution): Callee {
-  if (kind === 'function')
-    return { kind, node: callee.kind === 'closure' ? nodes.get(callee.fn.at) : undefined };
+  const at = callee.kind === 'closure' ? callee.fn.at : undefined;
+  if (kind === 'function') return { kind, node: at && nodes.get(at), at };
   const shape = shapeOf(callee);
   const owner = callee.kind === 'term' ? shapeOf(callee.args[0]) : undefined;
   const api =
@@ -73,6 +74,7 @@ function analyseTree(
   const operations = operationsByCall(run, nodes);
   const callees = new Map([...run.resolutions].map(([at, resolutions]) => [nodes.get(at), resolutions]));
   const findings = reportedAmong(allFindings, inherited);
+  let callers: Analysis['entryPoints'] | undefined;
   return {
     findings,
     allFindings,
@@ -87,11 +89,15 @@ function analyseTree(
     sources: distinct([...run.operations.values()].flatMap((call) => sourceOf(nodes, call))),
     errorTests: errorTestsOf(run, nodes),
     entryPoints: entryPointsOf(run, nodes),
+    callers: () => (callers ??= callersOf(run.project.linted, nodes, environment)),
     get footprint() {
       return footprintOf(run);
     },
     operationsAt: (call) => operations.get(call) ?? new Set(),
-    truthOf: (condition) => [...run.coverage.sides].find(([at]) => nodes.get(at) === condition)?.[1],
+    fileOf(specifier) {
+      const target = run.project.resolve(specifier, file);
+      return target.kind === 'file' ? target.file : undefined;
+    },
     calleesAt: (call) => (callees.get(call) ?? []).map((resolution) => calleeOf(nodes, resolution)),
   };
 }
@@ -109,8 +115,9 @@ export const analyseSource: typeof analyseTree = (sourceCode, ...rest) =>
     sources: [],
     errorTests: new Map(),
     entryPoints: [],
+    callers: () => [],
     footprint: { begins: [], followed: new Set(), escapes: [], commits: [] },
     operationsAt: () => new Set(),
-    truthOf: () => undefined,
+    fileOf: () => undefined,
     calleesAt: () => [],
   };

@@ -10,9 +10,9 @@ import type { Run } from './run-checks.js';
 export function entryPointsOf({ coverage, fates, project, consumers }: Run, nodes: Nodes): EntryPoint[] {
   const outcomes = new Map<IrFunction, ErrorOutcome[]>();
   const seen = new Set<string>();
-  for (const { entry, faults, fate, isFailure, isThrown } of fates) {
+  for (const { entry, faults, ...end } of fates) {
     for (const { site, call, mask } of faults) {
-      const key = `${site.id} ${fate} ${isFailure} ${isThrown} ${mask}`;
+      const key = `${site.id} ${Object.values(end).join()} ${mask}`;
       const node = seen.has(key) ? undefined : nodeOf(nodes, site);
       if (!node || !call) continue;
       seen.add(key);
@@ -21,9 +21,7 @@ export function entryPointsOf({ coverage, fates, project, consumers }: Run, node
         call: node,
         client,
         operation,
-        fate,
-        isFailure,
-        isThrown,
+        ...end,
         isInjected: isArgument(call.producer),
         rows: rowsIn(call.table, mask),
       };

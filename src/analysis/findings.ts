@@ -12,6 +12,7 @@ import { rowsIn, variantsIn } from '../domain/variants.js';
 import type { Location } from '../ir/instructions.js';
 import { isInRunner } from '../kafka/runner.js';
 import { isInherited } from './contracts.js';
+import { decisionsOf } from './decisions.js';
 import { traceOf } from './finding-trace.js';
 import type { Analysis, Finding, RemoteLocation } from './result.js';
 import type { Environment, Run } from './run-checks.js';
@@ -53,7 +54,7 @@ function merged(reports: readonly Report[], nodes: Nodes): Report[] {
   return [...byKey.values()];
 }
 
-function findingOf(report: Report, nodes: Nodes, { project, consumers }: Run): Finding | undefined {
+function findingOf(report: Report, nodes: Nodes, { project, consumers, coverage }: Run): Finding | undefined {
   const { kind, detail = '', site, client, operation, fault, quoted, producer } = report;
   const node = nodeOf(nodes, site);
   const remote = (place: Site | undefined): RemoteLocation | undefined =>
@@ -81,6 +82,7 @@ function findingOf(report: Report, nodes: Nodes, { project, consumers }: Run): F
       hasRunner: [report.call, report.related, fault?.begin].some(isInRunner),
       isInConsumer: consumers.has(rootOf(report.call)),
       traceOf: (error) => traceOf(report, error),
+      decisions: () => (fault ? decisionsOf(fault, coverage, nodes) : []),
     }
   );
 }

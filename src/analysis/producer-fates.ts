@@ -3,11 +3,12 @@
  * use it to tell whether a change is safe on every path.
  */
 import type { CheckContext } from '../checks/check.js';
-import { exportedBy, outliving, recoveryOf } from '../checks/exits.js';
+import { exportedBy, outliving, recoveryOf, surfacedAtExit } from '../checks/exits.js';
 import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import type { Value } from '../domain/values.js';
 import { isArgument } from '../engine/invoke.js';
 import type { Exit } from '../engine/machine.js';
+import { reactionsTo } from '../engine/reactions.js';
 import type { IrFunction } from '../ir/instructions.js';
 import type { Observer } from '../kafka/events.js';
 import { isOnProducer } from '../kafka/transitions.js';
@@ -20,6 +21,8 @@ export interface FateRecord {
   readonly fate: Fate;
   readonly isFailure: boolean;
   readonly isThrown: boolean;
+  readonly isAborted: boolean;
+  readonly isSurfaced: boolean;
 }
 
 function fateAt({ state, kind, entry, site }: Exit, error: ErrorRecord): Fate {
@@ -35,6 +38,11 @@ export function producerFates({ m }: CheckContext, records: FateRecord[]): Obser
   const users = new Map<Value, Set<IrFunction>>();
   /** The paths that end without passing their producer on. It is discarded unless another entry point uses it. */
   const unshared: (FateRecord & { readonly producer: Value })[] = [];
+  /** The path returns a status, or calls something that its caller has passed, such as a response. */
+  const isAnswered = (fault: Fault): boolean =>
+    reactionsTo(m, fault).some(
+      ({ kind, callee }) => kind === 'result' || (kind === 'call' && isArgument(callee)),
+    );
   return {
     created({ created }) {
       makers.set(created, m.isMuted ? undefined : m.coverage.current);
@@ -47,7 +55,12 @@ export function producerFates({ m }: CheckContext, records: FateRecord[]): Obser
       for (const error of state.errors) {
         if (!error.table || !has(error, Status.Caught)) continue;
         const fate = recoveryOf(state, error) ?? (isOnProducer(error, producer) ? 'kept' : undefined);
-        if (fate) records.push({ entry, faults: error.faults, fate, isFailure: false, isThrown: false });
+        const handling = {
+          isAborted: error.abort !== undefined,
+          isSurfaced: has(error, Status.Surfaced | Status.Stored),
+        };
+        if (fate)
+          records.push({ entry, faults: error.faults, fate, isFailure: false, isThrown: false, ...handling });
       }
     },
     exit(exit) {
@@ -62,7 +75,18 @@ export function producerFates({ m }: CheckContext, records: FateRecord[]): Obser
           makers.get(producer) === entry &&
           !outliving(m, exit).has(producer);
         const isThrown = exit.kind === 'throw' && exit.state.errors.length === 1;
-        const record = { entry, faults, fate, isFailure: exit.kind !== 'return', isThrown };
+        const isFailure = exit.kind !== 'return';
+        const isSurfaced =
+          isFailure || faults.every(isAnswered) || (surfacedAtExit(m, exit) & error.bit) !== 0;
+        const record = {
+          entry,
+          faults,
+          fate,
+          isFailure,
+          isThrown,
+          isAborted: error.abort !== undefined,
+          isSurfaced,
+        };
         if (isOwn) unshared.push({ ...record, producer });
         else records.push(record);
       }

@@ -34,6 +34,17 @@ export interface NamedError {
   readonly name: string;
 }
 
+/** An operand of a condition that the errors of a finding reach, and that no path without an error does. */
+export interface Decision {
+  readonly test: TSESTree.Node;
+  /** Whether it is true for the finding's unknown errors, or for all its errors if none is unknown. */
+  readonly side: boolean;
+  /** No error takes the other side. */
+  readonly isConstant: boolean;
+  /** It sends other application-recoverable errors to the other side. */
+  readonly divertsRecoverable: boolean;
+}
+
 /** One mistake, with what its message and its fixes need. */
 export interface Finding {
   readonly kind: FindingKind;
@@ -79,6 +90,7 @@ export interface Finding {
    * @param error - The one of its errors whose path is wanted.
    */
   readonly traceOf: (error?: NamedError) => readonly TraceStep[];
+  readonly decisions: () => readonly Decision[];
 }
 
 /** A call of a client's operation, as the origin of errors. `variantTable(client, operation, style)` lists them. */
@@ -108,7 +120,7 @@ export interface ErrorTest {
 /** What a call expression calls. */
 export type Callee =
   /** A function of the project; `node` is undefined for one in another file. */
-  | { readonly kind: 'function'; readonly node: TSESTree.Node | undefined }
+  | { readonly kind: 'function'; readonly node: TSESTree.Node | undefined; readonly at: Location | undefined }
   /** A method of a client; `type` names the receiver's type in the profile. */
   | { readonly kind: 'client'; readonly client: ClientId; readonly type: string }
   /** `library`: a built-in or an export of an installed package. */
@@ -153,6 +165,10 @@ export interface ErrorOutcome {
   readonly isInjected: boolean;
   /** It throws, although no other operation has failed. */
   readonly isThrown: boolean;
+  /** An abort has followed the error. */
+  readonly isAborted: boolean;
+  /** It is thrown, returned, answered or passed to unknown code, and not only logged. */
+  readonly isSurfaced: boolean;
 }
 
 /** The module's top level, or a function that code outside of the analysis can call. */
@@ -240,10 +256,12 @@ export interface Analysis {
   readonly errorTests: ReadonlyMap<TSESTree.Node, ErrorTest>;
   readonly entryPoints: readonly EntryPoint[];
   readonly footprint: Footprint;
+  /** The entry points of the files that call this one. The first call analyses those files. */
+  callers(): readonly EntryPoint[];
   /** The operations that a call performs, itself or through the functions that it runs. */
   operationsAt(call: TSESTree.Node): ReadonlySet<Operation>;
-  /** The truth value that a condition has had on every path with an error, if it has had only one. */
-  truthOf(condition: TSESTree.Node): boolean | undefined;
+  /** The file of the project that an import of the linted file names. */
+  fileOf(specifier: string): string | undefined;
   /** What a call was seen to call. Empty for a call that the analysis did not reach. */
   calleesAt(call: TSESTree.Node): readonly Callee[];
 }

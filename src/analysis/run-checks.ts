@@ -31,6 +31,8 @@ import type { Escape } from './result.js';
 
 export interface Environment extends Scope {
   readonly timelines?: boolean;
+  /** An imported file as a fix would leave it. */
+  readonly changed?: IrModule;
   /** The files that hand the module its dependencies. */
   readonly wiringFiles?: readonly string[] | undefined;
   /** The run only asks what the module hands to other files. */
@@ -87,6 +89,7 @@ function runOnce(
   // An origin is unknown only if no import tells it, including those that lead to no client.
   const followsAll = assumptions.size > 0;
   const project = new Project(module, { settings, cwd, root, parser, followsAll });
+  if (environment.changed) project.substitute(environment.changed);
   const budget = new Budget(module);
   const reports: Report[] = [];
   const operations = new Map<Site, OperationCall>();

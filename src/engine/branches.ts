@@ -87,7 +87,8 @@ export function branch(m: Machine, state: State, code: Branch, test: Value, posi
     if (!code.loopExit && mayCountAttempts(state, test, position)) markBounded(state, Status.Counted);
   }
   const [yes, no] = assume(m, state, test, position.site);
-  if (state.errors.length > 0) m.coverage.branched(code.at, yes && no ? undefined : yes !== undefined);
+  if (yes) m.coverage.branched(code.at, yes, true);
+  if (no) m.coverage.branched(code.at, no, false);
   // The host has noted the doubts of a test on an error.
   if (!yes || !no || isOnError) return [yes, no];
   for (const path of [yes, no]) {

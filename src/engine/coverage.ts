@@ -1,5 +1,7 @@
 /* Records what each entry point reaches, and leaves out the entry points that a run was told to skip. */
 import type { Site } from '../domain/sites.js';
+import type { State } from '../domain/state.js';
+import type { VariantTable } from '../domain/variants.js';
 import type { IrFunction, Location } from '../ir/instructions.js';
 
 /** What one entry point, or a module's top level, reaches. */
@@ -13,10 +15,15 @@ export interface Reach {
   steps: number;
 }
 
+/** The variants of each operation's errors that have taken one side of a branch. */
+type Side = Map<VariantTable | undefined, bigint>;
+
 export class Coverage {
   readonly entries = new Map<IrFunction, Reach>();
-  /** The side that each branch has always taken on paths with an error; undefined if it has taken both. */
-  readonly sides = new Map<Location, boolean | undefined>();
+  /** The true and the false side of each branch that a path with an error has reached. */
+  readonly sides = new Map<Location, readonly [yes: Side, no: Side]>();
+  /** The branches that a path without an error has reached. */
+  readonly routineBranches = new Set<Location>();
   #current: IrFunction;
 
   /** @param isSkipped - Whether to leave out the entry point of the function at a location. */
@@ -49,8 +56,17 @@ export class Coverage {
     this.#reachOf(this.#current).registers.add(fn);
   }
 
-  branched(at: Location, side: boolean | undefined): void {
-    this.sides.set(at, this.sides.has(at) && this.sides.get(at) !== side ? undefined : side);
+  branched(at: Location, state: State, side: boolean): void {
+    if (state.errors.length === 0) this.routineBranches.add(at);
+    for (const { table, faults } of state.errors) {
+      let sides = this.sides.get(at);
+      if (!sides) this.sides.set(at, (sides = [new Map(), new Map()]));
+      const taken = sides[side ? 0 : 1];
+      taken.set(
+        table,
+        faults.reduce((all, { mask }) => all | mask, taken.get(table) ?? 0n),
+      );
+    }
   }
 
   failedLate(site: Site): void {

@@ -3,18 +3,24 @@
 /** `--fix` applies an autofix, and `--unsafe-fixes` a complete suggestion too. Only an editor offers a partial one. */
 const TIERS = ['autofix', 'complete', 'partial', 'none'] as const;
 
-export interface Applicability {
-  readonly tier: (typeof TIERS)[number];
-  /** Sentences that say what a suggestion leaves to the user, or why there is no change. */
-  readonly reasons: readonly string[];
+/** What a suggestion leaves to the user, or why there is no change. Reasons are compared by identity. */
+interface Reason {
+  readonly text: string;
 }
 
-const of = (tier: Applicability['tier'], ...reasons: string[]): Applicability => ({ tier, reasons });
+export interface Applicability {
+  readonly tier: (typeof TIERS)[number];
+  readonly reasons: readonly Reason[];
+}
+
+const of = (tier: Applicability['tier'], text?: string): Applicability => ({
+  tier,
+  reasons: text === undefined ? [] : [{ text }],
+});
 
 export const SAFE = of('autofix');
 export const NEEDS_REVIEW = of('complete');
 export const ENDS_SCRIPT = of('complete', 'An error then ends the script.');
-export const STILL_OPEN = of('complete', 'The transaction must still be aborted.');
 export const STILL_BROKEN = of('complete', 'A broken producer must still be recreated.');
 export const STILL_CONSUMING = of('complete', 'The process must still exit if the producer breaks.');
 
@@ -22,6 +28,22 @@ export const UNKNOWN_CALLERS = of('partial', 'Check that every caller handles th
 export const CALLERS_PRODUCER = of('partial', 'Check that every caller then replaces the producer.');
 export const KEPT_PRODUCER = of('partial', 'The producer is not replaced: check that the process then ends.');
 export const NEEDS_RESTART = of('partial', 'Check that a supervisor restarts the process.');
+export const STILL_OPEN = of('partial', 'The transaction must still be aborted.');
+export const RESTARTS_CONSUMER = of(
+  'partial',
+  'Check that a supervisor restarts the process, and that it subscribes `fromBeginning`.',
+);
+export const RUNS_RECOVERY = of(
+  'partial',
+  'Check that your recovery code suits the errors that now reach it.',
+);
+export const ONLY_LOGGED = of(
+  'partial',
+  'The error is then only logged: check that the records are sent later.',
+);
+export const OTHER_WORK = of('partial', 'Check that the other work in the attempt needs no retry.');
+export const HELPER_DOES_MORE = of('partial', 'Check what else the helper does, and which errors it throws.');
+export const MAY_RESUME = of('partial', 'A second abort can succeed: check that the producer is replaced.');
 
 export const OTHER_SHAPE = of('none', 'No change is known for code of this shape.');
 export const OTHER_FILE = of('none', 'The code to change is in another file.');
@@ -32,16 +54,33 @@ export const UNKNOWN_CLIENT = of(
 export const TOO_COSTLY = of('none', 'The file is too costly to verify a change.');
 export const UNRESOLVED = of('none', 'The usual change would leave this mistake, or add another.');
 export const OUTDATES_COMMENT = of('none', 'The value to change has a comment.');
-export const RECOVERS = of('none', 'The handler may be meant to carry on, which a rethrow would prevent.');
+export const PASSES_WORK_ON = of(
+  'none',
+  'The handler responds or passes the work on, which a caller could repeat.',
+);
+export const DELIBERATE = of('none', 'A comment says that the handler ignores errors on purpose.');
+export const STOPS = of(
+  'none',
+  "The handler also gets the application's own errors, which a rethrow or an exit could make fatal.",
+);
 export const SKIPS_WORK = of('none', 'A rethrow would skip clean-up or other work.');
 export const UNHANDLED = of('none', 'A rethrow would reach a caller or library that may not handle it.');
 export const ASSUMES_ABORT = of('none', 'The rest of the handler may treat a failed commit as aborted.');
 export const LOSES_RECOVERY = of('none', 'The change would stop the program from recovering from an error.');
-export const LOSES_RECORD = of('none', 'Without the retry, the kept producer could lose its next record.');
+export const LOSES_RECORD = of(
+  'none',
+  'A failed send does not always replace the producer, which could lose its next record without the retry.',
+);
 export const DOUBLES_RECORD = of(
   'none',
   'An error after the commit would make the consumer repeat its output.',
 );
+
+export const failureOf = (error: unknown): Applicability =>
+  of('none', `The plugin failed to build a change (${String(error)}). Please report this.`);
+
+export const hasReason = ({ reasons }: Applicability, ...others: readonly Applicability[]): boolean =>
+  others.some((other) => other.reasons.some((reason) => reasons.includes(reason)));
 
 export const safeIf = (condition: boolean): Applicability => (condition ? SAFE : NEEDS_REVIEW);
 
@@ -49,5 +88,5 @@ export const safeIf = (condition: boolean): Applicability => (condition ? SAFE :
 export function weakest(...all: readonly Applicability[]): Applicability {
   const tier = TIERS.findLast((one) => all.some((other) => other.tier === one)) ?? 'autofix';
   const refusal = all.find((one) => one.tier === 'none');
-  return refusal ?? of(tier, ...new Set(all.flatMap(({ reasons }) => reasons)));
+  return refusal ?? { tier, reasons: [...new Set(all.flatMap(({ reasons }) => reasons))] };
 }

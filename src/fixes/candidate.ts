@@ -3,17 +3,29 @@ import type { Analysis, Finding } from '../analysis/result.js';
 import type { FindingKind } from '../checks/finding-kind.js';
 import type { ClientId } from '../clients/index.js';
 import type { Source } from '../syntax/estree.js';
-import { NEEDS_REVIEW, weakest, type Applicability } from './applicability.js';
+import type { Handler } from '../syntax/node-kinds.js';
+import { SAFE, weakest, type Applicability } from './applicability.js';
 import type { Change } from './editing/change.js';
 import type { Target } from './target.js';
 
 export type { Source };
 export type Context = Readonly<TSESLint.RuleContext<string, readonly unknown[]>>;
 
+/** An entry of the list in autofixes.ts, and the code that its conditions are about. */
+export type Autofix =
+  | { readonly is: 'remove-branch' | 'next-offset' }
+  /** The first attempt fails as the last one did. */
+  | { readonly is: 'remove-repeat'; readonly attempt: TSESTree.Node }
+  | { readonly is: 'guard-abort'; readonly handler: TSESTree.Node | null | undefined }
+  | { readonly is: 'make-default'; readonly branch: TSESTree.IfStatement | TSESTree.SwitchCase }
+  | { readonly is: 'rethrow'; readonly handler: Handler };
+
 /** A change that may resolve a finding. */
 export interface Candidate<MessageIds extends string> {
   readonly change: Change;
-  /** What its preconditions allow; by default, a complete suggestion. Verification can only lower that. */
+  /** Without this, it is a suggestion. */
+  readonly autofix?: Autofix | undefined;
+  /** A limit on its tier. Verification can add others. */
   readonly applicability?: Applicability;
   /** The findings that it removes together, if there are several. */
   readonly resolves?: readonly Finding[];
@@ -23,7 +35,7 @@ export interface Candidate<MessageIds extends string> {
   readonly rebinds?: boolean;
   /** Suggested only if no earlier candidate is. It can still be the autofix. */
   readonly isLastResort?: boolean;
-  /** It also replaces the producer or ends the process, so it is suggested beside an autofix too. */
+  /** It ends the process, so it is suggested beside an autofix too. */
   readonly recovers?: boolean;
   /** The message if it becomes a suggestion. */
   readonly messageId: MessageIds;
@@ -38,6 +50,9 @@ export interface Candidate<MessageIds extends string> {
 /** A candidate to which its rule adds the message. */
 export type Unnamed = Omit<Candidate<never>, 'messageId'>;
 
+export const named = <Id extends string>(messageId: Id, candidates: readonly Unnamed[]): Candidate<Id>[] =>
+  alternatives<Id>(candidates.map((one) => ({ ...one, messageId })));
+
 /** Candidates of which only the first that works is suggested. */
 export const alternatives = <Ids extends string>(candidates: readonly Candidate<Ids>[]): Candidate<Ids>[] =>
   candidates.map((candidate) => ({ ...candidate, isLastResort: true }));
@@ -46,8 +61,7 @@ export const alternatives = <Ids extends string>(candidates: readonly Candidate<
 export const limited = <One extends Pick<Candidate<string>, 'applicability'>>(
   candidates: readonly One[],
   limit: Applicability,
-): One[] =>
-  candidates.map((one) => ({ ...one, applicability: weakest(limit, one.applicability ?? NEEDS_REVIEW) }));
+): One[] => candidates.map((one) => ({ ...one, applicability: weakest(limit, one.applicability ?? SAFE) }));
 
 /** A change, and the findings that it is meant to remove. */
 export interface Proposal extends Pick<Candidate<string>, 'change' | 'rebinds'> {
@@ -62,6 +76,8 @@ export interface FixContext {
   readonly analysis: Analysis;
   readonly sourceCode: Source;
   readonly target: Target;
+  /** Parses a text as the file was parsed. */
+  readonly parse: (text: string) => Source | undefined;
 }
 
 /** The client that a change is written for. */

@@ -6,10 +6,15 @@
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 import type { Analysis, Finding } from '../analysis/result.js';
 import { oncePer } from '../cache/memoize.js';
+import { CHECKS_INVARIANTS } from '../invariant.js';
 import { enclosingFunction } from '../syntax/enclosing.js';
 import { isFunction } from '../syntax/node-kinds.js';
 import {
-  NEEDS_REVIEW,
+  CALLERS_PRODUCER,
+  failureOf,
+  hasReason,
+  KEPT_PRODUCER,
+  MAY_RESUME,
   OTHER_FILE,
   OTHER_SHAPE,
   OUTDATES_COMMENT,
@@ -23,18 +28,21 @@ import {
   weakest,
   type Applicability,
 } from './applicability.js';
+import { isAutofix } from './autofixes.js';
 import type { Candidate, Context, FixContext, Proposal, Source } from './candidate.js';
 import { inOrder, inserted, spanOf, textOf, type Change } from './editing/change.js';
-import { losesComment } from './editing/statements.js';
 import { withoutUnused } from './editing/unused.js';
 import { outdatesComment } from './preconditions/comments.js';
 import { propagationFrom } from './preconditions/rejection.js';
 import { targetOf } from './target.js';
-import { expectedCost, verify, type Verdict } from './verification/verify.js';
+import { reparsed } from './verification/reparsed.js';
+import { bareVerdict, expectedCost, verify, type Verdict } from './verification/verify.js';
 
 /** What a report offers. */
 export interface Offer<MessageIds extends string> {
   readonly fix: TSESLint.ReportFixFunction | null;
+  /** What the autofix does. */
+  readonly description?: Pick<Candidate<MessageIds>, 'messageId' | 'data'> | undefined;
   readonly suggest: {
     readonly descriptor: TSESLint.SuggestionReportDescriptor<MessageIds>;
     readonly tier: Applicability['tier'];
@@ -45,7 +53,10 @@ export interface Offer<MessageIds extends string> {
 
 /** A candidate together with its finding. */
 type Option<MessageIds extends string> = Candidate<MessageIds> &
-  Proposal & { readonly of: FixContext; readonly applicability: Applicability };
+  Proposal & { readonly of: FixContext; readonly applicability: Applicability; readonly cleanUp: Change };
+
+/** An autofix, and the option that it applies. */
+type Chosen<Ids extends string> = readonly [Option<Ids>, TSESLint.ReportFixFunction];
 
 /** The analyses that one rule may spend on batches in one file: enough to isolate a failing change among a hundred. */
 const MAX_BATCHES = 16;
@@ -75,6 +86,16 @@ const isSafe = ({ applicability }: Pick<Verdict, 'applicability'>): boolean =>
 const keyOf = ({ change, resolves }: Proposal): string =>
   JSON.stringify([change, resolves.map(({ kind, node }) => [kind, node.range])]);
 
+/** An exception costs the change that was being built, and not the report. The project's tests see it. */
+function orElse<Result>(build: () => Result, onFailure: (reason: Applicability) => Result): Result {
+  try {
+    return build();
+  } catch (error) {
+    if (CHECKS_INVARIANTS) throw error;
+    return onFailure(failureOf(error));
+  }
+}
+
 /** Verifies some options together. Undefined if the file has too few steps left. */
 function verdictOn(
   batch: readonly Option<string>[],
@@ -92,7 +113,7 @@ function verdictOn(
   const allowed = isSuggested ? MAX_SUGGESTION_STEPS - state.suggestionSteps : Infinity;
   const left = Math.min(allowed, analysis.budget.left - state.steps);
   if (known || left <= 0 || expectedCost(proposal, analysis) > left) return known;
-  const verdict = verify(proposal, analysis, context);
+  const verdict = orElse(() => verify(proposal, analysis, context), bareVerdict);
   state.steps += verdict.cost;
   if (isSuggested) state.suggestionSteps += verdict.cost;
   const holdsForEach =
@@ -105,15 +126,14 @@ function verdictOn(
 
 /** Adds to a candidate what the analysis of the changed text would not show: the effect on comments, and where a new exception goes. */
 function optionOf<Ids extends string>(candidate: Candidate<Ids>, of: FixContext): Option<Ids> {
-  const { change, raisesAt, applicability: own = NEEDS_REVIEW } = candidate;
+  const { change, raisesAt } = candidate;
   const applicability = weakest(
-    own,
-    outdatesComment(of.sourceCode, change)
-      ? OUTDATES_COMMENT
-      : safeIf(own.tier === 'autofix' && !losesComment(of.sourceCode, change)),
+    candidate.applicability ?? SAFE,
+    outdatesComment(of.sourceCode, change) ? OUTDATES_COMMENT : safeIf(isAutofix(of, candidate)),
     raisesAt ? propagationFrom(of, raisesAt) : SAFE,
   );
-  return { resolves: [of.finding], ...candidate, of, applicability };
+  const cleanUp = applicability.tier === 'none' ? [] : withoutUnused(of, change);
+  return { resolves: [of.finding], ...candidate, of, applicability, cleanUp };
 }
 
 /**
@@ -125,19 +145,23 @@ function optionOf<Ids extends string>(candidate: Candidate<Ids>, of: FixContext)
 export function offersFor<Ids extends string>(
   findings: readonly Finding[],
   generate: (context: FixContext) => readonly Candidate<Ids>[],
-  file: Omit<FixContext, 'finding'>,
+  file: Pick<FixContext, 'reported' | 'analysis' | 'sourceCode'>,
   context: Context,
 ): ReadonlyMap<Finding, Offer<Ids>> {
   const { analysis } = file;
-  const options = new Map(
-    findings.map((finding) => {
-      const of = { ...file, finding };
-      // A finding that stands in for that of a rule that is off has no fix.
-      const isOwn = !finding.remote && analysis.findings.includes(finding);
-      return [finding, isOwn ? generate(of).map((candidate) => optionOf(candidate, of)) : []];
-    }),
-  );
-  const fixes = new Map<Finding, TSESLint.ReportFixFunction>();
+  const shared = { ...file, target: targetOf(context), parse: (text: string) => reparsed(text, context) };
+  const options = new Map<Finding, Option<Ids>[]>();
+  const offers = new Map<Finding, Offer<Ids>>();
+  for (const finding of findings) {
+    const of = { ...shared, finding };
+    // A finding that stands in for that of a rule that is off has no fix.
+    const isOwn = !finding.remote && analysis.findings.includes(finding);
+    orElse<unknown>(
+      () => options.set(finding, isOwn ? generate(of).map((candidate) => optionOf(candidate, of)) : []),
+      ({ reasons }) => offers.set(finding, { fix: null, suggest: [], refusal: reasons[0]?.text }),
+    );
+  }
+  const fixes = new Map<Finding, Chosen<Ids>>();
   const pending = disjointBatches([...options.values()].flatMap((all) => all.find(isSafe) ?? []));
   for (let count = 0; count < MAX_BATCHES && pending.length > 0; count++) {
     const batch = pending.shift() ?? [];
@@ -147,7 +171,7 @@ export function offersFor<Ids extends string>(
     if (verdict && isSafe(verdict) && verdict.unrecovered.length === 0)
       for (const { of } of batch) options.set(of.finding, []);
     if (verdict && isSafe(verdict))
-      for (const [finding, fix] of autofixes(batch, analysis, context)) fixes.set(finding, fix);
+      for (const chosen of autofixes(batch, analysis, context)) fixes.set(chosen[0].of.finding, chosen);
     else if (verdict && batch.length > 1) pending.unshift(batch.slice(0, half), batch.slice(half));
   }
 
@@ -157,24 +181,24 @@ export function offersFor<Ids extends string>(
     fixes.has(finding) ? [] : (all.find(({ applicability }) => applicability.tier !== 'none') ?? []),
   );
   for (const batch of disjointBatches(firsts.filter(isUntried))) verdictOn(batch, analysis, context);
-  return new Map(
-    [...options].map(([finding, all]) => [finding, offerAmong(finding, all, fixes.get(finding), context)]),
-  );
+  for (const [finding, all] of options)
+    offers.set(finding, offerAmong(finding, all, fixes.get(finding), context));
+  return offers;
 }
 
 /** Tries the options of one finding in turn. */
 function offerAmong<Ids extends string>(
   finding: Finding,
   options: readonly Option<Ids>[],
-  known: TSESLint.ReportFixFunction | undefined,
+  known: Chosen<Ids> | undefined,
   context: Context,
 ): Offer<Ids> {
-  let fix = known ?? null;
+  let chosen = known;
   let suggest: Offer<Ids>['suggest'] = [];
   let refusal: Applicability | undefined;
   for (const option of options) {
     const { of, change, data, followUps = {}, isLastResort, recovers } = option;
-    if (!recovers && (fix || (isLastResort && suggest.length > 0))) continue;
+    if (!recovers && (chosen || (isLastResort && suggest.length > 0))) continue;
     const verdict =
       option.applicability.tier === 'none' ? undefined : verdictOn([option], of.analysis, context);
     const messages = [...(verdict?.newKinds ?? [])].map((kind) => followUps[kind] ?? followUps.any);
@@ -183,21 +207,24 @@ function offerAmong<Ids extends string>(
       verdict?.applicability ?? TOO_COSTLY,
       messages.includes(undefined) ? UNRESOLVED : SAFE,
     );
-    if (found.tier === 'none')
-      refusal = option.resolves.length === 1 && !recovers ? found : (refusal ?? found);
-    else if (found.tier === 'autofix')
-      [fix, suggest] = [autofixes([option], of.analysis, context)[0]?.[1] ?? null, []];
+    if (found.tier === 'none') refusal = !refusal || refusal === UNRESOLVED ? found : refusal;
+    else if (found.tier === 'autofix') [chosen, suggest] = [autofixes([option], of.analysis, context)[0], []];
     else {
-      const [start, end] = (enclosingFunction(finding.call) ?? finding.call).range;
+      const isAboutCall =
+        ['resend', 'abort-loop', 'swallowed'].includes(finding.kind) && option.resolves.length === 1;
+      const [start, end] = (isAboutCall ? finding.call : (enclosingFunction(finding.call) ?? finding.call))
+        .range;
       const isLeftBroken =
+        finding.kind !== 'dead-test' &&
+        finding.kind !== 'abortable-test' &&
         verdict?.unrecovered.some((call) => start <= call && call < end) &&
-        !found.reasons.join().includes('producer');
+        !hasReason(found, CALLERS_PRODUCER, KEPT_PRODUCER, MAY_RESUME);
       const all =
         isLeftBroken && !recovers
           ? weakest(found, finding.isInConsumer ? STILL_CONSUMING : STILL_BROKEN)
           : found;
-      const remaining = all.reasons.map((reason) => ` ${reason}`).join('');
-      const edits = fixOf(withoutUnused(of, change), of.sourceCode);
+      const remaining = all.reasons.map(({ text }) => ` ${text}`).join('');
+      const edits = fixOf([...change, ...option.cleanUp], of.sourceCode);
       const descriptor = {
         messageId: messages[0] ?? option.messageId,
         data: { ...data, remaining },
@@ -210,10 +237,13 @@ function offerAmong<Ids extends string>(
     refusal ??
     (finding.remote
       ? OTHER_FILE
-      : finding.kind.startsWith('abort-') && finding.client === 'kafkajs-like' && !targetOf(context).client
+      : finding.kind === 'abort-after-commit' &&
+          finding.client === 'kafkajs-like' &&
+          !targetOf(context).client
         ? UNKNOWN_CLIENT
         : OTHER_SHAPE);
-  return { fix, suggest, refusal: fix || suggest.length > 0 ? undefined : reasons[0] };
+  const [description, fix = null] = chosen ?? [];
+  return { fix, description, suggest, refusal: fix || suggest.length > 0 ? undefined : reasons[0]?.text };
 }
 
 /** Splits changes into batches that ESLint can apply in one pass: within a batch no two of them touch. */
@@ -234,22 +264,22 @@ function disjointBatches<Item extends { readonly change: Change }>(items: readon
  * pass. ESLint skips a fix that overlaps another, so a fix is widened to its whole function. One batch per function is exempt: the first
  * with several changes in it.
  */
-function autofixes(
-  batch: readonly Option<string>[],
+function autofixes<Ids extends string>(
+  batch: readonly Option<Ids>[],
   analysis: Analysis,
   { sourceCode: source }: Context,
-): [Finding, TSESLint.ReportFixFunction][] {
+): Chosen<Ids>[] {
   const { sharedUnits } = stateOf(analysis);
   const units = batch.map(({ change }) => unitOf(source, spanOf(change)));
   const shared = new Set(
     units.filter((unit, index) => units.indexOf(unit) < index && !sharedUnits.has(unit)),
   );
   for (const unit of shared) sharedUnits.add(unit);
-  return batch.map(({ of, change }, index) => {
+  return batch.map((option, index) => {
     const unit = units[index] ?? source.ast;
     const bounds =
       shared.has(unit) || unit === source.ast ? [] : unit.range.map((offset) => inserted(offset));
-    return [of.finding, fixOf([...bounds, ...withoutUnused(of, change)], source)];
+    return [option, fixOf([...bounds, ...option.change, ...option.cleanUp], source)];
   });
 }
 

@@ -83,6 +83,11 @@ export class Project {
     this.#modules.set(linted.file, linted);
   }
 
+  /** Puts a module in the place of its file on disk. */
+  substitute(module: IrModule): void {
+    this.#modules.set(module.file, module);
+  }
+
   /** The files that have been consulted. */
   get files(): readonly string[] {
     return [...this.#modules.keys()];

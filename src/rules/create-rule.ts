@@ -5,7 +5,6 @@ import type { FindingKind } from '../checks/finding-kind.js';
 import { documentationUrl } from '../documentation-url.js';
 import type { Candidate, FixContext } from '../fixes/candidate.js';
 import { offersFor, type Offer } from '../fixes/offers.js';
-import { targetOf } from '../fixes/target.js';
 import { wordsOf } from './wording.js';
 
 /** What a rule says of itself in its documentation. */
@@ -97,7 +96,7 @@ export function createRule<MessageIds extends string>({
           const reported = reportedFindings(sourceCode, context);
           const findings = reported.filter(({ kind }) => kinds.includes(kind));
           if (!analysis || findings.length === 0) return;
-          const file = { reported, analysis, sourceCode, target: targetOf(context) };
+          const file = { reported, analysis, sourceCode };
           const offers = candidates && offersFor(findings, candidates, file, context);
           for (const finding of findings) {
             const offer = offers?.get(finding);

@@ -33,8 +33,8 @@ export const noAbortableHandlingAroundAbort = createRule({
       anyClient: 'This repeats {{call}} even after {{error}}. Abort once, and {{recover}} if that fails.',
       ended:
         '{{client}} rejects a second abort once {{call}} has failed, even with {{error}}. {{Recover}} instead.',
-      removeBranch: 'Remove the check and its branch.',
-      abortOnce: 'Abort once and let the error propagate.{{remaining}}',
+      removeBranch: 'Remove the check and its branch.{{remaining}}',
+      abortOnce: 'Remove the retry, and abort once.{{remaining}}',
     },
   },
   kinds: ['abortable-test', 'abort-loop'],

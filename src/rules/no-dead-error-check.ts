@@ -29,7 +29,6 @@ export const noDeadErrorCheck = createRule({
       description: 'disallow error checks that can never be true with the client in use',
       preset: 'recommended',
     },
-    fixable: 'code',
     messages: {
       throws: '{{client}} exports no such table of codes, so `{{spelling}}` throws a TypeError. {{advice}}',
       missingConstant:
@@ -39,9 +38,9 @@ export const noDeadErrorCheck = createRule({
       deadValue: '{{client}} never sets `{{property}}` to {{literal}} here. {{advice}}',
       runnerError:
         "`run()` rejects with a TransactionError, so this check is never true. Check its `outcome` or `category`, or the client's error in its `cause`.",
-      spell: 'Replace with {{spelling}}.',
-      askCause: 'Check `cause.{{property}}` instead.',
-      find: 'Search the nested errors with `findBy()`.',
+      spell: 'Replace with {{spelling}}.{{remaining}}',
+      askCause: 'Check `cause.{{property}}` instead.{{remaining}}',
+      find: 'Search the nested errors with `findBy()`.{{remaining}}',
       table: 'Use `{{name}}`, then review the branch that becomes reachable.',
       removeTest: 'Remove the check and the code that only it guards.',
     },

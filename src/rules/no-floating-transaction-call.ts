@@ -9,7 +9,6 @@ export const noFloatingTransactionCall = createRule({
       description: 'disallow transactional operations whose promise is not awaited',
       preset: 'recommended',
     },
-    fixable: 'code',
     messages: {
       neverAwaited:
         'The promise from {{method}} is never awaited, so the code continues even if it fails. Await or return it.',

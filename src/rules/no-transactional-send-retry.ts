@@ -16,8 +16,7 @@ export const noTransactionalSendRetry = createRule({
         'This resends the records of {{call}} in the same transaction after {{error}}, which can duplicate them. {{advice}}',
       offsets:
         'This repeats the send {{at}} in the same transaction after {{error}} from {{call}}, which duplicates its records. Repeat only {{method}}.',
-      sendOnce: 'Send once and let the error propagate.{{remaining}}',
-      throwInstead: 'Rethrow `{{name}}` instead of sending again.{{remaining}}',
+      sendOnce: 'Remove the retry, and send once.{{remaining}}',
     },
   },
   kinds: ['resend'],
@@ -31,5 +30,5 @@ export const noTransactionalSendRetry = createRule({
           : 'Abort, then retry in a new transaction.',
     },
   }),
-  candidates: (context) => (context.finding.operation === 'send' ? singleSend(context) : []),
+  candidates: singleSend,
 });

@@ -26,3 +26,23 @@ export const isLoop = (node: TSESTree.Node): node is LoopNode =>
   node.type === T.ForInStatement ||
   node.type === T.WhileStatement ||
   node.type === T.DoWhileStatement;
+
+/** A `catch` clause, a rejection handler or an error-first callback. */
+export type Handler = TSESTree.CatchClause | FunctionNode;
+
+export const isHandler = (node: TSESTree.Node | null | undefined): node is Handler =>
+  !!node && (node.type === T.CatchClause || isFunction(node));
+
+export const isEmptyBlock = (node: TSESTree.Node): boolean =>
+  node.type === T.BlockStatement && node.body.length === 0;
+
+/** Whether a node is `null` or `undefined`. */
+export const isAbsentValue = (node: TSESTree.Node): boolean =>
+  node.type === T.Literal ? node.raw === 'null' : node.type === T.Identifier && node.name === 'undefined';
+
+export const isBoolean = (node: TSESTree.Node): node is TSESTree.BooleanLiteral =>
+  node.type === T.Literal && typeof node.value === 'boolean';
+
+/** Whether a node is a string or a template. */
+export const isText = (node: TSESTree.Node): boolean =>
+  node.type === T.TemplateLiteral || (node.type === T.Literal && typeof node.value === 'string');

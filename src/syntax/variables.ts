@@ -62,3 +62,9 @@ export function initialiserOf(variable: Variable | undefined): TSESTree.Node | u
 /** The initialiser of a constant, or the expression itself. */
 export const resolved = (source: Source, node: TSESTree.Node): TSESTree.Node =>
   unwrapped(initialiserOf(variableOf(source, unwrapped(node))) ?? node);
+
+/** The references to the variable of a name, apart from its initialisation. */
+export const usesOf = (source: Source, name: TSESTree.Node | null | undefined): TSESTree.Node[] =>
+  (name && variableOf(source, name))?.references.flatMap(({ init, identifier }) =>
+    init ? [] : identifier,
+  ) ?? [];

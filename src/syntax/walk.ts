@@ -39,3 +39,13 @@ export function someNode(
   }
   return false;
 }
+
+/** A node and everything below it, in the order of the text. */
+export function nodesIn(
+  { visitorKeys }: { readonly visitorKeys: VisitorKeys },
+  root: TSESTree.Node,
+): TSESTree.Node[] {
+  const nodes: TSESTree.Node[] = [];
+  walk(root, visitorKeys, (node) => nodes.push(node));
+  return nodes;
+}

@@ -5,7 +5,7 @@ import * as parser from '@typescript-eslint/parser';
 import { ESLint } from 'eslint';
 import { describe, expect, it } from 'vitest';
 import plugin from '../../src/index.js';
-import { checked, CORRECT, FLOATING, placesIn, read, RULE } from './checked.js';
+import { checked, CORRECT, FIXABLE, FIXABLE_RULE, FIXED, FLOATING, placesIn, read, RULE } from './checked.js';
 import { invoked, plain } from './invoked.js';
 import { project } from './project.js';
 
@@ -16,15 +16,16 @@ describe('kafka-transactions check', () => {
     const lines = out.split('\n');
 
     expect({ code, err }).toEqual({ code: 1, err: '' });
-    expect(lines[0]).toBe(`src/a.ts:6:5 error kafka-transactions/${RULE} (fixable)`);
-    expect(lines.slice(-9)).toEqual([
+    expect(lines[0]).toBe(`src/a.ts:6:5 error kafka-transactions/${RULE}`);
+    expect(lines.slice(-10)).toEqual([
       '  6 │ tx.commit();',
       '    │ ^^^^^^^^^^^',
       '  help: Await or return it.',
+      '  suggestion: Add `await`.',
       '',
       `To read about a rule: kafka-transactions rule ${RULE}`,
       '',
-      '1 error, 1 fixable with --fix.',
+      '1 error, 1 fixable with --fix --unsafe-fixes.',
       'Checked 2 transactions in 2 of 3 source files, with kafkajs. Skipped 1 test file.',
       '',
     ]);
@@ -101,7 +102,11 @@ describe('kafka-transactions check', () => {
     const folder = project({ 'a.js': others + disabled, 'b.js': others + FLOATING });
 
     expect(placesIn(await checked(folder))).toEqual([`b.js:6 ${RULE}`]);
-    expect(await checked(folder, '--fix')).toMatchObject({ code: 0, fixed: ['b.js'], suppressed: 1 });
+    expect(await checked(folder, '--fix', '--unsafe-fixes')).toMatchObject({
+      code: 0,
+      fixed: ['b.js'],
+      suppressed: 1,
+    });
     expect(read(folder, 'b.js')).toBe(others + CORRECT);
   });
 
@@ -219,19 +224,19 @@ describe('kafka-transactions check', () => {
 describe('check --fix', () => {
   it('keeps a byte order mark, a shebang and Windows line endings', async () => {
     const saved = (text: string): string => `\uFEFF#!/usr/bin/env node\n${text}`.replaceAll('\n', '\r\n');
-    const folder = project({ 'a.ts': saved(FLOATING) });
+    const folder = project({ 'a.ts': saved(FIXABLE) });
 
     expect((await invoked(['check', '--fix'], folder)).out).toMatch(/^Fixed 1 file\.\nNo problems\.\n/);
-    expect(read(folder, 'a.ts')).toBe(saved(CORRECT));
+    expect(read(folder, 'a.ts')).toBe(saved(FIXED));
   });
 
   it.each(['latin1', 'utf16le'] as const)('reports a file in %s, but does not write it', async (encoding) => {
-    const bytes = Buffer.from(`${encoding === 'utf16le' ? '\uFEFF' : ''}${FLOATING}// café\n`, encoding);
+    const bytes = Buffer.from(`${encoding === 'utf16le' ? '\uFEFF' : ''}${FIXABLE}// café\n`, encoding);
     const folder = project({ 'a.js': bytes });
 
     expect(await checked(folder, '--fix')).toMatchObject({
       code: 2,
-      reports: [{ rule: RULE }],
+      reports: [{ rule: FIXABLE_RULE }],
       errors: ['a.js: The file is not fixed, because it is not in UTF-8.'],
     });
     expect(readFileSync(path.join(folder, 'a.js'))).toEqual(bytes);
@@ -284,27 +289,28 @@ describe('the formats of check', () => {
     },
   );
 
-  it.each(['check', 'check -f concise', 'check -f json', 'check --diff', 'map .', 'explain ::notice::a.js'])(
-    '%s prints nothing that a CI runner would execute',
-    async (command) => {
-      const text = FLOATING.replace(
-        'commit();',
-        'commit(); /* ##[error] ##vso[task.complete]\n::error::x */',
-      );
-      const { out, err } = await invoked(
-        command.split(' '),
-        project({ '::notice::a.js': text, '::error::b.js': `${text}}` }),
-      );
+  it.each([
+    'check',
+    'check -f concise',
+    'check -f json',
+    'check --diff --unsafe-fixes',
+    'map .',
+    'explain ::notice::a.js',
+  ])('%s prints nothing that a CI runner would execute', async (command) => {
+    const text = FLOATING.replace('commit();', 'commit(); /* ##[error] ##vso[task.complete]\n::error::x */');
+    const { out, err } = await invoked(
+      command.split(' '),
+      project({ '::notice::a.js': text, '::error::b.js': `${text}}` }),
+    );
 
-      expect(out).toContain('notice::a.js');
-      expect(out + err).not.toMatch(/^\s*::|##\w*\[/m);
-    },
-  );
+    expect(out).toContain('notice::a.js');
+    expect(out + err).not.toMatch(/^\s*::|##\w*\[/m);
+  });
 
   it('concise has one line for each report', async () => {
-    const { out } = await invoked(['check', '-f', 'concise'], project({ 'a.js': FLOATING }));
+    const { out } = await invoked(['check', '-f', 'concise'], project({ 'a.js': FIXABLE }));
 
-    expect(out).toMatch(/^a\.js:6:5 error \S+ \(fixable\) The promise .* Await or return it\.\n1 error/);
+    expect(out).toMatch(/^a\.js:6:45 error \S+ \(fixable\) kafkajs rejects .* instead\.\n1 error/);
   });
 
   it('gitlab has fingerprints that differ between equal lines, and stay when lines move', async () => {

@@ -16,9 +16,14 @@ const body = (commit: string): string => `export async function publish(value) {
 }
 `;
 export const CORRECT = KAFKAJS + body('await tx.commit();');
-/** One mistake on line 6, which has an autofix. */
+/** One mistake on line 6, which has a suggestion. */
 export const FLOATING = KAFKAJS + body('tx.commit();');
 export const RULE = 'no-floating-transaction-call';
+
+/** `--fix` makes this correct. */
+export const FIXABLE = KAFKAJS + body(`try { await tx.abort(); } catch { await tx.abort(); }`);
+export const FIXED = KAFKAJS + body('await tx.abort();');
+export const FIXABLE_RULE = 'no-abortable-handling-around-abort';
 
 export const read = (folder: string, file: string): string => readFileSync(path.join(folder, file), 'utf8');
 

@@ -3,7 +3,7 @@ import { chmodSync, lstatSync, readdirSync, symlinkSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { checked, CORRECT, FLOATING, read, RULE } from './checked.js';
+import { checked, CORRECT, FIXABLE, FIXABLE_RULE, FIXED, read } from './checked.js';
 import { invoked } from './invoked.js';
 import { project } from './project.js';
 
@@ -12,18 +12,18 @@ const SWALLOWED = `${CORRECT.replace('process.exit(1)', 'console.error(error)').
 
 describe('check --fix', () => {
   it('keeps the mode of a file, and a link to it', async () => {
-    const folder = project({ 'a.js': FLOATING });
+    const folder = project({ 'a.js': FIXABLE });
     chmodSync(path.join(folder, 'a.js'), 0o770);
     symlinkSync('a.js', path.join(folder, 'link.js'));
     await checked(folder, '--fix', 'link.js');
 
-    expect(read(folder, 'a.js')).toBe(CORRECT);
+    expect(read(folder, 'a.js')).toBe(FIXED);
     expect(lstatSync(path.join(folder, 'a.js')).mode & 0o777).toBe(0o770);
     expect(lstatSync(path.join(folder, 'link.js')).isSymbolicLink()).toBe(true);
   });
 
   it('leaves the file whole on a full disk, and still reports the mistake', () => {
-    const text = FLOATING + '// A line that must survive.\n'.repeat(200);
+    const text = FIXABLE + '// A line that must survive.\n'.repeat(200);
     const cwd = project({ 'a.js': text });
     const command = [
       process.execPath,
@@ -37,14 +37,14 @@ describe('check --fix', () => {
     });
 
     expect([status, readdirSync(cwd), read(cwd, 'a.js')]).toEqual([2, ['a.js'], text]);
-    expect(stdout).toContain(RULE);
+    expect(stdout).toContain(FIXABLE_RULE);
     expect(stderr).toContain('a.js: Cannot write the fixes: EFBIG');
   });
 
   it('keeps what was saved during the run', async () => {
     const parser = createRequire(import.meta.url).resolve('@typescript-eslint/parser');
     const folder = project({
-      'a.js': FLOATING,
+      'a.js': FIXABLE,
       'lint.cjs': `const parseForESLint = (...args) => {
         require('node:fs').appendFileSync(__dirname + '/a.js', '// saved');
         return require(${JSON.stringify(parser)}).parseForESLint(...args);
@@ -53,26 +53,26 @@ describe('check --fix', () => {
     });
 
     expect(await checked(folder, '--fix', '-c', 'lint.cjs', 'a.js')).toMatchObject({
-      reports: [{ rule: RULE }],
+      reports: [{ rule: FIXABLE_RULE }],
       errors: ['a.js: Cannot write the fixes: It changed during the run.'],
     });
-    expect(read(folder, 'a.js')).toContain(`${FLOATING}// saved`);
+    expect(read(folder, 'a.js')).toContain(`${FIXABLE}// saved`);
   });
 
   it('writes outside the project only by a path that says so', async () => {
-    const folder = project({ 'other/a.js': FLOATING, 'app/package.json': '{}' });
+    const folder = project({ 'other/a.js': FIXABLE, 'app/package.json': '{}' });
     const app = path.join(folder, 'app');
     symlinkSync('../other/a.js', path.join(app, 'link.js'));
 
     expect((await checked(app, '--fix')).errors).toEqual([
       'link.js: Cannot write the fixes: It is a link to a file outside the project.',
     ]);
-    expect(read(folder, 'other/a.js')).toBe(FLOATING);
+    expect(read(folder, 'other/a.js')).toBe(FIXABLE);
     expect((await checked(app, '--fix', '../other')).fixed).toEqual(['../other/a.js']);
   });
 
   it('takes suggestions only with --unsafe-fixes, and says what is left to do', async () => {
-    const folder = project({ 'a.js': `\uFEFF${SWALLOWED}`, 'b.js': FLOATING });
+    const folder = project({ 'a.js': `\uFEFF${SWALLOWED}`, 'b.js': FIXABLE });
 
     expect((await invoked(['check', '--unsafe-fixes'], folder)).out).toContain(
       '2 errors, 1 fixable with --fix, 1 more with --fix --unsafe-fixes.',
@@ -89,7 +89,7 @@ describe('check --fix', () => {
 
 it('check --diff writes nothing, and its patch does what --fix does', async () => {
   const files = {
-    'src/a b.js': FLOATING.replaceAll('\n', '\r\n').replaceAll('  ', '\t'),
+    'src/a b.js': FIXABLE.replaceAll('\n', '\r\n').replaceAll('  ', '\t'),
     'é.js': SWALLOWED.trim(),
   };
   const [patched, fixed] = [project(files), project(files)];
@@ -104,23 +104,23 @@ it('check --diff writes nothing, and its patch does what --fix does', async () =
 
 describe('the patch of check --diff', () => {
   it('is taken by `patch -p1` where a path has a space', async () => {
-    const cwd = project({ 'Order Service/a.js': FLOATING });
+    const cwd = project({ 'Order Service/a.js': FIXABLE });
     const { out } = await invoked(['check', '--diff'], cwd);
     execFileSync('patch', ['-p1', '--batch'], { cwd, input: out, stdio: 'pipe' });
 
-    expect(read(cwd, 'Order Service/a.js')).toBe(CORRECT);
+    expect(read(cwd, 'Order Service/a.js')).toBe(FIXED);
   });
 
   it.each([
     ['the nearest common folder', {}, '..'],
     ['the root of the repository', { '.git/HEAD': '' }, '../..'],
   ])('applies in %s where a file is outside the working directory', async (_, files, root) => {
-    const folder = project({ ...files, 'app/src/a.js': FLOATING, 'app/tools/b.js': '' });
+    const folder = project({ ...files, 'app/src/a.js': FIXABLE, 'app/tools/b.js': '' });
     const cwd = path.join(folder, 'app/tools');
     const { out, err } = await invoked(['check', '../src', '--diff'], cwd);
     execFileSync('git', ['apply'], { cwd: path.join(cwd, root), input: out, stdio: 'pipe' });
 
     expect(err).toContain(`Some files are outside this folder. Apply the patch in '${root}'.`);
-    expect(read(folder, 'app/src/a.js')).toBe(CORRECT);
+    expect(read(folder, 'app/src/a.js')).toBe(FIXED);
   });
 });

@@ -50,7 +50,7 @@ it('says why a report has no change', async () => {
   expect((await invoked(['check'], folder)).out).toContain(`no fix: ${noFixReason}\n`);
 });
 
-it('prefers a suggestion that replaces the producer to the autofix beside it, but only with --unsafe-fixes', async () => {
+it('leaves it to the user to replace a kept producer, also with --unsafe-fixes', async () => {
   const code = `${HEAD}export class Orders {
   producer = kafka.producer(CREATE);
   async publish(record) {
@@ -71,9 +71,9 @@ it('prefers a suggestion that replaces the producer to the autofix beside it, bu
   expect(await checked(safe, '--fix')).toMatchObject({ reports: [], notes: [{ kind: 'kept-producer' }] });
   expect(await checked(unsafe, '--fix', '--unsafe-fixes')).toMatchObject({
     reports: [],
-    notes: [{ kind: 'unsafe-fix' }],
+    notes: [{ kind: 'kept-producer' }],
   });
-  expect(read(unsafe, 'a.js')).toContain('this.producer = this.createProducer();');
+  expect(read(unsafe, 'a.js')).toBe(read(safe, 'a.js'));
 });
 
 it('notes an injected producer only if a caller is seen to keep it', async () => {

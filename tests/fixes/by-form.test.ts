@@ -1,4 +1,4 @@
-/* The changes that are autofixes by their form, in each spelling of the error test and with each client to which they apply. */
+/* The autofixes of the three main rules, in each spelling of the error test and with each client to which they apply. */
 import * as parser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { describe, expect, it } from 'vitest';
@@ -22,10 +22,21 @@ const closing = (send: string): string =>
   `try { ${WORK.replace('await producer.send(record);', send)} } catch (error) ${STOP}`;
 
 describe.each([
-  ['a class', (name: string) => [`import { ${name} } from './errors.js';\n`, `error instanceof ${name}`]],
+  [
+    'a class',
+    (name: string) => [
+      `import { ${name} } from './errors.js';\n`,
+      `error instanceof ${name}`,
+      "import './errors.js';\n",
+    ],
+  ],
   [
     'a required class',
-    (name: string) => [`const { ${name} } = require('./errors.js');\n`, `error instanceof ${name}`],
+    (name: string) => [
+      `const { ${name} } = require('./errors.js');\n`,
+      `error instanceof ${name}`,
+      "require('./errors.js');\n",
+    ],
   ],
   ['a name', (name: string) => ['', `error.name === '${name}'`]],
   ['a type', (name: string) => ['', `error.type === '${name}'`]],
@@ -36,8 +47,8 @@ describe.each([
   ['a table', (name: string) => [`const NAMES = { it: '${name}' };\n`, 'error.name === NAMES.it']],
 ])('with %s in the test', (_, spell) => {
   const changes = (name: string, before: (test: string) => string, after: string): void => {
-    const [head = '', test = ''] = spell(name);
-    expect(fixed(head + exported(before(test)))).toBe(exported(after));
+    const [head = '', test = '', kept = ''] = spell(name);
+    expect(fixed(head + exported(before(test)))).toBe(kept + exported(after));
   };
 
   it('a second send goes', () => {
@@ -75,10 +86,16 @@ describe('the branch for fencing', () => {
     "if (error.name === 'TransactionAbortableException') { await producer.abortTransaction(); }";
   const FENCED = "if (error.name === 'ProducerFencedException')";
 
-  it('moves to the end of a chain', () => {
-    expect(fixed(handling(`${FENCED} ${STOP} else ${ABORTABLE}`))).toBe(
-      handling(`${ABORTABLE} else ${STOP}`),
-    );
+  it('keeps its place in a chain, and is suggested as the default too', () => {
+    const [report] = messagesOf(handling(`${FENCED} ${STOP} else ${ABORTABLE}`), 'program.js');
+
+    expect(report?.fix).toBeUndefined();
+    expect(report?.suggestions).toMatchObject([
+      {
+        messageId: 'makeDefault',
+        fix: { text: ' else {\n    await producer.close();\n    throw error;\n  }' },
+      },
+    ]);
   });
 
   it('becomes the default of a switch', () => {
@@ -90,7 +107,7 @@ describe('the branch for fencing', () => {
     expect(fixed(cases("case 'ProducerFencedException'"))).toBe(cases('default'));
   });
 
-  it('is only suggested as the default where other code can throw into it', () => {
+  it('does not close the producer for the errors of other code', () => {
     const [report] = messagesOf(
       handling(`${ABORTABLE} else ${FENCED} ${STOP}`, `await record.validate(); ${WORK}`),
       'program.js',
@@ -99,8 +116,8 @@ describe('the branch for fencing', () => {
     expect(report?.fix).toBeUndefined();
     expect(report?.suggestions).toMatchObject([
       {
-        messageId: 'makeDefault',
-        desc: 'Use the branch for application-recoverable errors as the default. A broken producer must still be recreated.',
+        messageId: 'rethrow',
+        desc: 'Rethrow `error`. A broken producer must still be recreated.',
       },
     ]);
   });
@@ -120,7 +137,9 @@ describe('the branch for fencing', () => {
     const branch =
       'if (error instanceof ProducerFencedException) { console.warn(error.message); await producer.close(); throw error; }';
 
-    expect(fixed(handling(`${ABORTABLE} else ${branch}`), 'program.ts')).toContain(branch);
+    expect(fixed(handling(`${ABORTABLE} else ${branch}`), 'program.ts')).toContain(
+      branch.slice(0, branch.indexOf(' await')),
+    );
   });
 });
 

@@ -168,16 +168,17 @@ new RuleTester().run('fixes of no-abortable-handling-around-abort', noAbortableH
       name: 'only suggests where a comment would be lost',
       diff: confluent(`
  export async function rollBack() {
-   try {
-     await producer.abort();
-   } catch (error) {
+-  try {
+-    await producer.abort();
+-  } catch (error) {
 -    if (error.abortable) {
 -      // The transaction is still open.
 -      console.warn('still to be aborted');
 -      return;
 -    }
-     throw error;
-   }
+-    throw error;
+-  }
++  await producer.abort();
  }
 `),
       errors: [
@@ -214,6 +215,12 @@ new RuleTester().run('fixes of no-abortable-handling-around-abort', noAbortableH
           messageId: 'sharedTest',
           message:
             'This passes the error from `abort()` (line 13) to a check for `isTxnRequiresAbort`, but KIP-1050 rules out producer-abortable errors from an abort. Recreate the producer instead.',
+          suggestions: [
+            {
+              messageId: 'removeBranch',
+              desc: 'Remove the check and its branch. A second abort can succeed: check that the producer is replaced.',
+            },
+          ],
         },
       ],
     },
@@ -230,15 +237,24 @@ new RuleTester().run('fixes of no-abortable-handling-around-abort', noAbortableH
 -    } catch (error) {
 -      console.warn(error);
 -    }
--  }
-+  await transaction.abort();
++  try {
++    await transaction.abort();
++  } catch (error) {
++    console.warn(error);
++    throw error;
+   }
  }
 `),
       ),
-      errors: [{ messageId: 'ended' }],
+      errors: [
+        {
+          messageId: 'ended',
+          suggestions: [{ messageId: 'abortOnce', desc: 'Remove the retry, and abort once.' }],
+        },
+      ],
     },
     {
-      name: 'leaves that to the editor where unknown callers would get a new rejection',
+      name: 'gives unknown callers no new rejection',
       diff: kafkajs(`
  export async function rollBack(/** @type {import('kafkajs').Transaction} */ transaction) {
 -  for (let left = 3; left > 0; left--) {
@@ -246,20 +262,12 @@ new RuleTester().run('fixes of no-abortable-handling-around-abort', noAbortableH
 -      return await transaction.abort();
 -    } catch {}
 -  }
-+  return await transaction.abort();
++  try {
++    return await transaction.abort();
++  } catch {}
  }
 `),
-      errors: [
-        {
-          messageId: 'ended',
-          suggestions: [
-            {
-              messageId: 'abortOnce',
-              desc: 'Abort once and let the error propagate. Check that every caller handles the rejection. A broken producer must still be recreated.',
-            },
-          ],
-        },
-      ],
+      errors: [{ messageId: 'ended' }],
     },
     {
       name: 'removes a second abort of kafkajs, and keeps the log',
@@ -278,21 +286,36 @@ new RuleTester().run('fixes of no-abortable-handling-around-abort', noAbortableH
       errors: [{ messageId: 'ended' }],
     },
     {
-      name: 'keeps a loop with a client for which a second abort can succeed',
-      code: rdkafka(`
-export async function rollBack() {
-  for (let left = 3; left > 0; left -= 1) {
-    try {
-      await abort();
-      return;
-    } catch (error) {
-      console.warn(error);
-    }
-  }
-  throw new Error('not aborted');
-}
+      name: 'only suggests removing a loop with a client for which a second abort can succeed',
+      diff: rdkafka(`
+ export async function rollBack() {
+-  for (let left = 3; left > 0; left -= 1) {
+-    try {
+-      await abort();
+-      return;
+-    } catch (error) {
+-      console.warn(error);
+-    }
++  try {
++    await abort();
++  } catch (error) {
++    console.warn(error);
++    throw new Error('not aborted');
+   }
+-  throw new Error('not aborted');
+ }
 `),
-      errors: [{ messageId: 'again' }],
+      errors: [
+        {
+          messageId: 'again',
+          suggestions: [
+            {
+              messageId: 'abortOnce',
+              desc: 'Remove the retry, and abort once. A second abort can succeed: check that the producer is replaced.',
+            },
+          ],
+        },
+      ],
     },
     ...[
       ['if (error.isTxnRequiresAbort) return abort();', ''],
@@ -306,7 +329,15 @@ export async function rollBack() {
       name: `only suggests removing a branch that runs if librdkafka refuses an abort: ${branch}`,
       code: rollBack(`\n    ${branch}`),
       errors: [
-        { messageId: 'abortableTest', suggestions: [{ messageId: 'removeBranch', output: rollBack(rest) }] },
+        {
+          messageId: 'abortableTest',
+          suggestions: [
+            {
+              messageId: 'removeBranch',
+              output: rollBack(rest).replace('(library)', branch.includes('library') ? '(_library)' : '$&'),
+            },
+          ],
+        },
       ],
     })),
     {

@@ -160,7 +160,14 @@ new RuleTester().run('fixes of no-commit-after-failed-send', noCommitAfterFailed
  }
 `),
       ),
-      errors: [{ messageId: 'records' }],
+      errors: [
+        {
+          messageId: 'records',
+          suggestions: [
+            { messageId: 'inTurn', desc: 'Await each send before the next, so that a failure propagates.' },
+          ],
+        },
+      ],
     },
     {
       name: 'waits for all with the first error, where sends may overlap',
@@ -179,7 +186,12 @@ new RuleTester().run('fixes of no-commit-after-failed-send', noCommitAfterFailed
  }
 `),
       ),
-      errors: [{ messageId: 'records' }],
+      errors: [
+        {
+          messageId: 'records',
+          suggestions: [{ messageId: 'all', desc: 'Use `Promise.all`, which rejects if a send fails.' }],
+        },
+      ],
     },
     {
       name: 'suggests Promise.all for unknown callers',

@@ -73,7 +73,12 @@ new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
         {
           messageId: 'deadValue',
           message: "kafkajs never sets `type` to 'PRODUCER_FENCED' here. Check for 'INVALID_PRODUCER_EPOCH'.",
-          suggestions: [{ messageId: 'spell', desc: 'Replace with INVALID_PRODUCER_EPOCH.' }],
+          suggestions: [
+            {
+              messageId: 'spell',
+              desc: 'Replace with INVALID_PRODUCER_EPOCH. Check that a supervisor restarts the process.',
+            },
+          ],
         },
       ],
     },
@@ -276,6 +281,9 @@ export async function publish(messages) {
           messageId: 'throws',
           message:
             '@confluentinc/kafka-javascript exports no such table of codes, so `ErrorCode.ERR__FENCED` throws a TypeError. Use `ErrorCodes`.',
+          suggestions: [
+            { messageId: 'table', desc: 'Use `ErrorCodes`, then review the branch that becomes reachable.' },
+          ],
         },
       ],
     },
@@ -297,6 +305,9 @@ export async function publish(messages) {
           messageId: 'throws',
           message:
             '@confluentinc/kafka-javascript exports no such table of codes, so `ErrorCode.ERR__FENCED` throws a TypeError. Use `ErrorCodes`.',
+          suggestions: [
+            { messageId: 'table', desc: 'Use `ErrorCodes`, then review the branch that becomes reachable.' },
+          ],
         },
       ],
     },

@@ -20,7 +20,7 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
    await transaction.commit();
  }
 `),
-      errors: [{ messageId: 'beforeEnd' }],
+      errors: [{ messageId: 'beforeEnd', suggestions: [{ messageId: 'await', desc: 'Add `await`.' }] }],
     },
     {
       name: 'awaits instead of void',
@@ -37,7 +37,7 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
    await transaction.commit();
  }
 `),
-      errors: [{ messageId: 'beforeEnd' }],
+      errors: [{ messageId: 'beforeEnd', suggestions: [{ messageId: 'await', desc: 'Add `await`.' }] }],
     },
     {
       name: 'awaits a chain as a whole',
@@ -56,7 +56,7 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
    await transaction.commit();
  }
 `),
-      errors: [{ messageId: 'beforeEnd' }],
+      errors: [{ messageId: 'beforeEnd', suggestions: [{ messageId: 'await', desc: 'Add `await`.' }] }],
     },
     {
       name: 'awaits all that a map makes, in turn',
@@ -75,7 +75,12 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
    await transaction.commit();
  }
 `),
-      errors: [{ messageId: 'beforeEnd' }],
+      errors: [
+        {
+          messageId: 'beforeEnd',
+          suggestions: [{ messageId: 'loop', desc: 'Replace `map` with a `for...of` loop.' }],
+        },
+      ],
     },
     {
       name: 'awaits all that a map makes, where sends may overlap',
@@ -92,7 +97,12 @@ new RuleTester().run('fixes of no-floating-transaction-call', noFloatingTransact
    await transaction.commit();
  }
 `),
-      errors: [{ messageId: 'dropped' }],
+      errors: [
+        {
+          messageId: 'dropped',
+          suggestions: [{ messageId: 'awaitAll', desc: 'Await the promises with `Promise.all`.' }],
+        },
+      ],
     },
     {
       name: 'offers to go through the items one by one',
@@ -153,11 +163,7 @@ export async function publish(messages) {
    await transaction.commit();
  }
 `),
-      errors: [
-        {
-          messageId: 'neverAwaited',
-        },
-      ],
+      errors: [{ messageId: 'neverAwaited', suggestions: [{ messageId: 'await', desc: 'Add `await`.' }] }],
     },
     {
       name: 'offers to make a handler async',

@@ -130,7 +130,7 @@ export async function publish(batches) {
       name: 'only suggests where more is done after the second send',
       diff: supervised(
         kafkajs(`
- export async function publish(messages, metrics) {
+ export async function publish(messages) {
    const transaction = await producer.transaction();
    try {
      try {
@@ -152,22 +152,23 @@ export async function publish(batches) {
       errors: [
         {
           messageId: 'handler',
-          suggestions: [{ messageId: 'throwInstead', desc: 'Rethrow `error` instead of sending again.' }],
+          suggestions: [{ messageId: 'sendOnce', desc: 'Remove the retry, and send once.' }],
         },
       ],
     },
     {
-      name: 'only suggests where a handler does more than send again',
+      name: 'keeps what a handler does before it sends again',
       diff: supervised(
         kafkajs(`
  export async function publish(messages, metrics) {
    const transaction = await producer.transaction();
    try {
 -    await transaction.send({ topic: 'orders', messages }).catch(async () => {
--      metrics.repeated += 1;
++    await transaction.send({ topic: 'orders', messages }).catch((error) => {
+       metrics.repeated += 1;
 -      await transaction.send({ topic: 'orders', messages });
--    });
-+    await transaction.send({ topic: 'orders', messages });
++      throw error;
+     });
    } catch (error) {
      await transaction.abort().catch(() => {});
      throw error;
@@ -176,12 +177,7 @@ export async function publish(batches) {
  }
 `),
       ),
-      errors: [
-        {
-          messageId: 'handler',
-          suggestions: [{ messageId: 'sendOnce', desc: 'Send once and let the error propagate.' }],
-        },
-      ],
+      errors: [{ messageId: 'handler' }],
     },
   ],
 });

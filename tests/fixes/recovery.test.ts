@@ -29,20 +29,19 @@ const REMAINING = 'A broken producer must still be recreated.';
 describe('a resend becomes an abort', () => {
   const RETRY = 'try { await tx.send(m); } catch { await tx.send(m); }';
   const run = inTransaction(RETRY);
-  const calledWith = (handler: string): string =>
-    `${run.replace('export ', '')}
-    export async function call(m) { try { await run(m); } catch (error) { ${handler}; return { error }; } }`;
+  const calledWith = (handler: string, end = 'return { error }'): string => `${run.replace('export ', '')}
+    export async function call(m) { try { await run(m); } catch (error) { ${handler}; ${end}; } }`;
   const offer = (code: string): string | string[] => offerOf('no-transactional-send-retry', code);
 
   it.each([
     ['the process ends', `${KAFKAJS}\n${supervised(run)}`],
     [
       'the producer is replaced',
-      `${KAFKAJS}\n${calledWith('await producer.disconnect(); producer = make()')}`,
+      `${KAFKAJS}\n${calledWith('await producer.disconnect(); producer = make()', 'throw error')}`,
     ],
     [
       'each call makes a producer',
-      `${KAFKAJS}\n${calledWith('').replace('producer.transaction', 'make().transaction')}`,
+      `${KAFKAJS}\n${calledWith('', 'throw error').replace('producer.transaction', 'make().transaction')}`,
     ],
     [
       'the process ends, with Platformatic',
@@ -50,6 +49,12 @@ describe('a resend becomes an abort', () => {
     ],
   ])('automatically where %s', (_, code) => {
     expect(offer(code)).toBe(code.replace(RETRY, 'await tx.send(m);'));
+  });
+
+  it('by a suggestion where the entry point returns the error', () => {
+    expect(offer(`${KAFKAJS}\n${calledWith('await producer.disconnect(); producer = make()')}`)).toEqual([
+      'Remove the retry, and send once.',
+    ]);
   });
 
   it.each([
@@ -74,7 +79,7 @@ describe('a resend becomes an abort', () => {
     const code = `${KAFKAJS}\n${inTransaction(RETRY, "producer: import('kafkajs').Producer, m")}`;
 
     expect(offer(code)).toEqual([
-      'Rethrow `error` instead of sending again. Check that every caller then replaces the producer.',
+      'Remove the retry, and send once. Check that every caller then replaces the producer.',
     ]);
   });
 
@@ -83,9 +88,7 @@ describe('a resend becomes an abort', () => {
       `${CONFLUENT}\n${inTransaction(`for (;;) { try { await tx.send(m); break; } catch (e) { if (e.code !== ErrorCodes.${code} && e.code !== ErrorCodes.ERR__MSG_TIMED_OUT) throw e; } }`)}`;
 
     expect(offer(retry('ERR__QUEUE_FULL'))).toEqual([]);
-    expect(offer(retry('ERR__TIMED_OUT'))).toBe(
-      `${CONFLUENT.replace('ErrorCodes, ', '')}\n${inTransaction('await tx.send(m);')}`,
-    );
+    expect(offer(retry('ERR__TIMED_OUT'))).toEqual([`Remove the retry, and send once. ${REMAINING}`]);
   });
 });
 
@@ -96,8 +99,10 @@ describe('a swallowed error in eachMessage is rethrown', () => {
     ${CONSUMER}.run({ async eachMessage(m) { try { await run(m); } catch (e) { producer = make(); throw e; } } });`;
   const offer = (code: string): string | string[] => offerOf('require-application-recoverable-path', code);
 
-  it('automatically where an abort leaves the sequence numbers right', () => {
-    expect(offer(`${CONFLUENT}\n${WRITE}\n${consumed(run())}`)).toContain('console.error(e); throw e;');
+  it('by a suggestion where an abort leaves the sequence numbers right', () => {
+    expect(offer(`${CONFLUENT}\n${WRITE}\n${consumed(run())}`)).toEqual([
+      'Rethrow `e`. The process must still exit if the producer breaks.',
+    ]);
   });
 
   it('automatically where the transaction carries the offsets only if the process ends', () => {
@@ -105,7 +110,7 @@ describe('a swallowed error in eachMessage is rethrown', () => {
       try { await tx.send(m); await tx.sendOffsets(m); } catch (e) { await undo(tx); throw e; }
       await tx.commit();`);
 
-    expect(offer(code)).toEqual([]);
+    expect(offer(code)).toEqual([expect.stringMatching(/^Exit when/)]);
     expect(offer(code.replace('producer = make(); throw e;', 'process.exit(1);'))).toContain(
       'console.error(e); throw e;',
     );
@@ -193,7 +198,9 @@ describe('a dead check', () => {
   it('gets the spelling that it nearly has', () => {
     const handler = "if (e.type === 'INVALID_PRODUCER_EPOC') producer = make();";
 
-    expect(offer(handler)).toEqual(['Replace with INVALID_PRODUCER_EPOCH.']);
+    expect(offer(handler)).toEqual([
+      'Replace with INVALID_PRODUCER_EPOCH. Check that your recovery code suits the errors that now reach it.',
+    ]);
     expect(messagesOf(program(handler), 'program.ts').map(({ message }) => message)).toEqual([
       "kafkajs never sets `type` to 'INVALID_PRODUCER_EPOC' here. Check for 'INVALID_PRODUCER_EPOCH'.",
     ]);
@@ -233,7 +240,7 @@ export async function run(m) {
     );
   });
 
-  it('stays where code further out would become unreachable', () => {
-    expect(offer("{ if (!e.abortable) throw e; }\n    console.warn('again');")).toEqual([]);
+  it('is removed with the code further out that becomes unreachable', () => {
+    expect(offer("{ if (!e.abortable) throw e; }\n    console.warn('again');")).toBe(program('{ throw e; }'));
   });
 });

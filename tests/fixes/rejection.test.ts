@@ -26,7 +26,21 @@ describe('a swallowed error is rethrown', () => {
     callback('await Promise.all(m.map((one) => place(one)));'),
     callback('try { await place(m); } finally { library.lock.release(); }'),
     `async function timed(work) { await work(); }\n${callback('await timed(() => place(m));')}`,
-    'export async function run(m) { try { await place(m); } catch (e) { library.stop(e); } }',
+  ])('by a suggestion in a consumer, which the help tells to exit: %s', (use) => {
+    expect(offerIn(program(use))).toBe('suggestion');
+  });
+
+  it('by a suggestion where a caller runs other code for it', () => {
+    expect(
+      offerIn(
+        program('export async function run(m) { try { await place(m); } catch (e) { library.stop(e); } }'),
+      ),
+    ).toBe('suggestion');
+  });
+
+  it.each([
+    'export async function run(m, next) { try { await place(m); } catch (e) { next(e); } }',
+    callback('await place(m).catch(() => process.exit(1));'),
     'place([]).catch(() => process.exit(1));',
   ])('by an autofix when every caller handles it: %s', (use) => {
     expect(offerIn(program(use))).toBe('autofix');
@@ -82,7 +96,7 @@ describe('a swallowed error is rethrown', () => {
   });
 
   it.each([
-    ['private', 'autofix'],
+    ['private', 'suggestion'],
     ['public', 'partial'],
   ])('in a %s method by: %s', (modifier, offer) => {
     const code = `export class Orders {

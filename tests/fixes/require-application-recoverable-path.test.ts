@@ -117,7 +117,17 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
      },
    });
 `),
-      errors: [{ messageId: 'swallowed' }],
+      errors: [
+        {
+          messageId: 'swallowed',
+          suggestions: [
+            {
+              messageId: 'rethrow',
+              desc: 'Rethrow `error`. The process must still exit if the producer breaks.',
+            },
+          ],
+        },
+      ],
     },
     {
       name: 'gives the error a name that is free',
@@ -250,7 +260,6 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
      if (!error.isRetriable) {
        console.error(error);
 -      return;
-+      throw error;
      }
      throw error;
    }

@@ -15,11 +15,11 @@ import { messagesOf } from '../lint.js';
 const inTransaction = (work: string, parameter?: string): string =>
   supervised(inExportedTransaction(work, parameter));
 
-/** Tests that a rule reports all variations of a program, and that `--fix` changes the safe ones and no others. */
+/** Tests that a rule reports all variations of a program, and that `--fix` changes the safe ones and no others. The suggested ones are off the list of autofixes. */
 function itFixesOnly(
   rule: string,
   program: Template,
-  variations: Record<'safe' | 'unsafe', readonly string[][]>,
+  variations: Partial<Record<'safe' | 'suggested' | 'unsafe', readonly string[][]>>,
   filename = 'program.ts',
 ): void {
   for (const [kind, all] of Object.entries(variations))
@@ -31,6 +31,7 @@ function itFixesOnly(
 
         expect(reports).not.toEqual([]);
         expect(reports.some(({ fix }) => fix)).toBe(kind === 'safe');
+        if (kind === 'suggested') expect(reports[0]?.suggestions).toHaveLength(1);
       });
 }
 
@@ -94,6 +95,17 @@ describe('sending once', () => {
 
   itFixesOnly('no-transactional-send-retry', program, {
     safe: [
+      [`await tx.send(m).catch(async (e) => { await tx.send(o.audit); return tx.send(m); });`],
+      [
+        `for (let i = o.begin(); ; i++) {
+        try {
+          await tx.send(m);
+          break;
+        } catch (e) {
+          if (i > 2) throw e;
+        }
+      }`,
+      ],
       [`await pRetry(() => tx.send(m), { onFailedAttempt: (e) => console.warn(e) });`],
 
       [
@@ -118,6 +130,8 @@ describe('sending once', () => {
         }
       }`,
       ],
+    ],
+    suggested: [
       [
         `let done = false;
       while (!done) {
@@ -187,7 +201,7 @@ describe('sending once', () => {
         `const both = wrap(retry(handleAll, { maxAttempts: 3 }), timeout(5));
         const again = (f) => both.execute(f);`,
       ],
-      [`await tx.send(m).catch(async (e) => { await tx.send(o.audit); return tx.send(m); });`],
+
       [
         `for (let i = 0; i < 3; i++) {
         try {
@@ -227,16 +241,6 @@ describe('sending once', () => {
       }`,
       ],
       [`let n = 0; while (n < 3) { try { await tx.send(m); n++; } catch (e) { await sleep(1); } }`],
-      [
-        `for (let i = o.begin(); ; i++) {
-        try {
-          await tx.send(m);
-          break;
-        } catch (e) {
-          if (i > 2) throw e;
-        }
-      }`,
-      ],
     ],
   });
 
@@ -269,10 +273,8 @@ describe('passing on the error of a send', () => {
     ${inTransaction(work)}`;
 
   itFixesOnly('no-commit-after-failed-send', program, {
-    safe: [
-      [`await Promise.allSettled([tx.send(m), tx.send(o)]);`],
-      [`try { await tx.send(m); } catch (e) { console.warn(e); }`],
-    ],
+    suggested: [[`await Promise.allSettled([tx.send(m), tx.send(o)]);`]],
+    safe: [[`try { await tx.send(m); } catch (e) { console.warn(e); }`]],
     unsafe: [
       [
         `for (const r of m) {
@@ -291,7 +293,7 @@ describe('passing on the error of a send', () => {
   });
 
   itFixesOnly('no-floating-transaction-call', program, {
-    safe: [[`m.map((r) => tx.send(r));`]],
+    suggested: [[`m.map((r) => tx.send(r));`]],
     unsafe: [[`m?.map(async (r) => tx.send(r));`]],
   });
 });
@@ -324,7 +326,7 @@ describe('waiting for a commit', () => {
     }`;
 
   itFixesOnly('no-floating-transaction-call', program, {
-    safe: [[`console.info('committed');`]],
+    suggested: [[`console.info('committed');`]],
     unsafe: [[`lock.release();`]],
   });
 });
@@ -338,8 +340,9 @@ ${WRITE}
     }`;
 
   itFixesOnly('require-application-recoverable-path', program, {
-    safe: [[`const value = message.value.toString(); await write([{ value }]);`]],
+    suggested: [[`await write([message]);`]],
     unsafe: [
+      [`const value = message.value.toString(); await write([{ value }]);`],
       [`const order = JSON.parse(message.value); await write([order]);`],
       [`if (!message.key) throw new Error('no key'); await write([message]);`],
     ],
@@ -412,7 +415,7 @@ it('does not convert an offset that is a BigInt already', () => {
 
 describe('waiting for a promise that was dropped', () => {
   itFixesOnly('no-floating-transaction-call', (work) => `${KAFKAJS}\n${inTransaction(work)}`, {
-    safe: [
+    suggested: [
       ['tx.send({ messages: [...m] }); console.info(m);'],
       ['m.map(async (record) => { await tx.send(await o.enriched(record)); });'],
     ],
@@ -440,12 +443,7 @@ describe('sending once where more is done about a failure', () => {
         [
           `try { await tx.send(m); } catch (e) { if (${IS_LATE}) { await tx.send(m); } else { console.warn(e); throw e; } }`,
         ],
-        [
-          `for (let i = 0; i < 3; i++) { try { await tx.send(m); break; } catch (e) { if (${IS_LATE}) continue; throw e; } }`,
-        ],
-        ['await again(tx, m);', again('if (left === 0) throw e;')],
-      ],
-      unsafe: [
+
         [
           `try { await tx.send(m); } catch (e) { if (${IS_LATE}) { await tx.send(m); } else { o.discard(m); throw e; } }`,
         ],
@@ -453,14 +451,22 @@ describe('sending once where more is done about a failure', () => {
           `try { await tx.send(m); } catch (e) { if (${IS_LATE}) { return await tx.send(m); } o.discard(m); throw e; }`,
         ],
         [
-          `for (let i = 0; i < 3; i++) { try { await tx.send(m); break; } catch (e) { if (${IS_LATE}) continue; o.discard(m); throw e; } }`,
-        ],
-        [
           `let last;
         for (let i = 0; i < 3; i++) { try { await tx.send(m); last = undefined; break; } catch (e) { last = e; } }
         if (last) { o.markFailed(m); throw last; }`,
         ],
         ['await again(tx, m);', again('if (left === 0) { library.markFailed(m); throw e; }')],
+        ['await again(tx, m);', again('if (left === 0) throw e;')],
+      ],
+      suggested: [
+        [
+          `for (let i = 0; i < 3; i++) { try { await tx.send(m); break; } catch (e) { if (${IS_LATE}) continue; throw e; } }`,
+        ],
+      ],
+      unsafe: [
+        [
+          `for (let i = 0; i < 3; i++) { try { await tx.send(m); break; } catch (e) { if (${IS_LATE}) continue; o.discard(m); throw e; } }`,
+        ],
       ],
     },
   );
@@ -470,12 +476,12 @@ describe('passing on the error of a send beside other work', () => {
   const STARTED = 'const jobs = [tx.send(m)]; jobs.push(tx.send(o)); await Promise.allSettled(jobs);';
 
   itFixesOnly('no-commit-after-failed-send', (work) => `${KAFKAJS}\n${inTransaction(work)}`, {
-    safe: [['await Promise.allSettled([tx.send(m), tx.send(o)]);']],
+    suggested: [['await Promise.allSettled([tx.send(m), tx.send(o)]);']],
     unsafe: [[STARTED]],
   });
 
   itFixesOnly('no-commit-after-failed-send', (work) => `${CONFLUENT}\n${inTransaction(work)}`, {
-    safe: [[STARTED]],
+    suggested: [[STARTED]],
     unsafe: [
       ['const jobs = [tx.send(m)]; jobs.push(o.cache.warm()); await Promise.allSettled(jobs);'],
       ['const jobs = [tx.send(m), o.cache.warm()]; await Promise.allSettled(jobs);'],
@@ -496,8 +502,9 @@ describe('throwing on where others depend on its not being thrown', () => {
     ${supervised(`export async function run(m) { ${use} }`)}`;
 
   itFixesOnly('require-application-recoverable-path', program, {
-    safe: [['keyOf(m); await write(m);', 'await flush(m);']],
+    safe: [['await write(m);', 'await flush(m);']],
     unsafe: [
+      ['keyOf(m); await write(m);', 'await flush(m);'],
       ['validate(m); await write(m);', 'await flush(m);'],
       ['const value = await library.registry.decode(m); await write(value);', 'await flush(m);'],
       ['await write(m);', 'tail = tail.then(flush); return tail;'],
@@ -520,7 +527,7 @@ describe('making a test live', () => {
     'no-dead-error-check',
     program,
     {
-      safe: [["if (e.type === 'REQUEST_TIMED_OUT') console.warn('late'); throw e;"]],
+      suggested: [["if (e.type === 'REQUEST_TIMED_OUT') console.warn('late'); throw e;"]],
       unsafe: [
         [
           WARNS,
@@ -545,7 +552,7 @@ describe('throwing on where a record may be refused inside of the transaction', 
           await producer.commit();
         } catch (e) { console.error(e); await undo(producer); }
       }`,
-    { safe: [['message.value']], unsafe: [['JSON.parse(message.value).id']] },
+    { suggested: [['message.value']], unsafe: [['JSON.parse(message.value).id']] },
   );
   itFixesOnly(
     'no-commit-after-failed-send',
@@ -567,7 +574,7 @@ describe("waiting with Confluent's client", () => {
   const COPIED = "const messages = [...pending]; tx.send({ topic: 't', messages });";
 
   itFixesOnly('no-floating-transaction-call', program, {
-    safe: [[COPIED], ['await tx.send(rows);', 'tx.abort();']],
+    suggested: [[COPIED], ['await tx.send(rows);', 'tx.abort();']],
     unsafe: [
       [`${COPIED} pending = [];`],
       [`${COPIED} reset();`],
@@ -671,7 +678,7 @@ it('keeps the parentheses around an error that is asked for those inside', () =>
     'program.mjs',
   );
 
-  expect(report?.fix?.text).toContain("if ((e.cause ?? e).findBy?.('apiId', 'PRODUCER_FENCED'))");
+  expect(report?.suggestions?.[0]?.fix.text).toBe("(e.cause ?? e).findBy?.('apiId', 'PRODUCER_FENCED')");
 });
 
 describe('waiting for a task that is given to something', () => {
@@ -682,7 +689,7 @@ describe('waiting for a task that is given to something', () => {
     ${inTransaction(`${task};`)}`;
 
   itFixesOnly('no-floating-transaction-call', program, {
-    safe: [['timed(() => tx.send(m))']],
+    suggested: [['timed(() => tx.send(m))']],
     // Its turn may come only when the function has ended.
     unsafe: [['limit(() => tx.send(m))']],
   });

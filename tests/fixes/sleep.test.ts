@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { inTransaction, KAFKAJS, supervised } from './preludes.js';
-import { messagesOf } from '../lint.js';
+import { offersOf } from './offered.js';
 
 it.each([
   ['const nap = (ms) => new Promise((resolve) => setTimeout(resolve, ms));', 'nap', false],
@@ -10,12 +10,13 @@ it.each([
   'removes a wait between attempts only if it calls nothing but a timer: %s',
   (declaration, name, isKept) => {
     const loop = `for (;;) { try { await tx.send(m); break; } catch (e) { await ${name}(100); } }`;
-    const [report] = messagesOf(
+    const [{ output = loop } = {}] = offersOf(
       `${KAFKAJS}\n${declaration}\n${supervised(inTransaction(loop))}`,
       'program.ts',
+      /send-retry/,
     );
 
-    expect(report?.fix?.text).not.toContain('for (;;)');
-    expect(report?.fix?.text.includes(`${name}(100)`)).toBe(isKept);
+    expect(output).not.toContain('for (;;)');
+    expect(output.includes(`${name}(100)`)).toBe(isKept);
   },
 );

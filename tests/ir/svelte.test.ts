@@ -30,17 +30,19 @@ it.each([
 });
 
 it('a fix changes only the script of a Svelte component', () => {
-  const component = (commit: string): string => `<script>
+  const component = (end: string): string => `<script>
   ${HEAD}
   async function place() {
     try {
       const tx = await producer.transaction();
-      ${commit}
+      ${end}
     } catch {
       process.exit(1);
     }
   }
 </script>${MARKUP}`;
 
-  expect(fixed(component('tx.commit();')).output).toBe(component('await tx.commit();'));
+  expect(fixed(component('await tx.abort().catch(() => tx.abort());')).output).toBe(
+    component('await tx.abort();'),
+  );
 });

@@ -113,17 +113,22 @@ export async function rollBack() {
   invalid: [
     {
       name: 'does not advise repeating the abort where the client may be kafkajs',
-      code: `export async function publish(producer, messages) {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages });
-  for (;;) {
-    try {
-      return await transaction.abort();
-    } catch (error) {
-      console.warn(error);
-    }
-  }
-}`,
+      diff: ` export async function publish(producer, messages) {
+   const transaction = await producer.transaction();
+   await transaction.send({ topic: 'orders', messages });
+-  for (;;) {
+-    try {
+-      return await transaction.abort();
+-    } catch (error) {
+-      console.warn(error);
+-    }
++  try {
++    return await transaction.abort();
++  } catch (error) {
++    console.warn(error);
++    throw error;
+   }
+ }`,
       errors: [
         {
           messageId: 'anyClient',
@@ -133,22 +138,32 @@ export async function rollBack() {
           column: 3,
           endLine: 4,
           endColumn: 11,
+          suggestions: [
+            {
+              messageId: 'abortOnce',
+              desc: 'Remove the retry, and abort once. Check that every caller handles the rejection. A broken producer must still be recreated.',
+            },
+          ],
         },
       ],
     },
     {
       name: 'aborts again in a loop whatever the error',
-      code: confluent(`
-export async function rollBack() {
-  for (let left = 3; left > 0; left -= 1) {
-    try {
-      return await producer.abort();
-    } catch (error) {
-      console.warn(error);
-    }
-  }
-  await producer.disconnect();
-}
+      diff: confluent(`
+ export async function rollBack() {
+-  for (let left = 3; left > 0; left -= 1) {
+-    try {
+-      return await producer.abort();
+-    } catch (error) {
+-      console.warn(error);
+-    }
++  try {
++    return await producer.abort();
++  } catch (error) {
++    console.warn(error);
+   }
+   await producer.disconnect();
+ }
 `),
       errors: [
         {
@@ -159,29 +174,34 @@ export async function rollBack() {
           column: 3,
           endLine: 3,
           endColumn: 42,
+          suggestions: [{ messageId: 'abortOnce', desc: 'Remove the retry, and abort once.' }],
         },
       ],
     },
     {
       name: 'aborts again in a loop with kafkajs, where a failed abort ends the transaction',
-      code: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    for (let left = 3; left > 0; left -= 1) {
-      try {
-        await transaction.abort();
-        break;
-      } catch (abortError) {
-        console.warn(abortError);
-      }
-    }
-    throw error;
-  }
-  await transaction.commit();
-}
+      diff: kafkajs(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send({ topic: 'orders', messages });
+   } catch (error) {
+-    for (let left = 3; left > 0; left -= 1) {
+-      try {
+-        await transaction.abort();
+-        break;
+-      } catch (abortError) {
+-        console.warn(abortError);
+-      }
++    try {
++      await transaction.abort();
++    } catch (abortError) {
++      console.warn(abortError);
+     }
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       errors: [
         {
@@ -230,9 +250,10 @@ export async function publish(messages) {
     },
     {
       name: 'repeats the abort with p-retry',
-      code: rdkafka(`
-import pRetry from 'p-retry';
-export const rollBack = () => pRetry(() => abort(), { retries: 5 });
+      diff: rdkafka(`
+-import pRetry from 'p-retry';
+-export const rollBack = () => pRetry(() => abort(), { retries: 5 });
++export const rollBack = () => abort();
 `),
       errors: [
         {
@@ -243,18 +264,24 @@ export const rollBack = () => pRetry(() => abort(), { retries: 5 });
           column: 31,
           endLine: 3,
           endColumn: 68,
+          suggestions: [
+            {
+              messageId: 'abortOnce',
+              desc: 'Remove the retry, and abort once. A second abort can succeed: check that the producer is replaced.',
+            },
+          ],
         },
       ],
     },
     {
       name: 'tests isTxnRequiresAbort on the error of an abort',
-      code: rdkafka(`
-export function rollBack(done) {
-  producer.abortTransaction(5000, (error) => {
-    if (error && error.isTxnRequiresAbort) return producer.abortTransaction(5000, done);
-    done(error);
-  });
-}
+      diff: rdkafka(`
+ export function rollBack(done) {
+   producer.abortTransaction(5000, (error) => {
+-    if (error && error.isTxnRequiresAbort) return producer.abortTransaction(5000, done);
+     done(error);
+   });
+ }
 `),
       errors: [
         {
@@ -268,14 +295,7 @@ export function rollBack(done) {
           suggestions: [
             {
               messageId: 'removeBranch',
-              desc: 'Remove the check and its branch.',
-              output: rdkafka(`
-export function rollBack(done) {
-  producer.abortTransaction(5000, (error) => {
-    done(error);
-  });
-}
-`),
+              desc: 'Remove the check and its branch. A second abort can succeed: check that the producer is replaced.',
             },
           ],
         },
@@ -326,12 +346,13 @@ export async function publish(messages) {
     },
     {
       name: 'tests the code 120 in a rejection handler of an abort',
-      code: confluent(`
-export const rollBack = () =>
-  producer.abort().catch((error) => {
-    if (error.code === 120) return producer.abort();
-    throw error;
-  });
+      diff: confluent(`
+ export const rollBack = () =>
+-  producer.abort().catch((error) => {
+-    if (error.code === 120) return producer.abort();
+-    throw error;
+-  });
++  producer.abort();
 `),
       errors: [
         {
@@ -345,13 +366,7 @@ export const rollBack = () =>
           suggestions: [
             {
               messageId: 'removeBranch',
-              desc: 'Remove the check and its branch.',
-              output: confluent(`
-export const rollBack = () =>
-  producer.abort().catch((error) => {
-    throw error;
-  });
-`),
+              desc: 'Remove the check and its branch. A second abort can succeed: check that the producer is replaced.',
             },
           ],
         },

@@ -133,17 +133,18 @@ export const kafka = new Kafka({});
   invalid: [
     {
       name: 'tests the type PRODUCER_FENCED, which kafkajs does not know',
-      code: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    if (error.type === 'PRODUCER_FENCED') await producer.disconnect();
-    throw error;
-  }
-  await transaction.commit();
-}
+      diff: kafkajs(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send({ topic: 'orders', messages });
+   } catch (error) {
+-    if (error.type === 'PRODUCER_FENCED') await producer.disconnect();
++    if (error.type === 'INVALID_PRODUCER_EPOCH') await producer.disconnect();
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       errors: [
         {
@@ -156,19 +157,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'spell',
-              desc: 'Replace with INVALID_PRODUCER_EPOCH.',
-              output: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    if (error.type === 'INVALID_PRODUCER_EPOCH') await producer.disconnect();
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
+              desc: 'Replace with INVALID_PRODUCER_EPOCH. Check that your recovery code suits the errors that now reach it.',
             },
           ],
         },
@@ -286,26 +275,18 @@ export async function finish() {
     },
     {
       name: 'reads a table that the Confluent client does not export',
-      code: confluent(`
-export async function finish() {
-  try {
-    await producer.commit();
-  } catch (error) {
-    if (error.code === KafkaJS.ErrorCode.ERR__FENCED) await producer.disconnect();
-    throw error;
-  }
-}
+      diff: confluent(`
+ export async function finish() {
+   try {
+     await producer.commit();
+   } catch (error) {
+-    if (error.code === KafkaJS.ErrorCode.ERR__FENCED) await producer.disconnect();
++    if (error.code === KafkaJS.ErrorCodes.ERR__FENCED) await producer.disconnect();
+     throw error;
+   }
+ }
 `),
-      output: confluent(`
-export async function finish() {
-  try {
-    await producer.commit();
-  } catch (error) {
-    if (error.code === KafkaJS.ErrorCodes.ERR__FENCED) await producer.disconnect();
-    throw error;
-  }
-}
-`),
+
       errors: [
         {
           messageId: 'throws',
@@ -315,6 +296,9 @@ export async function finish() {
           column: 9,
           endLine: 6,
           endColumn: 53,
+          suggestions: [
+            { messageId: 'table', desc: 'Use `ErrorCodes`, then review the branch that becomes reachable.' },
+          ],
         },
       ],
     },

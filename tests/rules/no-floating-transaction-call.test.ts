@@ -143,30 +143,20 @@ export async function publish(messages) {
     },
     {
       name: 'does not await the commit',
-      code: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    await transaction.abort();
-    throw error;
-  }
-  transaction.commit();
-}
+      diff: kafkajs(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send({ topic: 'orders', messages });
+   } catch (error) {
+     await transaction.abort();
+     throw error;
+   }
+-  transaction.commit();
++  await transaction.commit();
+ }
 `),
-      output: kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error) {
-    await transaction.abort();
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
+
       errors: [
         {
           messageId: 'neverAwaited',
@@ -176,27 +166,22 @@ export async function publish(messages) {
           column: 3,
           endLine: 10,
           endColumn: 23,
+          suggestions: [{ messageId: 'await', desc: 'Add `await`.' }],
         },
       ],
     },
     {
       name: 'discards the promise of a send with void',
-      code: confluent(`
-export async function publish(messages) {
-  await producer.transaction();
-  void producer.send({ topic: 'orders', messages });
-  await producer.commit();
-}
-export const rollBack = () => producer.abort();
+      diff: confluent(`
+ export async function publish(messages) {
+   await producer.transaction();
+-  void producer.send({ topic: 'orders', messages });
++  await producer.send({ topic: 'orders', messages });
+   await producer.commit();
+ }
+ export const rollBack = () => producer.abort();
 `),
-      output: confluent(`
-export async function publish(messages) {
-  await producer.transaction();
-  await producer.send({ topic: 'orders', messages });
-  await producer.commit();
-}
-export const rollBack = () => producer.abort();
-`),
+
       errors: [
         {
           messageId: 'neverAwaited',
@@ -206,6 +191,7 @@ export const rollBack = () => producer.abort();
           column: 8,
           endLine: 4,
           endColumn: 52,
+          suggestions: [{ messageId: 'await', desc: 'Add `await`.' }],
         },
       ],
     },
@@ -352,22 +338,16 @@ export async function publish(batches) {
     },
     {
       name: 'does not await a promisified begin',
-      code: rdkafka(`
-export async function publish(value) {
-  begin();
-  producer.produce('orders', null, value);
-  await commit();
-}
-export const rollBack = () => abort();
+      diff: rdkafka(`
+ export async function publish(value) {
+-  begin();
++  await begin();
+   producer.produce('orders', null, value);
+   await commit();
+ }
+ export const rollBack = () => abort();
 `),
-      output: rdkafka(`
-export async function publish(value) {
-  await begin();
-  producer.produce('orders', null, value);
-  await commit();
-}
-export const rollBack = () => abort();
-`),
+
       errors: [
         {
           messageId: 'dropped',
@@ -377,6 +357,7 @@ export const rollBack = () => abort();
           column: 3,
           endLine: 3,
           endColumn: 10,
+          suggestions: [{ messageId: 'await', desc: 'Add `await`.' }],
         },
       ],
     },
@@ -405,38 +386,24 @@ setInterval(async () => {
     },
     {
       name: 'does not await the abort in a NestJS service',
-      code: nestjs(`
-export class Orders {
-  constructor(private readonly client: ClientKafka) {}
-  async publish(messages: { value: string }[]) {
-    const producer: Producer = await this.client.connect();
-    const transaction: Transaction = await producer.transaction();
-    try {
-      await transaction.send({ topic: 'orders', messages });
-    } catch (error) {
-      transaction.abort();
-      throw error;
-    }
-    await transaction.commit();
-  }
-}
+      diff: nestjs(`
+ export class Orders {
+   constructor(private readonly client: ClientKafka) {}
+   async publish(messages: { value: string }[]) {
+     const producer: Producer = await this.client.connect();
+     const transaction: Transaction = await producer.transaction();
+     try {
+       await transaction.send({ topic: 'orders', messages });
+     } catch (error) {
+-      transaction.abort();
++      await transaction.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
+       throw error;
+     }
+     await transaction.commit();
+   }
+ }
 `),
-      output: nestjs(`
-export class Orders {
-  constructor(private readonly client: ClientKafka) {}
-  async publish(messages: { value: string }[]) {
-    const producer: Producer = await this.client.connect();
-    const transaction: Transaction = await producer.transaction();
-    try {
-      await transaction.send({ topic: 'orders', messages });
-    } catch (error) {
-      await transaction.abort().catch((abortError: unknown) => console.error('Failed to abort the transaction:', abortError));
-      throw error;
-    }
-    await transaction.commit();
-  }
-}
-`),
+
       errors: [
         {
           messageId: 'neverAwaited',
@@ -446,6 +413,7 @@ export class Orders {
           column: 7,
           endLine: 10,
           endColumn: 26,
+          suggestions: [{ messageId: 'await', desc: 'Add `await`.' }],
         },
       ],
     },

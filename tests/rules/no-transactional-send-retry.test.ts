@@ -261,23 +261,29 @@ export async function publish(messages) {
     },
     {
       name: 'sends again on REQUEST_TIMED_OUT in a while loop',
-      code: confluent(`
-export async function publish(messages) {
-  await producer.transaction();
-  let sent = false;
-  while (!sent) {
-    try {
-      await producer.send({ topic: 'orders', messages });
-      sent = true;
-    } catch (error) {
-      if (error.code !== KafkaJS.ErrorCodes.ERR_REQUEST_TIMED_OUT) {
-        await producer.abort();
-        throw error;
-      }
-    }
-  }
-  await producer.commit();
-}
+      diff: confluent(`
+ export async function publish(messages) {
+   await producer.transaction();
+-  let sent = false;
+-  while (!sent) {
+-    try {
+-      await producer.send({ topic: 'orders', messages });
+-      sent = true;
+-    } catch (error) {
+-      if (error.code !== KafkaJS.ErrorCodes.ERR_REQUEST_TIMED_OUT) {
+-        await producer.abort();
+-        throw error;
+-      }
++  try {
++    await producer.send({ topic: 'orders', messages });
++  } catch (error) {
++    if (error.code !== KafkaJS.ErrorCodes.ERR_REQUEST_TIMED_OUT) {
++      await producer.abort();
+     }
++    throw error;
+   }
+   await producer.commit();
+ }
 `),
       errors: [
         {
@@ -291,19 +297,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendOnce',
-              desc: 'Send once and let the error propagate. A broken producer must still be recreated.',
-              output: confluent(`
-export async function publish(messages) {
-  await producer.transaction();
-  try {
-    await producer.send({ topic: 'orders', messages });
-  } catch (error) {
-    await producer.abort();
-    throw error;
-  }
-  await producer.commit();
-}
-`),
+              desc: 'Remove the retry, and send once. A broken producer must still be recreated.',
             },
           ],
         },
@@ -343,21 +337,22 @@ export async function publish(messages) {
     },
     {
       name: 'produces again in a timer of the delivery callback',
-      code: rdkafka(`
-import { HighLevelProducer } from 'node-rdkafka';
-const high = new HighLevelProducer({ 'transactional.id': 'orders-2' });
-function produce(value, done) {
-  high.produce('orders', null, value, null, null, (error) => {
-    if (error && error.code === Kafka.CODES.ERRORS.ERR_REQUEST_TIMED_OUT) setTimeout(() => produce(value, done), 100);
-    else done(error);
-  });
-}
-export function publish(value, done) {
-  high.beginTransaction((error) => {
-    if (error) return done(error);
-    produce(value, done);
-  });
-}
+      diff: rdkafka(`
+ import { HighLevelProducer } from 'node-rdkafka';
+ const high = new HighLevelProducer({ 'transactional.id': 'orders-2' });
+ function produce(value, done) {
+   high.produce('orders', null, value, null, null, (error) => {
+-    if (error && error.code === Kafka.CODES.ERRORS.ERR_REQUEST_TIMED_OUT) setTimeout(() => produce(value, done), 100);
++    if (error && error.code === Kafka.CODES.ERRORS.ERR_REQUEST_TIMED_OUT) 100(error);
+     else done(error);
+   });
+ }
+ export function publish(value, done) {
+   high.beginTransaction((error) => {
+     if (error) return done(error);
+     produce(value, done);
+   });
+ }
 `),
       errors: [
         {
@@ -368,6 +363,12 @@ export function publish(value, done) {
           column: 75,
           endLine: 6,
           endColumn: 118,
+          suggestions: [
+            {
+              messageId: 'sendOnce',
+              desc: 'Remove the retry, and send once. A broken producer must still be recreated.',
+            },
+          ],
         },
       ],
     },
@@ -456,7 +457,7 @@ export async function publish(messages, offsets) {
     ['the send', SEND],
     ['a loop of sends', `for (const message of messages) ${sendOne('message')}`],
     ['a loop of sends by index', `for (let i = 0; i < messages.length; i++) ${sendOne('messages[i]')}`],
-  ])('reports an attempt that repeats %s, and offers nothing', (_, work) => {
+  ])('reports an attempt that repeats %s, and only suggests a change', (_, work) => {
     const [report, ...others] = reportsOf(attempts(work));
 
     expect(report).toMatchObject({
@@ -465,7 +466,11 @@ export async function publish(messages, offsets) {
       message:
         'This repeats the send on line 6 in the same transaction after a producer-retriable error such as ERR__TIMED_OUT from `sendOffsets()` (line 8), which duplicates its records. Repeat only `sendOffsets()`.',
     });
-    expect([report?.fix, report?.suggestions, others]).toEqual([undefined, undefined, []]);
+    expect([report?.fix, report?.suggestions?.map(({ messageId }) => messageId), others]).toEqual([
+      undefined,
+      ['sendOnce'],
+      [],
+    ]);
   });
 
   it.each([

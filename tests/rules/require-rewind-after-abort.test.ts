@@ -100,7 +100,7 @@ const reported = (
         {
           messageId: 'rethrow',
           desc: 'Rethrow `error`. The process must still exit if the producer breaks.',
-          output: program(fixed),
+          output: program(fixed).replace(/ +if \(error\..*\n/, ''),
         },
       ],
     },

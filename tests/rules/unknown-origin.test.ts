@@ -132,11 +132,14 @@ consumer.run({ eachMessage: handle });`;
 `);
 
     expect(offersOf(program('await producer.send(record);'), RETRY)).toEqual({
-      fix: handler('\n  await producer.send(record);\n  await producer.commitTransaction();\n').replace(
-        ' TimeoutException,',
-        '',
-      ),
-      suggestions: [],
+      // Nothing aborts or closes after the last failure.
+      fix: undefined,
+      suggestions: [
+        handler('\n  await producer.send(record);\n  await producer.commitTransaction();\n').replace(
+          ' TimeoutException,',
+          '',
+        ),
+      ],
     });
   });
 

@@ -25,18 +25,15 @@ function changeOf(file: SourceFile, { severitiesIn, unsafeFixes }: CheckOptions)
   const notes: Note[] = [];
   const severities = severitiesIn(file);
   const mark = file.text.startsWith('\uFEFF') ? 1 : 0;
-  // A suggestion beside an autofix goes further, and would be gone after it. So a lint without fixes comes first.
-  for (let { text } = file, fix = !unsafeFixes; ;) {
-    const linted = lintSourceFile({ ...file, text }, { rules: plugin.rules, severities, fix });
+  for (let { text } = file; ;) {
+    const linted = lintSourceFile({ ...file, text }, { rules: plugin.rules, severities, fix: true });
     if ('failure' in linted) return `${linted.message} (after a fix, which is not written)`;
     text = linted.output ?? text;
     const messages = unsafeFixes && notes.length < MAX_SUGGESTIONS ? linted.messages : [];
-    const reports = messages.filter((one) => fix || one.fix).map((one) => reportOf(one, file, linted));
+    const reports = messages.map((one) => reportOf(one, file, linted));
     const report = reports.find(unsafeFixOf);
     const edit = report && unsafeFixOf(report);
-    if (!edit && fix) return { file, text, notes };
-    fix = !edit;
-    if (!edit) continue;
+    if (!edit) return { file, text, notes };
     text = text.slice(0, mark + edit.range[0]) + edit.text + text.slice(mark + edit.range[1]);
     notes.push({
       kind: 'unsafe-fix',

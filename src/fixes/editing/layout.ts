@@ -1,5 +1,5 @@
-import { AST_NODE_TYPES as T, AST_TOKEN_TYPES, type TSESTree } from '../../syntax/estree.js';
 import { oncePer } from '../../cache/memoize.js';
+import { AST_NODE_TYPES as T, AST_TOKEN_TYPES, type TSESTree } from '../../syntax/estree.js';
 import { walk } from '../../syntax/walk.js';
 import type { Source } from '../candidate.js';
 import { inOrder, textOf, type Change, type Piece } from './change.js';
@@ -73,6 +73,10 @@ export const lineStart = (source: Source, offset: number): number =>
 export function indentAt(source: Source, offset: number): string {
   return /^[\t ]*/.exec(source.text.slice(lineStart(source, offset)))?.[0] ?? '';
 }
+
+/** A line break, and the indentation of a node. */
+export const lineBreakAt = (source: Source, { range }: TSESTree.Node): string =>
+  layoutOf(source).newline + indentAt(source, range[0]);
 
 /** Whether only white space precedes an offset on its line. */
 export const isFirstOnLine = (source: Source, offset: number): boolean =>

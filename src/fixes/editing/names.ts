@@ -1,18 +1,20 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { contains } from '../../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import type { FunctionNode } from '../../syntax/node-kinds.js';
 import { parametersOf } from '../../syntax/parameters.js';
-import { someNode, walk } from '../../syntax/walk.js';
+import { lastNameOf } from '../../syntax/static-name.js';
+import { nodesIn, someNode, walk } from '../../syntax/walk.js';
 import type { Source } from '../candidate.js';
-import { inserted, replaced, type Change } from './change.js';
+import { inserted, replaced, type Change, type Edit } from './change.js';
 
 /** The names of all identifiers in a node. */
-export function namesIn(source: Source, node: TSESTree.Node): Set<string> {
-  const names = new Set<string>();
-  walk(node, source.visitorKeys, (at) => {
-    if (at.type === T.Identifier) names.add(at.name);
-  });
-  return names;
+export const namesIn = (source: Source, node: TSESTree.Node): Set<string> =>
+  new Set(nodesIn(source, node).flatMap((one) => (one.type === T.Identifier ? one.name : [])));
+
+/** Replaces a use of a variable, also in a shorthand property. */
+export function substituted(use: TSESTree.Node, text: string): Edit {
+  const isShorthand = use.parent?.type === T.Property && use.parent.shorthand && lastNameOf(use) !== text;
+  return replaced(use.range, isShorthand ? `${lastNameOf(use) ?? ''}: ${text}` : text);
 }
 
 /** The names that say that a parameter is not used. */

@@ -3,7 +3,7 @@ import { isFunction, type FunctionNode } from '../../syntax/node-kinds.js';
 import { wrapped } from '../../syntax/unwrapped.js';
 import type { Source } from '../candidate.js';
 import { inserted, isKept, removed, replaced, type Change, type Edit, type Piece } from './change.js';
-import { indentAt, isFirstOnLine, layoutOf, lineStart, moved, trimmed } from './layout.js';
+import { indentAt, isFirstOnLine, layoutOf, lineStart, moved } from './layout.js';
 
 /** Consecutive statements. */
 export type StatementList = readonly TSESTree.Statement[];
@@ -40,6 +40,12 @@ export function awaitingStatement(expression: TSESTree.Node): TSESTree.Statement
 
 export const isThrowOf = (node: TSESTree.Node | undefined, name: string): boolean =>
   node?.type === T.ThrowStatement && node.argument.type === T.Identifier && node.argument.name === name;
+
+/** Whether some statements only rethrow the parameter of a handler. */
+export const isRethrow = (
+  statements: readonly TSESTree.Node[],
+  error: TSESTree.Node | null | undefined,
+): boolean => statements.length === 1 && error?.type === T.Identifier && isThrowOf(statements[0], error.name);
 
 /** Whether a change deletes a comment, or deletes the code that a comment stands above or beside. */
 export const losesComment = (source: Source, change: Change): boolean =>
@@ -96,7 +102,10 @@ export function removedWithLine(source: Source, [start, end]: TSESTree.Range): E
     const gap = /^[\t ]*/.exec(source.text.slice(end))?.[0].length ?? 0;
     return removed([start, end + gap]);
   }
-  return removed([lineStart(source, start), Math.min(end + rest.length + 1, source.text.length)]);
+  const [from, to] = [lineStart(source, start), Math.min(end + rest.length + 1, source.text.length)];
+  // Neither two blank lines remain, nor one at the start of a block.
+  const isApart = /(?:^|[\n{]\r?\n)$/.test(source.text.slice(Math.max(0, from - 3), from));
+  return removed([from, to + ((isApart ? /^\r?\n/.exec(source.text.slice(to))?.[0].length : 0) ?? 0)]);
 }
 
 /** The semicolon that a statement needs so that the next token does not continue it. */
@@ -185,10 +194,6 @@ const separatorAfter = (source: Source, statement: TSESTree.Node, semicolon: str
   return last === ';' || (last === '}' && semicolon === ';') ? '' : ';';
 };
 
-/** The statements of a block, indented to replace the statement that contains the block. */
-export const unblocked = (source: Source, { range }: TSESTree.Node, statement: TSESTree.Node): Piece[] =>
-  moved(source, trimmed(source, [range[0] + 1, range[1] - 1]), indentAt(source, statement.range[0]));
-
 /** Whether some statements declare block-scoped names. */
 export const declaresNames = (statements: StatementList): boolean =>
   statements.some(
@@ -207,6 +212,17 @@ export function statementsAfter(node: TSESTree.Node): StatementList {
 
 export const siblingsAfter = (node: TSESTree.Node): StatementList =>
   listOf(node)?.filter(({ range }) => range[0] >= node.range[1]) ?? [];
+
+export const siblingBefore = (node: TSESTree.Node): TSESTree.Statement | undefined =>
+  listOf(node)?.findLast(({ range }) => range[1] <= node.range[0]);
+
+/** The loop or function whose body ends when a statement has completed. */
+export function ownerEndedBy(node: TSESTree.Node): TSESTree.Node | undefined {
+  const { parent } = node;
+  if (!parent || siblingsAfter(node).length > 0 || ('finalizer' in parent && parent.finalizer === node))
+    return undefined;
+  return /^(Block|If|Try)Statement$|^CatchClause$/.test(parent.type) ? ownerEndedBy(parent) : parent;
+}
 
 /** The statements that lead up to a node, in the blocks around it, from an offset on. */
 export function statementsBefore(node: TSESTree.Node, from: number): StatementList {
@@ -228,3 +244,11 @@ export const onlyExpression = (fn: FunctionNode): TSESTree.Expression | undefine
 
 export const bodyOf = (branch: TSESTree.Statement): StatementList =>
   branch.type === T.BlockStatement ? branch.body : [branch];
+
+/** Whether two pieces of code have the same tokens, apart from semicolons. */
+export function isSameCode(source: Source, ...both: (readonly TSESTree.Node[])[]): boolean {
+  const [a, b] = both.map((code) =>
+    code.flatMap((one) => source.getTokens(one)).flatMap(({ value }) => (value === ';' ? [] : value)),
+  );
+  return a?.join(' ') === b?.join(' ');
+}

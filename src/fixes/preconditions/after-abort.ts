@@ -6,17 +6,15 @@ import { contains, enclosingCatch } from '../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { exitsOf, isJump } from '../../syntax/exits.js';
 import { isFunction } from '../../syntax/node-kinds.js';
-import { calledMethod } from '../../syntax/static-name.js';
+import { calledMethod, lastNameOf } from '../../syntax/static-name.js';
 import { unwrapped } from '../../syntax/unwrapped.js';
-import type { Operation } from '../../taxonomy/index.js';
 import type { FixContext, Source } from '../candidate.js';
 import { namesIn } from '../editing/names.js';
 import { bodyOf, statementsAfter, statementsBefore, type StatementList } from '../editing/statements.js';
-import { isInert, NO_OPERATIONS, reaches } from './effects.js';
+import { CLOSE, isInert, NO_OPERATIONS, reaches } from './effects.js';
 import { isParameter } from './handlers.js';
+import { mentionsRollback } from './prose.js';
 
-const CLOSE: ReadonlySet<Operation> = new Set(['close']);
-const ROLLBACK = /abort|roll(?:ed|ing)?[ _-]?back|revert|discard/i;
 const RESPONSE_METHOD = /^(?:status|sendStatus|code|writeHead|send|json|end)$/;
 
 /** The statements that follow an abort in its handler or its helper. */
@@ -25,17 +23,12 @@ export function restAfter(abort: TSESTree.Node): StatementList {
   return statementsAfter(abort).filter((statement) => !handler || contains(handler, statement));
 }
 
-/** Whether the code of some statements, apart from comments, mentions an abort or a rollback. */
-export const mentionsRollback = (source: Source, statements: readonly TSESTree.Node[]): boolean =>
-  statements.some((statement) => source.getTokens(statement).some(({ value }) => ROLLBACK.test(value)));
-
 /** Whether a statement answers through a parameter: `response.status(500).end()`, or `next(error)`. */
-export function isResponse(source: Source, statement: TSESTree.Statement, error: string): boolean {
-  if (statement.type !== T.ExpressionStatement) return false;
-  const { expression } = statement;
+export function isResponse(source: Source, statement: TSESTree.Node, error: string): boolean {
+  const expression = statement.type === T.ExpressionStatement ? statement.expression : statement;
   const call = unwrapped(expression.type === T.AwaitExpression ? expression.argument : expression);
   if (call.type !== T.CallExpression || call.arguments.some(isFunction)) return false;
-  if (isParameter(source, call.callee)) return call.arguments.some((one) => source.getText(one) === error);
+  if (isParameter(source, call.callee)) return call.arguments.some((one) => lastNameOf(one) === error);
   let receiver: TSESTree.Node = call;
   for (let method = calledMethod(call); method; method = calledMethod(receiver)) {
     if (!RESPONSE_METHOD.test(method.name)) return false;

@@ -23,10 +23,3 @@ export const outdatesComment = (source: Source, change: Change): boolean =>
       source.getAllComments().some(({ loc }) => loc.start.line === value.loc.end.line)
     );
   });
-
-const DELIBERATE =
-  /ignor|swallow|suppress|best.effort|no.?op\b|non.?fatal|carry on|continue|(?:n't|not|never) (?:re-?)?throw/i;
-
-/** Whether a comment in a handler says that the error is meant to end there. */
-export const explainsSwallowing = (source: Source, handler: TSESTree.Node): boolean =>
-  source.getCommentsInside(handler).some(({ value }) => DELIBERATE.test(value));

@@ -2,31 +2,50 @@
  * What a piece of code does besides the operations of a transaction. Fixes use this to decide whether the code may be skipped, removed or
  * run for other errors. Calls are classified by scope and by the analysis, and a call that neither resolves may do anything.
  */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import type { Analysis } from '../../analysis/result.js';
 import { oncePer } from '../../cache/memoize.js';
-import { contains, enclosingCatch, enclosingFunction } from '../../syntax/enclosing.js';
-import { exitsOf, isProcessExit } from '../../syntax/exits.js';
+import { contains, enclosingFunction } from '../../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import { isProcessExit } from '../../syntax/exits.js';
 import { declaredFunction } from '../../syntax/function-references.js';
-import { isFunction, isLoop, type FunctionNode } from '../../syntax/node-kinds.js';
-import { isChainCall } from '../../syntax/promise-chain.js';
+import { isEmptyBlock, isFunction, isLoop, type FunctionNode } from '../../syntax/node-kinds.js';
+import { discardOf, isChainCall } from '../../syntax/promise-chain.js';
 import { calledMethod, lastNameOf } from '../../syntax/static-name.js';
-import { isAwaited, isWritten } from '../../syntax/usage.js';
-import { globalPathOf, resolved, variableOf } from '../../syntax/variables.js';
-import { childrenOf } from '../../syntax/walk.js';
+import { unwrapped, wrapped } from '../../syntax/unwrapped.js';
+import { isAddedTo, isAwaited, isWritten } from '../../syntax/usage.js';
+import { globalPathOf, initialiserOf, resolved, variableOf } from '../../syntax/variables.js';
+import { childrenOf, nodesIn } from '../../syntax/walk.js';
 import type { Operation } from '../../taxonomy/index.js';
-import type { FixContext } from '../candidate.js';
+import type { FixContext, Source } from '../candidate.js';
+import { isKept, type Change } from '../editing/change.js';
 import { namesIn } from '../editing/names.js';
-import { isThrowOf, siblingsAfter, type StatementList } from '../editing/statements.js';
+import { isSameCode, siblingsAfter } from '../editing/statements.js';
 import { isSleep } from './sleep.js';
 
 export const NO_OPERATIONS: ReadonlySet<Operation> = new Set();
 export const ENDS: ReadonlySet<Operation> = new Set(['abort', 'commit']);
+export const CLOSE: ReadonlySet<Operation> = new Set(['close']);
+export const CLEAN_UP: ReadonlySet<Operation> = new Set(['abort', 'close']);
 const ABORT: ReadonlySet<Operation> = new Set(['abort']);
 
-/** The operations of a call that goes straight to the client, without a function of the project in between. */
-export const directOperationsAt = ({ analysis }: FixContext, call: TSESTree.Node): ReadonlySet<Operation> =>
-  operationsByCall(analysis).get(call) ?? NO_OPERATIONS;
+/** The operations of a call that goes straight to the client. An abort that no path reaches is known by its receiver. */
+export function directOperationsAt(
+  { analysis, sourceCode }: FixContext,
+  call: TSESTree.Node,
+): ReadonlySet<Operation> {
+  const { name, receiver = call } = calledMethod(call) ?? {};
+  const isIdleAbort =
+    (name === 'abort' || name === 'abortTransaction') &&
+    analysis.calleesAt(call).length === 0 &&
+    analysis.sources.some(({ node }) =>
+      isSameCode(sourceCode, [calledMethod(node)?.receiver ?? node], [receiver]),
+    );
+  return operationsByCall(analysis).get(call) ?? (isIdleAbort ? ABORT : NO_OPERATIONS);
+}
+
+/** The operations that some code performs, also through other functions. */
+export const operationsIn = ({ analysis, sourceCode }: FixContext, code: TSESTree.Node): Operation[] =>
+  nodesIn(sourceCode, code).flatMap((node) => [...analysis.operationsAt(node)]);
 
 const operationsByCall = oncePer((analysis: Analysis) => {
   const byCall = new Map<TSESTree.Node, Set<Operation>>();
@@ -51,38 +70,45 @@ export function localCallee(
   const [callee, ...others] = analysis.calleesAt(call);
   const node = callee?.kind === 'function' && others.length === 0 ? callee.node : undefined;
   // An empty function is the default of a hook, which the analysis prefers to an unknown one.
-  if (node && isFunction(node) && sourceCode.getText(node.body) === '{}') return undefined;
+  if (node && isFunction(node) && isEmptyBlock(node.body)) return undefined;
   return node && isFunction(node) ? node : declaredFunction(sourceCode, call.callee);
 }
 
 /** Built-ins that only compute. `JSON.parse` is not among them: it throws on bad input. */
 const PURE_GLOBAL =
-  /^(String|Number|Boolean|BigInt|Date|Set|Map|\w*Error|parse(Int|Float)|JSON\.stringify|Buffer\.(from|alloc|concat)|(Math|Date|Number|Array)\.\w+|Object\.(keys|values|entries|fromEntries)|Promise\.(all|allSettled|resolve)|process\.(uptime|hrtime))$/;
+  /^(String|Number|Boolean|BigInt|Date|Set|Map|\w*Error|parse(Int|Float)|JSON\.stringify|Buffer\.(from|alloc|concat)|(Math|Date|Number|Array)\.\w+|Object\.(keys|values|entries|fromEntries)|Promise\.(all|allSettled|resolve|reject)|process\.(uptime|hrtime))$/;
 
 /** Methods of strings, arrays, collections and Platformatic's errors that only compute. */
 const PURE_METHOD =
-  /^(to(ISO|UTC)?String|toFixed|to(Lower|Upper)Case|trim|pad(Start|End)|(starts|ends)With|join|map|flatMap|filter|slice|concat|includes|some|every|find|findBy|at|has|get|keys|values|entries)$/;
+  /^(to(ISO|UTC)?String|toFixed|to(Lower|Upper)Case|trim|pad(Start|End)|(starts|ends)With|join|map|flatMap|filter|slice|concat|includes|test|some|every|find|findBy|isActive|at|has|get|keys|values|entries)$/;
 
 /** Methods of tracing and metrics libraries that end something, and so must run on every path. */
 const LOGGER_CLEANUP = /^(end|finish|dec|decrement|flush|close)$/;
 
-/** Whether a call only computes a value, chains a promise or logs. Its receiver and arguments are not considered. */
-function isHarmless({ analysis, sourceCode }: FixContext, call: TSESTree.CallExpression): boolean {
-  const global = globalPathOf(sourceCode, call.callee) ?? '';
-  if (PURE_GLOBAL.test(global) || global.startsWith('console.') || isChainCall(call)) return true;
-  if (global === 'Object.assign') return /^(Object|New)Expression$/.test(call.arguments[0]?.type ?? '');
-  const name = calledMethod(call)?.name ?? '';
-  // These make a promise of a callback.
-  const executor = variableOf(sourceCode, call.callee)?.defs[0]?.node;
-  const settles =
-    executor &&
-    isFunction(executor) &&
-    executor.parent.type === T.NewExpression &&
-    globalPathOf(sourceCode, executor.parent.callee) === 'Promise';
-  if (settles || name === 'bind' || lastNameOf(call.callee) === 'promisify') return true;
+/** Whether a call only chains a promise, or makes one of a callback. */
+export function isPromiseCall(source: Source, call: TSESTree.CallExpression): boolean {
+  const executor = variableOf(source, call.callee)?.defs[0]?.node.parent;
+  const settles = executor?.type === T.NewExpression && globalPathOf(source, executor.callee) === 'Promise';
+  return settles || isChainCall(call) || ['bind', 'promisify'].includes(lastNameOf(call.callee) ?? '');
+}
+
+export function isLog({ analysis, sourceCode }: FixContext, code: TSESTree.Node): boolean {
+  const call = unwrapped(code.type === T.ExpressionStatement ? code.expression : code);
   const callees = analysis.calleesAt(call);
-  if (callees.length > 0 && callees.every(({ kind }) => kind === 'logger')) return !LOGGER_CLEANUP.test(name);
-  return PURE_METHOD.test(name) && !isAwaited(call) && call.parent.type !== T.ExpressionStatement;
+  const method = calledMethod(call);
+  const isUnreached = callees.length === 0;
+  if (method && globalPathOf(sourceCode, method.receiver) === 'console') return true;
+  if (isUnreached) return ['log', 'logger'].includes(lastNameOf(method?.receiver ?? sourceCode.ast) ?? '');
+  return callees.every(({ kind }) => kind === 'logger') && !LOGGER_CLEANUP.test(method?.name ?? '');
+}
+
+/** Whether a call only computes a value, chains a promise or logs. Its receiver and arguments are not considered. */
+function isHarmless(context: FixContext, call: TSESTree.CallExpression): boolean {
+  const global = globalPathOf(context.sourceCode, call.callee) ?? '';
+  if (PURE_GLOBAL.test(global) || isLog(context, call) || isPromiseCall(context.sourceCode, call))
+    return true;
+  if (global === 'Object.assign') return /^(Object|New)Expression$/.test(call.arguments[0]?.type ?? '');
+  return PURE_METHOD.test(calledMethod(call)?.name ?? '') && !isAwaited(call) && !discardOf(wrapped(call));
 }
 
 /** Whether some node of a piece of code, or of the functions of this file that it calls, passes a test. */
@@ -122,17 +148,6 @@ function isOuterWrite({ sourceCode }: FixContext, node: TSESTree.Node, root: TSE
   const declaration = variableOf(sourceCode, node)?.identifiers[0];
   return !declaration || !contains(root, declaration);
 }
-
-/**
- * Whether code can fail for reasons other than the client's: it throws, or calls unknown code. A handler around it may then be right for
- * those failures. One that skips a malformed record is: rethrown, the record would be delivered again for ever.
- */
-export const hasOtherFailures = (context: FixContext, code: TSESTree.Node): boolean =>
-  reaches(context, code, (node, root) => {
-    if (node.type !== T.ThrowStatement) return isUnknownCall(context, node, root);
-    const handler = enclosingCatch(node);
-    return !handler || !contains(root, handler);
-  });
 
 /** Whether code calls unknown code or changes state that outlives its function. */
 export const hasExternalEffects = (context: FixContext, code: TSESTree.Node): boolean =>
@@ -201,25 +216,42 @@ export const isInert = (
 export const endsProcess = (context: FixContext, code: TSESTree.Node): boolean =>
   reaches(context, code, isProcessExit);
 
-/** Whether a statement only waits, counts, computes or logs, as code between two attempts does. */
-export function isBackoff(context: FixContext, statement: TSESTree.Statement): boolean {
-  if (statement.type === T.VariableDeclaration) return isInert(context, statement, NO_OPERATIONS);
-  if (statement.type !== T.ExpressionStatement) return false;
-  const { expression } = statement;
-  if (expression.type === T.UpdateExpression) return expression.argument.type === T.Identifier;
-  if (expression.type === T.AssignmentExpression)
-    return expression.left.type === T.Identifier && isInert(context, expression.right, NO_OPERATIONS);
-  return isInert(context, expression, NO_OPERATIONS);
+/** The simple statements that a change deletes. */
+export function droppedBy({ sourceCode }: FixContext, change: Change): TSESTree.Node[] {
+  return nodesIn(sourceCode, sourceCode.ast).filter(
+    (node) =>
+      [T.ExpressionStatement, T.ReturnStatement, T.ThrowStatement].includes(node.type) &&
+      !isKept(node, change) &&
+      !sourceCode.getTokens(node).some((token) => isKept(token, change)),
+  );
 }
 
-/**
- * Whether statements that a handler runs for some errors may run for all: they are inert and rethrow.
- *
- * @param name - The name of the caught error.
- */
-export const suitsEveryError = (context: FixContext, code: StatementList, name: string): boolean =>
-  code.every((statement) => isInert(context, statement)) &&
-  exitsOf(code).every((exit) => isThrowOf(exit, name));
+/** Whether a statement is the repeating call of a finding, or only waits, logs or updates a variable of its function. */
+export function servesRetry(context: FixContext, statement: TSESTree.Node): boolean {
+  const { finding, sourceCode } = context;
+  const isLocalUpdate = (node: TSESTree.Node): boolean => {
+    const variable = variableOf(sourceCode, node);
+    const isList = initialiserOf(variable)?.type === T.ArrayExpression && isAddedTo(node);
+    return (
+      (isList || isWritten(node)) && variable?.scope.variableScope === sourceCode.getScope(node).variableScope
+    );
+  };
+  return (
+    contains(statement, finding.node) ||
+    isInert(context, statement, NO_OPERATIONS) ||
+    nodesIn(sourceCode, statement).some(isLocalUpdate)
+  );
+}
+
+/** Whether a condition can go. A call in it is taken to be a predicate. */
+export const isPure = (source: Source, test: TSESTree.Node): boolean =>
+  !nodesIn(source, test).some(
+    (node) => node.type === T.AwaitExpression || isWritten(node) || isAddedTo(node),
+  );
+
+/** How the failed operation of a finding delivers its error. */
+export const styleOf = ({ analysis, finding }: FixContext): string | undefined =>
+  analysis.sources.find(({ id }) => id === finding.error)?.style;
 
 /** Whether a condition tests only the error, and not, for example, the number of attempts. */
 export function testsOnlyError({ sourceCode }: FixContext, test: TSESTree.Node, name: string): boolean {

@@ -8,30 +8,39 @@ import {
 } from '../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { alwaysLeaves, exitsOf, isProcessExit, type Exit } from '../../syntax/exits.js';
-import type { FunctionNode } from '../../syntax/node-kinds.js';
+import type { Handler } from '../../syntax/node-kinds.js';
+import { parametersOf } from '../../syntax/parameters.js';
 import { lastNameOf } from '../../syntax/static-name.js';
 import { isAwaited } from '../../syntax/usage.js';
 import { variableOf } from '../../syntax/variables.js';
 import { someNode } from '../../syntax/walk.js';
+import {
+  DELIBERATE,
+  NEEDS_RESTART,
+  PASSES_WORK_ON,
+  RUNS_RECOVERY,
+  SAFE,
+  STOPS,
+  type Applicability,
+} from '../applicability.js';
 import type { FixContext, Source } from '../candidate.js';
 import { isThrowOf } from '../editing/statements.js';
-import { explainsSwallowing } from './comments.js';
-import { hasOtherFailures, isInert, isUnknownCall, localCallee, reaches } from './effects.js';
-import { isConsumerCallback } from './rejection.js';
+import { CLEAN_UP, endsProcess, isInert, isUnknownCall, localCallee, reaches } from './effects.js';
+import { hasOtherFailures } from './failures.js';
+import { explainsSwallowing } from './prose.js';
 
-type Handler = TSESTree.CatchClause | FunctionNode;
+/** The code whose errors a handler receives. For an error-first callback, only the name of the function that gets it. */
+export const attemptOf = ({ parent }: Handler): TSESTree.Node =>
+  parent.type === T.TryStatement ? parent.block : parent.type === T.CallExpression ? parent.callee : parent;
 
-/** Whether a handler only aborts, logs and rethrows, so that an error takes the same path without it. */
-export const isPlainHandler = (context: FixContext, handler: TSESTree.CatchClause): boolean =>
-  onlyRethrows(handler) && isInert(context, handler.body);
+export const errorOf = (handler: Handler): TSESTree.Node | null | undefined =>
+  handler.type === T.CatchClause ? handler.param : parametersOf(handler)[0];
 
 /** Whether each exit of a handler throws its error, alone or together with that of the abort. */
-export const onlyRethrows = ({
-  param,
-  body,
-}: Pick<TSESTree.CatchClause, 'body'> & { readonly param: TSESTree.Node | null | undefined }): boolean =>
-  param?.type === T.Identifier &&
-  exitsOf(body.body).every((exit) => isThrowOf(exit, param.name) || throwsBoth(exit));
+export const onlyRethrows = (handler: Handler): boolean =>
+  exitsOf([handler.body]).every(
+    (exit) => isThrowOf(exit, lastNameOf(errorOf(handler) ?? handler) ?? '') || throwsBoth(exit),
+  );
 
 const throwsBoth = (exit: Exit): boolean =>
   exit.type === T.ThrowStatement &&
@@ -51,16 +60,18 @@ export function isUnguarded(call: TSESTree.Node): boolean {
 export const isParameter = (source: Source, node: TSESTree.Node): boolean =>
   String(variableOf(source, node)?.defs[0]?.type) === 'Parameter';
 
-/**
- * Whether a throw at the end of a handler would undo what the handler achieves. It has passed the failed work on, as a dead-letter send
- * or a response does, it skips an item that fails for another reason than Kafka, or a comment says that it is meant to carry on.
- *
- * @param attempt - The code whose errors the handler receives.
- */
-export const recoversByItself = (context: FixContext, handler: Handler, attempt: TSESTree.Node): boolean =>
-  passesWorkOn(context, handler) ||
-  explainsSwallowing(context.sourceCode, handler) ||
-  (isRepeated(context, handler) && hasOtherFailures(context, attempt));
+/** Whether a throw or an exit would undo what a handler achieves, such as a dead-letter send or the skipping of a bad item. */
+export function safetyOfLeaving(context: FixContext, handler: Handler): Applicability {
+  if (passesWorkOn(context, handler)) return PASSES_WORK_ON;
+  if (explainsSwallowing(context.sourceCode, handler)) return DELIBERATE;
+  return isInLoop(handler.parent) && hasOtherFailures(context, attemptOf(handler)) ? STOPS : SAFE;
+}
+
+/** Judges statements of a handler that will run for errors which did not reach them. */
+export function safetyOfReaching(context: FixContext, code: readonly TSESTree.Node[]): Applicability {
+  if (code.some((one) => endsProcess(context, one))) return NEEDS_RESTART;
+  return code.every((one) => isInert(context, one, CLEAN_UP)) ? SAFE : RUNS_RECOVERY;
+}
 
 /** Whether a handler gives data other than its error to unknown code or to a send, or calls a method of a parameter. */
 function passesWorkOn(context: FixContext, handler: Handler): boolean {
@@ -82,15 +93,4 @@ function passesWorkOn(context: FixContext, handler: Handler): boolean {
       : isUnknownCall(context, call, handler);
     return takesWork && isUnknown && !isProcessExit(call);
   });
-}
-
-/** Whether a handler runs for one item after another: in a loop, or for the records of a consumer. */
-function isRepeated({ analysis, sourceCode }: FixContext, handler: Handler): boolean {
-  const fn = enclosingFunction(handler);
-  return (
-    isInLoop(handler.parent) ||
-    analysis.entryPoints.some(
-      ({ node, calls }) => fn !== undefined && calls.has(fn) && isConsumerCallback(sourceCode, node),
-    )
-  );
 }

@@ -2,81 +2,84 @@
  * Follows a new exception through the file. It needs no review if every path ends in a handler, in a consumer callback whose contract is to
  * throw, or in a function that already rejects for such errors. Otherwise a caller may not await it, and an unhandled rejection ends the process.
  */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import type { Finding } from '../../analysis/result.js';
 import { enclosingFunction, enclosingTry } from '../../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { exitsOf } from '../../syntax/exits.js';
 import { declaredFunction, referencesTo } from '../../syntax/function-references.js';
-import { isFunction, type FunctionNode } from '../../syntax/node-kinds.js';
+import { isHandler, isLoop, type FunctionNode } from '../../syntax/node-kinds.js';
 import { parametersOf } from '../../syntax/parameters.js';
 import { discardOf, isChainCall, nextInChain, rejectionHandlerOf } from '../../syntax/promise-chain.js';
-import { calledMethod, staticName } from '../../syntax/static-name.js';
+import { calledMethod, lastNameOf } from '../../syntax/static-name.js';
 import { wrapped } from '../../syntax/unwrapped.js';
 import { globalPathOf, variableOf } from '../../syntax/variables.js';
 import { categoryOf } from '../../taxonomy/index.js';
 import {
   ENDS_SCRIPT,
+  hasReason,
   NEEDS_REVIEW,
+  RUNS_RECOVERY,
   SAFE,
-  safeIf,
   SKIPS_WORK,
+  STOPS,
   UNHANDLED,
   UNKNOWN_CALLERS,
   weakest,
   type Applicability,
 } from '../applicability.js';
-import type { FixContext, Source } from '../candidate.js';
-import { endsLoop, localCallee, reaches, skipsCleanup } from './effects.js';
+import type { FixContext } from '../candidate.js';
+import { isResponse } from './after-abort.js';
+import { bound, isGivenToConsumer } from './consumers.js';
+import { CLEAN_UP, endsLoop, endsProcess, isInert, localCallee, reaches, skipsCleanup } from './effects.js';
+import { hasOtherFailures } from './failures.js';
+import { attemptOf, errorOf } from './handlers.js';
 
 interface Search extends FixContext {
   /** The exception has passed a handler that rethrows, so the callers in other files expect some errors. */
   readonly isExpected?: boolean;
-  /** It is safe only if a caller in this file handles it. */
-  readonly needsHandler: boolean;
+  /** Errors of the application's own propagate too. */
+  readonly hasOwnErrors: boolean;
 }
 
 /** The functions whose callers are being checked. A recursive call adds no new caller. */
 type Callers = ReadonlySet<FunctionNode>;
-
-/** A reference to a function, or the call that binds it. */
-function bound(reference: TSESTree.Node): TSESTree.Node {
-  const use = wrapped(reference);
-  const call = use.parent?.type === T.MemberExpression ? use.parent.parent : undefined;
-  return call && calledMethod(call)?.name === 'bind' ? bound(call) : use;
-}
-
-/** The consumers of kafkajs and of Confluent's client deliver a record again when these callbacks throw. */
-const isGivenToConsumer = ({ parent }: TSESTree.Node): boolean =>
-  parent?.type === T.Property && /^each(Message|Batch)$/.test(staticName(parent.key, parent.computed) ?? '');
-
-/** Whether a function is given to a consumer as `eachMessage` or `eachBatch`. */
-export const isConsumerCallback = (source: Source, fn: TSESTree.Node | undefined): boolean =>
-  fn !== undefined &&
-  isFunction(fn) &&
-  [fn, ...(referencesTo(source, fn) ?? [])].map(bound).some(isGivenToConsumer);
 
 /**
  * How a change may be applied that lets an error propagate from a place where the program used to carry on.
  *
  * @param place - The statement that will throw, or the promise that will reject.
  */
-export const propagationFrom = (
-  context: FixContext,
-  place: TSESTree.Node,
-  needsHandler = false,
-): Applicability =>
-  leaving(
-    context,
-    place,
-    (place.type === T.CallExpression ? rejectionOf : throwAt)({ ...context, needsHandler }, place, new Set()),
-  );
+export function propagationFrom(context: FixContext, place: TSESTree.Node): Applicability {
+  const { node, handler = node } = context.finding;
+  const own =
+    place.type === T.TryStatement ? place.block : place.type === T.CallExpression ? place.callee : place;
+  const attempt = isLoop(place) && isHandler(handler) ? attemptOf(handler) : own;
+  const hasOwnErrors = hasOtherFailures(context, attempt);
+  if (hasOwnErrors && context.finding.isInConsumer) return STOPS;
+  const follow = place.type === T.CallExpression ? rejectionOf : throwAt;
+  return leaving(context, place, follow({ ...context, hasOwnErrors }, place, new Set()));
+}
 
 /** Adds the statements that an exception skips after a node. A script that ends need not run its other transactions, nor close its producer. */
 const leaving = (context: FixContext, node: TSESTree.Node, further: Applicability): Applicability =>
-  skipsCleanup(context, node, endsScript(further)) || endsLoop(context, node) ? SKIPS_WORK : further;
+  skipsCleanup(context, node, further.reasons.length === 1 && hasReason(further, ENDS_SCRIPT)) ||
+  endsLoop(context, node)
+    ? SKIPS_WORK
+    : further;
 
-export const endsScript = ({ reasons }: Applicability): boolean =>
-  reasons.join() === ENDS_SCRIPT.reasons.join();
+/** Judges a handler that gets more errors. That of a whole script may end the process for any. */
+function arrivalAt(context: Search, handler: TSESTree.Node | null | undefined): Applicability {
+  const code = isHandler(handler) ? handler : handler && declaredFunction(context.sourceCode, handler);
+  if (!code) return SAFE;
+  if (context.hasOwnErrors && enclosingFunction(handler ?? code) && endsProcess(context, code)) return STOPS;
+  const error = lastNameOf(errorOf(code) ?? code) ?? '';
+  const statements = code.body.type === T.BlockStatement ? code.body.body : [code.body];
+  return statements.every(
+    (one) => isInert(context, one, CLEAN_UP) || isResponse(context.sourceCode, one, error),
+  )
+    ? SAFE
+    : RUNS_RECOVERY;
+}
 
 function throwAt(context: Search, node: TSESTree.Node, callers: Callers): Applicability {
   const attempt = enclosingTry(node);
@@ -85,9 +88,11 @@ function throwAt(context: Search, node: TSESTree.Node, callers: Callers): Applic
     return fn ? (fn.async ? rejectionBy(context, fn, callers) : UNHANDLED) : ENDS_SCRIPT;
   }
   const { handler } = attempt;
+  const arrival = arrivalAt(context, handler);
   if (handler && !mayRethrow(context, handler))
-    return exitsOf(handler.body.body).length > 0 ? leaving(context, attempt, SAFE) : SAFE;
-  return leaving(context, attempt, throwAt(handler ? pastHandler(context) : context, attempt, callers));
+    return exitsOf(handler.body.body).length > 0 ? leaving(context, attempt, arrival) : arrival;
+  const further = throwAt(handler ? pastHandler(context) : context, attempt, callers);
+  return weakest(arrival, leaving(context, attempt, further));
 }
 
 const pastHandler = (search: Search): Search => ({ ...search, isExpected: true });
@@ -96,8 +101,9 @@ function rejectionOf(context: Search, promise: TSESTree.Node, callers: Callers):
   const next = nextInChain(promise);
   if (next) {
     const handler = rejectionHandlerOf(next);
-    if (handler && !mayRethrow(context, handler)) return SAFE;
-    return rejectionOf(handler ? pastHandler(context) : context, next, callers);
+    const arrival = arrivalAt(context, handler);
+    if (handler && !mayRethrow(context, handler)) return arrival;
+    return weakest(arrival, rejectionOf(handler ? pastHandler(context) : context, next, callers));
   }
   const node = wrapped(promise);
   const { parent } = node;
@@ -135,10 +141,7 @@ function mayRethrow(context: Search, handler: TSESTree.Node): boolean {
 }
 
 /** Unknown callers expect a rejection if they already get the application-recoverable errors of the same operations. */
-function rejectionToUnknown(
-  { analysis, finding, isExpected, needsHandler }: Search,
-  fn: FunctionNode,
-): Applicability {
+function rejectionToUnknown({ analysis, finding, isExpected }: Search, fn: FunctionNode): Applicability {
   const outcomes = analysis.entryPoints.flatMap((entry) => (entry.node === fn ? entry.outcomes : []));
   const isRejected = ({ operation }: Finding): boolean =>
     outcomes.some(
@@ -150,7 +153,7 @@ function rejectionToUnknown(
   const alike = analysis.allFindings.filter(
     ({ kind, node }) => kind === finding.kind && node === finding.node,
   );
-  return alike.every(isRejected) ? safeIf(!needsHandler) : isExpected ? NEEDS_REVIEW : UNKNOWN_CALLERS;
+  return alike.every(isRejected) ? SAFE : isExpected ? NEEDS_REVIEW : UNKNOWN_CALLERS;
 }
 
 function rejectionBy(context: Search, fn: FunctionNode, callers: Callers): Applicability {
@@ -172,13 +175,18 @@ function rejectionAt(
   const use = bound(reference);
   const { parent } = use;
   if (parent?.type !== T.CallExpression)
-    return isGivenToConsumer(use) ? SAFE : rejectionToUnknown(context, fn);
+    return isGivenToConsumer(use) ? (context.hasOwnErrors ? STOPS : SAFE) : rejectionToUnknown(context, fn);
   if (parent.callee === use || isChainCall(parent) || calledMethod(parent)?.name === 'map')
     return rejectionOf(context, parent, callers);
   const callee = localCallee(context, parent);
   const parameter = callee && parametersOf(callee)[parent.arguments.findIndex((one) => one === use)];
   const reads = parameter && variableOf(context.sourceCode, parameter)?.references;
-  if (!reads) return UNHANDLED;
+  // A lock or a queue that the analysis has followed passes the outcome of its task on.
+  const isWrapper =
+    context.analysis.operationsAt(parent).size > 0 &&
+    !discardOf(parent) &&
+    !globalPathOf(context.sourceCode, parent.callee);
+  if (!reads) return isWrapper ? weakest(NEEDS_REVIEW, rejectionOf(context, parent, callers)) : UNHANDLED;
   // A function of this file that awaits its callback: only this call of it rejects more often.
   const inside = new Set(callers).add(callee);
   const uses = callers.has(callee)

@@ -1,10 +1,9 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { contains, enclosingFunction, enclosingTry } from '../../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { alwaysLeaves } from '../../syntax/exits.js';
 import { unwrapped } from '../../syntax/unwrapped.js';
-import { isAddedTo } from '../../syntax/usage.js';
-import { globalPathOf, variableOf } from '../../syntax/variables.js';
-import { STILL_OPEN, safeIf } from '../applicability.js';
+import { globalPathOf } from '../../syntax/variables.js';
+import { SAFE, STILL_OPEN } from '../applicability.js';
 import { limited, type Candidate, type FixContext } from '../candidate.js';
 import { guardOf, hasAbortMethod } from '../editing/abort-guard.js';
 import { replaced } from '../editing/change.js';
@@ -13,8 +12,7 @@ import { layoutOf } from '../editing/layout.js';
 import { errorNameOf } from '../editing/names.js';
 import { rethrown } from '../editing/rethrow.js';
 import { appended, awaitingStatement, declaresNames, innerIndent } from '../editing/statements.js';
-import { hasOtherFailures } from '../preconditions/effects.js';
-import { recoversByItself } from '../preconditions/handlers.js';
+import { safetyOfLeaving } from '../preconditions/handlers.js';
 
 type MessageIds = 'rethrow' | 'removeCatch' | 'all' | 'inTurn' | 'abortAndThrow';
 
@@ -38,7 +36,7 @@ function abortedSend(context: FixContext, handler: TSESTree.CatchClause): Candid
   const named = errorNameOf(sourceCode, handler);
   if (!named || call.type !== T.CallExpression || !hasAbortMethod(client) || alwaysLeaves(handler.body))
     return [];
-  if (recoversByItself(context, handler, handler.parent.block)) return [];
+  if (safetyOfLeaving(context, handler) !== SAFE) return [];
   const fn = enclosingFunction(handler);
   const callee = unwrapped(call.callee);
   if (!fn?.async || enclosingFunction(call) !== fn || callee.type !== T.MemberExpression) return [];
@@ -84,24 +82,5 @@ function allOf(context: FixContext, call: TSESTree.CallExpression): Candidate<Me
   if (!sends || statement?.type !== T.ExpressionStatement) return [];
   const isParallel = allowsParallelSends(context.finding);
   const change = isParallel ? [replaced(callee.property.range, 'all')] : inTurn(sourceCode, sends, statement);
-  const applicability = safeIf(!sourcesOf(context, call).some((code) => hasOtherFailures(context, code)));
-  return change
-    ? [{ change, applicability, raisesAt: statement, messageId: isParallel ? 'all' : 'inTurn' }]
-    : [];
-}
-
-/** A call, and the expressions that fill the array that it is passed. */
-function sourcesOf({ sourceCode }: FixContext, call: TSESTree.CallExpression): readonly TSESTree.Node[] {
-  const [given] = call.arguments;
-  const uses = (given && variableOf(sourceCode, given)?.references) ?? [];
-  return [
-    call,
-    ...uses.flatMap(
-      ({ identifier, writeExpr }) =>
-        writeExpr ??
-        (isAddedTo(identifier) && identifier.parent.parent?.type === T.CallExpression
-          ? identifier.parent.parent.arguments
-          : []),
-    ),
-  ];
+  return change ? [{ change, raisesAt: statement, messageId: isParallel ? 'all' : 'inTurn' }] : [];
 }

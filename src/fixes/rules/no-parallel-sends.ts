@@ -1,4 +1,5 @@
 import { AST_NODE_TYPES as T } from '../../syntax/estree.js';
+import { globalPathOf } from '../../syntax/variables.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { inTurn } from '../editing/in-turn.js';
 import { awaitingStatement } from '../editing/statements.js';
@@ -7,7 +8,7 @@ import { awaitingStatement } from '../editing/statements.js';
 export function sentInTurn({ finding: { node }, sourceCode }: FixContext): Candidate<'inTurn'>[] {
   const list = node.parent?.type === T.ArrayExpression ? node.parent : node;
   const all = list.parent;
-  if (all?.type !== T.CallExpression || sourceCode.getText(all.callee) !== 'Promise.all') return [];
+  if (all?.type !== T.CallExpression || globalPathOf(sourceCode, all.callee) !== 'Promise.all') return [];
   const statement = awaitingStatement(all);
   const change = statement && inTurn(sourceCode, list, statement);
   return change ? [{ change, messageId: 'inTurn' }] : [];

@@ -1,28 +1,28 @@
-import { AST_NODE_TYPES as T } from '../../syntax/estree.js';
 import { enclosingFunction } from '../../syntax/enclosing.js';
-import { isFunction, type FunctionNode } from '../../syntax/node-kinds.js';
+import { AST_NODE_TYPES as T } from '../../syntax/estree.js';
+import { isAbsentValue, isFunction, type FunctionNode } from '../../syntax/node-kinds.js';
 import { parametersOf } from '../../syntax/parameters.js';
 import { chainEnd, discardOf, rejectionHandlerOf } from '../../syntax/promise-chain.js';
 import { isGlobalName, variableOf } from '../../syntax/variables.js';
-import { alternatives, type Candidate, type FixContext } from '../candidate.js';
+import { alternatives, named, type Candidate, type FixContext } from '../candidate.js';
 import { inserted, replaced } from '../editing/change.js';
-import { defaultBranch } from '../editing/default-branch.js';
 import { endingWith, rethrown } from '../editing/rethrow.js';
 import { lastExpression } from '../editing/statements.js';
+import { defaultRecovery } from '../repairs/default-recovery.js';
 import { exiting, wholeHandler, type WholeHandlerIds } from './no-abort-after-commit/whole-handler.js';
 
 type MessageIds = 'rethrow' | 'removeCatch' | 'makeDefault' | 'exitCode' | 'callBack' | WholeHandlerIds;
 
 /** Surfaces a swallowed error in the way that its handler allows: by a throw, a callback or the exit code. */
 export function surfaced(context: FixContext): Candidate<MessageIds>[] {
-  const { node } = context.finding;
-  if (!isFunction(node))
-    return alternatives<MessageIds>([
-      ...wholeHandler(context),
-      ...defaultBranch(context, node),
-      ...rethrown(context, node),
-      ...exiting(context),
-    ]);
+  const { node, detail } = context.finding;
+  const defaults = named('makeDefault', defaultRecovery(context));
+  if (detail === 'skipped') return defaults;
+  const others = isFunction(node) ? fromFunction(context, node) : rethrown(context, node);
+  return alternatives<MessageIds>([...wholeHandler(context), ...defaults, ...others, ...exiting(context)]);
+}
+
+function fromFunction(context: FixContext, node: FunctionNode): Candidate<MessageIds>[] {
   const call = node.parent;
   if (call.type !== T.CallExpression) return [];
   if (rejectionHandlerOf(call) !== node) return fromCallback(context, node);
@@ -48,7 +48,7 @@ function fromCallback({ sourceCode }: FixContext, fn: FunctionNode): Candidate<M
   if (!definition || !isFunction(definition.node) || definition.node.params.at(-1) !== definition.name)
     return [];
   const [first] = call.arguments;
-  if (first && !/^(null|undefined)$/.test(sourceCode.getText(first))) return [];
+  if (first && !isAbsentValue(first)) return [];
   const edit = first ? replaced(first.range, param.name) : inserted(call.range[1] - 1, param.name);
   return [{ change: [edit], messageId: 'callBack', data: { name: param.name } }];
 }

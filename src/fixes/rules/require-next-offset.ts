@@ -1,6 +1,7 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { profileOf } from '../../clients/index.js';
-import { contains, enclosingCatch } from '../../syntax/enclosing.js';
+import { constantOf } from '../../syntax/constants.js';
+import { contains } from '../../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { referencesTo } from '../../syntax/function-references.js';
 import { isFunction } from '../../syntax/node-kinds.js';
 import { parametersOf } from '../../syntax/parameters.js';
@@ -12,7 +13,7 @@ import { safeIf } from '../applicability.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { inserted, replaced, type Piece } from '../editing/change.js';
 import { statementsBefore } from '../editing/statements.js';
-import { isConsumerCallback } from '../preconditions/rejection.js';
+import { isConsumerCallback } from '../preconditions/consumers.js';
 
 type MessageIds = 'addOne';
 
@@ -30,12 +31,8 @@ export function nextOffset(context: FixContext): Candidate<MessageIds>[] {
   if (!from) return [];
   const next = isNumber ? nextNumber(from) : hasBigInt ? nextDigits(from) : nextDigitsByNumber(from);
   const edit = node.shorthand ? inserted(node.range[1], ': ', ...next) : replaced(node.value.range, ...next);
-  const isSafe =
-    isRecordOffset(context, from) &&
-    isForThisCall(context, node) &&
-    // A handler may intend to resume at the failed record.
-    !enclosingCatch(node);
-  return [{ change: [edit], applicability: safeIf(isSafe), messageId: 'addOne' }];
+  const applicability = safeIf(isRecordOffset(context, from) && isForThisCall(context, node));
+  return [{ change: [edit], autofix: { is: 'next-offset' }, applicability, messageId: 'addOne' }];
 }
 
 /** How many expressions and variables are followed back from an offset. */
@@ -109,7 +106,10 @@ function isProcessed(context: FixContext, read: TSESTree.Node): boolean {
   const record = resolved(sourceCode, read);
   if (record.type === T.MemberExpression && record.computed) return true;
   if (record.type === T.CallExpression)
-    return /\.(?:pop\(\)|at\(-1\)|getMessage\(\))$/.test(sourceCode.getText(record));
+    return (
+      ['pop', 'at', 'getMessage'].includes(calledMethod(record)?.name ?? '') &&
+      record.arguments.every((one) => constantOf(sourceCode, one) === -1)
+    );
   let root: TSESTree.Node = record;
   while (root.type === T.MemberExpression) root = unwrapped(root.object);
   const [definition] = variableOf(sourceCode, root)?.defs ?? [];

@@ -1,4 +1,6 @@
+import { constantOf } from '../../syntax/constants.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import { isAbsentValue } from '../../syntax/node-kinds.js';
 import { lastNameOf } from '../../syntax/static-name.js';
 import { resolved, variableOf } from '../../syntax/variables.js';
 import { someNode } from '../../syntax/walk.js';
@@ -19,7 +21,7 @@ function isOptional(source: Source, expression: TSESTree.Node): boolean {
   const declarator = variableOf(source, node)?.defs[0]?.node;
   if (declarator?.type === T.VariableDeclarator)
     return !declarator.init || isOptional(source, declarator.init);
-  return isParameter(source, node) || /^(?:undefined|null)$/.test(source.getText(node));
+  return isParameter(source, node) || isAbsentValue(node);
 }
 
 /** Whether the options around a node may also serve plain sends, which the settings for transactions would slow down or refuse. */
@@ -27,7 +29,7 @@ function mayBePlain(source: Source, node: TSESTree.Node): boolean {
   const options = [...source.getAncestors(node), node].filter((one) => one.type === T.ObjectExpression);
   const id = options.map((object) => propertyNamed(object, 'transactionalId')).findLast(Boolean);
   const relaxesAcks = (one: TSESTree.Node): boolean =>
-    one.type === T.Property && lastNameOf(one.key) === 'acks' && /^[01]$/.test(source.getText(one.value));
+    one.type === T.Property && lastNameOf(one.key) === 'acks' && Number(constantOf(source, one.value)) >= 0;
   return !id || isOptional(source, id.value) || someNode(source.ast, source.visitorKeys, relaxesAcks);
 }
 

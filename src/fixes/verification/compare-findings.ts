@@ -3,7 +3,7 @@ import type { TSESTree } from '@typescript-eslint/utils';
 import type { Analysis, Finding } from '../../analysis/result.js';
 import { oncePer } from '../../cache/memoize.js';
 import type { FindingKind } from '../../checks/finding-kind.js';
-import type { ChangedText, ToOld } from '../editing/change.js';
+import { ChangedText, type ToOld } from '../editing/change.js';
 
 interface Comparison {
   /** The findings that the change is for are gone. */
@@ -33,8 +33,14 @@ export function compareFindings(
     if (kind === 'abort-loop' && node === offender) now.delete(`unguarded-abort ${call.range[0]}`);
   const isNew = (key: string): boolean => (old.get(key)?.nodes.size ?? 0) < (now.get(key)?.nodes.size ?? 0);
   const targets = resolved.map((finding) => keyOf(finding, (offset) => offset));
+  // A retry must not turn into a commit without its records, even if its last attempt led to one.
+  const isIgnored = ({ kind, call }: Finding): boolean =>
+    kind === 'resend' &&
+    after.allFindings.some(
+      (one) => one.kind === 'commit-after-failed-send' && toOld(one.call.range[0]) === call.range[0],
+    );
   return {
-    isResolved: !targets.some((key) => now.has(key)),
+    isResolved: !targets.some((key) => now.has(key)) && !resolved.some(isIgnored),
     wasSeen: targets.every((key) => old.has(key)),
     isWorse: [...now].some(
       ([key, { kind, rows }]) =>

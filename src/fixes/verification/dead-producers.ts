@@ -8,7 +8,7 @@ import { lastNameOf } from '../../syntax/static-name.js';
 import { someNode } from '../../syntax/walk.js';
 import { KEPT_PRODUCER, SAFE, type Applicability } from '../applicability.js';
 import type { Source } from '../candidate.js';
-import { isConsumerCallback } from '../preconditions/rejection.js';
+import { isConsumerCallback } from '../preconditions/consumers.js';
 import { breakagesOf, type Breakage } from './recovery.js';
 
 /** The findings about a commit whose failure the program does not recover from. */
@@ -44,7 +44,7 @@ function belongsToCaller({ node }: EntryPoint, { sources }: Analysis, source: So
     one.type === T.NewExpression && lastNameOf(one.callee) === owner.id?.name;
   const begins = sources.filter((one) => one.operation === 'begin' && contains(owner, one.node));
   const isOfInstance =
-    begins.length > 0 && begins.every((one) => source.getText(one.node).startsWith('this.'));
+    begins.length > 0 && begins.every((one) => source.getFirstToken(one.node)?.value === 'this');
   return isOfInstance && !someNode(source.ast, source.visitorKeys, isMade);
 }
 

@@ -1,8 +1,21 @@
 /* Compares what becomes of a producer that an error has broken, before and after a change. */
-import type { EntryPoint, ErrorOutcome, Fate, Finding } from '../../analysis/result.js';
+import type { Analysis, EntryPoint, ErrorOutcome, Fate, Finding } from '../../analysis/result.js';
+import { profileOf } from '../../clients/index.js';
 import { breaksOnFailedEnd, breaksOnFailedSend } from '../../clients/possible-clients.js';
-import { categoryOf } from '../../taxonomy/index.js';
-import { CALLERS_PRODUCER, LOSES_RECORD, SAFE, type Applicability } from '../applicability.js';
+import { categoryOf, isCanonicalName } from '../../taxonomy/index.js';
+import {
+  CALLERS_PRODUCER,
+  hasReason,
+  LOSES_RECORD,
+  MAY_RESUME,
+  NEEDS_REVIEW,
+  ONLY_LOGGED,
+  SAFE,
+  STILL_OPEN,
+  UNRESOLVED,
+  weakest,
+  type Applicability,
+} from '../applicability.js';
 import type { ToOld } from '../editing/change.js';
 
 /** One error after which a new producer is needed, and what one path does with the old one. */
@@ -25,7 +38,7 @@ export const breakagesOf = (entryPoints: readonly EntryPoint[], toOld: ToOld): B
         .map((row) => ({ at, operation, row, fate }));
     });
 
-const RECOVERED: readonly Fate[] = ['replaced', 'closed', 'exits'];
+export const RECOVERED: readonly Fate[] = ['replaced', 'closed', 'exits'];
 const CARRIED_ON: readonly Fate[] = ['kept', 'returned'];
 export const NEVER_REUSED: readonly Fate[] = ['replaced', 'exits', 'discarded'];
 
@@ -47,23 +60,71 @@ export const unrecoveredCalls = (breakages: readonly Breakage[]): number[] => [
   ...new Set(breakages.flatMap(({ at, fate }) => (at !== undefined && CARRIED_ON.includes(fate) ? at : []))),
 ];
 
-/**
- * What follows the abort that takes the place of a resend. With kafkajs and Platformatic, the resend keeps the producer's sequence numbers
- * right and the abort does not, so the producer must not be used again.
- */
-export function safetyOfAbort(
-  { kind, client, call, rows }: Finding,
-  after: readonly Breakage[],
-): Applicability {
-  if (kind !== 'resend' || !breaksOnFailedSend(client)) return SAFE;
-  const retried: ReadonlySet<string> = rows;
-  const fates = after
-    .filter(({ at, operation, row }) => at === call.range[0] && operation === 'send' && retried.has(row))
-    .map(({ fate }) => fate);
-  // Unlike that of kafkajs, a closed producer of Platformatic cannot be connected again.
-  const open = fates.filter(
-    (fate) => !NEVER_REUSED.includes(fate) && (fate !== 'closed' || client !== 'platformatic'),
+/** What becomes of the errors of a finding. Its call may have been that of a retry helper, which a change has removed. */
+export const outcomesOf = (
+  { call, operation, rows }: Finding,
+  entryPoints: readonly EntryPoint[],
+  toOld: ToOld = (at) => at,
+): ErrorOutcome[] =>
+  entryPoints
+    .flatMap(({ outcomes }) => outcomes)
+    .filter((one) => {
+      const at = toOld(one.call.range[0]) ?? -1;
+      return (
+        call.range[0] <= at &&
+        at < call.range[1] &&
+        one.operation === operation &&
+        [...one.rows].some((row) => rows.has(row))
+      );
+    });
+
+/** Contrary to KIP-1050, librdkafka can mark a refused abort as abortable. It never uses the name of Java's class. */
+export const mayNeedSecondAbort = ({ kind, client, quoted = {} }: Finding): boolean =>
+  kind === 'abort-loop'
+    ? !breaksOnFailedEnd(client)
+    : kind === 'abortable-test' &&
+      (client === 'rdkafka' || client === 'confluent') &&
+      !profileOf(client).behaviour.alwaysFalse.includes(quoted['property'] ?? '') &&
+      !isCanonicalName(quoted['spelling'] ?? '');
+
+/** Judges what follows a failure that the program used to retry or ignore. */
+function safetyOfOutcomes(finding: Finding, outcomes: readonly ErrorOutcome[]): Applicability {
+  const { kind, client } = finding;
+  if (mayNeedSecondAbort(finding)) return outcomes.some(({ fate }) => fate === 'kept') ? MAY_RESUME : SAFE;
+  const visibility = outcomes.every(({ isSurfaced }) => isSurfaced) ? SAFE : ONLY_LOGGED;
+  if (kind !== 'resend') return kind === 'commit-after-failed-send' ? visibility : SAFE;
+  if (outcomes.some((one) => !one.isSurfaced && !one.isAborted && !RECOVERED.includes(one.fate)))
+    return UNRESOLVED;
+  if (!breaksOnFailedSend(client) || finding.operation !== 'send')
+    return weakest(
+      visibility,
+      outcomes.some((one) => one.fate === 'kept' && !one.isAborted) ? STILL_OPEN : SAFE,
+    );
+  // The resend keeps the sequence numbers right and an abort does not. A closed producer of kafkajs can be connected again.
+  const open = outcomes.filter(
+    ({ fate }) => !NEVER_REUSED.includes(fate) && (fate !== 'closed' || client !== 'platformatic'),
   );
-  if (fates.length === 0 || open.some((fate) => fate !== 'returned')) return LOSES_RECORD;
-  return open.length > 0 ? CALLERS_PRODUCER : SAFE;
+  if (open.some(({ fate }) => fate !== 'returned')) return LOSES_RECORD;
+  return weakest(visibility, open.length > 0 || outcomes.length === 0 ? CALLERS_PRODUCER : SAFE);
+}
+
+/** The same, and where the producer is left to the callers in other files, with what they do. */
+export function safetyOfFailure(finding: Finding, after: Analysis, toOld: ToOld): Applicability {
+  const own = outcomesOf(finding, after.entryPoints, toOld);
+  const local = safetyOfOutcomes(finding, own);
+  if (
+    !hasReason(local, LOSES_RECORD, CALLERS_PRODUCER, MAY_RESUME, STILL_OPEN) ||
+    !own.every(({ isFailure }) => isFailure)
+  )
+    return local;
+  const isFollowed = (entry: EntryPoint): boolean =>
+    outcomesOf(finding, [entry], toOld).length === 0 ||
+    after.callers().some(({ calls }) => !entry.node || calls.has(entry.node));
+  // A consumer that fails leaves its records to be read again, whatever its caller does with the error.
+  const outer = outcomesOf(finding, after.callers(), toOld).map((one) =>
+    finding.isInConsumer ? { ...one, isSurfaced: true } : one,
+  );
+  return outer.length > 0 && after.entryPoints.every(isFollowed)
+    ? weakest(NEEDS_REVIEW, safetyOfOutcomes(finding, outer))
+    : local;
 }

@@ -6,7 +6,7 @@ import { AST_NODE_TYPES as T } from '../../syntax/estree.js';
 import { DOUBLES_RECORD, safeIf, type Applicability } from '../applicability.js';
 import type { Source } from '../candidate.js';
 import type { ToOld } from '../editing/change.js';
-import { isConsumerCallback } from '../preconditions/rejection.js';
+import { isConsumerCallback } from '../preconditions/consumers.js';
 import { isSleep } from '../preconditions/sleep.js';
 import { NEVER_REUSED } from './recovery.js';
 

@@ -1,7 +1,7 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import type { Analysis } from '../../analysis/result.js';
 import { oncePer } from '../../cache/memoize.js';
 import { topLevelOf } from '../../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { isFunction } from '../../syntax/node-kinds.js';
 import { isAddedTo } from '../../syntax/usage.js';
 import { reachableFrom } from '../../work-list.js';
@@ -140,4 +140,4 @@ class Graph {
 export const isCommonJsExport = (source: Source, statement: Statement): boolean =>
   statement.type === T.ExpressionStatement &&
   statement.expression.type === T.AssignmentExpression &&
-  /^(module\.exports|exports\.)/.test(source.getText(statement.expression.left));
+  ['module', 'exports'].includes(source.getFirstToken(statement)?.value ?? '');

@@ -15,11 +15,12 @@ import {
   weakest,
   type Applicability,
 } from '../applicability.js';
+import { endsAsAutofix } from '../autofixes.js';
 import type { Context, Proposal, Source } from '../candidate.js';
 import { isConsistent } from '../editing/change.js';
 import { compareFindings } from './compare-findings.js';
 import { safetyOfKeptProducer } from './dead-producers.js';
-import { breakagesOf, losesRecovery, safetyOfAbort, unrecoveredCalls } from './recovery.js';
+import { breakagesOf, losesRecovery, outcomesOf, safetyOfFailure, unrecoveredCalls } from './recovery.js';
 import { redeliveriesOf, safetyOfRedeliveries } from './redelivery.js';
 import { relevantText } from './relevant-text.js';
 import { hasPrivateParser, reparsed } from './reparsed.js';
@@ -37,7 +38,7 @@ export interface Verdict {
   readonly cost: number;
 }
 
-const bare = (applicability: Applicability, cost = 0): Verdict => ({
+export const bareVerdict = (applicability: Applicability, cost = 0): Verdict => ({
   applicability,
   newKinds: new Set(),
   unrecovered: [],
@@ -50,9 +51,9 @@ const bare = (applicability: Applicability, cost = 0): Verdict => ({
  * @param analysis - The analysis of the linted text.
  */
 export function verify(proposal: Proposal, analysis: Analysis, context: Context): Verdict {
-  if (!isConsistent(proposal.change)) return bare(UNRESOLVED);
+  if (!isConsistent(proposal.change)) return bareVerdict(UNRESOLVED);
   const baseline = baselineOf(analysis, context);
-  if (!baseline) return withoutAnalysis(proposal);
+  if (!baseline) return bareVerdict(NEEDS_REVIEW);
   const scope = scopeOf(proposal, baseline.analysis);
   const verdict = verifyIn(scope, proposal, baseline, analysis, context);
   if (!mayExcuse(scope, verdict.newKinds)) return verdict;
@@ -69,10 +70,6 @@ export function expectedCost(proposal: Proposal, analysis: Analysis): number {
   );
 }
 
-/** The verdict where no changed text can be parsed. */
-const withoutAnalysis = (proposal: Proposal, cost = 0): Verdict =>
-  bare(weakest(NEEDS_REVIEW, ...proposal.resolves.map((finding) => safetyOfAbort(finding, []))), cost);
-
 function verifyIn(
   scope: Scope,
   proposal: Proposal,
@@ -85,18 +82,18 @@ function verifyIn(
   const changed = relevantText(sourceCode, analysis, change, scope.idle);
   const source = reparsed(changed.text, context);
   let cost = (source ?? sourceCode).ast.tokens.length;
-  if (!source)
-    return canReparse(sourceCode, context) ? bare(UNRESOLVED, cost) : withoutAnalysis(proposal, cost);
+  if (!source) return bareVerdict(canReparse(sourceCode, context) ? UNRESOLVED : NEEDS_REVIEW, cost);
   const capturesName = !rebinds && !keepsBindings(baseline.source, source, changed);
-  if (capturesName || addsUnreachableCode(baseline.source, source, changed)) return bare(UNRESOLVED, cost);
+  if (capturesName || addsUnreachableCode(baseline.source, source, changed))
+    return bareVerdict(UNRESOLVED, cost);
   // Adding one to an offset changes no path, so another analysis would only repeat the first.
   const isArithmetic = resolves.every(({ kind }) => kind === 'raw-offset');
-  if (isArithmetic && baseline.analysis === analysis && analysis.complete) return bare(SAFE, cost);
+  if (isArithmetic && baseline.analysis === analysis && analysis.complete) return bareVerdict(SAFE, cost);
 
   const skips = (offset: number): boolean => scope.skipped.has(changed.oldOffset(offset) ?? -1);
   const after = analyse(source, context, { skips });
   cost += after.budget.spent;
-  if (reachesNewLimit(baseline.analysis, after)) return bare(TOO_COSTLY, cost);
+  if (reachesNewLimit(baseline.analysis, after)) return bareVerdict(TOO_COSTLY, cost);
   const { isResolved, isWorse, wasSeen, newKinds } = compareFindings(
     resolves,
     baseline.analysis,
@@ -110,7 +107,8 @@ function verifyIn(
   const applicability = weakest(
     isResolved ? safeIf(!isWorse && wasSeen && baseline.analysis.complete) : UNRESOLVED,
     losesRecovery(was, now) ? LOSES_RECOVERY : SAFE,
-    ...resolves.map((finding) => safetyOfAbort(finding, now)),
+    ...resolves.map((finding) => safetyOfFailure(finding, after, toOld)),
+    safeIf(resolves.every((one) => endsAsAutofix(one, outcomesOf(one, after.entryPoints, toOld)))),
     safetyOfRedeliveries(resolves, redelivered, redeliveriesOf(after.entryPoints, source, toOld)),
     safetyOfKeptProducer(resolves, after, source),
   );

@@ -63,10 +63,11 @@ export function announceDispatches({ producer, consumer, log }: Deps): Promise<v
     eachMessage: (input) =>
       orExit(log, async () => {
         const { key, value } = input.message;
+        const offsets = offsetsAfter(input, 'dispatches');
         const transaction = await producer.transaction();
         try {
           await transaction.send({ topic: 'orders.dispatched', messages: [{ key, value }] });
-          await transaction.sendOffsets(offsetsAfter(input, 'dispatches'));
+          await transaction.sendOffsets(offsets);
         } catch (error) {
           log.error('the dispatch was not announced', error);
           await rollBack(transaction, log);

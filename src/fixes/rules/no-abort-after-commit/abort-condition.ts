@@ -1,11 +1,12 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../../../syntax/estree.js';
 import { oncePer } from '../../../cache/memoize.js';
 import { profileOf, type ClientId } from '../../../clients/index.js';
 import { contains } from '../../../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../../syntax/estree.js';
 import { isLoop } from '../../../syntax/node-kinds.js';
 import { calledMethod, lastNameOf } from '../../../syntax/static-name.js';
+import { isCalled } from '../../../syntax/usage.js';
 import { isGlobalName, resolved } from '../../../syntax/variables.js';
-import { someNode } from '../../../syntax/walk.js';
+import { nodesIn, someNode } from '../../../syntax/walk.js';
 import { clientOf, type FixContext, type Source } from '../../candidate.js';
 import { inserted, type Change } from '../../editing/change.js';
 import { indentAt, layoutOf } from '../../editing/layout.js';
@@ -52,7 +53,12 @@ export function abortConditionOf(context: FixContext, abort: TSESTree.Node): Abo
     const resumption = resumed(context, commit);
     return resumption && flagged(context, abort, commit, resumption);
   }
-  const receiver = /^([\w$#.?!]+\.)abort\(\)$/.exec(sourceCode.getText(abort))?.[1];
+  const callee = abort.type === T.CallExpression ? abort.callee : abort;
+  const isPath =
+    callee.type === T.MemberExpression &&
+    !callee.computed &&
+    !nodesIn(sourceCode, callee.object).some(isCalled);
+  const receiver = isPath && sourceCode.text.slice(callee.range[0], callee.property.range[0]);
   // Unless the code shows the client, the rule cannot rely on `isActive()`: Confluent's stays true.
   const isKnown = finding.client === clientOf(context);
   return receiver && isKnown && directOperationsAt(context, abort).size > 0 && !hidesIsActive(sourceCode)
@@ -108,7 +114,10 @@ function resumed(context: FixContext, commit: TSESTree.Node): Change | undefined
   const name = receiver ? sourceCode.getText(receiver) : '';
   // In a callback, TypeScript forgets that a field or a reassigned variable is set.
   const mayBeUnset =
-    target.isTyped && receiver && !/^this$|!$/.test(name) && resolved(sourceCode, receiver) === receiver;
+    target.isTyped &&
+    receiver &&
+    ![T.ThisExpression, T.TSNonNullExpression].includes(receiver.type) &&
+    resolved(sourceCode, receiver) === receiver;
   const transaction = mayBeUnset ? `${name}!` : name;
   const again = sourceCode.getText(commit).replace(name, () => transaction);
   const lines = [

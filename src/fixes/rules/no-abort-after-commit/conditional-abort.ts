@@ -4,7 +4,8 @@ import { contains, enclosingCatch, enclosingTry } from '../../../syntax/enclosin
 import { AST_NODE_TYPES as T, type TSESTree } from '../../../syntax/estree.js';
 import { alwaysLeaves, exitsOf } from '../../../syntax/exits.js';
 import { chainEnd, discardOf, rejectionHandlerOf } from '../../../syntax/promise-chain.js';
-import { ASSUMES_ABORT, safeIf } from '../../applicability.js';
+import { ASSUMES_ABORT, SAFE } from '../../applicability.js';
+import { isAutofix } from '../../autofixes.js';
 import type { Candidate, FixContext, Source } from '../../candidate.js';
 import { guarded } from '../../editing/abort-guard.js';
 import { replaced, type Change } from '../../editing/change.js';
@@ -19,14 +20,10 @@ import {
   statementsAfter,
   type StatementList,
 } from '../../editing/statements.js';
-import {
-  isResponse,
-  mentionsRollback,
-  restAfter,
-  suitsFailedCommit,
-} from '../../preconditions/after-abort.js';
-import { endsProcess, isInert, reaches } from '../../preconditions/effects.js';
-import { alwaysThrows, isUnguarded, onlyRethrows } from '../../preconditions/handlers.js';
+import { isResponse, restAfter, suitsFailedCommit } from '../../preconditions/after-abort.js';
+import { isInert, reaches } from '../../preconditions/effects.js';
+import { isUnguarded } from '../../preconditions/handlers.js';
+import { mentionsRollback } from '../../preconditions/prose.js';
 import { abortConditionOf, type AbortCondition } from './abort-condition.js';
 
 /** An abort that can be skipped without skipping anything else. */
@@ -111,13 +108,15 @@ export function conditionalAbort(
   const endsHandler = handler && abort.mayThrow;
   const rest = [...new Set([abort.statement, finding.node].flatMap(restAfter))];
   if (endsHandler && !reportsFailure(context, handler, rest)) return throwing(context, abort, handler);
-  // A caller may retry on a wrapped error, which a failed commit did not cause so far.
-  const isSafe = !resumes && isInertUntilThrow(context, handler) && (!endsHandler || onlyRethrows(handler));
-  const applicability = abort.mayThrow && mentionsRollback(sourceCode, rest) ? ASSUMES_ABORT : safeIf(isSafe);
+  const applicability = abort.mayThrow && mentionsRollback(sourceCode, rest) ? ASSUMES_ABORT : SAFE;
+  const owner = handler ?? enclosingTry(finding.related ?? finding.node)?.finalizer;
+  const autofix = resumes ? undefined : ({ is: 'guard-abort', handler: owner } as const);
   // The abort's failure must not hide the error being handled. After an autofix, `no-unguarded-abort` sees to that.
-  const guard = !isSafe && endsHandler && isUnguarded(finding.node) ? guarded(context, finding.node) : [];
-  const change = skipping(sourceCode, abort, guard);
-  return [{ change, applicability, messageId: resumes ? 'resumeCommit' : 'checkActive', data: { test } }];
+  const needsGuard = endsHandler && isUnguarded(finding.node) && !isAutofix(context, { autofix, change: [] });
+  const change = skipping(sourceCode, abort, needsGuard ? guarded(context, finding.node) : []);
+  return [
+    { change, autofix, applicability, messageId: resumes ? 'resumeCommit' : 'checkActive', data: { test } },
+  ];
 }
 
 /** Throws the commit's error in place of the abort's, so that the same statements run as before. */
@@ -143,7 +142,7 @@ function throwing(
 }
 
 /** Whether the rest of a handler suits a failed commit, and always ends by throwing, by returning a result, or by responding. */
-export function reportsFailure(
+function reportsFailure(
   context: FixContext,
   { param, body }: TSESTree.CatchClause,
   rest: StatementList,
@@ -157,17 +156,5 @@ export function reportsFailure(
     last !== undefined &&
     isResponse(context.sourceCode, last, error) &&
     suitsFailedCommit(context, statementsAfter(body.parent), error)
-  );
-}
-
-/** Whether the rest of the `catch` or `finally`, which the abort's failure may have skipped so far, only logs and passes the error on. */
-function isInertUntilThrow(context: FixContext, handler: TSESTree.CatchClause | undefined): boolean {
-  const { node, related = node } = context.finding;
-  const block = handler?.body ?? enclosingTry(related)?.finalizer;
-  if (!block || !contains(block, node)) return false;
-  const rest = block.body.filter(({ range }) => range[1] > node.range[0]);
-  return (
-    rest.every((statement) => isInert(context, statement) && !endsProcess(context, statement)) &&
-    (handler ? alwaysThrows(block) : exitsOf(rest).length === 0)
   );
 }

@@ -1,9 +1,10 @@
 import { profileOf } from '../../../clients/index.js';
 import { contains, enclosingFunction, enclosingTry } from '../../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../../syntax/estree.js';
-import { isFunction } from '../../../syntax/node-kinds.js';
+import { isFunction, isHandler } from '../../../syntax/node-kinds.js';
 import { discardOf, nextInChain, rejectionHandlerOf } from '../../../syntax/promise-chain.js';
-import { DOUBLES_RECORD, SAFE, safeIf } from '../../applicability.js';
+import { lastNameOf } from '../../../syntax/static-name.js';
+import { DOUBLES_RECORD, SAFE } from '../../applicability.js';
 import {
   alternatives,
   clientOf,
@@ -15,12 +16,14 @@ import {
 import { inserted, removed, type Change } from '../../editing/change.js';
 import { indentAt, isFirstOnLine, layoutOf, moved, trimmed } from '../../editing/layout.js';
 import { namesIn, sharesVariables } from '../../editing/names.js';
+import { withoutHandler } from '../../editing/removal.js';
 import {
   awaitingStatement,
   conditional,
   enclosingStatement,
   endBefore,
   endOfLineComments,
+  isRethrow,
   keepingComments,
   lastExpression,
   listOf,
@@ -30,10 +33,11 @@ import {
   statementsAfter,
   statementsBefore,
 } from '../../editing/statements.js';
-import { isRethrow, unwrappedTry } from '../../editing/unwrapped-try.js';
-import { mentionsRollback, restAfter, suitsFailedCommit } from '../../preconditions/after-abort.js';
-import { ENDS, endsProcess, hasOtherFailures, isInert } from '../../preconditions/effects.js';
-import { alwaysThrows, onlyRethrows } from '../../preconditions/handlers.js';
+import { restAfter, suitsFailedCommit } from '../../preconditions/after-abort.js';
+import { ENDS, endsProcess, isInert } from '../../preconditions/effects.js';
+import { hasOtherFailures } from '../../preconditions/failures.js';
+import { alwaysThrows, errorOf } from '../../preconditions/handlers.js';
+import { mentionsRollback } from '../../preconditions/prose.js';
 import { conditionalAbort } from './conditional-abort.js';
 import { exiting, wholeHandler, type WholeHandlerIds } from './whole-handler.js';
 
@@ -104,7 +108,7 @@ function commitAfterTry(context: FixContext, commit: TSESTree.Node): Candidate<M
   return [
     {
       change: movedAfter(context.sourceCode, attempt, statement),
-      applicability: SAFE,
+      autofix: { is: 'guard-abort', handler },
       messageId: 'moveCommit',
     },
   ];
@@ -123,45 +127,29 @@ function movedAfter(source: Source, attempt: TSESTree.TryStatement, first: TSEST
   return [removed(rest), inserted(endOfLineComments(source, attempt.range[1]), ...pieces, separator)];
 }
 
-/** A handler that gets the errors of the commit alone, and the change that removes it. */
-interface CommitHandler {
-  readonly body: TSESTree.Node;
-  readonly error: TSESTree.Node | null | undefined;
-  readonly removal: Change | undefined;
-}
-
-function ownHandlerOf(source: Source, commit: TSESTree.Node): CommitHandler | undefined {
+/** The handler that gets the errors of the commit alone. */
+function ownHandlerOf(commit: TSESTree.Node): TSESTree.Node | null | undefined {
   const chained = nextInChain(commit);
-  const [fn] = chained?.arguments ?? [];
-  if (chained && fn && isFunction(fn) && rejectionHandlerOf(chained) === fn) {
-    const removal = keepingComments(source, [removed([commit.range[1], chained.range[1]])]);
-    return { body: fn.body, error: fn.params[0], removal };
-  }
+  if (chained) return rejectionHandlerOf(chained);
   const attempt = enclosingTry(commit);
-  if (!attempt?.handler || attempt.block.body.some((one) => one !== awaitingStatement(commit)))
-    return undefined;
-  return { body: attempt.handler.body, error: attempt.handler.param, removal: unwrappedTry(source, attempt) };
+  return attempt?.block.body.every((one) => one === awaitingStatement(commit)) ? attempt.handler : undefined;
 }
 
 /** Removes the abort from a handler of the commit alone, or the handler if it has no other purpose. */
 function withoutAbort(context: FixContext, commit: TSESTree.Node): Candidate<MessageIds>[] {
   const { finding, sourceCode } = context;
-  const { body, error, removal } = ownHandlerOf(sourceCode, commit) ?? {};
-  if (body?.type !== T.BlockStatement || !isInert(context, commit, ENDS)) return [];
-  if (removal && onlyAborts(context, body, error))
-    return [{ change: removal, applicability: SAFE, messageId: 'removeAbort' }];
-  const statement = enclosingStatement(finding.node);
-  if (statement?.type !== T.ExpressionStatement || statement.parent !== body) return [];
-  const name = error?.type === T.Identifier ? error.name : undefined;
-  if (!isInert(context, statement) || !suitsFailedCommit(context, restAfter(statement), name)) return [];
-  const isSafe = isInert(context, body) && alwaysThrows(body) && onlyRethrows({ param: error, body });
-  return [
-    {
-      change: [removedWithLine(sourceCode, statement.range)],
-      applicability: safeIf(isSafe),
-      messageId: 'removeAbort',
-    },
+  const handler = ownHandlerOf(commit);
+  if (!isHandler(handler) || handler.body.type !== T.BlockStatement || !isInert(context, commit, ENDS))
+    return [];
+  const removing = (change: Change): Candidate<MessageIds>[] => [
+    { change, autofix: { is: 'guard-abort', handler }, messageId: 'removeAbort' },
   ];
+  const removal = keepingComments(sourceCode, withoutHandler(sourceCode, handler));
+  if (removal && onlyAborts(context, handler.body, errorOf(handler))) return removing(removal);
+  const statement = enclosingStatement(finding.node);
+  if (statement?.type !== T.ExpressionStatement || statement.parent !== handler.body) return [];
+  const suits = suitsFailedCommit(context, restAfter(statement), lastNameOf(errorOf(handler) ?? handler));
+  return suits && isInert(context, statement) ? removing([removedWithLine(sourceCode, statement.range)]) : [];
 }
 
 /** In the callback of node-rdkafka's commit, aborts only if the error asks for it. Other errors go where the abort's callback leads. */

@@ -1,136 +1,78 @@
 /* The changes for a whole handler that aborts after a commit. If it also swallows the error, both reports offer them. */
-import type { Finding } from '../../../analysis/result.js';
-import { contains } from '../../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../../syntax/estree.js';
-import { exitsOf } from '../../../syntax/exits.js';
+import { topLevelOf } from '../../../syntax/enclosing.js';
+import { AST_NODE_TYPES as T } from '../../../syntax/estree.js';
+import { isAwaited } from '../../../syntax/usage.js';
 import { isGlobalName } from '../../../syntax/variables.js';
-import { someNode } from '../../../syntax/walk.js';
-import { ASSUMES_ABORT, NEEDS_RESTART, NEEDS_REVIEW, RECOVERS, safeIf } from '../../applicability.js';
-import { limited, type Candidate, type FixContext } from '../../candidate.js';
-import { guarded } from '../../editing/abort-guard.js';
-import { replaced, type Change } from '../../editing/change.js';
-import { indentAt, layoutOf } from '../../editing/layout.js';
-import { namesIn } from '../../editing/names.js';
-import { newProducer } from '../../editing/new-producer.js';
+import { nodesIn } from '../../../syntax/walk.js';
+import { ASSUMES_ABORT, RESTARTS_CONSUMER, safeIf } from '../../applicability.js';
+import { clientOf, limited, type Candidate, type FixContext } from '../../candidate.js';
+import { inserted } from '../../editing/change.js';
+import { layoutOf } from '../../editing/layout.js';
 import { rethrown } from '../../editing/rethrow.js';
-import { appended, isThrowOf } from '../../editing/statements.js';
-import { mentionsRollback, restAfter, suitsFailedCommit } from '../../preconditions/after-abort.js';
-import { isUnguarded, recoversByItself } from '../../preconditions/handlers.js';
-import { endsScript, propagationFrom } from '../../preconditions/rejection.js';
-import { handlerOf, lateAbortOf, reportsFailure, skipping, type LateAbort } from './conditional-abort.js';
+import { conditional, endOfLineComments } from '../../editing/statements.js';
+import { restAfter } from '../../preconditions/after-abort.js';
+import { directOperationsAt, isInert, performs } from '../../preconditions/effects.js';
+import { mentionsRollback } from '../../preconditions/prose.js';
+import { handlerOf, lateAbortOf, skipping } from './conditional-abort.js';
 
-export type WholeHandlerIds = 'mendHandler' | 'resumeAndRethrow' | 'replaceProducer' | 'exit';
+export type WholeHandlerIds = 'mendHandler' | 'resumeAndRethrow' | 'exit';
 
-interface Mistakes {
-  readonly handler: TSESTree.CatchClause;
-  readonly late: Finding;
-  readonly swallowed: Finding | undefined;
-  readonly abort: LateAbort;
-  /** The guard for the abort, if it has none. */
-  readonly guard: Change;
-  readonly resolves: readonly Finding[];
-}
-
-function mistakesOf(context: FixContext): Mistakes | undefined {
-  const { finding, reported } = context;
+/** Aborts only before the commit, and passes the error on. */
+export function wholeHandler(context: FixContext): Candidate<WholeHandlerIds>[] {
+  const { finding, reported, sourceCode } = context;
   const handler = finding.kind === 'swallowed' ? finding.node : handlerOf(finding);
   const swallowed = reported.find(({ kind, node }) => kind === 'swallowed' && node === handler);
   const late = reported.find((one) => one.kind === 'abort-after-commit' && handlerOf(one) === handler);
-  const abort = late && lateAbortOf({ ...context, finding: late });
-  if (handler?.type !== T.CatchClause || !abort || (finding !== late && finding !== swallowed))
-    return undefined;
-  const guard = isUnguarded(late.node) ? guarded(context, late.node) : [];
-  return { handler, late, swallowed, abort, guard, resolves: swallowed ? [swallowed, late] : [late] };
-}
-
-/** Replaces a kafkajs producer that the handler keeps. An await after the commit would let another call begin on it meanwhile. */
-function replacementIn(context: FixContext, { handler, late, abort }: Mistakes): Change | undefined {
-  const { client, isInConsumer, call, related: commit = call } = late;
-  const { analysis, sourceCode } = context;
-  const fates = analysis.entryPoints.flatMap(({ outcomes }) =>
-    outcomes.flatMap((one) => (one.call === commit ? one.fate : [])),
-  );
-  const isKept = fates.includes('kept') && !fates.includes('replaced') && !fates.includes('exits');
-  const awaitsLater = (node: TSESTree.Node): boolean =>
-    node.type === T.AwaitExpression && node.range[0] > commit.range[1];
-  if (client !== 'kafkajs' || isInConsumer || !isKept || abort.statement.parent !== handler.body)
-    return undefined;
-  if (someNode(handler.parent.block, sourceCode.visitorKeys, awaitsLater)) return undefined;
-  return endsScript(propagationFrom(context, handler.parent))
-    ? undefined
-    : newProducer(context, handler.parent, abort.statement);
-}
-
-/** Aborts only before the commit, passes the error on, and replaces the producer where that is possible. */
-export function wholeHandler(context: FixContext): Candidate<WholeHandlerIds>[] {
-  const { sourceCode } = context;
-  const mistakes = mistakesOf(context);
-  if (!mistakes) return [];
-  const { handler, swallowed, abort, guard, resolves } = mistakes;
+  const abort = swallowed && late && lateAbortOf({ ...context, finding: late });
+  if (!abort || (finding !== late && finding !== swallowed)) return [];
   const { test, resumes } = abort.condition;
-  const rest = restAfter(abort.statement);
-  const limit = abort.mayThrow && mentionsRollback(sourceCode, rest) ? ASSUMES_ABORT : safeIf(!resumes);
-  const rethrows = limited(swallowed ? rethrown(context, handler) : [], limit).map(
-    (one): Candidate<WholeHandlerIds> => ({
+  const assumesAbort = abort.mayThrow && mentionsRollback(sourceCode, restAfter(abort.statement));
+  return limited(rethrown(context, swallowed.node), assumesAbort ? ASSUMES_ABORT : safeIf(!resumes)).map(
+    (one) => ({
       ...one,
       change: skipping(sourceCode, abort, one.change),
-      resolves,
+      resolves: [swallowed, late],
       followUps: {},
       messageId: resumes ? 'resumeAndRethrow' : 'mendHandler',
       data: { ...one.data, test },
     }),
   );
-  const replacement = replacementIn(context, mistakes);
-  if (!replacement) return rethrows;
-  const passing =
-    swallowed || !reportsFailure(context, handler, rest)
-      ? rethrows
-      : [{ change: skipping(sourceCode, abort, guard), resolves, data: { test } }];
-  const replacing = passing.map((one): Candidate<WholeHandlerIds> => ({
-    ...one,
-    change: [...replacement, ...one.change],
-    messageId: 'replaceProducer',
-    recovers: true,
-  }));
-  return [...limited(replacing, NEEDS_REVIEW), ...rethrows];
 }
 
-/** Ends a consumer's process after an error. It then restarts from the committed offsets, whatever has become of the commit. */
+const EXIT = 'exitOnProducerError';
+
+/**
+ * Ends the process of a kafkajs consumer when a call of its producer fails, so that it restarts from the committed offsets. The handler
+ * keeps the application's errors, a rebalance, and the refusal of a malformed record.
+ */
 export function exiting(context: FixContext): Candidate<WholeHandlerIds>[] {
-  const { analysis, sourceCode } = context;
-  const mistakes = mistakesOf(context);
-  if (!mistakes?.late.isInConsumer || mistakes.handler.param?.type !== T.Identifier) return [];
-  const { handler, swallowed, abort, guard, resolves } = mistakes;
-  const { name } = mistakes.handler.param;
-  const { body, parent: attempt } = handler;
-  const [exit, other] = exitsOf(body.body);
-  const hasOffsets = analysis.sources.some(
-    ({ operation, node }) => operation === 'sendOffsets' && contains(attempt, node),
-  );
-  if (!hasOffsets || other || (exit && (exit !== body.body.at(-1) || !isThrowOf(exit, name)))) return [];
-  if (attempt.finalizer || abort.condition.resumes || !isGlobalName(sourceCode, 'process', handler))
+  const { finding, sourceCode, target } = context;
+  const handler = finding.kind === 'swallowed' ? finding.node : handlerOf(finding);
+  if (!finding.isInConsumer || clientOf(context) !== 'kafkajs' || handler?.type !== T.CatchClause) return [];
+  const { block, finalizer } = handler.parent;
+  const calls = nodesIn(sourceCode, block).filter((node) => directOperationsAt(context, node).size > 0);
+  const areNamesFree = [EXIT, 'process', 'console'].every((name) => isGlobalName(sourceCode, name, block));
+  if (finalizer || !areNamesFree || !calls.every(isAwaited) || !performs(context, block, 'sendOffsets'))
     return [];
-  const { newline, semicolon } = layoutOf(sourceCode);
-  const isLogged = body.body.some((one) => one !== exit && namesIn(sourceCode, one).has(name));
-  const line = semicolon + newline + indentAt(sourceCode, abort.statement.range[0]);
-  const text = `${isLogged ? '' : `console.error(${name})${line}`}process.exit(1)`;
-  const change = skipping(sourceCode, abort, [
-    ...guard,
-    exit ? replaced(exit.range, text + semicolon) : appended(sourceCode, body, text),
-  ]);
-  const applicability = !suitsFailedCommit(context, restAfter(abort.statement), name)
-    ? ASSUMES_ABORT
-    : swallowed && recoversByItself(context, handler, attempt.block)
-      ? RECOVERS
-      : NEEDS_RESTART;
-  return [
-    {
-      change,
-      applicability,
-      resolves,
-      recovers: true,
-      messageId: 'exit',
-      data: { test: abort.condition.test },
-    },
+  const { indent, semicolon, quote } = layoutOf(sourceCode);
+  const isRefusal = `error.name === ${quote}KafkaJSNonRetriableError${quote} && !error.cause`;
+  const body = [
+    '// kafkajs refuses a malformed record before it sends anything.',
+    ...conditional(sourceCode, isRefusal, 'throw error'),
+    `console.error(error)${semicolon}`,
+    `process.exit(1)${semicolon}`,
   ];
+  const head = `function ${EXIT}(error${target.isTyped ? ': Error & { cause?: unknown }): never' : ')'} {`;
+  const lines = ['', '', head, ...body.map((line) => indent + line), '}'];
+  const change = [
+    ...calls.map(({ range }) => inserted(range[1], `.catch(${EXIT})`)),
+    inserted(
+      endOfLineComments(sourceCode, topLevelOf(block).range[1]),
+      lines.join(layoutOf(sourceCode).newline),
+    ),
+  ];
+  const followUps = { 'missing-rewind': 'exit', 'unguarded-abort': 'exit' } as const;
+  return isInert(context, handler.body)
+    ? [{ change, applicability: RESTARTS_CONSUMER, recovers: true, messageId: 'exit', followUps }]
+    : [];
 }

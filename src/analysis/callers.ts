@@ -1,0 +1,40 @@
+/* Follows the errors that leave a module into the files that call it, to see whether those replace the producer or exit. */
+import type { IrModule } from '../ir/instructions.js';
+import { importersOf } from '../modules/package-index.js';
+import { loadModule } from '../modules/parse.js';
+import type { Scope } from '../selection/scope.js';
+import { withinStack } from '../syntax/within-stack.js';
+import { entryPointsOf } from './entry-points.js';
+import type { Nodes } from './findings.js';
+import type { EntryPoint } from './result.js';
+import { runChecks } from './run-checks.js';
+
+const MAX_CALLERS = 6;
+
+/** The entry points of the outermost importers that reach an operation of a module. Empty if there are too many importers. */
+export function callersOf(
+  changed: IrModule,
+  nodes: Nodes,
+  { settings, cwd, root, parser }: Scope,
+): EntryPoint[] {
+  if (root === undefined) return [];
+  const files = new Set(importersOf(changed.file, root));
+  for (const file of files) for (const other of importersOf(file, root)) files.add(other);
+  if (files.size > MAX_CALLERS || files.has(changed.file)) return [];
+  const runs = [...files].map((file) => {
+    const module = loadModule(file, parser);
+    return module && withinStack(() => runChecks(module, { settings, cwd, root, parser, changed }));
+  });
+  if (!runs.every((run) => run !== undefined) || runs.some(({ limits }) => limits.length > 0)) return [];
+  return runs.flatMap((run) => {
+    const called = runs
+      .filter((other) => other !== run)
+      .flatMap(({ coverage }) =>
+        [...coverage.entries].flatMap(([fn, { calls }]) => [...calls].filter((one) => one !== fn)),
+      );
+    const functions = [...run.coverage.entries.keys()];
+    return entryPointsOf(run, nodes).filter(
+      (_, index) => !called.some((fn) => fn === functions[index] && fn !== run.project.linted.main),
+    );
+  });
+}

@@ -1,0 +1,51 @@
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import { alwaysLeaves } from '../../syntax/exits.js';
+import type { Source } from '../candidate.js';
+import { inserted, replaced, type Change } from './change.js';
+import { indentAt, layoutOf } from './layout.js';
+import {
+  bodyOf,
+  endOfLineComments,
+  listOf,
+  prepended,
+  siblingsAfter,
+  type StatementList,
+} from './statements.js';
+
+/** Where an `if` chain or a `switch` takes the values that it does not list. */
+interface Default {
+  readonly statements: StatementList;
+  /** Adds lines to it, before the statement with which it leaves. */
+  readonly add: (lines: readonly string[]) => Change;
+}
+
+export function defaultOf(source: Source, branch: TSESTree.IfStatement | TSESTree.SwitchCase): Default {
+  if (branch.type === T.IfStatement && branch.alternate?.type === T.IfStatement)
+    return defaultOf(source, branch.alternate);
+  const { newline, indent, semicolon } = layoutOf(source);
+  const own =
+    branch.type === T.IfStatement
+      ? branch.alternate
+      : branch.parent.cases.find(({ test }) => !test)?.consequent;
+  const following =
+    branch.type === T.IfStatement && alwaysLeaves(branch.consequent) ? siblingsAfter(branch) : [];
+  const statements = [own ?? following].flat().flatMap(bodyOf);
+  const last = statements.at(-1);
+  const add = (lines: readonly string[]): Change => {
+    const start = newline + indentAt(source, (last ?? branch).range[0]);
+    const body = lines.map((line) => start + indent + line).join('');
+    if (last && alwaysLeaves(last)) return prepended(source, last, lines);
+    if (last && listOf(last))
+      return [inserted(endOfLineComments(source, last.range[1]), ['', ...lines].join(start))];
+    if (last) return [replaced(last.range, `{${start}${indent}`, last.range, `${body}${start}}`)];
+    if (branch.type === T.SwitchCase) {
+      const { range, consequent } = branch.parent.cases.at(-1) ?? branch;
+      const jump = consequent.some(alwaysLeaves) ? '' : `${start}${indent}break${semicolon}`;
+      return [inserted(range[1], own ? '' : `${jump}${start}default:`, body)];
+    }
+    const isBare = branch.consequent.type !== T.BlockStatement;
+    const block = isBare && lines.length === 1 ? lines.join() : `{${body}${start}}`;
+    return [replaced([branch.consequent.range[1], branch.range[1]], `${isBare ? start : ' '}else ${block}`)];
+  };
+  return { statements, add };
+}

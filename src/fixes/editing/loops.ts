@@ -1,0 +1,102 @@
+/* Reduces a loop to one pass, which is written `do ... while (false)` until the simplifier has removed its jumps. */
+import { constantOf } from '../../syntax/constants.js';
+import { contains } from '../../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import { alwaysLeaves, exitsOf } from '../../syntax/exits.js';
+import { isBoolean, type LoopNode } from '../../syntax/node-kinds.js';
+import { calledMethod } from '../../syntax/static-name.js';
+import { isWritten } from '../../syntax/usage.js';
+import { globalPathOf, resolved, usesOf, variableOf } from '../../syntax/variables.js';
+import { nodesIn } from '../../syntax/walk.js';
+import type { Source } from '../candidate.js';
+import { replaced, type Change } from './change.js';
+import { indentAt, layoutOf } from './layout.js';
+import { listOf } from './statements.js';
+
+const operandsOf = (test: TSESTree.Node | null): TSESTree.Node[] =>
+  test?.type === T.LogicalExpression && test.operator === '&&'
+    ? [test.left, test.right].flatMap(operandsOf)
+    : test
+      ? [test]
+      : [];
+
+export const conditionsOf = (loop: LoopNode): TSESTree.Node[] =>
+  'test' in loop ? operandsOf(loop.test) : [];
+
+export const isSinglePass = (node: TSESTree.Node | undefined): boolean =>
+  node?.type === T.DoWhileStatement && isBoolean(node.test) && !node.test.value;
+
+/** Whether a statement makes a test of a flag false: `sent = true` or `result = await send()`, for `!sent` or `!result`. */
+export function falsifies(source: Source, statement: TSESTree.Node, test: TSESTree.Node): boolean {
+  if (statement.type !== T.ExpressionStatement || statement.expression.type !== T.AssignmentExpression)
+    return false;
+  const { left, right } = statement.expression;
+  const isNegated = test.type === T.UnaryExpression && test.operator === '!';
+  const isSend = right.type === T.AwaitExpression && calledMethod(right.argument)?.name === 'send';
+  return (
+    usesOf(source, left).includes(isNegated ? test.argument : test) &&
+    (isSend || constantOf(source, right)) === isNegated
+  );
+}
+
+/** Whether a loop does not go on after a statement of its body. */
+export function alwaysEnds(source: Source, loop: LoopNode, code: TSESTree.Statement): boolean {
+  const ends = (one: TSESTree.Statement): boolean => {
+    if (one.type === T.TryStatement) return ends(one.block) && (!one.handler || ends(one.handler.body));
+    if (one.type === T.BlockStatement) return one.body.some(ends);
+    return alwaysLeaves(one) || conditionsOf(loop).some((test) => falsifies(source, one, test));
+  };
+  return ends(code) && !exitsOf([code]).some(({ type }) => type === T.ContinueStatement);
+}
+
+export const readsClock = (source: Source, code: TSESTree.Node): boolean =>
+  nodesIn(source, code).some(
+    (one) => one.type === T.MemberExpression && globalPathOf(source, one) === 'Date.now',
+  );
+
+/** Whether a name is that of a variable which is declared beside a loop and changes only in it. */
+export function isControl(source: Source, loop: LoopNode, name: TSESTree.Node): boolean {
+  const { block } = variableOf(source, name)?.scope ?? {};
+  const isBeside = block === loop || block === loop.parent || block === loop.parent.parent;
+  return (
+    isBeside &&
+    usesOf(source, name)
+      .filter(isWritten)
+      .every((use) => contains(loop, use))
+  );
+}
+
+/** Undefined if the loop may run zero times for a reason other than its limit, such as a shutdown. */
+export function singlePass(source: Source, loop: LoopNode): Change | undefined {
+  const isOwn = (test: TSESTree.Node): boolean =>
+    test.type === T.Literal ||
+    readsClock(source, test) ||
+    nodesIn(source, test).some(
+      (one) =>
+        isControl(source, loop, one) &&
+        (usesOf(source, one).some(isWritten) || constantOf(source, one) !== undefined),
+    );
+  const isOverDelays = 'right' in loop && resolved(source, loop.right).type === T.ArrayExpression;
+  if (!listOf(loop) || !('right' in loop ? isOverDelays : conditionsOf(loop).every(isOwn))) return undefined;
+  const { newline, semicolon } = layoutOf(source);
+  const start = newline + indentAt(source, loop.range[0]);
+  // The block keeps a counter apart from others of its name.
+  const init =
+    loop.type === T.ForStatement && loop.init
+      ? [start, layoutOf(source).indent, loop.init.range, semicolon]
+      : [];
+  const [open, close] = loop.body.range;
+  const hasBraces = loop.body.type === T.BlockStatement;
+  return [
+    replaced([loop.range[0], hasBraces ? open + 1 : open], 'do {', ...init, hasBraces ? '' : start),
+    replaced([close, loop.range[1]], hasBraces ? '' : '}', ' while (false);'),
+  ];
+}
+
+/** The variable that `n++`, `n -= 1` or `n + 1` counts with, and whether it goes up. */
+export function stepOf(node: TSESTree.Node): readonly [TSESTree.Node, boolean] | undefined {
+  if (node.type === T.UpdateExpression) return [node.argument, node.operator === '++'];
+  const isStep =
+    'left' in node && 'operator' in node && /^[+-]=?$/.test(node.operator) && node.right.type === T.Literal;
+  return isStep ? [node.left, node.operator.startsWith('+')] : undefined;
+}

@@ -1,0 +1,56 @@
+/* Removes a statement, or the construct around some statements. */
+import { contains } from '../../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import { isEmptyBlock, type Handler } from '../../syntax/node-kinds.js';
+import { calledMethod } from '../../syntax/static-name.js';
+import { nodesIn } from '../../syntax/walk.js';
+import type { Source } from '../candidate.js';
+import { removed, replaced, type Change, type Edit } from './change.js';
+import { indentAt, moved, trimmed } from './layout.js';
+import {
+  listOf,
+  rangeWithComments,
+  removedWithLine,
+  separatorBefore,
+  siblingBefore,
+  withParentheses,
+} from './statements.js';
+
+export function deleted(source: Source, node: TSESTree.Node): Edit {
+  const { parent, range } = node;
+  if (parent?.type === T.IfStatement && parent.alternate === node)
+    return removed([parent.consequent.range[1], range[1]]);
+  if (!listOf(node)) return replaced(range, '{}');
+  const before = siblingBefore(node);
+  const separator = before && separatorBefore(source, before, source.getTokenAfter(node));
+  return separator ? replaced(range, separator) : removedWithLine(source, rangeWithComments(source, node));
+}
+
+/** Puts a part of a node in its place, with some edits inside. A block keeps its braces if its names would clash. */
+export function hoisted(source: Source, node: TSESTree.Node, part: TSESTree.Node, edits?: Change): Edit {
+  if (isEmptyBlock(part)) return deleted(source, node);
+  const last =
+    part.type === T.BlockStatement && listOf(node) && isFreeOfNames(source, part, node) && part.body.at(-1);
+  const range = last ? trimmed(source, [part.range[0] + 1, part.range[1] - 1]) : part.range;
+  const separator = last ? separatorBefore(source, last, source.getTokenAfter(node)) : '';
+  return replaced(node.range, ...moved(source, range, indentAt(source, node.range[0]), edits), separator);
+}
+
+function isFreeOfNames(source: Source, block: TSESTree.BlockStatement, place: TSESTree.Node): boolean {
+  const names = block.body.flatMap((one) => source.getDeclaredVariables(one)).map(({ name }) => name);
+  const disposes = block.body.some((one) => one.type === T.VariableDeclaration && one.kind.includes('using'));
+  const others = nodesIn(source, place.parent?.parent ?? source.ast).filter((node) => !contains(place, node));
+  return !disposes && !others.some((node) => node.type === T.Identifier && names.includes(node.name));
+}
+
+/** Removes a `.catch()`, or a `catch` clause together with a `try` that has no `finally`. */
+export function withoutHandler(source: Source, { parent, range }: Handler): Change | undefined {
+  if (parent.type === T.TryStatement)
+    return [
+      parent.finalizer ? removed([parent.block.range[1], range[1]]) : hoisted(source, parent, parent.block),
+    ];
+  const method = calledMethod(parent);
+  return method?.name === 'catch'
+    ? [removed([withParentheses(source, method.receiver)[1], parent.range[1]])]
+    : undefined;
+}

@@ -1,0 +1,23 @@
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import { referencesTo } from '../../syntax/function-references.js';
+import { isFunction } from '../../syntax/node-kinds.js';
+import { calledMethod, staticName } from '../../syntax/static-name.js';
+import { wrapped } from '../../syntax/unwrapped.js';
+import type { Source } from '../candidate.js';
+
+/** A reference to a function, or the call that binds it. */
+export function bound(reference: TSESTree.Node): TSESTree.Node {
+  const use = wrapped(reference);
+  const call = use.parent?.type === T.MemberExpression ? use.parent.parent : undefined;
+  return call && calledMethod(call)?.name === 'bind' ? bound(call) : use;
+}
+
+/** The consumers of kafkajs and of Confluent's client deliver a record again when these callbacks throw. */
+export const isGivenToConsumer = ({ parent }: TSESTree.Node): boolean =>
+  parent?.type === T.Property && /^each(Message|Batch)$/.test(staticName(parent.key, parent.computed) ?? '');
+
+/** Whether a function is given to a consumer as `eachMessage` or `eachBatch`. */
+export const isConsumerCallback = (source: Source, fn: TSESTree.Node | undefined): boolean =>
+  fn !== undefined &&
+  isFunction(fn) &&
+  [fn, ...(referencesTo(source, fn) ?? [])].map(bound).some(isGivenToConsumer);

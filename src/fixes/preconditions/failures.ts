@@ -1,0 +1,108 @@
+/* Whether code can throw errors of the application's own. A handler around it may be right for those, as one that skips a bad record is. */
+import { contains, enclosingCatch, enclosingFunction } from '../../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import { calledMethod, lastNameOf } from '../../syntax/static-name.js';
+import { unwrapped, wrapped } from '../../syntax/unwrapped.js';
+import { isCalled } from '../../syntax/usage.js';
+import { globalPathOf, initialiserOf, isReassigned, resolved, variableOf } from '../../syntax/variables.js';
+import type { FixContext } from '../candidate.js';
+import { isConsumerCallback } from './consumers.js';
+import { directOperationsAt, isLog, isPromiseCall, isUnknownCall, localCallee, reaches } from './effects.js';
+
+/** The built-ins that accept any value. */
+const TOTAL =
+  /^(String|Number|Boolean|Date|\w*Error|parse(Int|Float)|JSON\.stringify|(Math|Date|console)\.\w+)$/;
+
+/** What a consumer always passes to its callback, unlike the key, the value and the headers of a record. */
+const GIVEN = /^(batch|messages?|topic|partition|offset|lastOffset)$/;
+
+/** Whether a value cannot be null or undefined, whatever the input. */
+function isPresent(context: FixContext, expression: TSESTree.Node): boolean {
+  const { sourceCode, finding } = context;
+  const node = unwrapped(expression);
+  if (finding.isInConsumer && GIVEN.test(lastNameOf(node) ?? '')) return true;
+  if (node.type === T.ObjectPattern)
+    return (
+      finding.isInConsumer &&
+      node.properties.every((one) => 'key' in one && GIVEN.test(lastNameOf(one.key) ?? ''))
+    );
+  if (node.type === T.LogicalExpression) return node.operator !== '&&' && isPresent(context, node.right);
+  if (node.type === T.CallExpression)
+    return (
+      node === expression &&
+      !['find', 'get', 'at'].includes(calledMethod(node)?.name ?? '') &&
+      !localCallee(context, node)
+    );
+  let root: TSESTree.Node = node;
+  while (root.type === T.MemberExpression && !root.computed) root = unwrapped(root.object);
+  if (root.type === T.ThisExpression) return true;
+  if (root.type !== T.Identifier)
+    return root === node && /Literal$|^(Array|Object|New|Binary|.*Function)Expression$/.test(node.type);
+  const variable = variableOf(sourceCode, root);
+  const [definition] = variable?.defs ?? [];
+  if (!variable || !definition) return true;
+  if (!enclosingFunction(definition.name) && !isReassigned(variable)) return true;
+  const init = initialiserOf(variable);
+  return (
+    root === node &&
+    (init
+      ? init.range[1] <= node.range[0] && isPresent(context, init)
+      : definition.node.type === T.CatchClause || isConsumerCallback(sourceCode, definition.name.parent))
+  );
+}
+
+/** Whether a member leads to a method of the client or of a logger. */
+function isReceiver(context: FixContext, node: TSESTree.Node): boolean {
+  const { parent } = wrapped(node);
+  if (parent?.type === T.MemberExpression) return isReceiver(context, parent);
+  if (parent?.type !== T.CallExpression || !isCalled(wrapped(node))) return false;
+  return (
+    context.analysis.operationsAt(parent).size > 0 ||
+    isLog(context, parent) ||
+    isPromiseCall(context.sourceCode, parent)
+  );
+}
+
+/** The values that make a node throw if they are missing. */
+function requiredBy(context: FixContext, node: TSESTree.Node): readonly TSESTree.Node[] {
+  if (node.type === T.MemberExpression)
+    return node.optional || isReceiver(context, node) ? [] : [node.object];
+  if (node.type === T.ForOfStatement) return [node.right];
+  if (node.type === T.SpreadElement) return node.parent.type === T.ObjectExpression ? [] : [node.argument];
+  if (node.type === T.ObjectPattern || node.type === T.ArrayPattern) {
+    const owner = node.parent.parent?.parent;
+    const init = node.parent.type === T.VariableDeclarator ? node.parent.init : node;
+    return [init ?? (owner?.type === T.ForOfStatement && context.finding.isInConsumer ? owner.right : node)];
+  }
+  if (node.type !== T.CallExpression && node.type !== T.NewExpression) return [];
+  const global = globalPathOf(context.sourceCode, node.callee);
+  return global === undefined || TOTAL.test(global) ? [] : node.arguments;
+}
+
+/** Whether code throws, calls unknown code, or reads a value that may be missing. */
+export const hasOtherFailures = (context: FixContext, code: TSESTree.Node): boolean =>
+  reaches(context, code, (node, root) => {
+    if (node.type === T.ThrowStatement)
+      return !contains(root, enclosingCatch(node) ?? context.sourceCode.ast);
+    if (node.type === T.NewExpression && !globalPathOf(context.sourceCode, node.callee)) return true;
+    if (node.type === T.AwaitExpression)
+      return (
+        !('callee' in resolved(context.sourceCode, node.argument)) ||
+        !contains(root, resolved(context.sourceCode, node.argument))
+      );
+    return (
+      isUnknownCall(context, node, root) || !requiredBy(context, node).every((one) => isPresent(context, one))
+    );
+  });
+
+/** Whether only the client's calls can throw. Any other call can, even one that is known to compute or to log. */
+export const isPlain = (context: FixContext, code: TSESTree.Node): boolean =>
+  !hasOtherFailures(context, code) &&
+  !reaches(
+    context,
+    code,
+    (node) =>
+      node.type === T.CallExpression &&
+      directOperationsAt(context, node).size === 0 &&
+      !isPromiseCall(context.sourceCode, node),
+  );

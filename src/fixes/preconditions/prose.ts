@@ -1,0 +1,23 @@
+/* What comments and messages tell their readers. This withholds a change or rewords a message; it never shows that a change is safe. */
+import type { TSESTree } from '../../syntax/estree.js';
+import type { Source } from '../candidate.js';
+
+const ON_PURPOSE =
+  /ignor|swallow|suppress|best.effort|no.?op\b|non.?fatal|carry on|continue|(?:n't|not|never) (?:re-?)?throw/i;
+const ROLLBACK = /abort|roll(?:ed|ing)?[ _-]?back|revert|discard/i;
+const RETRY =
+  /\b(?:re-?(?:tr[yi]|sen[dt])|again\b|once more|one more|attempt|tr(?:y|ies|ying)\b|back(?:ing)?.?off)/i;
+
+/** Whether a comment in a handler says that the error is meant to end there. */
+export const explainsSwallowing = (source: Source, handler: TSESTree.Node): boolean =>
+  source.getCommentsInside(handler).some(({ value }) => ON_PURPOSE.test(value));
+
+/** Whether some statements may tell somebody that the transaction was aborted. */
+export const mentionsRollback = (source: Source, statements: readonly TSESTree.Node[]): boolean =>
+  statements.some((statement) => source.getTokens(statement).some(({ value }) => ROLLBACK.test(value)));
+
+export const announcesRetry = (text: string): boolean => RETRY.test(text);
+
+/** The clauses of a message, each with the punctuation before it. A placeholder is not split. */
+export const clausesOf = (text: string): string[] =>
+  text.match(/(?:[,;:.] ?| [-–—(])?(?:\$\{[^}]*\}|(?![,;:.] |:$| [-–—(])[^])*/g) ?? [];

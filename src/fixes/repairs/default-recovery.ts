@@ -1,0 +1,220 @@
+/* Sends unknown errors to the recovery that a handler has for other application-recoverable errors. */
+import type { Finding } from '../../analysis/result.js';
+import { contains, enclosingCatch } from '../../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import { alwaysLeaves, exitsOf } from '../../syntax/exits.js';
+import { isHandler, isText, type Handler } from '../../syntax/node-kinds.js';
+import { lastNameOf } from '../../syntax/static-name.js';
+import { wrapped } from '../../syntax/unwrapped.js';
+import { resolved, usesOf } from '../../syntax/variables.js';
+import { nodesIn } from '../../syntax/walk.js';
+import { LOSES_RECOVERY, RUNS_RECOVERY, SAFE, STOPS, weakest, type Applicability } from '../applicability.js';
+import type { FixContext, Source, Unnamed } from '../candidate.js';
+import { inserted, removed, replaced, spanOf, textOf, type Change, type Edit } from '../editing/change.js';
+import { defaultOf } from '../editing/default-of.js';
+import { indentAt, moved } from '../editing/layout.js';
+import {
+  bodyOf,
+  endOfLineComments,
+  isSameCode,
+  listOf,
+  siblingsAfter,
+  statementsBefore,
+  type StatementList,
+} from '../editing/statements.js';
+import {
+  endsProcess,
+  isInert,
+  isLog,
+  operationsIn,
+  performs,
+  reaches,
+  testsOnlyError,
+} from '../preconditions/effects.js';
+import { hasOtherFailures } from '../preconditions/failures.js';
+import { attemptOf, errorOf, safetyOfReaching } from '../preconditions/handlers.js';
+import { outcomesOf } from '../verification/recovery.js';
+import { forced } from './forced-test.js';
+import { finished } from './repair.js';
+
+type Branch = TSESTree.IfStatement | TSESTree.SwitchCase;
+
+/** The largest part of a condition around a test that is about errors alone, and its value for the errors that are diverted. */
+function widened(
+  context: FixContext,
+  test: TSESTree.Node,
+  value: boolean,
+  name: string,
+): readonly [TSESTree.Node, boolean] {
+  const { parent } = wrapped(test);
+  if (parent?.type === T.UnaryExpression && parent.operator === '!')
+    return widened(context, parent, !value, name);
+  const isOnError = parent?.type === T.LogicalExpression && testsOnlyError(context, parent, name);
+  // A callback's `error &&` also keeps its successes out.
+  const seesSuccess =
+    isOnError &&
+    [parent.left, parent.right].some(
+      (one) => lastNameOf('argument' in one && one.argument ? one.argument : one) === name,
+    ) &&
+    !enclosingCatch(test);
+  return isOnError && !seesSuccess ? widened(context, parent, value, name) : [wrapped(test), value];
+}
+
+/** The statement that a condition belongs to, and which side a value of that condition leads to. */
+function branchOf({ parent }: TSESTree.Node): Branch | undefined {
+  if (parent?.type === T.LogicalExpression) return branchOf(parent);
+  return parent?.type === T.IfStatement || parent?.type === T.SwitchCase ? parent : undefined;
+}
+
+function statementsOf(branch: Branch, value: boolean): StatementList {
+  if (branch.type === T.SwitchCase) {
+    const { consequent = [] } =
+      branch.parent.cases.find((one) => one.range[0] >= branch.range[0] && one.consequent.length > 0) ?? {};
+    return value ? consequent.flatMap(bodyOf).filter(({ type }) => type !== T.BreakStatement) : [];
+  }
+  const side = value ? branch.consequent : branch.alternate;
+  return side ? bodyOf(side) : alwaysLeaves(branch.consequent) ? siblingsAfter(branch) : [];
+}
+
+export function defaultRecovery(context: FixContext): Unnamed[] {
+  const { finding, analysis, sourceCode } = context;
+  const { node: handler } = finding;
+  if (!isHandler(handler)) return [];
+  const alike = analysis.allFindings.filter(({ kind, node }) => kind === finding.kind && node === handler);
+  const found = alike
+    .flatMap((one) => one.decisions())
+    .flatMap(({ test, side, divertsRecoverable }) => {
+      const owner = sourceCode.getAncestors(test).findLast(isHandler);
+      if (!divertsRecoverable || !owner || !reaches(context, handler, (node) => contains(test, node)))
+        return [];
+      const [condition, value] = widened(context, test, !side, lastNameOf(errorOf(owner) ?? owner) ?? '');
+      const branch = branchOf(condition);
+      const code = branch ? statementsOf(branch, value) : [];
+      const recovers = code.some((one) => !isInert(context, one));
+      return branch && (recovers || code.some((one) => endsProcess(context, one)))
+        ? { owner, branch, condition, value, code, recovers }
+        : [];
+    });
+  const best = found.findLast(({ recovers }) => recovers) ?? found.at(-1);
+  if (!best) return [];
+  const { owner, branch, condition, value, code } = best;
+
+  // A message about the listed errors stays with them.
+  const own = code.slice(
+    code.findIndex(
+      (one) =>
+        !isLog(context, one) ||
+        !value ||
+        !nodesIn(sourceCode, one).some(
+          (part) =>
+            isText(part) || usesOf(sourceCode, errorOf(owner)).includes('object' in part ? part.object : one),
+        ),
+    ),
+  );
+  const narrows =
+    context.target.isTyped &&
+    nodesIn(sourceCode, resolved(sourceCode, condition)).some(
+      (one) => one.type === T.CallExpression || ('operator' in one && one.operator === 'instanceof'),
+    );
+  const needsType = (use: TSESTree.Node): boolean =>
+    own.some((one) => contains(one, use)) &&
+    (use.parent?.type === T.MemberExpression ||
+      ('arguments' in (use.parent ?? use) && !isLog(context, use.parent ?? use)));
+  if (narrows && usesOf(sourceCode, errorOf(owner)).some(needsType)) return [];
+
+  const throws = exitsOf(code).some(({ type }) => type === T.ThrowStatement);
+  const common = {
+    applicability: safetyAsDefault(context, handler, own, alike),
+    raisesAt: throws && finding.detail !== 'skipped' ? handler.parent : undefined,
+    // The other errors keep their branches. Their log line can go once they are thrown.
+    mayDrop: (one: TSESTree.Node) =>
+      (throws && (isLog(context, one) || ('argument' in one && !one.argument))) ||
+      code.some((twin) => isSameCode(sourceCode, [twin], [one])),
+  };
+  const autofix = { is: 'make-default', branch } as const;
+  const direct =
+    branch.type === T.IfStatement
+      ? unconditional(sourceCode, branch, forced(condition, value), own, code)
+      : relabelled(branch, own.length === code.length);
+  const copy = value && condition === branch.test && copied(sourceCode, branch, own);
+  const repairs = [
+    ...(direct ? [{ ...common, change: direct, autofix }] : []),
+    ...(copy ? [{ ...common, change: copy, autofix }] : []),
+  ];
+  return finished(context, repairs).slice(0, 1);
+}
+
+/** Forces the test, or moves the recovery out of a branch that starts with a message. Later branches must keep their errors. */
+function unconditional(
+  source: Source,
+  branch: TSESTree.IfStatement,
+  force: Edit,
+  own: StatementList,
+  code: StatementList,
+): Change | undefined {
+  const later =
+    code[0] && contains(branch.consequent, code[0])
+      ? [branch.alternate, ...(alwaysLeaves(branch.consequent) ? siblingsAfter(branch) : [])]
+      : [];
+  if (later.some((one) => one?.type === T.IfStatement)) return undefined;
+  const message = code.at(-own.length - 1);
+  if (!message) return [force];
+  if (branch.alternate || !listOf(branch) || force.range !== branch.test.range) return undefined;
+  const range: TSESTree.Range = [
+    endOfLineComments(source, message.range[1]),
+    endOfLineComments(source, spanOf(own)[1]),
+  ];
+  return [
+    removed(range),
+    inserted(branch.range[1], ...moved(source, range, indentAt(source, branch.range[0]))),
+  ];
+}
+
+const relabelled = ({ parent, test, range }: TSESTree.SwitchCase, isWhole: boolean): Change | undefined =>
+  isWhole && test && parent.cases.every((one) => one.test) && parent.cases.at(-1)?.test === test
+    ? [replaced([range[0], test.range[1]], 'default')]
+    : undefined;
+
+/** Repeats the recovery in the default, so that the order of the tests stays. */
+function copied(source: Source, branch: Branch, code: StatementList): Change | undefined {
+  const { statements, add } = defaultOf(source, branch);
+  const missing = code.filter(
+    (one) =>
+      !statements.some(
+        (other) =>
+          isSameCode(source, [one], [other]) || (alwaysLeaves(one) && other.type === T.ThrowStatement),
+      ),
+  );
+  const lines = missing.flatMap(({ range }) =>
+    moved(source, range, '')
+      .map((piece) => textOf(source.text, piece))
+      .join('')
+      .split(/\r?\n/),
+  );
+  return lines.length > 0 ? add(lines) : undefined;
+}
+
+/** An exit, or a close without a new producer, must not follow an error that the program survives. */
+function safetyAsDefault(
+  context: FixContext,
+  handler: Handler,
+  code: StatementList,
+  findings: readonly Finding[],
+): Applicability {
+  const { analysis, finding } = context;
+  const reaching = safetyOfReaching(context, code);
+  if (reaching === RUNS_RECOVERY) return reaching;
+  const attempt = attemptOf(handler);
+  if (hasOtherFailures(context, attempt)) return STOPS;
+  const earlier = statementsBefore(code[0] ?? handler, handler.range[0]);
+  const isAborted =
+    findings.some((one) => outcomesOf(one, analysis.entryPoints).some((outcome) => outcome.isAborted)) ||
+    earlier.some(
+      (one) =>
+        performs(context, one, 'abort') && !(one.type === T.IfStatement && alwaysLeaves(one.consequent)),
+    );
+  if (isAborted && reaching === SAFE) return LOSES_RECOVERY;
+  // These clients refuse the begin of an overlapping call, whose handler would then close the producer under the other call.
+  const begins = finding.client !== 'kip-1050' && operationsIn(context, attempt).includes('begin');
+  return weakest(reaching, begins ? RUNS_RECOVERY : SAFE);
+}

@@ -1,0 +1,211 @@
+/* The second edit: the call that repeats an operation is replaced by what its failure would do. */
+import { contains, enclosingCatch, enclosingFunction, enclosingTry } from '../../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import { exitsOf } from '../../syntax/exits.js';
+import { declaredFunction } from '../../syntax/function-references.js';
+import {
+  isEmptyBlock,
+  isFunction,
+  isHandler,
+  type FunctionNode,
+  type Handler,
+} from '../../syntax/node-kinds.js';
+import { discardOf, isChainCall, nextInChain, rejectionHandlerOf } from '../../syntax/promise-chain.js';
+import { assigneeOf, isCalled } from '../../syntax/usage.js';
+import { globalPathOf, usesOf } from '../../syntax/variables.js';
+import { nodesIn } from '../../syntax/walk.js';
+import { SAFE, safeIf } from '../applicability.js';
+import type { FixContext, Source } from '../candidate.js';
+import { replaced, type Change, type Edit } from '../editing/change.js';
+import { isTested } from '../editing/dead-branch.js';
+import { layoutOf } from '../editing/layout.js';
+import { errorNameOf, substituted } from '../editing/names.js';
+import { deleted, hoisted } from '../editing/removal.js';
+import {
+  appended,
+  awaitingStatement,
+  enclosingStatement,
+  isSameCode,
+  onlyExpression,
+  ownerEndedBy,
+  statementsBefore,
+} from '../editing/statements.js';
+import {
+  directOperationsAt,
+  endsProcess,
+  isInert,
+  isLog,
+  localCallee,
+  NO_OPERATIONS,
+  operationsIn,
+  styleOf,
+} from '../preconditions/effects.js';
+import { hasOtherFailures } from '../preconditions/failures.js';
+import {
+  alwaysThrows,
+  attemptOf,
+  errorOf,
+  isParameter,
+  onlyRethrows,
+  safetyOfReaching,
+} from '../preconditions/handlers.js';
+import { forced, forcedGuard, isPreferred, limitsIn } from './forced-test.js';
+import { newExitOf, type Repair } from './repair.js';
+
+/** Puts the body of a function in the place of a call, with some edits inside. */
+export function inlined(
+  source: Source,
+  call: TSESTree.Node,
+  fn: FunctionNode,
+  edits: Change,
+): Edit | undefined {
+  const statement = discardOf(call) ?? awaitingStatement(call);
+  const only = onlyExpression(fn);
+  const returns = fn.body === only || exitsOf([fn.body]).some(({ type }) => type === T.ReturnStatement);
+  if (only && (returns || statement))
+    return hoisted(source, call, only.type === T.AwaitExpression ? only.argument : only, edits);
+  if (!statement) return isFunction(call.parent ?? call) ? hoisted(source, call, fn.body, edits) : undefined;
+  const isLast = ownerEndedBy(statement) === enclosingFunction(call) && !(returns && enclosingTry(statement));
+  if (isLast || (!returns && statement.type !== T.ReturnStatement))
+    return hoisted(source, statement, fn.body, edits);
+  if (statement.type !== T.ReturnStatement || fn.body.type !== T.BlockStatement || fn.async) return undefined;
+  return isEmptyBlock(fn.body)
+    ? replaced(statement.range, `return${layoutOf(source).semicolon}`)
+    : hoisted(source, statement, fn.body, [...edits, appended(source, fn.body, 'return')]);
+}
+
+/** Gives the first error to the handler of the second call. One that only logs it once more goes. */
+function handled(
+  context: FixContext,
+  first: Handler,
+  code: TSESTree.Node,
+  second: TSESTree.Node,
+  name: string,
+): Edit | undefined {
+  const { sourceCode, target } = context;
+  const statement = code.type === T.TryStatement ? code : (discardOf(code) ?? awaitingStatement(code));
+  const body = isHandler(second) ? second.body : undefined;
+  const onlyLogs = body
+    ? isInert(context, body, NO_OPERATIONS) && !endsProcess(context, body) && exitsOf([body]).length === 0
+    : globalPathOf(sourceCode, second)?.startsWith('console.');
+  const isNeedless = (body && !nodesIn(sourceCode, body).some(isCalled)) ?? false;
+  const isLogged = statementsBefore(code, first.range[0]).some((one) => isLog(context, one));
+  if (
+    onlyLogs &&
+    (isNeedless || isLogged) &&
+    styleOf(context) !== 'callback' &&
+    statement &&
+    statement.type !== T.ReturnStatement
+  )
+    return deleted(sourceCode, statement);
+  const place = onlyLogs && code.parent?.type === T.AwaitExpression ? code.parent : code;
+  if (!isHandler(second)) return replaced(place.range, second.range, `(${name})`);
+  const uses = usesOf(sourceCode, errorOf(second));
+  if (
+    target.isTyped &&
+    first.type === T.CatchClause &&
+    uses.some(({ parent }) => parent?.type === T.MemberExpression)
+  )
+    return undefined;
+  const edits = uses.map((use) => (isTested(use) ? forced(use, true) : substituted(use, name)));
+  return isFunction(second)
+    ? inlined(sourceCode, place, second, edits)
+    : hoisted(sourceCode, code, second.body, edits);
+}
+
+/** The code around a call that handles its failure within a handler, and the handler of that code. */
+function guardAround(
+  context: FixContext,
+  handler: Handler,
+  call: TSESTree.CallExpression,
+): readonly [TSESTree.Node, TSESTree.Node | null | undefined] | undefined {
+  if (styleOf(context) === 'callback' && isFunction(handler) && !isChainCall(handler.parent))
+    return [
+      call,
+      call.arguments
+        .slice(-1)
+        .find((one) => declaredFunction(context.sourceCode, one) ?? isParameter(context.sourceCode, one)),
+    ];
+  const next = nextInChain(call);
+  if (next) return [next, nextInChain(next) ? undefined : rejectionHandlerOf(next)];
+  const attempt = enclosingTry(call);
+  if (!attempt || !contains(handler, attempt)) return undefined;
+  const isAlone =
+    !attempt.finalizer && statementsBefore(call, attempt.range[0]).every((one) => isInert(context, one));
+  return [
+    attempt,
+    isAlone && enclosingStatement(call)?.parent === attempt.block ? attempt.handler : undefined,
+  ];
+}
+
+function thrown(context: FixContext, call: TSESTree.Node, name: string): Edit | undefined {
+  const value = call.parent?.type === T.AwaitExpression ? call.parent : call;
+  const stored = value !== call && assigneeOf(call)?.parent?.parent;
+  const statement = awaitingStatement(call) ?? (styleOf(context) === 'sync' ? discardOf(call) : stored);
+  if (statement) return replaced(statement.range, `throw ${name}${layoutOf(context.sourceCode).semicolon}`);
+  return discardOf(call) ? undefined : replaced(value.range, `Promise.reject(${name})`);
+}
+
+/** The repairs for a call in a handler that performs the failed operation again, best first. */
+export function withoutSecondCall(
+  context: FixContext,
+  handler: Handler,
+  call: TSESTree.CallExpression,
+): Repair[] {
+  const { sourceCode, finding } = context;
+  const attempt = attemptOf(handler);
+  const base = { between: [handler], autofix: { is: 'remove-repeat', attempt } } as const;
+  // The recursive call may be in a timer.
+  const recursion = nodesIn(sourceCode, call)
+    .filter((one) => one.type === T.CallExpression)
+    .find((one) => contains(localCallee(context, one) ?? one.callee, handler));
+  const isRecursive = recursion !== undefined;
+  const steps = [
+    ...(recursion?.arguments ?? []),
+    ...nodesIn(sourceCode, handler).filter(({ type }) => type !== T.BinaryExpression),
+  ];
+  const limits = isRecursive ? [...limitsIn(sourceCode, [handler], steps)] : [];
+  if (limits.length > 0) return [{ ...base, change: limits.map(([test, value]) => forced(test, value)) }];
+
+  // Another function may do more than repeat the operation, and an abort may also serve other errors.
+  const isSameCall =
+    directOperationsAt(context, call).size > 0 ||
+    nodesIn(sourceCode, attempt).some((one) => isCalled(one) && isSameCode(sourceCode, [one], [call.callee]));
+  const servesOthers =
+    finding.operation === 'abort' &&
+    (operationsIn(context, attempt).some((one) => one !== 'abort') || hasOtherFailures(context, attempt));
+  const error = errorNameOf(sourceCode, handler);
+  if (!error || servesOthers || !(isRecursive || isSameCall)) return [];
+  const [code, second] = guardAround(context, handler, call) ?? [];
+  const isInline =
+    enclosingFunction(call) === enclosingFunction(handler.body) &&
+    (!isFunction(handler) || isChainCall(handler.parent));
+  const edit = code
+    ? second && !(isRecursive && code === call) && handled(context, handler, code, second, error.name)
+    : isInline && thrown(context, call, error.name);
+  const failed: Repair[] = edit
+    ? [
+        {
+          ...base,
+          change: [...error.binding, edit],
+          raisesAt: isRecursive && !code ? newExitOf(handler) : undefined,
+        },
+      ]
+    : [];
+  const guards = forcedGuard(context, handler, call);
+  const all = !code && isPreferred(guards, handler) ? [...guards, ...failed] : [...failed, ...guards];
+  // An abort that cleans up after another error must not replace that error, so its logged failure is the end of it.
+  const [outer, statement] = [enclosingCatch(handler.parent), awaitingStatement(call)];
+  const isLogged = statementsBefore(call, handler.range[0]).some((one) => isLog(context, one));
+  if (finding.operation === 'abort' && !code && isLogged && statement && newExitOf(handler)) {
+    const isCleanUp = outer && alwaysThrows(outer.body);
+    const isIdle = isCleanUp && onlyRethrows(outer) && safetyOfReaching(context, [outer.body]) === SAFE;
+    all.splice(isCleanUp ? 0 : 1, 0, {
+      ...base,
+      change: [deleted(sourceCode, statement)],
+      applicability: safeIf(!!isIdle),
+    });
+  }
+  // A recursion without a limit has no last attempt.
+  return all.map((one, index) => (index > 0 || isRecursive || !edit ? { ...one, autofix: undefined } : one));
+}

@@ -1,0 +1,103 @@
+/* The first edit: a test on the path of the error becomes a constant. */
+import { contains, enclosingFunction } from '../../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import { alwaysLeaves, exitsOf } from '../../syntax/exits.js';
+import type { Handler } from '../../syntax/node-kinds.js';
+import { lastNameOf } from '../../syntax/static-name.js';
+import { usesOf } from '../../syntax/variables.js';
+import { nodesIn } from '../../syntax/walk.js';
+import { RUNS_RECOVERY, SAFE, weakest } from '../applicability.js';
+import type { FixContext, Source } from '../candidate.js';
+import { replaced, type Edit } from '../editing/change.js';
+import { decided, isTested, withoutTest } from '../editing/dead-branch.js';
+import { readsClock, stepOf } from '../editing/loops.js';
+import { bodyOf, isRethrow, statementsAfter, statementsBefore } from '../editing/statements.js';
+import { isResponse } from '../preconditions/after-abort.js';
+import { isInert, NO_OPERATIONS, operationsIn, servesRetry } from '../preconditions/effects.js';
+import { attemptOf, errorOf, safetyOfReaching } from '../preconditions/handlers.js';
+import { newExitOf, type Repair } from './repair.js';
+
+export const forced = (test: TSESTree.Node, value: boolean): Edit => replaced(test.range, String(value));
+
+/**
+ * The comparisons of a counter or the clock in some code, with the values that they have in the last attempt.
+ *
+ * @param steps - Expressions that may advance a counter of attempts.
+ */
+export function limitsIn(
+  source: Source,
+  code: readonly TSESTree.Node[],
+  steps: readonly TSESTree.Node[],
+): Map<TSESTree.Node, boolean> {
+  const counters = steps.map(stepOf).filter((one) => one !== undefined);
+  const rises = (side: TSESTree.Node): boolean | undefined =>
+    readsClock(source, side) ||
+    counters.find(([name]) => usesOf(source, name).some((use) => contains(side, use)))?.[1];
+  const limits = new Map<TSESTree.Node, boolean>();
+  for (const node of code.flatMap((one) => nodesIn(source, one))) {
+    if (node.type === T.Identifier || node.type === T.UpdateExpression) {
+      if (isTested(node) && rises(node) === false) limits.set(node, false);
+    } else if (node.type === T.BinaryExpression && /^(?:[<>]=?|[=!]==?)$/.test(node.operator)) {
+      const [left, right] = [rises(node.left), rises(node.right)];
+      if ((left ?? right) !== undefined)
+        limits.set(node, ['=', (left ?? !right) ? '>' : '<'].includes(node.operator.charAt(0)));
+    }
+  }
+  return limits;
+}
+
+/** Forces the last test before a repetition, so that the retried errors take the way of the others. */
+export function forcedGuard(context: FixContext, handler: Handler, repetition: TSESTree.Node): Repair[] {
+  const { sourceCode, finding } = context;
+  const decisions = finding.decisions();
+  const guard = [...sourceCode.getAncestors(repetition), ...statementsBefore(repetition, handler.range[0])]
+    .filter((one) => one.type === T.IfStatement)
+    .filter((one) => contains(handler, one) && decisions.some(({ test }) => contains(one.test, test)))
+    .sort((a, b) => b.range[0] - a.range[0])
+    .find((one) => contains(one, repetition) || alwaysLeaves(one.consequent));
+  if (!guard) return [];
+  const value = !contains(guard.consequent, repetition);
+  const side = value ? guard.consequent : guard.alternate;
+  const rest =
+    side && alwaysLeaves(side) ? [] : statementsAfter(guard).filter((one) => contains(handler, one));
+  const code = [...(side ? bodyOf(side) : []), ...rest];
+  const rethrows = isRethrow(exitsOf(code), errorOf(handler)) && code.some(alwaysLeaves);
+  const isSameFailure = rethrows && code.every((one) => isInert(context, one, NO_OPERATIONS));
+  const closes = code.some((one) => operationsIn(context, one).includes('close'));
+  return [
+    {
+      change: [forced(guard.test, value)],
+      autofix: isSameFailure ? { is: 'remove-repeat', attempt: attemptOf(handler) } : undefined,
+      applicability: weakest(
+        safetyOfReaching(
+          context,
+          code.filter((one) => !isResponse(sourceCode, one, lastNameOf(errorOf(handler) ?? handler) ?? '')),
+        ),
+        closes ? RUNS_RECOVERY : SAFE,
+      ),
+      between: [handler],
+      mayDrop: (one) => one.range[0] > repetition.range[1] || servesRetry(context, one),
+    },
+  ];
+}
+
+/** The way of the other errors is the better one if it at most logs and aborts before it throws. */
+export const isPreferred = ([guard]: readonly Repair[], handler: Handler): boolean =>
+  guard?.applicability?.tier === 'autofix' && !newExitOf(handler);
+
+/** Forces a test that no error makes true, or the condition to which a predicate or a constant takes it. */
+export function forcedDeadTest({ finding, analysis, sourceCode }: FixContext): Repair[] {
+  const { node } = finding;
+  const constant = sourceCode.getAncestors(node).findLast((one) => one.type === T.VariableDeclarator);
+  const reads =
+    constant && enclosingFunction(constant) === enclosingFunction(node)
+      ? usesOf(sourceCode, constant.id)
+      : [];
+  const decision = finding
+    .decisions()
+    .find(({ test, isConstant }) => isConstant && [node, ...reads].some((one) => contains(test, one)));
+  const removal =
+    (analysis.errorTests.get(node)?.canBeTrue === false ? withoutTest(sourceCode, node) : undefined) ??
+    (decision && decided(sourceCode, decision.test, decision.side));
+  return removal && analysis.complete ? [{ change: removal.change, autofix: { is: 'remove-branch' } }] : [];
+}

@@ -1,0 +1,160 @@
+/* The fourth edit: the body of a retry loop runs once, as its last attempt did. */
+import { constantOf } from '../../syntax/constants.js';
+import { contains, enclosingFunction } from '../../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import { alwaysLeaves, exitsOf, isJump } from '../../syntax/exits.js';
+import type { LoopNode } from '../../syntax/node-kinds.js';
+import { wrapped } from '../../syntax/unwrapped.js';
+import { isWritten } from '../../syntax/usage.js';
+import { usesOf } from '../../syntax/variables.js';
+import { nodesIn } from '../../syntax/walk.js';
+import type { FixContext, Source } from '../candidate.js';
+import { inserted, removed, replaced, spanOf, type Change, type Piece } from '../editing/change.js';
+import { indentAt, layoutOf, moved } from '../editing/layout.js';
+import { alwaysEnds, conditionsOf, falsifies, isControl, singlePass } from '../editing/loops.js';
+import { errorNameOf, substituted } from '../editing/names.js';
+import {
+  bodyOf,
+  endBefore,
+  innerIndent,
+  isThrowOf,
+  listOf,
+  siblingsAfter,
+  statementsAfter,
+  type StatementList,
+} from '../editing/statements.js';
+import { testsOnlyError } from '../preconditions/effects.js';
+import { forced, forcedGuard, isPreferred, limitsIn } from './forced-test.js';
+import { newExitOf, type Repair } from './repair.js';
+
+/** The statements after a loop that run only if every attempt has failed, and the code that holds them. */
+function endingOf(
+  source: Source,
+  loop: LoopNode,
+  { parent: { block }, param }: TSESTree.CatchClause,
+  steps: readonly TSESTree.Node[],
+): readonly [StatementList, StatementList] | undefined {
+  const following = siblingsAfter(loop);
+  const [next] = following;
+  if (alwaysLeaves(block) && !exitsOf([block]).some(isJump))
+    return following.some(alwaysLeaves) ? [following, following] : undefined;
+  if (next?.type !== T.IfStatement || next.alternate || !alwaysLeaves(next.consequent)) return undefined;
+  const isFailure =
+    block.body.some((one) => falsifies(source, one, next.test)) ||
+    copiesOf(source, param).includes(next.test) ||
+    limitsIn(source, [next.test], steps).get(next.test);
+  return isFailure ? [bodyOf(next.consequent), [next]] : undefined;
+}
+
+/** The uses of the variables to which a caught error is assigned. */
+const copiesOf = (source: Source, error: TSESTree.Node | null): TSESTree.Node[] =>
+  usesOf(source, error)
+    .map(wrapped)
+    .flatMap(({ parent }) => (parent?.type === T.AssignmentExpression ? usesOf(source, parent.left) : []));
+
+export function withoutLoop(context: FixContext, handler: TSESTree.CatchClause, loop: LoopNode): Repair[] {
+  const { sourceCode: source, finding, target } = context;
+  const { parent: attempt, body } = handler;
+  const error = errorNameOf(source, handler);
+  if (!error || enclosingFunction(handler) !== enclosingFunction(loop)) return [];
+  const { name, binding } = error;
+  const jumps = exitsOf([body])
+    .filter(isJump)
+    .filter(({ label }) => !label);
+  const repeats = jumps.filter(({ type }) => type === T.ContinueStatement);
+  const guards = forcedGuard(context, handler, repeats[0] ?? body.body.at(-1) ?? body).map((one) => ({
+    ...one,
+    autofix: undefined,
+  }));
+  const rest = siblingsAfter(attempt);
+  // A loop that goes on after a success has other items.
+  const isRetry =
+    bodyOf(loop.body).includes(attempt) &&
+    [attempt.block, ...rest].some((one) => alwaysEnds(source, loop, one));
+  const pass = isRetry ? singlePass(source, loop) : undefined;
+  if (!pass) return guards;
+
+  const steps = nodesIn(source, loop).flatMap((one) =>
+    isWritten(one) && isControl(source, loop, one) ? (one.parent ?? []) : [],
+  );
+  const between = [handler, ...(alwaysLeaves(attempt.block) ? rest : [])];
+  const limits = [...limitsIn(source, [handler, ...rest], steps)].map(([test, value]) => forced(test, value));
+  const runsOut = 'right' in loop || limitsIn(source, conditionsOf(loop), steps).size > 0;
+  const [ending, holders = []] = (runsOut ? endingOf(source, loop, handler, steps) : undefined) ?? [];
+  // The counter no longer says how the loop has ended.
+  const isReadLater = (use: TSESTree.Node): boolean => use.range[0] > (holders.at(-1) ?? loop).range[1];
+  if (limitsIn(source, statementsAfter(loop).filter(isReadLater), steps).size > 0) return [];
+
+  const once = [...pass, ...limits];
+  const isEntered =
+    loop.type === T.DoWhileStatement ||
+    conditionsOf(loop).every((test) =>
+      constantOf(source, test, ({ identifiers }) =>
+        identifiers.every((one) => isControl(source, loop, one) || !usesOf(source, one).some(isWritten)),
+      ),
+    );
+  const isBounded = runsOut || limits.length > 0;
+  const last = {
+    between,
+    autofix: isBounded && isEntered ? ({ is: 'remove-repeat', attempt: attempt.block } as const) : undefined,
+  };
+  const leaving = (exits: readonly TSESTree.Node[], code: (indent: string) => Piece[]): Change => {
+    const [inner, { newline }] = [innerIndent(source, body), layoutOf(source)];
+    return [
+      ...exits.map((exit) => {
+        const pieces = code(indentAt(source, exit.range[0]));
+        return replaced(exit.range, ...(listOf(exit) || !ending?.[1] ? pieces : ['{ ', ...pieces, ' }']));
+      }),
+      ...(alwaysLeaves(body)
+        ? []
+        : [inserted(endBefore(source, body.range[1] - 1), newline + inner, ...code(inner))]),
+    ];
+  };
+  if (ending) {
+    // In TypeScript, the caught error lacks the type of the variable that has kept it.
+    const copies = copiesOf(source, handler.param).filter(
+      (use) =>
+        ending.some((one) => contains(one, use)) &&
+        (!target.isTyped || /^(ThrowStatement|Property)$/.test(wrapped(use).parent?.type ?? '')),
+    );
+    const code = (indent: string): Piece[] =>
+      moved(
+        source,
+        spanOf(ending),
+        indent,
+        copies.map((use) => substituted(wrapped(use), name)),
+      );
+    const hasLaterExit = exitsOf(between.slice(1)).length > 0;
+    return [
+      {
+        ...last,
+        change: hasLaterExit
+          ? once
+          : [...once, ...leaving(jumps, code), removed([loop.range[1], spanOf(holders)[1]])],
+      },
+    ];
+  }
+  const rethrow = (): Piece[] => [`throw ${name}${layoutOf(source).semicolon}`];
+  const rethrowing = {
+    between,
+    change: [...once, ...binding, ...leaving(repeats, rethrow)],
+    raisesAt: newExitOf(handler, loop),
+  };
+  // A rethrow would pass over the way in which the retry gives up.
+  const hasOwnEnding =
+    jumps.length > repeats.length ||
+    copiesOf(source, handler.param).some(isReadLater) ||
+    body.body.some(
+      (one) =>
+        one.type === T.IfStatement &&
+        !testsOnlyError(context, one.test, name) &&
+        limits.length === 0 &&
+        exitsOf([one]).some((exit) => !isJump(exit) && !isThrowOf(exit, name)),
+    );
+  return [
+    ...(isBounded || finding.operation === 'abort' ? [{ ...last, change: once }] : []),
+    ...(isPreferred(guards, handler) ? guards : []),
+    ...(hasOwnEnding ? [] : [rethrowing]),
+    ...guards,
+  ];
+}

@@ -1,0 +1,128 @@
+/* The third edit: the call of a retry helper is replaced by one call of its callback. */
+import { readSource } from '../../modules/file-system.js';
+import { enclosingCatch, enclosingFunction } from '../../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import { exitsOf } from '../../syntax/exits.js';
+import { declaredFunction } from '../../syntax/function-references.js';
+import { isFunction, type FunctionNode } from '../../syntax/node-kinds.js';
+import { chainEnd, discardOf, rejectionHandlerOf } from '../../syntax/promise-chain.js';
+import { lastNameOf } from '../../syntax/static-name.js';
+import { unwrapped } from '../../syntax/unwrapped.js';
+import { isCalled } from '../../syntax/usage.js';
+import { resolved, usesOf, variableOf } from '../../syntax/variables.js';
+import { nodesIn } from '../../syntax/walk.js';
+import {
+  HELPER_DOES_MORE,
+  NEEDS_REVIEW,
+  SAFE,
+  safeIf,
+  weakest,
+  type Applicability,
+} from '../applicability.js';
+import type { FixContext, Source } from '../candidate.js';
+import { replaced, type Edit } from '../editing/change.js';
+import { layoutOf } from '../editing/layout.js';
+import { namesIn } from '../editing/names.js';
+import { awaitingStatement } from '../editing/statements.js';
+import { hasExternalEffects, isInert, NO_OPERATIONS, operationsIn } from '../preconditions/effects.js';
+import { isParameter } from '../preconditions/handlers.js';
+import { isSleep } from '../preconditions/sleep.js';
+import { inlined } from './failed-call.js';
+import { safetyOfSingleAttempt, type Repair } from './repair.js';
+
+export function withoutHelper(context: FixContext, call: TSESTree.CallExpression): Repair[] {
+  const { sourceCode, analysis } = context;
+  const work = call.arguments.find((argument) => {
+    const own = operationsIn(context, declaredFunction(sourceCode, argument) ?? argument);
+    return own.length > 0 && [...analysis.operationsAt(call)].every((one) => own.includes(one));
+  });
+  const fn = work && declaredFunction(sourceCode, work);
+  if (!fn || fn.generator || (fn !== work && fn.params.length > 0)) return [];
+  const failures = fn.params
+    .flatMap((one) => usesOf(sourceCode, one))
+    .map((use) => asFailure(sourceCode, use));
+  if (!failures.every((one) => one !== undefined)) return [];
+  const edit = fn === work ? inlined(sourceCode, call, fn, failures) : replaced(call.range, work.range, '()');
+  const helper = safetyOfHelper(context, call, work);
+  // The result may be the helper's own.
+  if (
+    !edit ||
+    (helper === HELPER_DOES_MORE && awaitingStatement(chainEnd(call))?.type !== T.ExpressionStatement)
+  )
+    return [];
+  const applicability = weakest(helper, safetyOfSingleAttempt(context, fn.body));
+  return [{ change: [edit], autofix: { is: 'remove-repeat', attempt: fn }, applicability, between: [] }];
+}
+
+/** `send().catch(again)` and `bail(error)` pass the failure to the helper. */
+function asFailure(source: Source, use: TSESTree.Node): Edit | undefined {
+  const { parent: call } = use;
+  if (call?.type !== T.CallExpression) return undefined;
+  if (rejectionHandlerOf(call) === use) return replaced(use.range, '(error) => Promise.reject(error)');
+  const statement = isCalled(use) ? (discardOf(call) ?? awaitingStatement(call)) : undefined;
+  return (
+    statement &&
+    call.arguments[0] &&
+    replaced(statement.range, 'throw ', call.arguments[0].range, layoutOf(source).semicolon)
+  );
+}
+
+/** Whether a helper only retries: it has no hook with an effect, no deadline, and no result or error of its own. */
+function safetyOfHelper(
+  context: FixContext,
+  call: TSESTree.CallExpression,
+  work: TSESTree.Node,
+): Applicability {
+  const { sourceCode, analysis, parse } = context;
+  const options = call.arguments
+    .filter((one) => one !== work)
+    .map((one) => declaredFunction(sourceCode, one) ?? resolved(sourceCode, one));
+  const doesMore = (option: TSESTree.Node): boolean =>
+    !isInert(context, option, NO_OPERATIONS) ||
+    ['signal', 'timeout'].some((name) => namesIn(sourceCode, option).has(name));
+  // p-retry unwraps its AbortError.
+  if (options.some(doesMore) || namesIn(sourceCode, work).has('AbortError')) return HELPER_DOES_MORE;
+  const [callee] = analysis.calleesAt(call);
+  // A policy object, such as cockatiel's, may combine the retry with other policies.
+  if (callee?.kind !== 'function')
+    return call.callee.type === T.Identifier
+      ? safeIf(options.every((one) => !lastNameOf(one)))
+      : HELPER_DOES_MORE;
+  const source = callee.node ? sourceCode : parse((callee.at && readSource(callee.at.file)) ?? '');
+  const helper =
+    source &&
+    nodesIn(source, source.ast)
+      .filter(isFunction)
+      .find(({ range }) => range[1] === callee.at?.end);
+  if (!helper || !passesOutcomeOn(source, helper)) return HELPER_DOES_MORE;
+  if (callee.node) return hasExternalEffects(context, helper) ? HELPER_DOES_MORE : SAFE;
+  // The analysis says nothing about the calls in another file. Those in a handler run only between attempts.
+  const isExtra = (node: TSESTree.Node): boolean =>
+    node.type === T.CallExpression &&
+    !enclosingCatch(node) &&
+    enclosingFunction(node) === helper &&
+    !isParameter(source, node.callee) &&
+    !isSleep(source, node) &&
+    awaitingStatement(node)?.type !== T.ReturnStatement &&
+    node !== helper.body;
+  return nodesIn(source, helper).some(isExtra) ? HELPER_DOES_MORE : NEEDS_REVIEW;
+}
+
+/** Whether a function returns the result of a call, and throws only errors that it has caught. */
+function passesOutcomeOn(source: Source, { body }: FunctionNode): boolean {
+  const isCaught = (value: TSESTree.Node | null | undefined): boolean =>
+    !!value && variableOf(source, unwrapped(value))?.defs[0]?.node.type === T.CatchClause;
+  const exits = exitsOf([body]).filter((exit) => 'argument' in exit);
+  const catches = nodesIn(source, body).some((one) => one.type === T.CatchClause || rejectionHandlerOf(one));
+  return (
+    (!catches || exits.some(({ type }) => type === T.ThrowStatement)) &&
+    exits.every(({ type, argument }) => {
+      if (type === T.ReturnStatement)
+        return !!argument && [T.AwaitExpression, T.CallExpression].includes(resolved(source, argument).type);
+      return (
+        isCaught(argument) ||
+        variableOf(source, unwrapped(argument))?.references.some(({ writeExpr }) => isCaught(writeExpr))
+      );
+    })
+  );
+}

@@ -1,0 +1,63 @@
+import type { TSESTree } from '../../syntax/estree.js';
+import type { FixContext, Source } from '../candidate.js';
+import {
+  ChangedText,
+  isConsistent,
+  replaced,
+  type Change,
+  type Edit,
+  type Piece,
+} from '../editing/change.js';
+
+/** A part of the linted file that is edited in steps, and parsed again after each. */
+export interface Draft {
+  readonly source: Source;
+  /** The offset in the linted text of each character; undefined for a new one. */
+  readonly origins: readonly (number | undefined)[];
+}
+
+/** Undefined if the result does not parse. */
+export function edited({ parse }: FixContext, { source, origins }: Draft, change: Change): Draft | undefined {
+  const changed = new ChangedText(source.text, change);
+  const next = isConsistent(change) ? parse(changed.text) : undefined;
+  return (
+    next && {
+      source: next,
+      origins: Array.from({ length: changed.text.length }, (_, at) => origins[changed.oldOffset(at) ?? -1]),
+    }
+  );
+}
+
+/** The node of the linted text that a node of a draft comes from. Only those are known to the analysis. */
+export function originalOf(
+  { sourceCode }: FixContext,
+  { origins }: Draft,
+  { range, type }: TSESTree.Node,
+): TSESTree.Node | undefined {
+  const start = origins[range[0]] ?? -1;
+  let node = sourceCode.getNodeByRangeIndex(start) ?? undefined;
+  while (node?.range[0] === start && node.type !== type) node = node.parent;
+  return node?.range[0] === start ? node : undefined;
+}
+
+/** The change that turns a range of the linted text into a range of a draft. */
+export function changeOf(
+  { source, origins }: Draft,
+  [start, end]: TSESTree.Range,
+  old: TSESTree.Range,
+): Change {
+  const edits: Edit[] = [];
+  let pieces: Piece[] = [];
+  for (let at = start, [next] = old; at <= end; at++) {
+    const origin = at === end ? old[1] : origins[at];
+    const last = pieces.at(-1);
+    if (origin !== undefined && origin >= next) {
+      if (origin > next || last) edits.push(replaced([next, origin], ...pieces));
+      [next, pieces] = [origin + 1, []];
+    } else if (origin === undefined && typeof last === 'string')
+      pieces.splice(-1, 1, last + source.text.charAt(at));
+    else if (typeof last === 'object' && last[1] === origin) last[1]++;
+    else pieces.push(origin === undefined ? source.text.charAt(at) : [origin, origin + 1]);
+  }
+  return edits;
+}

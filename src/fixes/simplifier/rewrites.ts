@@ -1,0 +1,253 @@
+/* The steps of the simplifier. Each keeps the meaning of the program, and needs only its tree and scopes. */
+import { constantOf } from '../../syntax/constants.js';
+import { enclosingCatch, enclosingFunction } from '../../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import { alwaysLeaves, exitsOf, isJump } from '../../syntax/exits.js';
+import { isBoolean, isEmptyBlock, isFunction, isHandler, isLoop } from '../../syntax/node-kinds.js';
+import { discardOf, isChainCall } from '../../syntax/promise-chain.js';
+import { isAddedTo, isWritten } from '../../syntax/usage.js';
+import { globalPathOf, usesOf } from '../../syntax/variables.js';
+import { nodesIn } from '../../syntax/walk.js';
+import type { Source } from '../candidate.js';
+import { inserted, removed, replaced, spanOf, type Change, type Piece } from '../editing/change.js';
+import { decided, withoutItem, withoutTest } from '../editing/dead-branch.js';
+import { indentAt, lineBreakAt, moved } from '../editing/layout.js';
+import { alwaysEnds, isSinglePass, readsClock, singlePass } from '../editing/loops.js';
+import { substituted } from '../editing/names.js';
+import { deleted, hoisted, withoutHandler } from '../editing/removal.js';
+import {
+  bodyOf,
+  declaresNames,
+  isRethrow,
+  isSameCode,
+  listOf,
+  onlyExpression,
+  ownerEndedBy,
+  rangeWithComments,
+  removedWithLine,
+  siblingBefore,
+  siblingsAfter,
+  withParentheses,
+} from '../editing/statements.js';
+import { isPure } from '../preconditions/effects.js';
+import { attemptOf, errorOf } from '../preconditions/handlers.js';
+import type { Target } from '../target.js';
+
+type Rewrite = (source: Source, node: TSESTree.Node, target: Target) => Change | false | undefined;
+
+const foldConstant: Rewrite = (source, node) => {
+  if (isBoolean(node)) return decided(source, node, node.value)?.change;
+  const value = node.type === T.BinaryExpression ? constantOf(source, node, () => false) : undefined;
+  return value !== undefined && [replaced(node.range, String(value))];
+};
+
+const removeDeadCode: Rewrite = (source, node) => {
+  const before = siblingBefore(node);
+  return before && alwaysLeaves(before) && !isFunction(node) && [deleted(source, node)];
+};
+
+/** Removes a test whose sides do the same. */
+const mergeBranches: Rewrite = (source, node) => {
+  if (node.type === T.ConditionalExpression)
+    return (
+      isSameCode(source, [node.consequent], [node.alternate]) &&
+      isPure(source, node.test) && [hoisted(source, node, node.alternate)]
+    );
+  if (node.type !== T.IfStatement || !isPure(source, node.test)) return undefined;
+  const { test, consequent, alternate } = node;
+  if (alternate && isEmptyBlock(alternate)) return [deleted(source, alternate)];
+  if (alternate && isEmptyBlock(consequent))
+    return [
+      replaced(test.range, ...negated(source, test)),
+      removed([consequent.range[0], alternate.range[0]]),
+    ];
+  if (alternate)
+    return isSameCode(source, bodyOf(consequent), bodyOf(alternate)) && [hoisted(source, node, alternate)];
+  const isRepeated = alwaysLeaves(consequent) && isSameCode(source, bodyOf(consequent), siblingsAfter(node));
+  return (isRepeated || isEmptyBlock(consequent)) && [deleted(source, node)];
+};
+
+/** Moves the statement with which both sides of an `if` end out of it. */
+const mergeEnds: Rewrite = (source, node) => {
+  if (node.type !== T.IfStatement || !listOf(node)) return undefined;
+  const [own, other] = [node.consequent, node.alternate].map((side) => side && bodyOf(side).at(-1));
+  const following = siblingsAfter(node);
+  if (!own || (other && declaresNames(bodyOf(node.consequent)))) return undefined;
+  if (other)
+    return (
+      isSameCode(source, [own], [other]) && [
+        deleted(source, own),
+        deleted(source, other),
+        inserted(
+          node.range[1],
+          lineBreakAt(source, node),
+          ...moved(source, own.range, indentAt(source, node.range[0])),
+        ),
+      ]
+    );
+  // The result of an error-first callback is not used.
+  const fn = ownerEndedBy(following[0] ?? node);
+  const isCallback = fn && isFunction(fn) && !fn.async && 'arguments' in fn.parent && !isChainCall(fn.parent);
+  const ends = [own, ...(isCallback && own.type === T.ReturnStatement && own.argument ? [own.argument] : [])];
+  return (
+    alwaysLeaves(own) &&
+    !declaresNames(bodyOf(node.consequent)) &&
+    ends.some((one) => isSameCode(source, [one], following)) && [deleted(source, own)]
+  );
+};
+
+/** Removes a case that does what the default does, and a `switch` that has nothing else. */
+const mergeCases: Rewrite = (source, node) => {
+  if (node.type !== T.SwitchCase) return undefined;
+  const { parent, test, consequent } = node;
+  const fallback = parent.cases.find((one) => !one.test)?.consequent ?? [];
+  if (test)
+    return (
+      consequent.some(alwaysLeaves) &&
+      isSameCode(source, consequent, fallback) &&
+      withoutTest(source, test)?.change
+    );
+  const isAlone =
+    parent.cases.length === 1 && consequent.length > 0 && listOf(parent) && !exitsOf(consequent).some(isJump);
+  return (
+    isAlone && [
+      replaced(parent.range, ...moved(source, spanOf(consequent), indentAt(source, parent.range[0]))),
+    ]
+  );
+};
+
+function negated(source: Source, test: TSESTree.Node): Piece[] {
+  if (test.type === T.UnaryExpression && test.operator === '!') return [test.argument.range];
+  if (test.type === T.BinaryExpression && test.operator === '===')
+    return [withParentheses(source, test.left), ' !== ', withParentheses(source, test.right)];
+  return 'left' in test || 'test' in test ? ['!(', test.range, ')'] : ['!', test.range];
+}
+
+/** Removes a handler that only rethrows, or whose `try` is empty. */
+const removeHandler: Rewrite = (source, node) => {
+  if (!isHandler(node)) return undefined;
+  const { body } = node;
+  const error = errorOf(node);
+  const result = isFunction(node) ? onlyExpression(node) : undefined;
+  const rejects =
+    result?.type === T.CallExpression &&
+    globalPathOf(source, result.callee) === 'Promise.reject' &&
+    usesOf(source, error).includes(result.arguments[0] ?? result);
+  const rethrows = body.type === T.BlockStatement && isRethrow(body.body, error);
+  return (rejects || rethrows || isEmptyBlock(attemptOf(node))) && withoutHandler(source, node);
+};
+
+/** Removes a jump to the place where execution goes on anyway. */
+const removeJump: Rewrite = (source, node) => {
+  if (node.type === T.ReturnStatement)
+    return !node.argument && ownerEndedBy(node) === enclosingFunction(node) && [deleted(source, node)];
+  return isJump(node) && !node.label && isSinglePass(ownerEndedBy(node)) && [deleted(source, node)];
+};
+
+const removeLoop: Rewrite = (source, node) => {
+  if (!isLoop(node)) return undefined;
+  if (isSinglePass(node)) return !exitsOf([node.body]).some(isJump) && [hoisted(source, node, node.body)];
+  if (!alwaysEnds(source, node, node.body)) return undefined;
+  const jumps = exitsOf([node.body]).filter(isJump);
+  const isIf =
+    node.type === T.WhileStatement && jumps.every((jump) => !jump.label && ownerEndedBy(jump) === node);
+  return (
+    singlePass(source, node) ??
+    (isIf && [
+      replaced([node.range[0], node.range[0] + 'while'.length], 'if'),
+      ...jumps.map((jump) => deleted(source, jump)),
+    ])
+  );
+};
+
+/** Removes a variable that is only assigned. */
+const removeStores: Rewrite = (source, node) => {
+  if (
+    node.type !== T.VariableDeclarator ||
+    node.parent.kind.includes('using') ||
+    node.id.type !== T.Identifier
+  )
+    return undefined;
+  const stores = usesOf(source, node.id).map((use) =>
+    isWritten(use) && use.parent ? discardOf(use.parent) : undefined,
+  );
+  if (!listOf(node.parent) || !stores.every((one) => one !== undefined) || !isLocal(source, node))
+    return undefined;
+  // A call in a handler is taken to classify the error, or to compute a delay.
+  const hasEffect = (code: TSESTree.Node): boolean =>
+    nodesIn(source, code).some(
+      (one) =>
+        one.type === T.AwaitExpression ||
+        isAddedTo(one) ||
+        ('callee' in one && !enclosingCatch(one) && !readsClock(source, one.callee)),
+    );
+  const declaration = withoutItem(node.parent.declarations, node)?.change ?? [deleted(source, node.parent)];
+  return ![node, ...stores].some(hasEffect) && [...declaration, ...stores.map((one) => deleted(source, one))];
+};
+
+/** Whether a draft has all the uses of a variable. */
+const isLocal = ({ ast }: Source, { parent }: TSESTree.VariableDeclarator): boolean =>
+  parent.parent !== ast || ast.body.length > 1;
+
+/** Replaces a counter that no longer counts with its value. */
+const inlineCounter: Rewrite = (source, node) => {
+  if (node.type !== T.VariableDeclarator || node.parent.kind !== 'let' || !isLocal(source, node))
+    return undefined;
+  const [use] = usesOf(source, node.id);
+  const value = use && constantOf(source, use);
+  if (!use || value === undefined) return undefined;
+  const [before, after] = [source.getTokenBefore(use), source.getTokenAfter(use)];
+  const isInTemplate = use.parent?.type === T.TemplateLiteral && before && after;
+  return [
+    isInTemplate
+      ? replaced([before.range[1] - 2, after.range[0] + 1], String(value))
+      : substituted(use, String(value)),
+  ];
+};
+
+const removeBinding: Rewrite = (source, node, { syntax, isTyped }) =>
+  node.type === T.CatchClause &&
+  node.param?.type === T.Identifier &&
+  (syntax >= 2019 || isTyped) &&
+  usesOf(source, node.param).length === 0 && [
+    replaced([node.range[0] + 'catch'.length, node.body.range[0]], ' '),
+  ];
+
+/** Removes a private method or constant that nothing uses. */
+const removeMember: Rewrite = (source, node) => {
+  if (node.type !== T.MethodDefinition && node.type !== T.PropertyDefinition) return undefined;
+  const { key, value, parent } = node;
+  const isPrivate = key.type === T.PrivateIdentifier || node.accessibility === 'private';
+  if (!isPrivate || !value || !(isFunction(value) || value.type === T.Literal)) return undefined;
+  const isUsed = nodesIn(source, parent).some(
+    (one) =>
+      (one.type === T.Decorator && one.parent === node) ||
+      (one !== key && one.type === key.type && isSameCode(source, [one], [key])),
+  );
+  return !isUsed && [removedWithLine(source, rangeWithComments(source, node))];
+};
+
+/** A callback of a promise needs no `async` without an `await`. */
+const removeAsync: Rewrite = (source, node) =>
+  isFunction(node) &&
+  node.async &&
+  isChainCall(node.parent) &&
+  !source.getTokens(node).some(({ value }) => value === 'await') && [
+    removedWithLine(source, [node.range[0], node.range[0] + 'async'.length]),
+  ];
+
+export const REWRITES = [
+  foldConstant,
+  removeDeadCode,
+  mergeBranches,
+  mergeEnds,
+  mergeCases,
+  removeHandler,
+  removeJump,
+  removeLoop,
+  removeStores,
+  inlineCounter,
+  removeBinding,
+  removeMember,
+  removeAsync,
+];

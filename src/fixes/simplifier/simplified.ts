@@ -1,0 +1,73 @@
+/* Tidies up after an edit, by rewriting a draft until no rewrite applies. What could be rewritten before the edit is the author's, and stays. */
+import { contains, enclosingFunction, topLevelOf } from '../../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import { isBoolean } from '../../syntax/node-kinds.js';
+import { nodesIn } from '../../syntax/walk.js';
+import type { FixContext } from '../candidate.js';
+import { removed, spanOf, type Change } from '../editing/change.js';
+import { isTested } from '../editing/dead-branch.js';
+import { withoutBackoff } from './backoff.js';
+import { changeOf, edited, originalOf, type Draft } from './draft.js';
+import { REWRITES } from './rewrites.js';
+
+const MAX_STEPS = 40;
+
+/**
+ * An edit together with the simplifications that it allows. Undefined if it leaves a constant condition.
+ *
+ * @param between - The code that ran between two attempts, if the edit removes a retry.
+ */
+export function simplified(
+  context: FixContext,
+  edit: Change,
+  between: readonly TSESTree.Node[] = [],
+): Change | undefined {
+  const { sourceCode } = context;
+  const { text, ast } = sourceCode;
+  const [from, to] = spanOf(edit);
+  const all = spanOf(ast.body);
+  // Only the declaration that has the edit is parsed again.
+  const fn = enclosingFunction(sourceCode.getNodeByRangeIndex(from) ?? ast);
+  const top = fn && topLevelOf(fn);
+  const unit: TSESTree.Range =
+    top && /Declaration$|^Expression/.test(top.type) && to <= top.range[1] ? top.range : [0, text.length];
+  const omitted = unit === top?.range ? [removed([all[0], unit[0]]), removed([unit[1], all[1]])] : [];
+  const [head, tail] = unit === top?.range ? [all[0], text.length - all[1]] : [0, 0];
+
+  let draft = edited(
+    context,
+    { source: sourceCode, origins: Array.from({ length: text.length }, (_, at) => at) },
+    [...omitted, ...edit],
+  );
+  for (let step = 0; draft && step < MAX_STEPS; step++) {
+    const { source, origins } = draft;
+    const nodes = nodesIn(source, source.ast);
+    const change = nextStep(context, draft, nodes, between);
+    if (change) draft = edited(context, draft, change);
+    else if (nodes.some((node) => isBoolean(node) && isTested(node) && origins[node.range[0]] === undefined))
+      break;
+    else return changeOf(draft, [head, source.text.length - tail], unit);
+  }
+  return undefined;
+}
+
+function nextStep(
+  context: FixContext,
+  draft: Draft,
+  nodes: readonly TSESTree.Node[],
+  between: readonly TSESTree.Node[],
+): Change | undefined {
+  for (const node of between.length > 0 ? nodes.filter(({ type }) => type === T.ExpressionStatement) : []) {
+    const old = originalOf(context, draft, node);
+    const change =
+      old && between.some((code) => contains(code, old)) && withoutBackoff(context, draft.source, node, old);
+    if (change) return change;
+  }
+  for (const rewrite of REWRITES)
+    for (const node of nodes) {
+      const change = rewrite(draft.source, node, context.target);
+      const old = change && originalOf(context, draft, node);
+      if (change && !(old && rewrite(context.sourceCode, old, context.target))) return change;
+    }
+  return undefined;
+}

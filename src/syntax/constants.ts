@@ -1,0 +1,52 @@
+import { AST_NODE_TYPES as T, type Source, type TSESTree } from './estree.js';
+import { unwrapped } from './unwrapped.js';
+import { isReassigned, variableOf, type Variable } from './variables.js';
+
+type Constant = number | boolean;
+
+const OPERATORS: Readonly<Record<string, (a: Constant, b: Constant) => Constant>> = {
+  '<': (a, b) => a < b,
+  '<=': (a, b) => a <= b,
+  '>': (a, b) => a > b,
+  '>=': (a, b) => a >= b,
+  '===': (a, b) => a === b,
+  '!==': (a, b) => a !== b,
+  '+': (a, b) => Number(a) + Number(b),
+  '-': (a, b) => Number(a) - Number(b),
+  '&&': (a, b) => a && b,
+};
+
+/**
+ * The value of an expression over numbers, booleans and variables that hold them.
+ *
+ * @param isInitial - Whether a variable still has its initial value.
+ */
+export function constantOf(
+  source: Source,
+  expression: TSESTree.Node,
+  isInitial = (variable: Variable): boolean => !isReassigned(variable),
+): Constant | undefined {
+  const node = unwrapped(expression);
+  const of = (part: TSESTree.Node): Constant | undefined => constantOf(source, part, isInitial);
+  if (node.type === T.Literal)
+    return typeof node.value === 'number' || typeof node.value === 'boolean' ? node.value : undefined;
+  if (node.type === T.UpdateExpression) return node.prefix ? undefined : of(node.argument);
+  if (node.type === T.UnaryExpression) {
+    const value = of(node.argument);
+    return value === undefined
+      ? undefined
+      : node.operator === '!'
+        ? !value
+        : node.operator === '-'
+          ? -Number(value)
+          : undefined;
+  }
+  if (node.type === T.BinaryExpression || node.type === T.LogicalExpression) {
+    const [left, right] = [of(node.left), of(node.right)];
+    return left === undefined || right === undefined ? undefined : OPERATORS[node.operator]?.(left, right);
+  }
+  const variable = variableOf(source, node);
+  const declarator = variable && isInitial(variable) ? variable.defs[0]?.node : undefined;
+  const init = declarator?.type === T.VariableDeclarator ? declarator.init : undefined;
+  return init && init.range[1] <= node.range[0] ? of(init) : undefined;
+}

@@ -1,0 +1,43 @@
+import * as parser from '@typescript-eslint/parser';
+import { Linter, type Rule } from 'eslint';
+import { reportedFindings } from '../../src/analysis/index.js';
+import type { Context } from '../../src/fixes/candidate.js';
+import plugin from '../../src/index.js';
+import { rules, type RuleName } from '../../src/rules/index.js';
+
+/** What the first report of some rules offers, with each tier and description, or with the reason for a refusal. */
+export function offersOf(
+  code: string,
+  filename: string,
+  only: RegExp,
+  cwd = process.cwd(),
+): { summary: string; output: string }[] {
+  const contexts: Context[] = [];
+  const spy: Rule.RuleModule = { create: (context) => (contexts.push(context as unknown as Context), {}) };
+  const config: Linter.Config = {
+    files: ['**/*.?s'],
+    languageOptions: { parser },
+    plugins: { test: { rules: { spy } } },
+    rules: { 'test/spy': 'error' },
+  };
+  const message = new Linter({ cwd })
+    .verify(code, [config, plugin.configs.strict], filename)
+    .find(({ ruleId }) => only.test(ruleId ?? ''));
+  const [context] = contexts;
+  if (!message || !context) return [];
+  const rule = rules[message.ruleId?.split('/')[1] as RuleName];
+  const finding = reportedFindings(context.sourceCode, context).find(
+    ({ kind, node }) => rule.kinds.includes(kind) && node.loc.start.line === message.line,
+  );
+  const { suggest = [], refusal } = (finding && rule.offerFor?.(finding)) ?? {};
+  const applied = ({ range, text }: Rule.Fix): string =>
+    code.slice(0, range[0]) + text + code.slice(range[1]);
+  return [
+    ...(message.fix ? [{ summary: 'autofix', output: applied(message.fix) }] : []),
+    ...(message.suggestions ?? []).map(({ desc, fix }, index) => ({
+      summary: `${suggest[index]?.tier ?? ''}: ${desc}`,
+      output: applied(fix),
+    })),
+    ...(refusal === undefined ? [] : [{ summary: `none: ${refusal}`, output: code }]),
+  ];
+}

@@ -1,0 +1,70 @@
+/* Changes whose tier or clean-up depends on another file. */
+import path from 'node:path';
+import { expect, it } from 'vitest';
+import { project } from '../cli/project.js';
+import { kafkajs } from '../rules/clients.js';
+import { offersOf } from './offered.js';
+
+function offerIn(files: Record<string, string>, head: string, work: string, end = 'process.exit(1);') {
+  const code = `${head}\n${kafkajs(`
+export async function publish(record) {
+  const tx = await producer.transaction();
+  try { ${work} } catch (error) { await tx.abort().catch(console.warn); ${end} }
+  await tx.commit();
+}`)}`;
+  const cwd = project({
+    'package.json': '{ "dependencies": { "kafkajs": "2" } }',
+    'publish.js': code,
+    ...files,
+  });
+  return offersOf(code, path.join(cwd, 'publish.js'), /send-retry/, cwd)[0];
+}
+
+it.each([
+  ['publish({}).catch(() => process.exit(1));', /^complete/],
+  [
+    'setInterval(() => publish({}).catch(console.error), 10);',
+    /^none: A failed send does not always replace/,
+  ],
+  ['export const place = (record) => publish(record);', /^none: A failed send does not always replace/],
+])('removes the resend of a kept producer only if its caller exits: %s', (caller, summary) => {
+  const files = { 'main.js': `import { publish } from './publish.js';\n${caller}` };
+
+  expect(
+    offerIn(files, '', 'try { await tx.send(record); } catch { await tx.send(record); }', 'throw error;')
+      ?.summary,
+  ).toMatch(summary);
+});
+
+it.each([
+  ['throw error', /^complete/],
+  ["throw new RangeError('unavailable')", /^partial: .*which errors it throws/],
+])('reads how an imported helper gives up: %s', (end, summary) => {
+  const helper = `export async function again(work) { for (let n = 0; ; n++) try { return await work(); } catch (error) { if (n > 2) ${end}; } }`;
+
+  expect(
+    offerIn(
+      { 'again.js': helper },
+      "import { again } from './again.js';",
+      'await again(() => tx.send(record));',
+    )?.summary,
+  ).toMatch(summary);
+});
+
+it.each([
+  ['', false],
+  ["process.env.TOPIC ??= 'orders';", true],
+  ["import 'dotenv/config';", true],
+  ['register();', true],
+])('keeps a module loaded only if it may have side effects: %s', (effect, isLoaded) => {
+  const work =
+    'for (let n = 0; ; n++) { try { await tx.send(record); break; } catch (error) { if (n > LIMIT) throw error; } }';
+  const offer = offerIn(
+    { 'limit.js': `${effect}\nexport const LIMIT = 3;` },
+    "import { LIMIT } from './limit.js';",
+    work,
+  );
+
+  expect(offer?.output).not.toContain('LIMIT');
+  expect(offer?.output.startsWith("import './limit.js';")).toBe(isLoaded);
+});
