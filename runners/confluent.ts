@@ -21,6 +21,7 @@ import {
   RETRIABLE,
 } from './error-codes.js';
 import { resuming } from './resuming.js';
+import { withSnapshot } from './snapshot.js';
 
 export { TransactionError, type Category } from './core.js';
 
@@ -53,15 +54,15 @@ function adapt(producer: Producer, attempts: number): Adapter<Methods> {
       const transaction = await producer.transaction();
       return {
         methods: {
-          send: (record) => calls.start('send', () => transaction.send(copyOf(record)), true),
-          sendBatch: ({ topicMessages = [], ...batch }) =>
-            calls.start(
-              'send',
-              () => transaction.sendBatch({ ...batch, topicMessages: topicMessages.map(copyOf) }),
-              true,
-            ),
+          // The client also rewrites the messages that it is given, after which their headers cannot be sent again.
+          send: withSnapshot((record) => calls.start('send', () => transaction.send(record), true)),
+          sendBatch: withSnapshot((batch) =>
+            calls.start('send', () => transaction.sendBatch({ topicMessages: [], ...batch }), true),
+          ),
           // librdkafka refuses overlapping calls.
-          sendOffsets: (offsets) => calls.start('sendOffsets', () => transaction.sendOffsets(offsets)),
+          sendOffsets: withSnapshot((offsets) =>
+            calls.start('sendOffsets', () => transaction.sendOffsets(offsets)),
+          ),
         },
         commit: () => resuming(() => transaction.commit(), isTimeOut, attempts),
         abort: () => resuming(() => transaction.abort(), isTimeOut, attempts),
@@ -75,12 +76,6 @@ function adapt(producer: Producer, attempts: number): Adapter<Methods> {
     close: () => producer.disconnect(),
   };
 }
-
-/** The client rewrites the messages that it is given, after which their headers cannot be sent again. */
-const copyOf = <R extends KafkaJS.TopicMessages>(record: R): R => ({
-  ...record,
-  messages: record.messages.map((message) => ({ ...message })),
-});
 
 const TIMED_OUT = -185;
 

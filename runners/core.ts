@@ -122,7 +122,7 @@ export class Calls {
     const earlier = this.settled;
     const result = (async () => {
       if (mayOverlap) return call();
-      await earlier;
+      if (this.running > 0) await earlier;
       if (this.failure) throw this.failure.cause;
       return call();
     })();

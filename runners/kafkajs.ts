@@ -13,6 +13,7 @@ import {
   type Runner,
 } from './core.js';
 import { INVALID_CONFIGURATION, INVALID_TXN_STATE, REFRESH_RETRIABLE, RETRIABLE } from './error-codes.js';
+import { withSnapshot } from './snapshot.js';
 
 export { TransactionError, type Category } from './core.js';
 
@@ -65,14 +66,19 @@ function adapt(producer: Producer, verifySends: boolean): Adapter<Methods> {
       return {
         // Overlapping sends can take each other's sequence numbers.
         methods: {
-          send: (record) => calls.start('send', () => verified((watch) => transaction.send(watch(record)))),
-          sendBatch: (batch) =>
+          send: withSnapshot((record) =>
+            calls.start('send', () => verified((watch) => transaction.send(watch(record)))),
+          ),
+          sendBatch: withSnapshot((batch) =>
             calls.start('send', () =>
               verified((watch) =>
                 transaction.sendBatch({ ...batch, topicMessages: byTopic(batch.topicMessages).map(watch) }),
               ),
             ),
-          sendOffsets: (offsets) => calls.start('sendOffsets', () => transaction.sendOffsets(offsets)),
+          ),
+          sendOffsets: withSnapshot((offsets) =>
+            calls.start('sendOffsets', () => transaction.sendOffsets(offsets)),
+          ),
         },
         // kafkajs can neither repeat nor abort a failed commit.
         commit: () => transaction.commit(),

@@ -19,6 +19,7 @@ import {
   RETRIABLE,
 } from './error-codes.js';
 import { resuming } from './resuming.js';
+import { withSnapshot } from './snapshot.js';
 
 export { TransactionError, type Category } from './core.js';
 
@@ -66,10 +67,11 @@ function adapt<K, V, HK, HV>(producer: Producer<K, V, HK, HV>): Adapter<Methods<
       return {
         // Overlapping calls lose offsets, and before 2.4.0 records.
         methods: {
-          send: ({ messages: [...messages], ...options }) =>
-            calls.start('send', () => transaction.send({ ...options, messages })),
+          send: withSnapshot((options) => calls.start('send', () => transaction.send(options))),
           addConsumer: (consumer) => calls.start('sendOffsets', () => transaction.addConsumer(consumer)),
-          addOffset: (message) => calls.start('sendOffsets', () => transaction.addOffset(message)),
+          addOffset: withSnapshot((message) =>
+            calls.start('sendOffsets', () => transaction.addOffset(message)),
+          ),
         },
         // The broker refuses to end a transaction that it has not heard of.
         commit: () =>

@@ -22,6 +22,7 @@ import {
   RETRIABLE,
 } from './error-codes.js';
 import { resuming } from './resuming.js';
+import { withSnapshot } from './snapshot.js';
 
 export { TransactionError, type Category } from './core.js';
 
@@ -80,12 +81,13 @@ function adapt(producer: Producer, timeout: number): Adapter<Transaction> {
             }
           },
           // librdkafka refuses overlapping calls.
-          sendOffsets: (offsets, consumer) =>
+          sendOffsets: withSnapshot((offsets, consumer) =>
             calls.start('sendOffsets', async () => {
               await timed((...args) => {
                 producer.sendOffsetsToTransaction(offsets, consumer, ...args);
               });
             }),
+          ),
         },
         commit: () => timed(producer.commitTransaction.bind(producer)),
         async abort() {

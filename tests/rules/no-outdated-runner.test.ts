@@ -42,8 +42,9 @@ describe('no-outdated-runner', () => {
 
   it.each([
     ['0.3.0', RUNNER_CLIENTS],
-    ['0.4.0', ['kafkajs', 'platformatic']],
-    ['0.5.0', ['kafkajs']],
+    ['0.4.0', ['kafkajs', 'rdkafka', 'platformatic']],
+    ['0.5.0', ['kafkajs', 'rdkafka', 'platformatic']],
+    ['0.6.0', RUNNER_CLIENTS],
     [manifest.version, []],
   ])('of the runners from %s, reports %j', (version, faulty) => {
     expect(RUNNER_CLIENTS.filter((client) => reportsOn(headOf(client, version)).length > 0)).toEqual(faulty);

@@ -19,6 +19,7 @@ import {
   type Partitioner,
 } from './kafkajs-cluster.js';
 import { wrapped, WRAPPERS } from './kafkajs-wrappers.js';
+import { callThenReuse, REUSES } from './reuse.js';
 import { runnerExports } from './runners.js';
 
 const { SEED = 1, RUNS = IS_EXHAUSTIVE ? 10_000 : 1000, RUNNER } = process.env;
@@ -80,6 +81,7 @@ describe('the kafkajs runner', () => {
       ),
       wrapper: keyOf(WRAPPERS),
       partitioner: keyOf(PARTITIONERS),
+      reuse: oneIn(2, fc.constantFrom(...REUSES)),
       leaders: fc.array(fc.nat(2), { minLength: 2, maxLength: 3 }),
       script: scripts(
         fc.oneof({ weight: 9, arbitrary: RETRIABLE_FAULTS }, fc.constantFrom(MESSAGE_TOO_LARGE, 'fenced')),
@@ -88,7 +90,7 @@ describe('the kafkajs runner', () => {
   }
   type Case = ReturnType<typeof casesWith> extends fc.Arbitrary<infer T> ? T : never;
 
-  function run({ workload, wrapper, partitioner, leaders, script }: Case): Promise<string[]> {
+  function run({ workload, wrapper, partitioner, reuse, leaders, script }: Case): Promise<string[]> {
     const cluster = new KafkajsCluster();
     const steps = [...script];
     cluster.leaders = [...leaders];
@@ -111,15 +113,15 @@ describe('the kafkajs runner', () => {
         send(transaction, send, nextValue) {
           if (send === 'offsets') {
             const topics = [{ topic: 'input', partitions: [{ partition: 0, offset: nextValue() }] }];
-            return transaction.sendOffsets({ consumerGroupId: 'orders', topics });
+            return callThenReuse(transaction.sendOffsets, { consumerGroupId: 'orders', topics }, reuse);
           }
           const recordOf = ({ topic, messages }: { topic: string; messages: object[] }) => ({
             topic,
-            messages: messages.map((message) => ({ ...message, value: nextValue() })),
+            messages: messages.map((message) => ({ ...message, value: Buffer.from(nextValue()) })),
           });
           return Array.isArray(send)
-            ? transaction.sendBatch({ topicMessages: send.map(recordOf) })
-            : transaction.send(recordOf(send));
+            ? callThenReuse(transaction.sendBatch, { topicMessages: send.map(recordOf) }, reuse)
+            : callThenReuse(transaction.send, recordOf(send), reuse);
         },
       },
       workload.calls,
@@ -156,7 +158,7 @@ describe('the kafkajs runner', () => {
         style: 'in turn',
         end: undefined,
       } as const;
-      return { ...rest, leaders: [0, 1], workload: { limits: {}, calls: [call, call] } };
+      return { ...rest, reuse: undefined, leaders: [0, 1], workload: { limits: {}, calls: [call, call] } };
     });
 
     expect(await outcomesOver(cases, run)).toEqual(['aborted', 'committed', 'in-doubt']);

@@ -65,6 +65,10 @@ export class KafkajsCluster {
   /** The sequence numbers of each partition's batches, the newest first. */
   readonly #sequences = new Map<string, { start: number; end: number }[]>();
 
+  get epoch(): number {
+    return this.#epoch;
+  }
+
   /** What the start of another producer does. Returns the new epoch. */
   fence(): number {
     this.#end(false);
