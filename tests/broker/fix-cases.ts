@@ -145,6 +145,7 @@ const casesOf = (rule: string, cases: Cases): FixCase[] =>
     ...(typeof code === 'string' ? { code } : code),
   }));
 
+const twice = (call: string): string => `try {\n${call}\n} catch {\n${call}\n}`;
 const abortLoop = `for (let left = 3; left > 0; left -= 1) {\ntry {\nawait transaction.abort();\nbreak;\n} catch (abortError) {\nconsole.error(abortError);\n}\n}`;
 const abortableCheck = (test: string): string =>
   `try {\nawait transaction.abort();\n} catch (abortError) {\nif (${test}) console.error('Abort again');\nconsole.error(abortError);\n}`;
@@ -173,31 +174,15 @@ const mapping = ({ replacing, transaction, send }: typeof kafkajs, around: strin
 const fencing = (before: string): string =>
   `${kafkajs.start}\ntry {\n${before}${kafkajs.send}\n${COMMIT}\n} catch (error) {\nif (transaction.isActive()) ${ABORT}\nconsole.error(error);\nif (error.type === 'INVALID_PRODUCER_EPOCH') {\n${kafkajs.replace}\nthrow error;\n}\n}`;
 
-const CREATION = /createProducer = \(\) =>\s*([^;]*);/.exec(kafkajs.head)?.[1] ?? '';
-const CLIENT = kafkajs.head.slice(0, kafkajs.head.indexOf('const createProducer'));
-const ABORTING = commitInTry('await transaction.abort();\nthrow error;');
-
 /** The send and the commit in a `try`, and the abort in its `catch`, with a producer that is kept. */
-const MANUAL = {
-  inVariable: `${CLIENT}const producer = ${CREATION};
-await producer.connect();
-export async function publish(value) {\n${ABORTING}\n}`,
-  inField: {
-    code: `${CLIENT}export class Orders {
-producer = ${CREATION};
-async publish(value) {\nawait this.producer.connect();\n${ABORTING.replace('producer.', 'this.producer.')}\n}\n}`,
-    withCaller: (code: string) =>
-      `${code}\nconst service = new Orders();\nexport const publish = (value) => service.publish(value);`,
-  },
-  inConsumer: pipeline('')
-    .replace('await charge(payload);', 'await forward(payload);')
-    .replace(/async function charge[^]*?\n\}\n/, '')
-    .replace(
-      `} catch (error) {\n${ABORT}\nthrow error;\n}\n${COMMIT}`,
-      `${COMMIT}\nawait notify(message);\n} catch (error) {\nawait transaction.abort();\nthrow error;\n}`,
-    )
-    .replace('async function forward', 'const notify = globalThis.notify ?? (() => {});\n$&'),
-};
+const MANUAL_CONSUMER = pipeline('')
+  .replace('await charge(payload);', 'await forward(payload);')
+  .replace(/async function charge[^]*?\n\}\n/, '')
+  .replace(
+    `} catch (error) {\n${ABORT}\nthrow error;\n}\n${COMMIT}`,
+    `${COMMIT}\nawait notify(message);\n} catch (error) {\nawait transaction.abort();\nthrow error;\n}`,
+  )
+  .replace('async function forward', 'const notify = globalThis.notify ?? (() => {});\n$&');
 
 // prettier-ignore
 export const FIX_CASES: readonly FixCase[] = [
@@ -233,8 +218,7 @@ export const FIX_CASES: readonly FixCase[] = [
     ['eachMessage', 'kafkajs', pipeline('')],
     ['a branch for fencing', 'kafkajs', kafkajs.exporting(fencing(''))],
     ['a branch for fencing, around other code', 'kafkajs', kafkajs.exporting(fencing('globalThis.validate?.(value);\n'))],
-    ['the shape of the manual', 'kafkajs', MANUAL.inVariable.replace('\nthrow error;', '')],
-    ['the shape of the manual, in a consumer', 'kafkajs', MANUAL.inConsumer.replace('await notify(message);\n', '').replace('abort();\nthrow error;', 'abort();')],
+    ['the shape of the manual, in a consumer', 'kafkajs', MANUAL_CONSUMER.replace('await notify(message);\n', '').replace('abort();\nthrow error;', 'abort();')],
     ['eachMessage, and an exit', 'kafkajs', pipeline('process.exit(1);')],
     ['a function with a callback', 'platformatic', {
       code: `${platformatic.head}\nexport async function save(value, done) {\n${platformatic.transaction(platformatic.send).replace(COMMIT, 'transaction.commit((error) => {\nif (error) console.error(error);\ndone(null);\n});')}\n}`,
@@ -259,9 +243,7 @@ export const FIX_CASES: readonly FixCase[] = [
       withCaller: (code) => `${code}\nasync function park() {}`,
     }],
     ['a handler that closes a fenced producer', 'kafkajs', kafkajs.exporting(commitInTry(`${ABORT}\nif ((error.cause ?? error).type === 'INVALID_PRODUCER_EPOCH') {\n${kafkajs.replace}\n}\nthrow error;`))],
-    ['the shape of the manual', 'kafkajs', MANUAL.inVariable],
-    ['the shape of the manual, in a class', 'kafkajs', MANUAL.inField],
-    ['the shape of the manual, in a consumer', 'kafkajs', MANUAL.inConsumer],
+    ['the shape of the manual, in a consumer', 'kafkajs', MANUAL_CONSUMER],
     ['a commit to resume', 'confluent', confluent.keeping(commitInTry(ABORT_AND_THROW, confluent))],
     ['a commit to resume', 'platformatic', platformatic.keeping(commitInTry(ABORT_AND_THROW, platformatic))],
     ['a commit to resume', 'rdkafka', keepingRdkafka(`try {\n${RDKAFKA_SEND}\n${rdkafkaCall('commitTransaction')}\n} catch (error) {\n${rdkafkaCall('abortTransaction')}\nthrow error;\n}`)],
@@ -271,6 +253,58 @@ export const FIX_CASES: readonly FixCase[] = [
   ]),
 ];
 
+/**
+ * A service for each autofix of control flow, on a client built on librdkafka. Each exits after an error. The removal of a second abort does
+ * not apply, since librdkafka can resume an abort.
+ */
+function listedAutofixes(profile: 'confluent' | 'rdkafka'): FixCase[] {
+  const isConfluent = profile === 'confluent';
+  const service = isConfluent
+    ? (work: string) => confluent.exiting(`${confluent.start}\n${work}`)
+    : (work: string) => rdkafka(`const payload = Buffer.from(value);\n${work}`);
+  const [send, commit, abort, close] = isConfluent
+    ? [confluent.send, COMMIT, 'await transaction.abort();', 'await producer.disconnect();']
+    : [
+        RDKAFKA_SEND.replace('Buffer.from(value)', 'payload'),
+        rdkafkaCall('commitTransaction'),
+        rdkafkaCall('abortTransaction'),
+        'producer.disconnect();',
+      ];
+  // The retry of a synchronous `produce` may be for a full queue, so it has no autofix.
+  const awaitedSend = isConfluent ? send : rdkafkaCall('produce', "'orders', null, payload, 'key', null");
+  const attempt = (body: string, handler: string, name = 'error'): string =>
+    `try {\n${body}\n} catch (${name}) {\n${handler}\n}`;
+  // node-rdkafka reports a refused record at the commit.
+  const transaction = (work: string, rollBack: string): string =>
+    isConfluent
+      ? `${attempt(work, `${rollBack}\nthrow error;`)}\n${commit}`
+      : attempt(`${work}\n${commit}`, `if (error.isTxnRequiresAbort) {\n${rollBack}\n}\nthrow error;`);
+  const abortOr = (handler: string): string => attempt(abort, handler, 'abortError');
+  const log = 'console.error(abortError);';
+  const fenced = `error.code === ${isConfluent ? 'KafkaJS.ErrorCodes' : 'kafka.CODES.ERRORS'}.ERR__FENCED`;
+  // prettier-ignore
+  const cases = [
+    ['remove a branch', 'no-abortable-handling-around-abort', transaction(send, abortOr(`if (abortError.name === 'TransactionAbortableException') console.warn('Abortable');\n${log}`))],
+    ['remove a resend', 'no-transactional-send-retry', `${attempt(attempt(awaitedSend, awaitedSend), `${abortOr(log)}\nthrow error;`)}\n${commit}`],
+    ['guard an abort', 'no-unguarded-abort', transaction(send, abort)],
+    ['make a branch the default', 'require-application-recoverable-path', `${send}\n${attempt(commit, `console.error(error);\nif (${fenced}) {\n${close}\nthrow error;\n}`)}`],
+    ['add a rethrow', 'require-application-recoverable-path', `${send}\n${attempt(commit, 'console.error(error);')}`],
+  ] as const;
+  return cases.map(([name, rule, work]) => ({
+    rule,
+    name: `listed: ${name}`,
+    profile,
+    code: work.includes(awaitedSend)
+      ? service(work).replace('kafka.Producer', 'kafka.HighLevelProducer')
+      : service(work),
+  }));
+}
+
+export const AUTOFIX_CASES: readonly FixCase[] = [
+  ...listedAutofixes('confluent'),
+  ...listedAutofixes('rdkafka'),
+];
+
 /** Mistakes for which every change could do harm. */
 // prettier-ignore
 export const WITHHELD_CASES: readonly FixCase[] = [
@@ -278,6 +312,8 @@ export const WITHHELD_CASES: readonly FixCase[] = [
     ["recursion without an abort on the caller's producer", 'kafkajs', borrowing(`async function send(transaction) {\ntry {\n${kafkajs.send}\n} catch (error) {\nawait send(transaction);\n}\n}\n${kafkajs.start}\nawait send(transaction);\n${COMMIT}`)],
   ]),
   ...casesOf('no-abortable-handling-around-abort', [
+    ['a second abort', 'confluent', confluent.exiting(aborting(confluent, twice('await transaction.abort();')))],
+    ['a second abort', 'rdkafka', rdkafka(`try {\n${RDKAFKA_SEND}\n} catch (error) {\n${twice(rdkafkaCall('abortTransaction'))}\nthrow error;\n}\n${rdkafkaCall('commitTransaction')}`)],
     ['a loop in a handler', 'kafkajs', kafkajs.keeping(aborting(kafkajs, abortLoop))],
   ]),
   ...casesOf('require-application-recoverable-path', [

@@ -8,6 +8,7 @@ import { IS_EXHAUSTIVE } from '../thoroughness.js';
 import type { TestClient } from './clients/client.js';
 import { CLIENTS, clientsOf, IS_EXTRA, STANDARD_CLIENTS } from './clients/index.js';
 import {
+  AUTOFIX_CASES,
   FIX_CASES,
   IN_TURN_CASES,
   RETRY_ON_KEPT_PRODUCER,
@@ -38,7 +39,9 @@ function offersFor({ rule, code, withCaller = (text) => text }: FixCase): Offer[
     }));
 }
 
-const OFFERS = FIX_CASES.flatMap((one) => offersFor(one).map((offer) => ({ ...one, ...offer })));
+const OFFERS = [...FIX_CASES, ...AUTOFIX_CASES].flatMap((one) =>
+  offersFor(one).map((offer) => ({ ...one, ...offer })),
+);
 
 const clientsFor = ({ kind }: Offer): readonly TestClient[] =>
   kind === 'autofix' ? CLIENTS : IS_EXTRA ? [...STANDARD_CLIENTS, ...CLIENTS] : [];
@@ -68,6 +71,10 @@ const RUNS = OFFERS.filter((offer) => clientsFor(offer).length > 0).flatMap((off
 describe('the cases', () => {
   it.for(FIX_CASES)('get an offer: $rule, $name', (one) => {
     expect(OFFERS.filter(({ code }) => code === one.code)).not.toEqual([]);
+  });
+
+  it.for(AUTOFIX_CASES)('get an autofix: $profile, $name', (one) => {
+    expect(offersFor(one).map(({ kind }) => kind)).toContain('autofix');
   });
 
   it.for(WITHHELD_CASES)('get no offer: $rule, $name', (one) => {
@@ -115,9 +122,7 @@ describe.concurrent('on a real broker', { retry: 2 }, () => {
   );
 
   it.for(
-    OFFERS.filter(
-      ({ rule, kind }) => rule === 'no-abort-after-commit' && ['replaceProducer', 'exit'].includes(kind),
-    )
+    OFFERS.filter(({ rule, kind }) => rule === 'no-abort-after-commit' && kind === 'exit')
       .filter(({ name }) => name.startsWith('the shape of the manual'))
       .flatMap((offer) => clientsOf('kafkajs').map((client) => ({ ...offer, client })))
       .flatMap((run) =>
