@@ -174,7 +174,7 @@ export async function run(
   const { now } = Date;
   const { stackTraceLimit } = Error;
   if (virtual) {
-    Date.now = () => clock.now;
+    Date.now = () => Math.floor(clock.now);
     // Nobody reads the stacks of the many errors that a run makes.
     Error.stackTraceLimit = 0;
   }

@@ -188,7 +188,7 @@ interface RunSettings {
 }
 
 /** src/retry/index.js, isErrorRetriable */
-function isReadAgain(error: unknown): boolean {
+export function isReadAgain(error: unknown): boolean {
   const { name, retriable } = (error ?? {}) as { readonly name?: unknown; readonly retriable?: unknown };
   return retriable !== false && !/^(?:Range|Reference|Syntax|Type)Error$/.test(String(name));
 }
