@@ -8,18 +8,18 @@ function visit(value: unknown, change: (part: object) => void): void {
 }
 
 const CHANGES = {
-  'replaces the arrays'(part) {
+  'replaces the arrays': (part) => {
     for (const [name, value] of Object.entries(part)) if (Array.isArray(value)) Reflect.set(part, name, []);
   },
-  'empties the collections'(part) {
+  'empties the collections': (part) => {
     if (Array.isArray(part)) part.length = 0;
     if (part instanceof Map) part.clear();
   },
-  'overwrites the strings'(part) {
+  'overwrites the strings': (part) => {
     for (const [name, value] of Object.entries(part))
       if (typeof value === 'string') Reflect.set(part, name, '7');
   },
-  'overwrites the bytes'(part) {
+  'overwrites the bytes': (part) => {
     if (Buffer.isBuffer(part)) part.fill('7');
   },
 } satisfies Record<string, (part: object) => void>;

@@ -138,7 +138,9 @@ class Play {
         for (const answer of this.service.entry === 'consumer' ? pending.slice(0, 1) : pending)
           answer.isLogged = true;
       },
-      info: (text: unknown) => void (text === RECOVERY && this.#counts.recoveries++),
+      info: (text: unknown) => {
+        if (text === RECOVERY) this.#counts.recoveries++;
+      },
     };
     const programOf = (file: string): Program =>
       compiled(this.service.files[file] ?? `throw new Error('No ${file}');`);
