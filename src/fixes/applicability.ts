@@ -24,7 +24,10 @@ export const ENDS_SCRIPT = of('complete', 'An error then ends the script.');
 export const STILL_BROKEN = of('complete', 'A broken producer must still be recreated.');
 export const STILL_CONSUMING = of('complete', 'The process must still exit if the producer breaks.');
 
-export const UNKNOWN_CALLERS = of('partial', 'Check that every caller handles the rejection.');
+export const UNKNOWN_CALLERS = of(
+  'partial',
+  'Check that every caller handles the rejection and still cleans up.',
+);
 export const CALLERS_PRODUCER = of('partial', 'Check that every caller then replaces the producer.');
 export const KEPT_PRODUCER = of('partial', 'The producer is not replaced: check that the process then ends.');
 export const NEEDS_RESTART = of('partial', 'Check that a supervisor restarts the process.');
@@ -36,6 +39,10 @@ export const RESTARTS_CONSUMER = of(
 export const RUNS_RECOVERY = of(
   'partial',
   'Check that your recovery code suits the errors that now reach it.',
+);
+export const IN_DOUBT = of(
+  'partial',
+  'A failed commit may have succeeded, so its records must not be sent again.',
 );
 export const ONLY_LOGGED = of(
   'partial',
@@ -56,7 +63,7 @@ export const UNRESOLVED = of('none', 'The usual change would leave this mistake,
 export const OUTDATES_COMMENT = of('none', 'The value to change has a comment.');
 export const PASSES_WORK_ON = of(
   'none',
-  'The handler responds or passes the work on, which a caller could repeat.',
+  'The handler responds or passes the work on, which a change could make happen twice.',
 );
 export const DELIBERATE = of('none', 'A comment says that the handler ignores errors on purpose.');
 export const STOPS = of(

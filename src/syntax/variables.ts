@@ -68,3 +68,6 @@ export const usesOf = (source: Source, name: TSESTree.Node | null | undefined): 
   (name && variableOf(source, name))?.references.flatMap(({ init, identifier }) =>
     init ? [] : identifier,
   ) ?? [];
+
+export const isParameter = (source: Source, node: TSESTree.Node): boolean =>
+  String(variableOf(source, node)?.defs[0]?.type) === 'Parameter';

@@ -21,7 +21,7 @@ describe('kafka-transactions check', () => {
       '  6 │ tx.commit();',
       '    │ ^^^^^^^^^^^',
       '  help: Await or return it.',
-      '  suggestion: Add `await`.',
+      '  unsafe fix: Add `await`.',
       '',
       `To read about a rule: kafka-transactions rule ${RULE}`,
       '',

@@ -26,8 +26,11 @@ await new Kafka({}).consumer({ groupId: 'g' }).run({
 const EXIT = `
 
 function exitOnProducerError(error) {
-  // kafkajs refuses a malformed record before it sends anything.
+  // Neither a malformed record nor a rebalance breaks the producer.
   if (error.name === 'KafkaJSNonRetriableError' && !error.cause) {
+    throw error;
+  }
+  if (error.type === 'REBALANCE_IN_PROGRESS') {
     throw error;
   }
   console.error(error);
@@ -35,15 +38,22 @@ function exitOnProducerError(error) {
 }`;
 
 it.each([
-  ['throw error;', /no-abort-after-commit/],
-  ['console.error(error);', /recoverable-path/],
-])('exits for the calls of the producer, and leaves other errors to the handler: %s', (handler, rule) => {
-  expect(offersOf(consuming(handler), 'a.js', rule).at(-1)).toEqual({
-    summary:
-      'partial: Exit when a call of the producer fails. Check that a supervisor restarts the process, and that it subscribes `fromBeginning`.',
-    output: consuming(handler, '', '.catch(exitOnProducerError)') + EXIT,
-  });
-});
+  ['throw error;', /no-abort-after-commit/, ''],
+  [
+    'console.error(error);',
+    /recoverable-path/,
+    "\n      if (error.type === 'REBALANCE_IN_PROGRESS') throw error;",
+  ],
+])(
+  'exits for the calls of the producer, and leaves other errors to the handler: %s',
+  (handler, rule, added) => {
+    expect(offersOf(consuming(handler), 'a.js', rule).at(-1)).toEqual({
+      summary:
+        'partial: Exit when a call of the producer fails. Check that a supervisor restarts the process, and that it subscribes `fromBeginning`.',
+      output: consuming(handler + added, '', '.catch(exitOnProducerError)') + EXIT,
+    });
+  },
+);
 
 it('stands beside the autofix where nothing can fail after the commit', () => {
   const reports = messagesOf(consuming('throw error;', ' console.info(topic);'), 'a.js');

@@ -316,7 +316,7 @@ export async function publish(given, messages) {
           suggestions: [
             {
               messageId: 'removeCatch',
-              desc: 'Remove the handler so that the error propagates. The transaction must still be aborted. Check that every caller handles the rejection. A broken producer must still be recreated.',
+              desc: 'Remove the handler so that the error propagates. The transaction must still be aborted. Check that every caller handles the rejection and still cleans up. A broken producer must still be recreated.',
               output: confluent(`
 /** @param {import('@confluentinc/kafka-javascript').KafkaJS.Producer} given */
 export async function publish(given, messages) {

@@ -25,6 +25,7 @@ new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
           messageId: 'deadValue',
           message:
             "kafkajs never sets `type` to 'NOT_COORDINATOR' here. Check for 'NOT_COORDINATOR_FOR_GROUP'.",
+          suggestions: [{ messageId: 'spell', desc: 'Replace with NOT_COORDINATOR_FOR_GROUP.' }],
         },
       ],
     },
@@ -103,64 +104,32 @@ new RuleTester().run('fixes of no-dead-error-check', noDeadErrorCheck, {
         {
           messageId: 'deadValue',
           message: "kafkajs never sets `type` to 'REQUEST_TIMED_OUT' here. Check `cause.type`.",
+          suggestions: [{ messageId: 'askCause', desc: 'Check `cause.type` instead.' }],
         },
       ],
     },
     {
-      name: 'only suggests where types may forbid reading the cause',
+      name: 'checks the cause in TypeScript',
       filename: 'file.ts',
-      code: kafkajs(`
-export async function publish(messages: { value: string }[]) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error: any) {
-    if (error.type === 'REQUEST_TIMED_OUT') console.warn('slow');
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
+      diff: kafkajs(`
+ export async function publish(messages: { value: string }[]) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send({ topic: 'orders', messages });
+   } catch (error: any) {
+-    if (error.type === 'REQUEST_TIMED_OUT') console.warn('slow');
++    if (error.cause?.type === 'REQUEST_TIMED_OUT') console.warn('slow');
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       errors: [
         {
           messageId: 'deadValue',
           message: "kafkajs never sets `type` to 'REQUEST_TIMED_OUT' here. Check `cause.type`.",
-          suggestions: [
-            {
-              messageId: 'askCause',
-              desc: 'Check `cause.type` instead.',
-              output: kafkajs(`
-export async function publish(messages: { value: string }[]) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error: any) {
-    if (error.cause?.type === 'REQUEST_TIMED_OUT') console.warn('slow');
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-            },
-            {
-              messageId: 'removeTest',
-              desc: 'Remove the check and the code that only it guards.',
-              output: kafkajs(`
-export async function publish(messages: { value: string }[]) {
-  const transaction = await producer.transaction();
-  try {
-    await transaction.send({ topic: 'orders', messages });
-  } catch (error: any) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-            },
-          ],
+          suggestions: [{ messageId: 'askCause', desc: 'Check `cause.type` instead.' }],
         },
       ],
     },
@@ -181,6 +150,35 @@ export async function publish(messages: { value: string }[]) {
    try {
      await transaction.commit();
    } catch (error) {
+     await producer.close(true);
+     throw error;
+   }
+ }
+`),
+      errors: [
+        {
+          messageId: 'deadValue',
+          message:
+            "@platformatic/kafka never sets `apiId` to 'PRODUCER_FENCED' here. Search the nested errors with `findBy()`.",
+          suggestions: [{ messageId: 'find' }],
+        },
+      ],
+    },
+    {
+      name: 'searches the nested errors in a negated test',
+      filename: 'file.js',
+      diff: platformatic(`
+ export async function publish(messages) {
+   const transaction = await producer.beginTransaction();
+   try {
+     await transaction.send({ messages });
+   } catch (error) {
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   try {
+     await transaction.commit();
+   } catch (error) {
 -    if (error.apiId !== 'PRODUCER_FENCED') console.warn('not fenced');
 +    if (!error.findBy?.('apiId', 'PRODUCER_FENCED')) console.warn('not fenced');
      await producer.close(true);
@@ -193,70 +191,33 @@ export async function publish(messages: { value: string }[]) {
           messageId: 'deadValue',
           message:
             "@platformatic/kafka never sets `apiId` to 'PRODUCER_FENCED' here. Search the nested errors with `findBy()`.",
-        },
-        {
-          messageId: 'deadValue',
-          message:
-            "@platformatic/kafka never sets `apiId` to 'PRODUCER_FENCED' here. Search the nested errors with `findBy()`.",
+          suggestions: [{ messageId: 'find' }],
         },
       ],
     },
     {
-      name: 'only suggests where types may forbid findBy',
+      name: 'searches the nested errors in TypeScript',
       filename: 'file.ts',
-      code: platformatic(`
-export async function publish(messages) {
-  const transaction = await producer.beginTransaction();
-  try {
-    await transaction.send({ messages });
-  } catch (error: any) {
-    if (error.apiId === 'PRODUCER_FENCED') console.warn('fenced');
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
+      diff: platformatic(`
+ export async function publish(messages) {
+   const transaction = await producer.beginTransaction();
+   try {
+     await transaction.send({ messages });
+   } catch (error: any) {
+-    if (error.apiId === 'PRODUCER_FENCED') console.warn('fenced');
++    if (error.findBy?.('apiId', 'PRODUCER_FENCED')) console.warn('fenced');
+     await transaction.abort().catch(() => {});
+     throw error;
+   }
+   await transaction.commit();
+ }
 `),
       errors: [
         {
           messageId: 'deadValue',
           message:
             "@platformatic/kafka never sets `apiId` to 'PRODUCER_FENCED' here. Search the nested errors with `findBy()`.",
-          suggestions: [
-            {
-              messageId: 'find',
-              desc: 'Search the nested errors with `findBy()`.',
-              output: platformatic(`
-export async function publish(messages) {
-  const transaction = await producer.beginTransaction();
-  try {
-    await transaction.send({ messages });
-  } catch (error: any) {
-    if (error.findBy?.('apiId', 'PRODUCER_FENCED')) console.warn('fenced');
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-            },
-            {
-              messageId: 'removeTest',
-              desc: 'Remove the check and the code that only it guards.',
-              output: platformatic(`
-export async function publish(messages) {
-  const transaction = await producer.beginTransaction();
-  try {
-    await transaction.send({ messages });
-  } catch (error: any) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  await transaction.commit();
-}
-`),
-            },
-          ],
+          suggestions: [{ messageId: 'find', desc: 'Search the nested errors with `findBy()`.' }],
         },
       ],
     },

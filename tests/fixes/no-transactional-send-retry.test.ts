@@ -124,7 +124,12 @@ export async function publish(batches) {
  }
 `),
       ),
-      errors: [{ messageId: 'loop' }],
+      errors: [
+        {
+          messageId: 'loop',
+          suggestions: [{ messageId: 'sendOnce', desc: 'Remove the retry, and send once.' }],
+        },
+      ],
     },
     {
       name: 'only suggests where more is done after the second send',

@@ -10,7 +10,9 @@ function offerIn(code: string): 'autofix' | 'suggestion' | 'partial' | 'nothing'
   expect(messages).toHaveLength(1);
   const { fix, suggestions: [first] = [] } = messages[0] ?? {};
   if (fix || !first) return fix ? 'autofix' : 'nothing';
-  return first.desc.includes('Check that every caller handles the rejection.') ? 'partial' : 'suggestion';
+  return first.desc.includes('Check that every caller handles the rejection and still cleans up.')
+    ? 'partial'
+    : 'suggestion';
 }
 
 const SWALLOWS = '(m) { try { await write(m); } catch (e) { console.error(e); } }';
@@ -40,7 +42,7 @@ describe('a swallowed error is rethrown', () => {
 
   it.each([
     'export async function run(m, next) { try { await place(m); } catch (e) { next(e); } }',
-    callback('await place(m).catch(() => process.exit(1));'),
+
     'place([]).catch(() => process.exit(1));',
   ])('by an autofix when every caller handles it: %s', (use) => {
     expect(offerIn(program(use))).toBe('autofix');

@@ -10,7 +10,7 @@ it.each([
   'removes a wait between attempts only if it calls nothing but a timer: %s',
   (declaration, name, isKept) => {
     const loop = `for (;;) { try { await tx.send(m); break; } catch (e) { await ${name}(100); } }`;
-    const [{ output = loop } = {}] = offersOf(
+    const [{ output } = { output: loop }] = offersOf(
       `${KAFKAJS}\n${declaration}\n${supervised(inTransaction(loop))}`,
       'program.ts',
       /send-retry/,

@@ -141,7 +141,7 @@ export async function rollBack() {
           suggestions: [
             {
               messageId: 'abortOnce',
-              desc: 'Remove the retry, and abort once. Check that every caller handles the rejection. A broken producer must still be recreated.',
+              desc: 'Remove the retry, and abort once. Check that every caller handles the rejection and still cleans up. A broken producer must still be recreated.',
             },
           ],
         },
@@ -174,7 +174,12 @@ export async function rollBack() {
           column: 3,
           endLine: 3,
           endColumn: 42,
-          suggestions: [{ messageId: 'abortOnce', desc: 'Remove the retry, and abort once.' }],
+          suggestions: [
+            {
+              messageId: 'abortOnce',
+              desc: 'Remove the retry, and abort once. A second abort can succeed: check that the producer is replaced.',
+            },
+          ],
         },
       ],
     },

@@ -161,7 +161,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'abortAndThrow',
-              desc: 'Abort the transaction and rethrow `error`. Check that every caller handles the rejection. A broken producer must still be recreated.',
+              desc: 'Abort the transaction and rethrow `error`. Check that every caller handles the rejection and still cleans up. A broken producer must still be recreated.',
               output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
@@ -207,7 +207,7 @@ export async function publish(batches) {
           suggestions: [
             {
               messageId: 'abortAndThrow',
-              desc: 'Abort the transaction and rethrow `error`. Check that every caller handles the rejection. A broken producer must still be recreated.',
+              desc: 'Abort the transaction and rethrow `error`. Check that every caller handles the rejection and still cleans up. A broken producer must still be recreated.',
               output: confluent(`
 export async function publish(batches) {
   await producer.transaction();
@@ -295,7 +295,7 @@ export async function publish(messages, offsets) {
           suggestions: [
             {
               messageId: 'rethrow',
-              desc: 'Rethrow `error`. The transaction must still be aborted. Check that every caller handles the rejection. The process must still exit if the producer breaks.',
+              desc: 'Rethrow `error`. The transaction must still be aborted. Check that every caller handles the rejection and still cleans up. The process must still exit if the producer breaks.',
               output: kafkajs(`
 export async function publish(messages, offsets) {
   const transaction = await producer.transaction();

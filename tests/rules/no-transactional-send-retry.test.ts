@@ -274,12 +274,11 @@ export async function publish(messages) {
 -        await producer.abort();
 -        throw error;
 -      }
+-    }
 +  try {
 +    await producer.send({ topic: 'orders', messages });
 +  } catch (error) {
-+    if (error.code !== KafkaJS.ErrorCodes.ERR_REQUEST_TIMED_OUT) {
-+      await producer.abort();
-     }
++    await producer.abort();
 +    throw error;
    }
    await producer.commit();
@@ -343,8 +342,8 @@ export async function publish(messages) {
  function produce(value, done) {
    high.produce('orders', null, value, null, null, (error) => {
 -    if (error && error.code === Kafka.CODES.ERRORS.ERR_REQUEST_TIMED_OUT) setTimeout(() => produce(value, done), 100);
-+    if (error && error.code === Kafka.CODES.ERRORS.ERR_REQUEST_TIMED_OUT) 100(error);
-     else done(error);
+-    else done(error);
++    done(error);
    });
  }
  export function publish(value, done) {
@@ -366,7 +365,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendOnce',
-              desc: 'Remove the retry, and send once. A broken producer must still be recreated.',
+              desc: 'Remove the retry, and send once. The transaction must still be aborted. A broken producer must still be recreated.',
             },
           ],
         },

@@ -301,7 +301,7 @@ export async function start() {
           suggestions: [
             {
               messageId: 'rethrow',
-              desc: 'Rethrow `error`. Check that every caller handles the rejection. A broken producer must still be recreated.',
+              desc: 'Rethrow `error`. Check that every caller handles the rejection and still cleans up. A broken producer must still be recreated.',
               output: confluent(`
 export async function start() {
   try {
@@ -341,7 +341,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'rethrow',
-              desc: 'Rethrow `error`. Check that every caller handles the rejection. A broken producer must still be recreated.',
+              desc: 'Rethrow `error`. Check that every caller handles the rejection and still cleans up. A broken producer must still be recreated.',
               output: platformatic(`
 const failures = { count: 0 };
 export async function publish(messages) {
@@ -413,7 +413,7 @@ export class Orders {
           suggestions: [
             {
               messageId: 'rethrow',
-              desc: 'Rethrow `error`. Check that every caller handles the rejection. A broken producer must still be recreated.',
+              desc: 'Rethrow `error`. Check that every caller handles the rejection and still cleans up. A broken producer must still be recreated.',
               output: nestjs(`
 export class Orders {
   constructor(private readonly client: ClientKafka) {}

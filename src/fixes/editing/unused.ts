@@ -7,10 +7,9 @@ import { importedFrom } from '../../syntax/imported-from.js';
 import { isFunction, type FunctionNode } from '../../syntax/node-kinds.js';
 import { parametersOf } from '../../syntax/parameters.js';
 import { isCalled } from '../../syntax/usage.js';
-import { globalPathOf, isDeclaredAsExport, type Variable } from '../../syntax/variables.js';
+import { globalPathOf, isDeclaredAsExport, isParameter, type Variable } from '../../syntax/variables.js';
 import type { FixContext, Source } from '../candidate.js';
 import { isInert, isPure, NO_OPERATIONS } from '../preconditions/effects.js';
-import { isParameter } from '../preconditions/handlers.js';
 import { isPureModule } from '../preconditions/modules.js';
 import {
   inserted,

@@ -8,11 +8,11 @@ import { exitsOf, isJump } from '../../syntax/exits.js';
 import { isFunction } from '../../syntax/node-kinds.js';
 import { calledMethod, lastNameOf } from '../../syntax/static-name.js';
 import { unwrapped } from '../../syntax/unwrapped.js';
+import { isParameter } from '../../syntax/variables.js';
 import type { FixContext, Source } from '../candidate.js';
 import { namesIn } from '../editing/names.js';
 import { bodyOf, statementsAfter, statementsBefore, type StatementList } from '../editing/statements.js';
 import { CLOSE, isInert, NO_OPERATIONS, reaches } from './effects.js';
-import { isParameter } from './handlers.js';
 import { mentionsRollback } from './prose.js';
 
 const RESPONSE_METHOD = /^(?:status|sendStatus|code|writeHead|send|json|end)$/;

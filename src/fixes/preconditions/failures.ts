@@ -4,10 +4,17 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { calledMethod, lastNameOf } from '../../syntax/static-name.js';
 import { unwrapped, wrapped } from '../../syntax/unwrapped.js';
 import { isCalled } from '../../syntax/usage.js';
-import { globalPathOf, initialiserOf, isReassigned, resolved, variableOf } from '../../syntax/variables.js';
+import {
+  globalPathOf,
+  initialiserOf,
+  isParameter,
+  isReassigned,
+  resolved,
+  variableOf,
+} from '../../syntax/variables.js';
 import type { FixContext } from '../candidate.js';
 import { isConsumerCallback } from './consumers.js';
-import { directOperationsAt, isLog, isPromiseCall, isUnknownCall, localCallee, reaches } from './effects.js';
+import { directOperationsAt, isLog, isPromiseCall, isUnknownCall, reaches } from './effects.js';
 
 /** The built-ins that accept any value. */
 const TOTAL =
@@ -31,7 +38,7 @@ function isPresent(context: FixContext, expression: TSESTree.Node): boolean {
     return (
       node === expression &&
       !['find', 'get', 'at'].includes(calledMethod(node)?.name ?? '') &&
-      !localCallee(context, node)
+      !isUnknownCall(context, node, sourceCode.ast)
     );
   let root: TSESTree.Node = node;
   while (root.type === T.MemberExpression && !root.computed) root = unwrapped(root.object);
@@ -67,6 +74,12 @@ function isReceiver(context: FixContext, node: TSESTree.Node): boolean {
 function requiredBy(context: FixContext, node: TSESTree.Node): readonly TSESTree.Node[] {
   if (node.type === T.MemberExpression)
     return node.optional || isReceiver(context, node) ? [] : [node.object];
+  // The client refuses a record without a value.
+  if (node.type === T.Property && node.parent.type === T.ObjectExpression && lastNameOf(node.key) === 'value')
+    return lastNameOf(resolved(context.sourceCode, node.value)) === 'value' ||
+      isParameter(context.sourceCode, node.value)
+      ? []
+      : [node.value];
   if (node.type === T.ForOfStatement) return [node.right];
   if (node.type === T.SpreadElement) return node.parent.type === T.ObjectExpression ? [] : [node.argument];
   if (node.type === T.ObjectPattern || node.type === T.ArrayPattern) {

@@ -12,7 +12,7 @@ import type { Handler } from '../../syntax/node-kinds.js';
 import { parametersOf } from '../../syntax/parameters.js';
 import { lastNameOf } from '../../syntax/static-name.js';
 import { isAwaited } from '../../syntax/usage.js';
-import { variableOf } from '../../syntax/variables.js';
+import { isParameter, variableOf } from '../../syntax/variables.js';
 import { someNode } from '../../syntax/walk.js';
 import {
   DELIBERATE,
@@ -23,7 +23,7 @@ import {
   STOPS,
   type Applicability,
 } from '../applicability.js';
-import type { FixContext, Source } from '../candidate.js';
+import type { FixContext } from '../candidate.js';
 import { isThrowOf } from '../editing/statements.js';
 import { CLEAN_UP, endsProcess, isInert, isUnknownCall, localCallee, reaches } from './effects.js';
 import { hasOtherFailures } from './failures.js';
@@ -57,9 +57,6 @@ export function isUnguarded(call: TSESTree.Node): boolean {
   return isAwaited(call) && !guard;
 }
 
-export const isParameter = (source: Source, node: TSESTree.Node): boolean =>
-  String(variableOf(source, node)?.defs[0]?.type) === 'Parameter';
-
 /** Whether a throw or an exit would undo what a handler achieves, such as a dead-letter send or the skipping of a bad item. */
 export function safetyOfLeaving(context: FixContext, handler: Handler): Applicability {
   if (passesWorkOn(context, handler)) return PASSES_WORK_ON;
@@ -74,7 +71,7 @@ export function safetyOfReaching(context: FixContext, code: readonly TSESTree.No
 }
 
 /** Whether a handler gives data other than its error to unknown code or to a send, or calls a method of a parameter. */
-function passesWorkOn(context: FixContext, handler: Handler): boolean {
+export function passesWorkOn(context: FixContext, handler: Handler): boolean {
   const { sourceCode } = context;
   const isWork = (node: TSESTree.Node): boolean => {
     const name = variableOf(sourceCode, node)?.defs[0]?.name;

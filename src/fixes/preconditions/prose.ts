@@ -1,6 +1,7 @@
 /* What comments and messages tell their readers. This withholds a change or rewords a message; it never shows that a change is safe. */
 import type { TSESTree } from '../../syntax/estree.js';
 import type { Source } from '../candidate.js';
+import { enclosingStatement } from '../editing/statements.js';
 
 const ON_PURPOSE =
   /ignor|swallow|suppress|best.effort|no.?op\b|non.?fatal|carry on|continue|(?:n't|not|never) (?:re-?)?throw/i;
@@ -8,9 +9,12 @@ const ROLLBACK = /abort|roll(?:ed|ing)?[ _-]?back|revert|discard/i;
 const RETRY =
   /\b(?:re-?(?:tr[yi]|sen[dt])|again\b|once more|one more|attempt|tr(?:y|ies|ying)\b|back(?:ing)?.?off)/i;
 
-/** Whether a comment in a handler says that the error is meant to end there. */
+/** Whether a comment in or above a handler says that the error is meant to end there. */
 export const explainsSwallowing = (source: Source, handler: TSESTree.Node): boolean =>
-  source.getCommentsInside(handler).some(({ value }) => ON_PURPOSE.test(value));
+  [
+    ...source.getCommentsBefore(enclosingStatement(handler.parent ?? handler) ?? handler),
+    ...source.getCommentsInside(handler),
+  ].some(({ value }) => ON_PURPOSE.test(value));
 
 /** Whether some statements may tell somebody that the transaction was aborted. */
 export const mentionsRollback = (source: Source, statements: readonly TSESTree.Node[]): boolean =>

@@ -6,9 +6,20 @@ import { alwaysLeaves, exitsOf } from '../../syntax/exits.js';
 import { isHandler, isText, type Handler } from '../../syntax/node-kinds.js';
 import { lastNameOf } from '../../syntax/static-name.js';
 import { wrapped } from '../../syntax/unwrapped.js';
+import { isAddedTo } from '../../syntax/usage.js';
 import { resolved, usesOf } from '../../syntax/variables.js';
 import { nodesIn } from '../../syntax/walk.js';
-import { LOSES_RECOVERY, RUNS_RECOVERY, SAFE, STOPS, weakest, type Applicability } from '../applicability.js';
+import {
+  IN_DOUBT,
+  LOSES_RECOVERY,
+  NEEDS_RESTART,
+  PASSES_WORK_ON,
+  RUNS_RECOVERY,
+  SAFE,
+  STOPS,
+  weakest,
+  type Applicability,
+} from '../applicability.js';
 import type { FixContext, Source, Unnamed } from '../candidate.js';
 import { inserted, removed, replaced, spanOf, textOf, type Change, type Edit } from '../editing/change.js';
 import { defaultOf } from '../editing/default-of.js';
@@ -32,8 +43,8 @@ import {
   testsOnlyError,
 } from '../preconditions/effects.js';
 import { hasOtherFailures } from '../preconditions/failures.js';
-import { attemptOf, errorOf, safetyOfReaching } from '../preconditions/handlers.js';
-import { outcomesOf } from '../verification/recovery.js';
+import { attemptOf, errorOf, passesWorkOn, safetyOfReaching } from '../preconditions/handlers.js';
+import { fatesIn, outcomesOf } from '../verification/recovery.js';
 import { forced } from './forced-test.js';
 import { finished } from './repair.js';
 
@@ -54,7 +65,7 @@ function widened(
   const seesSuccess =
     isOnError &&
     [parent.left, parent.right].some(
-      (one) => lastNameOf('argument' in one && one.argument ? one.argument : one) === name,
+      (one) => lastNameOf(one.type === T.UnaryExpression ? one.argument : one) === name,
     ) &&
     !enclosingCatch(test);
   return isOnError && !seesSuccess ? widened(context, parent, value, name) : [wrapped(test), value];
@@ -128,7 +139,7 @@ export function defaultRecovery(context: FixContext): Unnamed[] {
     raisesAt: throws && finding.detail !== 'skipped' ? handler.parent : undefined,
     // The other errors keep their branches. Their log line can go once they are thrown.
     mayDrop: (one: TSESTree.Node) =>
-      (throws && (isLog(context, one) || ('argument' in one && !one.argument))) ||
+      (throws && (isLog(context, one) || (one.type === T.ReturnStatement && !one.argument))) ||
       code.some((twin) => isSameCode(sourceCode, [twin], [one])),
   };
   const autofix = { is: 'make-default', branch } as const;
@@ -203,8 +214,17 @@ function safetyAsDefault(
 ): Applicability {
   const { analysis, finding } = context;
   const reaching = safetyOfReaching(context, code);
-  if (reaching === RUNS_RECOVERY) return reaching;
   const attempt = attemptOf(handler);
+  const isInDoubt = operationsIn(context, attempt).includes('commit') && reaching === RUNS_RECOVERY;
+  if (
+    isInDoubt &&
+    code.some((one) => nodesIn(context.sourceCode, one).some(isAddedTo) && passesWorkOn(context, handler))
+  )
+    return PASSES_WORK_ON;
+  const closes =
+    code.some((one) => operationsIn(context, one).includes('close')) &&
+    !findings.some(({ call }) => fatesIn(analysis, call).includes('replaced'));
+  if (reaching === RUNS_RECOVERY && !closes) return weakest(reaching, isInDoubt ? IN_DOUBT : SAFE);
   if (hasOtherFailures(context, attempt)) return STOPS;
   const earlier = statementsBefore(code[0] ?? handler, handler.range[0]);
   const isAborted =
@@ -213,7 +233,7 @@ function safetyAsDefault(
       (one) =>
         performs(context, one, 'abort') && !(one.type === T.IfStatement && alwaysLeaves(one.consequent)),
     );
-  if (isAborted && reaching === SAFE) return LOSES_RECOVERY;
+  if (isAborted && reaching !== NEEDS_RESTART) return LOSES_RECOVERY;
   // These clients refuse the begin of an overlapping call, whose handler would then close the producer under the other call.
   const begins = finding.client !== 'kip-1050' && operationsIn(context, attempt).includes('begin');
   return weakest(reaching, begins ? RUNS_RECOVERY : SAFE);

@@ -12,7 +12,7 @@ import {
 } from '../../syntax/node-kinds.js';
 import { discardOf, isChainCall, nextInChain, rejectionHandlerOf } from '../../syntax/promise-chain.js';
 import { assigneeOf, isCalled } from '../../syntax/usage.js';
-import { globalPathOf, usesOf } from '../../syntax/variables.js';
+import { globalPathOf, isParameter, usesOf } from '../../syntax/variables.js';
 import { nodesIn } from '../../syntax/walk.js';
 import { SAFE, safeIf } from '../applicability.js';
 import type { FixContext, Source } from '../candidate.js';
@@ -45,7 +45,6 @@ import {
   alwaysThrows,
   attemptOf,
   errorOf,
-  isParameter,
   onlyRethrows,
   safetyOfReaching,
 } from '../preconditions/handlers.js';

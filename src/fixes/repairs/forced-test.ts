@@ -50,13 +50,18 @@ export function limitsIn(
 export function forcedGuard(context: FixContext, handler: Handler, repetition: TSESTree.Node): Repair[] {
   const { sourceCode, finding } = context;
   const decisions = finding.decisions();
-  const guard = [...sourceCode.getAncestors(repetition), ...statementsBefore(repetition, handler.range[0])]
+  const guard = [
+    repetition,
+    ...sourceCode.getAncestors(repetition),
+    ...statementsBefore(repetition, handler.range[0]),
+  ]
     .filter((one) => one.type === T.IfStatement)
     .filter((one) => contains(handler, one) && decisions.some(({ test }) => contains(one.test, test)))
     .sort((a, b) => b.range[0] - a.range[0])
     .find((one) => contains(one, repetition) || alwaysLeaves(one.consequent));
   if (!guard) return [];
-  const value = !contains(guard.consequent, repetition);
+  const value =
+    guard === repetition ? alwaysLeaves(guard.consequent) : !contains(guard.consequent, repetition);
   const side = value ? guard.consequent : guard.alternate;
   const rest =
     side && alwaysLeaves(side) ? [] : statementsAfter(guard).filter((one) => contains(handler, one));

@@ -2,13 +2,14 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { exitsOf } from '../../syntax/exits.js';
 import type { Handler } from '../../syntax/node-kinds.js';
 import { isAwaited } from '../../syntax/usage.js';
-import { OTHER_WORK, SAFE, type Applicability } from '../applicability.js';
+import { OTHER_WORK, SAFE, STOPS, type Applicability } from '../applicability.js';
 import type { FixContext, Unnamed } from '../candidate.js';
 import { ChangedText, isConsistent, removed, type Change } from '../editing/change.js';
 import { enclosingStatement, rangeWithComments } from '../editing/statements.js';
 import { droppedBy, isUnknownCall, reaches } from '../preconditions/effects.js';
 import { announcesRetry } from '../preconditions/prose.js';
 import { simplified } from '../simplifier/simplified.js';
+import { fatesIn } from '../verification/recovery.js';
 
 /** An edit that follows from the path of a finding, before it is simplified. */
 export interface Repair extends Unnamed {
@@ -51,7 +52,9 @@ export const safetyOfSingleAttempt = (context: FixContext, attempt: TSESTree.Nod
     (node, root) =>
       isAwaited(node) && isUnknownCall(context, node, root) && context.analysis.operationsAt(node).size === 0,
   )
-    ? OTHER_WORK
+    ? fatesIn(context.analysis, context.finding.call).includes('exits')
+      ? STOPS
+      : OTHER_WORK
     : SAFE;
 
 /** Where errors newly leave a retry whose handler has never given up. */

@@ -9,7 +9,7 @@ import { chainEnd, discardOf, rejectionHandlerOf } from '../../syntax/promise-ch
 import { lastNameOf } from '../../syntax/static-name.js';
 import { unwrapped } from '../../syntax/unwrapped.js';
 import { isCalled } from '../../syntax/usage.js';
-import { resolved, usesOf, variableOf } from '../../syntax/variables.js';
+import { isParameter, resolved, usesOf, variableOf } from '../../syntax/variables.js';
 import { nodesIn } from '../../syntax/walk.js';
 import {
   HELPER_DOES_MORE,
@@ -25,7 +25,6 @@ import { layoutOf } from '../editing/layout.js';
 import { namesIn } from '../editing/names.js';
 import { awaitingStatement } from '../editing/statements.js';
 import { hasExternalEffects, isInert, NO_OPERATIONS, operationsIn } from '../preconditions/effects.js';
-import { isParameter } from '../preconditions/handlers.js';
 import { isSleep } from '../preconditions/sleep.js';
 import { inlined } from './failed-call.js';
 import { safetyOfSingleAttempt, type Repair } from './repair.js';

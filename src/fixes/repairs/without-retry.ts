@@ -1,9 +1,10 @@
 import { contains } from '../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T } from '../../syntax/estree.js';
 import { isHandler, isLoop } from '../../syntax/node-kinds.js';
+import { isParameter } from '../../syntax/variables.js';
 import { nodesIn } from '../../syntax/walk.js';
 import { limited, type FixContext, type Unnamed } from '../candidate.js';
-import { attemptOf, isParameter } from '../preconditions/handlers.js';
+import { attemptOf } from '../preconditions/handlers.js';
 import { withoutSecondCall } from './failed-call.js';
 import { finished, safetyOfSingleAttempt } from './repair.js';
 import { withoutLoop } from './single-attempt.js';

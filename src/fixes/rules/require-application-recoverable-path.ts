@@ -9,7 +9,8 @@ import { inserted, replaced } from '../editing/change.js';
 import { endingWith, rethrown } from '../editing/rethrow.js';
 import { lastExpression } from '../editing/statements.js';
 import { defaultRecovery } from '../repairs/default-recovery.js';
-import { exiting, wholeHandler, type WholeHandlerIds } from './no-abort-after-commit/whole-handler.js';
+import { exiting } from './no-abort-after-commit/exiting.js';
+import { wholeHandler, type WholeHandlerIds } from './no-abort-after-commit/whole-handler.js';
 
 type MessageIds = 'rethrow' | 'removeCatch' | 'makeDefault' | 'exitCode' | 'callBack' | WholeHandlerIds;
 

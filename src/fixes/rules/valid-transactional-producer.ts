@@ -2,12 +2,11 @@ import { constantOf } from '../../syntax/constants.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { isAbsentValue } from '../../syntax/node-kinds.js';
 import { lastNameOf } from '../../syntax/static-name.js';
-import { resolved, variableOf } from '../../syntax/variables.js';
+import { isParameter, resolved, variableOf } from '../../syntax/variables.js';
 import { someNode } from '../../syntax/walk.js';
 import type { Candidate, FixContext, Source } from '../candidate.js';
 import { replaced } from '../editing/change.js';
 import { appendedProperty, propertyNamed } from '../editing/properties.js';
-import { isParameter } from '../preconditions/handlers.js';
 
 type MessageIds = 'setRequired' | 'setAll';
 

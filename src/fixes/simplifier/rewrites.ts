@@ -18,6 +18,7 @@ import { deleted, hoisted, withoutHandler } from '../editing/removal.js';
 import {
   bodyOf,
   declaresNames,
+  enclosingStatement,
   isRethrow,
   isSameCode,
   listOf,
@@ -197,12 +198,12 @@ const inlineCounter: Rewrite = (source, node) => {
   const value = use && constantOf(source, use);
   if (!use || value === undefined) return undefined;
   const [before, after] = [source.getTokenBefore(use), source.getTokenAfter(use)];
+  // An error that counts the attempts has counted one.
+  const text = String(
+    enclosingStatement(use)?.type === T.ThrowStatement && use.parent?.type === T.TemplateLiteral ? 1 : value,
+  );
   const isInTemplate = use.parent?.type === T.TemplateLiteral && before && after;
-  return [
-    isInTemplate
-      ? replaced([before.range[1] - 2, after.range[0] + 1], String(value))
-      : substituted(use, String(value)),
-  ];
+  return [isInTemplate ? replaced([before.range[1] - 2, after.range[0] + 1], text) : substituted(use, text)];
 };
 
 const removeBinding: Rewrite = (source, node, { syntax, isTyped }) =>

@@ -3,7 +3,7 @@ import type { TSESTree } from '@typescript-eslint/utils';
 import type { Analysis, Finding } from '../../analysis/result.js';
 import { oncePer } from '../../cache/memoize.js';
 import type { FindingKind } from '../../checks/finding-kind.js';
-import { ChangedText, type ToOld } from '../editing/change.js';
+import type { ChangedText, ToOld } from '../editing/change.js';
 
 interface Comparison {
   /** The findings that the change is for are gone. */

@@ -32,8 +32,8 @@ const hasKind = (findings: readonly Finding[], kinds: readonly FindingKind[]): b
 /** After any failed commit such a producer refuses every transaction. */
 const keepsStuckProducer = ({ outcomes }: EntryPoint): boolean =>
   outcomes.some(
-    ({ operation, client, fate, isInjected }) =>
-      !isInjected && operation === 'commit' && fate === 'kept' && breaksOnFailedEnd(client),
+    ({ operation, client, fate, isInjected, rows }) =>
+      rows.size > 0 && !isInjected && operation === 'commit' && fate === 'kept' && breaksOnFailedEnd(client),
   );
 
 /** Whether an entry point is a method that takes its producer from an instance that only other files make. They can make another. */

@@ -2,6 +2,8 @@
 import type { Analysis, EntryPoint, ErrorOutcome, Fate, Finding } from '../../analysis/result.js';
 import { profileOf } from '../../clients/index.js';
 import { breaksOnFailedEnd, breaksOnFailedSend } from '../../clients/possible-clients.js';
+import { contains } from '../../syntax/enclosing.js';
+import type { TSESTree } from '../../syntax/estree.js';
 import { categoryOf, isCanonicalName } from '../../taxonomy/index.js';
 import {
   CALLERS_PRODUCER,
@@ -90,7 +92,10 @@ export const mayNeedSecondAbort = ({ kind, client, quoted = {} }: Finding): bool
 /** Judges what follows a failure that the program used to retry or ignore. */
 function safetyOfOutcomes(finding: Finding, outcomes: readonly ErrorOutcome[]): Applicability {
   const { kind, client } = finding;
-  if (mayNeedSecondAbort(finding)) return outcomes.some(({ fate }) => fate === 'kept') ? MAY_RESUME : SAFE;
+  // A second abort gets over a timeout, which must not end the process now.
+  const isWorse = ({ fate }: ErrorOutcome): boolean =>
+    kind === 'abort-loop' ? fate !== 'replaced' && fate !== 'discarded' : fate === 'kept';
+  if (mayNeedSecondAbort(finding)) return outcomes.some(isWorse) ? MAY_RESUME : SAFE;
   const visibility = outcomes.every(({ isSurfaced }) => isSurfaced) ? SAFE : ONLY_LOGGED;
   if (kind !== 'resend') return kind === 'commit-after-failed-send' ? visibility : SAFE;
   if (outcomes.some((one) => !one.isSurfaced && !one.isAborted && !RECOVERED.includes(one.fate)))
@@ -128,3 +133,9 @@ export function safetyOfFailure(finding: Finding, after: Analysis, toOld: ToOld)
     ? weakest(NEEDS_REVIEW, safetyOfOutcomes(finding, outer))
     : local;
 }
+
+/** What becomes of the producer after any error of the calls in some code. */
+export const fatesIn = ({ entryPoints }: Analysis, code: TSESTree.Node): Fate[] =>
+  entryPoints.flatMap(({ outcomes }) =>
+    outcomes.flatMap(({ call, fate }) => (contains(code, call) ? fate : [])),
+  );

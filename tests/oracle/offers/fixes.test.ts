@@ -7,7 +7,7 @@ import { servicePrograms } from './service-programs.js';
 
 /** How many programs are tried, and the least number with an autofix. */
 const TRIED = [
-  { client: 'kafkajs', programs: IS_EXHAUSTIVE ? 400 : 200, least: IS_EXHAUSTIVE ? 15 : 7 },
+  { client: 'kafkajs', programs: IS_EXHAUSTIVE ? 1200 : 400, least: IS_EXHAUSTIVE ? 15 : 7 },
   { client: 'confluent', programs: 40, least: 0 },
   { client: 'platformatic', programs: 40, least: 0 },
   { client: 'rdkafka', programs: 60, least: 1 },

@@ -4,9 +4,10 @@ import { contains, enclosingCatch, enclosingTry } from '../../../syntax/enclosin
 import { AST_NODE_TYPES as T, type TSESTree } from '../../../syntax/estree.js';
 import { alwaysLeaves, exitsOf } from '../../../syntax/exits.js';
 import { chainEnd, discardOf, rejectionHandlerOf } from '../../../syntax/promise-chain.js';
+import { lastNameOf } from '../../../syntax/static-name.js';
 import { ASSUMES_ABORT, SAFE } from '../../applicability.js';
 import { isAutofix } from '../../autofixes.js';
-import type { Candidate, FixContext, Source } from '../../candidate.js';
+import { limited, type Candidate, type FixContext, type Source } from '../../candidate.js';
 import { guarded } from '../../editing/abort-guard.js';
 import { replaced, type Change } from '../../editing/change.js';
 import { indentAt, isFirstOnLine, layoutOf, moved } from '../../editing/layout.js';
@@ -107,7 +108,10 @@ export function conditionalAbort(
   const handler = handlerOf(finding);
   const endsHandler = handler && abort.mayThrow;
   const rest = [...new Set([abort.statement, finding.node].flatMap(restAfter))];
-  if (endsHandler && !reportsFailure(context, handler, rest)) return throwing(context, abort, handler);
+  // A rethrow would silence the report, and leave the request without its answer.
+  const responds = rest.some((one) => isResponse(sourceCode, one, lastNameOf(handler?.param ?? one) ?? ''));
+  if (endsHandler && !reportsFailure(context, handler, rest))
+    return limited(throwing(context, abort, handler), responds ? ASSUMES_ABORT : SAFE);
   const applicability = abort.mayThrow && mentionsRollback(sourceCode, rest) ? ASSUMES_ABORT : SAFE;
   const owner = handler ?? enclosingTry(finding.related ?? finding.node)?.finalizer;
   const autofix = resumes ? undefined : ({ is: 'guard-abort', handler: owner } as const);

@@ -39,7 +39,8 @@ import { hasOtherFailures } from '../../preconditions/failures.js';
 import { alwaysThrows, errorOf } from '../../preconditions/handlers.js';
 import { mentionsRollback } from '../../preconditions/prose.js';
 import { conditionalAbort } from './conditional-abort.js';
-import { exiting, wholeHandler, type WholeHandlerIds } from './whole-handler.js';
+import { exiting } from './exiting.js';
+import { wholeHandler, type WholeHandlerIds } from './whole-handler.js';
 
 type MessageIds =
   'moveCommit' | 'removeAbort' | 'checkActive' | 'rethrowEnded' | 'resumeCommit' | WholeHandlerIds;
