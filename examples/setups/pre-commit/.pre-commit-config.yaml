@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 6b78365e7b091a1e947a5a80b9422a7e0bfb1095
+    rev: b0e9384a3b7f1bedf975b30c34438622d8c1839b
     hooks:
       - id: kafka-transactions
         args: [--fix]
