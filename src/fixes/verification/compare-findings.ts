@@ -28,6 +28,9 @@ export function compareFindings(
   // can add a reuse, and `losesRecovery` finds a producer that is newly kept.
   const mayUncoverReuse = resolved.every(({ kind }) => kind !== 'dead-test');
   for (const [key, { kind }] of now) if (mayUncoverReuse && kind === 'defunct-reuse') now.delete(key);
+  // A corrected test reaches its recovery, which unknown errors have skipped all along.
+  for (const one of mayUncoverReuse ? [] : after.allFindings)
+    if (one.kind === 'swallowed' && one.detail === 'skipped') now.delete(keyOf(one, toOld));
   // Where the failure of a second abort has replaced an error, that of the first now does.
   for (const { kind, call, node, offender } of resolved)
     if (kind === 'abort-loop' && node === offender) now.delete(`unguarded-abort ${call.range[0]}`);
