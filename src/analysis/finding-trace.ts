@@ -20,6 +20,7 @@ const ACTIONS: Partial<Record<FindingKind | `${FindingKind} ${string}`, string>>
   'abortable-test': 'this tests for an abortable error',
   'abort-loop': 'the transaction is aborted again',
   swallowed: 'this handler neither passes the error on nor replaces the producer',
+  'swallowed skipped': 'this handler keeps the producer',
   'abort-after-commit': 'the abort follows the commit',
   replay: 'the same records are sent again in a new transaction',
   'replay redelivered': 'the error reaches the consumer, which delivers the same records again',

@@ -25,6 +25,8 @@ const isInside = (inner: TSESTree.Node, outer: TSESTree.Node): boolean =>
 
 const isOneOf = ({ kind }: Finding, ...kinds: FindingKind[]): boolean => kinds.includes(kind);
 
+const isSkip = ({ kind, detail }: Finding): boolean => kind === 'swallowed' && detail === 'skipped';
+
 /** For each kind, whether `other` supersedes it because of where the two are. */
 const SUPERSEDED_AT: Partial<Record<FindingKind, (finding: Finding, other: Finding) => boolean>> = {
   // One repetition can be wrong after several errors.
@@ -33,16 +35,16 @@ const SUPERSEDED_AT: Partial<Record<FindingKind, (finding: Finding, other: Findi
   'unguarded-abort': ({ offender, call }, other) =>
     (other.kind === 'abort-after-commit' && other.offender === offender) ||
     (other.kind === 'floating' && other.call === call),
-  swallowed: ({ node }, other) =>
+  swallowed: ({ node, detail }, other) =>
     isInside(node, other.node) &&
     (other.kind === 'floating'
       ? other.detail !== 'unhandled'
-      : other.kind === 'missing-rewind' && other.node !== node),
+      : other.kind === 'missing-rewind' && (other.node !== node || detail === 'skipped')),
   'left-open': ({ call }, other) =>
     isOneOf(other, 'invalid-call', 'floating') && other.detail !== 'arguments' && other.call === call,
   outside: ({ related }, other) => other.detail === 'discarded-handle' && other.call === related,
   floating: ({ call }, other) => other.kind === 'invalid-call' && other.call === call,
-  'missing-rewind': ({ node }, other) => other.kind === 'swallowed' && other.node === node,
+  'missing-rewind': ({ node }, other) => other.kind === 'swallowed' && !isSkip(other) && other.node === node,
   'abort-loop': ({ offender, call }, other) =>
     other.kind === 'abort-after-commit' && other.offender === offender && offender !== call,
   'invalid-order': ({ call }, other) => isOneOf(other, 'invalid-call', 'floating') && other.call === call,
@@ -52,11 +54,20 @@ const SUPERSEDED_AT: Partial<Record<FindingKind, (finding: Finding, other: Findi
     other.kind === 'floating' && (other.call === call || other.node === node),
 };
 
+/** An error that skips a recovery may also be swallowed. If a later handler does that, the skipped recovery is the mistake. */
+function isCloserToCause(other: Finding, finding: Finding): boolean {
+  if (other.kind !== finding.kind || isSkip(other) === isSkip(finding)) return false;
+  const [skip, swallowed] = isSkip(other) ? [other, finding] : [finding, other];
+  const isOneHandler =
+    swallowed.handler === skip.handler || isInside(skip.offender ?? skip.node, swallowed.node);
+  return other === (isOneHandler ? swallowed : skip);
+}
+
 /** Whether `other` is the more specific finding about the mistake of `finding`. */
 export const supersedes = (other: Finding, finding: Finding): boolean =>
   (finding.error !== undefined &&
     other.error === finding.error &&
-    SUPERSEDED_BY[finding.kind]?.includes(other.kind) === true) ||
+    (SUPERSEDED_BY[finding.kind]?.includes(other.kind) === true || isCloserToCause(other, finding))) ||
   SUPERSEDED_AT[finding.kind]?.(finding, other) === true;
 
 /** Whether two findings of one kind are the same mistake. */
@@ -70,6 +81,7 @@ export function isSameMistake(a: Finding, b: Finding): boolean {
     isSameOffender &&
     (a.kind === 'defunct-reuse' ||
       a.kind === 'abort-loop' ||
+      isSkip(a) ||
       (a.kind === 'abort-after-commit' && a.related === b.related))
   );
 }
@@ -107,8 +119,10 @@ export function reportedAmong(findings: readonly Finding[], inherited: readonly 
   const nodes = new Map<TSESTree.Node, Finding[]>();
   for (const finding of [...findings.filter(isPreferred), ...findings.filter((one) => !isPreferred(one))]) {
     if (
-      finding.remote &&
-      inherited.some((other) => isSameFailure(other, finding) && supersedes(other, finding))
+      inherited.some(
+        (other) =>
+          (finding.remote ?? isSkip(other)) && supersedes(other, finding) && isSameFailure(other, finding),
+      )
     )
       continue;
     if (nodes.get(finding.node)?.some((other) => isSameMistake(other, finding))) continue;

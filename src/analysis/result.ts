@@ -64,6 +64,8 @@ export interface Finding {
   readonly related: TSESTree.Node | undefined;
   /** The catch clause or function that handles the error. */
   readonly handler: TSESTree.Node | undefined;
+  /** The tests that have chosen the path of the error, each after the calls that lead to it. */
+  readonly choices: readonly TSESTree.Node[];
   /** Set when the cause is in another file. Such a finding has no fix. */
   readonly remote?: RemoteLocation | undefined;
   /** Where the operation and the related place are, if `call` and `related` only lead to them in another file. */

@@ -37,5 +37,6 @@ const hasClearedShared = (state: State): boolean =>
 /** How a path has given up the producer of an error. One that is only closed can be connected again, which does not make it new. */
 export function recoveryOf(state: State, error: ErrorRecord): 'closed' | 'replaced' | undefined {
   if (!has(error, Status.Recovered)) return undefined;
+  if (has(error, Status.Replaced)) return 'replaced';
   return state.sessionOf(error.producer)?.isClosed && !hasClearedShared(state) ? 'closed' : 'replaced';
 }

@@ -26,6 +26,7 @@ import { redelivery } from './redelivery.js';
 import { replay } from './replay.js';
 import { resend } from './resend.js';
 import { rivalRunners } from './rival-runners.js';
+import { skippedRecovery } from './skipped-recovery.js';
 import { swallowed } from './swallowed.js';
 import { unfinishedBatch } from './unfinished-batch.js';
 import { unguardedAbort } from './unguarded-abort.js';
@@ -34,6 +35,7 @@ const CHECKS: readonly Check[] = [
   resend,
   abortLoop,
   swallowed,
+  skippedRecovery,
   abortAfterCommit,
   replay,
   redelivery,

@@ -25,7 +25,7 @@ export function callFrom(handler: Site | undefined, site: Site): Site {
 }
 
 /** The range of the innermost function around a place, or of the method under a decorator; undefined at the top level. */
-function functionAround(m: Machine, at: Location): Location | undefined {
+export function functionAround(m: Machine, at: Location): Location | undefined {
   for (const decorator of m.decorated.values()) if (decorator.at === at) return decorator.method.at;
   return m.project
     .moduleOf(at.file)

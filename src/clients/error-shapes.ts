@@ -21,6 +21,9 @@ export const UNKNOWN_VARIANT: ErrorVariant = { row: 'unknown', layers: [ANY_ERRO
 /** A programming error that the JavaScript runtime throws. */
 export const TYPE_ERROR: ErrorLayer = { classes: ['TypeError', 'Error'], fields: { name: 'TypeError' } };
 
+/** Whether an error has neither a class nor a field of a client's. */
+export const isShapeless = (layer: ErrorLayer): boolean => layer === ANY_ERROR || layer === TYPE_ERROR;
+
 /** Codes of Node.js connection errors (`net`, `dns`, `tls`), which kafkajs passes on as `code`, and Platformatic in a cause. */
 export const CONNECTION_CODES = [
   'ECONNREFUSED',

@@ -27,6 +27,8 @@ export const Status = {
 
   /** The client has been told to forget the transaction. */
   Cancelled: 512,
+  /** Its producer was dropped, or a new one was made. It is also `Recovered`. */
+  Replaced: 1024,
 } as const;
 
 let lastStatus: number = Math.max(...Object.values(Status));

@@ -35,6 +35,12 @@ export function mark(state: State, taint: number, status: number): void {
   if (taint !== 0) state.updateErrors((error) => (error.bit & taint ? withStatus(error, status) : error));
 }
 
+/** The code at a site drops the producer of these errors, or makes a new one. */
+export function markReplaced(m: Machine, state: State, taint: number, site: Site): void {
+  if (taint !== 0) m.events.replacing(state, site);
+  mark(state, taint, Status.Recovered | Status.Replaced);
+}
+
 export function updateFaults(state: State, taint: number, change: (fault: Fault) => Partial<Fault>): void {
   const changed = (fault: Fault): Fault => ({ ...fault, ...change(fault) });
   state.updateErrors((one) => (one.bit & taint ? { ...one, faults: one.faults.map(changed) } : one));

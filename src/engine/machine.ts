@@ -142,6 +142,8 @@ export type PathEnd =
 
 /** What the engine tells the checks. They may set their own marks and statuses on the state, and change nothing else. */
 export interface EngineEvents {
+  /** The producer of an error is about to be dropped or replaced. */
+  replacing(state: State, site: Site): void;
   /** A test of an error is computed, or decides a branch. */
   tested(state: State, test: Term, site: Site, isBranch: boolean): void;
   branched(state: State, test: Value, code: Branch, site: Site): void;

@@ -40,8 +40,8 @@ export class Summaries {
 }
 
 /** The parts of an error that can affect a call which does not receive it, or that decide how the call changes it. */
-const errorInputsOf = ({ status, faults }: ErrorRecord): string =>
-  `${status & (INCIDENTAL | Status.Caught | Status.Restarted)} ${[...new Set(faults.flatMap(({ reactions }) => reactions.map(({ key }) => key)))].sort().join()}`;
+const errorInputsOf = ({ status, faults, producer }: ErrorRecord): string =>
+  `${producer.id} ${status & (INCIDENTAL | Status.Caught | Status.Restarted | Status.Replaced)} ${[...new Set(faults.flatMap(({ reactions }) => reactions.map(({ key }) => key)))].sort().join()}`;
 
 const isDerivedFrom = (inputs: ReadonlySet<Value>, value: Value): boolean =>
   inputs.has(value) ||

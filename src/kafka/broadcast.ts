@@ -33,6 +33,7 @@ export function broadcast(m: Machine, observers: readonly Observer[]): Required<
     escaped: to('escaped'),
     readShared: to('readShared'),
     storedShared: to('storedShared'),
+    replacing: to('replacing'),
     retained: to('retained'),
     ended: to('ended'),
     step: to('step'),

@@ -323,7 +323,9 @@ export class ClientCalls {
     if (session.isClosed && operationsOn === 'handle') {
       state.putSession({ ...session, isClosed: false });
       state.updateErrors((error) =>
-        error.producer === producer ? { ...error, status: error.status & ~Status.Recovered } : error,
+        error.producer === producer
+          ? { ...error, status: error.status & ~(Status.Recovered | Status.Replaced) }
+          : error,
       );
     }
     if (session.setup !== 'new') return this.#callOther(event, callback);

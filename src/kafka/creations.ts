@@ -1,12 +1,11 @@
 /* The creation of producers and consumers, by a class or by a factory method. */
 import { profileOf, type ClassMember } from '../clients/index.js';
 import type { ClientId } from '../clients/profile.js';
-import { Status } from '../domain/errors.js';
 import { digest } from '../domain/reachability.js';
 import { newSession } from '../domain/sessions.js';
 import { returning, type Outcome } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
-import { caughtErrors, mark } from '../engine/error-flow.js';
+import { caughtErrors, markReplaced } from '../engine/error-flow.js';
 import type { Invocation, Machine } from '../engine/machine.js';
 import { clientShape, kindOf, partOf } from './api.js';
 import type { ClientCall, Creation, Observer } from './events.js';
@@ -68,7 +67,7 @@ export class Creations {
       ...newSession(client, producer, producer),
       setup: path.length === 0 ? 'new' : undefined,
     });
-    mark(state, caughtErrors(state), Status.Recovered);
+    markReplaced(this.m, state, caughtErrors(state), creation.site);
     this.observer.created({ ...creation, created: producer });
   }
 

@@ -1,15 +1,28 @@
 /* What each error means for the producer and its transaction, from the taxonomy and the client's profile. */
+import { oncePer } from '../cache/memoize.js';
 import { LIBRDKAFKA_CODES } from '../clients/codes/librdkafka.js';
+import { isShapeless } from '../clients/error-shapes.js';
 import { profileOf } from '../clients/index.js';
-import type { ErrorLayer } from '../clients/profile.js';
+import type { ErrorLayer, ErrorVariant } from '../clients/profile.js';
 import { maskOf, type VariantTable } from '../domain/variants.js';
+
+const variantsWhere = (table: VariantTable, test: (variant: ErrorVariant) => boolean): bigint =>
+  table.variants.reduce((mask, variant, index) => (test(variant) ? mask | (1n << BigInt(index)) : mask), 0n);
 
 /** The variants whose outermost error passes a test. */
 const variantsWith = (table: VariantTable, test: (fields: ErrorLayer['fields']) => boolean): bigint =>
-  table.variants.reduce(
-    (mask, { layers }, index) => (test(layers[0].fields) ? mask | (1n << BigInt(index)) : mask),
-    0n,
-  );
+  variantsWhere(table, ({ layers }) => test(layers[0].fields));
+
+/** The errors that are application-recoverable because no table names them. */
+export const unknownVariants = oncePer(
+  (table: VariantTable): bigint =>
+    variantsWhere(table, ({ row }) => row === 'unknown') & maskOf(table, 'recoverable'),
+);
+
+/** The errors that a program cannot tell from its own. */
+export const shapelessVariants = oncePer((table: VariantTable): bigint =>
+  variantsWhere(table, ({ layers }) => isShapeless(layers[0])),
+);
 
 /** The retriable errors, and those of the client's own state that it flags as retriable. */
 export const retriableVariants = (table: VariantTable): bigint =>

@@ -15,7 +15,7 @@ import {
   type Value,
 } from '../domain/values.js';
 import type { Split } from '../engine/conditions.js';
-import { errorsWhere, mark } from '../engine/error-flow.js';
+import { errorsWhere, markReplaced } from '../engine/error-flow.js';
 import { endPath } from '../engine/limits.js';
 import type { EngineEvents, Exit, Host, Invocation, Machine } from '../engine/machine.js';
 import { awaitedShape } from '../engine/shapes.js';
@@ -259,12 +259,12 @@ export class KafkaHost implements Host {
   }
 
   /** A producer that is taken out of its variable or its cache is given up. */
-  released(state: State, value: Value): void {
+  released(state: State, value: Value, site: Site): void {
     if (state.errors.length === 0) return;
     const held = reachable(this.m.values, state, [value], 'data');
     const isHeld = ({ producer }: ErrorRecord): boolean =>
       held.has(producer) || ownersOf(producer).includes(value);
-    mark(state, errorsWhere(state, isHeld), Status.Recovered);
+    markReplaced(this.m, state, errorsWhere(state, isHeld), site);
   }
 
   outlastsCall(state: State, error: ErrorRecord): boolean {

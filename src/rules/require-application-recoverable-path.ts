@@ -18,6 +18,8 @@ export const requireApplicationRecoverablePath = createRule({
         'This handler swallows application-recoverable errors from {{call}}, which leave the producer unusable. {{advice}}',
       noDefault:
         'This handler lists errors and has no default, so unknown errors from {{call}} skip the recovery. {{advice}}',
+      skipped:
+        'This handler recovers only from the errors that it lists, so an unknown error from {{call}} leaves an unusable producer in use. {{Recover}} by default.',
       makeDefault: 'Use the branch for application-recoverable errors as the default.{{remaining}}',
       rethrow: 'Rethrow `{{name}}`.{{remaining}}',
       removeCatch: 'Remove the handler so that the error propagates.{{remaining}}',
@@ -28,6 +30,7 @@ export const requireApplicationRecoverablePath = createRule({
   },
   kinds: ['swallowed'],
   message({ detail, node, rows, isInConsumer }) {
+    if (detail === 'skipped') return { messageId: 'skipped' };
     const isSkipped = detail === 'listed' && rows.has('unknown') && listedErrorsOf(node).lacksDefault;
     const usual = `${isSkipped ? 'For those, recreate' : 'Recreate'} the producer and rethrow, or exit.`;
     return {
@@ -35,5 +38,5 @@ export const requireApplicationRecoverablePath = createRule({
       data: { advice: isInConsumer ? RESTART : usual },
     };
   },
-  candidates: surfaced,
+  candidates: (context) => (context.finding.detail === 'skipped' ? [] : surfaced(context)),
 });

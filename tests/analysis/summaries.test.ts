@@ -95,6 +95,19 @@ describe('the findings are the same if the summary of a call holds', () => {
     for (const text of programsOf(source, callbacks))
       expect(expectSameFindings('program.js', text).map((finding) => finding.split(' ')[0])).toContain(kind);
   });
+
+  it('a store that drops the producer on only one of the paths', () => {
+    const source = `const make = () => new Kafka({ brokers: [] }).producer({ transactionalId: 't' });
+      let current = make();
+      function drop(input) { ${WORK} current = producer; }
+      export async function run(input, options) {
+        const onError = EITHER;
+        try { await (await current.transaction()).commit(); } catch (error) { onError(); drop(input); }
+      }`;
+
+    for (const text of programsOf(source, ['make', '() => {}']))
+      expect(expectSameFindings('program.js', text, false).join()).not.toContain('swallowed');
+  });
 });
 
 describe('a labelled program has the same findings with and without summaries', () => {

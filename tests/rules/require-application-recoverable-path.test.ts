@@ -116,6 +116,33 @@ export async function publishAll(batches) {
   ],
   invalid: [
     {
+      name: 'replaces the producer only if it is fenced, and rethrows',
+      code: `import type { Producer } from 'kafkajs';
+export class Outbox {
+  constructor(private producer: Producer, private readonly spare: Producer) {}
+  async flush() {
+    const transaction = await this.producer.transaction();
+    try {
+      await transaction.commit();
+    } catch (error) {
+      if (error.type === 'INVALID_PRODUCER_EPOCH') this.producer = this.spare;
+      throw error;
+    }
+  }
+}`,
+      errors: [
+        {
+          messageId: 'skipped',
+          message:
+            'This handler recovers only from the errors that it lists, so an unknown error from `commit()` (line 7) leaves an unusable producer in use. Recreate the producer by default.',
+          line: 8,
+          column: 7,
+          endLine: 8,
+          endColumn: 20,
+        },
+      ],
+    },
+    {
       name: 'only logs the error of a commit',
       code: supervised(
         kafkajs(`

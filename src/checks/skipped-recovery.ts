@@ -1,0 +1,173 @@
+/*
+ * A handler recovers from the errors that it lists, and an unknown error passes it with the producer still in use. A rethrow is no excuse if
+ * the handler replaces the producer for the listed errors. If it only closes it or exits, the program must be known to begin again.
+ */
+import { Reason } from '../domain/doubts.js';
+import { has, Status, type Choice, type ErrorRecord, type Fault } from '../domain/errors.js';
+import { contains, isWithin, rootOf, type Site } from '../domain/sites.js';
+import { maskOf, type VariantTable } from '../domain/variants.js';
+import { traitsOf } from '../engine/entry-kinds.js';
+import { isArgument } from '../engine/invoke.js';
+import type { Exit, Machine } from '../engine/machine.js';
+import { reactionsTo } from '../engine/reactions.js';
+import { STOPPED } from '../engine/second-call.js';
+import { shapelessVariants, unknownVariants } from '../kafka/effects.js';
+import { isOnProducer } from '../kafka/transitions.js';
+import { isModelCode } from '../modules/project.js';
+import { certainFaults, reportFault, type Check } from './check.js';
+import { outliving } from './exits.js';
+import { divergence, functionAround } from './places.js';
+import { Recoveries, soleError, type Recovered, type Recovery } from './recoveries.js';
+
+/** The unknown errors of an operation on a path that keeps their producer. */
+interface Suspect {
+  readonly error: ErrorRecord;
+  readonly fault: Fault;
+  readonly table: VariantTable;
+  /** Another transaction is seen to begin on that producer. */
+  readonly isReused: boolean;
+  readonly recovered: Recovered;
+}
+
+/** Whether the program may go on after an exit, with a producer that outlives the call and is not the caller's. */
+function keepsProducer(m: Machine, exit: Exit, { producer }: ErrorRecord): boolean {
+  const { kind, entry, state, site } = exit;
+  const { isDetached, repeats } = traitsOf(entry);
+  if (kind === 'exit' || kind === 'side' || entry.kind === 'module' || state.marks & STOPPED) return false;
+  if ((kind === 'throw' && (isDetached ?? repeats === 'after-return')) || isArgument(producer, site))
+    return false;
+  const made = producer.kind === 'term' ? producer.site : undefined;
+  return !made || rootOf(made) !== rootOf(site) || outliving(m, exit).has(producer);
+}
+
+/** Whether unknown code, or a flag that the next call may read, may be the recovery from the unknown error. */
+const mayRecoverUnseen = (m: Machine, { fault, isReused, recovered }: Suspect): boolean =>
+  reactionsTo(m, fault).some(
+    ({ kind, callee, key }) =>
+      !recovered.incidental.has(key) &&
+      (kind === 'call' ? !isArgument(callee) : kind === 'store' && !isReused),
+  );
+
+/**
+ * The recoveries that listed errors get and the suspect does not. If handlers also recover from the unknown error on some paths, only a limit
+ * on failures shows that the other paths are real.
+ *
+ * @param kept - The variants of the operation after which some path keeps the producer.
+ */
+function skippedBy({ error, fault, table, recovered }: Suspect, kept: bigint): Recovery[] {
+  // To recover from all errors of the client, and not from the application's own, is no list.
+  if (!(kept & table.raised & maskOf(table, 'recoverable') & ~shapelessVariants(table))) return [];
+  const recoveries = [...recovered.bySite.values()];
+  const own = recoveries.filter(({ mask }) => (fault.mask & ~mask) === 0n);
+  const isConditional = own.some(({ site, handler }) => fault.doubt !== undefined || isWithin(site, handler));
+  if (isConditional && !has(error, Status.Counted)) return [];
+  // An exit for a configuration error is no recovery.
+  const listed = table.raised & ~fault.mask & (maskOf(table, 'recoverable') | recovered.replaced);
+  return recoveries.filter((one) =>
+    own.includes(one)
+      ? one.handler === fault.handler && one.mask & listed & ~kept
+      : one.mask & listed & (isConditional ? ~kept : -1n),
+  );
+}
+
+/** The tests at which the unknown error has left the path to a recovery. */
+const decidingChoices = (fault: Fault, { choices }: Recovery): Choice[] =>
+  fault.choices.filter(
+    ({ site, side, mask }) =>
+      side !== undefined &&
+      mask & fault.mask &&
+      choices.some((other) => other.site === site && other.side === !side && fault.mask & ~other.mask),
+  );
+
+/** The handler, or the function that decides for it if it is a callback that passes its error on. */
+function placeOf(m: Machine, handler: Site, call: Site): Site {
+  const isCallback = m.project.moduleOf(handler.at.file)?.functions.some(({ at }) => at === handler.at);
+  if (!isCallback || contains(handler.at, call.at) || !isWithin(call, handler)) return handler;
+  return call.caller?.beside(functionAround(m, call.at)) ?? handler;
+}
+
+export const skippedRecovery: Check = (context) => {
+  const { m } = context;
+  const recoveries = new Recoveries();
+  /** The errors after which a path keeps the producer, and whether it is seen to be used again. */
+  const kept = new Map<ErrorRecord, boolean>();
+  /** The handlers in which the path of an unknown error has passed a branch. */
+  const branching = new Set<Site | undefined>();
+  const suspectsOf = ([error, isReused]: [ErrorRecord, boolean]): Suspect[] => {
+    const { table } = error;
+    if (!table || context.fatalAborts.has(error.abort) || recoveries.probingAborts.has(error.abort))
+      return [];
+    return certainFaults(error, unknownVariants(table), Reason.SharedFlag | Reason.Progress).flatMap(
+      (fault) => {
+        const recovered = recoveries.byOperation.get(fault.site);
+        return recovered ? { error, fault, table, isReused, recovered } : [];
+      },
+    );
+  };
+  const report = (fault: Fault, recovery: Recovery): void => {
+    const { handler, site } = recovery;
+    const choices = decidingChoices(fault, recovery);
+    const offender = divergence(choices.at(-1)?.site ?? handler, site);
+    reportFault(
+      context,
+      { ...fault, handler, choices },
+      { kind: 'swallowed', detail: 'skipped', site: placeOf(m, handler, offender), offender },
+    );
+  };
+  return {
+    replacing: recoveries.observer.replacing,
+    branched(state) {
+      const error = soleError(state);
+      if (!error?.table) return;
+      const unknown = unknownVariants(error.table);
+      for (const { mask, handler } of error.faults) if (mask & unknown) branching.add(handler);
+    },
+    operation(event) {
+      recoveries.observer.operation(event);
+      const error = event.operation === 'begin' && !event.runner ? soleError(event.state) : undefined;
+      if (
+        error &&
+        has(error, Status.Caught) &&
+        !has(error, Status.Recovered) &&
+        isOnProducer(error, event.producer)
+      )
+        kept.set(error, true);
+    },
+    exit(exit) {
+      recoveries.observer.exit(exit);
+      const error = soleError(exit.state);
+      if (!error || has(error, Status.Recovered) || kept.has(error) || m.entry?.isInTransaction) return;
+      if (branching.size > 0 && keepsProducer(m, exit, error)) kept.set(error, false);
+    },
+    nextCall({ operation, producer, runner }, errors) {
+      if (operation !== 'begin' || runner) return;
+      for (const error of errors.filter((one) => kept.get(one) === false))
+        if (error.producer === producer) kept.set(error, true);
+        else if (kept.delete(error)) recoveries.addDeferred(error);
+    },
+    finish() {
+      if (recoveries.byOperation.size === 0) return;
+      const keptVariants = new Map<Site, bigint>();
+      for (const { site, mask } of [...kept.keys()].flatMap((error) =>
+        certainFaults(error, -1n, ~Reason.ErrorTest),
+      ))
+        keptVariants.set(site, mask | (keptVariants.get(site) ?? 0n));
+      const skips = [...kept]
+        .flatMap(suspectsOf)
+        .filter((suspect) => !mayRecoverUnseen(m, suspect))
+        .flatMap((suspect) =>
+          skippedBy(suspect, keptVariants.get(suspect.fault.site) ?? 0n)
+            .filter(({ handler }) => branching.has(handler) && !isModelCode(handler.at))
+            .map((recovery) => ({ ...suspect, recovery })),
+        );
+      const certain = skips.filter(
+        ({ table, isReused, recovered, recovery }) =>
+          table.operation !== 'init' && (isReused || recovery.mask & recovered.replaced),
+      );
+      // The other errors that pass such a handler belong to the same mistake.
+      const handlers = new Set(certain.map(({ recovery }) => recovery.handler));
+      for (const { fault, recovery } of new Set([...certain, ...skips]))
+        if (handlers.has(recovery.handler)) report(fault, recovery);
+    },
+  };
+};
