@@ -57,7 +57,7 @@ function contractFrom(run: Run): Contract {
   return {
     hasTransaction: hasTransaction(run),
     transactions: new Set(begins),
-    mistakes: new Set(reports.flatMap(keysOf)),
+    mistakes: new Set(reports.filter(({ needsOwner }) => !needsOwner).flatMap(keysOf)),
   };
 }
 

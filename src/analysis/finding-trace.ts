@@ -1,7 +1,7 @@
 /* The steps that lead to a finding, each at its real place. They come from the sites of the report, and need no further run. */
 import type { Report } from '../checks/check.js';
 import type { FindingKind } from '../checks/finding-kind.js';
-import { divergence, userSite } from '../checks/places.js';
+import { isBefore, userSite } from '../checks/places.js';
 import type { Choice, Fault } from '../domain/errors.js';
 import { contains, isWithin, type Site } from '../domain/sites.js';
 import { variantsIn } from '../domain/variants.js';
@@ -34,6 +34,7 @@ const ACTIONS: Partial<Record<FindingKind | `${FindingKind} ${string}`, string>>
   'defunct-reuse factory': 'the runner asks for a new producer, and gets the same one',
   'unguarded-abort': 'the abort fails, and its error replaces the first',
   'missing-rewind': 'this handler goes on without rewinding the consumer',
+  'left-open refused-commit': 'the next transaction begins without an abort',
   'left-open': 'the transaction that began here stays open',
 };
 
@@ -89,9 +90,6 @@ function failureSteps(fault: Fault, error: NamedError | undefined): Step[] {
     ...(first && first !== handler ? catching(first, handler) : []),
   ];
 }
-
-/** Whether a place comes before another in the code of the function where their calls part. */
-const isBefore = (a: Site, b: Site): boolean => divergence(b, a).at.start < divergence(a, b).at.start;
 
 /** The steps up to the wrong action, where that is what a handler fails to do. The handler starts before its tests and its abort. */
 function withOmission(steps: readonly Step[], { kind, site, offender }: Report, action: string): Step[] {

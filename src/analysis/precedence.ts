@@ -1,6 +1,7 @@
 /* One mistake, one report: where two findings describe the same mistake, the more specific one is reported. */
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { FindingKind } from '../checks/finding-kind.js';
+import { isFunction } from '../syntax/node-kinds.js';
 import type { Finding } from './result.js';
 
 /** For each kind, the kinds that supersede it when both are about the same error. */
@@ -18,6 +19,7 @@ const SUPERSEDED_BY: Partial<Record<FindingKind, readonly FindingKind[]>> = {
   ],
   swallowed: ['resend', 'futile-retry', 'commit-after-failed-send', 'abort-loop', 'abortable-test', 'replay'],
   'commit-after-failed-send': ['resend'],
+  'left-open': ['swallowed', 'defunct-reuse', 'futile-retry', 'replay'],
 };
 
 const isInside = (inner: TSESTree.Node, outer: TSESTree.Node): boolean =>
@@ -59,7 +61,8 @@ function isCloserToCause(other: Finding, finding: Finding): boolean {
   if (other.kind !== finding.kind || isSkip(other) === isSkip(finding)) return false;
   const [skip, swallowed] = isSkip(other) ? [other, finding] : [finding, other];
   const isOneHandler =
-    swallowed.handler === skip.handler || isInside(skip.offender ?? skip.node, swallowed.node);
+    swallowed.handler === skip.handler ||
+    (isFunction(swallowed.node) && isInside(skip.offender ?? skip.node, swallowed.node));
   return other === (isOneHandler ? swallowed : skip);
 }
 

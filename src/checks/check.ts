@@ -26,6 +26,8 @@ export interface Report {
   /** Identifies the producer, for a mistake that is reported once for each. */
   readonly producer?: string;
   readonly quoted?: Readonly<Record<string, string>>;
+  /** Only the imported file that has the code can tell whether it holds. Here it is inherited or dropped. */
+  readonly needsOwner?: boolean;
   /** Withdraws the report. It is asked once all entry points have run. */
   readonly unless?: () => boolean;
 }

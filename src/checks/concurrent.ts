@@ -82,7 +82,7 @@ export const concurrent: Check = ({ m, report }) => {
   const producers = new Map<Site, Value>();
   /** The transactional id of each producer whose id is a constant. */
   const ids = new Map<Value, string | undefined>();
-  const guards = new Guards();
+  const guards = new Guards(m.project);
   const consumers = new Consumers();
   /** Whether a producer is one of several that invocations choose from. */
   const isPooled = (producer: Value, site: Site): boolean =>

@@ -12,7 +12,7 @@ import type { Observer } from '../kafka/events.js';
 import { isCanonicalName } from '../taxonomy/index.js';
 import type { CheckContext } from './check.js';
 import { callFrom, userSite } from './places.js';
-import { asksForAbortable, isAboutKafka, questionOf, type Question } from './questions.js';
+import { asksForAbortable, asksForFailedSend, isAboutKafka, questionOf, type Question } from './questions.js';
 import { hasSecondAbort } from './unreached-abort.js';
 
 export interface TestRecord extends Question {
@@ -204,6 +204,7 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
         if (
           error.table.operation === 'abort' &&
           isAboutKafka(question) &&
+          !asksForFailedSend(question, error.table) &&
           (question.property !== 'instanceof' || isCanonicalName(String(question.expected)))
         )
           ofAborts.classifiers.add(callFrom(first.handler, site));

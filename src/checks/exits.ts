@@ -1,12 +1,14 @@
 /* What leaves an entry point. */
 import { oncePer } from '../cache/memoize.js';
-import { has, Status, type ErrorRecord } from '../domain/errors.js';
+import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { contentsOf } from '../domain/heap.js';
 import { reachable, sharedAddresses } from '../domain/reachability.js';
 import { State } from '../domain/state.js';
 import { isNullish, type Value } from '../domain/values.js';
 import { errorsIn, errorsWhere } from '../engine/error-flow.js';
+import { isArgument } from '../engine/invoke.js';
 import type { Exit, Machine } from '../engine/machine.js';
+import { reactionsTo } from '../engine/reactions.js';
 
 /** The errors that are surfaced: those in the result, and those that were passed on before. */
 export function surfacedAtExit(m: Machine, { state, value }: Exit): number {
@@ -29,6 +31,10 @@ export const exportedBy = oncePer((m: Machine): ReadonlySet<Value> =>
 
 export const isHandedOut = (m: Machine, value: Value): boolean =>
   exportedBy(m).has(value) || m.returned.has(value);
+
+/** Whether an error leads to unknown code. An answer to the request, such as `response.sendStatus(503)` or `next(error)`, does not stop the server. */
+export const mayEndProcess = (m: Machine, fault: Fault): boolean =>
+  reactionsTo(m, fault).some(({ kind, callee }) => kind === 'call' && !isArgument(callee));
 
 /** Whether the path has emptied a shared variable or field, as code does that creates its producer on demand. */
 const hasClearedShared = (state: State): boolean =>

@@ -3,12 +3,13 @@ import { profileOf } from '../clients/index.js';
 import { has, Status } from '../domain/errors.js';
 import { contains, isWithin, type Site } from '../domain/sites.js';
 import type { Pending } from '../domain/state.js';
-import type { Value } from '../domain/values.js';
+import { fieldNameOf, type Value } from '../domain/values.js';
 import { traitsOf } from '../engine/entry-kinds.js';
 import { errorsIn } from '../engine/error-flow.js';
 import type { Exit, Machine } from '../engine/machine.js';
 import { codeOf } from '../ir/uses.js';
 import { firstSetting } from '../kafka/settings-reader.js';
+import { CLIENT_METHODS } from '../selection/relevance.js';
 import { about, certainFaults, type Check } from './check.js';
 import { outliving } from './exits.js';
 import { userSite } from './places.js';
@@ -67,6 +68,12 @@ export const floating: Check = ({ m, report }) => {
       const { delaysSends = [] } = profileOf(client).behaviour;
       if (delaysSends.some((key) => typeof firstSetting(m, state, settings, [key]) === 'object'))
         delaying.add(created);
+    },
+    calledUnknown(callee, { state, receiver }) {
+      // The promise of a begin is taken for the transaction.
+      const pending = state.pending.find(({ promise }) => promise === receiver);
+      if (pending?.call.table.operation === 'begin' && CLIENT_METHODS.includes(fieldNameOf(callee) ?? ''))
+        note(pending, 'never-awaited', pending.call.site);
     },
     operation({ state, site, operation, producer, client }) {
       if (operation !== 'commit' || state.errors.length > 0) return;

@@ -1,8 +1,11 @@
 /* Recognises what may keep invocations from overlapping: a busy flag, a promise queue, a lock, or an unknown wrapper. */
-import { rootOf, type Site } from '../domain/sites.js';
+import { isWithin, rootOf, type Site } from '../domain/sites.js';
 import { newMark, type State } from '../domain/state.js';
 import { Flag, hasFlag, libraryNameOf, shapeOf, type Value } from '../domain/values.js';
+import { mayBeTested } from '../ir/uses.js';
 import type { Observer } from '../kafka/events.js';
+import type { Project } from '../modules/project.js';
+import { divergence, isBefore } from './places.js';
 
 /** The path has passed something that may serialise invocations. */
 export const GUARDED = newMark();
@@ -13,11 +16,21 @@ const isUnknownWait = (state: State, value: Value): boolean =>
     ? libraryNameOf(value) === undefined && shapeOf(value)?.is !== 'promise' && value.op !== 'resource'
     : state.get(value)?.kind === 'deferred';
 
-/** Whether a value that is shared may be a lock: a flag, a counter or a promise. */
+/** Whether a wait follows a begin in the same invocation, so that it cannot hold back the begin of another. */
+const isAfterOwnBegin = ({ sessions, pending }: State, wait: Site): boolean =>
+  sessions.some(
+    ({ begin, phase }) =>
+      begin &&
+      isBefore(begin, wait) &&
+      // The entry point may take a lock between two of its transactions.
+      (phase === 'open' || divergence(begin, wait).chain.length > 1) &&
+      !pending.some(({ site }) => isWithin(begin, site) && !isWithin(wait, site)),
+  );
+
+/** Whether a value that is shared may be a lock: a flag or a promise. */
 const isLockLike = (state: State, value: Value): boolean =>
   value.kind === 'promise' ||
   (value.kind === 'constant' && value.value === true) ||
-  hasFlag(value, Flag.Counter) ||
   state.get(value)?.kind === 'deferred';
 
 /** The library's object that has a function, `async-sema:Sema()` for `async-sema:Sema().acquire`; for an export, its package. */
@@ -34,6 +47,8 @@ export class Guards {
   readonly #calls = new Map<Site, Record<'before' | 'after', Set<string>>>();
   readonly #awaited = new Set<string | undefined>();
 
+  constructor(private readonly project: Project) {}
+
   readonly observer: Observer = {
     branched(state, test, { loopExit }) {
       if (hasFlag(test, Flag.Shared | Flag.Local) && !loopExit) state.marks |= GUARDED;
@@ -41,11 +56,14 @@ export class Guards {
     readShared: (value) => {
       if (value.kind !== 'constant') this.#replaced.add(value);
     },
-    storedShared(state, value) {
-      if (isLockLike(state, value)) state.marks |= GUARDED;
+    storedShared: (state, value, { at }) => {
+      const isTestedCounter =
+        hasFlag(value, Flag.Counter) && mayBeTested(at, this.project.moduleOf(at.file)?.functions ?? []);
+      if (isTestedCounter || isLockLike(state, value)) state.marks |= GUARDED;
     },
-    awaited: (state, value) => {
-      if (this.#replaced.has(value) || isUnknownWait(state, value)) state.marks |= GUARDED;
+    awaited: (state, value, { site }) => {
+      if (this.#replaced.has(value) || (isUnknownWait(state, value) && !isAfterOwnBegin(state, site)))
+        state.marks |= GUARDED;
       this.#awaited.add(libraryNameOf(value));
     },
     calledUnknown: (callee, { state, site }, isWrapper) => {

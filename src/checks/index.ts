@@ -28,6 +28,7 @@ import { resend } from './resend.js';
 import { rivalRunners } from './rival-runners.js';
 import { skippedRecovery } from './skipped-recovery.js';
 import { swallowed } from './swallowed.js';
+import { unabortedCommit } from './unaborted-commit.js';
 import { unfinishedBatch } from './unfinished-batch.js';
 import { unguardedAbort } from './unguarded-abort.js';
 
@@ -41,6 +42,7 @@ const CHECKS: readonly Check[] = [
   redelivery,
   commitAfterFailedSend,
   leftOpen,
+  unabortedCommit,
   futileRetry,
   defunctReuse,
   keptProducer,

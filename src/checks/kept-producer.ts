@@ -5,12 +5,13 @@
 import type { ErrorRecord, Fault } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import type { Value } from '../domain/values.js';
+import { traitsOf } from '../engine/entry-kinds.js';
 import { isArgument } from '../engine/invoke.js';
-import { reactionsTo } from '../engine/reactions.js';
 import { lastingVariants } from '../kafka/effects.js';
 import { isInRunner } from '../kafka/runner.js';
 import { certainFaults, reportFault, type Check } from './check.js';
-import { recoveryOf } from './exits.js';
+import { mayEndProcess, recoveryOf } from './exits.js';
+import { mayRecoverFromTask } from './task-callers.js';
 
 /** Equal for the producers that one place in the code makes. */
 const originOf = (producer: Value): string =>
@@ -21,9 +22,6 @@ const originOf = (producer: Value): string =>
 export const keptProducer: Check = (context) => {
   const { m } = context;
   const suspects: { readonly fault: Fault; readonly begin: Site; readonly error: ErrorRecord }[] = [];
-  /** An answer to the request, such as `response.sendStatus(503)` or `next(error)`, does not stop the server. */
-  const mayEndProcess = (fault: Fault): boolean =>
-    reactionsTo(m, fault).some(({ kind, callee }) => kind === 'call' && !isArgument(callee));
   /** Where each runner is made whose factory returns a producer that it has not created. */
   const runners = new Map<Value, Site>();
   /** The errors after which the producer is given up on every path on which nothing else fails. */
@@ -59,6 +57,7 @@ export const keptProducer: Check = (context) => {
     nextCall({ operation, producer, runner, session, site }, errors) {
       // A runner replaces its producer, and the caller may pass another one.
       if (operation !== 'begin' || runner || isArgument(producer, errors[0]?.faults[0]?.site)) return;
+      if (traitsOf(m.entry).passesErrorsOn && mayRecoverFromTask(m.project.linted)) return;
       for (const error of session.isClosed ? [] : errors)
         if (error.table && error.producer === producer)
           for (const fault of certainFaults(error, lastingVariants(error.table)))
@@ -66,7 +65,7 @@ export const keptProducer: Check = (context) => {
     },
     finish() {
       for (const { fault, begin, error } of suspects)
-        if (!mayEndProcess(fault) && !context.fatalAborts.has(error.abort))
+        if (!mayEndProcess(m, fault) && !context.fatalAborts.has(error.abort))
           reportFault(context, fault, {
             kind: 'defunct-reuse',
             ...(error.abort && isGivenUp.get(fault.site)

@@ -15,6 +15,9 @@ export function divergence(origin: Site, site: Site): Site {
   return site.chain.find((step, depth) => step !== before[depth]) ?? site;
 }
 
+/** Whether a place comes before another in the code of the function where their calls part. */
+export const isBefore = (a: Site, b: Site): boolean => divergence(b, a).at.start < divergence(a, b).at.start;
+
 /** The call that leads from a handler to `site`, or `site` itself if it is in the handler or not under it. */
 export function callFrom(handler: Site | undefined, site: Site): Site {
   if (!handler || !isWithin(site, handler)) return site;

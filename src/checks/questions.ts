@@ -1,6 +1,7 @@
 /* Reads a test of an error as a question: which field is compared with what, and whether that can only concern a Kafka producer. */
 import { isFlag } from '../clients/index.js';
 import { fieldNameOf, isErrorPath, nameIn, shapeOf, type Term, type Value } from '../domain/values.js';
+import { maskOf, variantsIn, variantTable, type VariantTable } from '../domain/variants.js';
 import { classNameOf } from '../kafka/evaluation.js';
 import { categoryOf, isRowId, rowByProtocolCode, rowByProtocolName } from '../taxonomy/index.js';
 
@@ -71,6 +72,18 @@ export function isAboutKafka({ property, expected, names }: Question): boolean {
     (rowByProtocolName(expected.replace(/^ERR_/, '')) !== undefined ||
       NAME_LIKE.test(expected) ||
       (property === 'type' && TYPE_LIKE.test(expected)))
+  );
+}
+
+/** Whether a test names an error that a send raises, that an abort cures, and that the abort itself never raises. */
+export function asksForFailedSend({ property, expected }: Question, abort: VariantTable): boolean {
+  const send = variantTable(abort.client, 'send', abort.style);
+  const isAmong = (table: VariantTable, mask: bigint): boolean =>
+    variantsIn(table, mask).some(({ layers }) => layers.some(({ fields }) => fields[property] === expected));
+  return (
+    expected !== undefined &&
+    isAmong(send, maskOf(send, 'retriable') | maskOf(send, 'abortable')) &&
+    !isAmong(abort, abort.all)
   );
 }
 

@@ -2,9 +2,13 @@
  * A handler recovers from the errors that it lists, and an unknown error passes it with the producer still in use. A rethrow is no excuse if
  * the handler replaces the producer for the listed errors. If it only closes it or exits, the program must be known to begin again.
  */
+import { profileOf } from '../clients/index.js';
 import { Reason } from '../domain/doubts.js';
 import { has, Status, type Choice, type ErrorRecord, type Fault } from '../domain/errors.js';
+import { contentsOf } from '../domain/heap.js';
 import { contains, isWithin, rootOf, type Site } from '../domain/sites.js';
+import type { State } from '../domain/state.js';
+import { union, type Value } from '../domain/values.js';
 import { maskOf, type VariantTable } from '../domain/variants.js';
 import { traitsOf } from '../engine/entry-kinds.js';
 import { isArgument } from '../engine/invoke.js';
@@ -29,6 +33,19 @@ interface Suspect {
   readonly recovered: Recovered;
 }
 
+interface Skip extends Suspect {
+  readonly recovery: Recovery;
+}
+
+/** An imported abort is not made to fail, so only its own file knows whether it is a probing or a fatal one. */
+const hasImportedAbort = (m: Machine, { error: { abort }, table, recovery }: Skip): boolean =>
+  abort !== undefined &&
+  recovery.handler.at.file !== m.project.linted.file &&
+  profileOf(table.client).behaviour.refusesAbortWhenFatal;
+
+const isInMap = ({ heap }: State, producer: Value): boolean =>
+  [...heap.values()].some((object) => object.kind === 'map' && contentsOf(object).includes(producer));
+
 /** Whether the program may go on after an exit, with a producer that outlives the call and is not the caller's. */
 function keepsProducer(m: Machine, exit: Exit, { producer }: ErrorRecord): boolean {
   const { kind, entry, state, site } = exit;
@@ -37,7 +54,9 @@ function keepsProducer(m: Machine, exit: Exit, { producer }: ErrorRecord): boole
   if ((kind === 'throw' && (isDetached ?? repeats === 'after-return')) || isArgument(producer, site))
     return false;
   const made = producer.kind === 'term' ? producer.site : undefined;
-  return !made || rootOf(made) !== rootOf(site) || outliving(m, exit).has(producer);
+  if (!made || rootOf(made) !== rootOf(site)) return true;
+  // A function that starts by making its producer makes another one next time, unless it looks in a cache first.
+  return (repeats !== undefined || isInMap(state, producer)) && outliving(m, exit).has(producer);
 }
 
 /** Whether unknown code, or a flag that the next call may read, may be the recovery from the unknown error. */
@@ -104,14 +123,14 @@ export const skippedRecovery: Check = (context) => {
       },
     );
   };
-  const report = (fault: Fault, recovery: Recovery): void => {
+  const report = ({ fault, recovery }: Skip, needsOwner: boolean): void => {
     const { handler, site } = recovery;
     const choices = decidingChoices(fault, recovery);
     const offender = divergence(choices.at(-1)?.site ?? handler, site);
     reportFault(
       context,
       { ...fault, handler, choices },
-      { kind: 'swallowed', detail: 'skipped', site: placeOf(m, handler, offender), offender },
+      { kind: 'swallowed', detail: 'skipped', site: placeOf(m, handler, offender), offender, needsOwner },
     );
   };
   return {
@@ -142,7 +161,7 @@ export const skippedRecovery: Check = (context) => {
     nextCall({ operation, producer, runner }, errors) {
       if (operation !== 'begin' || runner) return;
       for (const error of errors.filter((one) => kept.get(one) === false))
-        if (error.producer === producer) kept.set(error, true);
+        if (error.producer === producer) kept.set(error, !traitsOf(m.entry).passesErrorsOn);
         else if (kept.delete(error)) recoveries.addDeferred(error);
     },
     finish() {
@@ -165,9 +184,11 @@ export const skippedRecovery: Check = (context) => {
           table.operation !== 'init' && (isReused || recovery.mask & recovered.replaced),
       );
       // The other errors that pass such a handler belong to the same mistake.
-      const handlers = new Set(certain.map(({ recovery }) => recovery.handler));
-      for (const { fault, recovery } of new Set([...certain, ...skips]))
-        if (handlers.has(recovery.handler)) report(fault, recovery);
+      for (const handler of new Set(certain.map(({ recovery }) => recovery.handler))) {
+        const isHere = ({ recovery }: Skip): boolean => recovery.handler === handler;
+        const needsOwner = certain.filter(isHere).every((skip) => hasImportedAbort(m, skip));
+        for (const skip of union(certain, skips).filter(isHere)) report(skip, needsOwner);
+      }
     },
   };
 };

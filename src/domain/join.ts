@@ -3,7 +3,7 @@
  * Others are joined precisely where they differ only in unknown values. If too many remain, differing constants are given up too.
  */
 import { joinDoubts } from './doubts.js';
-import { joinErrors, joinPayloads } from './errors.js';
+import { joinErrors, joinPayloads, variantsOf } from './errors.js';
 import { ENTRIES_PER_STEP, type HeapObject } from './heap.js';
 import { digest, isTracked, isTrackedIn, reachable } from './reachability.js';
 import { isActive } from './sessions.js';
@@ -12,6 +12,7 @@ import type { State } from './state.js';
 import {
   Flag,
   hasFlag,
+  isImportedConstant,
   isNullish,
   libraryNameOf,
   rootsOf,
@@ -30,6 +31,9 @@ export interface Precision {
 
 /** How many states with one key are kept apart by the exceptions that no transaction has seen, and by the exits of a `finally` block. */
 const CROWDED_STATES = 4;
+
+/** How many states with one key are kept apart by the classes of their errors, whatever the precision. */
+const MAX_ERROR_CLASSES = 12;
 
 /** What a join may give up. Each includes those before it. */
 const Loss = { Unknowns: 0, Constants: 1, Control: 2 } as const;
@@ -58,6 +62,10 @@ const haveSameFailures = (a: State, b: State): boolean =>
     );
   });
 
+/** Whether tests have sorted an error's variants between two paths. The constants in which these differ may name its class. */
+const haveDisjointErrors = (a: State, b: State): boolean =>
+  a.errors.some((error, at) => (variantsOf(error) & variantsOf(b.errors[at] ?? error)) === 0n);
+
 /** Joins two states. Its methods give undefined where the join would lose something. */
 class Join {
   /** Whether the second state adds anything to the first. */
@@ -78,7 +86,9 @@ class Join {
   }
 
   #canForget(value: Value, state: State): boolean {
-    if (this.#isPrecise) return isUnknown(value);
+    // A constant of another file may be the class of an error.
+    if (this.#isPrecise)
+      return isUnknown(value) && (!isImportedConstant(value) || haveSameFailures(this.a, this.b));
     const parts = value.kind === 'object' ? [...reachable(this.values, state, [value], 'data')] : [value];
     return !parts.some((part) => (this.loss === Loss.Control ? isTrackedIn(state, part) : isTracked(part)));
   }
@@ -292,6 +302,7 @@ class Join {
     state.last = a.last ?? b.last;
     state.marks |= b.marks;
     state.hasCaught &&= b.hasCaught;
+    state.skipsKnownFailures = this.#keep(a.skipsKnownFailures, a.skipsKnownFailures && b.skipsKnownFailures);
     if (a.unfinished?.step !== b.unfinished?.step || a.unfinished?.producer !== b.unfinished?.producer)
       state.unfinished = undefined;
     state.isEnteringLoop = this.#keep(a.isEnteringLoop, a.isEnteringLoop && b.isEnteringLoop);
@@ -337,6 +348,8 @@ export class StateSet {
 
   #joinInto(group: State[], state: State, loss: Loss): boolean {
     for (const [index, known] of group.entries()) {
+      if (loss !== Loss.Unknowns && group.length < MAX_ERROR_CLASSES && haveDisjointErrors(known, state))
+        continue;
       const join = new Join(this.values, this.site, loss, known, state);
       const joined = join.states(this.live);
       this.work += 1 + Math.floor(join.size / ENTRIES_PER_STEP);

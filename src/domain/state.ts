@@ -53,6 +53,8 @@ export class State {
   isEnteringLoop = false;
   /** The path has caught an exception, even if it is one that is not tracked. */
   hasCaught = false;
+  /** Another path has gone on from a failure in the same state, and stands for this one where a call fails again. */
+  skipsKnownFailures = false;
   /** The size of the heap after the last garbage collection. */
   liveSize = 0;
   #heap = new Map<Value, HeapObject>();
@@ -74,6 +76,7 @@ export class State {
     state.unfinished = this.unfinished;
     state.isEnteringLoop = this.isEnteringLoop;
     state.hasCaught = this.hasCaught;
+    state.skipsKnownFailures = this.skipsKnownFailures;
     state.liveSize = this.liveSize;
     state.#heap = this.#heap;
     state.#ownsHeap = this.#ownsHeap = false;

@@ -167,6 +167,11 @@ export const fieldNameOf = (value: Value): string | undefined => nameIn(value, '
 export const ownersOf = (value: Value | undefined): Value[] =>
   value ? [value, ...(value.kind === 'term' ? ownersOf(value.args[0]) : [])] : [];
 
+/** Whether a value is read from a module of the project that has not been loaded, as the member of an imported enum is. */
+export const isImportedConstant = (value: Value | undefined): boolean =>
+  value?.kind === 'term' &&
+  (value.op === 'module' || (value.op === 'field' && isImportedConstant(value.args[0])));
+
 /** Whether a value is a raised error or a chain of fields of one. */
 export function isErrorPath(value: Value | undefined): value is Term {
   return (

@@ -9,6 +9,8 @@ interface Traits {
   readonly overlap?: 'requests' | 'partitions' | 'ticks';
   /** A client goes on to the next record when it resolves. */
   readonly consumes?: true;
+  /** Its errors go to other code of the program, where they are not followed. */
+  readonly passesErrorsOn?: true;
 }
 
 const KINDS = {
@@ -25,6 +27,8 @@ const KINDS = {
   'bare-request': { repeats: 'after-return', overlap: 'requests' },
   /** A scheduled job or a message handler whose errors a framework catches. */
   job: { repeats: 'always' },
+  /** The function that runs the tasks of a queue. */
+  worker: { repeats: 'always', passesErrorsOn: true },
   consumer: { repeats: 'always', consumes: true },
   'parallel-consumer': { repeats: 'always', consumes: true, overlap: 'partitions' },
 } as const satisfies Record<string, Traits>;

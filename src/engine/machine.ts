@@ -157,7 +157,7 @@ export interface EngineEvents {
   /** A location that other entry points assign is read. */
   readShared(value: Value): void;
   /** A location that other entry points read is assigned. */
-  storedShared(state: State, value: Value): void;
+  storedShared(state: State, value: Value, site: Site): void;
   /** A value was added to a collection or assigned to a field. */
   retained(state: State, value: Value, target: Value, site: Site): void;
   ended(state: State, site: Site, reason: PathEnd): void;
@@ -206,6 +206,8 @@ export interface Models {
   find(name: string): Model | undefined;
   /** How a framework calls the functions that one of its functions or decorators registers; undefined for any other. */
   entryKindOf(name: string, file: string): EntryKind | undefined;
+  /** The same for a method that gets a path and a handler, on an application of unknown origin. */
+  routeKindOf(method: string, file: string): EntryKind | undefined;
   /** Whether a library's function is middleware that never makes a request wait for another. */
   isPlainMiddleware(name: string): boolean;
   /** The one instance that a container makes of a class, if it does. */

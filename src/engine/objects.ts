@@ -73,6 +73,13 @@ function declaredShape(state: State, object: HeapObject, name: string): ReturnTy
   return undefined;
 }
 
+/** An unknown value that was assigned to a field is of the client's type that the field declares. */
+function withDeclaredClient(m: Machine, state: State, address: Value, name: string, value: Value): Value {
+  const object = value.kind === 'term' ? state.get(address) : undefined;
+  const shape = object && declaredShape(state, object, name);
+  return shape?.is === 'client' ? m.values.typed(value, shape) : value;
+}
+
 /** A field of an object or of its prototypes. Gives the first prototype that is not in the heap as `unknownBase`. */
 function lookUp(
   state: State,
@@ -231,7 +238,7 @@ export function load(
   if (isNullish(object)) return endPath(m, { state, site: position.site }, 'nullish');
   const own = state.heap.get(object);
   const patched = own?.kind === 'patch' ? own.fields.get(nameOf(key)) : undefined;
-  if (patched) return patched;
+  if (patched) return withDeclaredClient(m, state, object, nameOf(key), patched);
   if (object.kind === 'term') return loadFromTerm(m, state, object, key, position);
   if (object.kind === 'object' || object.kind === 'closure')
     return loadFromObject(m, state, object, key, position);

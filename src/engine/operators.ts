@@ -5,6 +5,7 @@ import {
   fieldNameOf,
   Flag,
   isErrorPath,
+  isImportedConstant,
   isNullish,
   libraryNameOf,
   shapeOf,
@@ -12,6 +13,7 @@ import {
 } from '../domain/values.js';
 import { age } from './error-flow.js';
 import type { Machine } from './machine.js';
+import { asErrorClass } from './results.js';
 
 /** The name of the model that applies a method's decorator. */
 export const DECORATE_METHOD = 'decorate method';
@@ -146,9 +148,14 @@ function bitwise(m: Machine, operator: '&' | '|', a: Value, b: Value): Value {
   return m.values.constant(operator === '&' ? left & right : left | right);
 }
 
-/** An imported constant is resolved only if it is compared with an error. */
-const forced = (m: Machine, state: State, value: Value, other: Value): Value =>
-  other.taint === 0 ? value : m.force(state, value);
+/** An imported constant is resolved only if it is compared with an error, or with what a classifier may have made of one. */
+function forced(m: Machine, state: State, value: Value, other: Value): Value {
+  if (other.taint !== 0) return m.force(state, value);
+  const isClassified = state.errors.some(({ faults }) => faults.some(({ choices }) => choices.length > 0));
+  if (!isClassified || !isImportedConstant(value)) return value;
+  if (other.kind === 'constant') return m.force(state, value);
+  return isImportedConstant(other) ? asErrorClass(m, m.force(state, value)) : value;
+}
 
 function compare(m: Machine, state: State, operator: string, left: Value, right: Value, site: Site): Value {
   const [a, b] = [forced(m, state, left, right), forced(m, state, right, left)];

@@ -7,6 +7,7 @@ import { shapeOf, type Term, type Value } from '../domain/values.js';
 import { isModelCode } from '../modules/project.js';
 import { age, caughtErrors, doubt, throwOwnError } from './error-flow.js';
 import { isUnderContract } from './imported-calls.js';
+import { followsFailure } from './later-failures.js';
 import type { Machine, Position } from './machine.js';
 import { awaitedShape } from './shapes.js';
 
@@ -53,12 +54,13 @@ export function runAsync(m: Machine, state: State, site: Site, run: () => Outcom
 }
 
 /** Whether an exception of unknown code is worth following. Only one failure is followed on a path. */
-export function mayThrow(m: Machine, state: State, { isInTry, isInLoop, frame }: Position): boolean {
+export function mayThrow(m: Machine, state: State, { isInTry, isInLoop, frame, site }: Position): boolean {
   return (
     !m.previous &&
     state.errors.length === 0 &&
     (isInTry || state.isBusy || (isInLoop && state.sessions.some(({ phase }) => phase === 'committed'))) &&
-    !isUnderContract(m, state, frame)
+    !isUnderContract(m, state, frame) &&
+    followsFailure(m, state, site)
   );
 }
 

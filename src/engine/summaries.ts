@@ -76,7 +76,9 @@ function inputsOf(
     ({ producer, handle }) => found.has(producer) || found.has(handle),
   );
   const typestate =
-    state.errors.length === 0 || reachesSession ? `${state.key} ${state.marks} ${state.hasCaught}` : '';
+    state.errors.length === 0 || reachesSession
+      ? `${state.key} ${state.marks} ${state.hasCaught} ${state.skipsKnownFailures}`
+      : '';
   return [
     given.map(({ id }) => id),
     typestate,

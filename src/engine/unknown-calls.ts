@@ -14,15 +14,17 @@ import {
   isNullish,
   libraryNameOf,
   shapeOf,
+  union,
   type Shape,
   type TermOptions,
   type Value,
 } from '../domain/values.js';
 import { isPassedOn } from '../ir/uses.js';
 import { age, caughtErrors, doubt, errorsIn, errorsWhere, surface, throwOwnError } from './error-flow.js';
-import { innerCall, type Invocation, type Machine, type Registration } from './machine.js';
+import { innerCall, type Invocation, type Machine } from './machine.js';
 import { awaitValue, mayThrow, observe } from './promises.js';
 import { noteEffect } from './reactions.js';
+import { registeredBy, type Registered } from './registrations.js';
 import { STOPPED } from './second-call.js';
 import { resultShape } from './shapes.js';
 import { forgetAssignedFlags, publish } from './shared-state.js';
@@ -108,22 +110,6 @@ export function getsTracked(m: Machine, { state, args }: Pick<Invocation, 'state
 export const wrapsOperation = (m: Machine, { state, args }: Invocation): boolean =>
   args.some((arg) => isRelevant(m, arg) || state.pending.some(({ promise }) => promise === arg));
 
-/** How the last function that a call gets is called, if the callee is a framework's. The arguments between the path and it are middleware. */
-function registrationOf(
-  m: Machine,
-  callee: Value,
-  { state, site, args }: Invocation,
-): Registration | undefined {
-  const kind = m.models.entryKindOf(libraryNameOf(callee) ?? '', site.at.file);
-  const middleware = args
-    .slice(0, args.findLastIndex(isFunction))
-    .flatMap((arg, index) =>
-      index === 0 && !isFunction(arg) ? [] : [...reachable(m.values, state, [arg], 'data')],
-    )
-    .filter((part) => isFunction(part) || part.kind === 'term');
-  return kind && { kind, at: site.at, middleware };
-}
-
 /** The methods with which libraries stop a server, a job or a subscription. */
 const STOPPING =
   /^AbortController\(\)\.abort$|\.(?:close|stop|destroy|pause|cancel|unsubscribe|off|remove(?:All)?Listeners?)$/;
@@ -164,13 +150,14 @@ export function callThrough(m: Machine, callee: Value, call: Invocation, isTrace
 }
 
 /** Runs the functions that unknown code receives, if they can affect what is under way. The others become entry points. */
-function runCallbacks(m: Machine, call: Invocation, registration: Registration | undefined): Outcome[] {
+function runCallbacks(m: Machine, call: Invocation, registered: Registered | undefined): Outcome[] {
   const { state, site } = call;
   let outcomes = [returning(state, m.values.undefined)];
   const isFailing = mayReact(m, call);
   const { isBusy } = state;
-  for (const arg of call.args) {
-    const isHandler = registration && arg === call.args.findLast(isFunction);
+  const { handler, registration } = registered ?? {};
+  for (const arg of handler ? union(call.args, [handler]) : call.args) {
+    const isHandler = registration && arg === handler;
     const runsNow = isFunction(arg) && (isFailing || (isBusy && isRelevant(m, arg)));
     if (!runsNow) forgetAssignedFlags(m, state, arg);
     if (isHandler && !m.isMuted && !m.previous) publish(m, state, registration.middleware ?? []);
@@ -212,7 +199,7 @@ export function callUnknown(m: Machine, callee: Value, call: Invocation, isOpaqu
   if (call.state.isRoutine) m.routine.add(routineKey(call));
   m.events.calledUnknown(callee, call, false);
   if (call.state.errors.length > 0 && STOPPING.test(libraryNameOf(callee) ?? '')) call.state.marks |= STOPPED;
-  return runCallbacks(m, call, registrationOf(m, callee, call)).flatMap(({ state, value, isThrow }) => {
+  return runCallbacks(m, call, registeredBy(m, callee, call)).flatMap(({ state, value, isThrow }) => {
     const given = [...args, ...(call.rest ? [call.rest] : []), ...(isOpaque ? [receiver] : []), value];
     const taint = escape(m, state, given, site);
     // An error-first callback receives a failure as its first argument.

@@ -2,7 +2,7 @@
 import { cell } from '../domain/heap.js';
 import { Iteration, type Site } from '../domain/sites.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
-import { Flag, shapeOf, textOf, type Value } from '../domain/values.js';
+import { Flag, shapeOf, textOf, type Shape, type Value } from '../domain/values.js';
 import type { IrFunction, Variable } from '../ir/instructions.js';
 import { UNROLLING } from './collections.js';
 import { errorsIn, surface } from './error-flow.js';
@@ -70,6 +70,11 @@ export function forkOver(
   });
 }
 
+function declaredShape(m: Machine, scope: Site, { type }: Variable): Shape | undefined {
+  const module = type && m.project.moduleOf(scope.at.file);
+  return module && resolveType(m, module, type);
+}
+
 export function readVariable(
   m: Machine,
   state: State,
@@ -80,12 +85,14 @@ export function readVariable(
   if (!scope) return m.values.undefined;
   const address = cellOf(m, scope, variable);
   const own = state.heap.get(address)?.items[0];
-  if (own) return own;
+  if (own) {
+    const declared = own.kind === 'term' ? declaredShape(m, scope, variable) : undefined;
+    return declared?.is === 'client' ? m.values.typed(own, declared) : own;
+  }
   const initial = state.shared.get(address)?.items[0];
   if (initial && initial.kind !== 'constant' && variable.writers.length === 0) return initial;
   if (initial) m.events.readShared(initial);
-  const module = m.project.moduleOf(scope.at.file);
-  const shape = variable.type && module && resolveType(m, module, variable.type);
+  const shape = declaredShape(m, scope, variable);
   const closureOf = (fn: IrFunction): Value | undefined =>
     closureIn(m, scopes.slice(0, variable.depth + 1), fn);
   const values = initialValues(m, {
@@ -110,7 +117,7 @@ export function onSharedStore(
   value: Value,
   site: Site,
 ): void {
-  m.events.storedShared(state, value);
+  m.events.storedShared(state, value, site);
   if (before && before !== value) m.host.released(state, before, site);
   if (value.flags & Flag.Counter) return;
   const taint = errorsIn(m, state, [value]);

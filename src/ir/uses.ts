@@ -1,6 +1,15 @@
-/* Where the result of a call goes within its function, whatever the path. */
+/* Where the result of an instruction goes within its function, whatever the path. */
 import { oncePer } from '../cache/memoize.js';
-import type { Call, Instruction, InstructionOf, IrFunction, Register, Terminator } from './instructions.js';
+import type {
+  Call,
+  Instruction,
+  InstructionOf,
+  IrFunction,
+  Location,
+  Primitive,
+  Register,
+  Terminator,
+} from './instructions.js';
 import { operandsOf, targetOf } from './liveness.js';
 
 type Code = Instruction | Terminator;
@@ -16,11 +25,15 @@ const COMPUTATIONS: ReadonlySet<Code['op']> = new Set([...COPIES, 'prim', 'load'
  * The instructions at which a result ends up, through those for which `passesOn` holds. One whose own result is never read is such an end.
  * The code is read in source order, because statements reuse their temporary registers.
  */
-function endsOf(call: Call, fn: IrFunction, passesOn: (code: Code) => boolean): Code[] {
+function endsOf(
+  origin: Extract<Instruction, { to: Register }>,
+  fn: IrFunction,
+  passesOn: (code: Code) => boolean,
+): Code[] {
   const all = codeOf(fn);
-  const ends = new Set<Code>([call]);
-  const holders = new Map<Register, Code>([[call.to, call]]);
-  for (const code of all.slice(all.indexOf(call) + 1)) {
+  const ends = new Set<Code>([origin]);
+  const holders = new Map<Register, Code>([[origin.to, origin]]);
+  for (const code of all.slice(all.indexOf(origin) + 1)) {
     const sources = operandsOf(code).flatMap((one) =>
       typeof one === 'number' ? (holders.get(one) ?? []) : [],
     );
@@ -50,6 +63,40 @@ export function onlyReaches(call: Call, fn: IrFunction, test: (receiver: Call) =
   const isAccepted = (code: Code): boolean => code !== call && code.op === 'call' && test(code);
   return endsOf(call, fn, (code) => COMPUTATIONS.has(code.op) && !isAccepted(code)).every(isAccepted);
 }
+
+const isCalculation = ({ op }: Code): boolean => op === 'prim' || op === 'step' || COPIES.has(op);
+
+/** Whether a function branches on its first parameter itself, as an error-first callback does. */
+export function testsFirstParameter(fn: IrFunction): boolean {
+  return instructionsOf([fn], 'read').some(
+    (read) =>
+      read.variable.name === fn.parameterNames[0] &&
+      endsOf(read, fn, (code) => code.op === 'prim' && code.operator !== 'missing').some(
+        ({ op }) => op === 'branch',
+      ),
+  );
+}
+
+/** The name of the variable or property that an instruction reads or assigns. */
+function accessedName(code: Code): Primitive {
+  if (code.op === 'read' || code.op === 'write') return code.variable.name;
+  return (code.op === 'load' || code.op === 'store') && typeof code.key === 'object'
+    ? code.key.constant
+    : undefined;
+}
+
+/** Whether what is assigned at a place may decide a branch: some function tests or returns a variable or property of that name. */
+export const mayBeTested = oncePer((at: Location, functions: readonly IrFunction[]): boolean => {
+  const assignment = functions
+    .flatMap(codeOf)
+    .find((code) => (code.op === 'write' || code.op === 'store') && code.at === at);
+  const name = assignment && accessedName(assignment);
+  const isTested = (code: Code, fn: IrFunction): boolean =>
+    (code.op === 'read' || code.op === 'load') &&
+    accessedName(code) === name &&
+    endsOf(code, fn, isCalculation).some(({ op }) => op === 'branch' || op === 'return');
+  return name === undefined || functions.some((fn) => codeOf(fn).some((code) => isTested(code, fn)));
+});
 
 /** The instructions of one kind in some functions. */
 export const instructionsOf = <Op extends Instruction['op']>(

@@ -9,6 +9,7 @@ import { returning, type Outcome } from '../domain/state.js';
 import { isFunction, shapeOf, type Shape, type Term, type Value } from '../domain/values.js';
 import { variantTable, type VariantTable } from '../domain/variants.js';
 import { age, caughtErrors, mark, onCatch } from '../engine/error-flow.js';
+import { followsFailure, joinContinuation } from '../engine/later-failures.js';
 import { endPath } from '../engine/limits.js';
 import type { Invocation, Machine } from '../engine/machine.js';
 import { toPromise } from '../engine/promises.js';
@@ -253,13 +254,15 @@ export class ClientCalls {
     this.observer.operation(full);
     if (state.isRoutine) this.#routine.set(site, producer);
     const { errors } = state;
-    for (const error of advanceErrors(full)) this.observer.abandoned(state, error, errors);
+    const abandoned = advanceErrors(full);
+    for (const error of abandoned) this.observer.abandoned(state, error, errors);
+    joinContinuation(m, state, site, abandoned);
     if (operation !== 'close' && style !== 'sync') state.last = call;
     const outcomes = transition(
       m.values,
       full,
       this.#resultOf(event),
-      this.#isFailureNew(full) ? this.#bitOf(table) : undefined,
+      this.#isFailureNew(full) && followsFailure(m, state, site) ? this.#bitOf(table) : undefined,
     );
     for (const { state: after, isThrow } of outcomes) {
       const error = isThrow ? after.errors.at(-1) : undefined;

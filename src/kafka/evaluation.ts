@@ -1,5 +1,5 @@
 /* Evaluates a condition on an error for one variant of that error. */
-import { ANY_ERROR, TYPE_ERROR } from '../clients/error-shapes.js';
+import { isShapeless } from '../clients/error-shapes.js';
 import { profileOf, type ErrorLayer, type ErrorVariant } from '../clients/index.js';
 import {
   fieldNameOf,
@@ -210,10 +210,13 @@ export class Evaluation {
     return operand && ('value' in operand ? known(String(operand.value)) : this.#textOf([second]));
   }
 
-  /** Whether the error has no known shape, and so may pass a guard that tells the client's errors by their `code`. */
+  /** Whether the error has no known shape, and so may pass a guard that tells the client's errors by `code`, or by another field that all of them have. */
   #mayHave(field: string | undefined): boolean {
     const [layer] = this.variant.layers;
-    return field === 'code' && (layer === ANY_ERROR || layer === TYPE_ERROR);
+    if (field === undefined || !isShapeless(layer)) return false;
+    const isCommon = ({ row, layers: [other] }: ErrorVariant): boolean =>
+      row === 'local' || isShapeless(other) || Object.hasOwn(other.fields, field);
+    return field === 'code' || (field !== 'name' && this.table.variants.every(isCommon));
   }
 
   #unary({ op, args: [first, second] }: Term): Concrete {

@@ -5,12 +5,12 @@ import { declaredMajorVersion } from '../modules/project-root.js';
 const VERB = '(?:get|post|put|patch|delete|all)';
 
 /** The other methods that return the application or a route. */
-const CHAINED = 'route|use|set|enable|disable|register|basePath';
+const CHAINED = 'route|use|set|enable|disable|register|basePath|withTypeProvider';
 
 const REGISTRATIONS: readonly (readonly [RegExp, EntryKind])[] = [
   [
     new RegExp(
-      `^(?:express|express-promise-router|fastify|@koa/router|koa-router|hono):\\w*\\(\\)\\.(?:(?:${VERB}|${CHAINED})\\(\\)\\.)*${VERB}$`,
+      `^(?:express|express-promise-router|fastify|@koa/router|koa-router|hono):\\w*\\(\\)\\.(?:(?:${VERB}|${CHAINED})\\(\\)\\.)*(?:${VERB}|route)$`,
     ),
     'request',
   ],
@@ -21,6 +21,7 @@ const REGISTRATIONS: readonly (readonly [RegExp, EntryKind])[] = [
     'job',
   ],
   [/^node-cron:schedule$/, 'job'],
+  [/^async[:/](?:queue|priorityQueue|cargo|cargoQueue):?$/, 'worker'],
 ];
 
 /** How the functions that a call or a decorator in `file` registers are called. */
@@ -30,6 +31,10 @@ export function entryKindOf(name: string, file: string): EntryKind | undefined {
   const isBare = kind && name.startsWith('express:') && (declaredMajorVersion(file, 'express') ?? 5) < 5;
   return isBare ? 'bare-request' : kind;
 }
+
+/** The frameworks spell their routes alike. Express stands for all, since only its version matters. */
+export const routeKindOf = (method: string, file: string): EntryKind | undefined =>
+  entryKindOf(`express:().${method}`, file);
 
 /** Whether a library's middleware or decorator never makes a request wait for another. */
 export const isPlainMiddleware = (name: string): boolean =>

@@ -17,6 +17,8 @@ export const requireTransactionEnd = createRule({
       returns:
         'This transaction is still open when the function returns{{where}}. Commit or abort it on every path.',
       again: 'This transaction is still open when the next one begins {{at}}. Commit or abort it first.',
+      refusedCommit:
+        'After {{error}} from this commit, the transaction is still open when the next one begins {{at}}. Abort it first.',
       abortBefore: 'Abort the transaction before leaving.',
       wrap: 'Abort the transaction if anything fails before the commit.{{remaining}}',
       beginBefore: 'Begin the transaction before the `try`.',
@@ -28,9 +30,9 @@ export const requireTransactionEnd = createRule({
     },
   },
   kinds: ['left-open'],
-  message: (finding) => ({
-    messageId: (['throws', 'stranded', 'again'] as const).find((id) => id === finding.detail) ?? 'returns',
+  message: (finding, ofDetail) => ({
+    messageId: ofDetail ?? 'returns',
     data: { where: finding.related ? ` ${wordsOf(finding).at}` : '' },
   }),
-  candidates: transactionEnd,
+  candidates: (context) => (context.finding.detail === 'refused-commit' ? [] : transactionEnd(context)),
 });

@@ -138,3 +138,24 @@ it('the work grows about linearly with the returns that pass one finally', () =>
     (pieces) => `try { ${handler(pieces.join('\n'))} } finally { console.info(hint); }`,
   );
 });
+
+it('the failures of one round of nested loops do not multiply those of the next', () => {
+  const { steps } = workOn(`const other = make();
+    await other.connect();
+    async function copy(file) {
+      const own = await other.transaction();
+      try {
+        await own.send({ topic: 't', messages: await options.read(file) });
+        await own.commit();
+        return true;
+      } catch (e) {
+        await own.abort();
+        for (const owner of await options.owners(file)) if (owner.isAwake) await options.tell(owner, e);
+        return false;
+      }
+    }
+    for (const folder of options.folders)
+      for (const { value } of await Promise.allSettled(folder.map(copy))) if (value) count++;`);
+
+  expect(steps).toBeLessThan(100_000);
+});

@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { lint } from '../lint.js';
+import { TestProject } from '../modules/project.js';
+import { blocksUnder, documentOf } from '../rule-documents.js';
 import { HERE, itTellsApart, KAFKAJS, transaction, twins } from './twins.js';
 
 const RULE = 'require-application-recoverable-path';
@@ -124,6 +126,21 @@ describe('an unknown error that skips the recovery', () => {
         LISTED,
         ALWAYS,
       ),
+      twins(
+        'a producer that the next call finds',
+        (operator) => `${KAFKAJS}
+      let producer;
+      export async function publish(messages) {
+        producer ${operator} make();
+        try { await producer.connect(); ${transaction()} }
+        catch (error) { ${HERE}
+          if (error.code === 47) producer = undefined;
+          throw error;
+        }
+      }`,
+        '??=',
+        '=',
+      ),
       twins('a job, once', job, LISTED, ALWAYS),
       twins(
         'a caller that logs the error, once',
@@ -220,6 +237,12 @@ describe('an unknown error that skips the recovery', () => {
     ['no-dead-error-check'],
   );
 
+  it("reports the example on the rule's page", () => {
+    const examples = blocksUnder(documentOf(RULE), 'A recovery that unknown errors skip');
+
+    expect(examples.flatMap(({ code }) => lint(code, 'program.ts').map(({ rule }) => rule))).toEqual([RULE]);
+  });
+
   it('accepts a rethrow that discards a local producer', () => {
     const code = `${KAFKAJS}
       export async function poll(store) {
@@ -231,6 +254,47 @@ describe('an unknown error that skips the recovery', () => {
       }`;
 
     expect(lint(code, 'program.ts')).toEqual([]);
+  });
+});
+
+describe('a skipped recovery in an imported file', () => {
+  const reportsOn = (text: string, call = 'await publish(await load());'): string[][] => {
+    const project = new TestProject({
+      'publish.js': text,
+      'job.js': `import cron from 'node-cron';
+        import { publish } from './publish.js';
+        cron.schedule('* * * * *', async () => { ${call} });`,
+    });
+    return [project.lint('publish.js'), project.lint('job.js')];
+  };
+
+  it('is reported there alone, whether the caller rethrows or logs', () => {
+    expect(reportsOn(publisher(LISTED))).toEqual([[RULE], []]);
+    expect(reportsOn(publisher(LISTED), 'await publish([]).catch(console.error);')).toEqual([[RULE], []]);
+  });
+
+  it('is reported at the call if only the caller shows that the program goes on', () => {
+    expect(reportsOn(publisher('if (isFenced(error)) process.exit(1);'))).toEqual([[], [RULE]]);
+  });
+
+  it('is left to the rule on reuse if a failed abort of librdkafka replaces the producer', () => {
+    const aborting = (onFailure: string): string => `import { KafkaJS } from '@confluentinc/kafka-javascript';
+      const make = () => new KafkaJS.Kafka().producer({ 'transactional.id': 't' });
+      let producer = make();
+      const renew = () => (producer = make()).connect();
+      export async function publish(record) {
+        await producer.transaction();
+        try { await producer.send(record); }
+        catch (error) {
+          if (error.code === KafkaJS.ErrorCodes.ERR__FENCED) await renew();
+          else await producer.abort().catch(${onFailure});
+          throw error;
+        }
+        await producer.commit().catch(() => process.exit(1));
+      }`;
+
+    expect(reportsOn(aborting('console.error'))).toEqual([[RULE], []]);
+    expect(reportsOn(aborting('renew'))).toEqual([[], ['no-defunct-producer-reuse']]);
   });
 });
 
