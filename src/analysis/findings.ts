@@ -71,6 +71,7 @@ function findingOf(report: Report, nodes: Nodes, { project, consumers, coverage 
       offender: nodeOf(nodes, report.offender),
       related: nodeOf(nodes, report.related),
       handler: nodeOf(nodes, fault?.handler),
+      choices: fault?.choices.flatMap((one) => one.site.chain.flatMap(({ at }) => nodes.get(at) ?? [])) ?? [],
       rows: fault?.call ? rowsIn(fault.call.table, fault.mask) : new Set(),
       variants: new Set(fault?.call ? variantsIn(fault.call.table, fault.mask) : []),
       quoted,
@@ -99,7 +100,7 @@ export function findingsOf(
   const findings = (some: readonly Report[]): Finding[] =>
     merged(some, nodes).flatMap((report) => findingOf(report, nodes, run) ?? []);
   return {
-    allFindings: findings(placed.filter((report) => !inherited.has(report))),
+    allFindings: findings(placed.filter((report) => !inherited.has(report) && !report.needsOwner)),
     inherited: findings([...inherited]),
   };
 }

@@ -26,7 +26,9 @@ import { redelivery } from './redelivery.js';
 import { replay } from './replay.js';
 import { resend } from './resend.js';
 import { rivalRunners } from './rival-runners.js';
+import { skippedRecovery } from './skipped-recovery.js';
 import { swallowed } from './swallowed.js';
+import { unabortedCommit } from './unaborted-commit.js';
 import { unfinishedBatch } from './unfinished-batch.js';
 import { unguardedAbort } from './unguarded-abort.js';
 
@@ -34,11 +36,13 @@ const CHECKS: readonly Check[] = [
   resend,
   abortLoop,
   swallowed,
+  skippedRecovery,
   abortAfterCommit,
   replay,
   redelivery,
   commitAfterFailedSend,
   leftOpen,
+  unabortedCommit,
   futileRetry,
   defunctReuse,
   keptProducer,
