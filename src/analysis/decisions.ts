@@ -4,6 +4,7 @@ import type { Fault } from '../domain/errors.js';
 import { maskOf } from '../domain/variants.js';
 import type { Coverage } from '../engine/coverage.js';
 import type { Location } from '../ir/instructions.js';
+import { enclosingCatch } from '../syntax/enclosing.js';
 import type { Decision } from './result.js';
 
 export function decisionsOf(
@@ -21,7 +22,9 @@ export function decisionsOf(
   return [...sides].flatMap(([at, both]) => {
     const test = nodes.get(at);
     const [yes = 0n, no = 0n] = both.map((side) => side.get(table));
-    if (!test || routineBranches.has(at) || !((yes | no) & own)) return [];
+    if (!test || !((yes | no) & own)) return [];
+    // An error-first callback also runs after a success.
+    if (table.style === 'callback' && routineBranches.has(at) && !enclosingCatch(test)) return [];
     const side = (no & own) === 0n;
     const others = side ? no : yes;
     return {

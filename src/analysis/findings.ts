@@ -71,7 +71,6 @@ function findingOf(report: Report, nodes: Nodes, { project, consumers, coverage 
       offender: nodeOf(nodes, report.offender),
       related: nodeOf(nodes, report.related),
       handler: nodeOf(nodes, fault?.handler),
-      choices: fault?.choices.flatMap((one) => one.site.chain.flatMap(({ at }) => nodes.get(at) ?? [])) ?? [],
       rows: fault?.call ? rowsIn(fault.call.table, fault.mask) : new Set(),
       variants: new Set(fault?.call ? variantsIn(fault.call.table, fault.mask) : []),
       quoted,

@@ -4,6 +4,7 @@
  */
 import type { CheckContext } from '../checks/check.js';
 import { exportedBy, outliving, recoveryOf, surfacedAtExit } from '../checks/exits.js';
+import { REWOUND } from '../checks/missing-rewind.js';
 import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import type { Value } from '../domain/values.js';
 import { isArgument } from '../engine/invoke.js';
@@ -57,7 +58,7 @@ export function producerFates({ m }: CheckContext, records: FateRecord[]): Obser
         const fate = recoveryOf(state, error) ?? (isOnProducer(error, producer) ? 'kept' : undefined);
         const handling = {
           isAborted: error.abort !== undefined,
-          isSurfaced: has(error, Status.Surfaced | Status.Stored),
+          isSurfaced: has(error, Status.Surfaced | Status.Stored | REWOUND),
         };
         if (fate)
           records.push({ entry, faults: error.faults, fate, isFailure: false, isThrown: false, ...handling });
@@ -77,7 +78,10 @@ export function producerFates({ m }: CheckContext, records: FateRecord[]): Obser
         const isThrown = exit.kind === 'throw' && exit.state.errors.length === 1;
         const isFailure = exit.kind !== 'return';
         const isSurfaced =
-          isFailure || faults.every(isAnswered) || (surfacedAtExit(m, exit) & error.bit) !== 0;
+          isFailure ||
+          has(error, REWOUND) ||
+          faults.every(isAnswered) ||
+          (surfacedAtExit(m, exit) & error.bit) !== 0;
         const record = {
           entry,
           faults,

@@ -34,7 +34,7 @@ export interface NamedError {
   readonly name: string;
 }
 
-/** An operand of a condition that the errors of a finding reach, and that no path without an error does. */
+/** An operand of a condition that the errors of a finding reach, and that no success does. */
 export interface Decision {
   readonly test: TSESTree.Node;
   /** Whether it is true for the finding's unknown errors, or for all its errors if none is unknown. */
@@ -75,8 +75,6 @@ export interface Finding {
   readonly related: TSESTree.Node | undefined;
   /** The catch clause or function that handles the error. */
   readonly handler: TSESTree.Node | undefined;
-  /** The tests that have chosen the path of the error, each after the calls that lead to it. */
-  readonly choices: readonly TSESTree.Node[];
   /** Set when the cause is in another file. Such a finding has no fix. */
   readonly remote?: RemoteLocation | undefined;
   /** Where the operation and the related place are, if `call` and `related` only lead to them in another file. */
@@ -169,7 +167,7 @@ export interface ErrorOutcome {
   readonly isThrown: boolean;
   /** An abort has followed the error. */
   readonly isAborted: boolean;
-  /** It is thrown, returned, answered or passed to unknown code, and not only logged. */
+  /** It is not only logged: it is thrown, returned, answered or passed to unknown code, or its consumer is rewound. */
   readonly isSurfaced: boolean;
 }
 

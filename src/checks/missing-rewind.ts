@@ -20,7 +20,7 @@ import { isInRunner } from '../kafka/runner.js';
 import { about, certainFaults, type Check } from './check.js';
 
 /** The consumer may have been rewound since the error. */
-const REWOUND = newStatus();
+export const REWOUND = newStatus();
 
 /** The path has resolved an offset of its batch that no transaction has committed. */
 const RESOLVED = newMark();

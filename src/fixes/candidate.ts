@@ -31,6 +31,8 @@ export interface Candidate<MessageIds extends string> {
   readonly resolves?: readonly Finding[];
   /** The statement or promise from which an error will propagate, where the program carries on today. */
   readonly raisesAt?: TSESTree.Node | undefined;
+  /** It mends one of the three main mistakes, so its verification may cost more. */
+  readonly isRepair?: boolean;
   /** Its purpose is to make a name refer to another variable. */
   readonly rebinds?: boolean;
   /** Suggested only if no earlier candidate is. It can still be the autofix. */

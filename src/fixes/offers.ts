@@ -10,11 +10,9 @@ import { CHECKS_INVARIANTS } from '../invariant.js';
 import { enclosingFunction } from '../syntax/enclosing.js';
 import { isFunction } from '../syntax/node-kinds.js';
 import {
-  CALLERS_PRODUCER,
   failureOf,
   hasReason,
   KEPT_PRODUCER,
-  MAY_RESUME,
   OTHER_FILE,
   OTHER_SHAPE,
   OUTDATES_COMMENT,
@@ -63,6 +61,7 @@ const MAX_BATCHES = 16;
 
 /** The part of a file's budget that all rules may spend on suggestions. Later findings get their offers once earlier ones are gone. */
 const MAX_SUGGESTION_STEPS = 30_000;
+const MAX_REPAIR_STEPS = 100_000;
 
 /** What the rules have spent on a file, and have learnt. */
 interface FileState {
@@ -110,7 +109,8 @@ function verdictOn(
   };
   const known = state.verdicts.get(keyOf(proposal));
   const isSuggested = !batch.every(isSafe);
-  const allowed = isSuggested ? MAX_SUGGESTION_STEPS - state.suggestionSteps : Infinity;
+  const limit = batch.every(({ isRepair }) => isRepair) ? MAX_REPAIR_STEPS : MAX_SUGGESTION_STEPS;
+  const allowed = isSuggested ? limit - state.suggestionSteps : Infinity;
   const left = Math.min(allowed, analysis.budget.left - state.steps);
   if (known || left <= 0 || expectedCost(proposal, analysis) > left) return known;
   const verdict = orElse(() => verify(proposal, analysis, context), bareVerdict);
@@ -210,19 +210,7 @@ function offerAmong<Ids extends string>(
     if (found.tier === 'none') refusal = !refusal || refusal === UNRESOLVED ? found : refusal;
     else if (found.tier === 'autofix') [chosen, suggest] = [autofixes([option], of.analysis, context)[0], []];
     else {
-      const isAboutCall =
-        ['resend', 'abort-loop', 'swallowed'].includes(finding.kind) && option.resolves.length === 1;
-      const [start, end] = (isAboutCall ? finding.call : (enclosingFunction(finding.call) ?? finding.call))
-        .range;
-      const isLeftBroken =
-        finding.kind !== 'dead-test' &&
-        finding.kind !== 'abortable-test' &&
-        verdict?.unrecovered.some((call) => start <= call && call < end) &&
-        !hasReason(found, CALLERS_PRODUCER, KEPT_PRODUCER, MAY_RESUME);
-      const all =
-        isLeftBroken && !recovers
-          ? weakest(found, finding.isInConsumer ? STILL_CONSUMING : STILL_BROKEN)
-          : found;
+      const all = weakest(found, recoveryLeftBy(option, found, verdict));
       const remaining = all.reasons.map(({ text }) => ` ${text}`).join('');
       const edits = fixOf([...change, ...option.cleanUp], of.sourceCode);
       const descriptor = {
@@ -245,6 +233,23 @@ function offerAmong<Ids extends string>(
   const [description, fix = null] = chosen ?? [];
   return { fix, description, suggest, refusal: fix || suggest.length > 0 ? undefined : reasons[0]?.text };
 }
+
+/** What a change to a handler leaves to do for its producer. The removal of a retry or of a test does not claim to recover. */
+function recoveryLeftBy(
+  { of, resolves, recovers }: Option<string>,
+  found: Applicability,
+  verdict?: Verdict,
+): Applicability {
+  const { kind, call, isInConsumer } = of.finding;
+  if (recovers || hasReason(found, KEPT_PRODUCER) || REMOVALS.includes(kind)) return SAFE;
+  const [start, end] = (
+    kind === 'swallowed' && resolves.length === 1 ? call : (enclosingFunction(call) ?? call)
+  ).range;
+  if (!verdict?.unrecovered.some((at) => start <= at && at < end)) return SAFE;
+  return isInConsumer ? STILL_CONSUMING : STILL_BROKEN;
+}
+
+const REMOVALS: readonly Finding['kind'][] = ['resend', 'abort-loop', 'abortable-test', 'dead-test'];
 
 /** Splits changes into batches that ESLint can apply in one pass: within a batch no two of them touch. */
 function disjointBatches<Item extends { readonly change: Change }>(items: readonly Item[]): Item[][] {

@@ -38,5 +38,5 @@ export const requireApplicationRecoverablePath = createRule({
       data: { advice: isInConsumer ? RESTART : usual },
     };
   },
-  candidates: (context) => (context.finding.detail === 'skipped' ? [] : surfaced(context)),
+  candidates: surfaced,
 });

@@ -88,7 +88,7 @@ describe('a resend becomes an abort', () => {
       `${CONFLUENT}\n${inTransaction(`for (;;) { try { await tx.send(m); break; } catch (e) { if (e.code !== ErrorCodes.${code} && e.code !== ErrorCodes.ERR__MSG_TIMED_OUT) throw e; } }`)}`;
 
     expect(offer(retry('ERR__QUEUE_FULL'))).toEqual([]);
-    expect(offer(retry('ERR__TIMED_OUT'))).toEqual([`Remove the retry, and send once. ${REMAINING}`]);
+    expect(offer(retry('ERR__TIMED_OUT'))).toEqual(['Remove the retry, and send once.']);
   });
 });
 

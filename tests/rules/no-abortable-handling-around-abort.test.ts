@@ -141,7 +141,7 @@ export async function rollBack() {
           suggestions: [
             {
               messageId: 'abortOnce',
-              desc: 'Remove the retry, and abort once. Check that every caller handles the rejection and still cleans up. A broken producer must still be recreated.',
+              desc: 'Remove the retry, and abort once. Check that every caller handles the rejection and still cleans up.',
             },
           ],
         },

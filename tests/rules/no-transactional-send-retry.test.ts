@@ -293,12 +293,7 @@ export async function publish(messages) {
           column: 3,
           endLine: 5,
           endColumn: 16,
-          suggestions: [
-            {
-              messageId: 'sendOnce',
-              desc: 'Remove the retry, and send once. A broken producer must still be recreated.',
-            },
-          ],
+          suggestions: [{ messageId: 'sendOnce', desc: 'Remove the retry, and send once.' }],
         },
       ],
     },
@@ -365,7 +360,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'sendOnce',
-              desc: 'Remove the retry, and send once. The transaction must still be aborted. A broken producer must still be recreated.',
+              desc: 'Remove the retry, and send once. The transaction must still be aborted.',
             },
           ],
         },

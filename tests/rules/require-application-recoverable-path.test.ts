@@ -117,19 +117,20 @@ export async function publishAll(batches) {
   invalid: [
     {
       name: 'replaces the producer only if it is fenced, and rethrows',
-      code: `import type { Producer } from 'kafkajs';
-export class Outbox {
-  constructor(private producer: Producer, private readonly spare: Producer) {}
-  async flush() {
-    const transaction = await this.producer.transaction();
-    try {
-      await transaction.commit();
-    } catch (error) {
-      if (error.type === 'INVALID_PRODUCER_EPOCH') this.producer = this.spare;
-      throw error;
-    }
-  }
-}`,
+      diff: ` import type { Producer } from 'kafkajs';
+ export class Outbox {
+   constructor(private producer: Producer, private readonly spare: Producer) {}
+   async flush() {
+     const transaction = await this.producer.transaction();
+     try {
+       await transaction.commit();
+     } catch (error) {
+-      if (error.type === 'INVALID_PRODUCER_EPOCH') this.producer = this.spare;
++      this.producer = this.spare;
+       throw error;
+     }
+   }
+ }`,
       errors: [
         {
           messageId: 'skipped',
@@ -139,6 +140,12 @@ export class Outbox {
           column: 7,
           endLine: 8,
           endColumn: 20,
+          suggestions: [
+            {
+              messageId: 'makeDefault',
+              desc: 'Use the branch for application-recoverable errors as the default. Check that your recovery code suits the errors that now reach it. A failed commit may have succeeded, so its records must not be sent again.',
+            },
+          ],
         },
       ],
     },

@@ -12,6 +12,7 @@ import type { FixContext, Source } from '../candidate.js';
 import { isInert, isPure, NO_OPERATIONS } from '../preconditions/effects.js';
 import { isPureModule } from '../preconditions/modules.js';
 import {
+  inOrder,
   inserted,
   isConsistent,
   isKept,
@@ -20,8 +21,9 @@ import {
   replaced,
   spanOf,
   type Change,
+  type Edit,
 } from './change.js';
-import { layoutOf } from './layout.js';
+import { layoutOf, trimmed } from './layout.js';
 import { listOf, losesComment, removedWithLine } from './statements.js';
 
 const referencesIn = oncePer(
@@ -162,20 +164,36 @@ function withoutNames(context: FixContext, names: readonly TSESTree.Node[], chan
   return [...edits, ...[...functions].flatMap((fn) => withoutParameters(context, fn, names, change))];
 }
 
+/** Joins the removals of adjacent lines, so that the blank line after them can go too. */
+const withoutBlankLines = (source: Source, edits: Change): Change =>
+  inOrder(edits).reduce<Edit[]>((all, edit) => {
+    const last = all.at(-1);
+    const isAdjacent =
+      last?.range[1] === edit.range[0] &&
+      last.pieces.length + edit.pieces.length === 0 &&
+      source.text[edit.range[1] - 1] === '\n';
+    return isAdjacent
+      ? [...all.slice(0, -1), removedWithLine(source, trimmed(source, spanOf([last, edit])))]
+      : [...all, edit];
+  }, []);
+
 /** The removal of what only the code that a change removes has used. */
 export function withoutUnused(
   context: FixContext,
   change: Change,
   known: readonly TSESTree.Node[] = [],
 ): Change {
-  const removals = withoutNames(context, known, change);
+  const removals = withoutBlankLines(context.sourceCode, withoutNames(context, known, change));
   const all = [...change, ...removals];
   const affected = [...affectedBy(context.sourceCode, all)];
   const unused = affected.flatMap(([{ identifiers }, uses]) =>
     uses.length > 0 ? [] : identifiers.filter((name) => isKept(name, all) && !known.includes(name)),
   );
   const next = unused.find((name) =>
-    isConsistent([...change, ...withoutNames(context, [...known, name], change)]),
+    isConsistent([
+      ...change,
+      ...withoutBlankLines(context.sourceCode, withoutNames(context, [...known, name], change)),
+    ]),
   );
   if (next) return withoutUnused(context, change, [...known, next]);
   // ESLint applies overlapping fixes in turn, so the one that removes the last use of a name also removes the name.

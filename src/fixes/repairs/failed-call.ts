@@ -11,12 +11,12 @@ import {
   type Handler,
 } from '../../syntax/node-kinds.js';
 import { discardOf, isChainCall, nextInChain, rejectionHandlerOf } from '../../syntax/promise-chain.js';
-import { assigneeOf, isCalled } from '../../syntax/usage.js';
-import { globalPathOf, isParameter, usesOf } from '../../syntax/variables.js';
+import { assigneeOf, isCalled, isWritten } from '../../syntax/usage.js';
+import { globalPathOf, isParameter, usesOf, variableOf } from '../../syntax/variables.js';
 import { nodesIn } from '../../syntax/walk.js';
 import { SAFE, safeIf } from '../applicability.js';
 import type { FixContext, Source } from '../candidate.js';
-import { replaced, type Change, type Edit } from '../editing/change.js';
+import { isKept, replaced, type Change, type Edit } from '../editing/change.js';
 import { isTested } from '../editing/dead-branch.js';
 import { layoutOf } from '../editing/layout.js';
 import { errorNameOf, substituted } from '../editing/names.js';
@@ -60,7 +60,9 @@ export function inlined(
 ): Edit | undefined {
   const statement = discardOf(call) ?? awaitingStatement(call);
   const only = onlyExpression(fn);
-  const returns = fn.body === only || exitsOf([fn.body]).some(({ type }) => type === T.ReturnStatement);
+  const returns =
+    fn.body === only ||
+    exitsOf([fn.body]).some((exit) => exit.type === T.ReturnStatement && isKept(exit, edits));
   if (only && (returns || statement))
     return hoisted(source, call, only.type === T.AwaitExpression ? only.argument : only, edits);
   if (!statement) return isFunction(call.parent ?? call) ? hoisted(source, call, fn.body, edits) : undefined;
@@ -159,10 +161,12 @@ export function withoutSecondCall(
     .filter((one) => one.type === T.CallExpression)
     .find((one) => contains(localCallee(context, one) ?? one.callee, handler));
   const isRecursive = recursion !== undefined;
-  const steps = [
-    ...(recursion?.arguments ?? []),
-    ...nodesIn(sourceCode, handler).filter(({ type }) => type !== T.BinaryExpression),
-  ];
+  const isLocal = (name: TSESTree.Node): boolean =>
+    !!enclosingFunction(variableOf(sourceCode, name)?.identifiers[0] ?? sourceCode.ast);
+  const updates = nodesIn(sourceCode, handler).flatMap((one) =>
+    isWritten(one) && isLocal(one) ? (one.parent ?? []) : [],
+  );
+  const steps = [...(recursion?.arguments ?? []), ...updates];
   const limits = isRecursive ? [...limitsIn(sourceCode, [handler], steps)] : [];
   if (limits.length > 0) return [{ ...base, change: limits.map(([test, value]) => forced(test, value)) }];
 

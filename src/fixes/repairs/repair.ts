@@ -28,7 +28,7 @@ export function finished(context: FixContext, repairs: readonly Repair[]): Unnam
     if (!edits?.length || (mayDrop && !droppedBy(context, edits).every(mayDrop))) continue;
     const change = between ? [...edits, ...withoutRetryComment(context, edits)] : edits;
     const { text } = new ChangedText(sourceCode.text, change);
-    if (!byText.has(text)) byText.set(text, { ...repair, change });
+    if (!byText.has(text)) byText.set(text, { ...repair, change, isRepair: true });
   }
   return [...byText.values()];
 }

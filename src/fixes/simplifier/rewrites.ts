@@ -1,10 +1,10 @@
 /* The steps of the simplifier. Each keeps the meaning of the program, and needs only its tree and scopes. */
 import { constantOf } from '../../syntax/constants.js';
-import { enclosingCatch, enclosingFunction } from '../../syntax/enclosing.js';
+import { enclosingFunction } from '../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { alwaysLeaves, exitsOf, isJump } from '../../syntax/exits.js';
 import { isBoolean, isEmptyBlock, isFunction, isHandler, isLoop } from '../../syntax/node-kinds.js';
-import { discardOf, isChainCall } from '../../syntax/promise-chain.js';
+import { discardOf, isChainCall, rejectionHandlerOf } from '../../syntax/promise-chain.js';
 import { isAddedTo, isWritten } from '../../syntax/usage.js';
 import { globalPathOf, usesOf } from '../../syntax/variables.js';
 import { nodesIn } from '../../syntax/walk.js';
@@ -163,24 +163,22 @@ const removeLoop: Rewrite = (source, node) => {
 
 /** Removes a variable that is only assigned. */
 const removeStores: Rewrite = (source, node) => {
-  if (
-    node.type !== T.VariableDeclarator ||
-    node.parent.kind.includes('using') ||
-    node.id.type !== T.Identifier
-  )
-    return undefined;
-  const stores = usesOf(source, node.id).map((use) =>
-    isWritten(use) && use.parent ? discardOf(use.parent) : undefined,
-  );
+  if (node.type !== T.VariableDeclarator || node.parent.kind.includes('using')) return undefined;
+  const uses = source.getDeclaredVariables(node).flatMap(({ identifiers }) => usesOf(source, identifiers[0]));
+  const stores = uses.map((use) => (isWritten(use) && use.parent ? discardOf(use.parent) : undefined));
   if (!listOf(node.parent) || !stores.every((one) => one !== undefined) || !isLocal(source, node))
     return undefined;
   // A call in a handler is taken to classify the error, or to compute a delay.
+  const isInHandler = (code: TSESTree.Node): boolean =>
+    source
+      .getAncestors(code)
+      .some((one) => one.type === T.CatchClause || rejectionHandlerOf(one.parent ?? one) === one);
   const hasEffect = (code: TSESTree.Node): boolean =>
     nodesIn(source, code).some(
       (one) =>
         one.type === T.AwaitExpression ||
         isAddedTo(one) ||
-        ('callee' in one && !enclosingCatch(one) && !readsClock(source, one.callee)),
+        ('callee' in one && !isInHandler(one) && !readsClock(source, one.callee)),
     );
   const declaration = withoutItem(node.parent.declarations, node)?.change ?? [deleted(source, node.parent)];
   return ![node, ...stores].some(hasEffect) && [...declaration, ...stores.map((one) => deleted(source, one))];

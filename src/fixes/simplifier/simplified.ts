@@ -1,11 +1,12 @@
 /* Tidies up after an edit, by rewriting a draft until no rewrite applies. What could be rewritten before the edit is the author's, and stays. */
 import { contains, enclosingFunction, topLevelOf } from '../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { isBoolean } from '../../syntax/node-kinds.js';
+import { isBoolean, isLoop } from '../../syntax/node-kinds.js';
 import { nodesIn } from '../../syntax/walk.js';
 import type { FixContext } from '../candidate.js';
 import { removed, spanOf, type Change } from '../editing/change.js';
 import { isTested } from '../editing/dead-branch.js';
+import { alwaysEnds } from '../editing/loops.js';
 import { withoutBackoff } from './backoff.js';
 import { changeOf, edited, originalOf, type Draft } from './draft.js';
 import { REWRITES } from './rewrites.js';
@@ -13,7 +14,7 @@ import { REWRITES } from './rewrites.js';
 const MAX_STEPS = 40;
 
 /**
- * An edit together with the simplifications that it allows. Undefined if it leaves a constant condition.
+ * An edit together with the simplifications that it allows. Undefined if it leaves a constant condition, or a loop that runs once.
  *
  * @param between - The code that ran between two attempts, if the edit removes a retry.
  */
@@ -40,12 +41,11 @@ export function simplified(
     [...omitted, ...edit],
   );
   for (let step = 0; draft && step < MAX_STEPS; step++) {
-    const { source, origins } = draft;
+    const { source } = draft;
     const nodes = nodesIn(source, source.ast);
     const change = nextStep(context, draft, nodes, between);
     if (change) draft = edited(context, draft, change);
-    else if (nodes.some((node) => isBoolean(node) && isTested(node) && origins[node.range[0]] === undefined))
-      break;
+    else if (hasLeftover(context, draft, nodes)) break;
     else return changeOf(draft, [head, source.text.length - tail], unit);
   }
   return undefined;
@@ -71,3 +71,13 @@ function nextStep(
     }
   return undefined;
 }
+
+const hasLeftover = (context: FixContext, draft: Draft, nodes: readonly TSESTree.Node[]): boolean =>
+  nodes.some((node) => {
+    if (!isLoop(node)) return isBoolean(node) && isTested(node) && !originalOf(context, draft, node);
+    const old = originalOf(context, draft, node);
+    return (
+      alwaysEnds(draft.source, node, node.body) &&
+      !(old && isLoop(old) && alwaysEnds(context.sourceCode, old, old.body))
+    );
+  });

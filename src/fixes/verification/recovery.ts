@@ -117,18 +117,11 @@ function safetyOfOutcomes(finding: Finding, outcomes: readonly ErrorOutcome[]): 
 export function safetyOfFailure(finding: Finding, after: Analysis, toOld: ToOld): Applicability {
   const own = outcomesOf(finding, after.entryPoints, toOld);
   const local = safetyOfOutcomes(finding, own);
-  if (
-    !hasReason(local, LOSES_RECORD, CALLERS_PRODUCER, MAY_RESUME, STILL_OPEN) ||
-    !own.every(({ isFailure }) => isFailure)
-  )
-    return local;
+  if (!hasReason(local, LOSES_RECORD, CALLERS_PRODUCER, MAY_RESUME, STILL_OPEN)) return local;
   const isFollowed = (entry: EntryPoint): boolean =>
     outcomesOf(finding, [entry], toOld).length === 0 ||
     after.callers().some(({ calls }) => !entry.node || calls.has(entry.node));
-  // A consumer that fails leaves its records to be read again, whatever its caller does with the error.
-  const outer = outcomesOf(finding, after.callers(), toOld).map((one) =>
-    finding.isInConsumer ? { ...one, isSurfaced: true } : one,
-  );
+  const outer = outcomesOf(finding, after.callers(), toOld);
   return outer.length > 0 && after.entryPoints.every(isFollowed)
     ? weakest(NEEDS_REVIEW, safetyOfOutcomes(finding, outer))
     : local;
