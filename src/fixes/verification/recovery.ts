@@ -9,6 +9,7 @@ import {
   CALLERS_PRODUCER,
   hasReason,
   LOSES_RECORD,
+  LOSES_RECOVERY,
   MAY_RESUME,
   NEEDS_REVIEW,
   ONLY_LOGGED,
@@ -92,10 +93,13 @@ export const mayNeedSecondAbort = ({ kind, client, quoted = {} }: Finding): bool
 /** Judges what follows a failure that the program used to retry or ignore. */
 function safetyOfOutcomes(finding: Finding, outcomes: readonly ErrorOutcome[]): Applicability {
   const { kind, client } = finding;
-  // A second abort gets over a timeout, which must not end the process now.
-  const isWorse = ({ fate }: ErrorOutcome): boolean =>
-    kind === 'abort-loop' ? fate !== 'replaced' && fate !== 'discarded' : fate === 'kept';
-  if (mayNeedSecondAbort(finding)) return outcomes.some(isWorse) ? MAY_RESUME : SAFE;
+  if (mayNeedSecondAbort(finding)) {
+    // A second abort gets over a timeout, so only a new producer makes up for it.
+    const worse = outcomes.filter(({ fate }) =>
+      kind === 'abort-loop' ? fate !== 'replaced' && fate !== 'discarded' : fate === 'kept',
+    );
+    return worse.some(({ fate }) => fate === 'exits') ? LOSES_RECOVERY : worse.length > 0 ? MAY_RESUME : SAFE;
+  }
   const visibility = outcomes.every(({ isSurfaced }) => isSurfaced) ? SAFE : ONLY_LOGGED;
   if (kind !== 'resend') return kind === 'commit-after-failed-send' ? visibility : SAFE;
   if (outcomes.some((one) => !one.isSurfaced && !one.isAborted && !RECOVERED.includes(one.fate)))
