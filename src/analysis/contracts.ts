@@ -8,7 +8,7 @@ import type { Site } from '../domain/sites.js';
 import type { IrModule } from '../ir/instructions.js';
 import { readSource } from '../modules/file-system.js';
 import { loadModule } from '../modules/parse.js';
-import type { Project } from '../modules/project.js';
+import type { Project } from '../selection/project.js';
 import { rootTest } from '../selection/roots.js';
 import { isInProject, perScope, type Scope } from '../selection/scope.js';
 import { withinStack } from '../syntax/within-stack.js';

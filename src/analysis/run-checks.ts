@@ -20,7 +20,7 @@ import { KafkaHost } from '../kafka/host.js';
 import type { Assumptions } from '../kafka/inference.js';
 import { requeues } from '../kafka/records.js';
 import { modelsFor } from '../models/index.js';
-import { Project } from '../modules/project.js';
+import { Project } from '../selection/project.js';
 import type { Scope } from '../selection/scope.js';
 import type { Handovers } from '../selection/wiring.js';
 import type { Operation } from '../taxonomy/index.js';

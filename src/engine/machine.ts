@@ -5,7 +5,7 @@ import type { Site } from '../domain/sites.js';
 import type { Heap, Outcome, State } from '../domain/state.js';
 import type { Closure, Shape, Term, Value, Values } from '../domain/values.js';
 import type { Branch, Call, IrFunction, IrModule, Location } from '../ir/instructions.js';
-import type { Project } from '../modules/project.js';
+import type { Project } from '../selection/project.js';
 import type { Coverage } from './coverage.js';
 import type { EntryKind } from './entry-kinds.js';
 import type { Summaries } from './summaries.js';

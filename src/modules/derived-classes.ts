@@ -1,5 +1,5 @@
 /* Reads the heritage of a text's classes from its tokens. */
-import { spellingOf } from '../selection/spelling.js';
+import { spellingOf } from './spelling.js';
 import { copyOf } from './scan.js';
 import { tokensOf } from './tokens.js';
 

@@ -1,6 +1,6 @@
 /* What is known of each file without parsing it. A scan outlives its epoch, so that saving one file does not make an editor read all others again. */
 import type { ClientId } from '../clients/index.js';
-import { spellingOf, type Spelling } from '../selection/spelling.js';
+import { spellingOf, type Spelling } from './spelling.js';
 import { derivedClassesIn, type DerivedClass } from './derived-classes.js';
 import { perEpoch } from './epoch.js';
 import { readSource, versionOf } from './file-system.js';

@@ -13,7 +13,7 @@ import type { Source } from '../syntax/estree.js';
 import type { mayUse, reachOf } from './reach.js';
 import { reachesCandidate, reachesClient } from './roots.js';
 import { isInProject, type ProjectScope, type Scope } from './scope.js';
-import { spellingOf } from './spelling.js';
+import { spellingOf } from '../modules/spelling.js';
 import { surroundingsOf } from './surroundings.js';
 import type { namesAtHand } from './wiring.js';
 

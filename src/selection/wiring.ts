@@ -7,7 +7,7 @@ import { codeOf, mayCall, mentions } from '../modules/scan.js';
 import { providedBy, reachOf } from './reach.js';
 import { dependenciesOf, reachesCandidate } from './roots.js';
 import { perScope, type ProjectScope } from './scope.js';
-import { spellingOf } from './spelling.js';
+import { spellingOf } from '../modules/spelling.js';
 import { surroundingsOf } from './surroundings.js';
 
 /** What a file hands to others. */

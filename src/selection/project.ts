@@ -1,0 +1,121 @@
+/* Judges which of the modules and functions that one analysis consults are worth executing. */
+import { oncePer } from '../cache/memoize.js';
+import type { IrFunction, IrModule } from '../ir/instructions.js';
+import { importsOf, isModelCode, ProjectModules } from '../modules/project.js';
+import { providersOf } from '../modules/source-files.js';
+import { implementationsIn, type Implementation } from './implementations.js';
+import { importedNames, reachOf } from './reach.js';
+import {
+  CLIENT_METHODS,
+  OFFSET_METHODS,
+  relevanceOf,
+  TRANSACTION_METHODS,
+  type Relevance,
+} from './relevance.js';
+import { reachesKafka } from './roots.js';
+import { isInProject, type Scope } from './scope.js';
+
+interface ProjectOptions extends Scope {
+  /** Whether to follow the imports that lead to no client, too. */
+  readonly followsAll: boolean;
+}
+
+export class Project extends ProjectModules {
+  /** The names of the transacting methods that each file has been handed. */
+  readonly #received = new Map<string, Set<string>>();
+  readonly #relevant = new Map<string, Relevance>();
+  readonly #transacting = new Map<string, Relevance>();
+
+  constructor(
+    linted: IrModule,
+    private readonly options: ProjectOptions,
+  ) {
+    super(linted, options.root, options.parser);
+  }
+
+  /** Whether an export of a file, or any of them, may be a client's value or a function that performs an operation. */
+  reachesClient(file: string, name?: string): boolean {
+    const { root, followsAll } = this.options;
+    if (root === undefined) return false;
+    if (followsAll) return true;
+    const reachesAny = (one: string): boolean => reachesKafka(one, root);
+    const exporters = name !== undefined && reachesAny(file) ? this.filesExporting(file, name) : [];
+    return (exporters.length > 0 ? exporters : [file]).some(reachesAny);
+  }
+
+  /** The class that a type of a file stands for. */
+  implementationOf(file: string, type: string): Implementation | undefined {
+    const { root } = this.options;
+    const found = root === undefined ? undefined : implementationsIn(file, root).get(type);
+    return found && this.reachesClient(found.file) ? found : undefined;
+  }
+
+  /** The names of the transacting functions that a file exports or hands out. */
+  transactionalNamesOf(file: string): readonly string[] {
+    return isInProject(this.options) ? [...reachOf(file, this.options).names] : [];
+  }
+
+  /** Notes that a file has been handed a value that reaches a transaction through methods with these names. */
+  receive(file: string, names: readonly string[]): void {
+    const known = this.#received.get(file) ?? new Set<string>();
+    this.#received.set(file, known);
+    if (names.every((name) => known.has(name))) return;
+    for (const name of names) known.add(name);
+    this.#relevant.delete(file);
+    this.#transacting.delete(file);
+  }
+
+  readonly #seedsOf = oncePer((module: IrModule): string[] => {
+    const { options } = this;
+    const wrappers = options.settings.modules.flatMap(({ exports }) =>
+      [...exports].flatMap(([name, setting]) => [
+        name,
+        ...Object.keys('class' in setting ? setting.class.members : {}),
+      ]),
+    );
+    if (!isInProject(options)) return wrappers;
+    return [
+      ...wrappers,
+      ...importedNames(module, providersOf(importsOf(module), module.file, options.root), options),
+    ];
+  });
+
+  /** Whether a function uses one of `methods`, an imported or received transacting function, or a function of its file that does. */
+  #leadsTo(fn: IrFunction, methods: readonly string[], known: Map<string, Relevance>): boolean {
+    const { file } = fn.at;
+    const module = this.moduleOf(file);
+    if (module && !known.has(file))
+      known.set(
+        file,
+        relevanceOf(module, [...methods, ...this.#seedsOf(module), ...(this.#received.get(file) ?? [])]),
+      );
+    return known.get(file)?.functions.has(fn) ?? false;
+  }
+
+  /** Whether a function may begin or end a transaction, judging by its names. */
+  mayTransact(fn: IrFunction): boolean {
+    return this.#leadsTo(fn, TRANSACTION_METHODS, this.#transacting);
+  }
+
+  /** The same, in a file that has something to do with Kafka. */
+  isTransacting(fn: IrFunction): boolean {
+    const { file } = fn.at;
+    const hasKafka =
+      file === this.linted.file ||
+      this.#received.has(file) ||
+      (!isModelCode(fn.at) && this.reachesClient(file));
+    return hasKafka && this.mayTransact(fn);
+  }
+
+  /** Whether the file of a function, or the linted one, may send offsets. */
+  sendsOffsets({ at }: IrFunction): boolean {
+    return [this.linted, this.moduleOf(at.file)].some((module) =>
+      OFFSET_METHODS.some((name) => module?.main.names.has(name)),
+    );
+  }
+
+  /** Whether a function may lead to an operation. */
+  isRelevant(fn: IrFunction): boolean {
+    return isModelCode(fn.at) || this.#leadsTo(fn, CLIENT_METHODS, this.#relevant);
+  }
+}
