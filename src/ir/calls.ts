@@ -1,5 +1,6 @@
 /* Lowers calls, member accesses and optional chains. */
 import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
+import { staticName } from '../syntax/static-name.js';
 import { withoutWrappers } from '../syntax/unwrapped.js';
 import { lowerKey } from './assignments.js';
 import { UNDEFINED, type Builder } from './builder.js';
@@ -30,7 +31,7 @@ export function requiredSpecifier(node: TSESTree.Node): string | undefined {
   if (node.type !== T.CallExpression || node.callee.type !== T.Identifier || node.callee.name !== 'require')
     return undefined;
   const [argument] = node.arguments;
-  return argument?.type === T.Literal && typeof argument.value === 'string' ? argument.value : undefined;
+  return argument && staticName(argument, true);
 }
 
 function skipIfNullish(b: Builder, value: Operand, node: TSESTree.Node, { skip }: Chain): void {

@@ -101,10 +101,12 @@ export function lowerExpression(b: Builder, node: TSESTree.Node, options?: Funct
       return b.value({ op: 'await', from: lowerLink(b, node.argument, { isAwaited: true }), at: b.at(node) });
     case T.YieldExpression:
       return lowerYield(b, node);
-    case T.ImportExpression:
-      return node.source.type === T.Literal
-        ? b.import({ specifier: String(node.source.value), name: undefined }, node)
-        : b.prim('unknown', [], node);
+    case T.ImportExpression: {
+      const specifier = staticName(node.source, true);
+      return specifier === undefined
+        ? b.prim('unknown', [], node)
+        : b.import({ specifier, name: undefined }, node);
+    }
     case T.UnaryExpression:
       return lowerUnary(b, node);
     case T.UpdateExpression:
