@@ -5,11 +5,13 @@ import { Flag, isErrorPath, libraryNameOf, type Value } from '../domain/values.j
 import { allocate, elementsOf, entriesOf, listOf } from '../engine/collections.js';
 import { age, throwOwnError } from '../engine/error-flow.js';
 import { nameOf } from '../engine/keys.js';
-import type { Invocation, Machine, Native } from '../engine/machine.js';
+import { innerCall, type Invocation, type Machine, type Native } from '../engine/machine.js';
 import { store } from '../engine/objects.js';
 import { negate } from '../engine/operators.js';
 import { mayThrow } from '../engine/promises.js';
 import { uninterpreted } from '../engine/unknown-calls.js';
+import type { IrFunction } from '../ir/instructions.js';
+import { instructionsOf } from '../ir/uses.js';
 import { valuesOf } from './collections.js';
 import { computing } from './intrinsics.js';
 
@@ -98,6 +100,31 @@ const assign = computing((m, call, target) => {
   return target;
 });
 
+const readsConstant = (fn: IrFunction): boolean =>
+  [...fn.captures].every(({ writeCount }) => writeCount <= 1) && instructionsOf([fn], 'call').length === 0;
+
+/** Compilers write CommonJS exports in this way. A getter that only reads a constant is read once, at its definition. */
+const defineProperty: Native = (m, call) => {
+  const {
+    state,
+    site,
+    frame,
+    args: [target, key, descriptor],
+  } = call;
+  const fields = descriptor && state.get(descriptor)?.fields;
+  if (!target || !key || !fields || frame?.closure.fn.kind !== 'module')
+    return pureFunction('Object.defineProperty')(m, call);
+  const getter = fields.get('get');
+  const [only, other] =
+    getter?.kind === 'closure' && readsConstant(getter.fn)
+      ? m.call(getter, { ...innerCall(m, call, site, []), state: state.fork() })
+      : [];
+  const value =
+    only && !other && !only.isThrow && only.value.kind !== 'constant' ? only.value : fields.get('value');
+  if (value) store(m, state, target, key, value, call);
+  return [returning(state, target)];
+};
+
 const objectValues = computing((m, call, source) => {
   const object = call.state.get(source);
   return object?.kind === 'record'
@@ -163,6 +190,7 @@ const NATIVES: ReadonlyMap<string, Native> = new Map([
   ],
   ['Symbol', computing((m, { site }) => m.values.constant(`Symbol ${site.id}`))],
   ['Object.assign', assign],
+  ['Object.defineProperty', defineProperty],
   ['Object.values', objectValues],
   ['Object.entries', objectEntries],
   ['Object.fromEntries', fromEntries],
