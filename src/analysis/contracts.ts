@@ -6,12 +6,15 @@ import { userSite } from '../checks/places.js';
 import { isOfTransaction } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import type { IrModule } from '../ir/instructions.js';
+import { scanFile } from '../modules/file-scan.js';
 import { readSource } from '../modules/file-system.js';
 import { loadModule } from '../modules/parse.js';
 import type { Project } from '../selection/project.js';
-import { rootTest } from '../selection/roots.js';
-import { isInProject, perScope, type Scope } from '../selection/scope.js';
+import { rollsBack } from '../selection/relevance.js';
+import { dependenciesOf, isCandidate } from '../selection/roots.js';
+import { isInProject, perScope, type ProjectScope, type Scope } from '../selection/scope.js';
 import { withinStack } from '../syntax/within-stack.js';
+import { reachability } from '../work-list.js';
 import { runChecks, type Environment, type Run } from './run-checks.js';
 import { wiringOf } from './wiring.js';
 
@@ -78,12 +81,23 @@ function contractOf(module: IrModule, { settings, cwd, root, parser }: Scope): C
   }
 }
 
-/** A test of whether a file has a Kafka transaction, or depends on one that has. A candidate that cannot be analysed counts. */
+/**
+ * A candidate is confirmed by its own analysis, and counts if it cannot be analysed. A helper may get its producer from another package,
+ * which that analysis does not see, so one that reads like Kafka and not like a database needs no confirmation.
+ */
+function isRoot(file: string, scope: ProjectScope): boolean {
+  if (!isCandidate(file, scope.root)) return false;
+  const module = loadModule(file, scope.parser);
+  if (!module || (scanFile(file).spelling.isKafkaLike && !rollsBack(module))) return true;
+  return withinStack(() => contractOf(module, scope)?.hasTransaction) ?? true;
+}
+
+/** A test of whether a file has a Kafka transaction, or depends on one that has. */
 export const reachesRoot = perScope((scope) =>
-  rootTest(scope.root, (file) => {
-    const module = loadModule(file, scope.parser);
-    return (module && withinStack(() => contractOf(module, scope)?.hasTransaction)) ?? true;
-  }),
+  reachability(
+    (file: string) => dependenciesOf(file, scope.root),
+    (file) => isRoot(file, scope),
+  ),
 );
 
 /** Whether a report in another file is also made without the linted one: by its own file, or one through which the calls lead there. */

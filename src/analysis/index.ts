@@ -170,7 +170,8 @@ export function dependentTest(changed: ReadonlySet<string>): (text: string, cont
   return (text, context) => {
     const { file, ...scope } = environmentOf(context);
     return (
-      isInProject(scope) && testIn(scope.root)(file, () => loadCore().wiringOfText({ text }, file, scope))
+      isInProject(scope) &&
+      testIn(scope.root)(file, () => loadCore().wiringOf(loadCore().subjectOf({ text }, file, scope), scope))
     );
   };
 }

@@ -27,3 +27,9 @@ export const onceByKey = <K, V>(compute: (key: K) => V): ((key: K) => V) =>
 export const oncePer = <K extends object, Rest extends unknown[], V>(
   compute: (key: K, ...rest: Rest) => V,
 ): ((key: K, ...rest: Rest) => V) => cachedIn(new WeakMap<K, V>(), compute);
+
+/** Computes a value when it is first needed. */
+export function lazy<V>(compute: () => V): () => V {
+  let known: { readonly value: V } | undefined;
+  return () => (known ??= { value: compute() }).value;
+}

@@ -8,6 +8,7 @@ import { State, type Outcome } from '../domain/state.js';
 import { fieldNameOf, isNullish, type Term, type Value } from '../domain/values.js';
 import type { Import, IrModule } from '../ir/instructions.js';
 import { runnerForwardedBy } from '../modules/installed-runner.js';
+import { isEsModule } from '../modules/project.js';
 import { muted } from './invoke.js';
 import { outerCall, outermost, type Machine } from './machine.js';
 import { load, outcomesOf } from './objects.js';
@@ -79,7 +80,11 @@ export function exportedValue(
   const found = name === undefined ? undefined : m.project.findExport(file, name);
   if (found) return bindingValue(m, state, found.module, found.binding);
   const module = m.project.load(file);
-  if (!module || module.exports.size + module.reexports.length > 0) return undefined;
+  if (!module) return undefined;
+  if (isEsModule(module)) {
+    const source = name === undefined ? undefined : m.project.commonJsBehind(file, name);
+    return source === undefined ? undefined : exportedValue(m, state, source, name);
+  }
   const commonJs = moduleVariable(m, state, module, 'module');
   const exports = commonJs && field(m, state, commonJs, 'exports');
   if (!exports || name === undefined) return exports && force(m, state, exports);

@@ -17,6 +17,8 @@ export const MODEL_PREFIX = '\0';
 
 export const isModelCode = ({ file }: Location): boolean => file.startsWith(MODEL_PREFIX);
 
+export const isEsModule = ({ exports, reexports }: IrModule): boolean => exports.size + reexports.length > 0;
+
 export interface FileLimit {
   readonly kind: 'files' | 'size';
   readonly file: string;
@@ -122,6 +124,14 @@ export class ProjectModules {
       if (module && binding !== undefined) return { module, binding };
     }
     return name === 'default' ? undefined : this.#findInPackage(file, name);
+  }
+
+  /** The CommonJS file from which `export *` may take a name. */
+  commonJsBehind(file: string, name: string): string | undefined {
+    return this.filesExporting(file, name).find((one) => {
+      const module = this.load(one);
+      return module && !isEsModule(module);
+    });
   }
 
   /** An export that no file declares may come from `export * from 'package'`; a client is preferred. */

@@ -7,21 +7,25 @@ const BEGIN =
 const END =
   /\.commit\b(?<!auto\.commit)(?!['"])|\.abort\b(?<!(?:[cC]ontroller|[aA]bort)\??\.abort)|\b(?:commit|abort)Transaction/;
 const SEND = /\.(?:send|sendBatch|produce)\b/;
+const DERIVED_TYPE = /transaction['"]\]|\btypeof [\w$.]*transaction\b/i;
 
 export interface Spelling {
   /** It begins or ends a transaction, which may be a database's. */
   readonly hasBoundary: boolean;
   /** It begins a transaction beside some word of Kafka's, or sends offsets, or declares a type that does. */
   readonly isKafkaLike: boolean;
-  /** It has a database's word for an abort. */
-  readonly rollsBack: boolean;
+  /** It begins a transaction, which may be a database's. */
+  readonly begins: boolean;
   /** It may have the evidence by which a producer of unknown origin is recognised. */
   readonly identifiesClient: boolean;
   /** It may configure or fill a transaction, if it has a client. */
   readonly usesTransaction: boolean;
-  /** It does so in words that are rare in other code. */
+  /** It does so with a method, a setting or a type that is rare in other code. */
   readonly namesTransaction: boolean;
-  readonly sendsRecords: boolean;
+  /** It may name the type of a transaction, or a transactional id. */
+  readonly declaresTransaction: boolean;
+  /** It may send, commit or abort, on whatever receiver. */
+  readonly operates: boolean;
 }
 
 export function spellingOf(code: string): Spelling {
@@ -29,25 +33,25 @@ export function spellingOf(code: string): Spelling {
   const hasOffsets = code.includes('sendOffsets');
   const hasBoundary = begins || hasOffsets || END.test(code);
   const isDeclaration = hasOffsets && /\b(?:interface|type) /.test(code) && !/\bclass /.test(code);
+  const operates = sends || hasBoundary || /\.abort\b/.test(code);
+  const hasId = /transactional\W?id/i.test(code);
+  const derivesType = code.includes('ReturnType') && DERIVED_TYPE.test(code);
   return {
     hasBoundary,
     isKafkaLike:
       isDeclaration ||
       code.includes('.sendOffsets') ||
       (begins && (sends || /kafka|producer|\btopic|\babort/i.test(code))),
-    rollsBack: hasBoundary && /rollback/i.test(code),
+    begins,
     identifiesClient:
       hasBoundary &&
       (/\b(?:initTransactions|sendOffsetsToTransaction)\b/.test(code) ||
         (/\b(?:begin|commit|abort)Transaction\b/.test(code) && (sends || /Exception\b/.test(code))) ||
         (begins && (sends || hasOffsets) && /\btopic|Exception\b/.test(code))),
-    usesTransaction: hasBoundary || (sends ? /transaction/i : /transactional\W?id/i).test(code),
+    usesTransaction: hasBoundary || hasId || (sends && /transaction/i.test(code)),
     namesTransaction:
-      begins ||
-      hasOffsets ||
-      /transactional\W?id|(?:commit|abort)Transaction|(?:tx|txn|transaction)\W{1,2}(?:send|commit|abort)/i.test(
-        code,
-      ),
-    sendsRecords: sends && /\btopic|\.produce\b|\b(?:tx|txn|transaction|producer)\.send/i.test(code),
+      begins || hasOffsets || hasId || /(?:commit|abort)Transaction/.test(code) || (operates && derivesType),
+    declaresTransaction: hasId || derivesType || /\bTransaction\b/.test(code),
+    operates,
   };
 }

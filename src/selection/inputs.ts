@@ -3,7 +3,7 @@ import { scanFile } from '../modules/file-scan.js';
 import { readSource } from '../modules/file-system.js';
 import { importedFiles } from '../modules/source-files.js';
 import { reachability, reachableFrom } from '../work-list.js';
-import { dependenciesOf, reachesCandidate, reachesKafka } from './roots.js';
+import { dependenciesOf, reachesCandidate, reachesExposure, reachesKafka } from './roots.js';
 import { surroundingsOf } from './surroundings.js';
 
 /** The files that the analysis may read from a file, barrels included. */
@@ -15,8 +15,9 @@ export const filesUsedBy = (file: string, root: string): string[] => [
 /** The files that may wire a file, and its imports if it may have a transaction. */
 function directInputsOf(file: string, root: string): string[] {
   const { importers } = surroundingsOf(file, readSource(file) ?? '', root);
+  const { usesTransaction, operates } = scanFile(file).spelling;
   const mayTransact =
-    importers.length > 0 || scanFile(file).spelling.usesTransaction || reachesCandidate(file, root);
+    importers.length > 0 || usesTransaction || (operates ? reachesExposure : reachesCandidate)(file, root);
   return mayTransact ? [...importers, ...filesUsedBy(file, root)] : [];
 }
 

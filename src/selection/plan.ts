@@ -1,5 +1,6 @@
 /* The last step of the selection: whether a file needs the engine, or else why not. Most files are turned away without parsing anything. */
 import { CLIENT_PACKAGES } from '../clients/packages.js';
+import { lazy } from '../cache/memoize.js';
 import { isCompiled } from '../modules/compiled-code.js';
 import { derivedClassesIn } from '../modules/derived-classes.js';
 import { generatedKindOf, MAX_SOURCE_BYTES } from '../modules/generated-code.js';
@@ -7,13 +8,16 @@ import { hasClientDependency } from '../modules/packages.js';
 import { isUncheckedRunner } from '../modules/runner-comment.js';
 import { codeOf, mayCall } from '../modules/scan.js';
 import { importsClient, namesClient, providersOf } from '../modules/source-files.js';
+import { spellingOf } from '../modules/spelling.js';
 import { isTestFile } from '../modules/test-files.js';
+import type { checkedTypesOf } from '../modules/type-checker.js';
 import type { Settings } from '../settings.js';
 import type { Source } from '../syntax/estree.js';
 import type { mayUse, reachOf } from './reach.js';
-import { reachesCandidate, reachesClient } from './roots.js';
-import { isInProject, type ProjectScope, type Scope } from './scope.js';
-import { spellingOf } from '../modules/spelling.js';
+import type { hasClientType, mayOperateOnImport } from './receivers.js';
+import { reachesCandidate, reachesClient, reachesExposure } from './roots.js';
+import { isInProject, type ProjectScope, type Scope, type Subject } from './scope.js';
+import type { subjectOf } from './subject.js';
 import { surroundingsOf } from './surroundings.js';
 import type { namesAtHand } from './wiring.js';
 
@@ -41,8 +45,11 @@ interface Core {
   readonly namesAtHand: typeof namesAtHand;
   readonly reachOf: typeof reachOf;
   readonly reachesRoot: (scope: ProjectScope) => (file: string) => boolean;
-  readonly wiringOfText: (source: Source, file: string, scope: ProjectScope) => readonly string[];
-  readonly checkedTypesOf: (source: Source) => unknown;
+  readonly wiringOf: (subject: Subject, scope: ProjectScope) => readonly string[];
+  readonly checkedTypesOf: typeof checkedTypesOf;
+  readonly hasClientType: typeof hasClientType;
+  readonly mayOperateOnImport: typeof mayOperateOnImport;
+  readonly subjectOf: typeof subjectOf;
 }
 
 function mentionsWrapper(text: string, { modules }: Settings): boolean {
@@ -60,14 +67,16 @@ function mentionsWrapper(text: string, { modules }: Settings): boolean {
 function reasonInCode(source: Source, file: string, scope: Scope, core: () => Core): SkipReason | undefined {
   const { settings } = scope;
   const code = codeOf(source.text);
-  const { identifiesClient, usesTransaction, namesTransaction, isKafkaLike, sendsRecords } = spellingOf(code);
-  const hasClient =
-    (settings.types && core().checkedTypesOf(source) !== undefined) ||
-    CLIENT_PACKAGES.some((name) => code.includes(name));
+  const { identifiesClient, hasBoundary, usesTransaction, namesTransaction, isKafkaLike, operates } =
+    spellingOf(code);
+  const types = settings.types ? core().checkedTypesOf(source) : undefined;
+  const subject = lazy(() => core().subjectOf(source, file, scope, types));
+  const hasClient = types !== undefined || CLIENT_PACKAGES.some((name) => code.includes(name));
   if (
     identifiesClient ||
     mentionsWrapper(code, settings) ||
-    (hasClient && (usesTransaction || /transaction/i.test(code)))
+    (hasClient && (usesTransaction || /transaction/i.test(code))) ||
+    (types && operates && core().hasClientType(subject()))
   )
     return undefined;
   if (!isInProject(scope)) return 'imports-not-followed';
@@ -76,22 +85,24 @@ function reasonInCode(source: Source, file: string, scope: Scope, core: () => Co
 
   const { imports, providers, importers } = surroundingsOf(file, source.text, root);
   if (
-    usesTransaction &&
-    (namesClient(imports, file, root) ||
-      providers.some((one) => (namesTransaction ? reachesClient : importsClient)(one, root)))
+    (usesTransaction && namesClient(imports, file, root)) ||
+    (namesTransaction && providers.some((one) => reachesClient(one, root))) ||
+    (hasBoundary && providers.some((one) => importsClient(one, root)))
   )
     return undefined;
   const reachesRoot = (other: string): boolean =>
     reachesCandidate(other, root) && core().reachesRoot(scope)(other);
   const transacting = providers.filter(reachesRoot);
   if (transacting.length > 0) {
-    // It may send on a transaction whose type it imports, or override a method that its base class calls in one.
+    // It may override a method that its base class calls in one.
     const bases = derivedClassesIn(code).flatMap((one) => one.bases);
     const inherited = imports.filter(({ names }) => bases.some((base) => names?.includes(base) ?? true));
     if (
-      sendsRecords ||
-      usesTransaction ||
-      core().mayUse(code, transacting, scope) ||
+      hasBoundary ||
+      namesTransaction ||
+      // The settings may declare a transaction that no source shows.
+      (operates && settings.modules.length > 0) ||
+      core().mayUse(subject(), imports, transacting, scope) ||
       providersOf(inherited, file, root).some((base) => core().reachOf(base, scope).transacts) ||
       // It may handle the errors of a service to which it has handed the publisher.
       (code.includes('catch') &&
@@ -101,9 +112,11 @@ function reasonInCode(source: Source, file: string, scope: Scope, core: () => Co
     )
       return undefined;
   }
+  const exposing = operates ? providers.filter((one) => reachesExposure(one, root)) : [];
+  if (exposing.length > 0 && core().mayOperateOnImport(subject(), exposing, scope)) return undefined;
   if (
     importers.some((one) => isKafkaLike || reachesRoot(one)) &&
-    core().wiringOfText(source, file, scope).length > 0
+    core().wiringOf(subject(), scope).length > 0
   )
     return undefined;
   return transacting.length > 0 ? 'transaction-not-used' : 'no-transaction';

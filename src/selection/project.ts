@@ -1,17 +1,9 @@
 /* Judges which of the modules and functions that one analysis consults are worth executing. */
-import { oncePer } from '../cache/memoize.js';
 import type { IrFunction, IrModule } from '../ir/instructions.js';
-import { importsOf, isModelCode, ProjectModules } from '../modules/project.js';
-import { providersOf } from '../modules/source-files.js';
+import { isModelCode, ProjectModules } from '../modules/project.js';
 import { implementationsIn, type Implementation } from './implementations.js';
-import { importedNames, reachOf } from './reach.js';
-import {
-  CLIENT_METHODS,
-  OFFSET_METHODS,
-  relevanceOf,
-  TRANSACTION_METHODS,
-  type Relevance,
-} from './relevance.js';
+import { importedLeads, reachOf } from './reach.js';
+import { CLIENT_METHODS, OFFSET_METHODS, relevantFunctions, TRANSACTION_METHODS } from './relevance.js';
 import { reachesKafka } from './roots.js';
 import { isInProject, type Scope } from './scope.js';
 
@@ -19,6 +11,8 @@ interface ProjectOptions extends Scope {
   /** Whether to follow the imports that lead to no client, too. */
   readonly followsAll: boolean;
 }
+
+type Relevance = ReadonlySet<IrFunction>;
 
 export class Project extends ProjectModules {
   /** The names of the transacting methods that each file has been handed. */
@@ -52,7 +46,7 @@ export class Project extends ProjectModules {
 
   /** The names of the transacting functions that a file exports or hands out. */
   transactionalNamesOf(file: string): readonly string[] {
-    return isInProject(this.options) ? [...reachOf(file, this.options).names] : [];
+    return isInProject(this.options) ? [...reachOf(file, this.options).names.keys()] : [];
   }
 
   /** Notes that a file has been handed a value that reaches a transaction through methods with these names. */
@@ -65,7 +59,7 @@ export class Project extends ProjectModules {
     this.#transacting.delete(file);
   }
 
-  readonly #seedsOf = oncePer((module: IrModule): string[] => {
+  #relevantIn(module: IrModule, methods: readonly string[]): Relevance {
     const { options } = this;
     const wrappers = options.settings.modules.flatMap(({ exports }) =>
       [...exports].flatMap(([name, setting]) => [
@@ -73,23 +67,21 @@ export class Project extends ProjectModules {
         ...Object.keys('class' in setting ? setting.class.members : {}),
       ]),
     );
-    if (!isInProject(options)) return wrappers;
-    return [
-      ...wrappers,
-      ...importedNames(module, providersOf(importsOf(module), module.file, options.root), options),
-    ];
-  });
+    const imported = isInProject(options) ? importedLeads(options)(module) : undefined;
+    const received = this.#received.get(module.file) ?? [];
+    return relevantFunctions(
+      module,
+      [...methods, ...wrappers, ...received, ...(imported?.names.keys() ?? [])],
+      imported?.functions ?? [],
+    );
+  }
 
   /** Whether a function uses one of `methods`, an imported or received transacting function, or a function of its file that does. */
   #leadsTo(fn: IrFunction, methods: readonly string[], known: Map<string, Relevance>): boolean {
     const { file } = fn.at;
     const module = this.moduleOf(file);
-    if (module && !known.has(file))
-      known.set(
-        file,
-        relevanceOf(module, [...methods, ...this.#seedsOf(module), ...(this.#received.get(file) ?? [])]),
-      );
-    return known.get(file)?.functions.has(fn) ?? false;
+    if (module && !known.has(file)) known.set(file, this.#relevantIn(module, methods));
+    return known.get(file)?.has(fn) ?? false;
   }
 
   /** Whether a function may begin or end a transaction, judging by its names. */

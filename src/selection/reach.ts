@@ -1,108 +1,135 @@
 /*
- * The second step of the selection: the names of the functions through which a file's importers can reach a transaction. They are a least
- * fixpoint over the import graph, so they do not depend on which file asks first. Only the files that mention such a name are parsed.
+ * The second step of the selection: the names through which a file's importers can reach a transaction. They are a least fixpoint over
+ * the import graph, so they do not depend on which file asks first. Only the files whose text may use one are parsed.
  */
-import type { IrModule } from '../ir/instructions.js';
-import { instructionsOf } from '../ir/uses.js';
+import { onceByKey, oncePer } from '../cache/memoize.js';
+import type { Import, IrModule } from '../ir/instructions.js';
+import { scanFile } from '../modules/file-scan.js';
 import { readSource } from '../modules/file-system.js';
+import type { ScannedImport } from '../modules/import-scan.js';
 import { loadModule } from '../modules/parse.js';
-import { codeOf, mayCall } from '../modules/scan.js';
-import { providersOf } from '../modules/source-files.js';
+import { importsOf } from '../modules/project.js';
+import { codeOf, mayCall, mentions } from '../modules/scan.js';
+import { isBarrel, providersOf } from '../modules/source-files.js';
 import { reachableFrom } from '../work-list.js';
-import { relevanceOf, TRANSACTION_METHODS } from './relevance.js';
+import { Lead, leadsIn, type Leads } from './leads.js';
+import { namesBegin, TRANSACTION_METHODS } from './relevance.js';
 import { dependenciesOf, isCandidate, reachesCandidate } from './roots.js';
-import { perScope, type ProjectScope } from './scope.js';
+import { perScope, type ProjectScope, type Subject } from './scope.js';
 
-export interface Reach {
-  /** Those of the file's dependencies are included, since it may hand out what it imports. */
-  readonly names: ReadonlySet<string>;
-  /** Its default export or `module.exports` leads to a transaction. That has another name in each importer. */
-  readonly isUnnamed: boolean;
-  /** One of its own functions does. */
-  readonly transacts: boolean;
+/** The names include those of the file's dependencies, since it may hand out what it imports. */
+type Reach = Omit<Leads, 'functions'>;
+type Names = Reach['names'];
+
+const NOTHING: Leads = { names: new Map(), whole: 0, hasExport: false, transacts: false, functions: [] };
+const METHODS: Names = new Map(TRANSACTION_METHODS.map((name) => [name, Lead.Call]));
+
+/** If one of the maps has all, it is the result, so that a chain of importers shares one. */
+function unionOf(all: readonly Names[]): Names {
+  const [largest = NOTHING.names, ...others] = [...new Set(all)].sort((a, b) => b.size - a.size);
+  let union: Map<string, number> | undefined;
+  for (const names of others)
+    for (const [name, lead] of names) {
+      const known = (union ?? largest).get(name) ?? 0;
+      if (lead & ~known) (union ??= new Map(largest)).set(name, known | lead);
+    }
+  return union ?? largest;
 }
 
-const NOTHING: Reach = { names: new Set(), isUnnamed: false, transacts: false };
+const namesIn = (files: readonly string[], scope: ProjectScope): Names =>
+  unionOf(files.map((file) => reachOf(file, scope).names));
 
-/** The names of some files. If one of them has all, its set is the result, so that a chain of importers shares one. */
-function namesIn(reaches: readonly Reach[]): ReadonlySet<string> {
-  const [largest = NOTHING.names, ...others] = [...new Set(reaches.map(({ names }) => names))].sort(
-    (a, b) => b.size - a.size,
+const reachesOf = ({ specifier, name }: Import, file: string, scope: ProjectScope): Reach[] =>
+  providersOf([{ specifier, names: name === undefined ? undefined : [name] }], file, scope.root).map((one) =>
+    reachOf(one, scope),
   );
-  const added = others.flatMap((set) => [...set].filter((name) => !largest.has(name)));
-  return added.length === 0 ? largest : new Set([...largest, ...added]);
+
+function leadOfExport({ names, whole, hasExport }: Reach, name: string | undefined): number {
+  if (name === undefined) return whole | (hasExport ? Lead.Member : 0);
+  return name === 'default' ? whole : (names.get(name) ?? 0) | (whole & Lead.Unknown);
 }
 
-/** What a module provides, if some names lead to a transaction. */
-export function providedBy(module: IrModule, seeds: readonly string[]): Reach {
-  const { names, functions } = relevanceOf(module, seeds);
-  const isCommonJs = module.exports.size + module.reexports.length === 0;
-  const exported = [
-    ...(isCommonJs ? [...module.variables.keys(), ...module.imports.keys()] : module.exports.keys()),
-  ].filter((name) =>
-    [name, module.exports.get(name)].some(
-      (local) => typeof local === 'string' && (names.has(local) || seeds.includes(local)),
-    ),
-  );
-  const methods = [...functions].flatMap(({ name, kind, depth }) =>
-    name === undefined || kind === 'module' || (depth === 1 && module.variables.has(name)) ? [] : name,
-  );
-  // `export default { run: atomically }`, or `return { begin: promisify(producer.beginTransaction) }`
-  const properties = instructionsOf([module.main, ...functions], 'object')
-    .flatMap((object) => object.properties)
-    .flatMap(({ key }) =>
-      typeof key === 'object' && names.has(String(key.constant)) ? String(key.constant) : [],
-    );
-  const isDefault = (name: string): boolean => name === 'default' || name === 'exports';
-  return {
-    names: new Set([...exported, ...methods, ...properties].filter((name) => !isDefault(name))),
-    isUnnamed: exported.some(isDefault),
-    transacts: functions.size > 0,
-  };
-}
+const leadOfImport = (imported: Import, file: string, scope: ProjectScope): number =>
+  reachesOf(imported, file, scope).reduce((lead, reach) => lead | leadOfExport(reach, imported.name), 0);
 
-/** The names by which a module can reach a transaction through some of the files that it imports. */
-export function importedNames(module: IrModule, files: readonly string[], scope: ProjectScope): string[] {
-  const unnamed = [...module.imports, ...module.exports].flatMap(([local, binding]) => {
-    if (typeof binding === 'string') return [];
-    const { specifier, name = 'default' } = binding;
-    const provided = providersOf([{ specifier, names: [name] }], module.file, scope.root).map((file) =>
-      reachOf(file, scope),
-    );
-    return provided.some(({ isUnnamed, names }) => isUnnamed && (name === 'default' || names.size === 0))
-      ? local
-      : [];
+function leadsWith(module: IrModule, names: Names, scope: ProjectScope): Leads {
+  const { file } = module;
+  const from = onceByKey((specifier: string) =>
+    onceByKey((name: string | undefined) => leadOfImport({ specifier, name }, file, scope)),
+  );
+  return leadsIn(module, {
+    names,
+    ofImport: ({ specifier, name }) => from(specifier)(name),
+    hasLeads: (specifier) =>
+      reachesOf({ specifier, name: undefined }, file, scope).some((one) => one.names.size > 0),
   });
-  return [...namesIn(files.map((file) => reachOf(file, scope))), ...unnamed];
 }
 
-/** Whether a text may use a function of some files that leads to a transaction. */
-export function mayUse(code: string, files: readonly string[], scope: ProjectScope): boolean {
-  const provided = files.map((file) => reachOf(file, scope));
-  return (
-    provided.some(({ isUnnamed }) => isUnnamed) || [...namesIn(provided)].some((name) => mayCall(code, name))
+/** The names by which a module can reach a transaction through its imports, and its functions that may reach one. */
+export const importedLeads = perScope((scope) =>
+  oncePer((module: IrModule): Pick<Leads, 'names' | 'functions' | 'transacts'> => {
+    const { file, main } = module;
+    const imports = importsOf(module);
+    const names = namesIn(providersOf(imports, file, scope.root), scope);
+    const seeds = namesBegin(main) ? unionOf([METHODS, names]) : names;
+    const mayLead = seeds.size > 0 || importsLead(imports, file, scope);
+    return { ...(mayLead ? leadsWith(module, seeds, scope) : NOTHING), names };
+  }),
+);
+
+const importsLead = (imports: readonly ScannedImport[], file: string, scope: ProjectScope): boolean =>
+  imports.some(({ specifier, names = [undefined] }) =>
+    names.some((name) => leadOfImport({ specifier, name }, file, scope) !== 0),
   );
+
+/** The leads of the names that a text may use. */
+function leadsNamedIn(code: string, names: Names): number {
+  let found = 0;
+  for (const [name, lead] of names)
+    if (lead & ~found && (lead & Lead.Unknown ? mentions : mayCall)(code, name)) found |= lead;
+  return found;
+}
+
+/** Whether a file may run a transaction of some of its imports. `providers` are their files. */
+export function mayUse(
+  { file, text, lower }: Subject,
+  imports: readonly ScannedImport[],
+  providers: readonly string[],
+  scope: ProjectScope,
+): boolean {
+  const named = leadsNamedIn(codeOf(text), namesIn(providers, scope));
+  if (named & Lead.Call) return true;
+  if (named === 0 && !importsLead(imports, file, scope)) return false;
+  const module = lower();
+  return !module || importedLeads(scope)(module).transacts;
 }
 
 /** The reach of a file, given what is known of its dependencies so far. */
 function nextReachOf(file: string, scope: ProjectScope): Reach {
   const text = readSource(file);
   // Any export of a file that is too large to parse may lead to a transaction.
-  if (text === undefined) return { ...NOTHING, isUnnamed: true };
-  const [code, dependencies] = [codeOf(text), dependenciesOf(file, scope.root)];
-  const imported = dependencies.map((one) => reachOf(one, scope));
-  const methods = isCandidate(file, scope.root) ? TRANSACTION_METHODS : [];
-  const module =
-    methods.length > 0 || mayUse(code, dependencies, scope) ? loadModule(file, scope.parser) : undefined;
-  const own = module
-    ? providedBy(module, [
-        ...methods,
-        ...importedNames(module, dependencies, scope).filter((name) => mayCall(code, name)),
-      ])
+  if (text === undefined) return { ...NOTHING, whole: Lead.Unknown };
+  const dependencies = dependenciesOf(file, scope.root);
+  const imported = namesIn(dependencies, scope);
+  const { imports, stars } = scanFile(file);
+  const isOwner = isCandidate(file, scope.root);
+  const mayLead =
+    isOwner ||
+    (imported.size > 0 && text.includes('import(')) ||
+    leadsNamedIn(codeOf(text), imported) !== 0 ||
+    (imports.length > stars.length && importsLead(imports, file, scope));
+  const module = mayLead ? loadModule(file, scope.parser) : undefined;
+  const { names, whole, hasExport, transacts } = module
+    ? leadsWith(module, isOwner ? unionOf([METHODS, imported]) : imported, scope)
     : NOTHING;
-  const forwards = /\bexports\s*=\s*require\b/.test(code) && imported.some(({ isUnnamed }) => isUnnamed);
-  return { ...own, names: namesIn([own, ...imported]), isUnnamed: own.isUnnamed || forwards };
+  const forwards = isBarrel(file) && dependencies.some((one) => reachOf(one, scope).hasExport);
+  return { names: unionOf([imported, names]), whole, hasExport: hasExport || forwards, transacts };
 }
+
+const hasGrown = (before: Reach, after: Reach): boolean =>
+  (after.whole & ~before.whole) !== 0 ||
+  after.hasExport !== before.hasExport ||
+  unionOf([before.names, after.names]) !== before.names;
 
 const solvedIn = perScope(() => new Map<string, Reach>());
 
@@ -122,8 +149,7 @@ export function reachOf(file: string, scope: ProjectScope): Reach {
     work.delete(one);
     const [before = NOTHING, after] = [solved.get(one), nextReachOf(one, scope)];
     solved.set(one, after);
-    if (after.names.size > before.names.size || (after.isUnnamed && !before.isUnnamed))
-      for (const importer of importers.get(one) ?? []) work.add(importer);
+    if (hasGrown(before, after)) for (const importer of importers.get(one) ?? []) work.add(importer);
   }
   return solved.get(file) ?? NOTHING;
 }

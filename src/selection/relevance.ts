@@ -18,7 +18,8 @@ function methodNames(operations: readonly Operation[]): string[] {
   );
 }
 
-const BEGIN_METHODS: readonly string[] = methodNames(['begin']);
+export const SEND_METHODS: readonly string[] = methodNames(['send']);
+export const BEGIN_METHODS: readonly string[] = methodNames(['begin']);
 export const OFFSET_METHODS: readonly string[] = methodNames(['sendOffsets']);
 
 /** The methods that only transactions have. */
@@ -39,6 +40,11 @@ export const CLIENT_METHODS: readonly string[] = [
 
 export const namesBegin = ({ names }: IrFunction): boolean => BEGIN_METHODS.some((name) => names.has(name));
 
+/** Whether a module ends its transactions as a database's are ended: it rolls back, and never aborts. */
+export const rollsBack = ({ main: { names } }: IrModule): boolean =>
+  [...names].some((name) => /^rollback/i.test(name)) &&
+  !methodNames(['abort']).some((name) => names.has(name));
+
 const callsIn = oncePer(({ functions }: IrModule) => instructionsOf(functions, 'call'));
 
 /** Whether a module may use a method on the producer that has some name, and not just on a database. */
@@ -50,24 +56,20 @@ export function mayUseOnProducer(module: IrModule, method: string, producer: str
   );
 }
 
-export interface Relevance {
-  readonly functions: ReadonlySet<IrFunction>;
-  /** The names under which other code can call them. */
-  readonly names: ReadonlySet<string>;
-}
-
-export function relevanceOf(module: IrModule, seeds: Iterable<string>): Relevance {
+/** The functions that use one of some names, those that are `known` to be relevant with the functions around them, and all their callers. */
+export function relevantFunctions(
+  module: IrModule,
+  seeds: readonly string[],
+  known: readonly IrFunction[],
+): ReadonlySet<IrFunction> {
   const users = new Map<string, IrFunction[]>();
   for (const fn of module.functions)
     for (const name of fn.names) if (!users.get(name)?.push(fn)) users.set(name, [fn]);
-  const functions = new Set<IrFunction>();
-  const names = new Set<string>();
-  reachableFrom(seeds, (name) => {
+  const functions = reachableFrom(known, ({ parent }) => (parent ? [parent] : []));
+  reachableFrom([...seeds, ...[...functions].flatMap((fn) => fn.name ?? [])], (name) => {
     const using = users.get(name) ?? [];
-    const derived = [...(module.aliases.get(name) ?? []), ...using.flatMap((fn) => fn.name ?? [])];
     for (const fn of using) functions.add(fn);
-    for (const one of derived) names.add(one);
-    return derived;
+    return [...(module.aliases.get(name) ?? []), ...using.flatMap((fn) => fn.name ?? [])];
   });
-  return { functions, names };
+  return functions;
 }

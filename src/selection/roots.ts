@@ -1,7 +1,7 @@
 /* The first step of the selection: the files that begin or end a Kafka transaction, and whether a file depends on one. */
 import { perProject } from '../modules/epoch.js';
 import { scanFile } from '../modules/file-scan.js';
-import { importsClient, providersFor } from '../modules/source-files.js';
+import { importsClient, isBarrel, providersFor } from '../modules/source-files.js';
 import { reachability } from '../work-list.js';
 import { implementationsIn } from './implementations.js';
 
@@ -16,8 +16,18 @@ export const dependenciesOf = perProject((file, root): readonly string[] => [
  * helper that only ends a transaction is entered when it is handed one.
  */
 export function isCandidate(file: string, root: string): boolean {
-  const { isKafkaLike, hasBoundary } = scanFile(file).spelling;
-  return isKafkaLike || (hasBoundary && importsClient(file, root));
+  const { isKafkaLike, hasBoundary, begins } = scanFile(file).spelling;
+  return isKafkaLike || (hasBoundary && importsClient(file, root)) || (begins && reachesClient(file, root));
+}
+
+/** Whether other code may get a transaction from a file, by its text. exposure.ts decides. */
+export function mayExpose(file: string, root: string): boolean {
+  const { spelling } = scanFile(file);
+  return (
+    isCandidate(file, root) ||
+    (spelling.declaresTransaction && reachesClient(file, root)) ||
+    (isBarrel(file) && importsClient(file, root))
+  );
 }
 
 type FileTest = (file: string, root: string) => boolean;
@@ -35,19 +45,6 @@ function throughDependencies(test: FileTest): FileTest {
 
 export const reachesCandidate = throughDependencies(isCandidate);
 export const reachesClient = throughDependencies(importsClient);
+export const reachesExposure = throughDependencies(mayExpose);
 export const reachesKafka: FileTest = (file, root) =>
   reachesClient(file, root) || reachesCandidate(file, root);
-
-/**
- * A test of whether a file is or depends on a root. A candidate is confirmed by its own analysis. A helper may get its producer from
- * another package, which that analysis does not see, so one that reads like Kafka and not like a database needs no confirmation.
- */
-export function rootTest(root: string, hasTransaction: (file: string) => boolean): (file: string) => boolean {
-  return reachability(
-    (file: string) => dependenciesOf(file, root),
-    (file) => {
-      const { isKafkaLike, rollsBack } = scanFile(file).spelling;
-      return (isKafkaLike && !rollsBack) || (isCandidate(file, root) && hasTransaction(file));
-    },
-  );
-}

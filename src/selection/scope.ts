@@ -1,4 +1,5 @@
 import { oncePer } from '../cache/memoize.js';
+import type { IrModule } from '../ir/instructions.js';
 import { perProject } from '../modules/epoch.js';
 import type { Parser } from '../modules/parse.js';
 import type { Settings } from '../settings.js';
@@ -26,4 +27,12 @@ export function perScope<V>(compute: (scope: ProjectScope) => V): (scope: Projec
     ),
   );
   return ({ settings, cwd, root, parser }) => inProject(cwd, root)(settings)(parser ?? NO_PARSER, parser);
+}
+
+/** A file as it is linted, which need not be as it is on disk. */
+export interface Subject {
+  readonly file: string;
+  readonly text: string;
+  /** Its IR; undefined if it does not parse. */
+  readonly lower: () => IrModule | undefined;
 }

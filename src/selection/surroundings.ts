@@ -10,8 +10,9 @@ import { reachesKafka } from './roots.js';
 /** A value is followed through this many files on its way to the one that uses it. */
 const MAX_DISTANCE = 3;
 
-/** Code that neither waits nor handles an error has no mistake of its own to make with a publisher. */
-const WAITS_OR_CATCHES = /\b(?:await|catch|then|err|error)\b/;
+/** Code that neither waits, nor catches, nor has what may be an error-first callback has no mistake of its own to make with a publisher. */
+const WAITS_OR_CATCHES =
+  /\b(?:await|catch|then|throw)\b|,\s*(?:function\b|(?:[\w$]+|\([^()]+\)(?:: \w+)?)\s*=>)|\bif\s*\(!?[\w$]+\)/;
 
 export interface Surroundings {
   readonly imports: readonly ScannedImport[];

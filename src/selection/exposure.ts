@@ -1,0 +1,131 @@
+/* Finds the files from which other code can get a transaction without calling a function that begins one. */
+import { moduleShapeOf, profileOf } from '../clients/index.js';
+import type { Call, IrModule } from '../ir/instructions.js';
+import type { TypeExpression } from '../ir/type-expression.js';
+import { instructionsOf } from '../ir/uses.js';
+import { scanFile } from '../modules/file-scan.js';
+import { loadModule } from '../modules/parse.js';
+import { resolveSpecifier } from '../modules/resolver.js';
+import { reachability } from '../work-list.js';
+import { Flow, keyName, methodOf, STORING_METHODS } from './flow.js';
+import { Lead } from './leads.js';
+import { reachOf } from './reach.js';
+import { BEGIN_METHODS, SEND_METHODS } from './relevance.js';
+import { dependenciesOf, mayExpose } from './roots.js';
+import { perScope, type ProjectScope } from './scope.js';
+import { hasTransactionType, isFromClient } from './transaction-types.js';
+
+/** The value is or holds a transaction. */
+const HOLDS = 1;
+/** It is a function that returns such a value. */
+const RETURNS = 2;
+
+const CHAINING: ReadonlySet<string | undefined> = new Set(['then', 'catch', 'finally', 'bind']);
+/** Those of collections and of `AsyncLocalStorage`, and `Object.assign`. */
+const KEEPING = new Set([...STORING_METHODS, 'run', 'enterWith', 'assign']);
+
+/** Whether a transaction may outlive the call that has it: in a property or an outer variable, or in another file. */
+function keepsTransaction(module: IrModule, scope: ProjectScope): boolean {
+  const { file, functions, imports } = module;
+  const { names } = reachOf(file, scope);
+  const flow = new Flow(module);
+  let isKept = false;
+
+  function resultOf(call: Call): number {
+    const { path, args, callee, receiver } = call;
+    const name = path.at(-1) ?? '';
+    const specifier = imports.get(path[0] ?? '')?.specifier;
+    const isImported =
+      specifier !== undefined && resolveSpecifier(specifier, file, scope.root).kind === 'file';
+    // A function that is written in the call is work, as in `retry(() => tx.send(record))`.
+    const given = args.some(({ value }) => flow.of(value) & HOLDS && flow.makerOf(value)?.op !== 'closure')
+      ? HOLDS
+      : 0;
+    isKept ||= given !== 0 && (isImported || KEEPING.has(methodOf(call)));
+    flow.passTo(callee, given);
+    const chained = CHAINING.has(methodOf(call)) ? flow.of(receiver) : 0;
+    const transacts = ((names.get(name) ?? 0) & ~Lead.Member) !== 0;
+    const gives =
+      BEGIN_METHODS.includes(name) ||
+      BEGIN_METHODS.includes(`${name}()`) ||
+      ((flow.of(callee) | flow.at(methodOf(call))) & RETURNS) !== 0 ||
+      (transacts && !functions.some((fn) => fn.name === name));
+    for (const { value } of args) flow.passTo(value, gives || transacts ? HOLDS : chained & HOLDS);
+    return gives ? HOLDS : chained;
+  }
+
+  flow.solve((code, fn) => {
+    switch (code.op) {
+      case 'call':
+        return resultOf(code);
+      case 'hasType':
+        return hasTransactionType(code.type, module, scope.root) ? HOLDS : 0;
+      case 'closure':
+        return [...code.fn.captures].some((variable) => flow.at(variable) & HOLDS) ? HOLDS : 0;
+      case 'return':
+        flow.add(fn, flow.of(code.value) && RETURNS);
+        return 0;
+      case 'write':
+      case 'store':
+        if (code.op === 'store' || code.variable.depth < Math.max(1, fn.depth))
+          isKept ||= (flow.of(code.from) & HOLDS) !== 0;
+        if (code.op === 'store') flow.add(keyName(code.key), flow.of(code.from));
+        return 0;
+      case 'object':
+        for (const { key, value } of code.properties) flow.add(keyName(key), flow.of(value) & RETURNS);
+        return flow.ofOperands(code) & HOLDS;
+      case 'list':
+      case 'load':
+        return flow.ofOperands(code) & HOLDS;
+      default:
+        return 0;
+    }
+  });
+  return isKept;
+}
+
+/** Whether the type of a transaction is in one of its types, in a field, in a result, or in a parameter of a wrapper's send. */
+function declaresTransaction(module: IrModule, scope: ProjectScope): boolean {
+  const { types, functions, imports, exports, reexports } = module;
+  const { names } = reachOf(module.file, scope);
+  const unlisted = functions.filter(({ name }) => name !== undefined && !names.has(name));
+  const declared: TypeExpression[] = [
+    ...types.values(),
+    ...instructionsOf(functions, 'object').flatMap((one) => [...(one.types?.values() ?? [])]),
+    ...unlisted.flatMap((fn) =>
+      instructionsOf([fn], 'hasType').flatMap(({ from, type }) =>
+        fn.parameters.some((one) => one === from) && !SEND_METHODS.includes(fn.name ?? '') ? [] : type,
+      ),
+    ),
+  ];
+  const forwarded = [...exports.values()].flatMap((binding) => {
+    const { specifier, name = 'Transaction' } =
+      (typeof binding === 'string' ? imports.get(binding) : binding) ?? {};
+    return specifier !== undefined && (name === 'Transaction' || name === 'KafkaJS') ? specifier : [];
+  });
+  return (
+    declared.some((type) => hasTransactionType(type, module, scope.root)) ||
+    [...reexports, ...forwarded].some((specifier) => isFromClient(specifier, module, scope.root))
+  );
+}
+
+/** With librdkafka, every send of a transactional producer belongs to a transaction. */
+const importsClientWithoutHandles = (file: string, root: string): boolean =>
+  scanFile(file).imports.some(({ specifier }) => {
+    const target = resolveSpecifier(specifier, file, root);
+    const client = moduleShapeOf(target.kind === 'package' ? target.name : specifier)?.client;
+    return client !== undefined && profileOf(client).behaviour.operationsOn === 'producer';
+  });
+
+/** A test of whether a file or one of its dependencies exposes a transaction. */
+export const exposesTransaction = perScope((scope) => {
+  const { root, parser } = scope;
+  const next = (file: string): readonly string[] => dependenciesOf(file, root);
+  const lacksHandles = reachability(next, (file) => importsClientWithoutHandles(file, root));
+  return reachability(next, (file) => {
+    if (!mayExpose(file, root) && !reachOf(file, scope).transacts) return false;
+    if (lacksHandles(file)) return true;
+    const module = loadModule(file, parser);
+    return !module || declaresTransaction(module, scope) || keepsTransaction(module, scope);
+  });
+});

@@ -1,0 +1,134 @@
+/*
+ * A field-based flow analysis of one module: all properties of one name are one place, and the order of statements does not matter.
+ * Facts are bit sets that only grow. It follows copies itself; the meaning of other instructions is its user's.
+ */
+import {
+  REST,
+  type Call,
+  type Instruction,
+  type IrFunction,
+  type IrModule,
+  type Operand,
+  type Terminator,
+  type Variable,
+} from '../ir/instructions.js';
+import { operandsOf } from '../ir/liveness.js';
+import { codeOf } from '../ir/uses.js';
+
+export type Code = Instruction | Terminator;
+
+/** What has facts: a variable, a function, all parameters of a function, or a property's name. */
+type Place = Variable | IrFunction | IrFunction['parameters'] | string;
+
+/** The name of a key, unless it is computed or an index. */
+export const keyName = (key: Operand | undefined): string | undefined =>
+  typeof key === 'object' && typeof key.constant === 'string' ? key.constant : undefined;
+
+export const methodOf = ({ isMethod, callee }: Call): string | undefined =>
+  isMethod ? keyName(callee) : undefined;
+
+/** The methods with which a collection keeps an argument. */
+export const STORING_METHODS: ReadonlySet<string | undefined> = new Set(['set', 'add', 'push', 'unshift']);
+
+function placeReadBy(code: Code | undefined): Exclude<Place, unknown[]> | undefined {
+  if (code?.op === 'read') return code.variable;
+  if (code?.op === 'closure') return code.fn;
+  return code?.op === 'load' ? keyName(code.key) : undefined;
+}
+
+export class Flow {
+  readonly facts = new Map<Place, number>();
+  /** The facts of each register of the current function, and the instruction that has made its value. */
+  #values: number[] = [];
+  #makers: (Code | undefined)[] = [];
+  #current: IrFunction | undefined;
+  /** The functions that have read each place, and those that must be read again. */
+  readonly #readers = new Map<Place, IrFunction[]>();
+  readonly #work = new Set<IrFunction>();
+
+  constructor(protected readonly module: IrModule) {}
+
+  at(place: Place | undefined): number {
+    if (place === undefined) return 0;
+    const readers = this.#readers.get(place);
+    if (this.#current && readers?.at(-1) !== this.#current && !readers?.push(this.#current))
+      this.#readers.set(place, [this.#current]);
+    return this.facts.get(place) ?? 0;
+  }
+
+  add(place: Place | undefined, facts: number): void {
+    if (facts === 0 || place === undefined) return;
+    const known = this.facts.get(place) ?? 0;
+    if ((facts & ~known) === 0) return;
+    this.facts.set(place, known | facts);
+    for (const reader of this.#readers.get(place) ?? []) this.#work.add(reader);
+    this.#readers.delete(place);
+  }
+
+  of(operand: Operand | undefined): number {
+    return typeof operand === 'number' ? (this.#values[operand] ?? 0) : 0;
+  }
+
+  ofOperands(code: Code): number {
+    return operandsOf(code).reduce<number>((facts, operand) => facts | this.of(operand), 0);
+  }
+
+  ofArguments({ args }: Call): number {
+    return args.reduce((facts, { value }) => facts | this.of(value), 0);
+  }
+
+  makerOf(operand: Operand): Code | undefined {
+    return typeof operand === 'number' ? this.#makers[operand] : undefined;
+  }
+
+  /** The place that an operand was read from. */
+  originOf(operand: Operand): ReturnType<typeof placeReadBy> {
+    return placeReadBy(this.makerOf(operand));
+  }
+
+  /** Gives facts to the parameters of the module's functions that an operand, or a method's key, may name. */
+  passTo(callee: Operand, facts: number): void {
+    const origin = facts === 0 ? undefined : (keyName(callee) ?? this.originOf(callee));
+    if (origin === undefined) return;
+    const name = typeof origin === 'string' ? origin : origin.name;
+    for (const fn of this.module.functions)
+      if (fn === origin || (name !== undefined && fn.name === name)) this.add(fn.parameters, facts);
+  }
+
+  #copiedBy(code: Code): number {
+    switch (code.op) {
+      case 'move':
+        // The sides of a conditional expression move to one register.
+        return this.of(code.from) | (this.makerOf(code.to)?.op === 'move' ? this.of(code.to) : 0);
+      case 'await':
+      case 'hasType':
+        return this.of(code.from);
+      case 'write':
+        this.add(code.variable, this.of(code.from));
+        return 0;
+      default:
+        return this.at(placeReadBy(code));
+    }
+  }
+
+  /** Runs to a fixpoint. `transfer` gives the further facts of an instruction's result. Code is read in source order, because statements reuse registers. */
+  solve(transfer: (code: Code, fn: IrFunction) => number): void {
+    // Inner functions first: their parents name them.
+    for (const fn of this.module.functions.toReversed()) this.#work.add(fn);
+    for (const fn of this.#work) {
+      this.#work.delete(fn);
+      this.#current = fn;
+      this.#values = [];
+      this.#makers = [];
+      for (const register of [REST, ...fn.parameters]) this.#values[register] = this.at(fn.parameters);
+      for (const code of codeOf(fn)) {
+        if (code.op === 'jump') continue;
+        const facts = this.#copiedBy(code) | transfer(code, fn);
+        if (!('to' in code)) continue;
+        this.#makers[code.to] = code.op === 'hasType' ? this.makerOf(code.from) : code;
+        this.#values[code.to] = facts;
+      }
+    }
+    this.#current = undefined;
+  }
+}

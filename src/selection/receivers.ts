@@ -1,0 +1,84 @@
+/* Decides whether a send, commit or abort may be that of a transaction which its file does not begin, by where its receiver comes from. */
+import type { Import, IrModule } from '../ir/instructions.js';
+import type { TypeExpression } from '../ir/type-expression.js';
+import { instructionsOf } from '../ir/uses.js';
+import { providersOf } from '../modules/source-files.js';
+import { exposesTransaction } from './exposure.js';
+import { Flow, keyName, methodOf, STORING_METHODS } from './flow.js';
+import { SEND_METHODS, TRANSACTION_METHODS } from './relevance.js';
+import type { ProjectScope, Subject } from './scope.js';
+import { importOf, partsOf } from './transaction-types.js';
+
+const OPERATIONS: ReadonlySet<string | undefined> = new Set([...SEND_METHODS, ...TRANSACTION_METHODS]);
+
+/** Whether an operation is read from a value that derives, by any steps or by its type, from one of some imports. */
+function operatesOn(module: IrModule, isSource: (imported: Import) => boolean): boolean {
+  const flow = new Flow(module);
+  const ofType = (type: TypeExpression): number =>
+    Number(
+      partsOf(type, module)
+        .flatMap((part) => importOf(part, module) ?? [])
+        .some(isSource),
+    );
+  let operates = false;
+  flow.solve((code, fn) => {
+    switch (code.op) {
+      case 'import':
+        return Number(isSource({ specifier: code.specifier, name: code.name }));
+      case 'hasType':
+        return ofType(code.type);
+      case 'read':
+        return code.variable.name === 'this' ? flow.at('this') : 0;
+      case 'load':
+        operates ||= OPERATIONS.has(keyName(code.key)) && flow.of(code.object) !== 0;
+        return flow.of(code.object);
+      case 'store':
+        flow.add(keyName(code.key) ?? flow.originOf(code.object), flow.of(code.from));
+        return 0;
+      case 'return':
+        flow.add(fn, flow.of(code.value));
+        return 0;
+      case 'object':
+        for (const [name, type] of code.types ?? []) flow.add(name, ofType(type));
+        for (const { key, value } of code.properties) flow.add(keyName(key), flow.of(value));
+        // An instance has what its base class holds.
+        flow.add('this', flow.of(code.prototype));
+        return flow.ofOperands(code);
+      case 'call': {
+        const [method, args] = [methodOf(code), flow.ofArguments(code)];
+        const callee = flow.of(code.callee) | flow.of(code.receiver) | flow.at(method);
+        operates ||= OPERATIONS.has(method) && callee !== 0;
+        flow.passTo(code.callee, args);
+        for (const { value } of code.args) flow.passTo(value, callee);
+        if (STORING_METHODS.has(method)) flow.add(flow.originOf(code.receiver), args);
+        return callee | args;
+      }
+      default:
+        return flow.ofOperands(code);
+    }
+  });
+  return operates;
+}
+
+/** Whether a file may operate on a transaction that one of its imports exposes. `providers` are their files. */
+export function mayOperateOnImport(
+  { file, lower }: Subject,
+  providers: readonly string[],
+  scope: ProjectScope,
+): boolean {
+  const exposes = exposesTransaction(scope);
+  if (!providers.some(exposes)) return false;
+  const module = lower();
+  return (
+    !module ||
+    operatesOn(module, ({ specifier, name }) =>
+      providersOf([{ specifier, names: name === undefined ? undefined : [name] }], file, scope.root).some(
+        exposes,
+      ),
+    )
+  );
+}
+
+/** Whether the type checker has found a client's value in a file that is lowered with it. */
+export const hasClientType = ({ lower }: Subject): boolean =>
+  instructionsOf(lower()?.functions ?? [], 'hasType').some(({ type }) => type.is === 'client');
