@@ -28,7 +28,7 @@ export interface FunctionOptions {
   readonly name?: string | undefined;
   readonly kind?: IrFunction['kind'];
   readonly isPrivate?: boolean;
-  readonly decorators?: readonly Import[];
+  readonly decorators?: IrFunction['decorators'];
   /** Emits the field initialisers of a constructor. */
   readonly initialise?: (builder: Builder) => void;
   /** The type that the variable or the property is declared with. */

@@ -6,7 +6,14 @@ import { lowerKey } from './assignments.js';
 import { UNDEFINED, type Builder, type FunctionOptions } from './builder.js';
 import { lowerItems } from './calls.js';
 import { annotationOf, beginFunction, declareTypeParameters, lowerFunction } from './functions.js';
-import { BASE_CLASS, injectedField, REST, type Import, type Operand, type Property } from './instructions.js';
+import {
+  BASE_CLASS,
+  injectedField,
+  REST,
+  type Decorator,
+  type Operand,
+  type Property,
+} from './instructions.js';
 import { boundNames, pathOf } from './names.js';
 import type { TypeExpression } from './type-expression.js';
 
@@ -19,8 +26,10 @@ const isField = (member: TSESTree.Node): member is TSESTree.PropertyDefinition =
 const decoratorsOf = (node: { decorators?: TSESTree.Decorator[] }): TSESTree.Expression[] =>
   (node.decorators ?? []).map(({ expression }) => expression);
 
-const importOf = (b: Builder, decorator: TSESTree.Expression): Import =>
-  b.module.imports.get(pathOf(decorator)[0] ?? '') ?? { specifier: '.', name: undefined };
+const importOf = (b: Builder, decorator: TSESTree.Expression): Decorator => ({
+  ...(b.module.imports.get(pathOf(decorator)[0] ?? '') ?? { specifier: '.', name: undefined }),
+  hasArguments: decorator.type === T.CallExpression && decorator.arguments.length > 0,
+});
 
 function optionsOf(b: Builder, member: Member): FunctionOptions {
   const kind = member.type === T.MethodDefinition ? member.kind : 'method';

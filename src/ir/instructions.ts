@@ -170,7 +170,7 @@ export interface IrFunction {
   readonly isGenerator: boolean;
   readonly isPrivate: boolean;
   /** The imports that its decorators call. A constructor has those of its class. */
-  readonly decorators: readonly Import[];
+  readonly decorators: readonly Decorator[];
   readonly parent: IrFunction | undefined;
   readonly depth: number;
   readonly at: Location;
@@ -204,6 +204,10 @@ export const injectedField = (index: number): string => `@inject ${index}`;
 export interface Import {
   readonly specifier: string;
   readonly name: string | undefined;
+}
+
+export interface Decorator extends Import {
+  readonly hasArguments: boolean;
 }
 
 export interface IrModule {

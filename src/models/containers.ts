@@ -9,7 +9,7 @@ import { libraryNameOf, textOf, type Value } from '../domain/values.js';
 import { caughtErrors, mark } from '../engine/error-flow.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
 import { callUnknown } from '../engine/unknown-calls.js';
-import { register, resolve, scopeCache, type Service } from './services.js';
+import { decoratedClasses, register, resolve, scopeCache, type Service } from './services.js';
 
 /** Gives the result of the call, unless that is the unknown `result`. */
 type Method = (m: Machine, call: Invocation, result: Value) => Value | undefined;
@@ -34,12 +34,13 @@ const optionOf = (value: Value | undefined): Partial<Service> =>
   };
 
 function optionsIn({ state, args }: Invocation, index: number): Partial<Service> {
-  const fields = args[index] && state.get(args[index])?.fields;
+  const { fields, isOpen } = (args[index] && state.get(args[index])) ?? {};
   if (!fields) return args[index] ? { lifetime: undefined } : {};
   const given = ['lifetime', 'lifecycle', 'defaultScope', 'injectionMode'].flatMap(
     (key) => fields.get(key) ?? [],
   );
-  return given.reduce((all, value) => ({ ...all, ...optionOf(value) }), {});
+  const options = given.reduce((all, value) => ({ ...all, ...optionOf(value) }), {});
+  return isOpen ? { ...options, lifetime: undefined } : options;
 }
 
 const drafting =
@@ -52,20 +53,31 @@ const drafting =
 const resolver = (kind: Service['kind']): Method =>
   drafting((call) => ({ kind, target: call.args[0], injection: undefined, ...optionsIn(call, 1) }));
 
-const configuring =
-  (parts?: Partial<Service>): Method =>
-  (m, { receiver, args }) => {
-    Object.assign(draftsOf(m).get(receiver) ?? {}, parts ?? optionOf(args[0]));
+/** A method of a resolver gives a changed copy. */
+const configuring = (parts?: Partial<Service>): Method =>
+  drafting(({ args }, draft) => {
+    const changed = parts ?? optionOf(args[0]);
+    return { ...draft, ...changed, ...('lifetime' in changed && { isFinal: true }) };
+  });
+
+/** A binding is changed in place. */
+const scoping =
+  (lifetime: Service['lifetime']): Method =>
+  (m, { receiver }) => {
+    Object.assign(draftsOf(m).get(receiver) ?? {}, { lifetime, isFinal: true });
     return receiver;
   };
 
 /** Until then, the target of a binding is its token. */
 const binding =
   (kind: Service['kind']): Method =>
-  (m, { state, receiver, args }, result) => {
+  (m, { state, receiver, args, code }, result) => {
     const draft = draftsOf(m).get(receiver);
     if (!draft?.target) return undefined;
     const service = { ...draft, kind, target: args[0] ?? draft.target };
+    // Code that keeps the binding or passes it on may give it another scope.
+    if (service.lifetime === 'transient' && !code?.isDiscarded) service.lifetime = undefined;
+    if (kind === 'alias') service.lifetime = 'transient';
     draftsOf(m).set(result, service);
     register(m, state, draft.target, service);
     return result;
@@ -83,7 +95,14 @@ const providing =
   (parts: Partial<Service>): Method =>
   (m, call) => {
     const [token = m.values.undefined, given = token] = call.args;
-    const service = { ...DEFAULTS, target: given, container: call.receiver, ...optionsIn(call, 2), ...parts };
+    const service = {
+      ...DEFAULTS,
+      isFinal: true,
+      target: given,
+      container: call.receiver,
+      ...optionsIn(call, 2),
+      ...parts,
+    };
     for (const [key, kind] of Object.entries(PROVIDERS)) {
       const target = call.state.get(given)?.fields.get(key);
       if (target) Object.assign(service, { kind, target });
@@ -149,6 +168,10 @@ const METHODS: Readonly<Record<string, Method | 'resolves' | undefined>> = {
       m.call(call.args[0], { ...call, state: call.state.fork(), frame: undefined, isNew: false, args });
     return undefined;
   },
+  'inversify decorate': (m, { state, args: [, target] }) => {
+    if (target) decoratedClasses(m).add(m.force(state, target));
+    return undefined;
+  },
   'inversify bind': bind,
   'inversify rebind': bind,
   'inversify to': binding('class'),
@@ -156,9 +179,9 @@ const METHODS: Readonly<Record<string, Method | 'resolves' | undefined>> = {
   'inversify toDynamicValue': binding('factory'),
   'inversify toConstantValue': binding('value'),
   'inversify toService': binding('alias'),
-  'inversify inSingletonScope': configuring({ lifetime: 'singleton' }),
-  'inversify inTransientScope': configuring({ lifetime: 'transient' }),
-  'inversify inRequestScope': configuring({ lifetime: undefined }),
+  'inversify inSingletonScope': scoping('singleton'),
+  'inversify inTransientScope': scoping('transient'),
+  'inversify inRequestScope': scoping(undefined),
   'inversify unbindAll': dispose,
   'inversify unbindAllAsync': dispose,
   'inversify get': 'resolves',

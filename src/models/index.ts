@@ -9,7 +9,7 @@ import { isNamed, type Settings } from '../settings.js';
 import { parseJavaScript } from '../modules/parse.js';
 import { MODEL_PREFIX } from '../modules/project.js';
 import { ARRAY_MODELS, ARRAY_SOURCE } from './arrays.js';
-import { ASYNC_STORAGE_NATIVES } from './async-storage.js';
+import { findStorageMethod } from './async-storage.js';
 import { findBuiltIn, isGlobal } from './built-ins.js';
 import { COLLECTION_METHODS } from './collections.js';
 import { findContainerMethod } from './containers.js';
@@ -55,7 +55,7 @@ function find(key: string): Model | undefined {
     COLLECTION_METHODS.get(key) ??
     PROMISE_NATIVES.get(key) ??
     EVENT_NATIVES.get(key) ??
-    ASYNC_STORAGE_NATIVES.get(key) ??
+    findStorageMethod(key) ??
     findContainerMethod(key) ??
     INTRINSICS.get(key) ??
     findBuiltIn(key)

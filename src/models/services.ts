@@ -10,13 +10,14 @@ import { libraryNameOf, nameIn, ownersOf, textOf, type Closure, type Value } fro
 import { allocate } from '../engine/collections.js';
 import { transactingMembersOf } from '../engine/dependencies.js';
 import { muted } from '../engine/invoke.js';
-import { nameOf } from '../engine/keys.js';
+import { isComputed, nameOf } from '../engine/keys.js';
 import { outerCall, type Machine } from '../engine/machine.js';
 import { patch } from '../engine/objects.js';
 import { resolveType } from '../engine/shapes.js';
 import { publish } from '../engine/shared-state.js';
 import { injectedField } from '../ir/instructions.js';
 import { instructionsOf } from '../ir/uses.js';
+import { reachableFrom } from '../work-list.js';
 
 export interface Service {
   kind: 'class' | 'factory' | 'value' | 'alias';
@@ -24,6 +25,10 @@ export interface Service {
   target: Value | undefined;
   /** Undefined if it is not known. One instance then stands for all, until something fails. */
   lifetime: 'singleton' | 'scoped' | 'transient' | undefined;
+  /** Whether the lifetime holds whatever the class or factory itself declares. */
+  isFinal?: boolean;
+  /** The later registrations of the same token and target. */
+  repeats?: Service[];
   /** How it gets its dependencies: in one object, by the names of its parameters, or by their decorators and types. */
   injection: 'proxy' | 'classic' | 'declared' | undefined;
   /** What a factory gets, to resolve its dependencies with. */
@@ -37,6 +42,9 @@ export const servicesOf = oncePer<Machine, [], Map<string, Service>>(() => new M
 /** The value whose fields hold the scoped instances of a path. */
 export const scopeCache = (m: Machine): Value => m.values.library('scope');
 
+/** The classes that a call has decorated. */
+export const decoratedClasses = oncePer<Machine, [], Set<Value>>(() => new Set());
+
 /** `Symbol.for('Orders')` has the key of its text, so that a file which names it can be found. */
 function keyOf(token: Value): string {
   const isSymbol = token.kind === 'term' && nameIn(token, 'built-in') === 'Symbol.for';
@@ -49,7 +57,8 @@ export function register(m: Machine, state: State, token: Value, service: Servic
   if (service.target && !state.isBusy) publish(m, state, [service.target]);
   if (state.isBusy || (known && known.target !== service.target))
     servicesOf(m).set(key, { ...service, target: undefined });
-  else if (!known) servicesOf(m).set(key, service);
+  else if (known) (known.repeats ??= []).push(service);
+  else servicesOf(m).set(key, service);
   m.attached.set(key, (owner, path, site) =>
     libraryNameOf(owner)?.endsWith('cradle') ? resolve(m, path, token, site) : undefined,
   );
@@ -129,10 +138,32 @@ function serviceOfClass(m: Machine, target: Closure): Service {
     kind: 'class',
     target,
     lifetime,
+    isFinal: true,
     injection: 'declared',
   };
   implicitServices(m).set(target, service);
-  return [...servicesOf(m).values()].find((one) => one.kind === 'class' && one.target === target) ?? service;
+  return service;
+}
+
+/** Whether a class or a factory may declare a lifetime itself: with a decorator, or under a symbol such as awilix's `RESOLVER`. */
+function mayDeclareLifetime(m: Machine, state: State, target: Closure): boolean {
+  const withBases = reachableFrom<Value>([target], (one) =>
+    [state.get(one)?.prototype ?? []].flat().map((base) => m.force(state, base)),
+  );
+  const keys = [...withBases]
+    .flatMap((one) => [state.get(one), state.heap.get(one)])
+    .flatMap((object) => [...(object?.fields.keys() ?? [])]);
+  return (
+    keys.some(isComputed) ||
+    decoratedClasses(m).has(target) ||
+    target.fn.decorators.some(({ name, hasArguments }) => name !== 'injectable' || hasArguments)
+  );
+}
+
+function lifetimeOf(m: Machine, state: State, service: Service, target: Closure): Service['lifetime'] {
+  const { lifetime, isFinal, repeats = [] } = service;
+  if (repeats.some((other) => other.lifetime !== lifetime)) return undefined;
+  return !isFinal && mayDeclareLifetime(m, state, target) ? undefined : lifetime;
 }
 
 /** The value of a token; undefined if it is not known. */
@@ -141,12 +172,17 @@ export function resolve(m: Machine, state: State, written: Value, from: Site): V
   const service =
     servicesOf(m).get(keyOf(token)) ?? (token.kind === 'closure' ? serviceOfClass(m, token) : undefined);
   if (!service?.target || service.isResolving || --m.fuel <= 0) return undefined;
-  const { kind, lifetime } = service;
+  const { kind } = service;
   const target = m.force(state, service.target);
   if (kind === 'value') return target;
+  // An alias with a lifetime of its own keeps what it has resolved.
   if (kind === 'alias')
-    return servicesOf(m).get(keyOf(target))?.kind === 'alias' ? undefined : resolve(m, state, target, from);
-  if (target.kind !== 'closure' || (!lifetime && (m.previous ?? state.errors.length > 0))) return undefined;
+    return service.lifetime !== 'transient' || servicesOf(m).get(keyOf(target))?.kind === 'alias'
+      ? undefined
+      : resolve(m, state, target, from);
+  if (target.kind !== 'closure') return undefined;
+  const lifetime = lifetimeOf(m, state, service, target);
+  if (!lifetime && (m.previous ?? state.errors.length > 0)) return undefined;
   const site = from.child(service, from.at);
   if (lifetime === 'transient') return make(m, state, service, target, site);
   if (lifetime === 'scoped') {
@@ -163,10 +199,20 @@ export function resolve(m: Machine, state: State, written: Value, from: Site): V
   return instance;
 }
 
-export const singletonOf = (m: Machine, constructor: Closure): Value | undefined =>
-  serviceOfClass(m, constructor).lifetime === 'singleton'
-    ? resolve(m, new State(m.shared), constructor, new Site(constructor.fn.at))
+/** The one instance that a value with the type of a class stands for, under whatever token. */
+export function singletonOf(m: Machine, constructor: Closure): Value | undefined {
+  const [key, service] =
+    [...servicesOf(m)].find(([, one]) => one.kind === 'class' && one.target === constructor) ?? [];
+  const isRegistered = service?.lifetime === 'singleton';
+  return isRegistered || isDeclaredSingleton(constructor)
+    ? resolve(
+        m,
+        new State(m.shared),
+        isRegistered ? m.values.constant(key) : constructor,
+        new Site(constructor.fn.at),
+      )
     : undefined;
+}
 
 export function resolveServices(m: Machine): void {
   const { file, main, exports, functions } = m.project.linted;
