@@ -164,14 +164,28 @@ export function explanationOf(sourceCode: Source, context: FileContext): Explana
 /** Whether the settings ask for type information. */
 export const usesTypes = (context: FileContext): boolean => settingsIn(context).types;
 
-/** A test of whether the findings of a saved text may depend on some other files, given by their real paths. */
-export function dependentTest(changed: ReadonlySet<string>): (text: string, context: FileContext) => boolean {
+interface DependentTests {
+  /** By the import graph alone, which needs no configuration. */
+  readonly mayDepend: (path: string) => boolean;
+  readonly isDependent: (text: string, context: FileContext) => boolean;
+}
+
+/** Tests of whether the findings of a saved file may depend on some other files, given by their real paths. */
+export function dependentTests(changed: ReadonlySet<string>, cwd: string): DependentTests {
   const testIn = onceByKey((root: string) => dependenceOn(changed, root));
-  return (text, context) => {
-    const { file, ...scope } = environmentOf(context);
-    return (
-      isInProject(scope) &&
-      testIn(scope.root)(file, () => loadCore().wiringOf(loadCore().subjectOf({ text }, file, scope), scope))
-    );
+  return {
+    mayDepend(path) {
+      const file = realPathOf(path);
+      return testIn(projectRootOf(file, realPathOf(cwd)))(file);
+    },
+    isDependent(text, context) {
+      const { file, ...scope } = environmentOf(context);
+      return (
+        isInProject(scope) &&
+        testIn(scope.root)(file, () =>
+          loadCore().wiringOf(loadCore().subjectOf({ text }, file, scope), scope),
+        )
+      );
+    },
   };
 }

@@ -48,6 +48,8 @@ export interface Configuration {
   readonly warnings: ReadonlySet<string>;
   /** The sources of the configuration. This set also grows as files are looked up. */
   readonly sources: ReadonlySet<string>;
+  /** False for a file that needs an ESLint configuration and has none. */
+  readonly covers: (file: string) => Promise<boolean>;
   /**
    * Undefined for a file that the ESLint configuration ignores.
    *
@@ -173,5 +175,7 @@ export async function loadConfiguration(options: ConfigurationOptions): Promise<
       return configOf(file);
     }
   }
-  return { cwd, Linter, needsRules, warnings, sources, configOf };
+  const covers = async (file: string): Promise<boolean> =>
+    !needsRules || (await eslint?.findConfigFile(file)) !== undefined;
+  return { cwd, Linter, needsRules, warnings, sources, covers, configOf };
 }

@@ -21,15 +21,34 @@ function filesNamedBy(specifiers: readonly string[], file: string, root: string)
 export const importedFiles = (file: string, root: string): string[] =>
   filesNamedBy([...new Set(scanFile(file).imports.map(({ specifier }) => specifier))], file, root);
 
+/** The files that a barrel may take a name from. */
+function sourcesOfName(barrel: string, name: string, root: string): string[] {
+  const { stars, forwarded } = scanFile(barrel);
+  const specifier = forwarded.get(name);
+  return filesNamedBy(specifier === undefined ? stars : [specifier], barrel, root);
+}
+
+/** The barrels through which a file's named imports come. */
+export const barrelsBehind = (file: string, root: string): string[] =>
+  scanFile(file).imports.flatMap(({ specifier, names = [] }) =>
+    names.flatMap((name) => [
+      ...reachableFrom(filesNamedBy([specifier], file, root).filter(isBarrel), (at) =>
+        sourcesOfName(at, name, root).filter((next) => isBarrel(next) && provides(next, name, root)),
+      ),
+    ]),
+  );
+
+/** A barrel in which no declaration is found is listed as the exporter itself. */
+const provides = (barrel: string, name: string, root: string): boolean =>
+  filesExporting(barrel, name, root).some((one) => one !== barrel);
+
 const exportersIn = perProject((file, root) =>
   onceByKey((name: string): readonly string[] => {
     const found: string[] = [];
     const visited = reachableFrom([file], (at) => {
-      const { stars, forwarded } = scanFile(at);
-      const specifier = forwarded.get(name);
-      const next = filesNamedBy(specifier === undefined ? stars : [specifier], at, root);
+      const next = sourcesOfName(at, name, root);
       // A name that is forwarded to CommonJS, or to a package, has no declaration that a scan can find.
-      const isLast = specifier !== undefined && !next.some(isEsModule);
+      const isLast = scanFile(at).forwarded.has(name) && !next.some(isEsModule);
       if (isLast || mentions(declaredExportsOf(at), name)) found.push(at);
       return next;
     });

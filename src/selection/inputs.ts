@@ -1,7 +1,7 @@
 /* The files whose change can change the findings of others. */
 import { scanFile } from '../modules/file-scan.js';
 import { readSource } from '../modules/file-system.js';
-import { importedFiles } from '../modules/source-files.js';
+import { barrelsBehind, importedFiles } from '../modules/source-files.js';
 import { reachability, reachableFrom } from '../work-list.js';
 import { dependenciesOf, reachesCandidate, reachesExposure, reachesKafka } from './roots.js';
 import { surroundingsOf } from './surroundings.js';
@@ -28,14 +28,15 @@ export const inputsOf = (files: readonly string[], root: string): Set<string> =>
     (file) => filesUsedBy(file, root),
   );
 
-/** A test of whether a file imports one of some files, directly or indirectly, or is handed something from one by its wiring. */
+/** A test of whether a file imports one of some files, directly or indirectly, or is handed something from one by its wiring. Without `wiring`, any importer may be that. */
 export function dependenceOn(
   changed: ReadonlySet<string>,
   root: string,
-): (file: string, wiring: () => readonly string[]) => boolean {
+): (file: string, wiring?: () => readonly string[]) => boolean {
   const importsChanged = reachability(
     (file: string) => dependenciesOf(file, root),
-    (file) => [file, ...importedFiles(file, root)].some((one) => changed.has(one)),
+    (file) =>
+      [file, ...importedFiles(file, root), ...barrelsBehind(file, root)].some((one) => changed.has(one)),
   );
   const handsChanged = (file: string): boolean =>
     changed.has(file) ||
@@ -43,5 +44,5 @@ export function dependenceOn(
   return (file, wiring) =>
     importsChanged(file) ||
     (surroundingsOf(file, readSource(file) ?? '', root).importers.some(handsChanged) &&
-      wiring().some(handsChanged));
+      (wiring?.().some(handsChanged) ?? true));
 }

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -42,6 +43,46 @@ describe('check --dependents', () => {
     expect(await reportedFiles(cwd, '--dependents', '--ignore-pattern', 'wired.js', 'kafka.js')).toEqual([]);
   });
 
+  it('leaves out untracked files, unless the given ones are untracked too', async () => {
+    const cwd = project(FILES);
+    execFileSync('git', ['init', '-q'], { cwd });
+    expect(await reportedFiles(cwd, '--dependents', 'kafka.js')).toEqual(['caller.js', 'wired.js']);
+
+    execFileSync('git', ['add', '.', ':!caller.js'], { cwd });
+    expect(await reportedFiles(cwd, '--dependents', 'kafka.js')).toEqual(['wired.js']);
+  });
+
+  it.each([
+    ['inner.js', ['caller.js']],
+    ['middle.js', ['caller.js']],
+    ['other.js', []],
+  ])('after a change of the nested barrel %s reports in %j', async (file, expected) => {
+    const cwd = project({
+      ...FILES,
+      'all.js': "export * from './middle.js'; export * from './other.js';",
+      'middle.js': "export { atomically } from './inner.js';",
+      'inner.js': "export * from './kafka.js';",
+      'other.js': "export * from './sum.js';",
+    });
+
+    expect(await reportedFiles(cwd, '--dependents', file)).toEqual(expected);
+  });
+
+  it('needs an ESLint configuration only for the files that it checks', async () => {
+    const cwd = project({
+      ...Object.fromEntries(Object.entries(FILES).map(([name, text]) => [`api/${name}`, text])),
+      'api/eslint.config.cjs': `module.exports = [require(${JSON.stringify(join(import.meta.dirname, '../..'))}).configs.recommended];`,
+      'script.js': "import './api/kafka.js';",
+      'web/eslint.config.cjs': "require('not-installed');",
+      'web/page.js': '',
+    });
+
+    expect(await reportedFiles(cwd, '--preset', 'eslint', '--dependents', 'api/kafka.js')).toEqual([
+      'api/caller.js',
+      'api/wired.js',
+    ]);
+  });
+
   it('applies the baseline', async () => {
     const cwd = project(FILES);
     await invoked(['check', '--suppress-all'], cwd);
@@ -72,3 +113,13 @@ it.each(['{ "dependencies": { "kafkajs": "2", } }', '[]', ''])(
     expect(out).toContain('no-floating-transaction-call');
   },
 );
+
+it('an invalid package.json above no Kafka code fails nothing', async () => {
+  const cwd = project({
+    ...FILES,
+    'template/package.json': '{ "name": {{name}} }',
+    'template/sum.js': FILES['sum.js'],
+  });
+
+  expect(await checked(cwd, 'kafka.js', 'template')).toMatchObject({ code: 0, errors: [] });
+});

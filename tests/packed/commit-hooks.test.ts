@@ -2,6 +2,7 @@ import { cp, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { ATOMICALLY, KAFKA_MODULE } from '../modules/project.js';
 import { IS_EXHAUSTIVE } from '../thoroughness.js';
 import { BIN, INSTALL, copied, run, succeeds } from './fresh-project.js';
 import { committedRepository, IDENTITY } from './repository.js';
@@ -32,6 +33,25 @@ const committed = (folder: string, file: string): Promise<string> =>
   succeeds(`git show HEAD:${file}`, folder);
 const commits = async (folder: string): Promise<number> =>
   Number(await succeeds('git rev-list --count HEAD', folder));
+
+const CALLER = `import { atomically } from './helper.js';
+export const place = (record) => atomically((tx) => tx.send(record).catch(() => tx.send(record)));
+`;
+
+/** Gives a function that commits an edit of a correct helper, whose caller has a mistake and is untracked so far. */
+async function helperWithCaller(
+  folder: string,
+  env?: Record<string, string>,
+): Promise<() => Promise<number>> {
+  await succeeds('git reset -q --hard', folder);
+  await writeFile(path.join(folder, 'src/helper.js'), `${KAFKA_MODULE}\nexport ${ATOMICALLY}\n`);
+  await writeFile(path.join(folder, 'src/caller.js'), CALLER);
+  return async () =>
+    (await run('echo // >> src/helper.js && git add src/helper.js && git commit -m helper', folder, env))
+      .status;
+}
+
+const TRACK_ALL = 'git add -A && git commit --no-verify -m all';
 
 describe('husky with lint-staged', () => {
   let folder = '';
@@ -123,6 +143,18 @@ describe('husky with lint-staged', () => {
     },
     SLOW,
   );
+
+  it(
+    "is blocked by a helper's caller only once that is tracked",
+    async () => {
+      const commitHelper = await helperWithCaller(folder);
+      expect(await commitHelper()).toBe(0);
+
+      await succeeds(TRACK_ALL, folder);
+      expect(await commitHelper()).toBe(1);
+    },
+    SLOW,
+  );
 });
 
 it('names a revision for pre-commit that is in the history and has the hooks', async () => {
@@ -206,6 +238,28 @@ describe.each(IS_EXHAUSTIVE ? ['pre-commit', 'pre-commit<4'] : ['pre-commit'])(
         expect(status).toBe(1);
         expect(stdout + stderr).toContain('kafka-transactions/require-transaction-end');
         expect(await commits(folder)).toBe(2);
+      },
+      SLOW,
+    );
+
+    it(
+      "is blocked by a helper's tracked caller, which --ignore-pattern leaves out and `exclude` does not",
+      async () => {
+        const commitHelper = await helperWithCaller(folder, env);
+        const configure = async (fields: object): Promise<void> => {
+          const repos = [
+            { repo: repository, rev: revision, hooks: [{ id: 'kafka-transactions', ...fields }] },
+          ];
+          await writeFile(path.join(folder, '.pre-commit-config.yaml'), JSON.stringify({ repos }));
+          await succeeds(TRACK_ALL, folder);
+        };
+        expect(await commitHelper()).toBe(0);
+
+        await configure({ exclude: '^src/caller' });
+        expect(await commitHelper()).toBe(1);
+
+        await configure({ args: ['--ignore-pattern', 'src/caller.js'] });
+        expect(await commitHelper()).toBe(0);
       },
       SLOW,
     );

@@ -145,7 +145,8 @@ export async function checkFiles(
   }
   notes.push(...keptProducerNotes(kept, footprints, paths), ...unchecked.notes(footprints));
   const coverage = [...operations].flatMap(([name, sources]) => coverageOf(name, sources, unchecked.lost));
-  for (const [manifest, reason] of invalidManifestsAbove(paths, realPathOf(configuration.cwd)))
+  const analysed = [...checked.values()].flatMap(({ source }) => (source ? realPathOf(source.path) : []));
+  for (const [manifest, reason] of invalidManifestsAbove(analysed, realPathOf(configuration.cwd)))
     errors.push(`${nameOf(manifest, configuration.cwd)}: Cannot read the package's dependencies: ${reason}`);
   const result = { reports, notes, coverage, files: checked.size, ...counts, fixed: [], errors };
   return { result, checked, comments, fixable };

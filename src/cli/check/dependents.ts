@@ -1,10 +1,20 @@
 /* `--dependents`. */
-import { dependentTest } from '../../analysis/index.js';
+import { resolve } from 'node:path';
+import { dependentTests } from '../../analysis/index.js';
 import { realPathOf } from '../../modules/file-system.js';
 import type { Configuration } from '../configuration.js';
 import { findFiles } from '../find-files.js';
+import { listedByGit } from '../git-files.js';
 import type { Selection } from '../selected-files.js';
 import { contextOf, readSourceFile, type SourceFile } from '../source-file.js';
+
+/** A test for the files that are no part of the next commit. If git knows none of the changed files, this is not about a commit. */
+function draftTest(cwd: string, changed: ReadonlySet<string>): (path: string) => boolean {
+  const folder = realPathOf(cwd);
+  const tracked = new Set(listedByGit(folder, ['--cached'])?.map((name) => resolve(folder, name)));
+  const isCommit = [...changed].some((path) => tracked.has(path));
+  return (path) => isCommit && !tracked.has(realPathOf(path));
+}
 
 /** Yields the other files of the working directory whose reports may depend on the selected ones. */
 export async function* dependentsOf(
@@ -13,9 +23,18 @@ export async function* dependentsOf(
 ): AsyncGenerator<SourceFile> {
   const { cwd } = configuration;
   const changed = new Set(findFiles(paths, cwd).files.map(realPathOf));
-  const isDependent = dependentTest(changed);
+  const { mayDepend, isDependent } = dependentTests(changed, cwd);
+  const isDraft = draftTest(cwd, changed);
   for (const path of findFiles(['.'], cwd, excluded, { mayBeEmpty: true }).files) {
-    const file = changed.has(realPathOf(path)) ? undefined : await readSourceFile(path, configuration);
-    if (file && 'text' in file && isDependent(file.text, contextOf(file))) yield file;
+    // The configuration is looked up last: that of a file which is no dependent need not exist or load.
+    if (
+      changed.has(realPathOf(path)) ||
+      isDraft(path) ||
+      !mayDepend(path) ||
+      !(await configuration.covers(path))
+    )
+      continue;
+    const file = await readSourceFile(path, configuration);
+    if ('text' in file && isDependent(file.text, contextOf(file))) yield file;
   }
 }
