@@ -22,7 +22,7 @@ const sourcesIn = (folder: string): string[] =>
     return entry.isFile() && /\.[cm]?[jt]sx?$/.test(entry.name) ? [path] : [];
   });
 
-function inTemporaryFolder(use: (folder: string) => string): string {
+export function inTemporaryFolder(use: (folder: string) => string): string {
   const folder = mkdtempSync(join(tmpdir(), 'bench-'));
   try {
     return use(folder);

@@ -1,8 +1,8 @@
 // Measures what the plugin costs, as ratios of CPU time. Every measurement runs in a process of its own.
 //
-//   npm run bench -- [peers] [startup] [no-kafka] [growth] [--project FOLDER]... [--typed] [--edits] [--memory] [--rounds 3]
+//   npm run bench -- [peers] [startup] [no-kafka] [wrapper] [growth] [--project FOLDER]... [--typed] [--edits] [--memory] [--rounds 3]
 //
-// Without arguments it runs the four parts. --project lints a repository, or each checkout in a folder that is not a repository itself;
+// Without arguments it runs the five parts. --project lints a repository, or each checkout in a folder that is not a repository itself;
 // it writes nothing there and runs none of its code. --typed adds a type-checked lint of each. --edits and --memory measure edits of
 // its slowest file instead of the whole lint.
 // The exit code is 1 if a larger program loses findings or takes over a minute.
@@ -16,11 +16,13 @@ import { COMPILED } from './measure.js';
 import { benchGrowth } from './growth.js';
 import { benchNoKafka, benchPeers, benchStartup } from './projects.js';
 import { benchRepositories, checkoutsIn } from './repositories.js';
+import { benchWrapper } from './wrapper.js';
 
 const PARTS: Readonly<Record<string, (rounds: number) => string>> = {
   peers: benchPeers,
   startup: benchStartup,
   'no-kafka': benchNoKafka,
+  wrapper: benchWrapper,
   growth: benchGrowth,
 };
 
