@@ -22,7 +22,9 @@ export interface Spelling {
   readonly usesTransaction: boolean;
   /** It does so with a method, a setting or a type that is rare in other code. */
   readonly namesTransaction: boolean;
-  /** It may name the type of a transaction, or a transactional id. */
+  /** It has the name that the clients give the type of a transaction. */
+  readonly namesType: boolean;
+  /** It may derive that type from a method, or set a transactional id. */
   readonly declaresTransaction: boolean;
   /** It may send, commit or abort, on whatever receiver. */
   readonly operates: boolean;
@@ -51,7 +53,8 @@ export function spellingOf(code: string): Spelling {
     usesTransaction: hasBoundary || hasId || (sends && /transaction/i.test(code)),
     namesTransaction:
       begins || hasOffsets || hasId || /(?:commit|abort)Transaction/.test(code) || (operates && derivesType),
-    declaresTransaction: hasId || derivesType || /\bTransaction\b/.test(code),
+    declaresTransaction: hasId || derivesType,
+    namesType: /\bTransaction\b/.test(code),
     operates,
   };
 }

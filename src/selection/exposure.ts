@@ -4,14 +4,15 @@ import type { Call, IrModule } from '../ir/instructions.js';
 import type { TypeExpression } from '../ir/type-expression.js';
 import { instructionsOf } from '../ir/uses.js';
 import { scanFile } from '../modules/file-scan.js';
+import { importersOf } from '../modules/package-index.js';
 import { loadModule } from '../modules/parse.js';
 import { resolveSpecifier } from '../modules/resolver.js';
 import { reachability } from '../work-list.js';
 import { Flow, keyName, methodOf, STORING_METHODS } from './flow.js';
-import { Lead } from './leads.js';
-import { reachOf } from './reach.js';
+import { DIRECT } from './leads.js';
+import { reachOf, runsTransaction } from './reach.js';
 import { BEGIN_METHODS, SEND_METHODS } from './relevance.js';
-import { dependenciesOf, mayExpose } from './roots.js';
+import { dependenciesOf, isCandidate, mayExpose } from './roots.js';
 import { perScope, type ProjectScope } from './scope.js';
 import { hasTransactionType, isFromClient } from './transaction-types.js';
 
@@ -44,7 +45,7 @@ function keepsTransaction(module: IrModule, scope: ProjectScope): boolean {
     isKept ||= given !== 0 && (isImported || KEEPING.has(methodOf(call)));
     flow.passTo(callee, given);
     const chained = CHAINING.has(methodOf(call)) ? flow.of(receiver) : 0;
-    const transacts = ((names.get(name) ?? 0) & ~Lead.Member) !== 0;
+    const transacts = ((names.get(name) ?? 0) & DIRECT) !== 0;
     const gives =
       BEGIN_METHODS.includes(name) ||
       BEGIN_METHODS.includes(`${name}()`) ||
@@ -123,8 +124,10 @@ export const exposesTransaction = perScope((scope) => {
   const next = (file: string): readonly string[] => dependenciesOf(file, root);
   const lacksHandles = reachability(next, (file) => importsClientWithoutHandles(file, root));
   return reachability(next, (file) => {
-    if (!mayExpose(file, root) && !reachOf(file, scope).transacts) return false;
-    if (lacksHandles(file)) return true;
+    if (!mayExpose(file, root) && !runsTransaction(scope)(file)) return false;
+    // A transactional id may be an option that nobody sets, so some code must use transactions too.
+    if (lacksHandles(file) && [file, ...importersOf(file, root)].some((one) => isCandidate(one, root)))
+      return true;
     const module = loadModule(file, parser);
     return !module || declaresTransaction(module, scope) || keepsTransaction(module, scope);
   });

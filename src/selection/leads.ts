@@ -12,7 +12,7 @@ export const Lead = {
   Unknown: 4,
 } as const;
 
-const DIRECT = Lead.Call | Lead.Unknown;
+export const DIRECT = Lead.Call | Lead.Unknown;
 
 /** The leads that a module gets from outside. */
 export interface Seeds {

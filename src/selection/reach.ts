@@ -12,7 +12,7 @@ import { importsOf } from '../modules/project.js';
 import { codeOf, mayCall, mentions } from '../modules/scan.js';
 import { isBarrel, providersOf } from '../modules/source-files.js';
 import { reachableFrom } from '../work-list.js';
-import { Lead, leadsIn, type Leads } from './leads.js';
+import { DIRECT, Lead, leadsIn, type Leads } from './leads.js';
 import { namesBegin, TRANSACTION_METHODS } from './relevance.js';
 import { dependenciesOf, isCandidate, reachesCandidate } from './roots.js';
 import { perScope, type ProjectScope, type Subject } from './scope.js';
@@ -103,6 +103,19 @@ export function mayUse(
   const module = lower();
   return !module || importedLeads(scope)(module).transacts;
 }
+
+/** Whether a file has a transaction or names an imported one, as opposed to passing on an object that offers one. */
+export const runsTransaction = perScope((scope) =>
+  onceByKey((file: string): boolean => {
+    if (!reachOf(file, scope).transacts) return false;
+    const dependencies = dependenciesOf(file, scope.root);
+    return (
+      isCandidate(file, scope.root) ||
+      dependencies.some((one) => reachOf(one, scope).whole & DIRECT) ||
+      (leadsNamedIn(codeOf(readSource(file) ?? ''), namesIn(dependencies, scope)) & DIRECT) !== 0
+    );
+  }),
+);
 
 /** The reach of a file, given what is known of its dependencies so far. */
 function nextReachOf(file: string, scope: ProjectScope): Reach {

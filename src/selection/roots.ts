@@ -1,7 +1,7 @@
 /* The first step of the selection: the files that begin or end a Kafka transaction, and whether a file depends on one. */
 import { perProject } from '../modules/epoch.js';
 import { scanFile } from '../modules/file-scan.js';
-import { importsClient, isBarrel, providersFor } from '../modules/source-files.js';
+import { importsClient, namesClient, providersFor } from '../modules/source-files.js';
 import { reachability } from '../work-list.js';
 import { implementationsIn } from './implementations.js';
 
@@ -22,11 +22,17 @@ export function isCandidate(file: string, root: string): boolean {
 
 /** Whether other code may get a transaction from a file, by its text. exposure.ts decides. */
 export function mayExpose(file: string, root: string): boolean {
-  const { spelling } = scanFile(file);
+  const { spelling, imports, stars, forwarded } = scanFile(file);
+  const withType = imports.filter(
+    ({ specifier, names }) =>
+      stars.includes(specifier) ||
+      forwarded.get('KafkaJS') === specifier ||
+      (spelling.namesType && (names?.some((name) => name === 'Transaction' || name === 'KafkaJS') ?? true)),
+  );
   return (
     isCandidate(file, root) ||
     (spelling.declaresTransaction && reachesClient(file, root)) ||
-    (isBarrel(file) && importsClient(file, root))
+    namesClient(withType, file, root)
   );
 }
 

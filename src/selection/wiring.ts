@@ -8,8 +8,8 @@ import { loadModule } from '../modules/parse.js';
 import { codeOf, mayCall, mentions } from '../modules/scan.js';
 import { spellingOf } from '../modules/spelling.js';
 import { exposesTransaction } from './exposure.js';
-import { leadsIn } from './leads.js';
-import { reachOf } from './reach.js';
+import { DIRECT, Lead, leadsIn, type Leads } from './leads.js';
+import { reachOf, runsTransaction } from './reach.js';
 import { SEND_METHODS } from './relevance.js';
 import { dependenciesOf, isCandidate, reachesCandidate } from './roots.js';
 import { perScope, type ProjectScope, type Subject } from './scope.js';
@@ -23,25 +23,44 @@ export interface Handovers {
   readonly decorations: readonly string[];
 }
 
-/** The names that a file imports or provides, and those of its imports that would transact if it handed these to them. */
-export const namesAtHand = perScope((scope) =>
+const leadsIfHanded = (module: IrModule, names: Leads['names']): Leads =>
+  leadsIn(module, { names, ofImport: () => 0, hasLeads: () => false });
+
+const directNames = (names: Leads['names']): string[] =>
+  [...names].flatMap(([name, lead]) => (lead & DIRECT ? name : []));
+
+/** The methods of a file's imports that would transact if it handed them what it has. */
+const namesOfRecipients = perScope((scope) =>
   onceByKey((file: string): readonly string[] => {
     const { names } = reachOf(file, scope);
-    const received = dependenciesOf(file, scope.root).flatMap((other) => {
+    const called = directNames(names);
+    return dependenciesOf(file, scope.root).flatMap((other) => {
       const code =
-        names.size === 0 || reachesCandidate(other, scope.root) ? '' : codeOf(readSource(other) ?? '');
-      const module = [...names.keys()].some((name) => mayCall(code, name))
-        ? loadModule(other, scope.parser)
-        : undefined;
+        called.length === 0 || reachesCandidate(other, scope.root) ? '' : codeOf(readSource(other) ?? '');
+      const module = called.some((name) => mayCall(code, name)) ? loadModule(other, scope.parser) : undefined;
       return module
-        ? [...leadsIn(module, { names, ofImport: () => 0, hasLeads: () => false }).names.keys()].filter(
-            (name) => !module.variables.has(name),
-          )
+        ? directNames(leadsIfHanded(module, names).names).filter((name) => !module.variables.has(name))
         : [];
     });
-    return [...new Set([...names.keys(), ...received])];
   }),
 );
+
+/** Those, and the transacting functions that the file imports or provides. */
+export const namesAtHand = perScope((scope) =>
+  onceByKey((file: string): readonly string[] => [
+    ...directNames(reachOf(file, scope).names),
+    ...namesOfRecipients(scope)(file),
+  ]),
+);
+
+/** Whether a file may get an object that offers a transaction from another, and use it otherwise than by its other members. */
+function mayPassOn(other: string, { text, lower }: Subject, scope: ProjectScope): boolean {
+  const { names } = reachOf(other, scope);
+  const module = [...names].some(([name, lead]) => lead === Lead.Member && mayCall(text, name))
+    ? lower()
+    : undefined;
+  return module !== undefined && leadsIfHanded(module, names).transacts;
+}
 
 /** Whether another file uses a function that only the unsaved text has. Its run with the copy on disk then says nothing. */
 function usesUnsaved(other: string, { file, text, lower }: Subject, { parser }: ProjectScope): boolean {
@@ -59,9 +78,9 @@ function usesUnsaved(other: string, { file, text, lower }: Subject, { parser }: 
 
 /** Whether an import of a file runs a transaction of another, which it imports or is handed. */
 const wiresTransaction = (file: string, scope: ProjectScope): boolean =>
-  namesAtHand(scope)(file).length > reachOf(file, scope).names.size ||
+  namesOfRecipients(scope)(file).length > 0 ||
   dependenciesOf(file, scope.root).some(
-    (one) => !isCandidate(one, scope.root) && reachOf(one, scope).transacts,
+    (one) => !isCandidate(one, scope.root) && runsTransaction(scope)(one),
   );
 
 /** A response is sent without a topic, and nobody waits for it. */
@@ -77,7 +96,7 @@ const maySendRecords = oncePer(
 function mayPassTransaction(other: string, subject: Subject, scope: ProjectScope): boolean {
   const { root } = scope;
   const direct = importersOf(subject.file, root);
-  const { transacts } = reachOf(other, scope);
+  const transacts = runsTransaction(scope)(other);
   const isHandedPublisher = (one: string): boolean =>
     !reachesCandidate(one, root) &&
     namesAtHand(scope)(other).some((name) => mayCall(codeOf(readSource(one) ?? ''), name));
@@ -108,6 +127,7 @@ export function selectWiring(
     (reachesCandidate(other, root) &&
       (hasBoundary ||
         namesAtHand(scope)(other).some(calls) ||
+        mayPassOn(other, subject, scope) ||
         (operates && mayPassTransaction(other, subject, scope))));
   const seen = new Set<string>();
   return importers.filter(mayWire).filter((other) => {

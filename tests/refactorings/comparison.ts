@@ -6,6 +6,7 @@ import type { TSESLint } from '@typescript-eslint/utils';
 import { analysisOf, type FileContext } from '../../src/analysis/index.js';
 import { sourceOf } from '../source-of.js';
 import { IS_EXHAUSTIVE } from '../thoroughness.js';
+import { NAMED } from './links.js';
 import { REFACTORINGS } from './refactorings.js';
 import { rename } from './renaming.js';
 import { Rewriter, type Refactoring } from './rewriter.js';
@@ -38,17 +39,17 @@ const rewriting =
     return text === source.text ? undefined : kindsIn(sourceOf(text, file));
   };
 
-const splitting =
-  (types: Parameters<typeof split>[1]): Change =>
+export const splitting =
+  (types: Parameters<typeof split>[1], link = NAMED): Change =>
   (source, file) => {
     const extension = path.extname(file);
-    const parts = split(source, types, `./moved${extension}`);
+    const parts = split(source, types, link);
     if (!parts) return undefined;
     const cwd = mkdtempSync(path.join(tmpdir(), 'split-'));
     try {
       const files = Object.entries(parts).map(([name, text]) => ({
         filename: path.join(cwd, name + extension),
-        text,
+        text: text.replace(/(?<=['`]\.\/(?:moved|barrel))(?=['`])/g, extension),
       }));
       for (const { filename, text } of files) writeFileSync(filename, text);
       return files.flatMap(({ filename, text }) =>

@@ -1,4 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
+import { NAMED, type Link } from './links.js';
 
 type Statement = TSESTree.ProgramStatement;
 
@@ -14,16 +15,12 @@ function topLevelOf(node: TSESTree.Node): Statement {
   return node.parent?.parent ? topLevelOf(node.parent) : (node as Statement);
 }
 
-/**
- * Moves declarations that a program does not export into a second module. Every statement keeps its line. Undefined if nothing can move.
- *
- * @param specifier - How the first module imports the second.
- */
+/** Moves declarations that a program does not export into a second module. Every statement keeps its line. Undefined if nothing can move. */
 export function split(
   source: TSESLint.SourceCode,
   types: readonly T[],
-  specifier: string,
-): { main: string; moved: string } | undefined {
+  link: Link,
+): Record<'main' | 'moved' | 'barrel', string> | undefined {
   const { ast, text } = source;
   const variables = ast.body.flatMap((statement) =>
     (source.scopeManager?.scopes ?? [])
@@ -35,7 +32,11 @@ export function split(
       .map(({ name, references }) => ({
         name,
         statement,
-        uses: references.map((use) => ({ from: topLevelOf(use.identifier), isWrite: use.isWrite() })),
+        uses: references.map((use) => ({
+          from: topLevelOf(use.identifier),
+          isWrite: use.isWrite(),
+          isType: !use.isValueReference,
+        })),
       })),
   );
   const moved = new Set(ast.body.filter(({ type }) => types.includes(type)));
@@ -48,11 +49,15 @@ export function split(
         if (isWrite && !moved.has(from)) moved.delete(statement);
       }
   }
-  const names = variables
-    .filter(({ statement, uses }) => moved.has(statement) && uses.some(({ from }) => !moved.has(from)))
-    .map(({ name }) => name)
-    .join(', ');
-  if (names === '') return undefined;
+  const shared = variables.filter(
+    ({ statement, uses }) => moved.has(statement) && uses.some(({ from }) => !moved.has(from)),
+  );
+  // Only an ES import follows later assignments, and gives a type too.
+  const needsBinding = shared.some(({ statement, uses }) =>
+    uses.some(({ from, isWrite, isType }) => isType || (isWrite && from !== statement)),
+  );
+  if (shared.length === 0 || (needsBinding && link !== NAMED)) return undefined;
+  const { imports, exports, barrel = '' } = link(shared.map(({ name }) => name));
   const only = (isKept: (statement: Statement) => boolean): string =>
     ast.body
       .map((statement, index) => {
@@ -61,7 +66,8 @@ export function split(
       })
       .join('');
   return {
-    main: `${only((statement) => !moved.has(statement))}\nimport { ${names} } from '${specifier}';\n`,
-    moved: `${only((statement) => moved.has(statement) || IN_BOTH.includes(statement.type))}\nexport { ${names} };\n`,
+    main: imports + only((statement) => !moved.has(statement)).replace(/^#!/, '//'),
+    moved: `${only((statement) => moved.has(statement) || IN_BOTH.includes(statement.type))}\n${exports}\n`,
+    barrel,
   };
 }
