@@ -4,7 +4,7 @@ export { reportedAmong } from './precedence.js';
 export { mayUse, reachOf } from '../selection/reach.js';
 export { hasClientType, mayOperateOnImport } from '../selection/receivers.js';
 export { subjectOf } from '../selection/subject.js';
-export { namesAtHand } from '../selection/wiring.js';
+export { mayUseRecipient } from '../selection/recipients.js';
 export { checkedTypesOf } from '../modules/type-checker.js';
 export { analyseSource } from './analyse.js';
 export { reachesRoot } from './contracts.js';

@@ -1,6 +1,7 @@
 /* The import graph of a project, from the text of its files. Nothing is parsed here. */
 import { onceByKey } from '../cache/memoize.js';
 import { isClientPackage } from '../clients/packages.js';
+import type { Import } from '../ir/instructions.js';
 import { reachableFrom } from '../work-list.js';
 import { perProject } from './epoch.js';
 import { declaredExportsOf, scanFile } from './file-scan.js';
@@ -80,6 +81,9 @@ export function providersOf(imports: Iterable<ScannedImport>, file: string, root
   }
   return [...providers];
 }
+
+export const providersOfImport = ({ specifier, name }: Import, file: string, root: string): string[] =>
+  providersOf([{ specifier, names: name === undefined ? undefined : [name] }], file, root);
 
 export const providersFor = perProject((file, root): readonly string[] =>
   providersOf(scanFile(file).imports, file, root),

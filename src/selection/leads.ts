@@ -32,6 +32,8 @@ export interface Leads {
   readonly hasExport: boolean;
   /** Whether its own code may run a transaction, or pass on what does. */
   readonly transacts: boolean;
+  /** The names of the variables from which it passes such a function as an argument, and the imports that get one. */
+  readonly passed: ReadonlySet<string | Import>;
   /** The functions that do so, or that make or store what does. */
   readonly functions: readonly IrFunction[];
 }
@@ -45,6 +47,8 @@ const unknownIf = (lead: number): number => (lead === 0 ? 0 : Lead.Unknown);
 const enclosing = (lead: number): number => (lead & Lead.Member) | unknownIf(lead & DIRECT);
 
 class LeadFlow extends Flow {
+  readonly passed = new Set<string | Import>();
+
   constructor(
     module: IrModule,
     private readonly seeds: Seeds,
@@ -81,12 +85,24 @@ class LeadFlow extends Flow {
     this.add(this.originOf(object), isClass ? lead & DIRECT : lead);
   }
 
+  #notePassed({ args, path: [callee = ''] }: Call): void {
+    const { imports } = this.module;
+    for (const { value } of args) {
+      const maker = this.of(value) & DIRECT ? this.makerOf(value) : undefined;
+      if (!maker || maker.op === 'closure') continue;
+      const recipient = imports.get(callee);
+      if (recipient) this.passed.add(recipient);
+      if (maker.op === 'read' && this.of(value) & Lead.Call) this.passed.add(maker.variable.name);
+    }
+  }
+
   #call(call: Call, fn: IrFunction): number {
     const callee = call.isMethod ? this.#member(call.receiver, call.callee, fn) : this.of(call.callee);
     const args = this.ofArguments(call);
     // `publish.bind(bus)`, `import('./bus').then(use)`
     const receiver = this.of(call.receiver) & (methodOf(call) === 'then' ? ~0 : DIRECT);
     this.add(fn, (callee & Lead.Member) | ((callee & DIRECT) | args | receiver ? Lead.Call : 0));
+    if (args & DIRECT) this.#notePassed(call);
     if (receiver) for (const { value } of call.args) this.passTo(value, receiver);
     if (STORING_METHODS.has(methodOf(call))) this.#addToObject(call.receiver, unknownIf(args));
     // Set-up code keeps its arguments. A helper that runs work is not followed, or all its users would seem to transact.
@@ -178,5 +194,12 @@ export function leadsIn(module: IrModule, seeds: Seeds): Leads {
     }
   }
   const functions = module.functions.filter((fn) => flow.at(fn) !== 0);
-  return { names, whole, hasExport, functions, transacts: functions.some((fn) => flow.at(fn) & Lead.Call) };
+  return {
+    names,
+    whole,
+    hasExport,
+    functions,
+    passed: flow.passed,
+    transacts: functions.some((fn) => flow.at(fn) & Lead.Call),
+  };
 }

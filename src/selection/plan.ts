@@ -6,7 +6,7 @@ import { derivedClassesIn } from '../modules/derived-classes.js';
 import { generatedKindOf, MAX_SOURCE_BYTES } from '../modules/generated-code.js';
 import { hasClientDependency } from '../modules/packages.js';
 import { isUncheckedRunner } from '../modules/runner-comment.js';
-import { codeOf, mayCall } from '../modules/scan.js';
+import { codeOf } from '../modules/scan.js';
 import { importsClient, namesClient, providersOf } from '../modules/source-files.js';
 import { spellingOf } from '../modules/spelling.js';
 import { isTestFile } from '../modules/test-files.js';
@@ -19,7 +19,7 @@ import { reachesCandidate, reachesClient, reachesExposure } from './roots.js';
 import { isInProject, type ProjectScope, type Scope, type Subject } from './scope.js';
 import type { subjectOf } from './subject.js';
 import { surroundingsOf } from './surroundings.js';
-import type { namesAtHand } from './wiring.js';
+import type { mayUseRecipient } from './recipients.js';
 
 /** The reasons for which a file is not analysed. Each text completes "The file is not analysed, because". */
 export const SKIP_REASONS = {
@@ -42,7 +42,7 @@ export type SkipReason = keyof typeof SKIP_REASONS;
 /** The steps that parse or execute code. They are loaded when the first file needs them. */
 interface Core {
   readonly mayUse: typeof mayUse;
-  readonly namesAtHand: typeof namesAtHand;
+  readonly mayUseRecipient: typeof mayUseRecipient;
   readonly reachOf: typeof reachOf;
   readonly reachesRoot: (scope: ProjectScope) => (file: string) => boolean;
   readonly wiringOf: (subject: Subject, scope: ProjectScope) => readonly string[];
@@ -104,11 +104,7 @@ function reasonInCode(source: Source, file: string, scope: Scope, core: () => Co
       (operates && settings.modules.length > 0) ||
       core().mayUse(subject(), imports, transacting, scope) ||
       providersOf(inherited, file, root).some((base) => core().reachOf(base, scope).transacts) ||
-      // It may handle the errors of a service to which it has handed the publisher.
-      (code.includes('catch') &&
-        core()
-          .namesAtHand(scope)(file)
-          .some((name) => mayCall(code, name)))
+      core().mayUseRecipient(file, code, scope)
     )
       return undefined;
   }

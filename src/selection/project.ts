@@ -3,6 +3,7 @@ import type { IrFunction, IrModule } from '../ir/instructions.js';
 import { isModelCode, ProjectModules } from '../modules/project.js';
 import { implementationsIn, type Implementation } from './implementations.js';
 import { importedLeads, reachOf } from './reach.js';
+import { recipientFunctionsIn } from './recipients.js';
 import { CLIENT_METHODS, OFFSET_METHODS, relevantFunctions, TRANSACTION_METHODS } from './relevance.js';
 import { reachesKafka } from './roots.js';
 import { isInProject, type Scope } from './scope.js';
@@ -68,10 +69,12 @@ export class Project extends ProjectModules {
       ]),
     );
     const imported = isInProject(options) ? importedLeads(options)(module) : undefined;
+    const handed =
+      isInProject(options) && module === this.linted ? recipientFunctionsIn(module, options) : [];
     const received = this.#received.get(module.file) ?? [];
     return relevantFunctions(
       module,
-      [...methods, ...wrappers, ...received, ...(imported?.names.keys() ?? [])],
+      [...methods, ...wrappers, ...handed, ...received, ...(imported?.names.keys() ?? [])],
       imported?.functions ?? [],
     );
   }

@@ -10,7 +10,7 @@ import type { ScannedImport } from '../modules/import-scan.js';
 import { loadModule } from '../modules/parse.js';
 import { importsOf } from '../modules/project.js';
 import { codeOf, mayCall, mentions } from '../modules/scan.js';
-import { isBarrel, providersOf } from '../modules/source-files.js';
+import { isBarrel, providersOf, providersOfImport } from '../modules/source-files.js';
 import { reachableFrom } from '../work-list.js';
 import { DIRECT, Lead, leadsIn, type Leads } from './leads.js';
 import { namesBegin, TRANSACTION_METHODS } from './relevance.js';
@@ -21,7 +21,14 @@ import { perScope, type ProjectScope, type Subject } from './scope.js';
 type Reach = Omit<Leads, 'functions'>;
 type Names = Reach['names'];
 
-const NOTHING: Leads = { names: new Map(), whole: 0, hasExport: false, transacts: false, functions: [] };
+const NOTHING: Leads = {
+  names: new Map(),
+  whole: 0,
+  hasExport: false,
+  transacts: false,
+  functions: [],
+  passed: new Set(),
+};
 const METHODS: Names = new Map(TRANSACTION_METHODS.map((name) => [name, Lead.Call]));
 
 /** If one of the maps has all, it is the result, so that a chain of importers shares one. */
@@ -39,10 +46,8 @@ function unionOf(all: readonly Names[]): Names {
 const namesIn = (files: readonly string[], scope: ProjectScope): Names =>
   unionOf(files.map((file) => reachOf(file, scope).names));
 
-const reachesOf = ({ specifier, name }: Import, file: string, scope: ProjectScope): Reach[] =>
-  providersOf([{ specifier, names: name === undefined ? undefined : [name] }], file, scope.root).map((one) =>
-    reachOf(one, scope),
-  );
+const reachesOf = (imported: Import, file: string, scope: ProjectScope): Reach[] =>
+  providersOfImport(imported, file, scope.root).map((one) => reachOf(one, scope));
 
 function leadOfExport({ names, whole, hasExport }: Reach, name: string | undefined): number {
   if (name === undefined) return whole | (hasExport ? Lead.Member : 0);
@@ -132,11 +137,11 @@ function nextReachOf(file: string, scope: ProjectScope): Reach {
     leadsNamedIn(codeOf(text), imported) !== 0 ||
     (imports.length > stars.length && importsLead(imports, file, scope));
   const module = mayLead ? loadModule(file, scope.parser) : undefined;
-  const { names, whole, hasExport, transacts } = module
+  const { names, whole, hasExport, transacts, passed } = module
     ? leadsWith(module, isOwner ? unionOf([METHODS, imported]) : imported, scope)
     : NOTHING;
   const forwards = isBarrel(file) && dependencies.some((one) => reachOf(one, scope).hasExport);
-  return { names: unionOf([imported, names]), whole, hasExport: hasExport || forwards, transacts };
+  return { names: unionOf([imported, names]), whole, hasExport: hasExport || forwards, transacts, passed };
 }
 
 const hasGrown = (before: Reach, after: Reach): boolean =>

@@ -2,7 +2,7 @@
 import type { Import, IrModule } from '../ir/instructions.js';
 import type { TypeExpression } from '../ir/type-expression.js';
 import { instructionsOf } from '../ir/uses.js';
-import { providersOf } from '../modules/source-files.js';
+import { providersOfImport } from '../modules/source-files.js';
 import { exposesTransaction } from './exposure.js';
 import { Flow, keyName, methodOf, STORING_METHODS } from './flow.js';
 import { SEND_METHODS, TRANSACTION_METHODS } from './relevance.js';
@@ -70,12 +70,7 @@ export function mayOperateOnImport(
   if (!providers.some(exposes)) return false;
   const module = lower();
   return (
-    !module ||
-    operatesOn(module, ({ specifier, name }) =>
-      providersOf([{ specifier, names: name === undefined ? undefined : [name] }], file, scope.root).some(
-        exposes,
-      ),
-    )
+    !module || operatesOn(module, (imported) => providersOfImport(imported, file, scope.root).some(exposes))
   );
 }
 

@@ -41,9 +41,9 @@ export const CLIENT_METHODS: readonly string[] = [
 export const namesBegin = ({ names }: IrFunction): boolean => BEGIN_METHODS.some((name) => names.has(name));
 
 /** Whether a module ends its transactions as a database's are ended: it rolls back, and never aborts. */
-export const rollsBack = ({ main: { names } }: IrModule): boolean =>
-  [...names].some((name) => /^rollback/i.test(name)) &&
-  !methodNames(['abort']).some((name) => names.has(name));
+export const rollsBack = (module: IrModule): boolean =>
+  !methodNames(['abort']).some((name) => module.main.names.has(name)) &&
+  callsIn(module).some(({ isMethod, path }) => isMethod && /^rollback/i.test(path.at(-1) ?? ''));
 
 const callsIn = oncePer(({ functions }: IrModule) => instructionsOf(functions, 'call'));
 

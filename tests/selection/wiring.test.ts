@@ -3,7 +3,14 @@ import { describe, expect, it } from 'vitest';
 import { rmSync } from 'node:fs';
 import { refresh } from '../../src/modules/epoch.js';
 import { fingerprint } from '../../src/selection/fingerprint.js';
-import { ATOMICALLY, KAFKA_MODULE, NEW_PRODUCER, TestProject, type Files } from '../modules/project.js';
+import {
+  ATOMICALLY,
+  FLOATING,
+  KAFKA_MODULE,
+  NEW_PRODUCER,
+  TestProject,
+  type Files,
+} from '../modules/project.js';
 
 const RETRY = ['no-transactional-send-retry'];
 const ADAPTER = `${KAFKA_MODULE}\nexport ${ATOMICALLY}`;
@@ -216,4 +223,42 @@ it('an optional transaction keeps its type through the default of an imported he
   });
 
   expect(project.lint('orders.ts')).toEqual(RETRY);
+});
+
+it('a file is handed the producer for a helper that it imports as a default', () => {
+  const project = new TestProject({
+    'kafka.js': KAFKA_MODULE,
+    'unit.js': `export default ${ATOMICALLY.replace('(work)', '(producer, work)')}`,
+    'orders.js':
+      "import unit from './unit.js'; export async function place(given) { await unit(given, async ({ send }) => { send(record); }); }",
+    'main.js':
+      "import { producer } from './kafka.js'; import { place } from './orders.js'; await place(producer);",
+  });
+
+  expect(project.lint('orders.js')).toEqual(FLOATING);
+});
+
+it.each(['atomically', 'given'])('a helper is handed to a parameter that is called %s', (name) => {
+  const project = new TestProject({
+    'kafka.js': `${KAFKA_MODULE} export default ${ATOMICALLY}`,
+    'orders.js': `export async function place(${name}) { await ${name}(async ({ send }) => { send(record); }); }`,
+    'main.js':
+      "import atomically from './kafka.js'; import { place } from './orders.js'; await place(atomically);",
+  });
+
+  expect(project.lint('orders.js')).toEqual(FLOATING);
+});
+
+it.each([
+  ['export', '{ place }'],
+  ['export default', 'place'],
+])('a file that hands an instance to a function answers for its retry: %s', (exported, imported) => {
+  const project = new TestProject({
+    'kafka.js': `${KAFKA_MODULE} export class Bus { ${ATOMICALLY.replace('function ', '')} }`,
+    'orders.js': `${exported} async function place(bus, record) { await bus.atomically((out) => out.send(record)); }`,
+    'main.js': `import { Bus } from './kafka.js'; import ${imported} from './orders.js'; const bus = new Bus();
+      export const run = (record) => place(bus, record).catch(() => place(bus, record));`,
+  });
+
+  expect(project.lint('main.js')).toEqual(['no-futile-retry']);
 });

@@ -1,0 +1,120 @@
+/* What a file may hand to its imports, and what they may do with it. Nothing is executed. */
+import { onceByKey, oncePer } from '../cache/memoize.js';
+import type { IrModule } from '../ir/instructions.js';
+import { instructionsOf } from '../ir/uses.js';
+import { readSource } from '../modules/file-system.js';
+import { importersOf } from '../modules/package-index.js';
+import { loadModule } from '../modules/parse.js';
+import { codeOf, mayCall } from '../modules/scan.js';
+import { providersOfImport } from '../modules/source-files.js';
+import { exposesTransaction } from './exposure.js';
+import { DIRECT, Lead, leadsIn, type Leads } from './leads.js';
+import { reachOf, runsTransaction } from './reach.js';
+import { SEND_METHODS } from './relevance.js';
+import { dependenciesOf, isCandidate, reachesCandidate } from './roots.js';
+import { perScope, type ProjectScope, type Subject } from './scope.js';
+
+const leadsIfHanded = (module: IrModule, names: Leads['names']): Leads =>
+  leadsIn(module, { names, ofImport: () => 0, hasLeads: () => false });
+
+const directNames = (names: Leads['names']): string[] =>
+  [...names].flatMap(([name, lead]) => (lead & DIRECT ? name : []));
+
+interface Recipient {
+  readonly file: string;
+  readonly methods: readonly string[];
+  readonly functions: readonly string[];
+  /** Whether its default export or `module.exports` is such a function. */
+  readonly isFunction: boolean;
+}
+
+/** The imports of a file that would transact if it handed them what it has. */
+const recipientsOf = perScope((scope) =>
+  onceByKey((file: string): readonly Recipient[] => {
+    const { names } = reachOf(file, scope);
+    const called = directNames(names);
+    return dependenciesOf(file, scope.root).flatMap((other) => {
+      const code =
+        called.length === 0 || reachesCandidate(other, scope.root) ? '' : codeOf(readSource(other) ?? '');
+      const module = called.some((name) => mayCall(code, name)) ? loadModule(other, scope.parser) : undefined;
+      const leads = module && leadsIfHanded(module, names);
+      if (!module || !leads?.transacts) return [];
+      const all = directNames(leads.names);
+      const methods = all.filter((name) => !module.variables.has(name));
+      return {
+        file: other,
+        methods,
+        functions: all.filter((name) => !methods.includes(name)),
+        isFunction: (leads.whole & DIRECT) !== 0,
+      };
+    });
+  }),
+);
+
+/** The names by which a module calls their functions. */
+export const recipientFunctionsIn = ({ file, imports }: IrModule, scope: ProjectScope): string[] =>
+  recipientsOf(scope)(file).flatMap(({ file: other, functions, isFunction }) => [
+    ...functions,
+    ...[...imports].flatMap(([local, imported]) => {
+      const { name = 'default' } = imported;
+      const isNamed = name === 'default' ? isFunction : functions.includes(name);
+      return isNamed && providersOfImport(imported, file, scope.root).includes(other) ? local : [];
+    }),
+  ]);
+
+/** Their methods, and the transacting functions that the file imports, provides or passes on. */
+export const namesAtHand = perScope((scope) =>
+  onceByKey((file: string): readonly string[] => [
+    ...directNames(reachOf(file, scope).names),
+    ...[...reachOf(file, scope).passed].filter((one) => typeof one === 'string'),
+    ...recipientsOf(scope)(file).flatMap(({ methods }) => methods),
+  ]),
+);
+
+/** Whether a file may call a function, or handle the errors of a service, to which it hands the publisher. */
+export const mayUseRecipient = (file: string, code: string, scope: ProjectScope): boolean =>
+  recipientsOf(scope)(file).some(
+    ({ functions, isFunction }) => isFunction || functions.some((name) => mayCall(code, name)),
+  ) ||
+  (code.includes('catch') && namesAtHand(scope)(file).some((name) => mayCall(code, name)));
+
+/** Whether a file may get an object that offers a transaction from another, and use it otherwise than by its other members. */
+export function mayPassOn(other: string, { text, lower }: Subject, scope: ProjectScope): boolean {
+  const { names } = reachOf(other, scope);
+  const module = [...names].some(([name, lead]) => lead === Lead.Member && mayCall(text, name))
+    ? lower()
+    : undefined;
+  return module !== undefined && leadsIfHanded(module, names).transacts;
+}
+
+/** Whether an import of a file runs a transaction of another, which it imports or is handed. */
+const wiresTransaction = (file: string, scope: ProjectScope): boolean =>
+  recipientsOf(scope)(file).length > 0 ||
+  dependenciesOf(file, scope.root).some(
+    (one) => !isCandidate(one, scope.root) && runsTransaction(scope)(one),
+  );
+
+/** A response is sent without a topic, and nobody waits for it. */
+const maySendRecords = oncePer(
+  ({ text, lower }: Subject): boolean =>
+    /\btopic|\.produce\b/i.test(text) ||
+    instructionsOf(lower()?.functions ?? [], 'call').some(
+      ({ path, isAwaited }) => isAwaited && path.some((name) => SEND_METHODS.includes(name)),
+    ),
+);
+
+/** Whether a file may have a transaction for one that sends. That it imports a wrapper which could begin one is not enough. */
+export function mayPassTransaction(other: string, subject: Subject, scope: ProjectScope): boolean {
+  const { root } = scope;
+  const direct = importersOf(subject.file, root);
+  const transacts = runsTransaction(scope)(other);
+  const isHandedPublisher = (one: string): boolean =>
+    !reachesCandidate(one, root) &&
+    namesAtHand(scope)(other).some((name) => mayCall(codeOf(readSource(one) ?? ''), name));
+  return (
+    (transacts && direct.includes(other)) ||
+    direct.some(isHandedPublisher) ||
+    ((transacts || exposesTransaction(scope)(other) || wiresTransaction(other, scope)) &&
+      maySendRecords(subject))
+  );
+}
