@@ -4,7 +4,7 @@ import { newMark, type State } from '../domain/state.js';
 import { Flag, hasFlag, libraryNameOf, shapeOf, type Value } from '../domain/values.js';
 import { mayBeTested } from '../ir/uses.js';
 import type { Observer } from '../kafka/events.js';
-import type { Project } from '../modules/project.js';
+import type { Project } from '../selection/project.js';
 import { divergence, isBefore } from './places.js';
 
 /** The path has passed something that may serialise invocations. */

@@ -4,7 +4,13 @@ import { isModelCode, ProjectModules } from '../modules/project.js';
 import { implementationsIn, type Implementation } from './implementations.js';
 import { importedLeads, reachOf } from './reach.js';
 import { recipientFunctionsIn } from './recipients.js';
-import { CLIENT_METHODS, OFFSET_METHODS, relevantFunctions, TRANSACTION_METHODS } from './relevance.js';
+import {
+  CLIENT_METHODS,
+  OFFSET_METHODS,
+  relevanceOf,
+  TRANSACTION_METHODS,
+  type Relevance,
+} from './relevance.js';
 import { reachesKafka } from './roots.js';
 import { isInProject, type Scope } from './scope.js';
 
@@ -12,8 +18,6 @@ interface ProjectOptions extends Scope {
   /** Whether to follow the imports that lead to no client, too. */
   readonly followsAll: boolean;
 }
-
-type Relevance = ReadonlySet<IrFunction>;
 
 export class Project extends ProjectModules {
   /** The names of the transacting methods that each file has been handed. */
@@ -72,7 +76,7 @@ export class Project extends ProjectModules {
     const handed =
       isInProject(options) && module === this.linted ? recipientFunctionsIn(module, options) : [];
     const received = this.#received.get(module.file) ?? [];
-    return relevantFunctions(
+    return relevanceOf(
       module,
       [...methods, ...wrappers, ...handed, ...received, ...(imported?.names.keys() ?? [])],
       imported?.functions ?? [],
@@ -84,7 +88,7 @@ export class Project extends ProjectModules {
     const { file } = fn.at;
     const module = this.moduleOf(file);
     if (module && !known.has(file)) known.set(file, this.#relevantIn(module, methods));
-    return known.get(file)?.has(fn) ?? false;
+    return known.get(file)?.functions.has(fn) ?? false;
   }
 
   /** Whether a function may begin or end a transaction, judging by its names. */

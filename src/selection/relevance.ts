@@ -56,20 +56,26 @@ export function mayUseOnProducer(module: IrModule, method: string, producer: str
   );
 }
 
+export interface Relevance {
+  readonly functions: ReadonlySet<IrFunction>;
+  /** The seeds, and the names under which other code can call the functions. */
+  readonly names: ReadonlySet<string>;
+}
+
 /** The functions that use one of some names, those that are `known` to be relevant with the functions around them, and all their callers. */
-export function relevantFunctions(
+export function relevanceOf(
   module: IrModule,
   seeds: readonly string[],
-  known: readonly IrFunction[],
-): ReadonlySet<IrFunction> {
+  known: readonly IrFunction[] = [],
+): Relevance {
   const users = new Map<string, IrFunction[]>();
   for (const fn of module.functions)
     for (const name of fn.names) if (!users.get(name)?.push(fn)) users.set(name, [fn]);
   const functions = reachableFrom(known, ({ parent }) => (parent ? [parent] : []));
-  reachableFrom([...seeds, ...[...functions].flatMap((fn) => fn.name ?? [])], (name) => {
+  const names = reachableFrom([...seeds, ...[...functions].flatMap((fn) => fn.name ?? [])], (name) => {
     const using = users.get(name) ?? [];
     for (const fn of using) functions.add(fn);
     return [...(module.aliases.get(name) ?? []), ...using.flatMap((fn) => fn.name ?? [])];
   });
-  return functions;
+  return { functions, names };
 }
