@@ -58,10 +58,16 @@ describe('what the type checker is asked for', () => {
   const kafka = "import { beginTx } from './support/kafkajs.js';";
   const work = 'const tx = await beginTx(); await tx.commit();';
 
-  it('nothing where no word of the text speaks of transactions', () => {
+  it('nothing where the text has no operation', () => {
+    expect(typesAskedIn('export const stop = (server: { close(): void }) => { server.close(); };')).toEqual(
+      [],
+    );
+  });
+
+  it('the receiver of a send, whatever it is called', () => {
     expect(
       typesAskedIn(`export const reply = (to: { send(text: string): void }) => { to.send('ok'); };`),
-    ).toEqual([]);
+    ).toEqual(['to']);
   });
 
   it('only what could be an operation, in a file of another library', () => {
