@@ -47,7 +47,7 @@ const isInMap = ({ heap }: State, producer: Value): boolean =>
   [...heap.values()].some((object) => object.kind === 'map' && contentsOf(object).includes(producer));
 
 /** Whether the program may go on after an exit, with a producer that outlives the call and is not the caller's. */
-function keepsProducer(m: Machine, exit: Exit, { producer }: ErrorRecord): boolean {
+function keepsProducer(m: Machine, exit: Exit, { producer, table }: ErrorRecord): boolean {
   const { kind, entry, state, site } = exit;
   const { isDetached, repeats } = traitsOf(entry);
   if (kind === 'exit' || kind === 'side' || entry.kind === 'module' || state.marks & STOPPED) return false;
@@ -56,7 +56,8 @@ function keepsProducer(m: Machine, exit: Exit, { producer }: ErrorRecord): boole
   const made = producer.kind === 'term' ? producer.site : undefined;
   if (!made || rootOf(made) !== rootOf(site)) return true;
   // A function that starts by making its producer makes another one next time, unless it looks in a cache first.
-  return (repeats !== undefined || isInMap(state, producer)) && outliving(m, exit).has(producer);
+  const mayBeFoundAgain = repeats !== undefined || table?.operation === 'init' || isInMap(state, producer);
+  return mayBeFoundAgain && outliving(m, exit).has(producer);
 }
 
 /** Whether unknown code, or a flag that the next call may read, may be the recovery from the unknown error. */
@@ -110,8 +111,8 @@ export const skippedRecovery: Check = (context) => {
   const recoveries = new Recoveries();
   /** The errors after which a path keeps the producer, and whether it is seen to be used again. */
   const kept = new Map<ErrorRecord, boolean>();
-  /** The handlers in which the path of an unknown error has passed a branch. */
-  const branching = new Set<Site | undefined>();
+  /** For each operation, the handlers in which the path of its unknown error has passed a branch. */
+  const branching = new Map<Site, Set<Site | undefined>>();
   const suspectsOf = ([error, isReused]: [ErrorRecord, boolean]): Suspect[] => {
     const { table } = error;
     if (!table || context.fatalAborts.has(error.abort) || recoveries.probingAborts.has(error.abort))
@@ -123,13 +124,17 @@ export const skippedRecovery: Check = (context) => {
       },
     );
   };
-  const report = ({ fault, recovery }: Skip, needsOwner: boolean): void => {
+  const report = ({ error, fault, table, recovery }: Skip, needsOwner: boolean): void => {
     const { handler, site } = recovery;
     const choices = decidingChoices(fault, recovery);
     const offender = divergence(choices.at(-1)?.site ?? handler, site);
+    // The fatal errors that the list leaves out take the same path.
+    const mask = certainFaults(error, maskOf(table, 'recoverable') & table.raised & ~recovery.mask)
+      .filter((other) => other.site === fault.site)
+      .reduce((all, other) => all | other.mask, fault.mask);
     reportFault(
       context,
-      { ...fault, handler, choices },
+      { ...fault, mask, handler, choices },
       { kind: 'swallowed', detail: 'skipped', site: placeOf(m, handler, offender), offender, needsOwner },
     );
   };
@@ -139,7 +144,9 @@ export const skippedRecovery: Check = (context) => {
       const error = soleError(state);
       if (!error?.table) return;
       const unknown = unknownVariants(error.table);
-      for (const { mask, handler } of error.faults) if (mask & unknown) branching.add(handler);
+      for (const { site, mask, handler } of error.faults)
+        if (mask & unknown)
+          branching.set(site, (branching.get(site) ?? new Set<Site | undefined>()).add(handler));
     },
     operation(event) {
       recoveries.observer.operation(event);
@@ -176,7 +183,9 @@ export const skippedRecovery: Check = (context) => {
         .filter((suspect) => !mayRecoverUnseen(m, suspect))
         .flatMap((suspect) =>
           skippedBy(suspect, keptVariants.get(suspect.fault.site) ?? 0n)
-            .filter(({ handler }) => branching.has(handler) && !isModelCode(handler.at))
+            .filter(
+              ({ handler }) => branching.get(suspect.fault.site)?.has(handler) && !isModelCode(handler.at),
+            )
             .map((recovery) => ({ ...suspect, recovery })),
         );
       const certain = skips.filter(

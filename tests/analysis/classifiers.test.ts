@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { lint } from '../lint.js';
 import { TestProject } from '../modules/project.js';
 import { HERE, itTellsApart, twins } from './twins.js';
 
@@ -130,10 +129,4 @@ describe('an abortable error of a commit', () => {
     ),
     ['a begin that is known to follow', looping(''), writer('export { write };')('')],
   ]);
-
-  it('is named in the message, with the next begin', () => {
-    expect(lint(looping(''), 'program.ts').map(({ message }) => message)).toEqual([
-      'After a producer-abortable error from this commit, the transaction is still open when the next one begins on line 5. Abort it first.',
-    ]);
-  });
 });

@@ -141,6 +141,21 @@ describe('an unknown error that skips the recovery', () => {
         '??=',
         '=',
       ),
+      twins(
+        'the handler that swallows, not the clean-up that fencing reaches',
+        (handler) => `${PRELUDE}
+      export async function poll(store) {
+        try {
+          for (const messages of store.all) {
+            const tx = await producer.transaction();
+            await tx.send({ topic: 't', messages });
+            try { await tx.commit(); } catch (error) { ${handler} } ${HERE}
+          }
+        } finally { if (store.isVerbose) console.info('stopping'); await producer.disconnect(); }
+      }`,
+        'if (isFenced(error)) throw error;',
+        'throw error;',
+      ),
       twins('a job, once', job, LISTED, ALWAYS),
       twins(
         'a caller that logs the error, once',

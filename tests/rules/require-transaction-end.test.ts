@@ -97,6 +97,30 @@ export async function publish(value) {
   ],
   invalid: [
     {
+      name: 'begins again after an abortable error of the commit',
+      code: `import type { KafkaJS } from '@confluentinc/kafka-javascript';
+export async function publish(producer: KafkaJS.Producer, records) {
+  for (const record of records) {
+    await producer.transaction();
+    await producer.send(record);
+    await producer.commit().catch((error) => {
+      if (error.code !== 120) throw error;
+    });
+  }
+}`,
+      errors: [
+        {
+          messageId: 'refusedCommit',
+          message:
+            'After a producer-abortable error from this commit, the transaction is still open when the next one begins on line 4. Abort it first.',
+          line: 6,
+          column: 11,
+          endLine: 6,
+          endColumn: 28,
+        },
+      ],
+    },
+    {
       name: 'leaves the transaction open when a send fails',
       code: kafkajs(`
 export async function publish(messages) {
