@@ -67,13 +67,13 @@ ${handlers}`;
   it('has the test of an inner handler before the outer handler, and names the error of the message', async () => {
     expect(
       await stepsOf(`catch (error) {
-  if (error.type === 'INVALID_PRODUCER_EPOCH') process.exit(1);
+  if (error.type === 'TOPIC_AUTHORIZATION_FAILED') process.exit(1);
   await tx.abort().catch(console.warn); throw error; }
   await tx.commit().catch(() => process.exit(1)); }
 source.on('data', (record) => send(record)
   .catch((error) => record.reject(error)));`),
     ).toEqual([
-      '5 the send fails with INVALID_PRODUCER_ID_MAPPING',
+      '5 the send fails with INVALID_PRODUCER_EPOCH',
       '6 the error is caught here',
       '7 this test chooses the branch',
       '10 the error comes out of this call',
