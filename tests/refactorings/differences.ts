@@ -37,10 +37,6 @@ export const DIFFERENCES: Readonly<Record<string, Difference>> = {
     cause:
       'A name that is read by its index is not known, so the methods that the loop promisifies are not either.',
   },
-  'incorrect/no-concurrent-transactions/sail-loft.js': {
-    changes: { 'move-variables': '-concurrent -defunct-reuse' },
-    cause: 'An import that leads to no client is not resolved, so the router is not known to be one.',
-  },
   'incorrect/no-concurrent-transactions/two-consumers-one-producer.js': {
     changes: { 'move-helpers': '-concurrent' },
     cause: 'The file that starts both consumers does not enter the handlers of another file.',
