@@ -1,8 +1,8 @@
 /* Chooses the runner, and the package that it takes its types from, by `--client` and the project's package.json. */
 import path from 'node:path';
 import { forksOf } from '../clients/forks.js';
-import { foldersUpTo } from '../modules/file-system.js';
-import { dependenciesIn, manifestProblemIn } from '../modules/manifest.js';
+import { foldersUpTo, isFile } from '../modules/file-system.js';
+import { dependenciesIn, manifestIn, manifestProblemIn } from '../modules/manifest.js';
 import { repositoryOf } from './paths.js';
 import { UsageError } from './usage-error.js';
 
@@ -63,4 +63,16 @@ export function chooseRunner(asked: string | undefined, cwd: string): RunnerChoi
   // Confluent's package has both APIs.
   const usable = [...PACKAGES[client], ...(client === 'rdkafka' ? PACKAGES.confluent : [])];
   return { client, original, installed: usable.find((name) => packages.includes(name)) ?? original };
+}
+
+/** The flag that suits a project with no sign of TypeScript. Undefined in any other, and outside a package. */
+export function javaScriptFlagAt(cwd: string): '--js' | '--cjs' | undefined {
+  const start = path.resolve(cwd);
+  const folders = [...foldersUpTo(start, repositoryOf(start))];
+  const hasTypeScript = folders.some(
+    (folder) => isFile(path.join(folder, 'tsconfig.json')) || dependenciesIn(folder).has('typescript'),
+  );
+  const manifest = folders.map(manifestIn).find(Boolean);
+  if (hasTypeScript || !manifest) return undefined;
+  return manifest['type'] === 'module' ? '--js' : '--cjs';
 }

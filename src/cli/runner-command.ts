@@ -4,7 +4,8 @@ import { createRequire } from 'node:module';
 import path from 'node:path';
 import manifest from '../../package.json' with { type: 'json' };
 import { parsed } from './options.js';
-import { chooseRunner } from './runner-choice.js';
+import { writeMessages } from './output.js';
+import { chooseRunner, javaScriptFlagAt } from './runner-choice.js';
 import type { Io } from './terminal-io.js';
 import { UsageError } from './usage-error.js';
 
@@ -48,5 +49,11 @@ export function runnerCommand(args: readonly string[], io: Io): number {
   const form = values.js ? 'js' : values.cjs ? 'cjs' : 'ts';
   const text = runnerText(`${client}.${form}`).replace('0.0.0-source', manifest.version);
   io.stdout.write(text.replace(`from '${original}'`, `from '${installed}'`));
+  const flag = form === 'ts' && javaScriptFlagAt(io.cwd);
+  if (flag)
+    writeMessages(
+      [`note: Printed TypeScript, but this project has no tsconfig.json. For JavaScript, add ${flag}.`],
+      io,
+    );
   return 0;
 }

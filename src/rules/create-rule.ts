@@ -20,7 +20,7 @@ export interface RuleDocs {
 /** The message of a finding whose cause is in another file. */
 const REMOTE = '{{message}} (cause: {{file}}:{{line}})';
 
-const filledIn = (template: string, data: Readonly<Record<string, string>>): string =>
+const filledIn = (template: string, data: Readonly<Record<string, string>> = {}): string =>
   template.replaceAll(/\{\{(\w+)\}\}/g, (_, word: string) => data[word] ?? '');
 
 /** A finding in a rule's words. */
@@ -51,6 +51,8 @@ export type Rule = TSESLint.RuleModule<string, readonly [], RuleDocs> & {
   readonly text: (finding: Finding) => string;
   /** What the report of a finding has offered. ESLint's messages do not carry the tiers. */
   readonly offerFor?: (finding: Finding) => Offer<string> | undefined;
+  /** What the autofix of a finding does, in the words of a suggestion. */
+  readonly fixText?: (finding: Finding) => string | undefined;
 };
 
 /**
@@ -74,7 +76,7 @@ export function createRule<MessageIds extends string>({
     const text = filledIn(templates[messageId], data);
     return { messageId: 'remote', data: { message: text, file, line: String(line) } };
   };
-  const made = new WeakMap<Finding, Offer<string>>();
+  const made = new WeakMap<Finding, Offer<MessageIds>>();
   // Not by ESLintUtils.RuleCreator, which clones a rule's options for every file: there are none.
   return {
     name,
@@ -114,6 +116,10 @@ export function createRule<MessageIds extends string>({
     },
     kinds,
     offerFor: (finding) => made.get(finding),
+    fixText: (finding) => {
+      const description = made.get(finding)?.description;
+      return description && filledIn(templates[description.messageId], description.data);
+    },
     text: (finding: Finding) => {
       const { messageId, data } = messageOf(finding);
       return filledIn(templates[messageId], data);

@@ -9,7 +9,7 @@ export const noConcurrentTransactions = createRule({
     },
     messages: {
       requests:
-        'Concurrent requests share this producer, which allows one open transaction at a time. Queue the transactions; `kafka-transactions runner` prints a module that does.',
+        'Concurrent requests share this producer, which allows one open transaction at a time. Queue the transactions, so that each begins when the one before has ended.',
       partitions:
         'Partitions that are consumed concurrently share this producer, which allows one open transaction at a time. Use a producer per partition, or consume one partition at a time.',
       ticks:
@@ -19,7 +19,7 @@ export const noConcurrentTransactions = createRule({
       consumers:
         'Two consumers share this producer, which allows one open transaction at a time. Give each a producer with its own transactional id, or queue the transactions.',
       sameId:
-        'Overlapping calls each create a producer or runner with the same transactional id, so they fence each other. Share one runner, or give each call its own id.',
+        'Overlapping calls each create a producer or runner with the same transactional id, so they fence each other. Queue the calls on a shared one, or give each call its own id.',
       twoRunners:
         'This runner has the same transactional id as another one, so they keep fencing each other. Share one runner, or give each its own id.',
     },

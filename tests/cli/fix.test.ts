@@ -71,6 +71,14 @@ describe('check --fix', () => {
     expect((await checked(app, '--fix', '../other')).fixed).toEqual(['../other/a.js']);
   });
 
+  it('describes an autofix', async () => {
+    const folder = project({ 'a.js': FIXABLE });
+    const description = 'Remove the retry, and abort once.';
+
+    expect((await invoked(['check'], folder)).out).toContain(`\n  fix: ${description}\n`);
+    expect((await checked(folder)).reports).toMatchObject([{ fix: { description } }]);
+  });
+
   it('takes suggestions only with --unsafe-fixes, and says what is left to do', async () => {
     const folder = project({ 'a.js': `\uFEFF${SWALLOWED}`, 'b.js': FIXABLE });
 
@@ -78,10 +86,13 @@ describe('check --fix', () => {
       '2 errors, 1 fixable with --fix, 1 more with --fix --unsafe-fixes.',
     );
     expect((await checked(folder, '--fix')).fixed).toEqual(['b.js']);
+    expect((await invoked(['check', '--diff', '--unsafe-fixes'], folder)).err).toContain(
+      'Unsafe fix in the patch: Rethrow `error`.',
+    );
     const { code, notes } = await checked(folder, '--fix', '--unsafe-fixes');
 
     expect(code).toBe(0);
-    expect(notes[0]?.message).toBe('Unsafe fix: Rethrow `error`. An error then ends the script.');
+    expect(notes[0]?.message).toBe('Applied an unsafe fix: Rethrow `error`. An error then ends the script.');
     expect(read(folder, 'a.js')).toBe(`\uFEFF${SWALLOWED.replace('(error);', '(error);\n    throw error;')}`);
     expect((await checked(folder, '--fix', '--unsafe-fixes')).fixed).toEqual([]);
   });

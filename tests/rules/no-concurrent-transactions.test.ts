@@ -6,7 +6,7 @@ import { confluent, kafkajs, platformatic, rdkafka } from './clients.js';
 
 const MESSAGES = {
   requests:
-    'Concurrent requests share this producer, which allows one open transaction at a time. Queue the transactions; `kafka-transactions runner` prints a module that does.',
+    'Concurrent requests share this producer, which allows one open transaction at a time. Queue the transactions, so that each begins when the one before has ended.',
   partitions:
     'Partitions that are consumed concurrently share this producer, which allows one open transaction at a time. Use a producer per partition, or consume one partition at a time.',
   ticks:
@@ -165,7 +165,7 @@ new RuleTester().run('no-concurrent-transactions across producers and consumers'
           messageId: 'sameId',
           line: 3,
           message:
-            'Overlapping calls each create a producer or runner with the same transactional id, so they fence each other. Share one runner, or give each call its own id.',
+            'Overlapping calls each create a producer or runner with the same transactional id, so they fence each other. Queue the calls on a shared one, or give each call its own id.',
         },
       ],
     },

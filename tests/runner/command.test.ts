@@ -25,7 +25,7 @@ describe('kafka-transactions runner', () => {
     ['node-rdkafka', 'rdkafka'],
     ['@platformatic/kafka', 'platformatic'],
   ] as const)('prints the TypeScript module for %s in package.json', async (name, client) => {
-    expect(await inProject(manifest('express', name))).toEqual({
+    expect(await inProject(manifest('typescript', name))).toEqual({
       code: 0,
       out: versioned(client),
       err: '',
@@ -40,6 +40,24 @@ describe('kafka-transactions runner', () => {
     const { out } = await inProject(manifest(name), ...args);
 
     expect([...out.matchAll(/^import type .* from '(.*)';$/gm)].map(([, from]) => from)).toEqual([name]);
+  });
+
+  it.each([
+    ['{}', '--cjs'],
+    ['{ "type": "module" }', '--js'],
+  ])('says that it prints TypeScript in the JavaScript package %s, and names %s', async (text, flag) => {
+    expect(await inProject(text, '--client', 'kafkajs')).toEqual({
+      code: 0,
+      out: versioned('kafkajs'),
+      err: `note: Printed TypeScript, but this project has no tsconfig.json. For JavaScript, add ${flag}.\n`,
+    });
+    expect((await inProject(text, '--client', 'kafkajs', flag)).err).toBe('');
+  });
+
+  it('has no note below a tsconfig.json', async () => {
+    const root = project({ 'tsconfig.json': '{}', 'orders/package.json': manifest('kafkajs') });
+
+    expect((await invoked(['runner'], path.join(root, 'orders'))).err).toBe('');
   });
 
   it('finds the client at the root of a workspace', async () => {

@@ -76,7 +76,7 @@ describe('a caller is reported if it', () => {
       'makes a runner for each request',
       `express().post('/', async (record) => { const runner = create(); await ${RUN}; });`,
       'sameId',
-      'Overlapping calls each create a producer or runner with the same transactional id, so they fence each other. Share one runner, or give each call its own id.',
+      'Overlapping calls each create a producer or runner with the same transactional id, so they fence each other. Queue the calls on a shared one, or give each call its own id.',
     ],
   ])('%s', async (_, body, id, message) => {
     expect(await messagesOn(body)).toEqual([[id, message]]);

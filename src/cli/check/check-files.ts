@@ -2,7 +2,6 @@
 import { invalidManifestsAbove } from '../../modules/project-root.js';
 import type { SkipReason } from '../../selection/plan.js';
 import { analysisOf, skipReasonOf, usesTypes } from '../../analysis/index.js';
-import type { Analysis, Footprint } from '../../analysis/result.js';
 import plugin from '../../index.js';
 import { realPathOf } from '../../modules/file-system.js';
 import { runnerCommentIn } from '../../modules/runner-comment.js';
@@ -21,7 +20,7 @@ import {
   type LintedFile,
   type SourceFile,
 } from '../source-file.js';
-import { coverageOf } from './coverage.js';
+import { coverageOf, type AnalysedFile } from './coverage.js';
 import { dependentsOf } from './dependents.js';
 import { keptProducerNotes, keptProducersIn, type KeptProducer } from './kept-producers.js';
 import { reportOf } from './reports.js';
@@ -114,9 +113,8 @@ export async function checkFiles(
       if (!reasonNotToParse(file)) relevant.push(file);
 
   const reports: Report[] = [];
-  const operations = new Map<string, Analysis['sources']>();
+  const analysed: AnalysedFile[] = [];
   const fixable: SourceFile[] = [];
-  const footprints: Footprint[] = [];
   const kept: KeptProducer[] = [];
   for (const [index, file] of relevant.entries()) {
     progress.show('Analysing', index, relevant.length, file.name);
@@ -133,9 +131,9 @@ export async function checkFiles(
     const own = messages.map((message) => reportOf(message, file, linted));
     reports.push(...own);
     if (analysis) {
-      footprints.push(analysis.footprint);
+      const { sources, footprint } = analysis;
       kept.push(...keptProducersIn(file, analysis));
-      operations.set(file.name, analysis.sources);
+      analysed.push({ name: file.name, path: realPathOf(file.path), sources, footprint });
     }
     if (
       index < selectedCount &&
@@ -143,8 +141,9 @@ export async function checkFiles(
     )
       fixable.push(file);
   }
+  const footprints = analysed.map(({ footprint }) => footprint);
   notes.push(...keptProducerNotes(kept, footprints, paths), ...unchecked.notes(footprints));
-  const coverage = [...operations].flatMap(([name, sources]) => coverageOf(name, sources, unchecked.lost));
+  const coverage = coverageOf(analysed, unchecked.lost);
   for (const [manifest, reason] of invalidManifestsAbove(paths, realPathOf(configuration.cwd)))
     errors.push(`${nameOf(manifest, configuration.cwd)}: Cannot read the package's dependencies: ${reason}`);
   const result = { reports, notes, coverage, files: checked.size, ...counts, fixed: [], errors };

@@ -1,4 +1,5 @@
-import type { Analysis } from '../../analysis/result.js';
+import { locationKey } from '../../analysis/line-key.js';
+import type { Analysis, ErrorSource } from '../../analysis/result.js';
 import { profileOf, type ClientId } from '../../clients/index.js';
 import type { Operation } from '../../taxonomy/index.js';
 import type { FileCoverage } from './result.js';
@@ -10,23 +11,67 @@ const INSIDE_TRANSACTION: readonly Operation[] = ['send', 'sendOffsets', 'commit
 const nameOf = (client: ClientId): string =>
   client === 'kip-1050' || client === 'kafkajs-like' ? UNKNOWN_CLIENT : profileOf(client).label;
 
-/**
- * Counts a file's transactions: the calls that begin one, directly or through a helper. A file that only works on a transaction that it
- * receives counts as one. A begin on one of the `lost` lines does not count.
- */
-export function coverageOf(
-  file: string,
-  sources: Analysis['sources'],
-  lost: ReadonlySet<string>,
-): FileCoverage[] {
+export interface AnalysedFile extends Pick<Analysis, 'sources' | 'footprint'> {
+  readonly name: string;
+  /** The real path. */
+  readonly path: string;
+}
+
+/** The part that one file has in the transactions of one client. */
+interface Share {
+  readonly file: AnalysedFile;
+  readonly client: string;
+  /** The begins that it reaches, in any file. Empty if it only receives a transaction. */
+  readonly begins: readonly string[];
+  /** Its own calls that lead to an operation. */
+  readonly calls: readonly string[];
+}
+
+function sharesOf(file: AnalysedFile, lost: ReadonlySet<string>): Share[] {
+  const { name, path, sources, footprint } = file;
+  const keyOf = ({ node: { range } }: ErrorSource): string =>
+    locationKey({ file: path, start: range[0], end: range[1] });
   return [...new Set(sources.map(({ client }) => nameOf(client)))].flatMap((client) => {
     const own = sources.filter((source) => nameOf(source.client) === client);
-    const begins = new Set(own.filter(({ operation }) => operation === 'begin').map(({ node }) => node));
-    const isInside = own.some(({ operation }) => INSIDE_TRANSACTION.includes(operation));
-    const transactions =
-      begins.size > 0
-        ? [...begins].filter(({ loc }) => !lost.has(`${file}:${loc.start.line}`)).length
-        : Number(isInside);
-    return transactions > 0 ? { file, client, transactions } : [];
+    const starts = own.filter(({ operation }) => operation === 'begin');
+    const kept = new Set(starts.filter(({ node }) => !lost.has(`${name}:${node.loc.start.line}`)).map(keyOf));
+    const inside = own.filter(({ operation }) => INSIDE_TRANSACTION.includes(operation)).map(keyOf);
+    const begins = footprint.begins
+      .filter(({ calls }) => calls.some(({ at }) => kept.has(locationKey(at))))
+      .map(({ at }) => locationKey(at));
+    const isCovered = starts.length > 0 ? kept.size > 0 : inside.length > 0;
+    return isCovered ? { file, client, begins, calls: [...kept, ...inside] } : [];
   });
+}
+
+/**
+ * Counts each begin once, however many callers reach it: for a file that knows its client, and among those for the one that holds it. A
+ * file that only receives a transaction counts as one, unless it is reached from a file with a begin. A begin on one of the `lost` lines
+ * does not count.
+ */
+export function coverageOf(files: readonly AnalysedFile[], lost: ReadonlySet<string>): FileCoverage[] {
+  const shares = files.flatMap((file) => sharesOf(file, lost));
+  const rankOf = ({ client, calls }: Share, begin: string): number =>
+    2 * Number(client !== UNKNOWN_CLIENT) + Number(calls.includes(begin));
+  const owners = new Map<string, Share>();
+  for (const share of shares)
+    for (const begin of share.begins) {
+      const owner = owners.get(begin);
+      if (!owner || rankOf(share, begin) > rankOf(owner, begin)) owners.set(begin, share);
+    }
+  const isReached = ({ file, calls }: Share): boolean =>
+    shares.some(
+      (other) =>
+        other.file !== file &&
+        other.begins.length > 0 &&
+        calls.some((call) => other.file.footprint.followed.has(call)),
+    );
+  return shares.map((share) => ({
+    file: share.file.name,
+    client: share.client,
+    transactions:
+      share.begins.length > 0
+        ? new Set(share.begins.filter((begin) => owners.get(begin) === share)).size
+        : Number(!isReached(share)),
+  }));
 }

@@ -20,7 +20,11 @@ const MAX_SUGGESTIONS = 100;
 const MAX_ROUNDS = 5;
 
 /** The change to a file, or why there is none. Suggestions are verified alone, so the file is linted again after each. */
-function changeOf(file: SourceFile, { severitiesIn, unsafeFixes }: CheckOptions): FileChange | string {
+function changeOf(
+  file: SourceFile,
+  { severitiesIn, unsafeFixes }: CheckOptions,
+  isDryRun: boolean,
+): FileChange | string {
   if (!file.isUtf8) return `${file.name}: The file is not fixed, because it is not in UTF-8.`;
   const notes: Note[] = [];
   const severities = severitiesIn(file);
@@ -39,7 +43,7 @@ function changeOf(file: SourceFile, { severitiesIn, unsafeFixes }: CheckOptions)
       kind: 'unsafe-fix',
       file: file.name,
       line: report.line,
-      message: `Unsafe fix: ${edit.description}`,
+      message: `${isDryRun ? 'Unsafe fix in the patch' : 'Applied an unsafe fix'}: ${edit.description}`,
     });
   }
 }
@@ -67,7 +71,9 @@ export async function fixFiles(
   for (let round = 0; round < MAX_ROUNDS; round++) {
     const files = run.fixable.filter(({ name }) => !failures.has(name));
     // All changes are computed before the first write, so that none depends on the order of the files.
-    for (const [name, change] of files.map((file) => [file.name, changeOf(file, options)] as const)) {
+    for (const [name, change] of files.map(
+      (file) => [file.name, changeOf(file, options, isDryRun)] as const,
+    )) {
       const outcome = isDryRun || typeof change === 'string' ? change : write(change);
       if (typeof outcome === 'string') failures.set(name, outcome);
       else changes.push(outcome);

@@ -6,6 +6,7 @@ import { realPathOf } from '../../modules/file-system.js';
 import { importersOf } from '../../modules/package-index.js';
 import { projectRootOf } from '../../modules/project-root.js';
 import { runnerCommentIn } from '../../modules/runner-comment.js';
+import { RECIPE_RULE } from '../../rules/recipe-advice.js';
 import { enclosingFunction } from '../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { contextOf, type SourceFile } from '../source-file.js';
@@ -100,6 +101,6 @@ export function keptProducerNotes(
     kind: 'kept-producer',
     file: source.name,
     line,
-    message: `One failed commit can break ${producer} for good, and this code keeps it. Unless every caller then exits, recover as \`kafka-transactions rule require-application-recoverable-path\` shows.`,
+    message: `One failed commit can break ${producer} for good, and this code keeps it. Unless every caller then exits, recover as \`kafka-transactions rule ${RECIPE_RULE}\` shows.`,
   }));
 }

@@ -4,6 +4,7 @@ import type { Finding } from '../../analysis/result.js';
 import { readSource, realPathOf } from '../../modules/file-system.js';
 import type { Rule } from '../../rules/create-rule.js';
 import { rules, type RuleName } from '../../rules/index.js';
+import { recipeAdviceFor } from '../../rules/recipe-advice.js';
 import { errorNamedIn } from '../../rules/wording.js';
 import { nameOf } from '../paths.js';
 import type { LintedFile, SourceFile } from '../source-file.js';
@@ -49,6 +50,7 @@ export function reportOf(message: Linter.LintMessage, file: SourceFile, linted: 
   const own = Object.hasOwn(rules, rule) ? rules[rule as RuleName] : undefined;
   const finding = own && findingOf(message, own, linted);
   const { suggest = [], refusal } = (finding && own.offerFor?.(finding)) ?? {};
+  const recipe = finding && recipeAdviceFor(finding);
   return {
     file: file.name,
     line,
@@ -60,7 +62,8 @@ export function reportOf(message: Linter.LintMessage, file: SourceFile, linted: 
     message: message.message,
     source: linted.sourceCode.lines[line - 1] ?? '',
     trace: finding ? traceOf(message, finding, file, linted) : [],
-    ...(fix ? { fix } : {}),
+    ...(recipe !== undefined && { recipe }),
+    ...(fix && { fix: { ...fix, description: (finding && own.fixText?.(finding)) ?? '' } }),
     suggestions: suggestions.map((suggestion, index) => ({
       description: suggestion.desc,
       tier: suggest[index]?.tier === 'partial' ? 'partial' : 'complete',

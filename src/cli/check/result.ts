@@ -26,7 +26,9 @@ export interface Report {
   readonly source: string;
   /** The path of the error, from the operation that fails to the wrong action. Empty for other reports. */
   readonly trace: readonly Step[];
-  readonly fix?: Edit;
+  /** Where to find a program that shows the remedy, in whole sentences. */
+  readonly recipe?: string;
+  readonly fix?: Edit & { readonly description: string };
   /** `--unsafe-fixes` applies the first complete one. Only an editor offers a partial one. */
   readonly suggestions: readonly (Edit & {
     readonly description: string;
@@ -44,6 +46,7 @@ export interface FileCoverage {
   readonly file: string;
   /** The package's name, or `unknown` for a producer that was recognised by its methods. */
   readonly client: string;
+  /** Zero if the file only takes part in transactions that are counted for another. */
   readonly transactions: number;
 }
 

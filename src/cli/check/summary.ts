@@ -38,7 +38,8 @@ function problemsText({
 }
 
 function clientsText(coverage: readonly FileCoverage[]): string {
-  const clients = [...new Set(coverage.map(({ client }) => client))].sort().map((client, _, all) => {
+  const names = coverage.flatMap(({ client, transactions }) => (transactions > 0 ? client : []));
+  const clients = [...new Set(names)].sort().map((client, _, all) => {
     const name = client === UNKNOWN_CLIENT ? 'an unidentified client' : client;
     const count = transactionsIn(coverage.filter((one) => one.client === client));
     return all.length === 1 ? name : `${name} (${count})`;

@@ -2,6 +2,7 @@ import { NAMESPACE } from '../../configs/index.js';
 import { withVisibleControls } from '../../map/control-characters.js';
 import type { Paint } from '../../map/terminal.js';
 import { wrapped } from '../../map/wrap.js';
+import { RECIPE_RULE } from '../../rules/recipe-advice.js';
 import { textOf } from '../output.js';
 import { notePlace, noteText, unsafeFixOf, type CheckResult, type Report, type Step } from './result.js';
 
@@ -74,12 +75,13 @@ function reportLines(report: Report, width: number, paint: Paint): string[] {
   // A trace shows the cause.
   const message = report.trace.length > 0 ? report.message.replace(/ \(cause: .*\)$/, '') : report.message;
   const [problem, remedy] = partsOf(message);
-  const { suggestions, noFixReason } = report;
+  const { recipe, fix, suggestions, noFixReason } = report;
   const suggestion = unsafeFixOf(report) ?? suggestions[0];
   const body = [
     ...wrapped(problem, width),
     ...sourceLines(report, width, paint),
-    ...(remedy ? labelled('help', remedy, width, paint) : []),
+    ...[remedy, recipe].flatMap((help) => (help ? labelled('help', help, width, paint) : [])),
+    ...(fix ? labelled('fix', fix.description, width, paint) : []),
     ...(suggestion
       ? labelled(
           suggestion.tier === 'complete' ? 'unsafe fix' : 'editor fix',
@@ -95,6 +97,7 @@ function reportLines(report: Report, width: number, paint: Paint): string[] {
 
 /** Each report with its labelled source lines, then each note with its places. */
 export function terminalText({ reports, notes }: CheckResult, width: number, paint: Paint): string {
+  const page = reports.some(({ recipe }) => recipe) ? RECIPE_RULE : reports[0]?.rule;
   const paragraphs = [
     ...reports.map((report) => reportLines(report, width - INDENT.length, paint)),
     ...Array.from(new Set(notes.map(({ message }) => message)), (message) => [
@@ -103,9 +106,7 @@ export function terminalText({ reports, notes }: CheckResult, width: number, pai
         .filter((note) => note.message === message)
         .map((note) => INDENT + withVisibleControls(notePlace(note))),
     ]),
-    reports[0]
-      ? [`To read about a rule: kafka-transactions rule ${withVisibleControls(reports[0].rule)}`]
-      : [],
+    page ? [`To read about a rule: kafka-transactions rule ${withVisibleControls(page)}`] : [],
   ];
   return paragraphs.map((lines) => (lines.length > 0 ? `${lines.join('\n')}\n\n` : '')).join('');
 }
