@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { withSourceLinks } from '../scripts/docs/rule-sources.js';
 import { rules } from '../src/rules/index.js';
+import { RECIPE_RULE } from '../src/rules/recipe-advice.js';
 import { lint } from './lint.js';
 import { blocksUnder, documentOf } from './rule-documents.js';
 import { exampleFile } from './runner/runners.js';
@@ -56,20 +57,24 @@ describe('the links at the end of a page', () => {
   });
 });
 
-describe('the recovery on the pages of the main rules', () => {
-  const pages = [
+describe('the recipes', () => {
+  it.each([
     'no-transactional-send-retry',
     'no-abortable-handling-around-abort',
-    'require-application-recoverable-path',
-  ].map(documentOf);
+    'no-defunct-producer-reuse',
+    'no-concurrent-transactions',
+  ])('are named on the page of %s', (name) => {
+    expect(documentOf(name)).toContain(`kafka-transactions rule ${RECIPE_RULE}`);
+  });
 
-  it.each(['A publisher', 'A consumer'])('%s is the same on each, short, and clean', (heading) => {
-    const programs = pages.flatMap((text) => blocksUnder(text, heading).map(({ code }) => code));
+  it.each(['A publisher', 'A consumer'])('%s is on one page, short, and clean', (heading) => {
+    const pages = Object.keys(rules).filter((name) => blocksUnder(documentOf(name), heading).length > 0);
+    const programs = blocksUnder(documentOf(RECIPE_RULE), heading).map(({ code }) => code);
     const [code = ''] = programs;
     const resending = code.replace(/await transaction\.send\(.*/, 'for (;;) try { $& break; } catch {}');
 
-    expect(programs).toEqual([code, code, code]);
-    expect(code.split('\n').length).toBeLessThanOrEqual(35);
+    expect(pages).toEqual([RECIPE_RULE]);
+    expect(code.split('\n').length).toBeLessThanOrEqual(40);
     expect(lint(code, 'example.js')).toEqual([]);
     expect(lint(resending, 'example.js').map(({ rule }) => rule)).toContain('no-transactional-send-retry');
   });

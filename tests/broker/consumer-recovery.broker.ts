@@ -1,4 +1,4 @@
-// The consumer of the rules' pages, and its near misses, when a commit fails for the client and succeeds on the broker.
+// The short consumer, and its near misses, when a commit fails for the client and succeeds on the broker.
 
 import { describe, expect, it } from 'vitest';
 import { blocksUnder, documentOf } from '../rule-documents.js';
@@ -9,7 +9,7 @@ import { Scenario } from './harness/scenario.js';
 import { signal } from './harness/wait.js';
 import { supervise } from './harness/workloads.js';
 
-const RECIPE = blocksUnder(documentOf('no-transactional-send-retry'), 'A consumer')[0]?.code ?? '';
+const RECIPE = blocksUnder(documentOf('require-application-recoverable-path'), 'A consumer')[0]?.code ?? '';
 
 /** Confluent's `connect` ends the previous transaction by itself. */
 const forConfluent = (code: string): string =>

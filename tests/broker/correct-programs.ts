@@ -1,7 +1,6 @@
 // The programs of the docs that use the runner or show a recovery, each paired with each client that can run it.
 
 import { blocksUnder, type Block } from '../rule-documents.js';
-import { RUNNER_SPECIFIER } from '../runner/runners.js';
 import type { TestClient } from './clients/client.js';
 import { CLIENTS } from './clients/index.js';
 import type { Fault } from './harness/faults.js';
@@ -10,12 +9,16 @@ import { expectPipelineSurvives, expectPublisherSurvives } from './harness/workl
 
 export interface CorrectProgram {
   readonly name: string;
+  readonly client: TestClient;
   readonly program: Program;
   readonly carriesOffsets: boolean;
   readonly expectSurvives: (fault: Fault) => Promise<void>;
 }
 
 const GUIDE = ['kafkajs', 'confluent', 'node-rdkafka', 'platformatic'].map((page) => `docs/guide/${page}.md`);
+const RULES = ['require-application-recoverable-path', 'no-transactional-send-retry'].map(
+  (rule) => `docs/rules/${rule}.md`,
+);
 
 /** The programs of a document, with their headings. */
 function programsIn(file: string): [string, Block][] {
@@ -26,10 +29,9 @@ function programsIn(file: string): [string, Block][] {
 }
 
 function programsFor(client: TestClient): [string, Block][] {
-  // The other two main rules have the same recovery on their pages.
-  return ['README.md', ...GUIDE, 'docs/rules/no-transactional-send-retry.md']
+  return [...GUIDE, ...RULES]
     .flatMap(programsIn)
-    .filter(([name, { code }]) => code.includes(RUNNER_SPECIFIER) || name.endsWith(', Recovery'))
+    .filter(([name]) => name.startsWith('docs/guide/') || name.endsWith(', Recovery'))
     .filter(([, program]) => usesClient(program, client));
 }
 
@@ -39,6 +41,7 @@ export const CORRECT_PROGRAMS: readonly CorrectProgram[] = CLIENTS.flatMap((clie
     const expectSurvives = carriesOffsets ? expectPipelineSurvives : expectPublisherSurvives;
     return {
       name: `${client.name}: ${name}, line ${program.line}`,
+      client,
       program,
       carriesOffsets,
       expectSurvives: (fault) => expectSurvives(client, program, fault),

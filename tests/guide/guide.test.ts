@@ -14,6 +14,7 @@ import type { Fault, Trace } from '../oracle/trace.js';
 import { blocksUnder } from '../rule-documents.js';
 import { RUNNER_SPECIFIER, runnerExports, type RunnerClient } from '../runner/runners.js';
 
+const SHORT = 'A short publisher';
 const PIPELINE = 'Consume, transform, produce';
 
 /**
@@ -36,9 +37,17 @@ export async function main() {
 /** For each page: its client, and the code that calls the program under each heading. */
 const PAGES: readonly [string, RunnerClient, Readonly<Record<string, string>>][] = [
   ['kafkajs', 'kafkajs', { Publishing: CALL_PUBLISH, [PIPELINE]: CALL_RUN, NestJS: CALL_NEST }],
-  ['confluent', 'confluent', { Publishing: CALL_PUBLISH, [PIPELINE]: CALL_RUN }],
-  ['node-rdkafka', 'rdkafka', { Publishing: callWith(`Buffer.from('an order')`), [PIPELINE]: CALL_RUN }],
-  ['platformatic', 'platformatic', { Publishing: callWith(`'an order'`), [PIPELINE]: CALL_RUN }],
+  ['confluent', 'confluent', { [SHORT]: CALL_PUBLISH, Publishing: CALL_PUBLISH, [PIPELINE]: CALL_RUN }],
+  [
+    'node-rdkafka',
+    'rdkafka',
+    { [SHORT]: CALL_PUBLISH, Publishing: callWith(`Buffer.from('an order')`), [PIPELINE]: CALL_RUN },
+  ],
+  [
+    'platformatic',
+    'platformatic',
+    { [SHORT]: CALL_PUBLISH, Publishing: callWith(`'an order'`), [PIPELINE]: CALL_RUN },
+  ],
 ];
 
 const require = createRequire(import.meta.url);

@@ -83,7 +83,7 @@ export class Cluster {
   }
 
   /** Writes records outside any transaction. */
-  async write(topic: string, values: readonly string[], partition = 0): Promise<void> {
+  async write(topic: string, values: readonly (string | null)[], partition = 0): Promise<void> {
     await eventually('the writer connects', () => this.writer.connect());
     await this.writer.send({ topic, messages: values.map((value) => ({ key: 'key', value, partition })) });
   }
