@@ -23,7 +23,7 @@ import { checked } from './cli/checked.js';
 import { invoked } from './cli/invoked.js';
 import { project } from './cli/project.js';
 import { parses } from './lint.js';
-import { exampleFile, RUNNER_SPECIFIER } from './runner/runners.js';
+import { exampleFile } from './runner/runners.js';
 
 const root = path.join(import.meta.dirname, '..');
 
@@ -201,7 +201,7 @@ describe('the code outside the rule pages', () => {
 
   // A program must not be clean merely because the analysis fails to follow it.
   it.each(['kafkajs', 'confluent', 'node-rdkafka', 'platformatic'])(
-    'has programs in docs/guide/%s.md that use the runner, and are reported once they send again',
+    'has programs in docs/guide/%s.md that are reported once they send again',
     (page) => {
       const { blocks } = read(`docs/guide/${page}.md`);
 
@@ -209,7 +209,6 @@ describe('the code outside the rule pages', () => {
       for (const block of blocks) {
         const code = block.code.replace(SEND, '(async () => { try { await $& } catch { await $& } })()');
 
-        expect(block.code).toContain(RUNNER_SPECIFIER);
         expect(reportsOn({ ...block, code }, plugin.configs.strict).join(), `line ${block.line}`).toContain(
           'no-transactional-send-retry',
         );
@@ -218,7 +217,7 @@ describe('the code outside the rule pages', () => {
   );
 });
 
-const SEND = /transaction\.(?:send|produce)\([^()]*\)/;
+const SEND = /(?:transaction|producer)\.(?:send|produce)\((?:[^()]|\(\w*\))*\)/;
 
 it('docs/fixes.md shows one change of each tier', async () => {
   const changes = changesIn('docs/fixes.md');
@@ -239,8 +238,17 @@ describe('README.md', () => {
   const { blocks } = read('README.md');
   const text = textOf('README.md');
 
+  it('opens with kafkajs code, and its report as `check` prints it', async () => {
+    const [code, report] = blocks.map((block) => block.code.trimEnd());
+    const { out } = await invoked(['check', 'examples/kafkajs'], root);
+
+    expect(textOf('examples/kafkajs/src/publish.js')).toContain(code?.replaceAll(/^/gm, '  '));
+    expect(out.split('\n\nTo read about')[0]).toBe(report);
+  });
+
   it('shows the three mistakes that its first command reports', async () => {
-    const command = /check \S+/.exec(blocks[0]?.code ?? '')?.[0].split(' ') ?? [];
+    const command =
+      /check \S+/.exec(blocks.find(({ language }) => language === 'sh')?.code ?? '')?.[0].split(' ') ?? [];
     const { out } = await invoked([...command, '--format', 'json'], root);
     const { reports, notes } = JSON.parse(out) as CheckResult;
     const section = text.slice(text.indexOf('## Three mistakes'), text.indexOf('## Use it'));
@@ -281,7 +289,7 @@ describe('README.md', () => {
   });
 
   it('has no reports in its other code', () => {
-    for (const block of blocks.filter(({ language }) => language === 'js'))
+    for (const block of blocks.slice(1).filter(({ language }) => language === 'js'))
       expect(reportsOn(block, plugin.configs.recommended), `line ${block.line}`).toEqual([]);
   });
 
@@ -313,7 +321,7 @@ describe('README.md', () => {
     expect(row('Node.js')).toBe('20.19 and later 20, 22.13 and later 22, 24 and later');
     expect(row('ESLint')).toMatch(/^8\.57, 9 and 10;/);
     expect(testManifest.devDependencies.oxlint).toBe('~1.94.0');
-    expect(row('oxlint')).toMatch(/^1\.94,/);
+    expect(row('oxlint')).toMatch(/^1\.94 to /);
   });
 });
 

@@ -6,10 +6,13 @@ import { root } from '../root.js';
 const SERVICES = ['examples/order-service', 'examples/enrichment-pipeline'];
 
 for (const options of [
+  ['examples/kafkajs'],
   ['examples/three-mistakes'],
   ['--format', 'concise', ...SERVICES],
   ['--diff', ...SERVICES],
 ]) {
+  if (options.includes('examples/three-mistakes'))
+    console.log('\n# The next example uses the API of wrappers and ports, so its client is "unidentified".');
   const args = ['check', ...options];
   console.log(`\n$ kafka-transactions ${args.join(' ')}\n`);
   const { status } = spawnSync(process.execPath, ['dist/kafka-transactions.js', ...args], {

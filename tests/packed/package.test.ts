@@ -6,7 +6,7 @@ import { changesIn } from '../documented-changes.js';
 import { BIN, copied, installed, packed, run, succeeds, type Project } from './fresh-project.js';
 
 const SLOW = 300_000;
-const VERSIONS = IS_EXHAUSTIVE ? ['5.4', '5.6', '5.9', '6.0'] : ['5.4', '6.0'];
+const VERSIONS = IS_EXHAUSTIVE ? ['5.4', '5.6', '5.9', '6.0', '7.1'] : ['5.4', '7.1'];
 
 const readme = (): Promise<string> => readFile(path.join(import.meta.dirname, '../../README.md'), 'utf8');
 
