@@ -199,8 +199,7 @@ export const FIX_CASES: readonly FixCase[] = [
     ['a check with a comment', 'confluent', confluent.keeping(aborting(confluent, abortableCheck('abortError.abortable /* KIP-890 */')))],
     ['a check', 'rdkafka', rdkafka(`try {\n${RDKAFKA_SEND}\n${rdkafkaCall('commitTransaction')}\n} catch (error) {\nif (!error.isTxnRequiresAbort) throw error;\n${abortableCheck('abortError.abortable').replace('await transaction.abort();', rdkafkaCall('abortTransaction'))}\nthrow error;\n}`)],
     ['a second abort', 'kafkajs', kafkajs.replacing(aborting(kafkajs, `try {\nawait transaction.abort();\n} catch {\nawait transaction.abort();\n}`))],
-    ['a second abort', 'confluent', confluent.exiting(aborting(confluent, twice('await transaction.abort();')))],
-    ['a second abort', 'rdkafka', rdkafka(`try {\n${RDKAFKA_SEND}\n} catch (error) {\n${twice(rdkafkaCall('abortTransaction'))}\nthrow error;\n}\n${rdkafkaCall('commitTransaction')}`)],
+    ['a second abort with a comment', 'kafkajs', kafkajs.replacing(aborting(kafkajs, `try {\nawait transaction.abort();\n} catch {\n// KIP-890\nawait transaction.abort();\n}`))],
     ['a loop in a handler', 'kafkajs', kafkajs.keeping(aborting(kafkajs, abortLoop))],
     ["a loop on the caller's transaction", 'kafkajs', {
       code: `/** @param {import('kafkajs').Transaction} transaction */\nexport async function rollBack(transaction) {\n${abortLoop}\n}`,
@@ -257,8 +256,8 @@ export const FIX_CASES: readonly FixCase[] = [
 ];
 
 /**
- * A service for each autofix of control flow, on a client built on librdkafka. Each exits after an error. The removal of a second abort is
- * only a suggestion there, since librdkafka can resume an abort.
+ * A service for each autofix of control flow, on a client built on librdkafka. Each exits after an error. The removal of a second abort does
+ * not apply, since librdkafka can resume an abort.
  */
 function listedAutofixes(profile: 'confluent' | 'rdkafka'): FixCase[] {
   const isConfluent = profile === 'confluent';
@@ -313,6 +312,10 @@ export const AUTOFIX_CASES: readonly FixCase[] = [
 export const WITHHELD_CASES: readonly FixCase[] = [
   ...casesOf('no-transactional-send-retry', [
     ["recursion without an abort on the caller's producer", 'kafkajs', borrowing(`async function send(transaction) {\ntry {\n${kafkajs.send}\n} catch (error) {\nawait send(transaction);\n}\n}\n${kafkajs.start}\nawait send(transaction);\n${COMMIT}`)],
+  ]),
+  ...casesOf('no-abortable-handling-around-abort', [
+    ['a second abort', 'confluent', confluent.exiting(aborting(confluent, twice('await transaction.abort();')))],
+    ['a second abort', 'rdkafka', rdkafka(`try {\n${RDKAFKA_SEND}\n} catch (error) {\n${twice(rdkafkaCall('abortTransaction'))}\nthrow error;\n}\n${rdkafkaCall('commitTransaction')}`)],
   ]),
   ...casesOf('require-application-recoverable-path', [
     ['eachMessage, and a new producer', 'kafkajs', pipeline(kafkajs.replace)],
