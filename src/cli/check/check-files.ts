@@ -113,7 +113,7 @@ export async function checkFiles(
       if (!reasonNotToParse(file)) relevant.push(file);
 
   const reports: Report[] = [];
-  const analysed: AnalysedFile[] = [];
+  const analyses: AnalysedFile[] = [];
   const fixable: SourceFile[] = [];
   const kept: KeptProducer[] = [];
   for (const [index, file] of relevant.entries()) {
@@ -133,7 +133,7 @@ export async function checkFiles(
     if (analysis) {
       const { sources, footprint } = analysis;
       kept.push(...keptProducersIn(file, analysis));
-      analysed.push({ name: file.name, path: realPathOf(file.path), sources, footprint });
+      analyses.push({ name: file.name, path: realPathOf(file.path), sources, footprint });
     }
     if (
       index < selectedCount &&
@@ -141,9 +141,9 @@ export async function checkFiles(
     )
       fixable.push(file);
   }
-  const footprints = analysed.map(({ footprint }) => footprint);
+  const footprints = analyses.map(({ footprint }) => footprint);
   notes.push(...keptProducerNotes(kept, footprints, paths), ...unchecked.notes(footprints));
-  const coverage = coverageOf(analysed, unchecked.lost);
+  const coverage = coverageOf(analyses, unchecked.lost);
   for (const [manifest, reason] of invalidManifestsAbove(paths, realPathOf(configuration.cwd)))
     errors.push(`${nameOf(manifest, configuration.cwd)}: Cannot read the package's dependencies: ${reason}`);
   const result = { reports, notes, coverage, files: checked.size, ...counts, fixed: [], errors };
