@@ -34,6 +34,11 @@ const zones = LAYERS.flatMap((layer, index) =>
     })),
 );
 
+zones.push({
+  target: inSrc(['fixes/editing', 'fixes/repairs', 'fixes/simplifier']),
+  from: 'src/fixes/rules',
+});
+
 export default defineConfig(
   globalIgnores(['dist', 'esm', 'coverage', '.cache', 'examples', 'tests/programs', 'tests/fixtures']),
   { linterOptions: { reportUnusedDisableDirectives: 'error' } },

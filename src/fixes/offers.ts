@@ -34,7 +34,7 @@ import { outdatesComment } from './preconditions/comments.js';
 import { propagationFrom } from './preconditions/rejection.js';
 import { targetOf } from './target.js';
 import { reparsed } from './verification/reparsed.js';
-import { bareVerdict, expectedCost, verify, type Verdict } from './verification/verify.js';
+import { bareVerdict, expectedCost, isArithmetic, verify, type Verdict } from './verification/verify.js';
 
 /** What a report offers. */
 export interface Offer<MessageIds extends string> {
@@ -110,7 +110,7 @@ function verdictOn(
   const known = state.verdicts.get(keyOf(proposal));
   const isSuggested = !batch.every(isSafe);
   const limit = batch.every(({ isRepair }) => isRepair) ? MAX_REPAIR_STEPS : MAX_SUGGESTION_STEPS;
-  const allowed = isSuggested ? limit - state.suggestionSteps : Infinity;
+  const allowed = isSuggested && !isArithmetic(proposal) ? limit - state.suggestionSteps : Infinity;
   const left = Math.min(allowed, analysis.budget.left - state.steps);
   if (known || left <= 0 || expectedCost(proposal, analysis) > left) return known;
   const verdict = orElse(() => verify(proposal, analysis, context), bareVerdict);

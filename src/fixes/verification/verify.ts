@@ -61,6 +61,10 @@ export function verify(proposal: Proposal, analysis: Analysis, context: Context)
   return { ...thorough, cost: verdict.cost + thorough.cost };
 }
 
+/** Adding one to an offset changes no path, so another analysis would only repeat the first. */
+export const isArithmetic = ({ resolves }: Proposal): boolean =>
+  resolves.every(({ kind }) => kind === 'raw-offset');
+
 /** About how many steps the analysis of a changed text takes. */
 export function expectedCost(proposal: Proposal, analysis: Analysis): number {
   const stepsOf = (entryPoints: readonly EntryPoint[]): number =>
@@ -86,9 +90,8 @@ function verifyIn(
   const capturesName = !rebinds && !keepsBindings(baseline.source, source, changed);
   if (capturesName || addsUnreachableCode(baseline.source, source, changed))
     return bareVerdict(UNRESOLVED, cost);
-  // Adding one to an offset changes no path, so another analysis would only repeat the first.
-  const isArithmetic = resolves.every(({ kind }) => kind === 'raw-offset');
-  if (isArithmetic && baseline.analysis === analysis && analysis.complete) return bareVerdict(SAFE, cost);
+  if (isArithmetic(proposal) && baseline.analysis === analysis && analysis.complete)
+    return bareVerdict(SAFE, cost);
 
   const skips = (offset: number): boolean => scope.skipped.has(changed.oldOffset(offset) ?? -1);
   const after = analyse(source, context, { skips });
