@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { messagesOf } from '../lint.js';
+import { offersOf } from './offered.js';
 import {
   CONFLUENT,
   consumed,
@@ -243,4 +244,19 @@ export async function run(m) {
   it('is removed with the code further out that becomes unreachable', () => {
     expect(offer("{ if (!e.abortable) throw e; }\n    console.warn('again');")).toBe(program('{ throw e; }'));
   });
+});
+
+it("leaves it to the editor to give a commit's error to a caller that requeues some errors", () => {
+  const code = `${KAFKAJS}
+    async function place(m) {
+      const tx = await producer.transaction();
+      try { await tx.send(m); await tx.commit(); } catch (e) { await tx.abort(); throw e; }
+    }
+    export async function run(m) {
+      try { await place(m); } catch (e) { producer = make(); if (e.retriable) library.requeue(m); }
+    }`;
+
+  expect(offersOf(code, 'a.js', /no-abort-after-commit/).map(({ summary }) => summary)).toEqual([
+    'partial: Move the commit after the `try`. Check that your recovery code suits the errors that now reach it. A failed commit may have succeeded, so its records must not be sent again.',
+  ]);
 });

@@ -20,7 +20,7 @@ import { newExitOf, type Repair } from './repair.js';
 export const forced = (test: TSESTree.Node, value: boolean): Edit => replaced(test.range, String(value));
 
 /**
- * The comparisons of a counter or the clock in some code, with the values that they have in the last attempt.
+ * The comparisons of a counter, or else of the clock, in some code, with the values that they have in the last attempt.
  *
  * @param steps - Expressions that may advance a counter of attempts.
  */
@@ -31,7 +31,7 @@ export function limitsIn(
 ): Map<TSESTree.Node, boolean> {
   const counters = steps.map(stepOf).filter((one) => one !== undefined);
   const rises = (side: TSESTree.Node): boolean | undefined =>
-    readsClock(source, side) ||
+    (counters.length === 0 && readsClock(source, side)) ||
     counters.find(([name]) => usesOf(source, name).some((use) => contains(side, use)))?.[1];
   const limits = new Map<TSESTree.Node, boolean>();
   for (const node of code.flatMap((one) => nodesIn(source, one))) {

@@ -1,10 +1,17 @@
 import { profileOf } from '../../../clients/index.js';
-import { contains, enclosingFunction, enclosingTry } from '../../../syntax/enclosing.js';
+import { contains, enclosingCatch, enclosingFunction, enclosingTry } from '../../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../../syntax/estree.js';
 import { isFunction, isHandler } from '../../../syntax/node-kinds.js';
 import { discardOf, nextInChain, rejectionHandlerOf } from '../../../syntax/promise-chain.js';
 import { lastNameOf } from '../../../syntax/static-name.js';
-import { DOUBLES_RECORD, SAFE } from '../../applicability.js';
+import {
+  DOUBLES_RECORD,
+  IN_DOUBT,
+  RUNS_RECOVERY,
+  SAFE,
+  weakest,
+  type Applicability,
+} from '../../applicability.js';
 import {
   alternatives,
   clientOf,
@@ -34,9 +41,9 @@ import {
   statementsBefore,
 } from '../../editing/statements.js';
 import { restAfter, suitsFailedCommit } from '../../preconditions/after-abort.js';
-import { ENDS, endsProcess, isInert } from '../../preconditions/effects.js';
+import { ENDS, endsProcess, isInert, reaches } from '../../preconditions/effects.js';
 import { hasOtherFailures } from '../../preconditions/failures.js';
-import { alwaysThrows, errorOf } from '../../preconditions/handlers.js';
+import { alwaysThrows, errorOf, isUnguarded, safetyOfReaching } from '../../preconditions/handlers.js';
 import { mentionsRollback } from '../../preconditions/prose.js';
 import { conditionalAbort } from './conditional-abort.js';
 import { exiting } from './exiting.js';
@@ -61,9 +68,24 @@ export function withoutLateAbort(context: FixContext): Candidate<MessageIds>[] {
     later.some((one) => hasOtherFailures(context, one));
   const changes = [...wholeHandler(context), ...simplest, ...conditionalAbort(context)];
   return alternatives<MessageIds>([
-    ...limited(changes, isRedelivered ? DOUBLES_RECORD : SAFE),
+    ...limited(changes, isRedelivered ? DOUBLES_RECORD : safetyForCallers(context, attempt)),
     ...exiting(context),
   ]);
+}
+
+/** An outer handler that tells errors apart now gets that of the commit, where it used to get the refusal of the abort. */
+function safetyForCallers(context: FixContext, attempt: TSESTree.Node | undefined): Applicability {
+  if (!attempt || !isUnguarded(context.finding.node)) return SAFE;
+  const mayRecover = [...context.analysis.errorTests].some(([test, { sources }]) => {
+    if (
+      !sources.some(({ node }) => contains(attempt, node)) ||
+      reaches(context, attempt, (node) => node === test)
+    )
+      return false;
+    const handler = enclosingCatch(test);
+    return !handler || safetyOfReaching(context, [handler.body]) !== SAFE;
+  });
+  return mayRecover ? weakest(RUNS_RECOVERY, IN_DOUBT) : SAFE;
 }
 
 /** Whether a statement is one expression, perhaps under an `if` or in a `try`. */
