@@ -96,10 +96,12 @@ export function isLog({ analysis, sourceCode }: FixContext, code: TSESTree.Node)
   const call = unwrapped(code.type === T.ExpressionStatement ? code.expression : code);
   const callees = analysis.calleesAt(call);
   const method = calledMethod(call);
-  const isUnreached = callees.length === 0;
   if (method && globalPathOf(sourceCode, method.receiver) === 'console') return true;
-  if (isUnreached) return ['log', 'logger'].includes(lastNameOf(method?.receiver ?? sourceCode.ast) ?? '');
-  return callees.every(({ kind }) => kind === 'logger') && !LOGGER_CLEANUP.test(method?.name ?? '');
+  return (
+    callees.length > 0 &&
+    callees.every(({ kind }) => kind === 'logger') &&
+    !LOGGER_CLEANUP.test(method?.name ?? '')
+  );
 }
 
 /** Whether a call only computes a value, chains a promise or logs. Its receiver and arguments are not considered. */

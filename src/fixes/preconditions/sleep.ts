@@ -16,7 +16,10 @@ export function isSleep(source: Source, node: TSESTree.Node): boolean {
     const callee = unwrapped(node.callee);
     const from = importedFrom(source, callee);
     const isNamed =
-      callee.type === T.Identifier && ['sleep', 'delay'].includes(callee.name) && node.arguments.length === 1;
+      callee.type === T.Identifier &&
+      ['sleep', 'delay'].includes(callee.name) &&
+      node.arguments.length === 1 &&
+      node.arguments.every((one) => one.type === T.Literal && typeof one.value === 'number');
     return from !== undefined && (isNamed || from === 'timers/promises' || from === 'node:timers/promises');
   }
   if (node.type !== T.NewExpression || globalPathOf(source, node.callee) !== 'Promise') return false;

@@ -1,4 +1,4 @@
-/* Harmful changes that are written by hand, to show that the comparison sees each harm. */
+/* Changes that are harmful on purpose, to show that the comparison sees each harm. */
 import { expect, it } from 'vitest';
 import { RECOVERY, type Service } from './grammar.js';
 import { breachesOf, type Harm, type Tier } from './promises.js';
