@@ -74,6 +74,10 @@ export const SKIPS_WORK = of('none', 'A rethrow would skip clean-up or other wor
 export const UNHANDLED = of('none', 'A rethrow would reach a caller or library that may not handle it.');
 export const ASSUMES_ABORT = of('none', 'The rest of the handler may treat a failed commit as aborted.');
 export const LOSES_RECOVERY = of('none', 'The change would stop the program from recovering from an error.');
+export const CLOSES_IN_USE = of(
+  'none',
+  'The handler also gets the refused begin of an overlapping call, and would close a producer that is in use.',
+);
 export const LOSES_RECORD = of(
   'none',
   'A failed send does not always replace the producer, which could lose its next record without the retry.',

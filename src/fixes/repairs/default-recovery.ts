@@ -10,6 +10,7 @@ import { isAddedTo } from '../../syntax/usage.js';
 import { resolved, usesOf } from '../../syntax/variables.js';
 import { nodesIn } from '../../syntax/walk.js';
 import {
+  CLOSES_IN_USE,
   IN_DOUBT,
   LOSES_RECOVERY,
   NEEDS_RESTART,
@@ -236,5 +237,6 @@ function safetyAsDefault(
   if (isAborted && reaching !== NEEDS_RESTART) return LOSES_RECOVERY;
   // These clients refuse the begin of an overlapping call, whose handler would then close the producer under the other call.
   const begins = finding.client !== 'kip-1050' && operationsIn(context, attempt).includes('begin');
+  if (begins && closes && reaching !== NEEDS_RESTART) return CLOSES_IN_USE;
   return weakest(reaching, begins ? RUNS_RECOVERY : SAFE);
 }
