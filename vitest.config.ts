@@ -1,4 +1,5 @@
 import { defineConfig } from 'vitest/config';
+import { IS_EXHAUSTIVE } from './tests/thoroughness.js';
 
 /** Whether V8 has its quick optimising compiler beside the thorough one. */
 const hasMaglev = Number.parseInt(process.versions.node, 10) >= 24;
@@ -56,7 +57,15 @@ export default defineConfig({
           ],
         },
       },
-      { test: { ...shared, name: 'properties', include: PROPERTY_TESTS } },
+      {
+        test: {
+          ...shared,
+          name: 'properties',
+          include: PROPERTY_TESTS,
+          // The time limit grows with the samples.
+          testTimeout: shared.testTimeout * (IS_EXHAUSTIVE ? 10 : 1),
+        },
+      },
       { test: { ...shared, name: 'hosts', include: HOST_TESTS, testTimeout: 600_000, hookTimeout: 600_000 } },
     ],
   },
