@@ -13,6 +13,7 @@ import {
   isFunction,
   isNullish,
   libraryNameOf,
+  ownersOf,
   shapeOf,
   union,
   type Shape,
@@ -192,9 +193,11 @@ function runCallbacks(m: Machine, call: Invocation, registered: Registered | und
 export function callUnknown(m: Machine, callee: Value, call: Invocation, isOpaque: boolean): Outcome[] {
   const { site, args, receiver, code } = call;
   const shape = resultShape(m, shapeOf(callee));
-  const isFresh = !call.isNew && args.every(({ kind }) => kind === 'constant');
   const runsOperations = call.state.isBusy && wrapsOperation(m, call);
   const computed = uninterpreted(m, callee, call, call.isNew ? 'new' : 'call', { shape });
+  // The call that gave a failed producer may give a new one.
+  const mayRecreate = call.state.errors.some(({ producer }) => ownersOf(producer).includes(computed));
+  const isFresh = !call.isNew && (mayRecreate || args.every(({ kind }) => kind === 'constant'));
   if (call.state.errors.length === 0) skippedCalls(m).add(computed);
   if (call.state.isRoutine) m.routine.add(routineKey(call));
   m.events.calledUnknown(callee, call, false);

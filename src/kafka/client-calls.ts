@@ -1,6 +1,7 @@
 /* Calls of a client's methods: their styles of completion, and the methods that are no operations. */
 import { onceByKey } from '../cache/memoize.js';
 import { profileOf, typeOf, type CallStyle, type ClientId } from '../clients/index.js';
+import { breaksOnFailedEnd } from '../clients/possible-clients.js';
 import type { MethodMember } from '../clients/profile.js';
 import { newError, Status, type OperationCall } from '../domain/errors.js';
 import { isActive, newSession, type Session } from '../domain/sessions.js';
@@ -313,9 +314,7 @@ export class ClientCalls {
     if (!session || session.phase === 'unknown' || session.isEscaped)
       return this.m.values.term('result', [], { site });
     const isFailedEnd = session.phase === 'committing' || session.phase === 'aborting';
-    return this.m.values.constant(
-      session.phase === 'open' || (isFailedEnd && !profileOf(client).behaviour.stuckAfterFailedEnd),
-    );
+    return this.m.values.constant(session.phase === 'open' || (isFailedEnd && !breaksOnFailedEnd(client)));
   }
 
   /** Connects a producer. With kafkajs, that does not make a closed one new. */

@@ -59,7 +59,7 @@ export function abortConditionOf(context: FixContext, abort: TSESTree.Node): Abo
     !callee.computed &&
     !nodesIn(sourceCode, callee.object).some(isCalled);
   const receiver = isPath && sourceCode.text.slice(callee.range[0], callee.property.range[0]);
-  // Unless the code shows the client, the rule cannot rely on `isActive()`: Confluent's stays true.
+  // Unless the code shows the client, a change cannot rely on `isActive()`: Confluent's stays true.
   const isKnown = finding.client === clientOf(context);
   return receiver && isKnown && directOperationsAt(context, abort).size > 0 && !hidesIsActive(sourceCode)
     ? { test: `${receiver}isActive()`, change: [], resumes: false }
