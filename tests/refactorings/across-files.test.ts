@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { ATOMICALLY, caller, FLOATING, KAFKA_MODULE, TestProject } from '../modules/project.js';
 import { sourceOf } from '../source-of.js';
-import { programAt, programsOneIn, splitting } from './comparison.js';
+import { differencesIn, programAt, programsOneIn, splitting } from './comparison.js';
+import { LINK_DIFFERENCES } from './link-differences.js';
 import { LINKS, NAMED } from './links.js';
 import { rename } from './renaming.js';
 import { Rewriter } from './rewriter.js';
@@ -20,11 +21,14 @@ describe('a program whose helpers are in another file', () => {
   });
 
   it.each(movable(60))('has the same findings however it imports them: %s', (file) => {
-    const source = programAt(file);
-    const expected = splitting(HELPERS)(source, file);
+    const changes = Object.entries(LINKS).map(([name, link]) => [name, splitting(HELPERS, link)] as const);
+    const known = LINK_DIFFERENCES.flatMap(({ links, programs }) =>
+      file in programs ? links.map((name) => [name, programs[file]] as const) : [],
+    );
 
-    for (const [name, link] of Object.entries(LINKS))
-      expect.soft(splitting(HELPERS, link)(source, file) ?? expected, name).toEqual(expected);
+    expect(differencesIn(file, Object.fromEntries(changes), splitting(HELPERS))).toEqual(
+      Object.fromEntries(known),
+    );
   });
 });
 

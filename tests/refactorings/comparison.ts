@@ -71,9 +71,13 @@ export const MOVES: Record<string, Change> = Object.fromEntries(
 export const RENAMES: Record<string, Change> = { rename: rewriting(rename) };
 
 /** For each change that alters the findings, the kinds of which there are more and fewer afterwards: `+replay -resend`. */
-export function differencesIn(file: string, changes: Record<string, Change>): Record<string, string> {
+export function differencesIn(
+  file: string,
+  changes: Record<string, Change>,
+  baseline?: Change,
+): Record<string, string> {
   const source = programAt(file);
-  const before = kindsIn(source);
+  const before = baseline?.(source, file) ?? kindsIn(source);
   const count = (kinds: readonly string[], kind: string): number =>
     kinds.filter((one) => one === kind).length;
   return Object.fromEntries(

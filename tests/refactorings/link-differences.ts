@@ -1,0 +1,81 @@
+interface LinkDifference {
+  readonly links: readonly string[];
+  readonly cause: string;
+  /** By program: a kind with + is newly reported, and one with - is lost. */
+  readonly programs: Readonly<Record<string, string>>;
+}
+
+/** The known limits of the analysis: the links that give other findings than a named import does. */
+export const LINK_DIFFERENCES: readonly LinkDifference[] = [
+  {
+    links: ['a function that imports on demand'],
+    cause:
+      'Outside a transaction, an async function that leads to no operation is not entered, so the values that it loads are unknown.',
+    programs: {
+      'incorrect/no-abort-after-commit/typed-collections.ts': '-abort-after-commit',
+      'incorrect/no-abortable-handling-around-abort/abort-error-looked-up-in-map.ts': '-abortable-test',
+      'incorrect/no-abortable-handling-around-abort/claim-scoring-abort-handling.ts': '-abortable-test',
+      'incorrect/no-abortable-handling-around-abort/grid-switching.ts': '-abortable-test',
+      'incorrect/no-abortable-handling-around-abort/noise-complaints.mjs': '-abortable-test',
+      'incorrect/no-concurrent-transactions/loyalty-config.mjs': '-invalid-producer',
+      'incorrect/no-concurrent-transactions/orders-router.js': '-concurrent -defunct-reuse',
+      'incorrect/no-dead-error-check/barrel-constants.ts': '-dead-test',
+      'incorrect/no-dead-error-check/curling-ends.ts': '-replay',
+      'incorrect/no-dead-error-check/refund-desk.ts': '-dead-test -swallowed',
+      'incorrect/no-dead-error-check/seat-upgrades.service.ts': '-dead-test',
+      'incorrect/no-dead-error-check/sensor-gateway.ts': '-dead-test -resend',
+      'incorrect/no-defunct-producer-reuse/bulk-splitter.mjs': '-defunct-reuse',
+      'incorrect/no-defunct-producer-reuse/cached-producer-by-computed-key.js':
+        '-defunct-reuse -missing-offsets',
+      'incorrect/no-defunct-producer-reuse/callback-loop-swallows.js': '-defunct-reuse',
+      'incorrect/no-defunct-producer-reuse/depot-registry.ts': '-defunct-reuse',
+      'incorrect/no-defunct-producer-reuse/falconry.js': '-defunct-reuse',
+      'incorrect/no-defunct-producer-reuse/lottery-pool.ts': '-defunct-reuse',
+      'incorrect/no-defunct-producer-reuse/outbox-relay.mjs': '-defunct-reuse',
+      'incorrect/no-defunct-producer-reuse/producer-per-partition-map.ts': '-defunct-reuse -missing-offsets',
+      'incorrect/no-futile-retry/emission-permits.ts': '-futile-retry',
+      'incorrect/no-operation-outside-transaction/fraud-flags.mjs': '-outside',
+      'incorrect/no-replay-after-commit/grid-settlement.mjs': '-replay',
+      'incorrect/no-replay-after-commit/metro-validations.mjs': '-replay',
+      'incorrect/no-transactional-send-retry/coupon-decorator.ts': '-resend',
+      'incorrect/no-transactional-send-retry/fog-signals.ts': '-resend',
+      'incorrect/no-transactional-send-retry/hotel.ts':
+        '-commit-after-failed-send -defunct-reuse -futile-retry -resend -unguarded-abort',
+      'incorrect/no-transactional-send-retry/kite-festival.ts': '-resend',
+      'incorrect/no-transactional-send-retry/loyalty-points.ts': '-resend',
+      'incorrect/no-transactional-send-retry/payslips.ts': '-resend',
+      'incorrect/require-application-recoverable-path/mortgage-offers.ts': '-swallowed',
+      'incorrect/require-application-recoverable-path/taxi-fares-fenced-predicate-kafkajs.ts': '-swallowed',
+      'incorrect/require-next-offset/insurance-quotes.ts': '-defunct-reuse -raw-offset',
+      'incorrect/require-next-offset/port-pilots.ts': '-dead-test',
+      'incorrect/valid-transactional-producer/bingo-numbers.ts': '-invalid-producer',
+      'incorrect/valid-transactional-producer/sea-charts.mjs': '-invalid-producer',
+      'known-misses/weather-alerts.mjs': '-abortable-test',
+    },
+  },
+  {
+    links: ['a function that imports on demand'],
+    cause:
+      'False reports: the loader hides the class of an object that has the API of kafkajs, so it is taken for a producer.',
+    programs: {
+      'lookalikes/kafka-like-in-memory-broker.mjs': '+abort-after-commit +floating +raw-offset +swallowed',
+      'lookalikes/own-kafka-module.ts': '+abort-after-commit +floating +futile-retry +left-open +swallowed',
+    },
+  },
+  {
+    links: ['defined properties of exports'],
+    cause:
+      'A getter that `Object.defineProperty` installs gives an unknown value in place of a number or a string.',
+    programs: {
+      'incorrect/no-transactional-send-retry/payslips.ts': '-resend',
+      'incorrect/valid-transaction-call/bird-sightings.ts': '-invalid-call',
+    },
+  },
+  {
+    links: ['defined properties of exports', 'assigned properties', 'class fields'],
+    cause: 'The report is right. It is the named import that loses it: see differences.ts.',
+    programs: {
+      'incorrect/no-futile-retry/marble-runs.js': '+futile-retry',
+    },
+  },
+];
