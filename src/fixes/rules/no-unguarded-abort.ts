@@ -4,6 +4,7 @@ import type { Candidate, FixContext } from '../candidate.js';
 import { guarded } from '../editing/abort-guard.js';
 import { awaitingStatement } from '../editing/statements.js';
 import { canBeGuarded } from '../preconditions/after-abort.js';
+import { isUnguarded } from '../preconditions/handlers.js';
 
 /** Logs the error of an abort, so that the handler goes on with its own. */
 export function guardedAbort(context: FixContext): Candidate<'guard'>[] {
@@ -11,6 +12,8 @@ export function guardedAbort(context: FixContext): Candidate<'guard'>[] {
   const handler = enclosingCatch(node);
   if (awaitingStatement(node)?.type !== T.ExpressionStatement || !handler || !canBeGuarded(context, node))
     return [];
+  // A guard would keep the abort's own handler from running.
+  if (!isUnguarded(node)) return [];
   const change = guarded(context, node);
   return change.length > 0 && !isTested(context)
     ? [{ change, autofix: { is: 'guard-abort', handler }, messageId: 'guard' }]

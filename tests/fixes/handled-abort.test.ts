@@ -1,0 +1,38 @@
+/* A guard on an abort that has a handler of its own would keep that handler from running. */
+import { Linter } from 'eslint';
+import { expect, it } from 'vitest';
+import plugin from '../../src/index.js';
+import { offersOf } from './offered.js';
+
+const publisher = (handling: string): string => `import { KafkaJS } from '@confluentinc/kafka-javascript';
+const producer = new KafkaJS.Kafka().producer({ 'transactional.id': 't' });
+export async function publish(record) {
+  const tx = await producer.transaction();
+  try {
+    await tx.send(record);
+  } catch (error) {
+    try {
+      await tx.abort();
+    } catch (failure) {
+      ${handling}
+    }
+    throw error;
+  }
+  await tx.commit();
+}`;
+
+it('offers no guard that skips the handler', () => {
+  const code = publisher('console.warn(failure); throw failure;');
+
+  expect(offersOf(code, 'a.js', /unguarded/).map(({ output }) => output)).toEqual([code]);
+});
+
+it('removes a useless handler before it adds the guard', () => {
+  const code = publisher('if (!failure.abortable) throw failure; await tx.abort();');
+
+  const { output, messages } = new Linter().verifyAndFix(code, [plugin.configs.strict], 'a.js');
+
+  expect(messages).toEqual([]);
+  expect(output).toContain('tx.abort().catch(');
+  expect(output).not.toContain('failure');
+});
