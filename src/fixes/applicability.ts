@@ -34,11 +34,15 @@ export const NEEDS_RESTART = of('partial', 'Check that a supervisor restarts the
 export const STILL_OPEN = of('partial', 'The transaction must still be aborted.');
 export const RESTARTS_CONSUMER = of(
   'partial',
-  'Check that a supervisor restarts the process, and that it subscribes `fromBeginning`.',
+  'Check that a supervisor restarts the process, and that it subscribes `fromBeginning`. A record that is too large would end every restart.',
 );
 export const RUNS_RECOVERY = of(
   'partial',
   'Check that your recovery code suits the errors that now reach it.',
+);
+export const RECONNECTS = of(
+  'partial',
+  'Check that your recovery code suits the errors that now reach it, also during another call or a shutdown.',
 );
 export const IN_DOUBT = of(
   'partial',

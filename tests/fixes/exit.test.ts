@@ -49,7 +49,7 @@ it.each([
   (handler, rule, added) => {
     expect(offersOf(consuming(handler), 'a.js', rule).at(-1)).toEqual({
       summary:
-        'partial: Exit when a call of the producer fails. Check that a supervisor restarts the process, and that it subscribes `fromBeginning`.',
+        'partial: Exit when a call of the producer fails. Check that a supervisor restarts the process, and that it subscribes `fromBeginning`. A record that is too large would end every restart.',
       output: consuming(handler + added, '', '.catch(exitOnProducerError)') + EXIT,
     });
   },

@@ -15,6 +15,7 @@ import {
   LOSES_RECOVERY,
   NEEDS_RESTART,
   PASSES_WORK_ON,
+  RECONNECTS,
   RUNS_RECOVERY,
   SAFE,
   STOPS,
@@ -222,10 +223,14 @@ function safetyAsDefault(
     code.some((one) => nodesIn(context.sourceCode, one).some(isAddedTo) && passesWorkOn(context, handler))
   )
     return PASSES_WORK_ON;
-  const closes =
-    code.some((one) => operationsIn(context, one).includes('close')) &&
-    !findings.some(({ call }) => fatesIn(analysis, call).includes('replaced'));
-  if (reaching === RUNS_RECOVERY && !closes) return weakest(reaching, isInDoubt ? IN_DOUBT : SAFE);
+  const closes = code.some((one) => operationsIn(context, one).includes('close'));
+  const onlyCloses = closes && !findings.some(({ call }) => fatesIn(analysis, call).includes('replaced'));
+  // These clients refuse the begin of an overlapping call, whose handler would then close the producer under the other call.
+  const begins = finding.client !== 'kip-1050' && operationsIn(context, attempt).includes('begin');
+  if (begins && closes && analysis.allFindings.some(({ kind }) => kind === 'concurrent'))
+    return CLOSES_IN_USE;
+  if (reaching === RUNS_RECOVERY && !onlyCloses)
+    return weakest(closes ? RECONNECTS : reaching, isInDoubt ? IN_DOUBT : SAFE);
   if (hasOtherFailures(context, attempt)) return STOPS;
   const earlier = statementsBefore(code[0] ?? handler, handler.range[0]);
   const isAborted =
@@ -235,8 +240,6 @@ function safetyAsDefault(
         performs(context, one, 'abort') && !(one.type === T.IfStatement && alwaysLeaves(one.consequent)),
     );
   if (isAborted && reaching !== NEEDS_RESTART) return LOSES_RECOVERY;
-  // These clients refuse the begin of an overlapping call, whose handler would then close the producer under the other call.
-  const begins = finding.client !== 'kip-1050' && operationsIn(context, attempt).includes('begin');
-  if (begins && closes && reaching !== NEEDS_RESTART) return CLOSES_IN_USE;
+  if (begins && onlyCloses && reaching !== NEEDS_RESTART) return CLOSES_IN_USE;
   return weakest(reaching, begins ? RUNS_RECOVERY : SAFE);
 }
