@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: b0e9384a3b7f1bedf975b30c34438622d8c1839b
+    rev: 3bcaee78162ff3ae73ac397bc2bdea44a6680900
     hooks:
       - id: kafka-transactions
         args: [--fix]
