@@ -5,6 +5,7 @@ import { withoutWrappers } from '../syntax/unwrapped.js';
 import type { Builder } from './builder.js';
 import { lowerShortCircuit } from './conditions.js';
 import type { Operand } from './instructions.js';
+import type { TypeTag } from './jsdoc.js';
 import { pathOf } from './names.js';
 
 export function lowerKey(b: Builder, key: TSESTree.Node, computed: boolean): Operand {
@@ -75,8 +76,13 @@ export function lowerBinding(b: Builder, target: TSESTree.Node, value: Operand):
   }
 }
 
-export function lowerAssignment(b: Builder, node: TSESTree.AssignmentExpression): Operand {
-  const right = (): Operand => b.expression(node.right, { name: pathOf(node.left).at(-1) });
+/** `tags` are those of the statement's comment, which documents a function that is assigned. */
+export function lowerAssignment(
+  b: Builder,
+  node: TSESTree.AssignmentExpression,
+  tags: readonly TypeTag[] = [],
+): Operand {
+  const right = (): Operand => b.expression(node.right, { name: pathOf(node.left).at(-1), tags });
   // `n = n + 1` is a counter like `n += 1`.
   const { left, right: sum } = node;
   const isSum =

@@ -120,7 +120,7 @@ export function lowerExpression(b: Builder, node: TSESTree.Node, options?: Funct
     case T.ConditionalExpression:
       return lowerConditional(b, node);
     case T.AssignmentExpression:
-      return lowerAssignment(b, node);
+      return lowerAssignment(b, node, options?.tags);
     case T.SequenceExpression:
       return node.expressions.map((part) => b.expression(part)).at(-1) ?? UNDEFINED;
     case T.TSAsExpression:
