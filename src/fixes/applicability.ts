@@ -84,7 +84,7 @@ export const CLOSES_IN_USE = of(
 );
 export const LOSES_RECORD = of(
   'none',
-  'A failed send does not always replace the producer, which could lose its next record without the retry.',
+  'The producer is not known to be replaced after a failed send, and could lose its next record without the retry.',
 );
 export const DOUBLES_RECORD = of(
   'none',

@@ -24,9 +24,9 @@ it.each([
   ['publish({}).catch(() => process.exit(1));', /^complete/],
   [
     'setInterval(() => publish({}).catch(console.error), 10);',
-    /^none: A failed send does not always replace/,
+    /^none: The producer is not known to be replaced/,
   ],
-  ['export const place = (record) => publish(record);', /^none: A failed send does not always replace/],
+  ['export const place = (record) => publish(record);', /^none: The producer is not known to be replaced/],
 ])('removes the resend of a kept producer only if its caller exits: %s', (caller, summary) => {
   const files = { 'main.js': `import { publish } from './publish.js';\n${caller}` };
 

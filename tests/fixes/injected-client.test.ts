@@ -1,0 +1,27 @@
+/* Changes in code that is handed its client. */
+import path from 'node:path';
+import { expect, it } from 'vitest';
+import { project } from '../cli/project.js';
+import { offersOf } from './offered.js';
+
+it.each([
+  ['Kafka', /^autofix$/],
+  ['any', /^none: The producer is not known to be replaced/],
+])('knows that a producer lasts for one call only if its client is traced: %s', (type, summary) => {
+  const code = `
+import type { Kafka } from 'kafkajs';
+export async function publish(kafka: ${type}, transactionalId, messages) {
+  const producer = kafka.producer({ transactionalId });
+  await producer.connect();
+  try {
+    const tx = await producer.transaction();
+    try { await tx.send({ topic: 'orders', messages }); } catch { await tx.send({ topic: 'orders', messages }); }
+    await tx.commit();
+  } finally {
+    await producer.disconnect();
+  }
+}`;
+  const cwd = project({ 'package.json': '{ "dependencies": { "kafkajs": "2" } }', 'publish.ts': code });
+
+  expect(offersOf(code, path.join(cwd, 'publish.ts'), /send-retry/, cwd)[0]?.summary).toMatch(summary);
+});
