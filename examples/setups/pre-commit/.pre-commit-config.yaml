@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 3bcaee78162ff3ae73ac397bc2bdea44a6680900
+    rev: 7053f30b10aa09658d15540b3145e5087fbb3b62
     hooks:
       - id: kafka-transactions
         args: [--fix]
