@@ -73,6 +73,7 @@ function analyseTree(
   const { allFindings, inherited } = findingsOf(run, nodes, environment);
   const operations = operationsByCall(run, nodes);
   const callees = new Map([...run.resolutions].map(([at, resolutions]) => [nodes.get(at), resolutions]));
+  const retried = new Map([...run.retried].map(([at, variants]) => [nodes.get(at), variants]));
   const findings = reportedAmong(allFindings, inherited);
   let callers: Analysis['entryPoints'] | undefined;
   return {
@@ -94,6 +95,7 @@ function analyseTree(
       return footprintOf(run);
     },
     operationsAt: (call) => operations.get(call) ?? new Set(),
+    retriedErrorsOf: (call) => [...(retried.get(call) ?? [])],
     fileOf(specifier) {
       const target = run.project.resolve(specifier, file);
       return target.kind === 'file' ? target.file : undefined;
@@ -118,6 +120,7 @@ export const analyseSource: typeof analyseTree = (sourceCode, ...rest) =>
     callers: () => [],
     footprint: { begins: [], followed: new Set(), escapes: [], commits: [] },
     operationsAt: () => new Set(),
+    retriedErrorsOf: () => [],
     fileOf: () => undefined,
     calleesAt: () => [],
   };

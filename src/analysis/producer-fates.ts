@@ -21,7 +21,6 @@ export interface FateRecord {
   readonly faults: readonly Fault[];
   readonly fate: Fate;
   readonly isFailure: boolean;
-  readonly isThrown: boolean;
   readonly isAborted: boolean;
   readonly isSurfaced: boolean;
 }
@@ -60,8 +59,7 @@ export function producerFates({ m }: CheckContext, records: FateRecord[]): Obser
           isAborted: error.abort !== undefined,
           isSurfaced: has(error, Status.Surfaced | Status.Stored | REWOUND),
         };
-        if (fate)
-          records.push({ entry, faults: error.faults, fate, isFailure: false, isThrown: false, ...handling });
+        if (fate) records.push({ entry, faults: error.faults, fate, isFailure: false, ...handling });
       }
     },
     exit(exit) {
@@ -75,7 +73,6 @@ export function producerFates({ m }: CheckContext, records: FateRecord[]): Obser
           fate !== 'replaced' &&
           makers.get(producer) === entry &&
           !outliving(m, exit).has(producer);
-        const isThrown = exit.kind === 'throw' && exit.state.errors.length === 1;
         const isFailure = exit.kind !== 'return';
         const isSurfaced =
           isFailure ||
@@ -87,7 +84,6 @@ export function producerFates({ m }: CheckContext, records: FateRecord[]): Obser
           faults,
           fate,
           isFailure,
-          isThrown,
           isAborted: error.abort !== undefined,
           isSurfaced,
         };

@@ -163,8 +163,6 @@ export interface ErrorOutcome {
   readonly isFailure: boolean;
   /** The producer was passed in by unknown code, as to a factory or a constructor. */
   readonly isInjected: boolean;
-  /** It throws, although no other operation has failed. */
-  readonly isThrown: boolean;
   /** An abort has followed the error. */
   readonly isAborted: boolean;
   /** It is not only logged: it is thrown, returned, answered or passed to unknown code, or its consumer is rewound. */
@@ -260,6 +258,8 @@ export interface Analysis {
   callers(): readonly EntryPoint[];
   /** The operations that a call performs, itself or through the functions that it runs. */
   operationsAt(call: TSESTree.Node): ReadonlySet<Operation>;
+  /** The errors after which the operation of a call is tried again. */
+  retriedErrorsOf(call: TSESTree.Node): readonly ErrorVariant[];
   /** The file of the project that an import of the linted file names. */
   fileOf(specifier: string): string | undefined;
   /** What a call was seen to call. Empty for a call that the analysis did not reach. */

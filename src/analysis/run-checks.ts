@@ -4,6 +4,7 @@ import type { Check, CheckContext, Report } from '../checks/check.js';
 import type { TestRecord } from '../checks/error-checks.js';
 import { FatalAborts } from '../checks/fatal-aborts.js';
 import { startChecks } from '../checks/index.js';
+import type { ErrorVariant } from '../clients/index.js';
 import type { OperationCall } from '../domain/errors.js';
 import { rootOf, type Site } from '../domain/sites.js';
 import type { Value } from '../domain/values.js';
@@ -28,6 +29,7 @@ import { recordEscapes } from './escapes.js';
 import { lateFailures } from './late-failures.js';
 import { producerFates, type FateRecord } from './producer-fates.js';
 import type { Escape } from './result.js';
+import { recordRetriedErrors } from './retried-errors.js';
 
 export interface Environment extends Scope {
   readonly timelines?: boolean;
@@ -65,6 +67,8 @@ export interface Run {
   readonly coverage: Coverage;
   readonly budget: Budget;
   readonly fates: readonly FateRecord[];
+  /** The errors after which the operation at a place is tried again. */
+  readonly retried: ReadonlyMap<Location, ReadonlySet<ErrorVariant>>;
   readonly handovers: Handovers;
   /** The calls whose client was inferred by an earlier run. */
   readonly assumptions: Assumptions;
@@ -114,6 +118,7 @@ function runOnce(
   };
   const coverage = new Coverage(module.main, isSkipped);
   const fates: FateRecord[] = [];
+  const retried = new Map<Location, Set<ErrorVariant>>();
   let host: KafkaHost | undefined;
   let observer: Required<Observer> | undefined;
   const { limits, handovers } = runEngine({
@@ -139,6 +144,7 @@ function runOnce(
         producerFates(context, fates),
         lateFailures(context),
         recordEscapes(context, escapes),
+        recordRetriedErrors(retried),
         fatalAborts,
         requeues,
         ...(extraCheck ? [extraCheck(context)] : []),
@@ -162,6 +168,7 @@ function runOnce(
     coverage,
     budget,
     fates,
+    retried,
     handovers,
     assumptions,
     inferred: host?.inference.assumptions ?? new Map(),

@@ -24,6 +24,8 @@ export const ENDS_SCRIPT = of('complete', 'An error then ends the script.');
 export const STILL_BROKEN = of('complete', 'A broken producer must still be recreated.');
 export const STILL_CONSUMING = of('complete', 'The process must still exit if the producer breaks.');
 
+export const MENTIONS_RETRY = of('complete', 'Update the messages and comments that still mention a retry.');
+
 export const UNKNOWN_CALLERS = of(
   'partial',
   'Check that every caller handles the rejection and still cleans up.',
@@ -32,10 +34,19 @@ export const CALLERS_PRODUCER = of('partial', 'Check that every caller then repl
 export const KEPT_PRODUCER = of('partial', 'The producer is not replaced: check that the process then ends.');
 export const NEEDS_RESTART = of('partial', 'Check that a supervisor restarts the process.');
 export const STILL_OPEN = of('partial', 'The transaction must still be aborted.');
-export const RESTARTS_CONSUMER = of(
+export const OTHER_FILES_CALL = of(
   'partial',
-  'Check that a supervisor restarts the process, and that it subscribes `fromBeginning`. A record that is too large would end every restart.',
+  'Check that the callers in other files handle the error that they now get.',
 );
+export const STOPS_CONSUMER = of(
+  'partial',
+  'Check that no record always fails, as one that is too large does: it would now stop the consumer.',
+);
+export const STAYS_UP = of(
+  'partial',
+  'The error no longer leaves this code, so check that a broken producer is recreated.',
+);
+export const MAY_BE_NEXT = of('partial', 'Check that this is always the offset of a processed record.');
 export const RUNS_RECOVERY = of(
   'partial',
   'Check that your recovery code suits the errors that now reach it.',
@@ -64,6 +75,10 @@ export const UNKNOWN_CLIENT = of(
 );
 export const TOO_COSTLY = of('none', 'The file is too costly to verify a change.');
 export const UNRESOLVED = of('none', 'The usual change would leave this mistake, or add another.');
+export const LEAVES_UNUSED = of(
+  'none',
+  'The change would leave a declaration unused, which can break the build.',
+);
 export const OUTDATES_COMMENT = of('none', 'The value to change has a comment.');
 export const PASSES_WORK_ON = of(
   'none',

@@ -3,7 +3,6 @@ import type { Analysis, Finding } from '../analysis/result.js';
 import type { FindingKind } from '../checks/finding-kind.js';
 import type { ClientId } from '../clients/index.js';
 import type { Source } from '../syntax/estree.js';
-import type { Handler } from '../syntax/node-kinds.js';
 import { SAFE, weakest, type Applicability } from './applicability.js';
 import type { Change } from './editing/change.js';
 import type { Target } from './target.js';
@@ -13,12 +12,10 @@ export type Context = Readonly<TSESLint.RuleContext<string, readonly unknown[]>>
 
 /** An entry of the list in autofixes.ts, and the code that its conditions are about. */
 export type Autofix =
-  | { readonly is: 'remove-branch' | 'next-offset' }
-  /** The first attempt fails as the last one did. */
+  | { readonly is: 'remove-branch'; readonly deadCode: readonly TSESTree.Node[] }
+  /** Removes a resend or a second abort, so that the first attempt fails as the last one did. */
   | { readonly is: 'remove-repeat'; readonly attempt: TSESTree.Node }
-  | { readonly is: 'guard-abort'; readonly handler: TSESTree.Node | null | undefined }
-  | { readonly is: 'make-default'; readonly branch: TSESTree.IfStatement | TSESTree.SwitchCase }
-  | { readonly is: 'rethrow'; readonly handler: Handler };
+  | { readonly is: 'make-default'; readonly branch: TSESTree.IfStatement | TSESTree.SwitchCase };
 
 /** A change that may resolve a finding. */
 export interface Candidate<MessageIds extends string> {
@@ -37,8 +34,6 @@ export interface Candidate<MessageIds extends string> {
   readonly rebinds?: boolean;
   /** Suggested only if no earlier candidate is. It can still be the autofix. */
   readonly isLastResort?: boolean;
-  /** It ends the process, so it is suggested beside an autofix too. */
-  readonly recovers?: boolean;
   /** The message if it becomes a suggestion. */
   readonly messageId: MessageIds;
   readonly data?: Readonly<Record<string, string>>;
@@ -80,6 +75,8 @@ export interface FixContext {
   readonly target: Target;
   /** Parses a text as the file was parsed. */
   readonly parse: (text: string) => Source | undefined;
+  /** Whether another file of the project may import this one. */
+  readonly isImported: () => boolean;
 }
 
 /** The client that a change is written for. */

@@ -5,7 +5,7 @@
  */
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 import type { Analysis, Finding } from '../analysis/result.js';
-import { oncePer } from '../cache/memoize.js';
+import { lazy, oncePer } from '../cache/memoize.js';
 import { CHECKS_INVARIANTS } from '../invariant.js';
 import { enclosingFunction } from '../syntax/enclosing.js';
 import { isFunction } from '../syntax/node-kinds.js';
@@ -13,26 +13,31 @@ import {
   failureOf,
   hasReason,
   KEPT_PRODUCER,
+  LEAVES_UNUSED,
+  NEEDS_REVIEW,
   OTHER_FILE,
   OTHER_SHAPE,
   OUTDATES_COMMENT,
   SAFE,
-  safeIf,
+  STAYS_UP,
   STILL_BROKEN,
   STILL_CONSUMING,
   TOO_COSTLY,
+  UNKNOWN_CALLERS,
   UNKNOWN_CLIENT,
   UNRESOLVED,
   weakest,
   type Applicability,
 } from './applicability.js';
-import { isAutofix } from './autofixes.js';
+import { meetsConditions } from './autofixes.js';
+import { isSafeDeletion } from './deletion-gate.js';
+import { safetyForOtherFiles } from './preconditions/callers.js';
 import type { Candidate, Context, FixContext, Proposal, Source } from './candidate.js';
 import { inOrder, inserted, spanOf, textOf, type Change } from './editing/change.js';
 import { withoutUnused } from './editing/unused.js';
 import { outdatesComment } from './preconditions/comments.js';
 import { propagationFrom } from './preconditions/rejection.js';
-import { targetOf } from './target.js';
+import { isImportedFile, targetOf } from './target.js';
 import { reparsed } from './verification/reparsed.js';
 import { bareVerdict, expectedCost, isArithmetic, verify, type Verdict } from './verification/verify.js';
 
@@ -124,16 +129,44 @@ function verdictOn(
   return verdict;
 }
 
-/** Adds to a candidate what the analysis of the changed text would not show: the effect on comments, and where a new exception goes. */
+/** The findings whose fixes alter which errors leave a function. */
+const ALTERS_ERRORS: readonly Finding['kind'][] = [
+  'abort-after-commit',
+  'abort-loop',
+  'commit-after-failed-send',
+  'floating',
+  'missing-rewind',
+  'resend',
+  'swallowed',
+  'unguarded-abort',
+];
+
+/** Adds to a candidate what the analysis of the changed text would not show: its effect on comments, declarations and callers. */
 function optionOf<Ids extends string>(candidate: Candidate<Ids>, of: FixContext): Option<Ids> {
-  const { change, raisesAt } = candidate;
+  const { change, raisesAt, autofix, applicability: own = SAFE } = candidate;
+  const option = { resolves: [of.finding], ...candidate, of };
+  if (own.tier === 'none') return { ...option, applicability: own, cleanUp: [] };
+  const { cleanUp, leavesUnused, breaksBuild } = withoutUnused(of, change);
+  const deadCode = autofix?.is === 'remove-branch' ? autofix.deadCode : [];
+  const isAutofix =
+    autofix !== undefined &&
+    !leavesUnused &&
+    meetsConditions(of, autofix) &&
+    isSafeDeletion(of, [...change, ...cleanUp], deadCode);
+  const altersErrors = ALTERS_ERRORS.includes(of.finding.kind) && autofix?.is !== 'remove-branch';
   const applicability = weakest(
-    candidate.applicability ?? SAFE,
-    outdatesComment(of.sourceCode, change) ? OUTDATES_COMMENT : safeIf(isAutofix(of, candidate)),
-    raisesAt ? propagationFrom(of, raisesAt) : SAFE,
+    own,
+    outdatesComment(of.sourceCode, change) ? OUTDATES_COMMENT : SAFE,
+    isAutofix ? SAFE : raisesAt ? weakest(NEEDS_REVIEW, propagationFrom(of, raisesAt)) : NEEDS_REVIEW,
+    breaksBuild ? LEAVES_UNUSED : SAFE,
   );
-  const cleanUp = applicability.tier === 'none' ? [] : withoutUnused(of, change);
-  return { resolves: [of.finding], ...candidate, of, applicability, cleanUp };
+  const needsCheck =
+    altersErrors && applicability.tier !== 'none' && !hasReason(applicability, UNKNOWN_CALLERS);
+  return {
+    ...option,
+    applicability: weakest(applicability, needsCheck ? safetyForOtherFiles(of) : SAFE),
+    cleanUp,
+  };
 }
 
 /**
@@ -149,7 +182,12 @@ export function offersFor<Ids extends string>(
   context: Context,
 ): ReadonlyMap<Finding, Offer<Ids>> {
   const { analysis } = file;
-  const shared = { ...file, target: targetOf(context), parse: (text: string) => reparsed(text, context) };
+  const shared = {
+    ...file,
+    target: targetOf(context),
+    parse: (text: string) => reparsed(text, context),
+    isImported: lazy(() => isImportedFile(context)),
+  };
   const options = new Map<Finding, Option<Ids>[]>();
   const offers = new Map<Finding, Offer<Ids>>();
   for (const finding of findings) {
@@ -167,9 +205,6 @@ export function offersFor<Ids extends string>(
     const batch = pending.shift() ?? [];
     const verdict = verdictOn(batch, analysis, context);
     const half = Math.ceil(batch.length / 2);
-    // An autofix after which nothing stays broken needs no suggestion beside it.
-    if (verdict && isSafe(verdict) && verdict.unrecovered.length === 0)
-      for (const { of } of batch) options.set(of.finding, []);
     if (verdict && isSafe(verdict))
       for (const chosen of autofixes(batch, analysis, context)) fixes.set(chosen[0].of.finding, chosen);
     else if (verdict && batch.length > 1) pending.unshift(batch.slice(0, half), batch.slice(half));
@@ -197,8 +232,8 @@ function offerAmong<Ids extends string>(
   let suggest: Offer<Ids>['suggest'] = [];
   let refusal: Applicability | undefined;
   for (const option of options) {
-    const { of, change, data, followUps = {}, isLastResort, recovers } = option;
-    if (!recovers && (chosen || (isLastResort && suggest.length > 0))) continue;
+    const { of, change, data, followUps = {}, isLastResort } = option;
+    if (chosen || (isLastResort && suggest.length > 0)) continue;
     const verdict =
       option.applicability.tier === 'none' ? undefined : verdictOn([option], of.analysis, context);
     const messages = [...(verdict?.newKinds ?? [])].map((kind) => followUps[kind] ?? followUps.any);
@@ -236,12 +271,12 @@ function offerAmong<Ids extends string>(
 
 /** What a change to a handler leaves to do for its producer. The removal of a retry or of a test does not claim to recover. */
 function recoveryLeftBy(
-  { of, resolves, recovers }: Option<string>,
+  { of, resolves }: Option<string>,
   found: Applicability,
   verdict?: Verdict,
 ): Applicability {
   const { kind, call, isInConsumer } = of.finding;
-  if (recovers || hasReason(found, KEPT_PRODUCER) || REMOVALS.includes(kind)) return SAFE;
+  if (hasReason(found, KEPT_PRODUCER, STAYS_UP) || REMOVALS.includes(kind)) return SAFE;
   const [start, end] = (
     kind === 'swallowed' && resolves.length === 1 ? call : (enclosingFunction(call) ?? call)
   ).range;

@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import { profileOf, type ClientId } from '../clients/index.js';
 import { declaredClientPackage } from '../modules/declared-client.js';
 import { realPathOf } from '../modules/file-system.js';
+import { mayBeImported } from '../modules/package-index.js';
 import { declaredRange, projectRootOf } from '../modules/project-root.js';
 import { hasRelease } from '../modules/releases.js';
 import { tsconfigOf } from '../modules/tsconfig.js';
@@ -37,6 +38,12 @@ export function targetOf({ cwd, filename, languageOptions: { ecmaVersion } }: Co
     isTyped: /\.[cm]?tsx?$/.test(filename),
     client: (['kafkajs', 'confluent'] as const).find((id) => declared in profileOf(id).modules),
   };
+}
+
+/** Whether another file of its project may import the linted file. */
+export function isImportedFile({ cwd, filename }: Context): boolean {
+  const file = realPathOf(resolve(cwd, filename));
+  return mayBeImported(file, projectRootOf(file, realPathOf(resolve(cwd))));
 }
 
 /** `esnext` is what the project's compiler knows. TypeScript has the `?.` of ES2020 since 3.7, and nothing newer is written. */

@@ -5,11 +5,12 @@ import { perProject } from './epoch.js';
 import { scanFile } from './file-scan.js';
 import { entriesIn } from './file-system.js';
 import { isIgnored, listsAbove, listsFor, type IgnoreList } from './ignore-lists.js';
-import { manifestIn, packageFolderOf } from './manifest.js';
+import { dependenciesIn, manifestIn, packageFolderOf } from './manifest.js';
 import { hasClientDependency } from './packages.js';
 import { resolveSpecifier } from './resolver.js';
 import { importedFiles, isBarrel, providersFor } from './source-files.js';
 import { hasTestName, isTestFolder } from './test-files.js';
+import { membersOf } from './workspace.js';
 
 /** A package with more source files than this has no index. */
 export const MAX_INDEXED_FILES = 10_000;
@@ -36,7 +37,7 @@ function sourcesOf(top: string, root: string): string[] {
     }
   }
   addFrom(top, listsAbove(top, root));
-  return files.length > MAX_INDEXED_FILES ? [] : files;
+  return files;
 }
 
 /** The last part of a path or a specifier, without an extension. */
@@ -45,15 +46,17 @@ const stemOf = (path: string): string => basename(path).replace(/(?:\.d)?\.[cm]?
 interface PackageIndex {
   /** The files that have an import, by the stem of its specifier. Only those are resolved that may name the file in question. */
   readonly byStem: ReadonlyMap<string, readonly string[]>;
+  /** False if the package has too many files to index. */
+  readonly isComplete: boolean;
   /** The files that call Fastify's `decorate`, by the name that they attach. */
   readonly decorators: ReadonlyMap<string, readonly string[]>;
 }
 
 const indexOfFolder = perProject((folder, root): PackageIndex => {
   const [byStem, decorators] = [new Map<string, string[]>(), new Map<string, string[]>()];
-  const isIndexed =
-    manifestIn(folder) !== undefined && hasClientDependency(join(folder, 'package.json'), root);
-  for (const file of isIndexed ? sourcesOf(folder, root) : []) {
+  const files = sourcesOf(folder, root);
+  const isComplete = files.length <= MAX_INDEXED_FILES;
+  for (const file of isComplete ? files : []) {
     const { imports, decorations } = scanFile(file);
     // An alias need not resemble the file that it names.
     const paths = imports.map(({ specifier }) => {
@@ -64,19 +67,30 @@ const indexOfFolder = perProject((folder, root): PackageIndex => {
       if (!byStem.get(stem)?.push(file)) byStem.set(stem, [file]);
     for (const name of decorations) if (!decorators.get(name)?.push(file)) decorators.set(name, [file]);
   }
-  return { byStem, decorators };
+  return { byStem, isComplete, decorators };
 });
 
-const indexAround = perProject((folder, root) => indexOfFolder(packageFolderOf(folder, root), root));
+const NO_INDEX: PackageIndex = { byStem: new Map(), isComplete: false, decorators: new Map() };
+
+/** The analysis indexes only the packages that depend on a client. */
+const indexAround = perProject((folder, root) => {
+  const top = packageFolderOf(folder, root);
+  const usesClient = manifestIn(top) !== undefined && hasClientDependency(join(top, 'package.json'), root);
+  return usesClient ? indexOfFolder(top, root) : NO_INDEX;
+});
 
 export const decoratorsNear = (file: string, root: string): PackageIndex['decorators'] =>
   indexAround(dirname(file), root).decorators;
 
-function directImportersOf(file: string, root: string): string[] {
+function directImportersOf(
+  file: string,
+  root: string,
+  { byStem } = indexAround(dirname(file), root),
+): string[] {
   const stem = stemOf(file);
   const stems = stem === 'index' ? [stem, stemOf(dirname(file)), '.', '..'] : [stem];
   return stems
-    .flatMap((one) => indexAround(dirname(file), root).byStem.get(one) ?? [])
+    .flatMap((one) => byStem.get(one) ?? [])
     .filter((other) => importedFiles(other, root).includes(file));
 }
 
@@ -88,3 +102,13 @@ export const importersOf = perProject((file, root): readonly string[] => {
     (one) => one !== file && (direct.has(one) || providersFor(one, root).includes(file)),
   );
 });
+
+/** Whether a source of its package imports a file, or another package of the workspace depends on its package. */
+export function mayBeImported(file: string, root: string): boolean {
+  const top = packageFolderOf(dirname(file), root);
+  const name = manifestIn(top)?.['name'];
+  if (typeof name === 'string' && [root, ...membersOf(root)].some((one) => dependenciesIn(one).has(name)))
+    return true;
+  const index = indexOfFolder(top, root);
+  return !index.isComplete || directImportersOf(file, root, index).some((other) => other !== file);
+}

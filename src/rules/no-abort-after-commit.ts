@@ -22,7 +22,6 @@ export const noAbortAfterCommit = createRule({
       description: 'disallow aborting a transaction after an attempt to commit it',
       preset: 'recommended',
     },
-    fixable: 'code',
     messages: {
       inDoubt:
         'This can abort while the commit {{at}} is in doubt after {{error}}. Retry a timed-out commit, abort a refused one, or else {{recover}}.',

@@ -9,7 +9,6 @@ export const noCommitAfterFailedSend = createRule({
       description: 'disallow committing a transaction after a failed send of records or offsets',
       preset: 'recommended',
     },
-    fixable: 'code',
     messages: {
       records:
         'The commit {{at}} runs even if {{call}} fails with {{error}}, so records can be lost. {{advice}}',

@@ -8,7 +8,6 @@ export const noUnguardedAbort = createRule({
       description: 'disallow an abort whose own failure replaces the error being handled',
       preset: 'strict',
     },
-    fixable: 'code',
     messages: {
       unguarded:
         "If this abort fails, its error replaces the original error from {{place}}. Catch the abort's error, or throw both in an AggregateError.",

@@ -8,7 +8,6 @@ export const requireNextOffset = createRule({
       description: "require sending the next offset to read, not the processed record's offset",
       preset: 'recommended',
     },
-    fixable: 'code',
     messages: {
       rawOffset:
         'This is the offset of a record that was already processed, so a restart would process it again. Send the offset plus one.',

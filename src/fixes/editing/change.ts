@@ -1,4 +1,5 @@
 import type { TSESTree } from '@typescript-eslint/utils';
+import { firstIndexWhere } from '../../first-index.js';
 
 /** Part of the changed text: new text, or a range of the old text that is kept or moved. */
 export type Piece = string | TSESTree.Range;
@@ -66,7 +67,9 @@ export class ChangedText {
   }
 
   #segmentAt(offset: number): Segment | undefined {
-    return this.#segments.find(({ start, end }) => start <= offset && offset < end);
+    return offset < 0
+      ? undefined
+      : this.#segments[firstIndexWhere(this.#segments, ({ end }) => offset < end)];
   }
 }
 

@@ -2,10 +2,12 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { alwaysLeaves } from '../../syntax/exits.js';
 import { isFunction } from '../../syntax/node-kinds.js';
 import type { Source } from '../candidate.js';
-import { isPure } from '../preconditions/effects.js';
 import { removed, replaced, type Change } from './change.js';
 import { deleted, hoisted } from './removal.js';
 import { endOfLineComments, removedWithLine, siblingsAfter, withParentheses } from './statements.js';
+
+/** Whether a condition has no effects, so that it need not be evaluated. */
+export type IsPure = (test: TSESTree.Node) => boolean;
 
 /** A change that removes a test. */
 export interface Removal {
@@ -20,26 +22,32 @@ export interface Removal {
  * @param node - The test, or the value that it compares with in a `case` or a list.
  * @returns Undefined if the test is in a position from which it cannot be removed.
  */
-export function withoutTest(source: Source, node: TSESTree.Node): Removal | undefined {
+export function withoutTest(source: Source, node: TSESTree.Node, isPure: IsPure): Removal | undefined {
   const { parent } = node;
-  if (node.type === T.BinaryExpression) return decided(source, node, node.operator.startsWith('!'));
+  if (!isPure(node)) return undefined;
+  if (node.type === T.BinaryExpression) return decided(source, node, node.operator.startsWith('!'), isPure);
   if (parent?.type === T.SwitchCase) return parent.test === node ? withoutCase(source, parent) : undefined;
   if (parent?.type === T.ArrayExpression) return withoutItem(parent.elements, node);
-  return decided(source, node, false);
+  return decided(source, node, false, isPure);
 }
 
 /** Removes an expression whose truth value is constant. */
-export function decided(source: Source, node: TSESTree.Node, truth: boolean): Removal | undefined {
+export function decided(
+  source: Source,
+  node: TSESTree.Node,
+  truth: boolean,
+  isPure: IsPure,
+): Removal | undefined {
   const { parent } = node;
   switch (parent?.type) {
     case T.TSAsExpression:
     case T.TSNonNullExpression:
     case T.ChainExpression:
-      return decided(source, parent, truth);
+      return decided(source, parent, truth, isPure);
     case T.UnaryExpression:
-      return parent.operator === '!' ? decided(source, parent, !truth) : undefined;
+      return parent.operator === '!' ? decided(source, parent, !truth, isPure) : undefined;
     case T.LogicalExpression:
-      return withoutOperand(source, parent, node, truth);
+      return withoutOperand(source, parent, node, truth, isPure);
     case T.ExpressionStatement:
       return { change: [deleted(source, parent)], dropped: [parent] };
     case T.IfStatement:
@@ -73,11 +81,12 @@ function withoutOperand(
   whole: TSESTree.LogicalExpression,
   constant: TSESTree.Node,
   truth: boolean,
+  isPure: IsPure,
 ): Removal | undefined {
   const other = whole.left === constant ? whole.right : whole.left;
   if (whole.operator === '??') return undefined;
   if ((whole.operator === '||') === truth)
-    return whole.left === constant || isPure(source, other) ? decided(source, whole, truth) : undefined;
+    return whole.left === constant || isPure(other) ? decided(source, whole, truth, isPure) : undefined;
   if (whole.right === constant && !isTested(whole)) return undefined;
   // In `(a || dead) && b` the parentheses go with the operator.
   return /^(Identifier|Member|Call|Binary)/.test(other.type) && whole.parent.type === T.LogicalExpression

@@ -1,6 +1,7 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import type { Finding } from '../../analysis/result.js';
 import { profileOf } from '../../clients/index.js';
+import { hasOwnThis } from '../../syntax/own-this.js';
 import { exitsOf } from '../../syntax/exits.js';
 import { isFunction, type FunctionNode } from '../../syntax/node-kinds.js';
 import { calledMethod } from '../../syntax/static-name.js';
@@ -57,7 +58,8 @@ function loopBody(source: Source, fn: FunctionNode, indent: string): Piece[] | u
 function asLoop(source: Source, call: TSESTree.Node, indent: string): Piece[] | undefined {
   const { name, receiver } = calledMethod(call) ?? {};
   const [fn, thisArgument] = call.type === T.CallExpression ? call.arguments : [];
-  if (!receiver || !fn || !isFunction(fn) || thisArgument || wrapped(call) !== call) return undefined;
+  if (!receiver || !fn || !isFunction(fn) || hasOwnThis(source, fn) || thisArgument || wrapped(call) !== call)
+    return undefined;
   const [item, index] = fn.params.map((one): Piece => [
     one.range[0],
     ('typeAnnotation' in one ? one.typeAnnotation?.range[0] : undefined) ?? one.range[1],

@@ -1,6 +1,6 @@
 /* Reduces a loop to one pass, which is written `do ... while (false)` until the simplifier has removed its jumps. */
 import { constantOf } from '../../syntax/constants.js';
-import { contains } from '../../syntax/enclosing.js';
+import { contains, enclosingFunction } from '../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { alwaysLeaves, exitsOf } from '../../syntax/exits.js';
 import { isBoolean, type LoopNode } from '../../syntax/node-kinds.js';
@@ -9,9 +9,9 @@ import { isWritten } from '../../syntax/usage.js';
 import { globalPathOf, resolved, usesOf, variableOf } from '../../syntax/variables.js';
 import { nodesIn } from '../../syntax/walk.js';
 import type { Source } from '../candidate.js';
-import { replaced, type Change } from './change.js';
+import { inserted, replaced, type Change } from './change.js';
 import { indentAt, layoutOf } from './layout.js';
-import { listOf } from './statements.js';
+import { endOfLineComments, listOf, separatorBefore } from './statements.js';
 
 const operandsOf = (test: TSESTree.Node | null): TSESTree.Node[] =>
   test?.type === T.LogicalExpression && test.operator === '&&'
@@ -22,6 +22,12 @@ const operandsOf = (test: TSESTree.Node | null): TSESTree.Node[] =>
 
 export const conditionsOf = (loop: LoopNode): TSESTree.Node[] =>
   'test' in loop ? operandsOf(loop.test) : [];
+
+/** The expressions in the head of a loop that a single pass no longer evaluates. */
+export const headOf = (loop: LoopNode): TSESTree.Node[] =>
+  'right' in loop
+    ? [loop.right]
+    : [loop.test, 'update' in loop ? loop.update : null].filter((one) => one !== null);
 
 export const isSinglePass = (node: TSESTree.Node | undefined): boolean =>
   node?.type === T.DoWhileStatement && isBoolean(node.test) && !node.test.value;
@@ -54,6 +60,18 @@ export const readsClock = (source: Source, code: TSESTree.Node): boolean =>
     (one) => one.type === T.MemberExpression && globalPathOf(source, one) === 'Date.now',
   );
 
+/** Whether a test compares the clock with a time that the function has read from it. A caller's deadline may have passed already. */
+const hasOwnDeadline = (source: Source, test: TSESTree.Node): boolean =>
+  readsClock(source, test) &&
+  nodesIn(source, test).some((one) => {
+    const value = resolved(source, one);
+    return (
+      !contains(test, value) &&
+      enclosingFunction(value) === enclosingFunction(test) &&
+      readsClock(source, value)
+    );
+  });
+
 /** Whether a name is that of a variable which is declared beside a loop and changes only in it. */
 export function isControl(source: Source, loop: LoopNode, name: TSESTree.Node): boolean {
   const { block } = variableOf(source, name)?.scope ?? {};
@@ -70,7 +88,7 @@ export function isControl(source: Source, loop: LoopNode, name: TSESTree.Node): 
 export function singlePass(source: Source, loop: LoopNode): Change | undefined {
   const isOwn = (test: TSESTree.Node): boolean =>
     test.type === T.Literal ||
-    readsClock(source, test) ||
+    hasOwnDeadline(source, test) ||
     nodesIn(source, test).some(
       (one) =>
         isControl(source, loop, one) &&
@@ -83,12 +101,18 @@ export function singlePass(source: Source, loop: LoopNode): Change | undefined {
   // The block keeps a counter apart from others of its name.
   const init =
     loop.type === T.ForStatement && loop.init
-      ? [start, layoutOf(source).indent, loop.init.range, semicolon]
+      ? [
+          start,
+          layoutOf(source).indent,
+          loop.init.range,
+          semicolon || separatorBefore(source, loop.init, source.getFirstToken(loop.body, { skip: 1 })),
+        ]
       : [];
   const [open, close] = loop.body.range;
   const hasBraces = loop.body.type === T.BlockStatement;
   return [
-    replaced([loop.range[0], hasBraces ? open + 1 : open], 'do {', ...init, hasBraces ? '' : start),
+    replaced([loop.range[0], open], 'do ', hasBraces ? '' : '{'),
+    inserted(hasBraces ? endOfLineComments(source, open + 1) : open, ...init, hasBraces ? '' : start),
     replaced([close, loop.range[1]], hasBraces ? '' : '}', ' while (false);'),
   ];
 }

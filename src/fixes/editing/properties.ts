@@ -1,8 +1,9 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { staticName } from '../../syntax/static-name.js';
 import type { Source } from '../candidate.js';
-import { inserted, replaced, type Edit } from './change.js';
-import { indentAt, isFirstOnLine, layoutOf } from './layout.js';
+import { inserted, type Change } from './change.js';
+import { isFirstOnLine, lineBreakAt } from './layout.js';
+import { endOfLineComments } from './statements.js';
 
 /** The last property of that name in an object literal. */
 export const propertyNamed = (
@@ -19,11 +20,15 @@ export function appendedProperty(
   source: Source,
   object: TSESTree.ObjectExpression,
   ...properties: readonly string[]
-): Edit {
+): Change {
   const last = object.properties.at(-1);
-  if (!last) return replaced(object.range, `{ ${properties.join(', ')} }`);
-  const separator = isFirstOnLine(source, last.range[0])
-    ? `,${layoutOf(source).newline}${indentAt(source, last.range[0])}`
-    : ', ';
-  return inserted(last.range[1], separator + properties.join(separator));
+  if (!last) return [inserted(object.range[0] + 1, ` ${properties.join(', ')} `)];
+  if (!isFirstOnLine(source, last.range[0])) return [inserted(last.range[1], `, ${properties.join(', ')}`)];
+  const line = lineBreakAt(source, last);
+  const added = line + properties.join(`,${line}`);
+  const next = source.getTokenAfter(last);
+  // A comment at the end of the last line stays with its property.
+  return next?.value === ','
+    ? [inserted(endOfLineComments(source, next.range[1]), `${added},`)]
+    : [inserted(last.range[1], ','), inserted(endOfLineComments(source, last.range[1]), added)];
 }

@@ -8,6 +8,7 @@ import type { Source } from '../candidate.js';
 import { removed, replaced, type Change, type Edit } from './change.js';
 import { indentAt, moved, trimmed } from './layout.js';
 import {
+  isUsing,
   listOf,
   rangeWithComments,
   removedWithLine,
@@ -16,14 +17,15 @@ import {
   withParentheses,
 } from './statements.js';
 
-export function deleted(source: Source, node: TSESTree.Node): Edit {
+/** Removes a statement, by default with its comments. */
+export function deleted(source: Source, node: TSESTree.Node, extent = rangeWithComments(source, node)): Edit {
   const { parent, range } = node;
   if (parent?.type === T.IfStatement && parent.alternate === node)
     return removed([parent.consequent.range[1], range[1]]);
   if (!listOf(node)) return replaced(range, '{}');
   const before = siblingBefore(node);
   const separator = before && separatorBefore(source, before, source.getTokenAfter(node));
-  return separator ? replaced(range, separator) : removedWithLine(source, rangeWithComments(source, node));
+  return separator ? replaced(range, separator) : removedWithLine(source, extent);
 }
 
 /** Puts a part of a node in its place, with some edits inside. A block keeps its braces if its names would clash. */
@@ -33,12 +35,16 @@ export function hoisted(source: Source, node: TSESTree.Node, part: TSESTree.Node
     part.type === T.BlockStatement && listOf(node) && isFreeOfNames(source, part, node) && part.body.at(-1);
   const range = last ? trimmed(source, [part.range[0] + 1, part.range[1] - 1]) : part.range;
   const separator = last ? separatorBefore(source, last, source.getTokenAfter(node)) : '';
-  return replaced(node.range, ...moved(source, range, indentAt(source, node.range[0]), edits), separator);
+  const pieces = moved(source, range, indentAt(source, node.range[0]), edits);
+  // Without semicolons, `[first] = …` would continue the statement before it.
+  const before = siblingBefore(node);
+  const first = last ? source.getFirstToken(part, { skip: 1 }) : source.getFirstToken(part);
+  return replaced(node.range, before ? separatorBefore(source, before, first) : '', ...pieces, separator);
 }
 
 function isFreeOfNames(source: Source, block: TSESTree.BlockStatement, place: TSESTree.Node): boolean {
   const names = block.body.flatMap((one) => source.getDeclaredVariables(one)).map(({ name }) => name);
-  const disposes = block.body.some((one) => one.type === T.VariableDeclaration && one.kind.includes('using'));
+  const disposes = block.body.some(isUsing);
   const others = nodesIn(source, place.parent?.parent ?? source.ast).filter((node) => !contains(place, node));
   return !disposes && !others.some((node) => node.type === T.Identifier && names.includes(node.name));
 }

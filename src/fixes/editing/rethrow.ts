@@ -5,10 +5,10 @@ import { listedErrorsOf } from '../../syntax/listed-errors.js';
 import { isAbsentValue, isEmptyBlock, isHandler, type FunctionNode } from '../../syntax/node-kinds.js';
 import { chainEnd, discardOf, rejectionHandlerOf } from '../../syntax/promise-chain.js';
 import { unwrapped } from '../../syntax/unwrapped.js';
-import { ASSUMES_ABORT, NEEDS_REVIEW, SAFE } from '../applicability.js';
+import { ASSUMES_ABORT, SAFE } from '../applicability.js';
 import { limited, type Candidate, type FixContext, type Source } from '../candidate.js';
 import { canBeGuarded } from '../preconditions/after-abort.js';
-import { directOperationsAt, performs } from '../preconditions/effects.js';
+import { directOperationsAt, performs } from '../calls.js';
 import { isUnguarded, safetyOfLeaving } from '../preconditions/handlers.js';
 import { simplified } from '../simplifier/simplified.js';
 import { guarded } from './abort-guard.js';
@@ -45,7 +45,6 @@ export function rethrown(
   return limited(found, safetyOfLeaving(context, handler)).map((one) => ({
     ...one,
     change: (throws ? simplified(context, one.change) : undefined) ?? one.change,
-    autofix: { is: 'rethrow', handler },
     raisesAt: parent,
   }));
 }
@@ -77,7 +76,7 @@ function fromCatch(
   const otherwise = isSend ? undefined : thrownByDefault(context, handler, name);
   if (otherwise) candidates.push({ ...candidate(otherwise, []), applicability: SAFE });
   if (!alwaysLeaves(body)) return [...candidates, candidate([appended(sourceCode, body, `throw ${name}`)])];
-  if (edits.length > 1) candidates.push(...limited([candidate(edits)], NEEDS_REVIEW));
+  if (edits.length > 1) candidates.push(candidate(edits));
   const last = body.body.at(-1);
   return last && isJump(last) ? [...candidates, candidate([thrownAt(sourceCode, last, name)])] : candidates;
 }

@@ -115,7 +115,14 @@ export function separatorBefore(
   next: TSESTree.Token | null,
 ): string {
   const last = source.getLastToken(statement);
-  if (!last || last.value === ';' || last.value === '}') return '';
+  // The `}` of an object literal or a function expression does not end its statement.
+  const closed = last?.value === '}' ? source.getNodeByRangeIndex(last.range[0]) : undefined;
+  const isBlock =
+    closed &&
+    !/^(?:Object|.*Function|Class)Expression$/.test(
+      (closed.type === T.ObjectExpression ? closed : (closed.parent ?? closed)).type,
+    );
+  if (!last || last.value === ';' || isBlock) return '';
   return next && /^[([`+\-/*.,]/.test(next.value) ? ';' : '';
 }
 
@@ -145,7 +152,7 @@ export function prepended(
     const line = newline + indentAt(source, before[0]);
     return [
       replaced([before[1], start], [' {', ...lines, ''].join(line + indent)),
-      inserted(end, `${line}}`),
+      inserted(endOfLineComments(source, end), `${line}}`),
     ];
   }
   const text = isFirstOnLine(source, start)
@@ -203,6 +210,10 @@ export const declaresNames = (statements: StatementList): boolean =>
       (statement.type === T.VariableDeclaration && statement.kind !== 'var') ||
       statement.type.startsWith('TS'),
   );
+
+/** Whether a statement is a `using` declaration, whose value is disposed of where its block ends. */
+export const isUsing = (statement: TSESTree.Node): boolean =>
+  statement.type === T.VariableDeclaration && statement.kind.includes('using');
 
 /** The statements after a node up to the end of its function, from the innermost block outwards. */
 export function statementsAfter(node: TSESTree.Node): StatementList {

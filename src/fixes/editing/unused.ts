@@ -1,22 +1,21 @@
 /* Removes the imports, counters and helpers that a change leaves unused. */
-import { oncePer } from '../../cache/memoize.js';
 import { contains, enclosingFunction } from '../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { referencesTo } from '../../syntax/function-references.js';
-import { importedFrom } from '../../syntax/imported-from.js';
 import { isFunction, type FunctionNode } from '../../syntax/node-kinds.js';
 import { parametersOf } from '../../syntax/parameters.js';
-import { isCalled } from '../../syntax/usage.js';
-import { globalPathOf, isDeclaredAsExport, isParameter, type Variable } from '../../syntax/variables.js';
+import { discardOf } from '../../syntax/promise-chain.js';
+import { isCalled, isWritten } from '../../syntax/usage.js';
+import { isParameter } from '../../syntax/variables.js';
 import type { FixContext, Source } from '../candidate.js';
-import { isInert, isPure, NO_OPERATIONS } from '../preconditions/effects.js';
-import { isPureModule } from '../preconditions/modules.js';
+import { doesOnly } from '../effects.js';
+import { isPureModule, loadedModuleOf, loaderOf } from '../preconditions/modules.js';
+import { affectedBy } from './affected.js';
 import {
   inOrder,
   inserted,
   isConsistent,
   isKept,
-  namesWrittenBy,
   removed,
   replaced,
   spanOf,
@@ -24,27 +23,10 @@ import {
   type Edit,
 } from './change.js';
 import { layoutOf, trimmed } from './layout.js';
-import { listOf, losesComment, removedWithLine } from './statements.js';
+import { deleted } from './removal.js';
+import { listOf, removedWithLine } from './statements.js';
 
-const referencesIn = oncePer(
-  ({ scopeManager }: Source) => scopeManager?.scopes.flatMap((one) => one.references) ?? [],
-);
-
-/** The variables of which a change removes a use, with the uses that remain. */
-function affectedBy(source: Source, change: Change): Map<Variable, TSESTree.Node[]> {
-  const [[start, end], written] = [spanOf(change), namesWrittenBy(change)];
-  const affected = new Map<Variable, TSESTree.Node[]>();
-  for (const { identifier, resolved: variable } of referencesIn(source)) {
-    if (identifier.range[0] < start || identifier.range[0] >= end || isKept(identifier, change)) continue;
-    if (!variable || written.has(variable.name) || isDeclaredAsExport(variable)) continue;
-    const uses = variable.references.filter((use) => !use.init && isKept(use.identifier, change));
-    affected.set(
-      variable,
-      uses.map((use) => use.identifier),
-    );
-  }
-  return affected;
-}
+const DECLARATIONS = /^(?:Function|TSInterface|TSTypeAlias|TSEnum)Declaration$/;
 
 /** The statement, pattern or function that declares a name, and the list of its names. Undefined if the name has to stay. */
 function declarationOf(
@@ -53,52 +35,44 @@ function declarationOf(
 ): [TSESTree.Node, readonly TSESTree.Node[]] | undefined {
   const { parent } = name.parent?.type === T.AssignmentPattern ? name.parent : name;
   if (parent?.parent?.type === T.ImportDeclaration) return [parent.parent, parent.parent.specifiers];
-  if (parent?.type === T.FunctionDeclaration && parent.id === name) return [parent, [name]];
+  if (parent && DECLARATIONS.test(parent.type) && 'id' in parent && parent.id === name)
+    return [parent, [name]];
   const pattern = parent?.parent?.type === T.ObjectPattern ? parent.parent : undefined;
   // A name beside `...rest` keeps its property out of the rest.
   if (pattern?.properties.some(({ type }) => type === T.RestElement)) return undefined;
   const declarator = (pattern ?? name).parent;
   if (declarator?.type !== T.VariableDeclarator || declarator.parent.declarations.length > 1)
     return undefined;
-  const { init } = declarator;
-  const isRemovable =
-    !init ||
-    isFunction(init) ||
-    loaderOf(context.sourceCode, declarator.parent) !== undefined ||
-    (isInert(context, init, NO_OPERATIONS) && isPure(context.sourceCode, init));
+  const isRemovable = loaderOf(context.sourceCode, declarator.parent) ?? doesOnly(context, declarator.parent);
   return isRemovable && listOf(declarator.parent)
     ? [declarator.parent, pattern?.properties ?? [name]]
     : undefined;
 }
 
-/** The specifier of an import, or the call of `require` from which a declaration takes its value. */
-function loaderOf(source: Source, statement: TSESTree.Node): TSESTree.Node | undefined {
-  if (statement.type === T.ImportDeclaration)
-    return statement.importKind === 'type' ? undefined : statement.source;
-  let init: TSESTree.Node | null =
-    statement.type === T.VariableDeclaration ? statement.declarations[0].init : null;
-  while (init?.type === T.MemberExpression) init = init.object;
-  return init?.type === T.CallExpression && globalPathOf(source, init.callee) === 'require'
-    ? init
-    : undefined;
-}
+/** Whether TypeScript compiles a use of a name to nothing, as it does in an annotation. */
+const isInType = ({ parent }: TSESTree.Node): boolean =>
+  /^TS(?:TypeReference|TypeQuery|QualifiedName|InterfaceHeritage|ClassImplements)$/.test(parent?.type ?? '');
 
-/** Removes a declaration. A module that may have side effects stays loaded. */
+/** Whether some names of an import make TypeScript load its module. */
+const loadsModule = ({ sourceCode }: FixContext, specifiers: readonly TSESTree.Node[]): boolean =>
+  specifiers
+    .flatMap((one) => sourceCode.getDeclaredVariables(one))
+    .some(({ references }) => references.some(({ identifier }) => !isInType(identifier)));
+
+/** Removes a declaration with its comments. A module that may have side effects stays loaded. */
 function withoutDeclaration(context: FixContext, statement: TSESTree.Node): Change {
   const { sourceCode } = context;
   const loader = loaderOf(sourceCode, statement);
-  const isImport = loader?.type === T.Literal;
-  if (
-    loader &&
-    !isPureModule(context)((isImport ? String(loader.value) : importedFrom(sourceCode, loader)) ?? '')
-  )
-    return [
-      isImport
-        ? replaced([statement.range[0], loader.range[0]], 'import ')
-        : replaced(statement.range, loader.range, layoutOf(sourceCode).semicolon),
-    ];
-  const edit = removedWithLine(sourceCode, statement.range);
-  return loader || !losesComment(sourceCode, [edit]) ? [edit] : [];
+  // The comment above an import may be about the whole file.
+  if (!loader && statement.type !== T.ImportDeclaration) return [deleted(sourceCode, statement)];
+  if (!loader || isPureModule(context, loadedModuleOf(sourceCode, statement) ?? ''))
+    return [deleted(sourceCode, statement, statement.range)];
+  if (statement.type !== T.ImportDeclaration)
+    return [replaced(statement.range, loader.range, layoutOf(sourceCode).semicolon)];
+  // Whether an import of types loads its module depends on the compiler's options.
+  return loadsModule(context, statement.specifiers)
+    ? [replaced([statement.range[0] + 'import'.length, loader.range[0]], ' ')]
+    : [];
 }
 
 /** Removes the last parameters of a function, and their arguments. TypeScript needs them for the callers in other files. */
@@ -121,7 +95,7 @@ function withoutParameters(
   );
   const removable = lists
     .filter((list) => list !== undefined)
-    .filter((list) => list.slice(count).every((one) => isInert(context, one, NO_OPERATIONS)));
+    .filter((list) => list.slice(count).every((one) => isFunction(one) || doesOnly(context, one)));
   if (
     (target.isTyped && removable.length !== references?.length) ||
     sourceCode.getTokenAfter(parameters[0] ?? fn)?.value === '=>'
@@ -154,6 +128,15 @@ function withoutNames(context: FixContext, names: readonly TSESTree.Node[], chan
     const isUnused = (item: TSESTree.Node): boolean => names.some((name) => contains(item, name));
     const last = list.findLastIndex((item) => !isUnused(item));
     if (last < 0) return withoutDeclaration(context, statement);
+    const dropsModule =
+      context.target.isTyped &&
+      statement.type === T.ImportDeclaration &&
+      loadsModule(context, list) !==
+        loadsModule(
+          context,
+          list.filter((item) => !isUnused(item)),
+        );
+    if (dropsModule && !isPureModule(context, statement.source.value)) return [];
     return list.flatMap((item, index) => {
       const other = list[index < last ? index + 1 : index - 1];
       // A brace stands between a default import and the others.
@@ -177,30 +160,47 @@ const withoutBlankLines = (source: Source, edits: Change): Change =>
       : [...all, edit];
   }, []);
 
-/** The removal of what only the code that a change removes has used. */
+/** What a change does to the declarations whose uses it removes. */
+export interface CleanUp {
+  /** The removal of the declarations that have lost their last use. */
+  readonly cleanUp: Change;
+  /** Such a declaration has to stay. */
+  readonly leavesUnused: boolean;
+  /** `noUnusedLocals` rejects it. */
+  readonly breaksBuild: boolean;
+}
+
 export function withoutUnused(
   context: FixContext,
   change: Change,
   known: readonly TSESTree.Node[] = [],
-): Change {
-  const removals = withoutBlankLines(context.sourceCode, withoutNames(context, known, change));
+): CleanUp {
+  const { sourceCode, reported, finding, target } = context;
+  const removalOf = (names: readonly TSESTree.Node[]): Change =>
+    withoutBlankLines(sourceCode, withoutNames(context, names, change));
+  const removals = removalOf(known);
   const all = [...change, ...removals];
-  const affected = [...affectedBy(context.sourceCode, all)];
-  const unused = affected.flatMap(([{ identifiers }, uses]) =>
-    uses.length > 0 ? [] : identifiers.filter((name) => isKept(name, all) && !known.includes(name)),
+  const affected = affectedBy(sourceCode, all);
+  const next = affected.find(
+    ({ name, uses }) =>
+      uses.length === 0 && !known.includes(name) && isConsistent([...change, ...removalOf([...known, name])]),
   );
-  const next = unused.find((name) =>
-    isConsistent([
-      ...change,
-      ...withoutBlankLines(context.sourceCode, withoutNames(context, [...known, name], change)),
-    ]),
-  );
-  if (next) return withoutUnused(context, change, [...known, next]);
+  if (next) return withoutUnused(context, change, [...known, next.name]);
+
   // ESLint applies overlapping fixes in turn, so the one that removes the last use of a name also removes the name.
   const isInOtherMistake = (use: TSESTree.Node): boolean =>
-    context.reported.some(({ node }) => enclosingFunction(node) === enclosingFunction(use)) &&
-    enclosingFunction(use) !== enclosingFunction(context.finding.node);
-  const shared = affected.filter(([, uses]) => uses.length > 0 && uses.every(isInOtherMistake));
-  const marks = shared.flatMap(([{ identifiers }]) => identifiers.map(({ range }) => inserted(range[0])));
-  return isConsistent([...all, ...marks]) ? [...removals, ...marks] : removals;
+    enclosingFunction(use) !== enclosingFunction(finding.node) &&
+    reported.some(({ node }) => enclosingFunction(node) === enclosingFunction(use));
+  const marks = affected
+    .filter(({ uses }) => uses.length > 0 && uses.every(isInOtherMistake))
+    .map(({ name }) => inserted(name.range[0]));
+  const unused = affected.filter(({ uses }) => uses.every(isOnlyWritten));
+  return {
+    cleanUp: isConsistent([...all, ...marks]) ? [...removals, ...marks] : removals,
+    leavesUnused: unused.length > 0,
+    breaksBuild: target.isTyped && unused.some(({ isLocal }) => isLocal),
+  };
 }
+
+const isOnlyWritten = (use: TSESTree.Node): boolean =>
+  isWritten(use) && discardOf(use.parent ?? use) !== undefined;

@@ -12,7 +12,8 @@ import { isParameter } from '../../syntax/variables.js';
 import type { FixContext, Source } from '../candidate.js';
 import { namesIn } from '../editing/names.js';
 import { bodyOf, statementsAfter, statementsBefore, type StatementList } from '../editing/statements.js';
-import { CLOSE, isInert, NO_OPERATIONS, reaches } from './effects.js';
+import { reaches } from '../calls.js';
+import { doesOnly, PASSIVE } from '../effects.js';
 import { mentionsRollback } from './prose.js';
 
 const RESPONSE_METHOD = /^(?:status|sendStatus|code|writeHead|send|json|end)$/;
@@ -47,7 +48,7 @@ export function suitsFailedCommit(context: FixContext, statements: StatementList
   const suits = (statement: TSESTree.Statement): boolean => {
     if (statement.type === T.IfStatement)
       return (
-        isInert(context, statement.test, NO_OPERATIONS) &&
+        doesOnly(context, statement.test, ...PASSIVE) &&
         [statement.consequent, statement.alternate].every((branch) => !branch || bodyOf(branch).every(suits))
       );
     if (statement.type === T.ContinueStatement) return false;
@@ -55,7 +56,11 @@ export function suitsFailedCommit(context: FixContext, statements: StatementList
     // Another error may ask the caller to try again.
     if (statement.type === T.ThrowStatement) return hasError;
     const isResult = statement.type === T.ReturnStatement && hasError;
-    return isResult || isInert(context, statement, CLOSE) || isResponse(sourceCode, statement, error);
+    return (
+      isResult ||
+      doesOnly(context, statement, ...PASSIVE, 'close', 'exit') ||
+      isResponse(sourceCode, statement, error)
+    );
   };
   return !mentionsRollback(sourceCode, statements) && statements.every(suits);
 }

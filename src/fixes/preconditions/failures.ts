@@ -14,7 +14,8 @@ import {
 } from '../../syntax/variables.js';
 import type { FixContext } from '../candidate.js';
 import { isConsumerCallback } from './consumers.js';
-import { directOperationsAt, isLog, isPromiseCall, isUnknownCall, reaches } from './effects.js';
+import { directOperationsAt, isPromiseCall, reaches } from '../calls.js';
+import { mayDo, onlyRecords } from '../effects.js';
 
 /** The built-ins that accept any value. */
 const TOTAL =
@@ -38,7 +39,7 @@ function isPresent(context: FixContext, expression: TSESTree.Node): boolean {
     return (
       node === expression &&
       !['find', 'get', 'at'].includes(calledMethod(node)?.name ?? '') &&
-      !isUnknownCall(context, node, sourceCode.ast)
+      !mayDo(context, node, 'unknown')
     );
   let root: TSESTree.Node = node;
   while (root.type === T.MemberExpression && !root.computed) root = unwrapped(root.object);
@@ -65,7 +66,7 @@ function isReceiver(context: FixContext, node: TSESTree.Node): boolean {
   if (parent?.type !== T.CallExpression || !isCalled(wrapped(node))) return false;
   return (
     context.analysis.operationsAt(parent).size > 0 ||
-    isLog(context, parent) ||
+    onlyRecords(context, parent) ||
     isPromiseCall(context.sourceCode, parent)
   );
 }
@@ -94,22 +95,15 @@ function requiredBy(context: FixContext, node: TSESTree.Node): readonly TSESTree
 
 /** Whether code throws, calls unknown code, or reads a value that may be missing. */
 export const hasOtherFailures = (context: FixContext, code: TSESTree.Node): boolean =>
-  reaches(context, code, (node, root) => {
-    if (node.type === T.ThrowStatement)
-      return !contains(root, enclosingCatch(node) ?? context.sourceCode.ast);
-    if (node.type === T.NewExpression && !globalPathOf(context.sourceCode, node.callee)) return true;
-    if (node.type === T.AwaitExpression)
-      return (
-        !('callee' in resolved(context.sourceCode, node.argument)) ||
-        !contains(root, resolved(context.sourceCode, node.argument))
-      );
-    return (
-      isUnknownCall(context, node, root) || !requiredBy(context, node).every((one) => isPresent(context, one))
-    );
-  });
+  mayDo(context, code, 'unknown') ||
+  reaches(context, code, (node, root) =>
+    node.type === T.ThrowStatement
+      ? !contains(root, enclosingCatch(node) ?? context.sourceCode.ast)
+      : !requiredBy(context, node).every((one) => isPresent(context, one)),
+  );
 
-/** Whether only the client's calls can throw. Any other call can, even one that is known to compute or to log. */
-export const isPlain = (context: FixContext, code: TSESTree.Node): boolean =>
+/** Whether only the client's calls can throw into a handler. Any other call can, even one that is known to compute or to log. */
+export const onlyClientCallsCanThrow = (context: FixContext, code: TSESTree.Node): boolean =>
   !hasOtherFailures(context, code) &&
   !reaches(
     context,

@@ -7,12 +7,12 @@ import {
   isInLoop,
 } from '../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { alwaysLeaves, exitsOf, isProcessExit, type Exit } from '../../syntax/exits.js';
+import { alwaysLeaves, exitsOf, type Exit } from '../../syntax/exits.js';
 import type { Handler } from '../../syntax/node-kinds.js';
 import { parametersOf } from '../../syntax/parameters.js';
 import { lastNameOf } from '../../syntax/static-name.js';
 import { isAwaited } from '../../syntax/usage.js';
-import { isParameter, variableOf } from '../../syntax/variables.js';
+import { isParameter, resolved, variableOf } from '../../syntax/variables.js';
 import { someNode } from '../../syntax/walk.js';
 import {
   DELIBERATE,
@@ -24,8 +24,9 @@ import {
   type Applicability,
 } from '../applicability.js';
 import type { FixContext } from '../candidate.js';
+import { namesIn } from '../editing/names.js';
 import { isThrowOf } from '../editing/statements.js';
-import { CLEAN_UP, endsProcess, isInert, isUnknownCall, localCallee, reaches } from './effects.js';
+import { doesOnly, mayDo, PASSIVE } from '../effects.js';
 import { hasOtherFailures } from './failures.js';
 import { explainsSwallowing } from './prose.js';
 
@@ -66,8 +67,8 @@ export function safetyOfLeaving(context: FixContext, handler: Handler): Applicab
 
 /** Judges statements of a handler that will run for errors which did not reach them. */
 export function safetyOfReaching(context: FixContext, code: readonly TSESTree.Node[]): Applicability {
-  if (code.some((one) => endsProcess(context, one))) return NEEDS_RESTART;
-  return code.every((one) => isInert(context, one, CLEAN_UP)) ? SAFE : RUNS_RECOVERY;
+  if (code.some((one) => mayDo(context, one, 'exit'))) return NEEDS_RESTART;
+  return code.every((one) => doesOnly(context, one, ...PASSIVE, 'abort', 'close')) ? SAFE : RUNS_RECOVERY;
 }
 
 /** Whether a handler gives data other than its error to unknown code or to a send, or calls a method of a parameter. */
@@ -84,10 +85,21 @@ export function passesWorkOn(context: FixContext, handler: Handler): boolean {
     const takesWork =
       call.arguments.some((argument) => someNode(argument, sourceCode.visitorKeys, isWork)) ||
       someNode(call.callee, sourceCode.visitorKeys, (node) => isWork(node) && isParameter(sourceCode, node));
-    const callee = localCallee(context, call);
-    const isUnknown = callee
-      ? reaches(context, callee, (node, root) => isUnknownCall(context, node, root))
-      : isUnknownCall(context, call, handler);
-    return takesWork && isUnknown && !isProcessExit(call);
+    return takesWork && mayDo(context, call, 'unknown');
   });
 }
+
+/** Whether a condition tests only the error, and not, for example, the number of attempts. */
+export function testsOnlyError({ sourceCode }: FixContext, test: TSESTree.Node, name: string): boolean {
+  const readsError = (part: TSESTree.Node): boolean => {
+    const node = resolved(sourceCode, part);
+    return node.type === T.LogicalExpression
+      ? readsError(node.left) && readsError(node.right)
+      : namesIn(sourceCode, node).has(name);
+  };
+  return readsError(test);
+}
+
+/** How the failed operation of a finding delivers its error. */
+export const styleOf = ({ analysis, finding }: FixContext): string | undefined =>
+  analysis.sources.find(({ id }) => id === finding.error)?.style;

@@ -1,15 +1,14 @@
 import { isBuiltin } from 'node:module';
-import { onceByKey, oncePer } from '../../cache/memoize.js';
 import { isClientPackage } from '../../clients/packages.js';
 import { LIBRARIES } from '../../models/libraries/index.js';
-import { readSource } from '../../modules/file-system.js';
 import { enclosingFunction, topLevelOf } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T } from '../../syntax/estree.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { importedFrom } from '../../syntax/imported-from.js';
 import { isWritten } from '../../syntax/usage.js';
 import { globalPathOf } from '../../syntax/variables.js';
 import { nodesIn } from '../../syntax/walk.js';
-import type { FixContext } from '../candidate.js';
+import { parsedFiles } from '../calls.js';
+import type { FixContext, Source } from '../candidate.js';
 import { isCommonJsExport } from '../verification/relevant-text.js';
 
 const isKnownPackage = (specifier: string): boolean =>
@@ -18,14 +17,9 @@ const isKnownPackage = (specifier: string): boolean =>
   LIBRARIES.some(({ exports }) => Object.keys(exports).some((name) => name.startsWith(`${specifier}:`)));
 
 /** Whether loading a module is shown to have no effect: it is a known package, or a file that only declares and exports. */
-export const isPureModule = oncePer((context: FixContext) =>
-  onceByKey((specifier: string) => onlyDeclares(context, specifier)),
-);
-
-function onlyDeclares({ analysis, parse }: FixContext, specifier: string): boolean {
+export function isPureModule({ analysis, parse }: FixContext, specifier: string): boolean {
   const file = analysis.fileOf(specifier);
-  const text = file && readSource(file);
-  const source = text && parse(text);
+  const source = file === undefined ? undefined : parsedFiles(analysis, parse)(file);
   if (!source) return isKnownPackage(specifier);
   return nodesIn(source, source.ast).every((node) => {
     if (enclosingFunction(node)) return true;
@@ -37,4 +31,22 @@ function onlyDeclares({ analysis, parse }: FixContext, specifier: string): boole
       return ['Set', 'Map', 'Object.freeze'].includes(globalPathOf(source, node.callee) ?? '');
     return isWritten(node) ? isCommonJsExport(source, topLevelOf(node)) : node.type !== T.Decorator;
   });
+}
+
+/** The specifier of an import, or the call of `require` from which a declaration takes its value. */
+export function loaderOf(source: Source, statement: TSESTree.Node): TSESTree.Node | undefined {
+  if (statement.type === T.ImportDeclaration)
+    return statement.importKind === 'type' ? undefined : statement.source;
+  const isSingle = statement.type === T.VariableDeclaration && statement.declarations.length === 1;
+  let init: TSESTree.Node | null = isSingle ? statement.declarations[0].init : null;
+  while (init?.type === T.MemberExpression) init = init.object;
+  return init?.type === T.CallExpression && globalPathOf(source, init.callee) === 'require'
+    ? init
+    : undefined;
+}
+
+/** The module that an import or a declaration with `require` loads. */
+export function loadedModuleOf(source: Source, statement: TSESTree.Node): string | undefined {
+  const loader = loaderOf(source, statement);
+  return loader && (loader.type === T.Literal ? String(loader.value) : (importedFrom(source, loader) ?? ''));
 }

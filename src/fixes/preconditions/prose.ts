@@ -1,4 +1,4 @@
-/* What comments and messages tell their readers. This withholds a change or rewords a message; it never shows that a change is safe. */
+/* What comments and messages tell their readers. This can withhold a change or add to its description; it never shows that a change is safe. */
 import type { TSESTree } from '../../syntax/estree.js';
 import type { Source } from '../candidate.js';
 import { enclosingStatement } from '../editing/statements.js';
@@ -21,7 +21,3 @@ export const mentionsRollback = (source: Source, statements: readonly TSESTree.N
   statements.some((statement) => source.getTokens(statement).some(({ value }) => ROLLBACK.test(value)));
 
 export const announcesRetry = (text: string): boolean => RETRY.test(text);
-
-/** The clauses of a message, each with the punctuation before it. A placeholder is not split. */
-export const clausesOf = (text: string): string[] =>
-  text.match(/(?:[,;:.] ?| [-–—(])?(?:\$\{[^}]*\}|(?![,;:.] |:$| [-–—(])[^])*/g) ?? [];

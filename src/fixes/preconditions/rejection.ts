@@ -1,8 +1,7 @@
 /*
- * Follows a new exception through the file. It needs no review if every path ends in a handler, in a consumer callback whose contract is to
- * throw, or in a function that already rejects for such errors. Otherwise a caller may not await it, and an unhandled rejection ends the process.
+ * Follows a new exception through the file. It does no harm if every path ends in a handler, or leaves a function that already rethrows.
+ * Otherwise a caller may not await it, and an unhandled rejection ends the process.
  */
-import type { Finding } from '../../analysis/result.js';
 import { enclosingFunction, enclosingTry } from '../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { exitsOf } from '../../syntax/exits.js';
@@ -13,15 +12,14 @@ import { discardOf, isChainCall, nextInChain, rejectionHandlerOf } from '../../s
 import { calledMethod, lastNameOf } from '../../syntax/static-name.js';
 import { wrapped } from '../../syntax/unwrapped.js';
 import { globalPathOf, variableOf } from '../../syntax/variables.js';
-import { categoryOf } from '../../taxonomy/index.js';
 import {
   ENDS_SCRIPT,
   hasReason,
-  NEEDS_REVIEW,
   RUNS_RECOVERY,
   SAFE,
   SKIPS_WORK,
   STOPS,
+  STOPS_CONSUMER,
   UNHANDLED,
   UNKNOWN_CALLERS,
   weakest,
@@ -30,7 +28,9 @@ import {
 import type { FixContext } from '../candidate.js';
 import { isResponse } from './after-abort.js';
 import { bound, isGivenToConsumer } from './consumers.js';
-import { CLEAN_UP, endsLoop, endsProcess, isInert, localCallee, reaches, skipsCleanup } from './effects.js';
+import { localCallee, reaches } from '../calls.js';
+import { doesOnly, mayDo, PASSIVE } from '../effects.js';
+import { endsLoop, skipsCleanup } from './skipped-work.js';
 import { hasOtherFailures } from './failures.js';
 import { attemptOf, errorOf } from './handlers.js';
 
@@ -57,7 +57,8 @@ export function propagationFrom(context: FixContext, place: TSESTree.Node): Appl
   const hasOwnErrors = hasOtherFailures(context, attempt);
   if (hasOwnErrors && context.finding.isInConsumer) return STOPS;
   const follow = place.type === T.CallExpression ? rejectionOf : throwAt;
-  return leaving(context, place, follow({ ...context, hasOwnErrors }, place, new Set()));
+  const further = follow({ ...context, hasOwnErrors }, place, new Set());
+  return weakest(leaving(context, place, further), context.finding.isInConsumer ? STOPS_CONSUMER : SAFE);
 }
 
 /** Adds the statements that an exception skips after a node. A script that ends need not run its other transactions, nor close its producer. */
@@ -71,11 +72,14 @@ const leaving = (context: FixContext, node: TSESTree.Node, further: Applicabilit
 function arrivalAt(context: Search, handler: TSESTree.Node | null | undefined): Applicability {
   const code = isHandler(handler) ? handler : handler && declaredFunction(context.sourceCode, handler);
   if (!code) return SAFE;
-  if (context.hasOwnErrors && enclosingFunction(handler ?? code) && endsProcess(context, code)) return STOPS;
+  if (context.hasOwnErrors && enclosingFunction(handler ?? code) && mayDo(context, code, 'exit'))
+    return STOPS;
   const error = lastNameOf(errorOf(code) ?? code) ?? '';
   const statements = code.body.type === T.BlockStatement ? code.body.body : [code.body];
   return statements.every(
-    (one) => isInert(context, one, CLEAN_UP) || isResponse(context.sourceCode, one, error),
+    (one) =>
+      doesOnly(context, one, ...PASSIVE, 'abort', 'close', 'exit') ||
+      isResponse(context.sourceCode, one, error),
   )
     ? SAFE
     : RUNS_RECOVERY;
@@ -140,28 +144,15 @@ function mayRethrow(context: Search, handler: TSESTree.Node): boolean {
   });
 }
 
-/** Unknown callers expect a rejection if they already get the application-recoverable errors of the same operations. */
-function rejectionToUnknown({ analysis, finding, isExpected }: Search, fn: FunctionNode): Applicability {
-  const outcomes = analysis.entryPoints.flatMap((entry) => (entry.node === fn ? entry.outcomes : []));
-  const isRejected = ({ operation }: Finding): boolean =>
-    outcomes.some(
-      (one) =>
-        one.operation === operation &&
-        one.isThrown &&
-        [...one.rows].some((row) => categoryOf(row, operation) === 'application-recoverable'),
-    );
-  const alike = analysis.allFindings.filter(
-    ({ kind, node }) => kind === finding.kind && node === finding.node,
-  );
-  return alike.every(isRejected) ? SAFE : isExpected ? NEEDS_REVIEW : UNKNOWN_CALLERS;
-}
+/** Unknown callers expect a rejection if the function already rethrows some errors. */
+const rejectionToUnknown = ({ isExpected }: Search): Applicability => (isExpected ? SAFE : UNKNOWN_CALLERS);
 
 function rejectionBy(context: Search, fn: FunctionNode, callers: Callers): Applicability {
   if (callers.has(fn)) return SAFE;
   const references = fn.generator ? undefined : referencesTo(context.sourceCode, fn);
   const more = new Set(callers).add(fn);
   // A function without a reference may be called by another script.
-  if (!references?.length) return rejectionToUnknown(context, fn);
+  if (!references?.length) return rejectionToUnknown(context);
   return weakest(...references.map((reference) => rejectionAt(context, fn, reference, more)));
 }
 
@@ -175,7 +166,11 @@ function rejectionAt(
   const use = bound(reference);
   const { parent } = use;
   if (parent?.type !== T.CallExpression)
-    return isGivenToConsumer(use) ? (context.hasOwnErrors ? STOPS : SAFE) : rejectionToUnknown(context, fn);
+    return isGivenToConsumer(use)
+      ? context.hasOwnErrors
+        ? STOPS
+        : STOPS_CONSUMER
+      : rejectionToUnknown(context);
   if (parent.callee === use || isChainCall(parent) || calledMethod(parent)?.name === 'map')
     return rejectionOf(context, parent, callers);
   const callee = localCallee(context, parent);
@@ -186,7 +181,7 @@ function rejectionAt(
     context.analysis.operationsAt(parent).size > 0 &&
     !discardOf(parent) &&
     !globalPathOf(context.sourceCode, parent.callee);
-  if (!reads) return isWrapper ? weakest(NEEDS_REVIEW, rejectionOf(context, parent, callers)) : UNHANDLED;
+  if (!reads) return isWrapper ? rejectionOf(context, parent, callers) : UNHANDLED;
   // A function of this file that awaits its callback: only this call of it rejects more often.
   const inside = new Set(callers).add(callee);
   const uses = callers.has(callee)

@@ -35,20 +35,19 @@ import {
   statementsBefore,
   type StatementList,
 } from '../editing/statements.js';
-import {
-  endsProcess,
-  isInert,
-  isLog,
-  operationsIn,
-  performs,
-  reaches,
-  testsOnlyError,
-} from '../preconditions/effects.js';
+import { operationsIn, performs, reaches } from '../calls.js';
+import { doesOnly, mayDo, onlyRecords, PASSIVE } from '../effects.js';
 import { hasOtherFailures } from '../preconditions/failures.js';
-import { attemptOf, errorOf, passesWorkOn, safetyOfReaching } from '../preconditions/handlers.js';
+import {
+  attemptOf,
+  errorOf,
+  passesWorkOn,
+  safetyOfReaching,
+  testsOnlyError,
+} from '../preconditions/handlers.js';
 import { fatesIn, outcomesOf } from '../verification/recovery.js';
 import { forced } from './forced-test.js';
-import { finished } from './repair.js';
+import { canForce, finished } from './repair.js';
 
 type Branch = TSESTree.IfStatement | TSESTree.SwitchCase;
 
@@ -103,8 +102,8 @@ export function defaultRecovery(context: FixContext): Unnamed[] {
       const [condition, value] = widened(context, test, !side, lastNameOf(errorOf(owner) ?? owner) ?? '');
       const branch = branchOf(condition);
       const code = branch ? statementsOf(branch, value) : [];
-      const recovers = code.some((one) => !isInert(context, one));
-      return branch && (recovers || code.some((one) => endsProcess(context, one)))
+      const recovers = code.some((one) => !doesOnly(context, one, ...PASSIVE, 'abort', 'exit'));
+      return branch && (recovers || code.some((one) => mayDo(context, one, 'exit')))
         ? { owner, branch, condition, value, code, recovers }
         : [];
     });
@@ -116,7 +115,7 @@ export function defaultRecovery(context: FixContext): Unnamed[] {
   const own = code.slice(
     code.findIndex(
       (one) =>
-        !isLog(context, one) ||
+        !onlyRecords(context, one) ||
         !value ||
         !nodesIn(sourceCode, one).some(
           (part) =>
@@ -132,21 +131,24 @@ export function defaultRecovery(context: FixContext): Unnamed[] {
   const needsType = (use: TSESTree.Node): boolean =>
     own.some((one) => contains(one, use)) &&
     (use.parent?.type === T.MemberExpression ||
-      ('arguments' in (use.parent ?? use) && !isLog(context, use.parent ?? use)));
+      ('arguments' in (use.parent ?? use) && !onlyRecords(context, use.parent ?? use)));
   if (narrows && usesOf(sourceCode, errorOf(owner)).some(needsType)) return [];
 
   const throws = exitsOf(code).some(({ type }) => type === T.ThrowStatement);
+  const onlyLogs = (one: TSESTree.Node): boolean =>
+    onlyRecords(context, one) && doesOnly(context, one, 'log');
   const common = {
     applicability: safetyAsDefault(context, handler, own, alike),
     raisesAt: throws && finding.detail !== 'skipped' ? handler.parent : undefined,
     // The other errors keep their branches. Their log line can go once they are thrown.
     mayDrop: (one: TSESTree.Node) =>
-      (throws && (isLog(context, one) || (one.type === T.ReturnStatement && !one.argument))) ||
+      (throws && (onlyLogs(one) || (one.type === T.ReturnStatement && !one.argument))) ||
       code.some((twin) => isSameCode(sourceCode, [twin], [one])),
   };
   const autofix = { is: 'make-default', branch } as const;
-  const direct =
-    branch.type === T.IfStatement
+  const direct = !canForce(context, condition)
+    ? undefined
+    : branch.type === T.IfStatement
       ? unconditional(sourceCode, branch, forced(condition, value), own, code)
       : relabelled(branch, own.length === code.length);
   const copy = value && condition === branch.test && copied(sourceCode, branch, own);
@@ -234,7 +236,7 @@ function safetyAsDefault(
   if (hasOtherFailures(context, attempt)) return STOPS;
   const earlier = statementsBefore(code[0] ?? handler, handler.range[0]);
   const isAborted =
-    findings.some((one) => outcomesOf(one, analysis.entryPoints).some((outcome) => outcome.isAborted)) ||
+    findings.some((one) => outcomesOf(one, analysis).some((outcome) => outcome.isAborted)) ||
     earlier.some(
       (one) =>
         performs(context, one, 'abort') && !(one.type === T.IfStatement && alwaysLeaves(one.consequent)),

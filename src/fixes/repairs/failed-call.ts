@@ -3,77 +3,30 @@ import { contains, enclosingCatch, enclosingFunction, enclosingTry } from '../..
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { exitsOf } from '../../syntax/exits.js';
 import { declaredFunction } from '../../syntax/function-references.js';
-import {
-  isEmptyBlock,
-  isFunction,
-  isHandler,
-  type FunctionNode,
-  type Handler,
-} from '../../syntax/node-kinds.js';
+import { isFunction, isHandler, type Handler } from '../../syntax/node-kinds.js';
 import { discardOf, isChainCall, nextInChain, rejectionHandlerOf } from '../../syntax/promise-chain.js';
 import { assigneeOf, isCalled, isWritten } from '../../syntax/usage.js';
 import { globalPathOf, isParameter, usesOf, variableOf } from '../../syntax/variables.js';
 import { nodesIn } from '../../syntax/walk.js';
-import { SAFE, safeIf } from '../applicability.js';
-import type { FixContext, Source } from '../candidate.js';
-import { isKept, replaced, type Change, type Edit } from '../editing/change.js';
+import type { FixContext } from '../candidate.js';
+import { replaced, type Edit } from '../editing/change.js';
 import { isTested } from '../editing/dead-branch.js';
 import { layoutOf } from '../editing/layout.js';
 import { errorNameOf, substituted } from '../editing/names.js';
+import { inlined } from '../editing/inlined.js';
 import { deleted, hoisted } from '../editing/removal.js';
 import {
-  appended,
   awaitingStatement,
   enclosingStatement,
   isSameCode,
-  onlyExpression,
-  ownerEndedBy,
   statementsBefore,
 } from '../editing/statements.js';
-import {
-  directOperationsAt,
-  endsProcess,
-  isInert,
-  isLog,
-  localCallee,
-  NO_OPERATIONS,
-  operationsIn,
-  styleOf,
-} from '../preconditions/effects.js';
+import { directOperationsAt, localCallee, operationsIn } from '../calls.js';
+import { doesOnly, mayDo, onlyRecords, PASSIVE } from '../effects.js';
 import { hasOtherFailures } from '../preconditions/failures.js';
-import {
-  alwaysThrows,
-  attemptOf,
-  errorOf,
-  onlyRethrows,
-  safetyOfReaching,
-} from '../preconditions/handlers.js';
+import { alwaysThrows, attemptOf, errorOf, styleOf } from '../preconditions/handlers.js';
 import { forced, forcedGuard, isPreferred, limitsIn } from './forced-test.js';
-import { newExitOf, type Repair } from './repair.js';
-
-/** Puts the body of a function in the place of a call, with some edits inside. */
-export function inlined(
-  source: Source,
-  call: TSESTree.Node,
-  fn: FunctionNode,
-  edits: Change,
-): Edit | undefined {
-  const statement = discardOf(call) ?? awaitingStatement(call);
-  const only = onlyExpression(fn);
-  const returns =
-    fn.body === only ||
-    exitsOf([fn.body]).some((exit) => exit.type === T.ReturnStatement && isKept(exit, edits));
-  if (only && (returns || statement))
-    return hoisted(source, call, only.type === T.AwaitExpression ? only.argument : only, edits);
-  if (!statement) return isFunction(call.parent ?? call) ? hoisted(source, call, fn.body, edits) : undefined;
-  const isLast = ownerEndedBy(statement) === enclosingFunction(call) && !(returns && enclosingTry(statement));
-  if (isLast || (!returns && statement.type !== T.ReturnStatement))
-    return hoisted(source, statement, fn.body, edits);
-  if (statement.type !== T.ReturnStatement || fn.body.type !== T.BlockStatement || fn.async) return undefined;
-  return isEmptyBlock(fn.body)
-    ? replaced(statement.range, `return${layoutOf(source).semicolon}`)
-    : hoisted(source, statement, fn.body, [...edits, appended(source, fn.body, 'return')]);
-}
+import { canForce, newExitOf, type Repair } from './repair.js';
 
 /** Gives the first error to the handler of the second call. One that only logs it once more goes. */
 function handled(
@@ -87,13 +40,13 @@ function handled(
   const statement = code.type === T.TryStatement ? code : (discardOf(code) ?? awaitingStatement(code));
   const body = isHandler(second) ? second.body : undefined;
   const onlyLogs = body
-    ? isInert(context, body, NO_OPERATIONS) && !endsProcess(context, body) && exitsOf([body]).length === 0
+    ? doesOnly(context, body, ...PASSIVE) && exitsOf([body]).length === 0
     : globalPathOf(sourceCode, second)?.startsWith('console.');
   const isNeedless = (body && !nodesIn(sourceCode, body).some(isCalled)) ?? false;
-  const isLogged = statementsBefore(code, first.range[0]).some((one) => isLog(context, one));
+  const isLogged = statementsBefore(code, first.range[0]).some((one) => onlyRecords(context, one));
   if (
     onlyLogs &&
-    (isNeedless || isLogged) &&
+    (isNeedless || (isLogged && (!body || doesOnly(context, body, 'log')))) &&
     styleOf(context) !== 'callback' &&
     statement &&
     statement.type !== T.ReturnStatement
@@ -132,7 +85,10 @@ function guardAround(
   const attempt = enclosingTry(call);
   if (!attempt || !contains(handler, attempt)) return undefined;
   const isAlone =
-    !attempt.finalizer && statementsBefore(call, attempt.range[0]).every((one) => isInert(context, one));
+    !attempt.finalizer &&
+    statementsBefore(call, attempt.range[0]).every((one) =>
+      doesOnly(context, one, 'log', 'sleep', 'compute', 'abort'),
+    );
   return [
     attempt,
     isAlone && enclosingStatement(call)?.parent === attempt.block ? attempt.handler : undefined,
@@ -168,6 +124,7 @@ export function withoutSecondCall(
   );
   const steps = [...(recursion?.arguments ?? []), ...updates];
   const limits = isRecursive ? [...limitsIn(sourceCode, [handler], steps)] : [];
+  if (!limits.every(([test]) => canForce(context, test))) return [];
   if (limits.length > 0) return [{ ...base, change: limits.map(([test, value]) => forced(test, value)) }];
 
   // Another function may do more than repeat the operation, and an abort may also serve other errors.
@@ -178,7 +135,11 @@ export function withoutSecondCall(
     finding.operation === 'abort' &&
     (operationsIn(context, attempt).some((one) => one !== 'abort') || hasOtherFailures(context, attempt));
   const error = errorNameOf(sourceCode, handler);
-  if (!error || servesOthers || !(isRecursive || isSameCall)) return [];
+  // The arguments of the second call go with it.
+  const losesEffects = call.arguments.some(
+    (one) => !isFunction(one) && mayDo(context, one, 'write', 'record'),
+  );
+  if (!error || losesEffects || servesOthers || !(isRecursive || isSameCall)) return [];
   const [code, second] = guardAround(context, handler, call) ?? [];
   const isInline =
     enclosingFunction(call) === enclosingFunction(handler.body) &&
@@ -199,14 +160,12 @@ export function withoutSecondCall(
   const all = !code && isPreferred(guards, handler) ? [...guards, ...failed] : [...failed, ...guards];
   // An abort that cleans up after another error must not replace that error, so its logged failure is the end of it.
   const [outer, statement] = [enclosingCatch(handler.parent), awaitingStatement(call)];
-  const isLogged = statementsBefore(call, handler.range[0]).some((one) => isLog(context, one));
+  const isLogged = statementsBefore(call, handler.range[0]).some((one) => onlyRecords(context, one));
   if (finding.operation === 'abort' && !code && isLogged && statement && newExitOf(handler)) {
     const isCleanUp = outer && alwaysThrows(outer.body);
-    const isIdle = isCleanUp && onlyRethrows(outer) && safetyOfReaching(context, [outer.body]) === SAFE;
     all.splice(isCleanUp ? 0 : 1, 0, {
-      ...base,
+      between: [handler],
       change: [deleted(sourceCode, statement)],
-      applicability: safeIf(!!isIdle),
     });
   }
   // A recursion without a limit has no last attempt.

@@ -13,9 +13,10 @@ import { decided, isTested, withoutTest } from '../editing/dead-branch.js';
 import { readsClock, stepOf } from '../editing/loops.js';
 import { bodyOf, isRethrow, statementsAfter, statementsBefore } from '../editing/statements.js';
 import { isResponse } from '../preconditions/after-abort.js';
-import { isInert, NO_OPERATIONS, operationsIn, servesRetry } from '../preconditions/effects.js';
+import { operationsIn } from '../calls.js';
+import { doesOnly, PASSIVE } from '../effects.js';
 import { attemptOf, errorOf, safetyOfReaching } from '../preconditions/handlers.js';
-import { newExitOf, type Repair } from './repair.js';
+import { canForce, newExitOf, type Repair } from './repair.js';
 
 export const forced = (test: TSESTree.Node, value: boolean): Edit => replaced(test.range, String(value));
 
@@ -59,7 +60,7 @@ export function forcedGuard(context: FixContext, handler: Handler, repetition: T
     .filter((one) => contains(handler, one) && decisions.some(({ test }) => contains(one.test, test)))
     .sort((a, b) => b.range[0] - a.range[0])
     .find((one) => contains(one, repetition) || alwaysLeaves(one.consequent));
-  if (!guard) return [];
+  if (!guard || !canForce(context, guard.test)) return [];
   const value =
     guard === repetition ? alwaysLeaves(guard.consequent) : !contains(guard.consequent, repetition);
   const side = value ? guard.consequent : guard.alternate;
@@ -67,7 +68,7 @@ export function forcedGuard(context: FixContext, handler: Handler, repetition: T
     side && alwaysLeaves(side) ? [] : statementsAfter(guard).filter((one) => contains(handler, one));
   const code = [...(side ? bodyOf(side) : []), ...rest];
   const rethrows = isRethrow(exitsOf(code), errorOf(handler)) && code.some(alwaysLeaves);
-  const isSameFailure = rethrows && code.every((one) => isInert(context, one, NO_OPERATIONS));
+  const isSameFailure = rethrows && code.every((one) => doesOnly(context, one, ...PASSIVE));
   const closes = code.some((one) => operationsIn(context, one).includes('close'));
   return [
     {
@@ -81,7 +82,10 @@ export function forcedGuard(context: FixContext, handler: Handler, repetition: T
         closes ? RUNS_RECOVERY : SAFE,
       ),
       between: [handler],
-      mayDrop: (one) => one.range[0] > repetition.range[1] || servesRetry(context, one),
+      mayDrop: (one) =>
+        one.range[0] > repetition.range[1] ||
+        contains(one, finding.node) ||
+        doesOnly(context, one, ...PASSIVE, 'assign'),
     },
   ];
 }
@@ -91,7 +95,9 @@ export const isPreferred = ([guard]: readonly Repair[], handler: Handler): boole
   guard?.applicability?.tier === 'autofix' && !newExitOf(handler);
 
 /** Forces a test that no error makes true, or the condition to which a predicate or a constant takes it. */
-export function forcedDeadTest({ finding, analysis, sourceCode }: FixContext): Repair[] {
+export function forcedDeadTest(context: FixContext): Repair[] {
+  const { finding, analysis, sourceCode } = context;
+  const isPure = (test: TSESTree.Node): boolean => doesOnly(context, test, 'compute');
   const { node } = finding;
   const constant = sourceCode.getAncestors(node).findLast((one) => one.type === T.VariableDeclarator);
   const reads =
@@ -102,7 +108,13 @@ export function forcedDeadTest({ finding, analysis, sourceCode }: FixContext): R
     .decisions()
     .find(({ test, isConstant }) => isConstant && [node, ...reads].some((one) => contains(test, one)));
   const removal =
-    (analysis.errorTests.get(node)?.canBeTrue === false ? withoutTest(sourceCode, node) : undefined) ??
-    (decision && decided(sourceCode, decision.test, decision.side));
-  return removal && analysis.complete ? [{ change: removal.change, autofix: { is: 'remove-branch' } }] : [];
+    (analysis.errorTests.get(node)?.canBeTrue === false
+      ? withoutTest(sourceCode, node, isPure)
+      : undefined) ??
+    (decision && isPure(decision.test)
+      ? decided(sourceCode, decision.test, decision.side, isPure)
+      : undefined);
+  return removal && analysis.complete
+    ? [{ change: removal.change, autofix: { is: 'remove-branch', deadCode: removal.dropped ?? [] } }]
+    : [];
 }

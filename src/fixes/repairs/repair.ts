@@ -1,12 +1,14 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { exitsOf } from '../../syntax/exits.js';
-import type { Handler } from '../../syntax/node-kinds.js';
+import { isLoop, type Handler } from '../../syntax/node-kinds.js';
 import { isAwaited } from '../../syntax/usage.js';
-import { OTHER_WORK, SAFE, STOPS, type Applicability } from '../applicability.js';
+import { MENTIONS_RETRY, OTHER_WORK, SAFE, STOPS, weakest, type Applicability } from '../applicability.js';
 import type { FixContext, Unnamed } from '../candidate.js';
-import { ChangedText, isConsistent, removed, type Change } from '../editing/change.js';
-import { enclosingStatement, rangeWithComments } from '../editing/statements.js';
-import { droppedBy, isUnknownCall, reaches } from '../preconditions/effects.js';
+import { statementsDeletedBy } from '../editing/affected.js';
+import { ChangedText, isKept, type Change } from '../editing/change.js';
+import { enclosingStatement, siblingsAfter } from '../editing/statements.js';
+import { reaches } from '../calls.js';
+import { doesOnly, mayDo } from '../effects.js';
 import { announcesRetry } from '../preconditions/prose.js';
 import { simplified } from '../simplifier/simplified.js';
 import { fatesIn } from '../verification/recovery.js';
@@ -25,37 +27,50 @@ export function finished(context: FixContext, repairs: readonly Repair[]): Unnam
   const byText = new Map<string, Unnamed>();
   for (const { between, mayDrop, ...repair } of repairs) {
     const edits = simplified(context, repair.change, between);
-    if (!edits?.length || (mayDrop && !droppedBy(context, edits).every(mayDrop))) continue;
-    const change = between ? [...edits, ...withoutRetryComment(context, edits)] : edits;
-    const { text } = new ChangedText(sourceCode.text, change);
-    if (!byText.has(text)) byText.set(text, { ...repair, change, isRepair: true });
+    if (!edits?.length || (mayDrop && !statementsDeletedBy(sourceCode, edits).every(mayDrop))) continue;
+    const { text } = new ChangedText(sourceCode.text, edits);
+    const prose = between && leavesRetryProse(context, edits) ? MENTIONS_RETRY : SAFE;
+    const applicability = weakest(repair.applicability ?? SAFE, prose);
+    if (!byText.has(text)) byText.set(text, { ...repair, change: edits, applicability, isRepair: true });
   }
   return [...byText.values()];
 }
 
-/** Removes the comments about a retry that stand above its loop, its `try` or its call. */
-function withoutRetryComment({ sourceCode, finding: { node, handler } }: FixContext, change: Change): Change {
-  const statements = new Set([node, handler?.parent ?? node].flatMap((one) => enclosingStatement(one) ?? []));
-  return [...statements].flatMap((statement) => {
-    const range: TSESTree.Range = [rangeWithComments(sourceCode, statement)[0], statement.range[0]];
-    return announcesRetry(sourceCode.text.slice(...range)) && isConsistent([...change, removed(range)])
-      ? removed(range)
-      : [];
-  });
+/** Whether a string or a comment in or beside a removed retry still speaks of it. No change rewords the user's text. */
+function leavesRetryProse({ sourceCode, finding: { node, handler } }: FixContext, change: Change): boolean {
+  const statements = [node, handler?.parent ?? node].flatMap((one) => enclosingStatement(one) ?? []);
+  const endings = isLoop(node)
+    ? siblingsAfter(node)
+        .slice(0, 1)
+        .filter((one) => exitsOf([one]).length > 0)
+    : [];
+  return [...statements, ...endings]
+    .flatMap((one) => [
+      ...sourceCode.getCommentsBefore(one),
+      ...sourceCode.getTokens(one, { includeComments: true }),
+    ])
+    .some(
+      (token) =>
+        /^(?:String|Template|Line|Block)$/.test(token.type) &&
+        isKept(token, change) &&
+        announcesRetry(token.value),
+    );
 }
 
+/** Whether a condition can be replaced by a constant. It may count the attempts, but must do nothing else. */
+export const canForce = (context: FixContext, test: TSESTree.Node): boolean =>
+  doesOnly(context, test, 'assign', 'compute');
+
 /** The code must not be retried for another reason than the finding's operation. */
-export const safetyOfSingleAttempt = (context: FixContext, attempt: TSESTree.Node): Applicability =>
-  reaches(
+export function safetyOfSingleAttempt(context: FixContext, attempt: TSESTree.Node): Applicability {
+  const { analysis, finding } = context;
+  const awaitsOtherWork = reaches(
     context,
     attempt,
-    (node, root) =>
-      isAwaited(node) && isUnknownCall(context, node, root) && context.analysis.operationsAt(node).size === 0,
-  )
-    ? fatesIn(context.analysis, context.finding.call).includes('exits')
-      ? STOPS
-      : OTHER_WORK
-    : SAFE;
+    (node) => isAwaited(node) && analysis.operationsAt(node).size === 0 && mayDo(context, node, 'unknown'),
+  );
+  return !awaitsOtherWork ? SAFE : fatesIn(analysis, finding.call).includes('exits') ? STOPS : OTHER_WORK;
+}
 
 /** Where errors newly leave a retry whose handler has never given up. */
 export const newExitOf = (

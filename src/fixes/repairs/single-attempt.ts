@@ -11,7 +11,7 @@ import { nodesIn } from '../../syntax/walk.js';
 import type { FixContext, Source } from '../candidate.js';
 import { inserted, removed, replaced, spanOf, type Change, type Piece } from '../editing/change.js';
 import { indentAt, layoutOf, moved } from '../editing/layout.js';
-import { alwaysEnds, conditionsOf, falsifies, isControl, singlePass } from '../editing/loops.js';
+import { alwaysEnds, conditionsOf, falsifies, headOf, isControl, singlePass } from '../editing/loops.js';
 import { errorNameOf, substituted } from '../editing/names.js';
 import {
   bodyOf,
@@ -23,9 +23,10 @@ import {
   statementsAfter,
   type StatementList,
 } from '../editing/statements.js';
-import { testsOnlyError } from '../preconditions/effects.js';
+import { doesOnly } from '../effects.js';
+import { testsOnlyError } from '../preconditions/handlers.js';
 import { forced, forcedGuard, isPreferred, limitsIn } from './forced-test.js';
-import { newExitOf, type Repair } from './repair.js';
+import { canForce, newExitOf, type Repair } from './repair.js';
 
 /** The statements after a loop that run only if every attempt has failed, and the code that holds them. */
 function endingOf(
@@ -77,13 +78,42 @@ export function withoutLoop(context: FixContext, handler: TSESTree.CatchClause, 
   const steps = nodesIn(source, loop).flatMap((one) =>
     isWritten(one) && isControl(source, loop, one) ? (one.parent ?? []) : [],
   );
-  const between = [handler, ...(alwaysLeaves(attempt.block) ? rest : [])];
-  const limits = [...limitsIn(source, [handler, ...rest], steps)].map(([test, value]) => forced(test, value));
+  // What follows the `try` runs only after a failure if a success has left the loop already.
+  const afterFailure = alwaysLeaves(attempt.block) ? rest : [];
+  const between = [handler, ...afterFailure];
+  const isShared = afterFailure !== rest && !alwaysLeaves(body);
+  if (isShared && limitsIn(source, rest, steps).size > 0) return [];
+  const tests = [...limitsIn(source, between, steps)];
+  if (![...headOf(loop), ...tests.map(([test]) => test)].every((one) => canForce(context, one)))
+    return guards;
+  const limits = tests.map(([test, value]) => forced(test, value));
+  // An error that leaves the handler would skip what follows the `try`, and overtake its `finally`.
+  const canLeaveEarly =
+    !attempt.finalizer &&
+    ((afterFailure !== rest && !isShared) ||
+      rest.every((one) => doesOnly(context, one, 'log', 'sleep', 'assign')));
   const runsOut = 'right' in loop || limitsIn(source, conditionsOf(loop), steps).size > 0;
   const [ending, holders = []] = (runsOut ? endingOf(source, loop, handler, steps) : undefined) ?? [];
   // The counter no longer says how the loop has ended.
   const isReadLater = (use: TSESTree.Node): boolean => use.range[0] > (holders.at(-1) ?? loop).range[1];
   if (limitsIn(source, statementsAfter(loop).filter(isReadLater), steps).size > 0) return [];
+
+  // A single pass no longer evaluates `attempts++ < 3`, so code that runs after a success must not read that counter.
+  const failureOnly = [...headOf(loop), ...between, ...holders];
+  const isReadOnSuccess = (name: TSESTree.Node): boolean =>
+    usesOf(source, name).some(
+      (use) =>
+        !failureOnly.some((one) => contains(one, use)) &&
+        (!('update' in loop && loop.update && contains(loop.update, name)) ||
+          (use.range[0] >= loop.range[1] && ![attempt.block, ...rest].some(alwaysLeaves))),
+    );
+  if (
+    headOf(loop)
+      .flatMap((one) => nodesIn(source, one))
+      .filter(isWritten)
+      .some(isReadOnSuccess)
+  )
+    return guards;
 
   const once = [...pass, ...limits];
   const isEntered =
@@ -124,11 +154,11 @@ export function withoutLoop(context: FixContext, handler: TSESTree.CatchClause, 
         indent,
         copies.map((use) => substituted(wrapped(use), name)),
       );
-    const hasLaterExit = exitsOf(between.slice(1)).length > 0;
+    const staysInPlace = !canLeaveEarly || exitsOf(afterFailure).length > 0;
     return [
       {
         ...last,
-        change: hasLaterExit
+        change: staysInPlace
           ? once
           : [...once, ...leaving(jumps, code), removed([loop.range[1], spanOf(holders)[1]])],
       },
@@ -140,6 +170,8 @@ export function withoutLoop(context: FixContext, handler: TSESTree.CatchClause, 
     change: [...once, ...binding, ...leaving(repeats, rethrow)],
     raisesAt: newExitOf(handler, loop),
   };
+  // TypeScript rejects a function that no longer returns a value on every path.
+  const returnsValue = exitsOf([loop]).some((exit) => exit.type === T.ReturnStatement && exit.argument);
   // A rethrow would pass over the way in which the retry gives up.
   const hasOwnEnding =
     jumps.length > repeats.length ||
@@ -152,9 +184,11 @@ export function withoutLoop(context: FixContext, handler: TSESTree.CatchClause, 
         exitsOf([one]).some((exit) => !isJump(exit) && !isThrowOf(exit, name)),
     );
   return [
-    ...(isBounded || finding.operation === 'abort' ? [{ ...last, change: once }] : []),
+    ...(isBounded || (finding.operation === 'abort' && !(target.isTyped && returnsValue))
+      ? [{ ...last, change: once }]
+      : []),
     ...(isPreferred(guards, handler) ? guards : []),
-    ...(hasOwnEnding ? [] : [rethrowing]),
+    ...(hasOwnEnding || (!canLeaveEarly && !attempt.finalizer) ? [] : [rethrowing]),
     ...guards,
   ];
 }

@@ -1,32 +1,23 @@
 /* The third edit: the call of a retry helper is replaced by one call of its callback. */
-import { readSource } from '../../modules/file-system.js';
-import { enclosingCatch, enclosingFunction } from '../../syntax/enclosing.js';
+import { contains } from '../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { exitsOf } from '../../syntax/exits.js';
 import { declaredFunction } from '../../syntax/function-references.js';
 import { isFunction, type FunctionNode } from '../../syntax/node-kinds.js';
-import { chainEnd, discardOf, rejectionHandlerOf } from '../../syntax/promise-chain.js';
-import { lastNameOf } from '../../syntax/static-name.js';
+import { chainEnd, discardOf, isChainCall, rejectionHandlerOf } from '../../syntax/promise-chain.js';
 import { unwrapped } from '../../syntax/unwrapped.js';
-import { isCalled } from '../../syntax/usage.js';
+import { isCalled, isWritten } from '../../syntax/usage.js';
 import { isParameter, resolved, usesOf, variableOf } from '../../syntax/variables.js';
 import { nodesIn } from '../../syntax/walk.js';
-import {
-  HELPER_DOES_MORE,
-  NEEDS_REVIEW,
-  SAFE,
-  safeIf,
-  weakest,
-  type Applicability,
-} from '../applicability.js';
+import { HELPER_DOES_MORE, OTHER_SHAPE, SAFE, weakest, type Applicability } from '../applicability.js';
 import type { FixContext, Source } from '../candidate.js';
 import { replaced, type Edit } from '../editing/change.js';
 import { layoutOf } from '../editing/layout.js';
+import { inlined } from '../editing/inlined.js';
 import { namesIn } from '../editing/names.js';
 import { awaitingStatement } from '../editing/statements.js';
-import { hasExternalEffects, isInert, NO_OPERATIONS, operationsIn } from '../preconditions/effects.js';
-import { isSleep } from '../preconditions/sleep.js';
-import { inlined } from './failed-call.js';
+import { operationsIn, parsedFiles } from '../calls.js';
+import { doesOnly, effectsOf, type Effect } from '../effects.js';
 import { safetyOfSingleAttempt, type Repair } from './repair.js';
 
 export function withoutHelper(context: FixContext, call: TSESTree.CallExpression): Repair[] {
@@ -50,7 +41,7 @@ export function withoutHelper(context: FixContext, call: TSESTree.CallExpression
   )
     return [];
   const applicability = weakest(helper, safetyOfSingleAttempt(context, fn.body));
-  return [{ change: [edit], autofix: { is: 'remove-repeat', attempt: fn }, applicability, between: [] }];
+  return [{ change: [edit], applicability, between: [] }];
 }
 
 /** `send().catch(again)` and `bail(error)` pass the failure to the helper. */
@@ -77,34 +68,49 @@ function safetyOfHelper(
     .filter((one) => one !== work)
     .map((one) => declaredFunction(sourceCode, one) ?? resolved(sourceCode, one));
   const doesMore = (option: TSESTree.Node): boolean =>
-    !isInert(context, option, NO_OPERATIONS) ||
-    ['signal', 'timeout'].some((name) => namesIn(sourceCode, option).has(name));
+    [option, ...nodesIn(sourceCode, option).filter(isFunction)].some(
+      (one) => !doesOnly(context, one, 'log', 'compute', 'sleep'),
+    ) || ['signal', 'timeout'].some((name) => namesIn(sourceCode, option).has(name));
+  // To evaluate the arguments must have no effect, because that also happens without a fault.
+  const evaluated = [call.callee, ...call.arguments.filter((one) => !isFunction(one))];
+  if (!evaluated.every((one) => doesOnly(context, one, 'compute'))) return OTHER_SHAPE;
   // p-retry unwraps its AbortError.
-  if (options.some(doesMore) || namesIn(sourceCode, work).has('AbortError')) return HELPER_DOES_MORE;
+  const ofOptions =
+    options.some(doesMore) || namesIn(sourceCode, work).has('AbortError') ? HELPER_DOES_MORE : SAFE;
   const [callee] = analysis.calleesAt(call);
   // A policy object, such as cockatiel's, may combine the retry with other policies.
-  if (callee?.kind !== 'function')
-    return call.callee.type === T.Identifier
-      ? safeIf(options.every((one) => !lastNameOf(one)))
-      : HELPER_DOES_MORE;
-  const source = callee.node ? sourceCode : parse((callee.at && readSource(callee.at.file)) ?? '');
+  if (callee?.kind !== 'function') return call.callee.type === T.Identifier ? ofOptions : HELPER_DOES_MORE;
+  const source = callee.node ? sourceCode : callee.at && parsedFiles(analysis, parse)(callee.at.file);
   const helper =
     source &&
     nodesIn(source, source.ast)
       .filter(isFunction)
       .find(({ range }) => range[1] === callee.at?.end);
-  if (!helper || !passesOutcomeOn(source, helper)) return HELPER_DOES_MORE;
-  if (callee.node) return hasExternalEffects(context, helper) ? HELPER_DOES_MORE : SAFE;
-  // The analysis says nothing about the calls in another file. Those in a handler run only between attempts.
-  const isExtra = (node: TSESTree.Node): boolean =>
-    node.type === T.CallExpression &&
-    !enclosingCatch(node) &&
-    enclosingFunction(node) === helper &&
-    !isParameter(source, node.callee) &&
-    !isSleep(source, node) &&
-    awaitingStatement(node)?.type !== T.ReturnStatement &&
-    node !== helper.body;
-  return nodesIn(source, helper).some(isExtra) ? HELPER_DOES_MORE : NEEDS_REVIEW;
+  if (!helper) return OTHER_SHAPE;
+  const nodes = nodesIn(source, helper);
+  const handlers = nodes.flatMap((node) =>
+    node.type === T.CatchClause ? node : (rejectionHandlerOf(node) ?? []),
+  );
+  // The steps of the helper, apart from the call of the work and of the helper itself.
+  const steps = nodes.flatMap((node) => {
+    if (isWritten(node))
+      return contains(helper, variableOf(source, node)?.identifiers[0] ?? source.ast)
+        ? []
+        : (node.parent ?? []);
+    if (node.type !== T.CallExpression && node.type !== T.NewExpression) return [];
+    const isOwn = isParameter(source, node.callee) || declaredFunction(source, node.callee) === helper;
+    return isOwn || isChainCall(node) ? [] : node;
+  });
+  const afterFailure = (node: TSESTree.Node): boolean =>
+    handlers.some((handler) => contains(handler, node)) || node.parent?.type === T.ThrowStatement;
+  const exceeds = (node: TSESTree.Node, ...allowed: Effect[]): boolean =>
+    [...effectsOf(context, node, source)].some(
+      (effect) => !['compute', 'sleep', ...allowed].includes(effect),
+    );
+  if (steps.some((one) => !afterFailure(one) && exceeds(one))) return OTHER_SHAPE;
+  return passesOutcomeOn(source, helper) && !steps.some((one) => exceeds(one, 'log'))
+    ? ofOptions
+    : HELPER_DOES_MORE;
 }
 
 /** Whether a function returns the result of a call, and throws only errors that it has caught. */

@@ -31,7 +31,7 @@ export const autoCommitSettingOf = (finding: Finding): { setting: string; place:
   place: placeOf(finding),
 });
 
-/** Switches auto-commit off in the options of the reported call. Offsets that no transaction carries then stay uncommitted: no autofix. */
+/** Switches auto-commit off in the options of the reported call. */
 export function autoCommitOff({ finding, sourceCode }: FixContext): Candidate<'switchOff'>[] {
   const { node, client } = finding;
   const literalOf = (value: TSESTree.Node | undefined): TSESTree.ObjectExpression | undefined => {
@@ -46,12 +46,12 @@ export function autoCommitOff({ finding, sourceCode }: FixContext): Candidate<'s
   const setIn = (object: TSESTree.ObjectExpression, key: string): Candidate<'switchOff'>[] => {
     const setting = switchedOff(key);
     const given = propertyNamed(object, key);
-    const edit = !given
+    const change = !given
       ? appendedProperty(sourceCode, object, setting)
       : given.shorthand
-        ? replaced(given.range, setting)
-        : replaced(given.value.range, 'false');
-    return [{ change: [edit], messageId: 'switchOff', data: { setting } }];
+        ? [replaced(given.range, setting)]
+        : [replaced(given.value.range, 'false')];
+    return [{ change, messageId: 'switchOff', data: { setting } }];
   };
   const options = literalOf('arguments' in node ? node.arguments[0] : node);
   if (!options) return [];

@@ -6,11 +6,13 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { lastNameOf, memberName } from '../../syntax/static-name.js';
 import { variableOf } from '../../syntax/variables.js';
 import { isRowId, rowByProtocolCode, rowByProtocolName, type RowId } from '../../taxonomy/index.js';
+import { weakest } from '../applicability.js';
+import { safetyForOtherFiles } from '../preconditions/callers.js';
 import { alternatives, limited, type Candidate, type FixContext, type Source } from '../candidate.js';
 import { inserted, replaced, type Edit } from '../editing/change.js';
-import { withoutTest } from '../editing/dead-branch.js';
+import { withoutTest, type Removal } from '../editing/dead-branch.js';
 import { losesComment } from '../editing/statements.js';
-import { endsProcess, isInert, NO_OPERATIONS } from '../preconditions/effects.js';
+import { doesOnly, PASSIVE } from '../effects.js';
 import { safetyOfReaching } from '../preconditions/handlers.js';
 
 type MessageIds = 'spell' | 'askCause' | 'find' | 'table' | 'removeTest';
@@ -21,12 +23,21 @@ export function liveTest(context: FixContext): Candidate<MessageIds>[] {
   if (finding.quoted?.['property'] === 'throws') return table(context);
   const live = [...respelled(context), ...withoutTypo(context), ...testsNestedError(context)];
   // The branch will run for errors that have never reached it.
-  const branch = live.length > 0 ? withoutTest(context.sourceCode, finding.node)?.dropped : [];
+  const branch = live.length > 0 ? withoutDeadTest(context)?.dropped : [];
   return [
-    ...limited(live, safetyOfReaching(context, branch ?? [finding.handler ?? finding.node])),
+    ...limited(
+      live,
+      weakest(
+        safetyOfReaching(context, branch ?? [finding.handler ?? finding.node]),
+        safetyForOtherFiles(context),
+      ),
+    ),
     ...alternatives(removal(context)),
   ];
 }
+
+const withoutDeadTest = (context: FixContext): Removal | undefined =>
+  withoutTest(context.sourceCode, context.finding.node, (test) => doesOnly(context, test, 'compute'));
 
 /** The value that a test compares with. A finding is at a whole comparison, or at the value itself in a `case` or a list. */
 const expectedIn = (test: TSESTree.Node): TSESTree.Node =>
@@ -34,9 +45,8 @@ const expectedIn = (test: TSESTree.Node): TSESTree.Node =>
 
 /** Removes a dead test. One that guards a recovery is worth repairing instead: without it, no report would recall the missing recovery. */
 function removal(context: FixContext): Candidate<MessageIds>[] {
-  const removed = withoutTest(context.sourceCode, context.finding.node);
-  const recovers = (code: TSESTree.Node): boolean =>
-    !isInert(context, code, NO_OPERATIONS) || endsProcess(context, code);
+  const removed = withoutDeadTest(context);
+  const recovers = (code: TSESTree.Node): boolean => !doesOnly(context, code, ...PASSIVE);
   return removed && !losesComment(context.sourceCode, removed.change) && !removed.dropped?.some(recovers)
     ? [{ change: removed.change, messageId: 'removeTest' }]
     : [];

@@ -14,7 +14,7 @@ import type { Candidate, FixContext } from '../candidate.js';
 import { guarded } from '../editing/abort-guard.js';
 import { inserted, replaced, type Change } from '../editing/change.js';
 import { allowsParallelSends, inTurn } from '../editing/in-turn.js';
-import { skipsCleanup } from '../preconditions/effects.js';
+import { skipsCleanup } from '../preconditions/skipped-work.js';
 
 type MessageIds = 'await' | 'awaitAll' | 'loop' | 'makeAsync' | 'waitThenAbort';
 

@@ -15,9 +15,7 @@ export function guardedAbort(context: FixContext): Candidate<'guard'>[] {
   // A guard would keep the abort's own handler from running.
   if (!isUnguarded(node)) return [];
   const change = guarded(context, node);
-  return change.length > 0 && !isTested(context)
-    ? [{ change, autofix: { is: 'guard-abort', handler }, messageId: 'guard' }]
-    : [];
+  return change.length > 0 && !isTested(context) ? [{ change, messageId: 'guard' }] : [];
 }
 
 /** Whether an outer handler tests the abort's error, which it would no longer get. */

@@ -9,7 +9,6 @@ import { inserted, replaced } from '../editing/change.js';
 import { endingWith, rethrown } from '../editing/rethrow.js';
 import { lastExpression } from '../editing/statements.js';
 import { defaultRecovery } from '../repairs/default-recovery.js';
-import { exiting } from './no-abort-after-commit/exiting.js';
 import { wholeHandler, type WholeHandlerIds } from './no-abort-after-commit/whole-handler.js';
 
 type MessageIds = 'rethrow' | 'removeCatch' | 'makeDefault' | 'exitCode' | 'callBack' | WholeHandlerIds;
@@ -20,7 +19,7 @@ export function surfaced(context: FixContext): Candidate<MessageIds>[] {
   const defaults = named('makeDefault', defaultRecovery(context));
   if (detail === 'skipped') return defaults;
   const others = isFunction(node) ? fromFunction(context, node) : rethrown(context, node);
-  return alternatives<MessageIds>([...wholeHandler(context), ...defaults, ...others, ...exiting(context)]);
+  return alternatives<MessageIds>([...wholeHandler(context), ...defaults, ...others]);
 }
 
 function fromFunction(context: FixContext, node: FunctionNode): Candidate<MessageIds>[] {

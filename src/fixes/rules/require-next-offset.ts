@@ -1,6 +1,6 @@
 import { profileOf } from '../../clients/index.js';
 import { constantOf } from '../../syntax/constants.js';
-import { contains } from '../../syntax/enclosing.js';
+import { contains, enclosingCatch } from '../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { referencesTo } from '../../syntax/function-references.js';
 import { isFunction } from '../../syntax/node-kinds.js';
@@ -9,7 +9,7 @@ import { calledMethod, lastNameOf, memberName } from '../../syntax/static-name.j
 import { unwrapped } from '../../syntax/unwrapped.js';
 import { isCalled } from '../../syntax/usage.js';
 import { initialiserOf, isGlobalName, isReassigned, resolved, variableOf } from '../../syntax/variables.js';
-import { safeIf } from '../applicability.js';
+import { MAY_BE_NEXT, SAFE } from '../applicability.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { inserted, replaced, type Piece } from '../editing/change.js';
 import { statementsBefore } from '../editing/statements.js';
@@ -31,8 +31,10 @@ export function nextOffset(context: FixContext): Candidate<MessageIds>[] {
   if (!from) return [];
   const next = isNumber ? nextNumber(from) : hasBigInt ? nextDigits(from) : nextDigitsByNumber(from);
   const edit = node.shorthand ? inserted(node.range[1], ': ', ...next) : replaced(node.value.range, ...next);
-  const applicability = safeIf(isRecordOffset(context, from) && isForThisCall(context, node));
-  return [{ change: [edit], autofix: { is: 'next-offset' }, applicability, messageId: 'addOne' }];
+  // A handler may intend to resume at the failed record.
+  const isProcessedOffset =
+    isRecordOffset(context, from) && isForThisCall(context, node) && !enclosingCatch(node);
+  return [{ change: [edit], applicability: isProcessedOffset ? SAFE : MAY_BE_NEXT, messageId: 'addOne' }];
 }
 
 /** How many expressions and variables are followed back from an offset. */

@@ -13,18 +13,19 @@ import { namesIn, sharesVariables } from '../editing/names.js';
 import {
   enclosingStatement,
   inBlock,
+  isUsing,
   listOf,
   prepended,
   rangeWithComments,
   removedWithLine,
   statementsBefore,
 } from '../editing/statements.js';
-import { ENDS, performs } from '../preconditions/effects.js';
+import { performs } from '../calls.js';
 
 type MessageIds =
   'abortBefore' | 'wrap' | 'beginBefore' | 'beginBeforeThenCommit' | 'assign' | 'assignThenCommit';
 
-/** Suggestions for a transaction that is left open. Only the author can say what an abort means there, so none is an autofix. */
+/** Suggestions for a transaction that is left open. */
 export function transactionEnd(context: FixContext): Candidate<MessageIds>[] {
   // An abort rejects the sends in flight, and nothing handles the rejection of a floating one.
   const owner = enclosingFunction(context.finding.call) ?? context.sourceCode.ast;
@@ -49,7 +50,12 @@ interface Beginning {
 function beginningOf({ finding, sourceCode }: FixContext): Beginning | undefined {
   const { node, client } = finding;
   const statement = enclosingStatement(node);
-  if (!statement || node.type !== T.CallExpression || node.parent.type !== T.AwaitExpression)
+  if (
+    !statement ||
+    isUsing(statement) ||
+    node.type !== T.CallExpression ||
+    node.parent.type !== T.AwaitExpression
+  )
     return undefined;
   const target = node.parent.parent;
   if (!hasAbortMethod(client)) return undefined;
@@ -132,7 +138,9 @@ function abortedBefore(context: FixContext, begin: Beginning): Candidate<Message
     (exit) =>
       exit.range[0] > statement.range[1] &&
       (!scope || contains(scope, exit)) &&
-      ![...statementsBefore(exit, statement.range[1]), exit].some((one) => performs(context, one, ...ENDS)),
+      ![...statementsBefore(exit, statement.range[1]), exit].some((one) =>
+        performs(context, one, 'abort', 'commit'),
+      ),
   );
   const candidate = (chosen: readonly Exit[], isLastResort: boolean): Candidate<MessageIds> => ({
     change: chosen.flatMap((exit) => withAbort(context, exit, abort)),
@@ -169,7 +177,8 @@ function wrappedInTry(context: FixContext, { statement, abort }: Beginning): Can
   const [first] = work;
   const last = work.at(-1);
   if (end < 0 || !first || !last || enclosingFunction(statement)?.async !== true) return [];
-  if (sharesVariables(sourceCode, work, list.slice(end))) return [];
+  // In a new block, a `using` declaration would release its resource before the commit.
+  if (work.some(isUsing) || sharesVariables(sourceCode, work, list.slice(end))) return [];
 
   if (work.some(({ type }) => type === T.TryStatement) || !isFirstOnLine(sourceCode, first.range[0]))
     return [];

@@ -39,7 +39,7 @@ export function requiredSetting({ finding, sourceCode, target }: FixContext): Ca
   const all = quoted?.['settings'];
   if (all !== undefined && node.type === T.ObjectExpression) {
     const settings = target.syntax >= 2020 ? all : all.replace(/(-?\d+)n\b/, 'BigInt($1)');
-    const change = [appendedProperty(sourceCode, node, ...settings.split(', '))];
+    const change = appendedProperty(sourceCode, node, ...settings.split(', '));
     return [{ change, messageId: 'setAll', data: { settings } }];
   }
   const setting = quoted?.['setting'];
@@ -51,5 +51,5 @@ export function requiredSetting({ finding, sourceCode, target }: FixContext): Ca
   if (node.type === T.Property && !node.shorthand) return candidate([replaced(node.value.range, value)]);
   // A nested setting belongs in an object of its own.
   if (node.type !== T.ObjectExpression || setting.includes('.')) return [];
-  return candidate([appendedProperty(sourceCode, node, ...`${setting}: ${value}`.split(', '))]);
+  return candidate(appendedProperty(sourceCode, node, ...`${setting}: ${value}`.split(', ')));
 }

@@ -61,3 +61,17 @@ export function changeOf(
   }
   return edits;
 }
+
+/** The smallest node of the linted text that holds all the old code in a node of a draft. Undefined if all of that is new. */
+export function sourceOf(
+  { sourceCode }: FixContext,
+  { origins }: Draft,
+  { range }: TSESTree.Node,
+): TSESTree.Node | undefined {
+  const offsets = origins.slice(...range).filter((at) => at !== undefined);
+  if (offsets.length === 0) return undefined;
+  const [start, last] = [offsets.reduce((a, b) => Math.min(a, b)), offsets.reduce((a, b) => Math.max(a, b))];
+  let node = sourceCode.getNodeByRangeIndex(start) ?? sourceCode.ast;
+  while (node.parent && node.range[1] <= last) node = node.parent;
+  return node;
+}

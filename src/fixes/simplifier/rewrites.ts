@@ -4,23 +4,22 @@ import { enclosingFunction } from '../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { alwaysLeaves, exitsOf, isJump } from '../../syntax/exits.js';
 import { isBoolean, isEmptyBlock, isFunction, isHandler, isLoop } from '../../syntax/node-kinds.js';
-import { discardOf, isChainCall, rejectionHandlerOf } from '../../syntax/promise-chain.js';
-import { isAddedTo, isWritten } from '../../syntax/usage.js';
+import { discardOf, isChainCall } from '../../syntax/promise-chain.js';
+import { isWritten } from '../../syntax/usage.js';
 import { globalPathOf, usesOf } from '../../syntax/variables.js';
 import { nodesIn } from '../../syntax/walk.js';
 import type { Source } from '../candidate.js';
 import { inserted, removed, replaced, spanOf, type Change, type Piece } from '../editing/change.js';
-import { decided, withoutItem, withoutTest } from '../editing/dead-branch.js';
+import { decided, isTested, withoutItem, withoutTest, type IsPure } from '../editing/dead-branch.js';
 import { indentAt, lineBreakAt, moved } from '../editing/layout.js';
-import { alwaysEnds, isSinglePass, readsClock, singlePass } from '../editing/loops.js';
-import { substituted } from '../editing/names.js';
+import { alwaysEnds, headOf, isSinglePass, singlePass } from '../editing/loops.js';
 import { deleted, hoisted, withoutHandler } from '../editing/removal.js';
 import {
   bodyOf,
   declaresNames,
-  enclosingStatement,
   isRethrow,
   isSameCode,
+  isUsing,
   listOf,
   onlyExpression,
   ownerEndedBy,
@@ -30,16 +29,22 @@ import {
   siblingsAfter,
   withParentheses,
 } from '../editing/statements.js';
-import { isPure } from '../preconditions/effects.js';
 import { attemptOf, errorOf } from '../preconditions/handlers.js';
 import type { Target } from '../target.js';
 
-type Rewrite = (source: Source, node: TSESTree.Node, target: Target) => Change | false | undefined;
+/** What a rewrite may know besides the tree. */
+interface Facts {
+  readonly target: Target;
+  readonly isPure: IsPure;
+}
 
-const foldConstant: Rewrite = (source, node) => {
-  if (isBoolean(node)) return decided(source, node, node.value)?.change;
-  const value = node.type === T.BinaryExpression ? constantOf(source, node, () => false) : undefined;
-  return value !== undefined && [replaced(node.range, String(value))];
+type Rewrite = (source: Source, node: TSESTree.Node, facts: Facts) => Change | false | undefined;
+
+/** Decides a constant condition, such as `attempt > 1` once the counter no longer counts. */
+const foldConstant: Rewrite = (source, node, { isPure }) => {
+  if (isBoolean(node)) return decided(source, node, node.value, isPure)?.change;
+  const value = node.type === T.BinaryExpression && isTested(node) ? constantOf(source, node) : undefined;
+  return typeof value === 'boolean' && [replaced(node.range, String(value))];
 };
 
 const removeDeadCode: Rewrite = (source, node) => {
@@ -48,13 +53,13 @@ const removeDeadCode: Rewrite = (source, node) => {
 };
 
 /** Removes a test whose sides do the same. */
-const mergeBranches: Rewrite = (source, node) => {
+const mergeBranches: Rewrite = (source, node, { isPure }) => {
   if (node.type === T.ConditionalExpression)
     return (
       isSameCode(source, [node.consequent], [node.alternate]) &&
-      isPure(source, node.test) && [hoisted(source, node, node.alternate)]
+      isPure(node.test) && [hoisted(source, node, node.alternate)]
     );
-  if (node.type !== T.IfStatement || !isPure(source, node.test)) return undefined;
+  if (node.type !== T.IfStatement || !isPure(node.test)) return undefined;
   const { test, consequent, alternate } = node;
   if (alternate && isEmptyBlock(alternate)) return [deleted(source, alternate)];
   if (alternate && isEmptyBlock(consequent))
@@ -82,7 +87,7 @@ const mergeEnds: Rewrite = (source, node) => {
         inserted(
           node.range[1],
           lineBreakAt(source, node),
-          ...moved(source, own.range, indentAt(source, node.range[0])),
+          ...moved(source, other.range, indentAt(source, node.range[0])),
         ),
       ]
     );
@@ -98,7 +103,7 @@ const mergeEnds: Rewrite = (source, node) => {
 };
 
 /** Removes a case that does what the default does, and a `switch` that has nothing else. */
-const mergeCases: Rewrite = (source, node) => {
+const mergeCases: Rewrite = (source, node, { isPure }) => {
   if (node.type !== T.SwitchCase) return undefined;
   const { parent, test, consequent } = node;
   const fallback = parent.cases.find((one) => !one.test)?.consequent ?? [];
@@ -106,10 +111,14 @@ const mergeCases: Rewrite = (source, node) => {
     return (
       consequent.some(alwaysLeaves) &&
       isSameCode(source, consequent, fallback) &&
-      withoutTest(source, test)?.change
+      withoutTest(source, test, isPure)?.change
     );
   const isAlone =
-    parent.cases.length === 1 && consequent.length > 0 && listOf(parent) && !exitsOf(consequent).some(isJump);
+    parent.cases.length === 1 &&
+    isPure(parent.discriminant) &&
+    consequent.length > 0 &&
+    listOf(parent) &&
+    !exitsOf(consequent).some(isJump);
   return (
     isAlone && [
       replaced(parent.range, ...moved(source, spanOf(consequent), indentAt(source, parent.range[0]))),
@@ -145,15 +154,19 @@ const removeJump: Rewrite = (source, node) => {
   return isJump(node) && !node.label && isSinglePass(ownerEndedBy(node)) && [deleted(source, node)];
 };
 
-const removeLoop: Rewrite = (source, node) => {
+const removeLoop: Rewrite = (source, node, { isPure }) => {
   if (!isLoop(node)) return undefined;
   if (isSinglePass(node)) return !exitsOf([node.body]).some(isJump) && [hoisted(source, node, node.body)];
   if (!alwaysEnds(source, node, node.body)) return undefined;
   const jumps = exitsOf([node.body]).filter(isJump);
+  // The update of a `for` does not run if its body always leaves.
+  const head = headOf(node).filter(
+    (one) => !('update' in node && one === node.update && alwaysLeaves(node.body)),
+  );
   const isIf =
     node.type === T.WhileStatement && jumps.every((jump) => !jump.label && ownerEndedBy(jump) === node);
   return (
-    singlePass(source, node) ??
+    (head.every(isPure) ? singlePass(source, node) : undefined) ??
     (isIf && [
       replaced([node.range[0], node.range[0] + 'while'.length], 'if'),
       ...jumps.map((jump) => deleted(source, jump)),
@@ -162,49 +175,30 @@ const removeLoop: Rewrite = (source, node) => {
 };
 
 /** Removes a variable that is only assigned. */
-const removeStores: Rewrite = (source, node) => {
-  if (node.type !== T.VariableDeclarator || node.parent.kind.includes('using')) return undefined;
+const removeStores: Rewrite = (source, node, { isPure }) => {
+  if (node.type !== T.VariableDeclarator || isUsing(node.parent)) return undefined;
   const uses = source.getDeclaredVariables(node).flatMap(({ identifiers }) => usesOf(source, identifiers[0]));
   const stores = uses.map((use) => (isWritten(use) && use.parent ? discardOf(use.parent) : undefined));
   if (!listOf(node.parent) || !stores.every((one) => one !== undefined) || !isLocal(source, node))
     return undefined;
-  // A call in a handler is taken to classify the error, or to compute a delay.
-  const isInHandler = (code: TSESTree.Node): boolean =>
-    source
-      .getAncestors(code)
-      .some((one) => one.type === T.CatchClause || rejectionHandlerOf(one.parent ?? one) === one);
-  const hasEffect = (code: TSESTree.Node): boolean =>
-    nodesIn(source, code).some(
-      (one) =>
-        one.type === T.AwaitExpression ||
-        isAddedTo(one) ||
-        ('callee' in one && !isInHandler(one) && !readsClock(source, one.callee)),
-    );
+  const values = [
+    node,
+    ...uses.map(({ parent }) => (parent?.type === T.AssignmentExpression ? parent.right : null)),
+  ];
   const declaration = withoutItem(node.parent.declarations, node)?.change ?? [deleted(source, node.parent)];
-  return ![node, ...stores].some(hasEffect) && [...declaration, ...stores.map((one) => deleted(source, one))];
+  return (
+    values.every((one) => !one || isPure(one)) && [
+      ...declaration,
+      ...stores.map((one) => deleted(source, one)),
+    ]
+  );
 };
 
 /** Whether a draft has all the uses of a variable. */
 const isLocal = ({ ast }: Source, { parent }: TSESTree.VariableDeclarator): boolean =>
   parent.parent !== ast || ast.body.length > 1;
 
-/** Replaces a counter that no longer counts with its value. */
-const inlineCounter: Rewrite = (source, node) => {
-  if (node.type !== T.VariableDeclarator || node.parent.kind !== 'let' || !isLocal(source, node))
-    return undefined;
-  const [use] = usesOf(source, node.id);
-  const value = use && constantOf(source, use);
-  if (!use || value === undefined) return undefined;
-  const [before, after] = [source.getTokenBefore(use), source.getTokenAfter(use)];
-  // An error that counts the attempts has counted one.
-  const text = String(
-    enclosingStatement(use)?.type === T.ThrowStatement && use.parent?.type === T.TemplateLiteral ? 1 : value,
-  );
-  const isInTemplate = use.parent?.type === T.TemplateLiteral && before && after;
-  return [isInTemplate ? replaced([before.range[1] - 2, after.range[0] + 1], text) : substituted(use, text)];
-};
-
-const removeBinding: Rewrite = (source, node, { syntax, isTyped }) =>
+const removeBinding: Rewrite = (source, node, { target: { syntax, isTyped } }) =>
   node.type === T.CatchClause &&
   node.param?.type === T.Identifier &&
   (syntax >= 2019 || isTyped) &&
@@ -245,7 +239,6 @@ export const REWRITES = [
   removeJump,
   removeLoop,
   removeStores,
-  inlineCounter,
   removeBinding,
   removeMember,
   removeAsync,

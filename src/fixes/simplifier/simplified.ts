@@ -1,20 +1,22 @@
 /* Tidies up after an edit, by rewriting a draft until no rewrite applies. What could be rewritten before the edit is the author's, and stays. */
 import { contains, enclosingFunction, topLevelOf } from '../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { isBoolean, isLoop } from '../../syntax/node-kinds.js';
+import { isBoolean, isEmptyBlock, isLoop } from '../../syntax/node-kinds.js';
 import { nodesIn } from '../../syntax/walk.js';
 import type { FixContext } from '../candidate.js';
 import { removed, spanOf, type Change } from '../editing/change.js';
 import { isTested } from '../editing/dead-branch.js';
 import { alwaysEnds } from '../editing/loops.js';
-import { withoutBackoff } from './backoff.js';
-import { changeOf, edited, originalOf, type Draft } from './draft.js';
+import { deleted } from '../editing/removal.js';
+import { doesOnly } from '../effects.js';
+import { isBackoff } from './backoff.js';
+import { changeOf, edited, originalOf, sourceOf, type Draft } from './draft.js';
 import { REWRITES } from './rewrites.js';
 
 const MAX_STEPS = 40;
 
 /**
- * An edit together with the simplifications that it allows. Undefined if it leaves a constant condition, or a loop that runs once.
+ * An edit together with the simplifications that it allows. Undefined if it leaves a constant condition, an empty branch, or a loop that runs once.
  *
  * @param between - The code that ran between two attempts, if the edit removes a retry.
  */
@@ -59,21 +61,25 @@ function nextStep(
 ): Change | undefined {
   for (const node of between.length > 0 ? nodes.filter(({ type }) => type === T.ExpressionStatement) : []) {
     const old = originalOf(context, draft, node);
-    const change =
-      old && between.some((code) => contains(code, old)) && withoutBackoff(context, draft.source, node, old);
-    if (change) return change;
+    if (old && between.some((code) => contains(code, old)) && isBackoff(context, node, old))
+      return [deleted(draft.source, node)];
   }
+  const wasPure = (old: TSESTree.Node | undefined): boolean => !old || doesOnly(context, old, 'compute');
+  const before = { target: context.target, isPure: wasPure };
+  const now = { ...before, isPure: (node: TSESTree.Node) => wasPure(sourceOf(context, draft, node)) };
   for (const rewrite of REWRITES)
     for (const node of nodes) {
-      const change = rewrite(draft.source, node, context.target);
+      const change = rewrite(draft.source, node, now);
       const old = change && originalOf(context, draft, node);
-      if (change && !(old && rewrite(context.sourceCode, old, context.target))) return change;
+      if (change && !(old && rewrite(context.sourceCode, old, before))) return change;
     }
   return undefined;
 }
 
 const hasLeftover = (context: FixContext, draft: Draft, nodes: readonly TSESTree.Node[]): boolean =>
   nodes.some((node) => {
+    if (node.type === T.IfStatement && isEmptyBlock(node.consequent))
+      return !isEmptyBlock(originalOf(context, draft, node.consequent) ?? node);
     if (!isLoop(node)) return isBoolean(node) && isTested(node) && !originalOf(context, draft, node);
     const old = originalOf(context, draft, node);
     return (

@@ -25,7 +25,7 @@ export function compareFindings(
   const old = originalFindings(before);
   const now = findingsByKey(after, toOld);
   // A producer that was kept all along is reported once its error is no longer swallowed or retried. Only a branch that becomes reachable
-  // can add a reuse, and `losesRecovery` finds a producer that is newly kept.
+  // can add a reuse, and `safetyOfBreakages` finds a producer that is newly kept.
   const mayUncoverReuse = resolved.every(({ kind }) => kind !== 'dead-test');
   for (const [key, { kind }] of now) if (mayUncoverReuse && kind === 'defunct-reuse') now.delete(key);
   // A corrected test reaches its recovery, which unknown errors have skipped all along.

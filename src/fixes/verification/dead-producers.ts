@@ -56,8 +56,8 @@ export function safetyOfKeptProducer(
 ): Applicability {
   if (!hasKind(resolved, ABOUT_RECOVERY) || hasKind(after.allFindings, ABOUT_RECOVERY)) return SAFE;
   const consumers = after.entryPoints.filter(({ node }) => isConsumerCallback(source, node));
-  const isResolved = ({ operation, row }: Breakage): boolean =>
-    resolved.some((one) => one.operation === operation && [...one.rows].some((other) => other === row));
+  const isResolved = ({ operation, rows }: Breakage): boolean =>
+    resolved.some((one) => one.operation === operation && [...one.rows].some((row) => rows.includes(row)));
   if (breakagesOf(consumers, (offset) => offset).some((one) => one.fate === 'kept' && isResolved(one)))
     return KEPT_PRODUCER;
   const isKept = after.entryPoints.some(

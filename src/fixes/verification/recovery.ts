@@ -1,8 +1,9 @@
 /* Compares what becomes of a producer that an error has broken, before and after a change. */
 import type { Analysis, EntryPoint, ErrorOutcome, Fate, Finding } from '../../analysis/result.js';
+import { oncePer } from '../../cache/memoize.js';
 import { profileOf } from '../../clients/index.js';
 import { breaksOnFailedEnd, breaksOnFailedSend } from '../../clients/possible-clients.js';
-import { contains } from '../../syntax/enclosing.js';
+import { firstIndexWhere } from '../../first-index.js';
 import type { TSESTree } from '../../syntax/estree.js';
 import { categoryOf, isCanonicalName } from '../../taxonomy/index.js';
 import {
@@ -14,6 +15,7 @@ import {
   NEEDS_REVIEW,
   ONLY_LOGGED,
   SAFE,
+  STAYS_UP,
   STILL_OPEN,
   UNRESOLVED,
   weakest,
@@ -22,40 +24,57 @@ import {
 import type { ToOld } from '../editing/change.js';
 
 /** One error after which a new producer is needed, and what one path does with the old one. */
-export interface Breakage extends Pick<ErrorOutcome, 'operation' | 'fate'> {
+export interface Breakage extends Pick<ErrorOutcome, 'operation' | 'fate' | 'isFailure'> {
   /** The offset of the failed call in the old text; undefined for a call that the change adds. */
   readonly at: number | undefined;
-  readonly row: string;
+  readonly rows: readonly string[];
 }
 
 export const breakagesOf = (entryPoints: readonly EntryPoint[], toOld: ToOld): Breakage[] =>
   entryPoints
     .flatMap(({ outcomes }) => outcomes)
-    .flatMap(({ call, client, operation, rows, fate }) => {
-      const at = toOld(call.range[0]);
+    .flatMap(({ call, client, operation, rows: all, fate, isFailure }) => {
       const isEnd = operation === 'commit' || operation === 'abort';
       const breaksAlways =
         operation === 'send' ? breaksOnFailedSend(client) : isEnd && breaksOnFailedEnd(client);
-      return [...rows]
-        .filter((row) => breaksAlways || categoryOf(row, operation) === 'application-recoverable')
-        .map((row) => ({ at, operation, row, fate }));
+      const rows = [...all].filter(
+        (row) => breaksAlways || categoryOf(row, operation) === 'application-recoverable',
+      );
+      return rows.length > 0 ? { at: toOld(call.range[0]), operation, rows, fate, isFailure } : [];
     });
 
 export const RECOVERED: readonly Fate[] = ['replaced', 'closed', 'exits'];
 const CARRIED_ON: readonly Fate[] = ['kept', 'returned'];
 export const NEVER_REUSED: readonly Fate[] = ['replaced', 'exits', 'discarded'];
 
-const errorsWith = (breakages: readonly Breakage[], fates: readonly Fate[]): Set<string> =>
-  new Set(
-    breakages
-      .filter(({ fate }) => fates.includes(fate))
-      .map(({ at, operation, row }) => `${at ?? 'new'} ${operation} ${row}`),
-  );
+const keyOf = ({ at, operation }: Breakage): string => `${at ?? 'new'} ${operation}`;
 
-/** Whether the producer is now kept after an error that used to close it, replace it or end the process. */
-export function losesRecovery(before: readonly Breakage[], after: readonly Breakage[]): boolean {
-  const [was, is] = [errorsWith(before, RECOVERED), errorsWith(after, RECOVERED)];
-  return [...errorsWith(after, CARRIED_ON)].some((error) => was.has(error) && !is.has(error));
+/** Tells whether an error of a call is among the breakages that pass a test. */
+function lookUp(
+  all: readonly Breakage[],
+  test: (one: Breakage) => boolean,
+): (one: Breakage, row: string) => boolean {
+  const byCall = new Map<string, Breakage[]>();
+  for (const one of all.filter(test)) if (!byCall.get(keyOf(one))?.push(one)) byCall.set(keyOf(one), [one]);
+  return (one, row) => byCall.get(keyOf(one))?.some(({ rows }) => rows.includes(row)) ?? false;
+}
+
+/** Compares what becomes of the broken producers before and after a change. */
+export function safetyOfBreakages(before: readonly Breakage[], after: readonly Breakage[]): Applicability {
+  const isRecovered = ({ fate }: Breakage): boolean => RECOVERED.includes(fate);
+  const [wasRecovered, isStillRecovered] = [lookUp(before, isRecovered), lookUp(after, isRecovered)];
+  const losesRecovery = (one: Breakage): boolean =>
+    CARRIED_ON.includes(one.fate) &&
+    one.rows.some((row) => wasRecovered(one, row) && !isStillRecovered(one, row));
+  if (after.some(losesRecovery)) return LOSES_RECOVERY;
+  // An error that escaped may have crashed the process, whose restart replaced the producer.
+  const hasEscaped = lookUp(before, ({ isFailure }) => isFailure);
+  const wasSurvived = lookUp(before, ({ isFailure }) => !isFailure);
+  const staysUp = (one: Breakage): boolean =>
+    one.fate === 'kept' &&
+    !one.isFailure &&
+    one.rows.some((row) => hasEscaped(one, row) && !wasSurvived(one, row));
+  return after.some(staysUp) ? STAYS_UP : SAFE;
 }
 
 /** The offsets of the calls after whose error a producer that needs replacing can stay in use. */
@@ -63,23 +82,38 @@ export const unrecoveredCalls = (breakages: readonly Breakage[]): number[] => [
   ...new Set(breakages.flatMap(({ at, fate }) => (at !== undefined && CARRIED_ON.includes(fate) ? at : []))),
 ];
 
+/** The errors of some entry points, in the order of their calls in the old text. */
+const outcomesByOffset = oncePer((entryPoints: readonly EntryPoint[], toOld: ToOld) =>
+  entryPoints
+    .flatMap(({ outcomes }) => outcomes)
+    .map((outcome) => ({ at: toOld(outcome.call.range[0]) ?? -1, outcome }))
+    .sort((a, b) => a.at - b.at),
+);
+
+/**
+ * What becomes of the errors of the calls in some code of the old text.
+ *
+ * @param toOld - Maps the offsets of an analysis of the changed text. It must be the same for each use of that analysis.
+ */
+export function outcomesIn(
+  { entryPoints }: Pick<Analysis, 'entryPoints'>,
+  { range: [start, end] }: TSESTree.Node,
+  toOld: ToOld = (at) => at,
+): ErrorOutcome[] {
+  const all = outcomesByOffset(entryPoints, toOld);
+  const indexOf = (offset: number): number => firstIndexWhere(all, ({ at }) => at >= offset);
+  return all.slice(indexOf(start), indexOf(end)).map(({ outcome }) => outcome);
+}
+
 /** What becomes of the errors of a finding. Its call may have been that of a retry helper, which a change has removed. */
 export const outcomesOf = (
   { call, operation, rows }: Finding,
-  entryPoints: readonly EntryPoint[],
-  toOld: ToOld = (at) => at,
+  analysis: Pick<Analysis, 'entryPoints'>,
+  toOld?: ToOld,
 ): ErrorOutcome[] =>
-  entryPoints
-    .flatMap(({ outcomes }) => outcomes)
-    .filter((one) => {
-      const at = toOld(one.call.range[0]) ?? -1;
-      return (
-        call.range[0] <= at &&
-        at < call.range[1] &&
-        one.operation === operation &&
-        [...one.rows].some((row) => rows.has(row))
-      );
-    });
+  outcomesIn(analysis, call, toOld).filter(
+    (one) => one.operation === operation && [...one.rows].some((row) => rows.has(row)),
+  );
 
 /** Contrary to KIP-1050, librdkafka can mark a refused abort as abortable. It never uses the name of Java's class. */
 export const mayNeedSecondAbort = ({ kind, client, quoted = {} }: Finding): boolean =>
@@ -119,20 +153,18 @@ function safetyOfOutcomes(finding: Finding, outcomes: readonly ErrorOutcome[]): 
 
 /** The same, and where the producer is left to the callers in other files, with what they do. */
 export function safetyOfFailure(finding: Finding, after: Analysis, toOld: ToOld): Applicability {
-  const own = outcomesOf(finding, after.entryPoints, toOld);
+  const own = outcomesOf(finding, after, toOld);
   const local = safetyOfOutcomes(finding, own);
   if (!hasReason(local, LOSES_RECORD, CALLERS_PRODUCER, MAY_RESUME, STILL_OPEN)) return local;
-  const isFollowed = (entry: EntryPoint): boolean =>
-    outcomesOf(finding, [entry], toOld).length === 0 ||
-    after.callers().some(({ calls }) => !entry.node || calls.has(entry.node));
-  const outer = outcomesOf(finding, after.callers(), toOld);
+  const callers = after.callers();
+  const outer = outcomesOf(finding, { entryPoints: callers }, toOld);
+  const isFollowed = ({ node, outcomes }: EntryPoint): boolean =>
+    !outcomes.some((one) => own.includes(one)) || callers.some(({ calls }) => !node || calls.has(node));
   return outer.length > 0 && after.entryPoints.every(isFollowed)
     ? weakest(NEEDS_REVIEW, safetyOfOutcomes(finding, outer))
     : local;
 }
 
 /** What becomes of the producer after any error of the calls in some code. */
-export const fatesIn = ({ entryPoints }: Analysis, code: TSESTree.Node): Fate[] =>
-  entryPoints.flatMap(({ outcomes }) =>
-    outcomes.flatMap(({ call, fate }) => (contains(code, call) ? fate : [])),
-  );
+export const fatesIn = (analysis: Analysis, code: TSESTree.Node): Fate[] =>
+  outcomesIn(analysis, code).map(({ fate }) => fate);

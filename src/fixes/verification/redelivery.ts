@@ -7,7 +7,7 @@ import { DOUBLES_RECORD, safeIf, type Applicability } from '../applicability.js'
 import type { Source } from '../candidate.js';
 import type { ToOld } from '../editing/change.js';
 import { isConsumerCallback } from '../preconditions/consumers.js';
-import { isSleep } from '../preconditions/sleep.js';
+import { isSleep } from '../effects.js';
 import { NEVER_REUSED } from './recovery.js';
 
 /** The offsets, in the old text, of the code whose failure leads to a harmful redelivery. */

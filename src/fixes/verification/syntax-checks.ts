@@ -6,10 +6,11 @@ import { alwaysLeaves } from '../../syntax/exits.js';
 import { walk } from '../../syntax/walk.js';
 import type { Source } from '../candidate.js';
 import type { ChangedText } from '../editing/change.js';
+import { isFirstOnLine, lineStart } from '../editing/layout.js';
 import { isCommonJsExport } from './relevant-text.js';
 
 /** Whether a statement is unreachable that is new or was reachable before. */
-export const addsUnreachableCode = (before: Source, after: Source, changed: ChangedText): boolean =>
+const addsUnreachableCode = (before: Source, after: Source, changed: ChangedText): boolean =>
   [...unreachableIn(after)].some((offset) => !unreachableIn(before).has(changed.oldOffset(offset) ?? -1));
 
 /** The offsets of the statements that follow one which always leaves. */
@@ -24,6 +25,40 @@ const unreachableIn = oncePer((source: Source): ReadonlySet<number> => {
   });
   return offsets;
 });
+
+/** Whether a line that starts with `(` or `[` now continues the statement before it, as it can without semicolons. */
+const joinsStatements = (before: Source, after: Source, changed: ChangedText): boolean =>
+  after.ast.tokens.some(({ value, range: [start] }) => {
+    const old = /^[([`+\-/]/.test(value) ? changed.oldOffset(start) : undefined;
+    return (
+      old !== undefined &&
+      startsStatement(before, old) &&
+      isFirstOnLine(after, start) &&
+      !startsStatement(after, start)
+    );
+  });
+
+function startsStatement(source: Source, offset: number): boolean {
+  let node = source.getNodeByRangeIndex(offset) ?? undefined;
+  while (node?.range[0] === offset && node.type !== T.ExpressionStatement) node = node.parent;
+  return node?.range[0] === offset;
+}
+
+/** Whether a comment at the end of a line now follows only code from other lines. */
+const movesComment = (before: Source, after: Source, changed: ChangedText): boolean =>
+  after.getAllComments().some((comment) => {
+    const old = changed.oldOffset(comment.range[0]);
+    if (old === undefined || isFirstOnLine(after, comment.range[0])) return false;
+    const [start, oldStart] = [lineStart(after, comment.range[0]), lineStart(before, old)];
+    const isFromSameLine = (offset: number): boolean => {
+      const origin = changed.oldOffset(offset) ?? -1;
+      return oldStart <= origin && origin < old && after.text.charAt(offset).trim() !== '';
+    };
+    return !Array.from({ length: comment.range[0] - start }, (_, at) => start + at).some(isFromSameLine);
+  });
+
+/** Each of these refuses a change. */
+export const SYNTAX_FAULTS = [addsUnreachableCode, joinsStatements, movesComment];
 
 /** Whether every identifier that the change keeps still refers to the same variable. */
 export function keepsBindings(before: Source, after: Source, changed: ChangedText): boolean {

@@ -6,7 +6,6 @@ import type { Analysis, EntryPoint } from '../../analysis/result.js';
 import { oncePer } from '../../cache/memoize.js';
 import type { FindingKind } from '../../checks/finding-kind.js';
 import {
-  LOSES_RECOVERY,
   NEEDS_REVIEW,
   SAFE,
   safeIf,
@@ -20,12 +19,12 @@ import type { Context, Proposal, Source } from '../candidate.js';
 import { isConsistent } from '../editing/change.js';
 import { compareFindings } from './compare-findings.js';
 import { safetyOfKeptProducer } from './dead-producers.js';
-import { breakagesOf, losesRecovery, outcomesOf, safetyOfFailure, unrecoveredCalls } from './recovery.js';
+import { breakagesOf, outcomesOf, safetyOfBreakages, safetyOfFailure, unrecoveredCalls } from './recovery.js';
 import { redeliveriesOf, safetyOfRedeliveries } from './redelivery.js';
 import { relevantText } from './relevant-text.js';
 import { hasPrivateParser, reparsed } from './reparsed.js';
 import { mayExcuse, scopeOf, wholeFile, type Scope } from './scope.js';
-import { addsUnreachableCode, keepsBindings } from './syntax-checks.js';
+import { keepsBindings, SYNTAX_FAULTS } from './syntax-checks.js';
 
 /** The result of checking a proposal. */
 export interface Verdict {
@@ -88,7 +87,7 @@ function verifyIn(
   let cost = (source ?? sourceCode).ast.tokens.length;
   if (!source) return bareVerdict(canReparse(sourceCode, context) ? UNRESOLVED : NEEDS_REVIEW, cost);
   const capturesName = !rebinds && !keepsBindings(baseline.source, source, changed);
-  if (capturesName || addsUnreachableCode(baseline.source, source, changed))
+  if (capturesName || SYNTAX_FAULTS.some((hasFault) => hasFault(baseline.source, source, changed)))
     return bareVerdict(UNRESOLVED, cost);
   if (isArithmetic(proposal) && baseline.analysis === analysis && analysis.complete)
     return bareVerdict(SAFE, cost);
@@ -109,9 +108,9 @@ function verifyIn(
   const redelivered = redeliveriesOf(scope.entryPoints, baseline.source, (offset) => offset);
   const applicability = weakest(
     isResolved ? safeIf(!isWorse && wasSeen && baseline.analysis.complete) : UNRESOLVED,
-    losesRecovery(was, now) ? LOSES_RECOVERY : SAFE,
+    safetyOfBreakages(was, now),
     ...resolves.map((finding) => safetyOfFailure(finding, after, toOld)),
-    safeIf(resolves.every((one) => endsAsAutofix(one, outcomesOf(one, after.entryPoints, toOld)))),
+    safeIf(resolves.every((one) => endsAsAutofix(one, outcomesOf(one, after, toOld)))),
     safetyOfRedeliveries(resolves, redelivered, redeliveriesOf(after.entryPoints, source, toOld)),
     safetyOfKeptProducer(resolves, after, source),
   );

@@ -11,7 +11,7 @@ import { clientOf, type FixContext, type Source } from '../../candidate.js';
 import { inserted, type Change } from '../../editing/change.js';
 import { indentAt, layoutOf } from '../../editing/layout.js';
 import { awaitingStatement, conditional, listOf, prepended } from '../../editing/statements.js';
-import { directOperationsAt } from '../../preconditions/effects.js';
+import { directOperationsAt } from '../../calls.js';
 
 /** A condition that holds while the transaction may be aborted, and the edits that keep it up to date. */
 export interface AbortCondition {
@@ -41,7 +41,8 @@ const COMMIT_ERROR_TESTS: Readonly<Partial<Record<ClientId, CommitErrorTests>>> 
   platformatic: {
     type: '{ findBy?: (field: string, value: unknown) => unknown }',
     timedOut: "commitError.findBy?.('canRetry', true) || commitError.findBy?.('code', 'PLT_KFK_NETWORK')",
-    needsAbort: "Boolean(commitError.findBy?.('apiId', 'TRANSACTION_ABORTABLE'))",
+    // After any refusal, the producer begins no other transaction until this one is aborted.
+    needsAbort: 'true',
   },
 };
 

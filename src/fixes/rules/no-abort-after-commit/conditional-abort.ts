@@ -6,7 +6,6 @@ import { alwaysLeaves, exitsOf } from '../../../syntax/exits.js';
 import { chainEnd, discardOf, rejectionHandlerOf } from '../../../syntax/promise-chain.js';
 import { lastNameOf } from '../../../syntax/static-name.js';
 import { ASSUMES_ABORT, SAFE } from '../../applicability.js';
-import { isAutofix } from '../../autofixes.js';
 import { limited, type Candidate, type FixContext, type Source } from '../../candidate.js';
 import { guarded } from '../../editing/abort-guard.js';
 import { replaced, type Change } from '../../editing/change.js';
@@ -15,6 +14,7 @@ import { errorNameOf } from '../../editing/names.js';
 import {
   awaitingStatement,
   conditional,
+  endOfLineComments,
   inBlock,
   listOf,
   prepended,
@@ -22,7 +22,8 @@ import {
   type StatementList,
 } from '../../editing/statements.js';
 import { isResponse, restAfter, suitsFailedCommit } from '../../preconditions/after-abort.js';
-import { isInert, reaches } from '../../preconditions/effects.js';
+import { reaches } from '../../calls.js';
+import { doesOnly, PASSIVE } from '../../effects.js';
 import { isUnguarded } from '../../preconditions/handlers.js';
 import { mentionsRollback } from '../../preconditions/prose.js';
 import { abortConditionOf, type AbortCondition } from './abort-condition.js';
@@ -35,17 +36,20 @@ export interface LateAbort {
   readonly mayThrow: boolean;
 }
 
+export const onlyAbortsAndLogs = (context: FixContext, code: TSESTree.Node): boolean =>
+  doesOnly(context, code, ...PASSIVE, 'abort');
+
 export function lateAbortOf(context: FixContext): LateAbort | undefined {
   const { node, offender = node, call, related = call } = context.finding;
   // A helper that does more than abort must still be called.
-  const abort = isInert(context, node) ? node : offender;
+  const abort = onlyAbortsAndLogs(context, node) ? node : offender;
   const statement = awaitingStatement(chainEnd(abort)) ?? discardOf(chainEnd(abort));
   if (statement?.type !== T.ExpressionStatement) return undefined;
   const attempt = enclosingTry(statement);
   const guard = attempt && !contains(attempt.block, related) ? attempt : undefined;
   const onFailure = guard?.handler ?? rejectionHandlerOf(chainEnd(abort));
   // After a commit the abort fails, so its handler runs today. Only a log may be lost.
-  if (onFailure && !isInert(context, onFailure)) return undefined;
+  if (onFailure && !onlyAbortsAndLogs(context, onFailure)) return undefined;
   const throws = (code: TSESTree.Node): boolean =>
     reaches(context, code, ({ type }) => type === T.ThrowStatement);
   const mayThrow = onFailure ? throws(onFailure) : isUnguarded(offender) && isUnguarded(node);
@@ -65,7 +69,9 @@ export function lateAbortOf(context: FixContext): LateAbort | undefined {
  */
 export function skipping(source: Source, { statement, condition }: LateAbort, edits: Change = []): Change {
   const { test, change } = condition;
-  const { range, loc } = statement;
+  const { loc } = statement;
+  // A comment at the end of the line stays with the abort.
+  const range: TSESTree.Range = [statement.range[0], endOfLineComments(source, statement.range[1])];
   const outer = (listOf(statement)?.length === 1 ? statement.parent : statement).parent;
   if (outer?.type === T.IfStatement && !outer.alternate) {
     const old = outer.test;
@@ -80,7 +86,8 @@ export function skipping(source: Source, { statement, condition }: LateAbort, ed
   const inside = edits.filter((edit) => range[0] < edit.range[0] && edit.range[1] <= range[1]);
   const isOneLine = !layoutOf(source).hasBraces && inside.length === 0 && loc.start.line === loc.end.line;
   const isAlone =
-    isFirstOnLine(source, range[0]) && source.getTokenAfter(statement)?.loc.start.line !== loc.end.line;
+    range[1] > statement.range[1] ||
+    (isFirstOnLine(source, range[0]) && source.getTokenAfter(statement)?.loc.start.line !== loc.end.line);
   const block = isAlone
     ? inBlock(source, range, inside)
     : ['{ ', ...moved(source, range, indentAt(source, range[0]), inside), ' }'];
@@ -113,14 +120,10 @@ export function conditionalAbort(
   if (endsHandler && !reportsFailure(context, handler, rest))
     return limited(throwing(context, abort, handler), responds ? ASSUMES_ABORT : SAFE);
   const applicability = abort.mayThrow && mentionsRollback(sourceCode, rest) ? ASSUMES_ABORT : SAFE;
-  const owner = handler ?? enclosingTry(finding.related ?? finding.node)?.finalizer;
-  const autofix = resumes ? undefined : ({ is: 'guard-abort', handler: owner } as const);
-  // The abort's failure must not hide the error being handled. After an autofix, `no-unguarded-abort` sees to that.
-  const needsGuard = endsHandler && isUnguarded(finding.node) && !isAutofix(context, { autofix, change: [] });
+  // The abort's failure must not hide the error being handled.
+  const needsGuard = endsHandler && isUnguarded(finding.node);
   const change = skipping(sourceCode, abort, needsGuard ? guarded(context, finding.node) : []);
-  return [
-    { change, autofix, applicability, messageId: resumes ? 'resumeCommit' : 'checkActive', data: { test } },
-  ];
+  return [{ change, applicability, messageId: resumes ? 'resumeCommit' : 'checkActive', data: { test } }];
 }
 
 /** Throws the commit's error in place of the abort's, so that the same statements run as before. */

@@ -23,7 +23,7 @@ import {
 import { inserted, removed, type Change } from '../../editing/change.js';
 import { indentAt, isFirstOnLine, layoutOf, moved, trimmed } from '../../editing/layout.js';
 import { namesIn, sharesVariables } from '../../editing/names.js';
-import { withoutHandler } from '../../editing/removal.js';
+import { deleted, withoutHandler } from '../../editing/removal.js';
 import {
   awaitingStatement,
   conditional,
@@ -31,22 +31,22 @@ import {
   endBefore,
   endOfLineComments,
   isRethrow,
+  isUsing,
   keepingComments,
   lastExpression,
   listOf,
   prepended,
-  removedWithLine,
   separatorBefore,
   statementsAfter,
   statementsBefore,
 } from '../../editing/statements.js';
 import { restAfter, suitsFailedCommit } from '../../preconditions/after-abort.js';
-import { ENDS, endsProcess, isInert, reaches } from '../../preconditions/effects.js';
+import { reaches } from '../../calls.js';
+import { doesOnly, PASSIVE } from '../../effects.js';
 import { hasOtherFailures } from '../../preconditions/failures.js';
 import { alwaysThrows, errorOf, isUnguarded, safetyOfReaching } from '../../preconditions/handlers.js';
 import { mentionsRollback } from '../../preconditions/prose.js';
-import { conditionalAbort } from './conditional-abort.js';
-import { exiting } from './exiting.js';
+import { conditionalAbort, onlyAbortsAndLogs } from './conditional-abort.js';
 import { wholeHandler, type WholeHandlerIds } from './whole-handler.js';
 
 type MessageIds =
@@ -67,10 +67,9 @@ export function withoutLateAbort(context: FixContext): Candidate<MessageIds>[] {
     alwaysThrows(attempt.handler.body) &&
     later.some((one) => hasOtherFailures(context, one));
   const changes = [...wholeHandler(context), ...simplest, ...conditionalAbort(context)];
-  return alternatives<MessageIds>([
-    ...limited(changes, isRedelivered ? DOUBLES_RECORD : safetyForCallers(context, attempt)),
-    ...exiting(context),
-  ]);
+  return alternatives<MessageIds>(
+    limited(changes, isRedelivered ? DOUBLES_RECORD : safetyForCallers(context, attempt)),
+  );
 }
 
 /** An outer handler that tells errors apart now gets that of the commit, where it used to get the refusal of the abort. */
@@ -111,8 +110,7 @@ function onlyAborts(
     isSingleStatement(first) &&
     !takesError &&
     isRethrow(rest, error) &&
-    isInert(context, first) &&
-    !endsProcess(context, first)
+    onlyAbortsAndLogs(context, first)
   );
 }
 
@@ -123,15 +121,18 @@ function commitAfterTry(context: FixContext, commit: TSESTree.Node): Candidate<M
   if (!statement || !attempt?.handler || attempt.finalizer || !listOf(attempt)) return [];
   const { block, handler } = attempt;
   const index = block.body.indexOf(statement);
-  if (index < 1 || !onlyAborts(context, handler.body, handler.param) || !isInert(context, commit, ENDS))
+  if (
+    index < 1 ||
+    !onlyAborts(context, handler.body, handler.param) ||
+    !doesOnly(context, commit, ...PASSIVE, 'abort', 'commit')
+  )
     return [];
   const kept = block.body.slice(0, index);
-  const disposes = kept.some((one) => one.type === T.VariableDeclaration && one.kind.includes('using'));
-  if (disposes || sharesVariables(context.sourceCode, kept, block.body.slice(index))) return [];
+  if (block.body.some(isUsing) || sharesVariables(context.sourceCode, kept, block.body.slice(index)))
+    return [];
   return [
     {
       change: movedAfter(context.sourceCode, attempt, statement),
-      autofix: { is: 'guard-abort', handler },
       messageId: 'moveCommit',
     },
   ];
@@ -162,17 +163,19 @@ function ownHandlerOf(commit: TSESTree.Node): TSESTree.Node | null | undefined {
 function withoutAbort(context: FixContext, commit: TSESTree.Node): Candidate<MessageIds>[] {
   const { finding, sourceCode } = context;
   const handler = ownHandlerOf(commit);
-  if (!isHandler(handler) || handler.body.type !== T.BlockStatement || !isInert(context, commit, ENDS))
+  if (
+    !isHandler(handler) ||
+    handler.body.type !== T.BlockStatement ||
+    !doesOnly(context, commit, ...PASSIVE, 'abort', 'commit')
+  )
     return [];
-  const removing = (change: Change): Candidate<MessageIds>[] => [
-    { change, autofix: { is: 'guard-abort', handler }, messageId: 'removeAbort' },
-  ];
+  const removing = (change: Change): Candidate<MessageIds>[] => [{ change, messageId: 'removeAbort' }];
   const removal = keepingComments(sourceCode, withoutHandler(sourceCode, handler));
   if (removal && onlyAborts(context, handler.body, errorOf(handler))) return removing(removal);
   const statement = enclosingStatement(finding.node);
   if (statement?.type !== T.ExpressionStatement || statement.parent !== handler.body) return [];
   const suits = suitsFailedCommit(context, restAfter(statement), lastNameOf(errorOf(handler) ?? handler));
-  return suits && isInert(context, statement) ? removing([removedWithLine(sourceCode, statement.range)]) : [];
+  return suits && onlyAbortsAndLogs(context, statement) ? removing([deleted(sourceCode, statement)]) : [];
 }
 
 /** In the callback of node-rdkafka's commit, aborts only if the error asks for it. Other errors go where the abort's callback leads. */
@@ -187,7 +190,8 @@ function inCallback(context: FixContext, commit: TSESTree.Node): Candidate<Messa
   const next = lastExpression(then);
   if (!statement || !next || sharesVariables(sourceCode, [then], [next])) return [];
   if (mentionsRollback(sourceCode, [next])) return [];
-  if (!statementsBefore(next, then.range[0]).every((skipped) => isInert(context, skipped))) return [];
+  if (!statementsBefore(next, then.range[0]).every((skipped) => onlyAbortsAndLogs(context, skipped)))
+    return [];
   const test = `${error.name}.isTxnRequiresAbort`;
   const change = prepended(
     sourceCode,

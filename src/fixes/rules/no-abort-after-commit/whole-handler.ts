@@ -1,12 +1,12 @@
 /* The changes for a whole handler that aborts after a commit. If it also swallows the error, both reports offer them. */
-import { ASSUMES_ABORT, safeIf } from '../../applicability.js';
+import { ASSUMES_ABORT, SAFE } from '../../applicability.js';
 import { limited, type Candidate, type FixContext } from '../../candidate.js';
 import { rethrown } from '../../editing/rethrow.js';
 import { restAfter } from '../../preconditions/after-abort.js';
 import { mentionsRollback } from '../../preconditions/prose.js';
 import { handlerOf, lateAbortOf, skipping } from './conditional-abort.js';
 
-export type WholeHandlerIds = 'mendHandler' | 'resumeAndRethrow' | 'exit';
+export type WholeHandlerIds = 'mendHandler' | 'resumeAndRethrow';
 
 /** Aborts only before the commit, and passes the error on. */
 export function wholeHandler(context: FixContext): Candidate<WholeHandlerIds>[] {
@@ -18,14 +18,12 @@ export function wholeHandler(context: FixContext): Candidate<WholeHandlerIds>[] 
   if (!abort || (finding !== late && finding !== swallowed)) return [];
   const { test, resumes } = abort.condition;
   const assumesAbort = abort.mayThrow && mentionsRollback(sourceCode, restAfter(abort.statement));
-  return limited(rethrown(context, swallowed.node), assumesAbort ? ASSUMES_ABORT : safeIf(!resumes)).map(
-    (one) => ({
-      ...one,
-      change: skipping(sourceCode, abort, one.change),
-      resolves: [swallowed, late],
-      followUps: {},
-      messageId: resumes ? 'resumeAndRethrow' : 'mendHandler',
-      data: { ...one.data, test },
-    }),
-  );
+  return limited(rethrown(context, swallowed.node), assumesAbort ? ASSUMES_ABORT : SAFE).map((one) => ({
+    ...one,
+    change: skipping(sourceCode, abort, one.change),
+    resolves: [swallowed, late],
+    followUps: {},
+    messageId: resumes ? 'resumeAndRethrow' : 'mendHandler',
+    data: { ...one.data, test },
+  }));
 }

@@ -1,0 +1,137 @@
+/* Resolves a call to what it runs: an operation of the client, or a function of the project. */
+import type { Analysis } from '../analysis/result.js';
+import { onceByKey, oncePer } from '../cache/memoize.js';
+import { readSource } from '../modules/file-system.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
+import { declaredFunction } from '../syntax/function-references.js';
+import { importedFrom } from '../syntax/imported-from.js';
+import { isEmptyBlock, isFunction, type FunctionNode } from '../syntax/node-kinds.js';
+import { isChainCall } from '../syntax/promise-chain.js';
+import { calledMethod, lastNameOf } from '../syntax/static-name.js';
+import { isCalled } from '../syntax/usage.js';
+import { globalPathOf, isDeclaredAsExport, resolved, variableOf } from '../syntax/variables.js';
+import { childrenOf, nodesIn } from '../syntax/walk.js';
+import type { Operation } from '../taxonomy/index.js';
+import type { FixContext, Source } from './candidate.js';
+import { isSameCode } from './editing/statements.js';
+
+/** A node of any file of the project. */
+export interface Code {
+  readonly source: Source;
+  readonly node: TSESTree.Node;
+}
+
+const NONE: ReadonlySet<Operation> = new Set();
+const ABORT: ReadonlySet<Operation> = new Set(['abort']);
+
+/** The operations of a call that goes straight to the client. An abort that no path reaches is recognised by its receiver. */
+export function directOperationsAt(
+  { analysis, sourceCode }: FixContext,
+  call: TSESTree.Node,
+): ReadonlySet<Operation> {
+  const { name, receiver = call } = calledMethod(call) ?? {};
+  const isUnreachedAbort =
+    (name === 'abort' || name === 'abortTransaction') &&
+    analysis.calleesAt(call).length === 0 &&
+    analysis.sources.some(({ node }) =>
+      isSameCode(sourceCode, [calledMethod(node)?.receiver ?? node], [receiver]),
+    );
+  return operationsByCall(analysis).get(call) ?? (isUnreachedAbort ? ABORT : NONE);
+}
+
+const operationsByCall = oncePer((analysis: Analysis) => {
+  const byCall = new Map<TSESTree.Node, Set<Operation>>();
+  for (const { node, operation } of analysis.sources)
+    if (!analysis.calleesAt(node).some(({ kind }) => kind === 'function'))
+      byCall.set(node, (byCall.get(node) ?? new Set<Operation>()).add(operation));
+  return byCall;
+});
+
+/** The operations that some code performs, also through other functions. */
+export const operationsIn = ({ analysis, sourceCode }: FixContext, code: TSESTree.Node): Operation[] =>
+  nodesIn(sourceCode, code).flatMap((node) => [...analysis.operationsAt(node)]);
+
+/** Whether code has a direct call of one of some operations. */
+export const performs = (context: FixContext, code: TSESTree.Node, ...operations: Operation[]): boolean =>
+  nodesIn(context.sourceCode, code).some((node) =>
+    operations.some((one) => operationsByCall(context.analysis).get(node)?.has(one)),
+  );
+
+/** Whether a call only chains a promise, settles one, or makes one of a callback. */
+export function isPromiseCall(source: Source, call: TSESTree.CallExpression): boolean {
+  const executor = variableOf(source, call.callee)?.defs[0]?.node.parent;
+  const settles = executor?.type === T.NewExpression && globalPathOf(source, executor.callee) === 'Promise';
+  return settles || isChainCall(call) || ['bind', 'promisify'].includes(lastNameOf(call.callee) ?? '');
+}
+
+/** The function of this file that a call runs. */
+export function localCallee(
+  { analysis, sourceCode }: FixContext,
+  call: TSESTree.CallExpression,
+): FunctionNode | undefined {
+  const [callee, ...others] = analysis.calleesAt(call);
+  const node = callee?.kind === 'function' && others.length === 0 ? callee.node : undefined;
+  // An empty function is the default of a hook, which the analysis prefers to an unknown one.
+  if (node && isFunction(node) && isEmptyBlock(node.body)) return undefined;
+  return node && isFunction(node) ? node : declaredFunction(sourceCode, call.callee);
+}
+
+/** Parses the other files of the project, each once. */
+export const parsedFiles = oncePer((_analysis: Analysis, parse: FixContext['parse']) =>
+  onceByKey((file: string): Source | undefined => {
+    const text = readSource(file);
+    return text ? parse(text) : undefined;
+  }),
+);
+
+/** The value of a constant. A name that the linted file imports is looked up in the file that exports it. */
+export function definitionOf({ analysis, sourceCode, parse }: FixContext, { source, node }: Code): Code {
+  const local = { source, node: resolved(source, node) };
+  const binding = variableOf(source, local.node)?.identifiers[0]?.parent;
+  const isRequired = binding?.type === T.Property && binding.parent.parent?.type === T.VariableDeclarator;
+  const name = binding?.type === T.ImportSpecifier ? binding.imported : isRequired ? binding.key : undefined;
+  const specifier = name && source === sourceCode ? importedFrom(source, local.node) : undefined;
+  const file = specifier && analysis.fileOf(specifier);
+  const other = file ? parsedFiles(analysis, parse)(file) : undefined;
+  const variable = other?.scopeManager?.scopes
+    .flatMap(({ block, set }) => (block.type === T.Program && set.get(lastNameOf(name ?? node) ?? '')) || [])
+    .find((one) => isDeclaredAsExport(one) || one.references.some(({ identifier }) => isExport(identifier)));
+  const [declared] = variable?.identifiers ?? [];
+  return other && declared ? { source: other, node: resolved(other, declared) } : local;
+}
+
+/** `export { name }` or `module.exports = { name }`. */
+const isExport = ({ parent }: TSESTree.Node): boolean =>
+  parent?.type === T.ExportSpecifier ||
+  (parent?.type === T.Property && parent.shorthand && parent.parent.parent?.type === T.AssignmentExpression);
+
+/** The function of the project that a callee or an argument stands for. */
+export function functionOf(context: FixContext, code: Code): Code | undefined {
+  const { parent } = code.node;
+  const isLocalCall =
+    code.source === context.sourceCode && parent?.type === T.CallExpression && isCalled(code.node);
+  const local = isLocalCall ? localCallee(context, parent) : undefined;
+  if (local) return { source: code.source, node: local };
+  const { source, node } = definitionOf(context, code);
+  const fn = declaredFunction(source, node);
+  return fn && { source, node: fn };
+}
+
+/** Whether some node of a piece of code, or of the functions of this file that it calls, passes a test. */
+export function reaches(
+  context: FixContext,
+  code: TSESTree.Node,
+  test: (node: TSESTree.Node, root: TSESTree.Node) => boolean,
+  visited = new Set<TSESTree.Node>(),
+): boolean {
+  if (visited.has(code)) return false;
+  visited.add(code);
+  const visit = (node: TSESTree.Node): boolean => {
+    const callee = node.type === T.CallExpression ? localCallee(context, node) : undefined;
+    return (
+      (callee ? reaches(context, callee, test, visited) : test(node, code)) ||
+      childrenOf(node, context.sourceCode.visitorKeys).some(visit)
+    );
+  };
+  return visit(code);
+}

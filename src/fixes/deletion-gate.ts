@@ -1,0 +1,101 @@
+/*
+ * The promise of `--fix`. This gate judges every autofix as a finished change, whichever generator made it.
+ *
+ * An autofix only deletes. It may add `default` in the place of a `case`, and `throw` of the caught error in the place of a repeated
+ * call. Outside a branch that cannot run, it deletes only what this file lists.
+ */
+import { contains } from '../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
+import { isFunction } from '../syntax/node-kinds.js';
+import { calledMethod } from '../syntax/static-name.js';
+import { isAddedTo, isWritten } from '../syntax/usage.js';
+import { variableOf } from '../syntax/variables.js';
+import { childrenOf, nodesIn } from '../syntax/walk.js';
+import type { FixContext } from './candidate.js';
+import { inOrder, isKept, type Change } from './editing/change.js';
+import { losesComment } from './editing/statements.js';
+import { doesOnly } from './effects.js';
+import { loadedModuleOf, isPureModule } from './preconditions/modules.js';
+
+/** All the new text of an autofix, without white space. */
+const ALLOWED_TEXT = /^;*(?:default|throw[\w$]+)?;*$/;
+
+/** Syntax that may lose its own keywords and brackets while some of its parts stay, as a `try` does around a send. */
+const CONTROL_FLOW =
+  /^(?:(?:Block|If|Try|Switch|For|ForOf|While|DoWhile)Statement|CatchClause|SwitchCase|(?:Logical|Conditional)Expression)$/;
+
+/** @param deadCode - The branch that cannot run, if the change removes one. */
+export function isSafeDeletion(
+  context: FixContext,
+  change: Change,
+  deadCode: readonly TSESTree.Node[] = [],
+): boolean {
+  const { sourceCode, finding } = context;
+  const isTouched = ({ range }: TSESTree.Node): boolean =>
+    change.some((edit) => edit.range[0] < range[1] && range[0] < edit.range[1]);
+  const isDeleted = (node: TSESTree.Node): boolean =>
+    sourceCode.getTokens(node).every((token) => !isKept(token, change));
+
+  /** A counter may go if its declaration goes too, so that no remaining code reads it. */
+  function isDeletedVariable(name: TSESTree.Node): boolean {
+    const declaration = variableOf(sourceCode, name)?.identifiers[0];
+    return declaration !== undefined && isDeleted(declaration);
+  }
+
+  function mayDelete(node: TSESTree.Node): boolean {
+    if (isFunction(node) && node.parent.type !== T.CallExpression) return true;
+    if (deadCode.some((branch) => contains(branch, node))) return true;
+    const loaded = loadedModuleOf(sourceCode, node);
+    if (loaded !== undefined) return isPureModule(context, loaded);
+    if (node.type.startsWith('Import')) return node.type !== T.ImportExpression;
+    // Types, enums and class members are not on the list.
+    if (/^TS\w+Declaration$|Definition$/.test(node.type)) return false;
+    if (deadCode.some((branch) => contains(node, branch)))
+      return childrenOf(node, sourceCode.visitorKeys).every(mayDelete);
+    const changed = nodesIn(sourceCode, node).filter((one) => isWritten(one) || isAddedTo(one));
+    const repeated = contains(node, finding.offender ?? finding.node) ? [finding.operation] : [];
+    return doesOnly(context, node, 'log', 'sleep', 'assign', ...repeated) && changed.every(isDeletedVariable);
+  }
+
+  function mayShorten(node: TSESTree.Node): boolean {
+    const children = childrenOf(node, sourceCode.visitorKeys);
+    const lost = sourceCode
+      .getTokens(node)
+      .filter(
+        (token) =>
+          !isKept(token, change) &&
+          !children.some(({ range }) => range[0] <= token.range[0] && token.range[1] <= range[1]),
+      );
+    const isCatchCall = [node, node.parent ?? node].some((one) => calledMethod(one)?.name === 'catch');
+    // `import { a } from 'm'` may become `import 'm'`, which still loads the module.
+    const isImport = [node, node.parent ?? node].some((one) => loadedModuleOf(sourceCode, one) !== undefined);
+    // No function loses its head: code that left it would give `await`, `return` and `this` another meaning.
+    return (
+      CONTROL_FLOW.test(node.type) ||
+      isCatchCall ||
+      isImport ||
+      lost.every(({ value }) => /^[,;()]$/.test(value))
+    );
+  }
+
+  function isAllowed(node: TSESTree.Node): boolean {
+    if (!isTouched(node)) return true;
+    if (node.type !== T.Program && isDeleted(node)) return mayDelete(node);
+    return (
+      (node.type === T.Program || mayShorten(node)) &&
+      childrenOf(node, sourceCode.visitorKeys).every(isAllowed)
+    );
+  }
+
+  return onlyDeletes(change) && !losesComment(sourceCode, change) && isAllowed(sourceCode.ast);
+}
+
+/** Whether the code that a change keeps stays in its order, and nothing is added but the allowed text. */
+function onlyDeletes(change: Change): boolean {
+  const added = inOrder(change).flatMap(({ pieces }) => pieces.filter((piece) => typeof piece === 'string'));
+  const staysInOrder = change.every(({ range, pieces }) => {
+    const offsets = [range[0], ...pieces.filter((piece) => typeof piece !== 'string').flat(), range[1]];
+    return offsets.every((offset, index) => offset >= (offsets[index - 1] ?? 0));
+  });
+  return staysInOrder && ALLOWED_TEXT.test(added.join('').replaceAll(/\s/g, ''));
+}

@@ -1,0 +1,85 @@
+/* The code that a change deletes, and the declarations that lose a use with it. */
+import { contains, enclosingClass } from '../../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import { memberName, staticName } from '../../syntax/static-name.js';
+import { isDeclaredAsExport, isParameter, variableOf } from '../../syntax/variables.js';
+import { childrenOf, nodesIn } from '../../syntax/walk.js';
+import type { Source } from '../candidate.js';
+import { isKept, namesWrittenBy, type Change } from './change.js';
+
+/** The nodes that overlap an edit of a change. */
+function nodesTouchedBy(source: Source, change: Change, root: TSESTree.Node = source.ast): TSESTree.Node[] {
+  return childrenOf(root, source.visitorKeys)
+    .filter(({ range }) => change.some((edit) => edit.range[0] < range[1] && range[0] < edit.range[1]))
+    .flatMap((node) => [node, ...nodesTouchedBy(source, change, node)]);
+}
+
+/** The simple statements that a change deletes. */
+export const statementsDeletedBy = (source: Source, change: Change): TSESTree.Node[] =>
+  nodesTouchedBy(source, change).filter(
+    (node) =>
+      [T.ExpressionStatement, T.ReturnStatement, T.ThrowStatement].includes(node.type) &&
+      !source.getTokens(node).some((token) => isKept(token, change)),
+  );
+
+/** A variable, an import, a type or a private member. */
+export interface Declaration {
+  readonly name: TSESTree.Node;
+  readonly uses: readonly TSESTree.Node[];
+  /** `noUnusedLocals` applies to it. It spares parameters, and the names beside `...rest`. */
+  readonly isLocal: boolean;
+}
+
+function variableAt(source: Source, use: TSESTree.Node): Declaration | undefined {
+  const variable = variableOf(source, use);
+  const [definition] = variable?.defs ?? [];
+  if (!variable || !definition || isDeclaredAsExport(variable) || definition.node.type === T.CatchClause)
+    return undefined;
+  const { name, node } = definition;
+  const pattern = name.parent.parent;
+  const hasRest = pattern?.type === T.ObjectPattern && pattern.properties.at(-1)?.type === T.RestElement;
+  // A recursive call is no use of its function.
+  const isOwn = (one: TSESTree.Node): boolean => 'id' in node && node.id === name && contains(node, one);
+  return {
+    name,
+    uses: variable.references.flatMap(({ init, identifier }) =>
+      init || isOwn(identifier) ? [] : identifier,
+    ),
+    isLocal: !hasRest && !isParameter(source, name),
+  };
+}
+
+/** The key of a private member of a class, or the name of a private parameter property. */
+function privateKeyOf(member: TSESTree.Node): TSESTree.Node | undefined {
+  if (member.type === T.TSParameterProperty && member.accessibility === 'private')
+    return member.parameter.type === T.AssignmentPattern ? member.parameter.left : member.parameter;
+  if (member.type !== T.PropertyDefinition && member.type !== T.MethodDefinition) return undefined;
+  return member.accessibility === 'private' || member.key.type === T.PrivateIdentifier
+    ? member.key
+    : undefined;
+}
+
+function privateMemberAt(source: Source, { parent: access }: TSESTree.Node): Declaration | undefined {
+  const owner = access?.type === T.MemberExpression ? enclosingClass(access) : undefined;
+  if (!owner || access?.type !== T.MemberExpression) return undefined;
+  const nodes = nodesIn(source, owner.body);
+  const name = nodes.map(privateKeyOf).find((key) => key && staticName(key, false) === memberName(access));
+  const uses = nodes.filter(
+    (one) => one.type === T.MemberExpression && memberName(one) === memberName(access),
+  );
+  return name && { name, uses, isLocal: true };
+}
+
+/** The declarations that stay and of which a change removes a use, each with its remaining uses. */
+export function affectedBy(source: Source, change: Change): Declaration[] {
+  const written = namesWrittenBy(change);
+  const affected = new Map<TSESTree.Node, Declaration>();
+  for (const node of nodesTouchedBy(source, change)) {
+    if (node.type !== T.Identifier && node.type !== T.PrivateIdentifier) continue;
+    if (isKept(node, change) || written.has(node.name)) continue;
+    const found = variableAt(source, node) ?? privateMemberAt(source, node);
+    if (found && isKept(found.name, change))
+      affected.set(found.name, { ...found, uses: found.uses.filter((use) => isKept(use, change)) });
+  }
+  return [...affected.values()];
+}

@@ -1,0 +1,53 @@
+import { enclosingFunction, enclosingTry } from '../../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import { alwaysLeaves, exitsOf } from '../../syntax/exits.js';
+import { isEmptyBlock, isFunction, type FunctionNode } from '../../syntax/node-kinds.js';
+import { hasOwnThis } from '../../syntax/own-this.js';
+import { discardOf } from '../../syntax/promise-chain.js';
+import { isAwaited } from '../../syntax/usage.js';
+import type { Source } from '../candidate.js';
+import { isKept, replaced, type Change, type Edit } from './change.js';
+import { layoutOf } from './layout.js';
+import { hoisted } from './removal.js';
+import { appended, awaitingStatement, onlyExpression, ownerEndedBy } from './statements.js';
+
+/**
+ * Puts the body of a callback in the place of the call that runs it, with some edits inside.
+ * Undefined if `await`, `return` or `this` would mean something else there, or if the result would change.
+ */
+export function inlined(
+  source: Source,
+  call: TSESTree.Node,
+  fn: FunctionNode,
+  edits: Change,
+): Edit | undefined {
+  if (hasOwnThis(source, fn)) return undefined;
+  const owner = enclosingFunction(call);
+  const statement = discardOf(call) ?? awaitingStatement(call);
+  const isResultUsed = !statement || statement.type === T.ReturnStatement;
+  const only = onlyExpression(fn);
+  const returns =
+    fn.body === only ||
+    exitsOf([fn.body]).some((exit) => exit.type === T.ReturnStatement && isKept(exit, edits));
+  const isWaitedFor = isAwaited(call) || (statement?.type === T.ReturnStatement && owner?.async === true);
+
+  if (only && (returns || !isResultUsed || (statement && !fn.async))) {
+    const value = only.type === T.AwaitExpression ? only.argument : only;
+    // Outside an `await`, only a call without an `await` of its own still gives a promise.
+    const isPromise =
+      value.type === T.CallExpression && !source.getTokens(value).some((one) => one.value === 'await');
+    return !fn.async || isWaitedFor || isPromise ? hoisted(source, call, value, edits) : undefined;
+  }
+  if (fn.async && !isWaitedFor) return undefined;
+  if (!statement) return isFunction(call.parent ?? call) ? hoisted(source, call, fn.body, edits) : undefined;
+  if (!returns && !isResultUsed) return hoisted(source, statement, fn.body, edits);
+  // `return send()` without an `await` would escape a `try` around the call.
+  if ((returns && enclosingTry(statement)) || fn.body.type !== T.BlockStatement) return undefined;
+  const isLast = ownerEndedBy(statement) === owner;
+  if (!isResultUsed)
+    return isLast && !isAwaited(call) ? hoisted(source, statement, fn.body, edits) : undefined;
+  if (isLast || alwaysLeaves(fn.body)) return hoisted(source, statement, fn.body, edits);
+  return isEmptyBlock(fn.body)
+    ? replaced(statement.range, `return${layoutOf(source).semicolon}`)
+    : hoisted(source, statement, fn.body, [...edits, appended(source, fn.body, 'return')]);
+}

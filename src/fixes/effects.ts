@@ -1,0 +1,266 @@
+/*
+ * What a piece of code may do. Every fix asks this before it deletes code, skips it, or runs it for other errors.
+ * Only the syntax and the calls that are listed here are known to have no effect. Anything else is `unknown`.
+ */
+import { contains, enclosingFunction } from '../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
+import { isProcessExit } from '../syntax/exits.js';
+import { importedFrom } from '../syntax/imported-from.js';
+import { isFunction, isLoop } from '../syntax/node-kinds.js';
+import { parametersOf } from '../syntax/parameters.js';
+import { discardOf, rejectionHandlerOf } from '../syntax/promise-chain.js';
+import { calledMethod, lastNameOf } from '../syntax/static-name.js';
+import { unwrapped, wrapped } from '../syntax/unwrapped.js';
+import { isAddedTo, isAwaited } from '../syntax/usage.js';
+import { globalPathOf, resolved, variableOf } from '../syntax/variables.js';
+import { childrenOf } from '../syntax/walk.js';
+import type { Operation } from '../taxonomy/index.js';
+import { definitionOf, directOperationsAt, functionOf, isPromiseCall, type Code } from './calls.js';
+import type { FixContext, Source } from './candidate.js';
+import { onlyExpression } from './editing/statements.js';
+
+export type Effect =
+  /** A call of the Kafka client. */
+  | Operation
+  /** A log line on `console`, or on a logger from a known logging package. */
+  | 'log'
+  /** A call that the analysis takes for a logger, a metric or an error reporter, perhaps only by its name. */
+  | 'record'
+  /** A call that seems to compute a value, such as `items.map(…)` on a value of unknown type. */
+  | 'compute'
+  | 'sleep'
+  | 'loop'
+  /** `process.exit()` */
+  | 'exit'
+  /** It changes a variable of the function around it. */
+  | 'assign'
+  /** It changes any other variable, or a property. */
+  | 'write'
+  | 'unknown';
+
+/** Effects that change neither the program's state nor its result. Such code may be skipped, or run for more errors. */
+export const PASSIVE: readonly Effect[] = ['log', 'record', 'compute', 'sleep'];
+
+/** Syntax that has no effect of its own. */
+const INERT_SYNTAX =
+  /^(?:(?:Private)?Identifier|Literal|Template(?:Literal|Element)|Property|SwitchCase|CatchClause|VariableDeclarator|(?:Spread|Rest)Element|(?:Array|Assignment|Object)Pattern|(?:Array|Binary|Chain|Conditional|Logical|Member|Object|Sequence|This|Unary)Expression|(?:Block|Break|Continue|Empty|Expression|If|Labeled|Return|Switch|Throw|Try)Statement|TS\w+)$/;
+
+/** Built-ins that only compute. `JSON.parse` is not among them, because it throws on bad input. */
+const PURE_GLOBALS =
+  /^(?:String|Number|Boolean|BigInt|Date|Set|Map|(?:Aggregate|Range|Type)?Error|parse(?:Int|Float)|JSON\.stringify|Buffer\.(?:from|alloc|concat)|(?:Math|Date|Number|Array)\.\w+|Object\.(?:keys|values|entries|fromEntries)|Promise\.(?:all|allSettled|resolve|reject)|process\.(?:uptime|hrtime))$/;
+
+/** Methods that only compute when they are called on a string, an array, a collection or an error. */
+const PURE_METHODS =
+  /^(?:to(?:ISO|UTC)?String|toFixed|to(?:Lower|Upper)Case|trim|pad(?:Start|End)|(?:starts|ends)With|join|map|flatMap|filter|slice|concat|includes|test|some|every|find|findBy|isActive|at|has|get|keys|values|entries)$/;
+
+const LOGGING_PACKAGES = /^(?:pino|winston|bunyan|loglevel|log4js|consola|@nestjs\/common)$/;
+const LOG_LEVELS = /^(?:log|trace|debug|verbose|info|warn|error)$/;
+const TIMER_PACKAGES = /^(?:(?:node:)?timers\/promises|delay|sleep-promise)$/;
+
+/** Methods of tracers and metrics that end something, and so must run on every path. */
+const CLEAN_UP_METHODS = /^(?:end|finish|dec|decrement|flush|close)$/;
+
+/** Code that is being visited: the code in question, or a function that it calls. */
+interface Frame extends Code {
+  /** The call that has entered the function, and the frame of that call. */
+  readonly caller?: {
+    readonly fn: TSESTree.Node;
+    readonly call: TSESTree.CallExpression;
+    readonly frame: Frame;
+  };
+}
+
+/**
+ * The effects of some code, including those of the project's functions that it calls. For a function, the effects of calling it.
+ *
+ * @param source - The file of the code, if it is not the linted one.
+ */
+export function effectsOf(
+  context: FixContext,
+  code: TSESTree.Node,
+  source: Source = context.sourceCode,
+): ReadonlySet<Effect> {
+  const effects = new Set<Effect>();
+  const active = new Set<TSESTree.Node>();
+
+  function enter(frame: Frame): void {
+    const { node } = frame;
+    if (active.has(node)) return;
+    active.add(node);
+    for (const part of isFunction(node) ? [...node.params, node.body] : [node]) visit(part, frame);
+    active.delete(node);
+  }
+
+  function visit(node: TSESTree.Node, frame: Frame): void {
+    // To define a function does nothing.
+    if (isFunction(node)) return;
+    const delay = delayOf(frame.source, node);
+    if (delay) effects.add('sleep');
+    else if (node.type === T.CallExpression) visitCall(node, frame);
+    else for (const effect of effectsOfSyntax(node, frame)) effects.add(effect);
+    for (const child of delay ?? childrenOf(node, frame.source.visitorKeys)) visit(child, frame);
+  }
+
+  function visitCall(call: TSESTree.CallExpression, frame: Frame): void {
+    const operations =
+      frame.source === context.sourceCode ? directOperationsAt(context, call) : new Set<Operation>();
+    const callee = operations.size > 0 ? undefined : functionAt(call.callee, frame);
+    if (callee) return enter({ ...callee, caller: { fn: callee.node, call, frame } });
+    for (const effect of operations.size > 0 ? operations : effectsOfCall(call, frame)) effects.add(effect);
+    enterCallbacks(call, frame);
+  }
+
+  /** A library may call the functions that it gets. */
+  function enterCallbacks(call: TSESTree.CallExpression | TSESTree.NewExpression, frame: Frame): void {
+    for (const argument of call.arguments) {
+      const callback = functionAt(argument, frame);
+      if (callback) enter(callback);
+      else if (argument === rejectionHandlerOf(call))
+        effects.add(isLogFunction(frame.source, argument) ? 'log' : 'unknown');
+    }
+  }
+
+  function functionAt(expression: TSESTree.Node, frame: Frame): Frame | undefined {
+    const argument = argumentFor(expression, frame);
+    if (argument) return functionAt(...argument);
+    const found = functionOf(context, { source: frame.source, node: expression });
+    // A callback sees the parameters of the function around it.
+    return (
+      found &&
+      (found.source === frame.source && contains(frame.node, found.node) ? { ...frame, ...found } : found)
+    );
+  }
+
+  function effectsOfSyntax(node: TSESTree.Node, frame: Frame): Effect[] {
+    if (isLoop(node)) return ['loop'];
+    switch (node.type) {
+      case T.AssignmentExpression:
+        return effectsOfWrite(node.left, frame);
+      case T.UpdateExpression:
+        return effectsOfWrite(node.argument, frame);
+      case T.UnaryExpression:
+        return node.operator === 'delete' ? ['write'] : [];
+      case T.VariableDeclaration:
+        return node.kind.includes('using') ? ['unknown'] : [];
+      case T.AwaitExpression:
+        // `await ready` waits for work that other code has started.
+        return 'callee' in unwrapped(node.argument) ? [] : ['unknown'];
+      case T.NewExpression: {
+        enterCallbacks(node, frame);
+        const global = globalPathOf(frame.source, node.callee) ?? '';
+        if (PURE_GLOBALS.test(global)) return [];
+        return global === 'Promise' || node.parent.type === T.ThrowStatement ? ['compute'] : ['unknown'];
+      }
+      default:
+        return INERT_SYNTAX.test(node.type) ? [] : ['unknown'];
+    }
+  }
+
+  function effectsOfWrite(target: TSESTree.Node, frame: Frame): Effect[] {
+    const declaration = variableOf(frame.source, unwrapped(target))?.identifiers[0];
+    if (declaration && contains(frame.node, declaration)) return [];
+    const owner = declaration && frame.source === source && enclosingFunction(declaration);
+    return owner && owner === enclosingFunction(code) ? ['assign'] : ['write'];
+  }
+
+  function effectsOfCall(call: TSESTree.CallExpression, frame: Frame): Effect[] {
+    const global = globalPathOf(frame.source, call.callee) ?? '';
+    const { name = '', receiver } = calledMethod(call) ?? {};
+    if (PURE_GLOBALS.test(global) || isPromiseCall(frame.source, call)) return [];
+    if (global === 'Object.assign' && /^(?:Object|New)Expression$/.test(call.arguments[0]?.type ?? ''))
+      return [];
+    if (isProcessExit(call)) return ['exit'];
+    if (isLogFunction(frame.source, call.callee)) return ['log'];
+    const callees = context.analysis.calleesAt(call);
+    if (callees.length > 0 && callees.every(({ kind }) => kind === 'logger') && !CLEAN_UP_METHODS.test(name))
+      return ['record'];
+    if (!receiver) return ['unknown'];
+    if (isAddedTo(receiver) && resolved(frame.source, receiver).type === T.ArrayExpression)
+      return effectsOfWrite(receiver, frame);
+    if (!PURE_METHODS.test(name) || isAwaited(call) || discardOf(wrapped(call))) return ['unknown'];
+    return isBuiltInValue(receiver, frame) ? [] : ['compute'];
+  }
+
+  /** Whether a value is a literal, a collection, or part of a caught error. The methods of those are the built-in ones. */
+  function isBuiltInValue(expression: TSESTree.Node, frame: Frame): boolean {
+    const argument = argumentFor(expression, frame);
+    if (argument) return isBuiltInValue(...argument);
+    const { source: file, node } = definitionOf(context, { source: frame.source, node: expression });
+    if ('callee' in node)
+      return /^(?:String|Set|Map|Object\.freeze)$/.test(globalPathOf(file, node.callee) ?? '');
+    if (node.type === T.LogicalExpression)
+      return [node.left, node.right].every((one) => isBuiltInValue(one, frame));
+    if (node.type === T.MemberExpression) return isCaughtError(node.object, frame);
+    return node.type.endsWith('Literal') || node.type === T.ArrayExpression || isCaughtError(node, frame);
+  }
+
+  enter({ source, node: code });
+  return effects;
+}
+
+/** Whether code has no other effects than the allowed ones. */
+export const doesOnly = (context: FixContext, code: TSESTree.Node, ...allowed: readonly Effect[]): boolean =>
+  [...effectsOf(context, code)].every((effect) => allowed.includes(effect));
+
+/** Whether code has one of some effects. */
+export const mayDo = (context: FixContext, code: TSESTree.Node, ...some: readonly Effect[]): boolean =>
+  [...effectsOf(context, code)].some((effect) => some.includes(effect));
+
+/** Whether a call or a statement logs, or records a metric or an error, and does nothing else. */
+export const onlyRecords = (context: FixContext, code: TSESTree.Node): boolean =>
+  (code.type === T.CallExpression || code.type === T.ExpressionStatement) &&
+  mayDo(context, code, 'log', 'record') &&
+  doesOnly(context, code, 'log', 'record', 'compute');
+
+/** The argument that a parameter of an entered function stands for. */
+function argumentFor(name: TSESTree.Node, { source, caller }: Frame): [TSESTree.Node, Frame] | undefined {
+  const [definition] = variableOf(source, unwrapped(name))?.defs ?? [];
+  if (!caller || !definition || !isFunction(definition.node)) return undefined;
+  const position = parametersOf(definition.node).findIndex((one) => one === definition.name);
+  const argument = definition.node === caller.fn ? caller.call.arguments[position] : undefined;
+  return argument && [argument, caller.frame];
+}
+
+function isCaughtError(expression: TSESTree.Node, frame: Frame): boolean {
+  const argument = argumentFor(expression, frame);
+  if (argument) return isCaughtError(...argument);
+  const node = unwrapped(expression);
+  if (node.type === T.MemberExpression) return isCaughtError(node.object, frame);
+  const owner = variableOf(frame.source, node)?.defs[0]?.node;
+  return (
+    owner !== undefined &&
+    (owner.type === T.CatchClause || rejectionHandlerOf(owner.parent ?? owner) === owner)
+  );
+}
+
+/** Whether an expression is `console.warn`, or such a method of a logger from a known package. */
+function isLogFunction(source: Source, expression: TSESTree.Node): boolean {
+  const node = unwrapped(expression);
+  return (
+    node.type === T.MemberExpression &&
+    !node.computed &&
+    LOG_LEVELS.test(node.property.name) &&
+    (globalPathOf(source, node.object) === 'console' ||
+      LOGGING_PACKAGES.test(importedFrom(source, node) ?? ''))
+  );
+}
+
+/** The expressions that give the delay of a sleep: `new Promise((resolve) => setTimeout(resolve, delay))`, or a call into a timer package. */
+function delayOf(source: Source, node: TSESTree.Node): readonly TSESTree.Node[] | undefined {
+  if (node.type === T.CallExpression)
+    return TIMER_PACKAGES.test(importedFrom(source, node.callee) ?? '') && !isPromiseCall(source, node)
+      ? node.arguments
+      : undefined;
+  if (node.type !== T.NewExpression || globalPathOf(source, node.callee) !== 'Promise') return undefined;
+  const [executor] = node.arguments;
+  if (!executor || !isFunction(executor)) return undefined;
+  const [timer, [resolve]] = [onlyExpression(executor), executor.params];
+  if (timer?.type !== T.CallExpression || globalPathOf(source, timer.callee) !== 'setTimeout')
+    return undefined;
+  const [callback, ...rest] = timer.arguments;
+  return resolve && callback?.type === T.Identifier && callback.name === lastNameOf(resolve)
+    ? rest
+    : undefined;
+}
+
+export const isSleep = (source: Source, node: TSESTree.Node): boolean => delayOf(source, node) !== undefined;

@@ -1,0 +1,97 @@
+/* Who may call the code of a finding. A fix is checked against the callers in its own file only. */
+import { oncePer } from '../../cache/memoize.js';
+import { contains, enclosingFunction, topLevelOf } from '../../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import { referencesTo } from '../../syntax/function-references.js';
+import { isFunction, type FunctionNode } from '../../syntax/node-kinds.js';
+import { parametersOf } from '../../syntax/parameters.js';
+import { calledMethod, lastNameOf } from '../../syntax/static-name.js';
+import { unwrapped } from '../../syntax/unwrapped.js';
+import { isCalled } from '../../syntax/usage.js';
+import { resolved, variableOf } from '../../syntax/variables.js';
+import { nodesIn } from '../../syntax/walk.js';
+import { OTHER_FILES_CALL, SAFE, type Applicability } from '../applicability.js';
+import type { FixContext, Source } from '../candidate.js';
+import { isCommonJsExport } from '../verification/relevant-text.js';
+import { bound, isGivenToConsumer } from './consumers.js';
+
+/** Whether other files can call the function around a node, directly or through other functions of this file. */
+function isExposed(context: FixContext, node: TSESTree.Node, seen = new Set<FunctionNode>()): boolean {
+  const fn = enclosingFunction(node);
+  if (!fn || seen.has(fn)) return false;
+  seen.add(fn);
+  const leadsOut = (use: TSESTree.Node): boolean => {
+    const { parent } = use;
+    if (parent?.type !== T.CallExpression) return !isGivenToConsumer(use);
+    // `app.post('/', route)` only registers its callback, whereas `withLock(work)` runs it.
+    if (isCalled(use) || context.analysis.operationsAt(parent).size > 0)
+      return isExposed(context, parent, seen);
+    // `export const publish = traced(work)`
+    return !enclosingFunction(parent) && topLevelOf(parent) !== parent.parent;
+  };
+  return referencesTo(context.sourceCode, fn)?.map(bound).some(leadsOut) ?? true;
+}
+
+/** Limits a change that alters which errors the callers get. One in another file may retry them, only log them, or drop the promise. */
+export const safetyForOtherFiles = (context: FixContext): Applicability =>
+  isExposed(context, context.finding.node) && context.isImported() ? OTHER_FILES_CALL : SAFE;
+
+/** Whether no code of the project calls the function around a node, or passes it on. */
+export function isUncalled(context: FixContext, node: TSESTree.Node): boolean {
+  const fn = enclosingFunction(node);
+  if (!fn) return false;
+  const { parent } = fn;
+  const holder =
+    'key' in parent ? parent.key : 'id' in parent ? parent.id : 'left' in parent ? parent.left : null;
+  const name = lastNameOf(holder ?? fn.id ?? fn);
+  if (name === undefined && parent.type !== T.ExportDefaultDeclaration) return false;
+  const isOwnName = (one: TSESTree.Node): boolean => one === fn.id || one === holder || one.parent === holder;
+  const isExport = (one: TSESTree.Node): boolean =>
+    one.parent?.type === T.ExportSpecifier ||
+    (!enclosingFunction(one) && isCommonJsExport(context.sourceCode, topLevelOf(one)));
+  const mentions = identifiersIn(context.sourceCode).get(name ?? '') ?? [];
+  return mentions.every((one) => isOwnName(one) || isExport(one)) && !context.isImported();
+}
+
+const identifiersIn = oncePer((source: Source): ReadonlyMap<string, readonly TSESTree.Node[]> => {
+  const byName = new Map<string, TSESTree.Node[]>();
+  for (const node of nodesIn(source, source.ast))
+    if (node.type === T.Identifier || node.type === T.PrivateIdentifier)
+      if (!byName.get(node.name)?.push(node)) byName.set(node.name, [node]);
+  return byName;
+});
+
+/** Whether the failed call of a finding can only be that of its client. An untyped parameter may get another client from another file. */
+export function hasOneClient(context: FixContext): boolean {
+  const { analysis, sourceCode, finding } = context;
+  const { call, client } = finding;
+  if (analysis.sources.some((one) => one.node === call && one.client !== client)) return false;
+  // These stand for every client that has their API.
+  if (client === 'kip-1050' || client === 'kafkajs-like') return true;
+  return !comesFromOtherFiles(sourceCode, call);
+}
+
+/** Whether a value may be an argument that another file passes to an untyped parameter. */
+function comesFromOtherFiles(source: Source, value: TSESTree.Node, seen = new Set<TSESTree.Node>()): boolean {
+  const [definition] = variableOf(source, originOf(source, value))?.defs ?? [];
+  if (!definition || !isFunction(definition.node) || seen.has(definition.name)) return false;
+  const { name, node: fn } = definition;
+  const position = parametersOf(fn).findIndex((one) => contains(one, name));
+  if (position < 0 || ('typeAnnotation' in name && name.typeAnnotation)) return false;
+  seen.add(name);
+  const passesOne = ({ parent }: TSESTree.Node): boolean => {
+    const argument = parent?.type === T.CallExpression ? parent.arguments[position] : undefined;
+    return !argument || comesFromOtherFiles(source, argument, seen);
+  };
+  return referencesTo(source, fn)?.some(passesOne) ?? true;
+}
+
+/** The `producer` of `tx.abort()`, after `const tx = await producer.transaction()`. */
+function originOf(source: Source, expression: TSESTree.Node): TSESTree.Node {
+  const node = unwrapped(expression);
+  if (node.type === T.AwaitExpression) return originOf(source, node.argument);
+  const inner = node.type === T.MemberExpression ? node.object : calledMethod(node)?.receiver;
+  if (inner) return originOf(source, inner);
+  const value = resolved(source, node);
+  return value.range[1] <= node.range[0] ? originOf(source, value) : node;
+}

@@ -1,0 +1,42 @@
+/* The work that a new exception would skip on its way out of a function. */
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import { isFunction, isLoop } from '../../syntax/node-kinds.js';
+import { operationsIn, performs } from '../calls.js';
+import type { FixContext } from '../candidate.js';
+import { siblingsAfter } from '../editing/statements.js';
+import { mayDo } from '../effects.js';
+
+/** Whether code may change something outside its function, other than through the client. */
+export const hasExternalEffects = (context: FixContext, code: TSESTree.Node): boolean =>
+  mayDo(context, code, 'unknown', 'write', 'exit');
+
+/**
+ * Whether a new exception at a node would skip a statement with an effect, such as the release of a lock, or replace another exception in a
+ * `finally`.
+ *
+ * @param isFinal - The exception ends the process, so Kafka's operations do not count.
+ */
+export function skipsCleanup(context: FixContext, node: TSESTree.Node, isFinal = false): boolean {
+  const matters = (next: TSESTree.Node): boolean =>
+    hasExternalEffects(context, next) ||
+    (!isFinal && (operationsIn(context, next).includes('begin') || performs(context, next, 'close')));
+  for (let at = node; at.parent && !isFunction(at); at = at.parent) {
+    const { parent } = at;
+    if (parent.type === T.TryStatement && parent.finalizer === at) return true;
+    if (parent.type === T.TryStatement && parent.block === at && parent.handler) return false;
+    if (siblingsAfter(at).some((next) => !isFunction(next) && matters(next))) return true;
+  }
+  return false;
+}
+
+/** Whether a new exception at a node would end a loop that has other work than that of one transaction. */
+export function endsLoop(context: FixContext, node: TSESTree.Node): boolean {
+  for (let at = node; at.parent && !isFunction(at); at = at.parent) {
+    const { parent } = at;
+    if (parent.type === T.TryStatement && parent.block === at && parent.handler) return false;
+    if (!isLoop(parent)) continue;
+    if (operationsIn(context, parent).includes('begin') || hasExternalEffects(context, parent.body))
+      return true;
+  }
+  return false;
+}
