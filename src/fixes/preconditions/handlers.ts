@@ -11,7 +11,7 @@ import { alwaysLeaves, exitsOf, type Exit } from '../../syntax/exits.js';
 import type { Handler } from '../../syntax/node-kinds.js';
 import { parametersOf } from '../../syntax/parameters.js';
 import { lastNameOf } from '../../syntax/static-name.js';
-import { isAwaited } from '../../syntax/usage.js';
+import { isAddedTo, isAwaited } from '../../syntax/usage.js';
 import { isParameter, resolved, variableOf } from '../../syntax/variables.js';
 import { someNode } from '../../syntax/walk.js';
 import {
@@ -23,6 +23,7 @@ import {
   STOPS,
   type Applicability,
 } from '../applicability.js';
+import { reaches } from '../calls.js';
 import type { FixContext } from '../candidate.js';
 import { namesIn } from '../editing/names.js';
 import { isThrowOf } from '../editing/statements.js';
@@ -71,7 +72,7 @@ export function safetyOfReaching(context: FixContext, code: readonly TSESTree.No
   return code.every((one) => doesOnly(context, one, ...PASSIVE, 'abort', 'close')) ? SAFE : RUNS_RECOVERY;
 }
 
-/** Whether a handler gives data other than its error to unknown code or to a send, or calls a method of a parameter. */
+/** Whether a handler gives data other than its error to unknown code, a collection or a send, or calls a method of a parameter. */
 export function passesWorkOn(context: FixContext, handler: Handler): boolean {
   const { sourceCode } = context;
   const isWork = (node: TSESTree.Node): boolean => {
@@ -85,7 +86,7 @@ export function passesWorkOn(context: FixContext, handler: Handler): boolean {
     const takesWork =
       call.arguments.some((argument) => someNode(argument, sourceCode.visitorKeys, isWork)) ||
       someNode(call.callee, sourceCode.visitorKeys, (node) => isWork(node) && isParameter(sourceCode, node));
-    return takesWork && mayDo(context, call, 'unknown');
+    return takesWork && (mayDo(context, call, 'unknown') || reaches(context, call, isAddedTo));
   });
 }
 
