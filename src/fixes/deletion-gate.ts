@@ -12,6 +12,7 @@ import { isAddedTo, isWritten } from '../syntax/usage.js';
 import { variableOf } from '../syntax/variables.js';
 import { childrenOf, nodesIn } from '../syntax/walk.js';
 import type { FixContext } from './candidate.js';
+import { childrenTouchedBy } from './editing/affected.js';
 import { inOrder, isKept, type Change } from './editing/change.js';
 import { losesComment } from './editing/statements.js';
 import { doesOnly } from './effects.js';
@@ -31,8 +32,6 @@ export function isSafeDeletion(
   deadCode: readonly TSESTree.Node[] = [],
 ): boolean {
   const { sourceCode, finding } = context;
-  const isTouched = ({ range }: TSESTree.Node): boolean =>
-    change.some((edit) => edit.range[0] < range[1] && range[0] < edit.range[1]);
   const isDeleted = (node: TSESTree.Node): boolean =>
     sourceCode.getTokens(node).every((token) => !isKept(token, change));
 
@@ -78,16 +77,12 @@ export function isSafeDeletion(
     );
   }
 
-  function isAllowed(node: TSESTree.Node): boolean {
-    if (!isTouched(node)) return true;
-    if (node.type !== T.Program && isDeleted(node)) return mayDelete(node);
-    return (
-      (node.type === T.Program || mayShorten(node)) &&
-      childrenOf(node, sourceCode.visitorKeys).every(isAllowed)
-    );
-  }
+  const isAllowed = (node: TSESTree.Node): boolean =>
+    isDeleted(node) ? mayDelete(node) : mayShorten(node) && hasAllowedChildren(node);
+  const hasAllowedChildren = (node: TSESTree.Node): boolean =>
+    childrenTouchedBy(sourceCode, change, node).every(isAllowed);
 
-  return onlyDeletes(change) && !losesComment(sourceCode, change) && isAllowed(sourceCode.ast);
+  return onlyDeletes(change) && !losesComment(sourceCode, change) && hasAllowedChildren(sourceCode.ast);
 }
 
 /** Whether the code that a change keeps stays in its order, and nothing is added but the allowed text. */

@@ -117,7 +117,7 @@ function verdictOn(
   const limit = batch.every(({ isRepair }) => isRepair) ? MAX_REPAIR_STEPS : MAX_SUGGESTION_STEPS;
   const allowed = isSuggested && !isArithmetic(proposal) ? limit - state.suggestionSteps : Infinity;
   const left = Math.min(allowed, analysis.budget.left - state.steps);
-  if (known || left <= 0 || expectedCost(proposal, analysis) > left) return known;
+  if (known || left <= 0 || expectedCost(proposal, analysis, context.sourceCode) > left) return known;
   const verdict = orElse(() => verify(proposal, analysis, context), bareVerdict);
   state.steps += verdict.cost;
   if (isSuggested) state.suggestionSteps += verdict.cost;

@@ -1,4 +1,5 @@
 /* The code that a change deletes, and the declarations that lose a use with it. */
+import { firstIndexWhere } from '../../first-index.js';
 import { contains, enclosingClass } from '../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { memberName, staticName } from '../../syntax/static-name.js';
@@ -7,12 +8,23 @@ import { childrenOf, nodesIn } from '../../syntax/walk.js';
 import type { Source } from '../candidate.js';
 import { isKept, namesWrittenBy, type Change } from './change.js';
 
-/** The nodes that overlap an edit of a change. */
-function nodesTouchedBy(source: Source, change: Change, root: TSESTree.Node = source.ast): TSESTree.Node[] {
-  return childrenOf(root, source.visitorKeys)
-    .filter(({ range }) => change.some((edit) => edit.range[0] < range[1] && range[0] < edit.range[1]))
-    .flatMap((node) => [node, ...nodesTouchedBy(source, change, node)]);
+/** The children of a node that overlap an edit of a change. */
+export function childrenTouchedBy(source: Source, change: Change, node: TSESTree.Node): TSESTree.Node[] {
+  // A file can have thousands of statements, and each change touches few.
+  const statementsAt = (body: readonly TSESTree.Node[], [start, end]: TSESTree.Range): TSESTree.Node[] =>
+    body.slice(
+      firstIndexWhere(body, ({ range }) => range[1] > start),
+      firstIndexWhere(body, ({ range }) => range[0] >= end),
+    );
+  if (node.type === T.Program)
+    return [...new Set(change.flatMap(({ range }) => statementsAt(node.body, range)))];
+  return childrenOf(node, source.visitorKeys).filter(({ range }) =>
+    change.some((edit) => edit.range[0] < range[1] && range[0] < edit.range[1]),
+  );
 }
+
+const nodesTouchedBy = (source: Source, change: Change, root: TSESTree.Node = source.ast): TSESTree.Node[] =>
+  childrenTouchedBy(source, change, root).flatMap((node) => [node, ...nodesTouchedBy(source, change, node)]);
 
 /** The simple statements that a change deletes. */
 export const statementsDeletedBy = (source: Source, change: Change): TSESTree.Node[] =>

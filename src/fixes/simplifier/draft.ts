@@ -16,15 +16,22 @@ export interface Draft {
   readonly origins: readonly (number | undefined)[];
 }
 
-/** Undefined if the result does not parse. */
-export function edited({ parse }: FixContext, { source, origins }: Draft, change: Change): Draft | undefined {
+/**
+ * The draft after a change. Undefined if it does not parse.
+ *
+ * @param origins - Absent if the source is the linted text itself.
+ */
+export function edited(
+  { parse }: FixContext,
+  { source, origins }: Pick<Draft, 'source'> & Partial<Draft>,
+  change: Change,
+): Draft | undefined {
   const changed = new ChangedText(source.text, change);
   const next = isConsistent(change) ? parse(changed.text) : undefined;
+  const originOf = (at: number): number | undefined =>
+    origins ? origins[changed.oldOffset(at) ?? -1] : changed.oldOffset(at);
   return (
-    next && {
-      source: next,
-      origins: Array.from({ length: changed.text.length }, (_, at) => origins[changed.oldOffset(at) ?? -1]),
-    }
+    next && { source: next, origins: Array.from({ length: changed.text.length }, (_, at) => originOf(at)) }
   );
 }
 

@@ -28,7 +28,7 @@ export function simplified(
   const { sourceCode } = context;
   const { text, ast } = sourceCode;
   const [from, to] = spanOf(edit);
-  const all = spanOf(ast.body);
+  const all = spanOf([ast.body[0] ?? ast, ast.body.at(-1) ?? ast]);
   // Only the declaration that has the edit is parsed again.
   const fn = enclosingFunction(sourceCode.getNodeByRangeIndex(from) ?? ast);
   const top = fn && topLevelOf(fn);
@@ -37,11 +37,7 @@ export function simplified(
   const omitted = unit === top?.range ? [removed([all[0], unit[0]]), removed([unit[1], all[1]])] : [];
   const [head, tail] = unit === top?.range ? [all[0], text.length - all[1]] : [0, 0];
 
-  let draft = edited(
-    context,
-    { source: sourceCode, origins: Array.from({ length: text.length }, (_, at) => at) },
-    [...omitted, ...edit],
-  );
+  let draft = edited(context, { source: sourceCode }, [...omitted, ...edit]);
   for (let step = 0; draft && step < MAX_STEPS; step++) {
     const { source } = draft;
     const nodes = nodesIn(source, source.ast);

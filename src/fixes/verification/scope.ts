@@ -4,9 +4,10 @@
  */
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { Analysis, EntryPoint } from '../../analysis/result.js';
+import { oncePer } from '../../cache/memoize.js';
 import type { FindingKind } from '../../checks/finding-kind.js';
 import { reachableFrom } from '../../work-list.js';
-import type { Proposal } from '../candidate.js';
+import type { Proposal, Source } from '../candidate.js';
 
 /** The part of a file that is analysed again. */
 export interface Scope {
@@ -33,43 +34,64 @@ export const wholeFile = ({ entryPoints }: Analysis): Scope => ({
   idle: new Set(),
 });
 
-/** The innermost of some functions that contains a range. */
-function innermost(
-  functions: Iterable<TSESTree.Node>,
-  [start, end]: TSESTree.Range,
-): TSESTree.Node | undefined {
-  let found: TSESTree.Node | undefined;
-  for (const fn of functions)
-    if (fn.range[0] < start && end < fn.range[1] && (!found || fn.range[0] > found.range[0])) found = fn;
-  return found;
+/** The entry points of an analysis, by the functions that they execute and register. */
+const indexOf = oncePer(({ entryPoints, errorTests }: Analysis) => {
+  const entriesBy = (nodesOf: (entry: EntryPoint) => Iterable<TSESTree.Node | undefined>) => {
+    const byNode = new Map<TSESTree.Node | undefined, EntryPoint[]>();
+    for (const entry of entryPoints)
+      for (const node of nodesOf(entry)) if (!byNode.get(node)?.push(entry)) byNode.set(node, [entry]);
+    return byNode;
+  };
+  const running = entriesBy(({ calls }) => calls);
+  const innermost = (node: TSESTree.Node | undefined): TSESTree.Node | undefined =>
+    !node || running.has(node) ? node : innermost(node.parent ?? undefined);
+  return {
+    running,
+    registering: entriesBy(({ registers }) => registers),
+    startingAt: entriesBy(({ node }) => [node]),
+    /** The executed function around a node. */
+    innermost,
+    testing: new Set([...errorTests.keys()].map(innermost)),
+  };
+});
+
+/** The entry points that a change concerns. Undefined if it concerns the whole file. */
+export function concernedBy(
+  { resolves, change }: Proposal,
+  analysis: Analysis,
+  source: Source,
+): ReadonlySet<EntryPoint> | undefined {
+  if (!analysis.complete || resolves.some(({ kind }) => WHOLE_FILE.has(kind))) return undefined;
+  const { running, registering, startingAt, innermost, testing } = indexOf(analysis);
+  const changed = [...resolves.map(({ node }) => node), ...change].map(({ range: [start, end] }) => {
+    let fn = innermost(source.getNodeByRangeIndex(start) ?? undefined);
+    while (fn && !(fn.range[0] < start && end < fn.range[1])) fn = innermost(fn.parent ?? undefined);
+    return fn;
+  });
+  const first = [...new Set(changed)].flatMap((fn) => running.get(fn) ?? []);
+  // What the top level does can matter to every entry point.
+  if (changed.includes(undefined) || first.some(({ node }) => !node)) return undefined;
+  const concerned = reachableFrom(first, ({ registers }) =>
+    [...registers].flatMap((fn) => startingAt.get(fn) ?? []),
+  );
+  // An error test in a shared function may be alive only because of the changed code.
+  const shared = new Set([...concerned].flatMap(({ calls }) => [...calls].filter((fn) => testing.has(fn))));
+  return reachableFrom([...concerned, ...[...shared].flatMap((fn) => running.get(fn) ?? [])], ({ node }) => [
+    ...(startingAt.get(undefined) ?? []),
+    ...(registering.get(node) ?? []),
+  ]);
 }
 
-const registers = (parent: EntryPoint, { node }: EntryPoint): boolean =>
-  node !== undefined && parent.registers.has(node);
-
-export function scopeOf({ resolves, change }: Proposal, analysis: Analysis): Scope {
-  const { entryPoints: all, complete } = analysis;
-  if (!complete || resolves.some(({ kind }) => WHOLE_FILE.has(kind))) return wholeFile(analysis);
-  const executed = new Set(all.flatMap(({ calls }) => [...calls]));
-  const changed = [...resolves.map(({ node }) => node), ...change].map(({ range }) =>
-    innermost(executed, range),
+export function scopeOf(proposal: Proposal, analysis: Analysis, source: Source): Scope {
+  const selected = concernedBy(proposal, analysis, source);
+  if (!selected) return wholeFile(analysis);
+  const needed = new Set<TSESTree.Node | undefined>([...selected].flatMap(({ calls }) => [...calls]));
+  const idle = [...indexOf(analysis).running.keys()].flatMap((fn) =>
+    fn && !needed.has(fn) ? fn.range[0] : [],
   );
-  const running = all.filter(({ calls }) => changed.some((fn) => fn && calls.has(fn)));
-  // What the top level does can matter to every entry point.
-  if (changed.includes(undefined) || running.some(({ node }) => !node)) return wholeFile(analysis);
-  const concerned = reachableFrom(running, (member) => all.filter((other) => registers(member, other)));
-  // An error test in a shared function may be alive only because of the changed code.
-  const testing = [...analysis.errorTests.keys()]
-    .flatMap(({ range }) => innermost(executed, [range[0] + 1, range[1] - 1]) ?? [])
-    .filter((fn) => [...concerned].some(({ calls }) => calls.has(fn)));
-  for (const entry of all) if (testing.some((fn) => entry.calls.has(fn))) concerned.add(entry);
-  const selected = reachableFrom(concerned, (member) =>
-    all.filter((other) => !other.node || registers(other, member)),
+  const others = analysis.entryPoints.flatMap((entry) =>
+    selected.has(entry) ? [] : (entry.node?.range[0] ?? []),
   );
-
-  const needed = new Set([...selected].flatMap(({ calls }) => [...calls]));
-  const idle = [...executed].filter((fn) => !needed.has(fn)).map(({ range }) => range[0]);
-  const others = all.flatMap((entry) => (selected.has(entry) ? [] : (entry.node?.range[0] ?? [])));
   // Without its callers, an idle function would become an entry point.
   return { entryPoints: [...selected], skipped: new Set([...others, ...idle]), idle: new Set(idle) };
 }

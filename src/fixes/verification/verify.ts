@@ -23,7 +23,7 @@ import { breakagesOf, outcomesOf, safetyOfBreakages, safetyOfFailure, unrecovere
 import { redeliveriesOf, safetyOfRedeliveries } from './redelivery.js';
 import { relevantText } from './relevant-text.js';
 import { hasPrivateParser, reparsed } from './reparsed.js';
-import { mayExcuse, scopeOf, wholeFile, type Scope } from './scope.js';
+import { concernedBy, mayExcuse, scopeOf, wholeFile, type Scope } from './scope.js';
 import { keepsBindings, SYNTAX_FAULTS } from './syntax-checks.js';
 
 /** The result of checking a proposal. */
@@ -53,7 +53,7 @@ export function verify(proposal: Proposal, analysis: Analysis, context: Context)
   if (!isConsistent(proposal.change)) return bareVerdict(UNRESOLVED);
   const baseline = baselineOf(analysis, context);
   if (!baseline) return bareVerdict(NEEDS_REVIEW);
-  const scope = scopeOf(proposal, baseline.analysis);
+  const scope = scopeOf(proposal, baseline.analysis, baseline.source);
   const verdict = verifyIn(scope, proposal, baseline, analysis, context);
   if (!mayExcuse(scope, verdict.newKinds)) return verdict;
   const thorough = verifyIn(wholeFile(baseline.analysis), proposal, baseline, analysis, context);
@@ -65,13 +65,14 @@ export const isArithmetic = ({ resolves }: Proposal): boolean =>
   resolves.every(({ kind }) => kind === 'raw-offset');
 
 /** About how many steps the analysis of a changed text takes. */
-export function expectedCost(proposal: Proposal, analysis: Analysis): number {
-  const stepsOf = (entryPoints: readonly EntryPoint[]): number =>
-    entryPoints.reduce((sum, { steps }) => sum + steps, 1);
-  return (
-    (analysis.budget.spent * stepsOf(scopeOf(proposal, analysis).entryPoints)) / stepsOf(analysis.entryPoints)
-  );
+export function expectedCost(proposal: Proposal, analysis: Analysis, source: Source): number {
+  const concerned = concernedBy(proposal, analysis, source);
+  return analysis.budget.spent * (concerned ? stepsOf([...concerned]) / stepsOf(analysis.entryPoints) : 1);
 }
+
+const stepsOf = oncePer((entryPoints: readonly EntryPoint[]) =>
+  entryPoints.reduce((sum, { steps }) => sum + steps, 1),
+);
 
 function verifyIn(
   scope: Scope,

@@ -13,8 +13,9 @@ export function wholeHandler(context: FixContext): Candidate<WholeHandlerIds>[] 
   const { finding, reported, sourceCode } = context;
   const handler = finding.kind === 'swallowed' ? finding.node : handlerOf(finding);
   const swallowed = reported.find(({ kind, node }) => kind === 'swallowed' && node === handler);
-  const late = reported.find((one) => one.kind === 'abort-after-commit' && handlerOf(one) === handler);
-  const abort = swallowed && late && lateAbortOf({ ...context, finding: late });
+  const late =
+    swallowed && reported.find((one) => one.kind === 'abort-after-commit' && handlerOf(one) === handler);
+  const abort = late && lateAbortOf({ ...context, finding: late });
   if (!abort || (finding !== late && finding !== swallowed)) return [];
   const { test, resumes } = abort.condition;
   const assumesAbort = abort.mayThrow && mentionsRollback(sourceCode, restAfter(abort.statement));
