@@ -19,7 +19,7 @@ import { mayDo, onlyRecords } from '../effects.js';
 
 /** The built-ins that accept any value. */
 const TOTAL =
-  /^(String|Number|Boolean|Date|\w*Error|parse(Int|Float)|JSON\.stringify|(Math|Date|console)\.\w+)$/;
+  /^(String|Number|Boolean|Date|Promise|setTimeout|\w*Error|parse(Int|Float)|JSON\.stringify|(Math|Date|console)\.\w+)$/;
 
 /** What a consumer always passes to its callback, unlike the key, the value and the headers of a record. */
 const GIVEN = /^(batch|messages?|topic|partition|offset|lastOffset)$/;
