@@ -10,6 +10,7 @@ import { ESLint as ESLint10 } from 'eslint';
 import { defineConfig } from 'eslint/config';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import plugin from '../dist/index.js';
+import { FIXABLE } from './cli/checked.js';
 import { installed } from './packed/fresh-project.js';
 import { copyPrograms } from './thoroughness.js';
 
@@ -130,6 +131,8 @@ it('fixes the same mistakes in the same way with oxlint, in JavaScript and in Ty
   const folder = await mkdtemp(path.join(tmpdir(), 'fixes-'));
   try {
     await copyPrograms('incorrect', 4, folder);
+    // Few programs of the corpus have an autofix.
+    for (const name of ['fixable.js', 'fixable.ts']) await writeFile(path.join(folder, name), FIXABLE);
     const before = await textsIn(folder);
     const eslint = new ESLint10({
       cwd: folder,

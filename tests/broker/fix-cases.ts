@@ -245,21 +245,19 @@ export const FIX_CASES: readonly FixCase[] = [
       withCaller: (code) => `${code}\nasync function park() {}`,
     }],
     ['a handler that closes a fenced producer', 'kafkajs', kafkajs.exporting(commitInTry(`${ABORT}\nif ((error.cause ?? error).type === 'INVALID_PRODUCER_EPOCH') {\n${kafkajs.replace}\n}\nthrow error;`))],
-    ['the shape of the manual, in a consumer', 'kafkajs', MANUAL_CONSUMER],
     ['a commit to resume', 'confluent', confluent.keeping(commitInTry(ABORT_AND_THROW, confluent))],
-    ['a commit to resume', 'platformatic', platformatic.keeping(commitInTry(ABORT_AND_THROW, platformatic))],
     ['a commit to resume', 'rdkafka', keepingRdkafka(`try {\n${RDKAFKA_SEND}\n${rdkafkaCall('commitTransaction')}\n} catch (error) {\n${rdkafkaCall('abortTransaction')}\nthrow error;\n}`)],
     ['a whole handler, for unknown callers', 'kafkajs', kafkajs.relaying(commitInTry(LOG_AND_ABORT))],
-    ['a whole handler', 'platformatic', platformatic.keeping(commitInTry(LOG_AND_ABORT, platformatic))],
+    ['a whole handler', 'confluent', confluent.relaying(commitInTry(LOG_AND_ABORT, confluent))],
     ['a callback of the commit', 'rdkafka', keepingRdkafka(`${RDKAFKA_SEND}\nawait new Promise((resolve, reject) => producer.commitTransaction((error) => {\nif (!error) return resolve();\nproducer.abortTransaction(() => reject(error));\n}));`)],
   ]),
 ];
 
 /**
- * A service for each autofix of control flow, on a client built on librdkafka. Each exits after an error. The removal of a second abort does
+ * A service for each change of control flow, on a client built on librdkafka. Each exits after an error. The removal of a second abort does
  * not apply, since librdkafka can resume an abort.
  */
-function listedAutofixes(profile: 'confluent' | 'rdkafka'): FixCase[] {
+function listedChanges(profile: 'confluent' | 'rdkafka'): FixCase[] {
   const isConfluent = profile === 'confluent';
   const service = isConfluent
     ? (work: string) => confluent.exiting(`${confluent.start}\n${work}`)
@@ -283,11 +281,12 @@ function listedAutofixes(profile: 'confluent' | 'rdkafka'): FixCase[] {
       : attempt(`${work}\n${commit}`, `if (error.isTxnRequiresAbort) {\n${rollBack}\n}\nthrow error;`);
   const abortOr = (handler: string): string => attempt(abort, handler, 'abortError');
   const log = 'console.error(abortError);';
-  const fenced = `error.code === ${isConfluent ? 'KafkaJS.ErrorCodes' : 'kafka.CODES.ERRORS'}.ERR__FENCED`;
+  const codes = isConfluent ? 'KafkaJS.ErrorCodes' : 'kafka.CODES.ERRORS';
+  const fenced = `error.code === ${codes}.ERR__FENCED`;
   // prettier-ignore
   const cases = [
     ['remove a branch', 'no-abortable-handling-around-abort', transaction(send, abortOr(`if (abortError.name === 'TransactionAbortableException') console.warn('Abortable');\n${log}`))],
-    ['remove a resend', 'no-transactional-send-retry', `${attempt(attempt(awaitedSend, awaitedSend), `${abortOr(log)}\nthrow error;`)}\n${commit}`],
+    ['remove a resend', 'no-transactional-send-retry', `${attempt(attempt(awaitedSend, `if (error.code !== ${codes}.ERR__MSG_TIMED_OUT) throw error;\n${awaitedSend}`), `${abortOr(log)}\nthrow error;`)}\n${commit}`],
     ['guard an abort', 'no-unguarded-abort', transaction(send, abort)],
     ['make a branch the default', 'require-application-recoverable-path', `${send}\n${attempt(commit, `console.error(error);\nif (${fenced}) {\n${close}\nthrow error;\n}`)}`],
     ['add a rethrow', 'require-application-recoverable-path', `${send}\n${attempt(commit, 'console.error(error);')}`],
@@ -302,10 +301,13 @@ function listedAutofixes(profile: 'confluent' | 'rdkafka'): FixCase[] {
   }));
 }
 
-export const AUTOFIX_CASES: readonly FixCase[] = [
-  ...listedAutofixes('confluent'),
-  ...listedAutofixes('rdkafka'),
-];
+export const LISTED_CASES: readonly FixCase[] = [...listedChanges('confluent'), ...listedChanges('rdkafka')];
+
+/** Only the removals are autofixes. Known miss: the errors that reach the retry of a promisified send are unknown, so it gets a suggestion. */
+export const AUTOFIX_CASES = LISTED_CASES.filter(
+  ({ name, profile }) =>
+    name === 'listed: remove a branch' || (name === 'listed: remove a resend' && profile === 'confluent'),
+);
 
 /** Mistakes for which every change could do harm. */
 // prettier-ignore
@@ -321,6 +323,8 @@ export const WITHHELD_CASES: readonly FixCase[] = [
     ['eachMessage, and a new producer', 'kafkajs', pipeline(kafkajs.replace)],
   ]),
   ...casesOf('no-abort-after-commit', [
+    ['the shape of the manual, in a consumer', 'kafkajs', MANUAL_CONSUMER],
+    ['a commit to resume', 'platformatic', platformatic.keeping(commitInTry(ABORT_AND_THROW, platformatic))],
     ['a commit to resume, on an unknown producer', 'kafkajs', untyped(kafkajs)],
     ['a commit to resume, on an unknown producer', 'confluent', untyped(confluent)],
   ]),

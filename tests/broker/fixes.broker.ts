@@ -11,6 +11,7 @@ import {
   AUTOFIX_CASES,
   FIX_CASES,
   IN_TURN_CASES,
+  LISTED_CASES,
   RETRY_ON_KEPT_PRODUCER,
   WITHHELD_CASES,
   type FixCase,
@@ -39,7 +40,7 @@ function offersFor({ rule, code, withCaller = (text) => text }: FixCase): Offer[
     }));
 }
 
-const OFFERS = [...FIX_CASES, ...AUTOFIX_CASES].flatMap((one) =>
+const OFFERS = [...FIX_CASES, ...LISTED_CASES].flatMap((one) =>
   offersFor(one).map((offer) => ({ ...one, ...offer })),
 );
 
@@ -81,20 +82,16 @@ describe('the cases', () => {
     expect(offersFor(one)).toEqual([]);
   });
 
-  it.each([...new Set(FIX_CASES.map(({ rule }) => rule))])(
-    'cover the autofix and every suggestion of %s',
-    (rule) => {
-      const { messages } = rules[rule as keyof typeof rules].meta;
-      // A report describes the code, and a suggestion is an imperative.
-      const suggestions = Object.entries<string>(messages)
-        .filter(([, text]) => !/^(?:This|\{\{)/.test(text))
-        // The move is an autofix wherever it can be verified.
-        .filter(([id]) => id !== 'moveCommit');
-      const kinds = OFFERS.filter((offer) => offer.rule === rule).map(({ kind }) => kind);
+  it.each([...new Set(FIX_CASES.map(({ rule }) => rule))])('cover every suggestion of %s', (rule) => {
+    const { messages } = rules[rule as keyof typeof rules].meta;
+    // A report describes the code, and a suggestion is an imperative.
+    const suggestions = Object.entries<string>(messages).filter(
+      ([, text]) => !/^(?:This|\{\{)/.test(text),
+    );
+    const kinds = OFFERS.filter((offer) => offer.rule === rule).map(({ kind }) => kind);
 
-      expect(kinds).toEqual(expect.arrayContaining(['autofix', ...suggestions.map(([id]) => id)]));
-    },
-  );
+    expect(kinds).toEqual(expect.arrayContaining(suggestions.map(([id]) => id)));
+  });
 });
 
 // A stall of the machine adds a time-out to the injected fault; a harmful change fails every attempt.
@@ -120,20 +117,6 @@ describe.concurrent('on a real broker', { retry: 2 }, () => {
       expect(await Promise.all(damages)).toEqual([[]]);
     },
   );
-
-  it.for(
-    OFFERS.filter(({ rule, kind }) => rule === 'no-abort-after-commit' && kind === 'exit')
-      .filter(({ name }) => name.startsWith('the shape of the manual'))
-      .flatMap((offer) => clientsOf('kafkajs').map((client) => ({ ...offer, client })))
-      .flatMap((run) =>
-        [FAULTS.endTxnLost, FAULTS.fencedBeforeCommit, FAULTS.produceLost].map((fault) => ({
-          ...run,
-          fault,
-        })),
-      ),
-  )('$name, $kind: recovers from $fault.name', async ({ client, after, fault }) => {
-    expect(await damageUnder(client, after, fault)).toEqual([]);
-  });
 
   it.each(RUNS)('%s', async (_, { kind, before, after }, client, fault) => {
     const [was, is] = await Promise.all([

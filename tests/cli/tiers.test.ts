@@ -68,12 +68,15 @@ it('leaves it to the user to replace a kept producer, also with --unsafe-fixes',
 `;
   const [safe, unsafe] = [project({ 'a.js': code }), project({ 'a.js': code })];
 
-  expect(await checked(safe, '--fix')).toMatchObject({ reports: [], notes: [{ kind: 'kept-producer' }] });
+  expect(await checked(safe, '--fix')).toMatchObject({
+    reports: [{ rule: 'no-abort-after-commit' }],
+    fixed: [],
+  });
   expect(await checked(unsafe, '--fix', '--unsafe-fixes')).toMatchObject({
     reports: [],
-    notes: [{ kind: 'kept-producer' }],
+    notes: expect.arrayContaining([expect.objectContaining({ kind: 'kept-producer' })]) as unknown,
   });
-  expect(read(unsafe, 'a.js')).toBe(read(safe, 'a.js'));
+  expect(read(unsafe, 'a.js').match(/kafka\.producer\(/g)).toHaveLength(1);
 });
 
 it('notes an injected producer only if a caller is seen to keep it', async () => {

@@ -1,9 +1,9 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { ESLint } from 'eslint';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import plugin from '../../src/index.js';
+import { lint } from '../lint.js';
+import { fixedMistakes } from './fixed-mistakes.js';
 
 const root = path.join(import.meta.dirname, '../..');
 const source = path.join(root, 'examples/enrichment-pipeline/src');
@@ -46,25 +46,16 @@ class FakeProducer {
 }
 
 let folder = '';
-let results: ESLint.LintResult[] = [];
+let outputs: ReadonlyMap<string, string> = new Map();
 
 beforeAll(async () => {
   folder = await mkdtemp(path.join(root, 'tests/node_modules/.enrichment-pipeline-'));
   await writeFile(path.join(folder, 'package.json'), '{ "type": "module" }');
-  const eslint = new ESLint({
-    cwd: root,
-    fix: true,
-    overrideConfigFile: true,
-    overrideConfig: [{ files: ['**/*.js'] }, plugin.configs.strict],
-  });
-  results = await eslint.lintFiles(path.join(source, 'mistakes'));
+  outputs = await fixedMistakes(source);
   const enrich = path.join(source, 'mistakes/enrich-clicks.js');
   const text = await readFile(enrich, 'utf8');
   await writeFile(path.join(folder, 'before.js'), text);
-  await writeFile(
-    path.join(folder, 'after.js'),
-    results.find(({ filePath }) => filePath === enrich)?.output ?? text,
-  );
+  await writeFile(path.join(folder, 'after.js'), outputs.get(enrich) ?? text);
   await writeFile(
     path.join(folder, 'correct.js'),
     await readFile(path.join(source, 'correct/enrich-clicks.js'), 'utf8'),
@@ -89,7 +80,7 @@ async function enrichment(version: string, producer: FakeProducer): Promise<Enri
 
 const clicks = [{ topic: 'clicks', partition: 0, offset: 41, key: 'k', value: Buffer.from('v') }];
 
-describe.each(['before', 'after', 'correct'])('the enrichment of clicks, %s --fix', (version) => {
+describe.each(['before', 'after', 'correct'])('the enrichment of clicks, %s --unsafe-fixes', (version) => {
   it('is one transaction, and goes on at the right offset once it is fixed', async () => {
     const producer = new FakeProducer();
     await (await enrichment(version, producer)).enrichBatch(clicks);
@@ -114,10 +105,9 @@ describe.each(['before', 'after', 'correct'])('the enrichment of clicks, %s --fi
 });
 
 it('is left to a person where a fix would leave a transaction to nobody', () => {
-  const sessions = results.find(({ filePath }) => filePath.endsWith('close-sessions.js'));
+  const file = path.join(source, 'mistakes/close-sessions.js');
 
-  expect(sessions?.output).toBeUndefined();
-  expect(sessions?.messages.map(({ ruleId }) => ruleId)).toContain(
-    'kafka-transactions/no-transactional-send-retry',
+  expect(lint(outputs.get(file) ?? '', file).map(({ rule }) => rule)).toContain(
+    'no-transactional-send-retry',
   );
 });

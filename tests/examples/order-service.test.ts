@@ -1,20 +1,18 @@
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import * as parser from '@typescript-eslint/parser';
-import { ESLint } from 'eslint';
 import kafkajs from 'kafkajs';
 import ts from 'typescript';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import plugin from '../../src/index.js';
 import { FakeProducer, type Failures } from './fake-kafkajs.js';
+import { fixedMistakes } from './fixed-mistakes.js';
 
 const { KafkaJSNumberOfRetriesExceeded, KafkaJSProtocolError } = kafkajs;
 
 const root = path.join(import.meta.dirname, '../..');
 const source = path.join(root, 'examples/order-service/src');
 
-/** The example as it stands, and after `eslint --fix`, both compiled. */
+/** The example as it stands, and after `check --fix --unsafe-fixes`, both compiled. */
 let folder = '';
 
 /** Compiles the files of a folder of the example. They import the clients, which are found from below node_modules. */
@@ -33,14 +31,7 @@ async function compile(from: string, to: string, outputs: ReadonlyMap<string, st
 beforeAll(async () => {
   folder = await mkdtemp(path.join(root, 'tests/node_modules/.order-service-'));
   await writeFile(path.join(folder, 'package.json'), '{ "type": "module" }');
-  const eslint = new ESLint({
-    cwd: root,
-    fix: true,
-    overrideConfigFile: true,
-    overrideConfig: [{ files: ['**/*.ts'], languageOptions: { parser } }, plugin.configs.strict],
-  });
-  const results = await eslint.lintFiles(path.join(source, 'mistakes'));
-  const outputs = new Map(results.flatMap(({ filePath, output }) => (output ? [[filePath, output]] : [])));
+  const outputs = await fixedMistakes(source);
   await compile(path.join(source, 'mistakes'), path.join(folder, 'before'), new Map());
   await compile(path.join(source, 'mistakes'), path.join(folder, 'after'), outputs);
   await compile(path.join(source, 'correct'), path.join(folder, 'correct'), new Map());
@@ -90,9 +81,9 @@ const payment = { id: 'p1', orderId: 'o1', cents: 100 };
 const order = { id: 'o1', customer: 'c1', lines: [{ sku: 's1', quantity: 2 }] };
 const payload = { topic: 'orders.paid', partition: 0, message: { key: 'k', value: 'v', offset: '41' } };
 
-describe.each(['before', 'after', 'correct'] as const)('the order service, %s --fix', (version) => {
+describe.each(['before', 'after', 'correct'] as const)('the order service, %s --unsafe-fixes', (version) => {
   const isFixed = version !== 'before';
-  // A function with unknown callers gets no autofix that makes it reject more often.
+  // Some mistakes have no change, or one that only the editor offers.
   const isCorrect = version === 'correct';
 
   interface Payments {
@@ -133,7 +124,7 @@ describe.each(['before', 'after', 'correct'] as const)('the order service, %s --
 
     expect(outcome).toHaveProperty('error');
     const { error } = outcome as { error: Error & { errors?: unknown } };
-    // The corrected example throws both errors, and the autofix logs that of the abort.
+    // The corrected example throws both errors, and the fix logs that of the abort.
     expect(error.errors ?? [error]).toContain(isFixed ? fenced : aborting);
   });
 
@@ -245,6 +236,6 @@ describe.each(['before', 'after', 'correct'] as const)('the order service, %s --
   it('does not move past a dispatch that was not announced', async () => {
     const outcome = await ship('announceDispatches', new FakeProducer({ send: [fenced] }));
 
-    expect(outcome).toEqual(isFixed ? { error: new Error('exit 1') } : { value: undefined });
+    expect(outcome).toEqual(isCorrect ? { error: new Error('exit 1') } : { value: undefined });
   });
 });

@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import plugin from '../../src/index.js';
 import { messagesOf } from '../lint.js';
 import { confluent, kafkajs, platformatic, rdkafka } from '../rules/clients.js';
+import { offersOf } from './offered.js';
 
 const fixed = (code: string, filename = 'program.js'): string =>
   new Linter().verifyAndFix(
@@ -13,13 +14,12 @@ const fixed = (code: string, filename = 'program.js'): string =>
     filename,
   ).output;
 
-const WORK =
-  'await producer.beginTransaction(); await producer.send(record); await producer.commitTransaction();';
+const WORK = 'await producer.send(record); await producer.commitTransaction();';
 const STOP = '{ await producer.close(); throw error; }';
 const exported = (body: string): string =>
   `export async function publish(producer, record) {\n  ${body}\n}\n`;
 const closing = (send: string): string =>
-  `try { ${WORK.replace('await producer.send(record);', send)} } catch (error) ${STOP}`;
+  `await producer.beginTransaction(); try { ${WORK.replace('await producer.send(record);', send)} } catch (error) ${STOP}`;
 
 describe.each([
   [
@@ -117,7 +117,7 @@ describe('the branch for fencing', () => {
     expect(report?.suggestions).toMatchObject([
       {
         messageId: 'rethrow',
-        desc: 'Rethrow `error`. A broken producer must still be recreated.',
+        desc: 'Rethrow `error`. Check that every caller handles the rejection and still cleans up. A broken producer must still be recreated.',
       },
     ]);
   });
@@ -189,39 +189,59 @@ it('removes an import that two fixes leave unused, and no other name', () => {
   );
 });
 
-describe('a resend whose last failure reaches the clean-up goes', () => {
-  const twice = (send: string): string => `try { await ${send}; } catch { await ${send}; }`;
+describe('a resend whose last failure reaches the clean-up', () => {
+  const twice = (send: string, isTimeout: string): string =>
+    `try { await ${send}; } catch (error) { if (!(${isTimeout})) throw error; await ${send}; }`;
   const program = (begin: string, work: string, cleanUp: string, commit: string): string =>
     `\nexport async function publish(record) { ${begin}; try { ${work} } catch (error) { ${cleanUp}; throw error; } await ${commit}; }`;
 
-  it.each([
-    [
-      'Confluent',
-      confluent,
-      'await producer.transaction()',
-      'producer.send(record)',
-      'await producer.abort().catch(console.warn)',
-      'producer.commit()',
-    ],
-    [
-      'node-rdkafka',
-      (code: string) => rdkafka(code).replace('new Kafka.Producer', 'new Kafka.HighLevelProducer'),
-      'const produce = promisify(producer.produce.bind(producer)); await begin()',
-      "produce('orders', null, record, null, null)",
-      'await abort().catch(console.warn)',
-      'commit()',
-    ],
-    [
-      'Platformatic',
-      platformatic,
-      'const tx = await producer.beginTransaction()',
-      'tx.send(record)',
-      'await producer.close()',
-      'tx.commit()',
-    ],
-  ])('with %s', (_, client, begin, send, cleanUp, commit) => {
-    expect(fixed(client(program(begin, twice(send), cleanUp, commit)))).toBe(
-      client(program(begin, `await ${send};`, cleanUp, commit)),
+  it('goes with Confluent', () => {
+    const send = 'producer.send(record)';
+    const publishing = (work: string): string =>
+      confluent(
+        program(
+          'await producer.transaction()',
+          work,
+          'await producer.abort().catch(console.warn)',
+          'producer.commit()',
+        ),
+      );
+
+    expect(fixed(publishing(twice(send, 'error.code === KafkaJS.ErrorCodes.ERR__MSG_TIMED_OUT')))).toBe(
+      publishing(`await ${send};`),
     );
+  });
+
+  // Known miss: this is only a suggestion, because the errors that reach the retry of a promisified send are unknown.
+  it('goes with node-rdkafka', () => {
+    const send = "produce('orders', null, record, null, null)";
+    const begin = 'const produce = promisify(producer.produce.bind(producer)); await begin()';
+    const publishing = (work: string): string =>
+      rdkafka(program(begin, work, 'await abort().catch(console.warn)', 'commit()')).replace(
+        'new Kafka.Producer',
+        'new Kafka.HighLevelProducer',
+      );
+    const code = publishing(twice(send, 'error.code === Kafka.CODES.ERRORS.ERR__MSG_TIMED_OUT'));
+
+    expect(offersOf(code, 'program.js', /send-retry/)).toMatchObject([
+      { output: publishing(`await ${send};`) },
+    ]);
+  });
+
+  it('goes only by a suggestion with Platformatic', () => {
+    const publishing = (work: string): string =>
+      platformatic(
+        program(
+          'const tx = await producer.beginTransaction()',
+          work,
+          'await producer.close()',
+          'tx.commit()',
+        ),
+      );
+    const code = publishing('try { await tx.send(record); } catch { await tx.send(record); }');
+
+    expect(offersOf(code, 'program.js', /send-retry/)).toEqual([
+      { summary: 'complete: Remove the retry, and send once.', output: publishing('await tx.send(record);') },
+    ]);
   });
 });

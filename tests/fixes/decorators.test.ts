@@ -15,7 +15,7 @@ export async function acknowledge(transaction: Transaction, message: import('kaf
   expect(messagesOf(code, 'acknowledge.ts')).toMatchObject([
     {
       ruleId: 'kafka-transactions/require-next-offset',
-      fix: { text: expect.stringContaining('+ 1n') as string },
+      suggestions: [{ fix: { text: expect.stringContaining('+ 1n') as string } }],
     },
   ]);
 });

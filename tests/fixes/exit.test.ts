@@ -1,10 +1,9 @@
-/* The suggestion that makes a kafkajs consumer exit. */
+/* No change makes a consumer exit, or lets it repeat its output. */
 import { expect, it } from 'vitest';
-import { messagesOf } from '../lint.js';
 import { kafkajs } from '../rules/clients.js';
 import { offersOf } from './offered.js';
 
-const consuming = (handler: string, after = '', guard = ''): string =>
+const consuming = (handler: string, after = ''): string =>
   kafkajs(`
 await new Kafka({}).consumer({ groupId: 'g' }).run({
   autoCommit: false,
@@ -12,10 +11,10 @@ await new Kafka({}).consumer({ groupId: 'g' }).run({
     const partitions = [{ partition, offset: String(BigInt(message.offset) + 1n) }];
     const tx = await producer.transaction();
     try {
-      await tx.send({ topic: 'out', messages: [{ value: message.value.toString() }] })${guard};
+      await tx.send({ topic: 'out', messages: [{ value: message.value.toString() }] });
       await heartbeat();
-      await tx.sendOffsets({ consumerGroupId: 'g', topics: [{ topic, partitions }] })${guard};
-      await tx.commit()${guard};${after}
+      await tx.sendOffsets({ consumerGroupId: 'g', topics: [{ topic, partitions }] });
+      await tx.commit();${after}
     } catch (error) {
       await tx.abort();
       ${handler}
@@ -23,42 +22,29 @@ await new Kafka({}).consumer({ groupId: 'g' }).run({
   },
 });`);
 
-const EXIT = `
+it.each(['throw error;', 'console.error(error);'])(
+  'adds no exit to a handler that ends with %s',
+  (handler) => {
+    const code = consuming(handler);
+    const offers = [/no-abort-after-commit/, /recoverable-path/].flatMap((rule) =>
+      offersOf(code, 'a.js', rule),
+    );
 
-function exitOnProducerError(error) {
-  // Neither a malformed record nor a rebalance breaks the producer.
-  if (error.name === 'KafkaJSNonRetriableError' && !error.cause) {
-    throw error;
-  }
-  if (error.type === 'REBALANCE_IN_PROGRESS') {
-    throw error;
-  }
-  console.error(error);
-  process.exit(1);
-}`;
-
-it.each([
-  ['throw error;', /no-abort-after-commit/, ''],
-  [
-    'console.error(error);',
-    /recoverable-path/,
-    "\n      if (error.type === 'REBALANCE_IN_PROGRESS') throw error;",
-  ],
-])(
-  'exits for the calls of the producer, and leaves other errors to the handler: %s',
-  (handler, rule, added) => {
-    expect(offersOf(consuming(handler), 'a.js', rule).at(-1)).toEqual({
-      summary:
-        'partial: Exit when a call of the producer fails. Check that a supervisor restarts the process, and that it subscribes `fromBeginning`. A record that is too large would end every restart.',
-      output: consuming(handler + added, '', '.catch(exitOnProducerError)') + EXIT,
-    });
+    expect(offers).not.toEqual([]);
+    expect(offers.filter(({ output }) => output.includes('process.exit'))).toEqual([]);
   },
 );
 
-it('stands beside the autofix where nothing can fail after the commit', () => {
-  const reports = messagesOf(consuming('throw error;', ' console.info(topic);'), 'a.js');
+it('moves the commit where nothing can fail after it', () => {
+  const offers = offersOf(
+    consuming('throw error;', ' console.info(topic);'),
+    'a.js',
+    /no-abort-after-commit/,
+  );
 
-  expect(reports.filter(({ fix }) => fix)).toMatchObject([{ suggestions: [{ messageId: 'exit' }] }]);
+  expect(offers).toMatchObject([
+    { summary: expect.stringMatching(/^\w+: Move the commit after the `try`/) as string },
+  ]);
 });
 
 it.each([

@@ -2,7 +2,7 @@
 import { Linter } from 'eslint';
 import { expect, it } from 'vitest';
 import plugin from '../../src/index.js';
-import { offersOf } from './offered.js';
+import { afterFirstOffer, offersOf } from './offered.js';
 
 const publisher = (handling: string): string => `import { KafkaJS } from '@confluentinc/kafka-javascript';
 const producer = new KafkaJS.Kafka().producer({ 'transactional.id': 't' });
@@ -27,12 +27,12 @@ it('offers no guard that skips the handler', () => {
   expect(offersOf(code, 'a.js', /unguarded/).map(({ output }) => output)).toEqual([code]);
 });
 
-it('removes a useless handler before it adds the guard', () => {
+it('removes a useless handler before it suggests the guard', () => {
   const code = publisher('if (!failure.abortable) throw failure; await tx.abort();');
 
   const { output, messages } = new Linter().verifyAndFix(code, [plugin.configs.strict], 'a.js');
 
-  expect(messages).toEqual([]);
-  expect(output).toContain('tx.abort().catch(');
+  expect(messages).toMatchObject([{ suggestions: [{ messageId: 'guard' }] }]);
+  expect(afterFirstOffer(output, messages[0])).toContain('tx.abort().catch(');
   expect(output).not.toContain('failure');
 });

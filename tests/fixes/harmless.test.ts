@@ -6,12 +6,15 @@ import { project } from '../cli/project.js';
 import { messagesOf } from '../lint.js';
 import { CONSUMER, KAFKAJS, supervised } from './preludes.js';
 
+/** Every rethrow in a consumer asks to check that no record always fails, so that check tells no twins apart. */
+const ASKS_FOR_CHECK = /[Cc]heck that (?!no record always fails)/;
+
 /** The texts that the reports of a rule offer to write. A partial suggestion, which asks for a check, is left out. */
 function offersOf(rule: string, code: string): string[] {
   const reports = messagesOf(code, 'program.ts').filter(({ ruleId }) => ruleId?.endsWith(`/${rule}`));
   expect(reports).not.toEqual([]);
   return reports.flatMap(({ fix, suggestions = [] }) =>
-    fix ? fix.text : suggestions.flatMap((one) => (/[Cc]heck that/.test(one.desc) ? [] : one.fix.text)),
+    fix ? fix.text : suggestions.flatMap((one) => (ASKS_FOR_CHECK.test(one.desc) ? [] : one.fix.text)),
   );
 }
 
@@ -67,7 +70,7 @@ describe('without a fault, an offer changes no call', () => {
   );
 });
 
-describe('a rethrow is no autofix or complete suggestion', () => {
+describe('a rethrow is no complete suggestion', () => {
   const RULE = 'require-application-recoverable-path';
   const harmless = supervised(exported(SWALLOWS));
 
@@ -100,7 +103,7 @@ describe('a rethrow is no autofix or complete suggestion', () => {
     'where a record would be delivered again for an error of other code',
     RULE,
     consuming('classify(m)'),
-    consuming('sleep(10)'),
+    consuming('new Promise((resolve) => setTimeout(resolve, 10))'),
   );
 
   it('around the runner, whose new producer would repeat a commit in doubt', async () => {
@@ -154,10 +157,10 @@ describe('an abort', () => {
   );
 
   it('is skipped without braces in a file that omits them', () => {
-    const code = `${KAFKAJS}\n${supervised(exported(`if (!m) return; ${transaction(`console.warn(e); ${ABORTS}`)}`))}`;
+    const code = `${KAFKAJS}\n${supervised(exported(`if (!m) return; ${transaction('console.warn(e); await tx.abort().catch(console.warn); throw e;')}`))}`;
 
     expect(offersOf('no-abort-after-commit', code)).toEqual([
-      expect.stringContaining('if (tx.isActive()) await tx.abort();'),
+      expect.stringContaining('if (tx.isActive()) await tx.abort().catch(console.warn);'),
     ]);
   });
 });
@@ -166,7 +169,7 @@ it('names an error that was called _', () => {
   const code = `${KAFKAJS}\n${supervised(exported('try { await write(m); } catch (_) { console.warn(); }'))}`;
 
   expect(offersOf('require-application-recoverable-path', code)).toEqual([
-    expect.stringContaining('catch (error) { console.warn(); throw error; }'),
+    'error) { console.warn(); throw error; }',
   ]);
 });
 

@@ -11,7 +11,7 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
   valid: [],
   invalid: [
     {
-      name: 'only suggests the move where the changed text cannot be parsed',
+      name: 'still suggests the move where the changed text cannot be parsed',
       languageOptions: {
         parser: {
           parseForESLint(text: string, options?: parser.ParserOptions) {
@@ -98,7 +98,12 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
 +  // done
  }
 `),
-      errors: [{ messageId: 'ended' }],
+      errors: [
+        {
+          messageId: 'ended',
+          suggestions: [{ messageId: 'moveCommit', desc: 'Move the commit after the `try`.' }],
+        },
+      ],
     },
     {
       name: 'keeps the commit in a try whose catch logs its failure',
@@ -125,7 +130,12 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
    } // publish
  }
 `),
-      errors: [{ messageId: 'ended' }],
+      errors: [
+        {
+          messageId: 'ended',
+          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`.' }],
+        },
+      ],
     },
     {
       name: 'moves the commit of a program without semicolons',
@@ -142,7 +152,18 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
 +  await transaction.commit()
    ;[1, 2].forEach(console.log)
  }
- async function publishAll(messages) {
+`),
+      errors: [
+        {
+          messageId: 'ended',
+          suggestions: [{ messageId: 'moveCommit', desc: 'Move the commit after the `try`.' }],
+        },
+      ],
+    },
+    {
+      name: 'ends the moved commit with a semicolon before a template',
+      diff: service(`
+ export async function publish(messages) {
    const transaction = await producer.transaction()
    try {
      await transaction.send({ topic: 'orders', messages })
@@ -154,9 +175,13 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
 +  await transaction.commit();
    \`done\`.split('')
  }
- export const startAll = (messages) => publishAll(messages).catch(() => process.exit(1))
 `),
-      errors: [{ messageId: 'ended' }, { messageId: 'ended' }],
+      errors: [
+        {
+          messageId: 'ended',
+          suggestions: [{ messageId: 'moveCommit', desc: 'Move the commit after the `try`.' }],
+        },
+      ],
     },
     {
       name: 'moves a commit on a line with others',
@@ -168,7 +193,12 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
 +  await transaction.commit();
  }
 `),
-      errors: [{ messageId: 'ended' }],
+      errors: [
+        {
+          messageId: 'ended',
+          suggestions: [{ messageId: 'moveCommit', desc: 'Move the commit after the `try`.' }],
+        },
+      ],
     },
     {
       name: 'moves a returned commit, indented with tabs',
@@ -185,45 +215,29 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
 +	return await transaction.commit();
  }
 `),
-      errors: [{ messageId: 'ended' }],
-    },
-    {
-      name: 'keeps the abort that a client may need after a failed commit',
-      diff: platformatic(`
- export async function publish(messages) {
-   const transaction = await producer.beginTransaction();
-+  let canAbort = true;
-   try {
-     await transaction.send({ messages });
--    await transaction.commit();
-+    canAbort = false;
-+    await transaction.commit().catch((commitError: { findBy?: (field: string, value: unknown) => unknown }) => {
-+      if (commitError.findBy?.('canRetry', true) || commitError.findBy?.('code', 'PLT_KFK_NETWORK')) {
-+        return transaction.commit();
-+      }
-+      canAbort = Boolean(commitError.findBy?.('apiId', 'TRANSACTION_ABORTABLE'));
-+      throw commitError;
-+    });
-   } catch (error) {
--    await transaction.abort().catch(() => {});
-+    if (canAbort) {
-+      await transaction.abort().catch(() => {});
-+    }
-     throw error;
-   }
- }
-`),
       errors: [
         {
-          messageId: 'inDoubt',
-          suggestions: [
-            {
-              messageId: 'resumeCommit',
-              desc: 'Repeat a commit that times out, and abort only a commit that is refused. A broken producer must still be recreated.',
-            },
-          ],
+          messageId: 'ended',
+          suggestions: [{ messageId: 'moveCommit', desc: 'Move the commit after the `try`.' }],
         },
       ],
+    },
+    {
+      // Only an abort frees this producer after an unknown error, and a change that kept that abort would keep the finding.
+      name: 'offers nothing where a client may need the abort after a failed commit',
+      code: platformatic(`
+export async function publish(messages) {
+  const transaction = await producer.beginTransaction();
+  try {
+    await transaction.send({ messages });
+    await transaction.commit();
+  } catch (error) {
+    await transaction.abort().catch(() => {});
+    throw error;
+  }
+}
+`),
+      errors: [{ messageId: 'inDoubt', suggestions: [] }],
     },
     {
       name: 'keeps the commit in a try whose catch does more than abort',
@@ -277,6 +291,57 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
       ],
     },
     {
+      name: 'keeps a comment on the line of its abort',
+      diff: service(`
+ export async function publish(messages) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send({ topic: 'orders', messages });
+     await transaction.commit();
+   } catch (error) {
+     console.error(error);
+-    await transaction.abort().catch(() => {}); // frees the partitions
++    if (transaction.isActive()) {
++      await transaction.abort().catch(() => {}); // frees the partitions
++    }
+     throw error;
+   }
+ }
+`),
+      errors: [
+        {
+          messageId: 'ended',
+          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`.' }],
+        },
+      ],
+    },
+    {
+      name: 'does not move the commit away from a resource that its try disposes of',
+      diff: service(`
+ export async function publish(messages, locks) {
+   const transaction = await producer.transaction();
+   try {
+     await transaction.send({ topic: 'orders', messages });
+     await transaction.commit();
+     using lock = locks.take();
+     console.info(lock);
+   } catch (error) {
+-    await transaction.abort().catch(() => {});
++    if (transaction.isActive()) {
++      await transaction.abort().catch(() => {});
++    }
+     throw error;
+   }
+ }
+`),
+      errors: [
+        {
+          messageId: 'ended',
+          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`.' }],
+        },
+      ],
+    },
+    {
       name: 'keeps the commit in a try whose catch wraps the error',
       diff: service(`
  export async function publish(messages) {
@@ -293,7 +358,12 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
    }
  }
 `),
-      errors: [{ messageId: 'ended' }],
+      errors: [
+        {
+          messageId: 'ended',
+          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`.' }],
+        },
+      ],
     },
     {
       name: 'also rethrows where the catch does not leave',
@@ -313,7 +383,17 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
    }
  }
 `),
-      errors: [{ messageId: 'ended' }],
+      errors: [
+        {
+          messageId: 'ended',
+          suggestions: [
+            {
+              messageId: 'mendHandler',
+              desc: 'Abort only if `transaction.isActive()`, and rethrow `error`.',
+            },
+          ],
+        },
+      ],
     },
     {
       name: 'suggests that for unknown callers',
@@ -406,7 +486,12 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
    }
  }
 `),
-      errors: [{ messageId: 'ended' }],
+      errors: [
+        {
+          messageId: 'ended',
+          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`.' }],
+        },
+      ],
     },
     {
       name: 'does not move the commit where a name would be captured',
@@ -429,7 +514,12 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
    return total;
  }
 `),
-      errors: [{ messageId: 'ended' }],
+      errors: [
+        {
+          messageId: 'ended',
+          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`.' }],
+        },
+      ],
     },
     {
       name: 'does not move the commit where a finally would then run before it',
@@ -450,7 +540,12 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
    }
  }
 `),
-      errors: [{ messageId: 'ended' }],
+      errors: [
+        {
+          messageId: 'ended',
+          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`.' }],
+        },
+      ],
     },
     {
       name: 'removes an abort that has nothing else to abort, with the try',
@@ -467,7 +562,9 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
 +  await own.commit();
  }
 `),
-      errors: [{ messageId: 'ended' }],
+      errors: [
+        { messageId: 'ended', suggestions: [{ messageId: 'removeAbort', desc: 'Remove the abort.' }] },
+      ],
     },
     {
       name: 'removes an abort, but not the log',
@@ -485,7 +582,9 @@ new RuleTester().run('fixes of no-abort-after-commit', noAbortAfterCommit, {
    }
  }
 `),
-      errors: [{ messageId: 'ended' }],
+      errors: [
+        { messageId: 'ended', suggestions: [{ messageId: 'removeAbort', desc: 'Remove the abort.' }] },
+      ],
     },
     {
       name: 'offers nothing where a rollback would then follow a commit in doubt',
@@ -575,7 +674,9 @@ export async function finish(database) {
 +  await own.commit();
  }
 `),
-      errors: [{ messageId: 'ended' }],
+      errors: [
+        { messageId: 'ended', suggestions: [{ messageId: 'removeAbort', desc: 'Remove the abort.' }] },
+      ],
     },
     {
       name: 'keeps the meaning of a flag that others read',
@@ -618,7 +719,12 @@ export async function finish(database) {
    }
  }
 `),
-      errors: [{ messageId: 'ended' }],
+      errors: [
+        {
+          messageId: 'ended',
+          suggestions: [{ messageId: 'checkActive', desc: 'Abort only if `transaction.isActive()`.' }],
+        },
+      ],
     },
   ],
 });

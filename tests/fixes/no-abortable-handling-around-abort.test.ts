@@ -267,7 +267,12 @@ new RuleTester().run('fixes of no-abortable-handling-around-abort', noAbortableH
 +  } catch {}
  }
 `),
-      errors: [{ messageId: 'ended' }],
+      errors: [
+        {
+          messageId: 'ended',
+          suggestions: [{ messageId: 'abortOnce', desc: 'Remove the retry, and abort once.' }],
+        },
+      ],
     },
     {
       name: 'removes a second abort of kafkajs, and keeps the log',

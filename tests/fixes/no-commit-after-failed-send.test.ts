@@ -58,7 +58,7 @@ new RuleTester().run('fixes of no-commit-after-failed-send', noCommitAfterFailed
  }
 `),
       ),
-      errors: [{ messageId: 'records' }],
+      errors: [{ messageId: 'records', suggestions: [{ messageId: 'rethrow', desc: 'Rethrow `error`.' }] }],
     },
     {
       name: 'suggests a rethrow for unknown callers',
@@ -110,7 +110,14 @@ new RuleTester().run('fixes of no-commit-after-failed-send', noCommitAfterFailed
  }
 `),
       ),
-      errors: [{ messageId: 'records' }],
+      errors: [
+        {
+          messageId: 'records',
+          suggestions: [
+            { messageId: 'removeCatch', desc: 'Remove the handler so that the error propagates.' },
+          ],
+        },
+      ],
     },
     {
       name: 'suggests that for unknown callers',

@@ -59,7 +59,12 @@ export async function publish(batches) {
  }
 `),
       ),
-      errors: [{ messageId: 'loop' }],
+      errors: [
+        {
+          messageId: 'loop',
+          suggestions: [{ messageId: 'sendOnce', desc: 'Remove the retry, and send once.' }],
+        },
+      ],
     },
     {
       name: 'keeps what a loop did after its last try',
@@ -89,7 +94,12 @@ export async function publish(batches) {
  }
 `),
       ),
-      errors: [{ messageId: 'loop' }],
+      errors: [
+        {
+          messageId: 'loop',
+          suggestions: [{ messageId: 'sendOnce', desc: 'Remove the retry, and send once.' }],
+        },
+      ],
     },
     {
       name: 'throws after what a loop logged',
@@ -132,7 +142,7 @@ export async function publish(batches) {
       ],
     },
     {
-      name: 'only suggests where more is done after the second send',
+      name: 'removes what is done after the second send',
       diff: supervised(
         kafkajs(`
  export async function publish(messages) {
@@ -182,7 +192,12 @@ export async function publish(batches) {
  }
 `),
       ),
-      errors: [{ messageId: 'handler' }],
+      errors: [
+        {
+          messageId: 'handler',
+          suggestions: [{ messageId: 'sendOnce', desc: 'Remove the retry, and send once.' }],
+        },
+      ],
     },
   ],
 });

@@ -20,7 +20,14 @@ new RuleTester().run('fixes of no-unguarded-abort', noUnguardedAbort, {
  	await transaction.commit();
  }
 `),
-      errors: [{ messageId: 'unguarded' }],
+      errors: [
+        {
+          messageId: 'unguarded',
+          suggestions: [
+            { messageId: 'guard', desc: "Log the abort's error, and go on with the original one." },
+          ],
+        },
+      ],
     },
     {
       name: 'finds a name that is free',
@@ -38,10 +45,17 @@ new RuleTester().run('fixes of no-unguarded-abort', noUnguardedAbort, {
    await transaction.commit();
  }
 `),
-      errors: [{ messageId: 'unguarded' }],
+      errors: [
+        {
+          messageId: 'unguarded',
+          suggestions: [
+            { messageId: 'guard', desc: "Log the abort's error, and go on with the original one." },
+          ],
+        },
+      ],
     },
     {
-      name: 'only suggests where the catch throws something else',
+      name: 'guards where the catch throws something else',
       diff: kafkajs(`
  export async function publish(messages) {
    const transaction = await producer.transaction();
@@ -84,7 +98,14 @@ new RuleTester().run('fixes of no-unguarded-abort', noUnguardedAbort, {
    await transaction.commit();
  }
 `),
-      errors: [{ messageId: 'unguarded' }],
+      errors: [
+        {
+          messageId: 'unguarded',
+          suggestions: [
+            { messageId: 'guard', desc: "Log the abort's error, and go on with the original one." },
+          ],
+        },
+      ],
     })),
     {
       name: 'offers nothing where console is something else',

@@ -41,3 +41,9 @@ export function offersOf(
     ...(refusal === undefined ? [] : [{ summary: `none: ${refusal}`, output: code }]),
   ];
 }
+
+/** The program after a fix, or after the first suggestion of a report that has none. */
+export function afterFirstOffer(code: string, report: Linter.LintMessage | undefined): string | undefined {
+  const fix = report?.fix ?? report?.suggestions?.[0]?.fix;
+  return fix && code.slice(0, fix.range[0]) + fix.text + code.slice(fix.range[1]);
+}

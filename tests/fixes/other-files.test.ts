@@ -21,7 +21,7 @@ export async function publish(record) {
 }
 
 it.each([
-  ['publish({}).catch(() => process.exit(1));', /^complete/],
+  ['publish({}).catch(() => process.exit(1));', /^partial: .*callers in other files/],
   [
     'setInterval(() => publish({}).catch(console.error), 10);',
     /^none: The producer is not known to be replaced/,
@@ -67,4 +67,32 @@ it.each([
 
   expect(offer?.output).not.toContain('LIMIT');
   expect(offer?.output.startsWith("import './limit.js';")).toBe(isLoaded);
+});
+
+it('ranks a change no higher when a caller that retries moves to another file', () => {
+  const work = 'try { await tx.send(record); } catch { await tx.send(record); }';
+  const main =
+    "import { publish } from './publish.js';\nexport const place = (record) => publish(record).catch(() => publish(record));";
+
+  expect(offerIn({}, '', work)?.summary).toMatch(/^complete/);
+  expect(offerIn({ 'main.js': main }, '', work)?.summary).toMatch(/^partial: .*callers in other files/);
+});
+
+it('does not turn an import of a type into an import that loads its module', () => {
+  const code = `import { Failure } from './failure.js';\n${kafkajs(`
+export async function publish(record: never) {
+  const tx = await producer.transaction();
+  try {
+    try { await tx.send(record); } catch (error) { if (!(error as Failure).retriable) throw error; await tx.send(record); }
+  } catch { process.exit(1); }
+  await tx.commit();
+}`)}`;
+  const cwd = project({
+    'publish.ts': code,
+    'failure.ts': 'register();\nexport interface Failure { retriable: boolean }',
+  });
+  const offers = offersOf(code, path.join(cwd, 'publish.ts'), /send-retry/, cwd);
+
+  expect(offers).toHaveLength(1);
+  expect(offers[0]?.output).not.toContain("import './failure.js'");
 });

@@ -48,8 +48,13 @@ describe('a resend becomes an abort', () => {
       'the process ends, with Platformatic',
       `${PLATFORMATIC}\n${supervised(run).replace('.transaction(', '.beginTransaction(')}`,
     ],
-  ])('automatically where %s', (_, code) => {
-    expect(offer(code)).toBe(code.replace(RETRY, 'await tx.send(m);'));
+  ])('by a complete suggestion where %s', (_, code) => {
+    expect(offersOf(code, 'program.ts', /send-retry/)).toEqual([
+      {
+        summary: 'complete: Remove the retry, and send once.',
+        output: code.replace(RETRY, 'await tx.send(m);'),
+      },
+    ]);
   });
 
   it('by a suggestion where the entry point returns the error', () => {
@@ -102,24 +107,26 @@ describe('a swallowed error in eachMessage is rethrown', () => {
 
   it('by a suggestion where an abort leaves the sequence numbers right', () => {
     expect(offer(`${CONFLUENT}\n${WRITE}\n${consumed(run())}`)).toEqual([
-      'Rethrow `e`. The process must still exit if the producer breaks.',
+      'Rethrow `e`. Check that no record always fails, as one that is too large does: it would now stop the consumer. The process must still exit if the producer breaks.',
     ]);
   });
 
-  it('automatically where the transaction carries the offsets only if the process ends', () => {
+  it('where the transaction carries the offsets only if the process ends', () => {
     const code = replacing(`const tx = await producer.transaction();
       try { await tx.send(m); await tx.sendOffsets(m); } catch (e) { await undo(tx); throw e; }
       await tx.commit();`);
 
-    expect(offer(code)).toEqual([expect.stringMatching(/^Exit when/)]);
-    expect(offer(code.replace('producer = make(); throw e;', 'process.exit(1);'))).toContain(
+    expect(offer(code)).toEqual([]);
+    const exiting = code.replace('producer = make(); throw e;', 'process.exit(1);');
+
+    expect(offersOf(exiting, 'program.ts', /recoverable-path/)[0]?.output).toContain(
       'console.error(e); throw e;',
     );
   });
 
   it('by a suggestion where kafkajs would drop the redelivered record', () => {
     expect(offer(`${KAFKAJS}\n${consumed(run())}`)).toEqual([
-      'Rethrow `e`. The process must still exit if the producer breaks.',
+      'Rethrow `e`. Check that no record always fails, as one that is too large does: it would now stop the consumer. The process must still exit if the producer breaks.',
     ]);
   });
 

@@ -44,8 +44,8 @@ describe('a swallowed error is rethrown', () => {
     'export async function run(m, next) { try { await place(m); } catch (e) { next(e); } }',
 
     'place([]).catch(() => process.exit(1));',
-  ])('by an autofix when every caller handles it: %s', (use) => {
-    expect(offerIn(program(use))).toBe('autofix');
+  ])('by a suggestion when every caller handles it: %s', (use) => {
+    expect(offerIn(program(use))).toBe('suggestion');
   });
 
   it.each([
@@ -64,12 +64,12 @@ describe('a swallowed error is rethrown', () => {
     );
   });
 
-  it('by an autofix when unknown callers get such errors of the same operations already', () => {
+  it('by a partial suggestion even when unknown callers get such errors of the same operations already', () => {
     const code = `export async function place${SWALLOWS}`;
 
     expect(
       offerIn(code.replace('console.error(e);', 'if (e.code === ErrorCodes.ERR__FENCED) throw e; $&')),
-    ).toBe('autofix');
+    ).toBe('partial');
   });
 
   const RETHROWS =
@@ -117,8 +117,8 @@ describe('a swallowed send is rethrown', () => {
     await tx.commit();
   }`;
 
-  it('by an autofix in a consumer callback', () => {
-    expect(offerIn(consumed(exported))).toBe('autofix');
+  it('by a suggestion in a consumer callback', () => {
+    expect(offerIn(consumed(exported))).toBe('suggestion');
   });
 
   it('by a suggestion in an exported function', () => {

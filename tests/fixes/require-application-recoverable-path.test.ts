@@ -25,7 +25,17 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
  }
 `),
       ),
-      errors: [{ messageId: 'swallowed' }],
+      errors: [
+        {
+          messageId: 'swallowed',
+          suggestions: [
+            {
+              messageId: 'mendHandler',
+              desc: 'Abort only if `transaction.isActive()`, and rethrow `error`.',
+            },
+          ],
+        },
+      ],
     },
     {
       name: 'suggests that for unknown callers',
@@ -123,7 +133,7 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
           suggestions: [
             {
               messageId: 'rethrow',
-              desc: 'Rethrow `error`. The process must still exit if the producer breaks.',
+              desc: 'Rethrow `error`. Check that no record always fails, as one that is too large does: it would now stop the consumer. The process must still exit if the producer breaks.',
             },
           ],
         },
@@ -146,7 +156,7 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
  }
 `),
       ),
-      errors: [{ messageId: 'swallowed' }],
+      errors: [{ messageId: 'swallowed', suggestions: [{ messageId: 'rethrow', desc: 'Rethrow `err`.' }] }],
     },
     {
       name: 'removes a catch that does nothing',
@@ -162,7 +172,14 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
  }
 `),
       ),
-      errors: [{ messageId: 'swallowed' }],
+      errors: [
+        {
+          messageId: 'swallowed',
+          suggestions: [
+            { messageId: 'removeCatch', desc: 'Remove the handler so that the error propagates.' },
+          ],
+        },
+      ],
     },
     {
       name: 'keeps the comment of a catch that does nothing',
@@ -180,7 +197,7 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
  }
 `),
       ),
-      errors: [{ messageId: 'swallowed' }],
+      errors: [{ messageId: 'swallowed', suggestions: [{ messageId: 'rethrow', desc: 'Rethrow `error`.' }] }],
     },
     {
       name: 'throws in a block on one line',
@@ -194,7 +211,7 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
  }
 `),
       ),
-      errors: [{ messageId: 'swallowed' }],
+      errors: [{ messageId: 'swallowed', suggestions: [{ messageId: 'rethrow', desc: 'Rethrow `error`.' }] }],
     },
     {
       name: 'throws in a program without semicolons',
@@ -212,7 +229,7 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
  }
 `),
       ),
-      errors: [{ messageId: 'swallowed' }],
+      errors: [{ messageId: 'swallowed', suggestions: [{ messageId: 'rethrow', desc: 'Rethrow `error`.' }] }],
     },
     {
       name: 'throws at the end of a handler of a promise',
@@ -229,7 +246,7 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
  }
 `),
       ),
-      errors: [{ messageId: 'swallowed' }],
+      errors: [{ messageId: 'swallowed', suggestions: [{ messageId: 'rethrow', desc: 'Rethrow `error`.' }] }],
     },
     {
       name: 'removes a handler of a promise that does nothing',
@@ -243,7 +260,14 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
  }
 `),
       ),
-      errors: [{ messageId: 'swallowed' }],
+      errors: [
+        {
+          messageId: 'swallowed',
+          suggestions: [
+            { messageId: 'removeCatch', desc: 'Remove the handler so that the error propagates.' },
+          ],
+        },
+      ],
     },
     {
       name: 'throws from one of several exits',
@@ -266,7 +290,7 @@ new RuleTester().run('fixes of require-application-recoverable-path', requireApp
  }
 `),
       ),
-      errors: [{ messageId: 'swallowed' }],
+      errors: [{ messageId: 'swallowed', suggestions: [{ messageId: 'rethrow', desc: 'Rethrow `error`.' }] }],
     },
     {
       name: 'offers nothing in a listener, whose promise nobody waits for',
@@ -341,7 +365,7 @@ export async function publishAll(batches, make) {
       errors: [{ messageId: 'swallowed' }],
     },
     {
-      name: 'only suggests where the handler does more than to log',
+      name: 'keeps what the handler does besides logging',
       diff: supervised(
         kafkajs(`
  export async function finish(failures) {

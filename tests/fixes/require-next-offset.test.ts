@@ -21,7 +21,9 @@ new RuleTester().run('fixes of require-next-offset', requireNextOffset, {
    await transaction.commit();
  }
 `),
-      errors: [{ messageId: 'rawOffset' }],
+      errors: [
+        { messageId: 'rawOffset', suggestions: [{ messageId: 'addOne', desc: 'Add one to the offset.' }] },
+      ],
     },
     {
       name: 'keeps String around what is a string',
@@ -39,7 +41,9 @@ new RuleTester().run('fixes of require-next-offset', requireNextOffset, {
    await transaction.commit();
  }
 `),
-      errors: [{ messageId: 'rawOffset' }],
+      errors: [
+        { messageId: 'rawOffset', suggestions: [{ messageId: 'addOne', desc: 'Add one to the offset.' }] },
+      ],
     },
     {
       name: 'adds one to a property that is only named',
@@ -50,7 +54,9 @@ new RuleTester().run('fixes of require-next-offset', requireNextOffset, {
 +  await producer.sendOffsets({ consumer, topics: [{ topic, partitions: [{ partition, offset: (BigInt(offset) + 1n).toString() }] }] });
  }
 `),
-      errors: [{ messageId: 'rawOffset' }],
+      errors: [
+        { messageId: 'rawOffset', suggestions: [{ messageId: 'addOne', desc: 'Add one to the offset.' }] },
+      ],
     },
     {
       name: 'offers nothing where BigInt is something else',
@@ -80,7 +86,9 @@ export const one = BigInt(1);
 +  producer.sendOffsetsToTransaction([{ topic, partition, offset: offset + 1 }], consumer, 5000, done);
  }
 `),
-      errors: [{ messageId: 'rawOffset' }],
+      errors: [
+        { messageId: 'rawOffset', suggestions: [{ messageId: 'addOne', desc: 'Add one to the offset.' }] },
+      ],
     },
     {
       name: 'offers nothing for a number that was made a string',
@@ -93,7 +101,7 @@ export function publish(message, consumer, done) {
       errors: [{ messageId: 'rawOffset' }],
     },
     {
-      name: 'only suggests where others may read the offset, too',
+      name: 'adds one where others may read the offset, too',
       diff: kafkajs(`
 -export const positionOf = ({ topic, partition, message }) => ({ topics: [{ topic, partitions: [{ partition, offset: message.offset }] }] });
 +export const positionOf = ({ topic, partition, message }) => ({ topics: [{ topic, partitions: [{ partition, offset: (BigInt(message.offset) + 1n).toString() }] }] });
@@ -116,7 +124,7 @@ export function publish(message, consumer, done) {
       ],
     },
     {
-      name: 'only suggests where a default would get one more, too',
+      name: 'adds one where a default would get one more, too',
       code: kafkajs(`
 export async function publish({ topic, partition, message }) {
   const transaction = await producer.transaction();
@@ -161,7 +169,9 @@ export async function publish({ topic, partition, message }) {
    await transaction.commit();
  }
 `),
-      errors: [{ messageId: 'rawOffset' }],
+      errors: [
+        { messageId: 'rawOffset', suggestions: [{ messageId: 'addOne', desc: 'Add one to the offset.' }] },
+      ],
     },
   ],
 });

@@ -11,11 +11,15 @@ import {
   inTransaction as inExportedTransaction,
 } from './preludes.js';
 import { messagesOf } from '../lint.js';
+import { afterFirstOffer } from './offered.js';
 
 const inTransaction = (work: string, parameter?: string): string =>
   supervised(inExportedTransaction(work, parameter));
 
-/** Tests that a rule reports all variations of a program, and that `--fix` changes the safe ones and no others. The suggested ones are off the list of autofixes. */
+/**
+ * Tests that a rule reports all variations of a program, and that `--fix` changes the safe ones and no others. The suggested ones get one
+ * suggestion. The unsafe ones get at most a suggestion.
+ */
 function itFixesOnly(
   rule: string,
   program: Template,
@@ -35,14 +39,14 @@ function itFixesOnly(
       });
 }
 
-/** Tests that the abort gets an autofix which leaves the commit in its `try`. */
+/** Tests that the abort gets a suggestion which leaves the commit in its `try`. */
 function itKeepsCommit(program: Template, variations: readonly string[][]): void {
   it.for(variations)('keeps the commit in its try: %s', (parts) => {
     const report = messagesOf(program(...parts), 'program.ts').find(({ ruleId }) =>
       ruleId?.endsWith('/no-abort-after-commit'),
     );
 
-    expect(report?.fix?.text).toMatch(
+    expect(report?.suggestions?.[0]?.fix.text).toMatch(
       /canAbort = false;[^]*tx\.commit\(\)[^]*catch[^]*if \(canAbort\) (?:\{\s+)?await undo\(tx\)/,
     );
   });
@@ -64,7 +68,7 @@ describe('moving a commit after its try', () => {
     }`;
 
   itFixesOnly('no-abort-after-commit', program, {
-    safe: [
+    suggested: [
       [`await tx.commit(); await o.notify();`, `console.error(o.names.get(m), e);`],
       [`if (o.valid) await tx.commit(); else await tx.abort();`],
     ],
@@ -94,18 +98,8 @@ describe('sending once', () => {
     ${inTransaction(work)}`;
 
   itFixesOnly('no-transactional-send-retry', program, {
-    safe: [
+    suggested: [
       [`await tx.send(m).catch(async (e) => { await tx.send(o.audit); return tx.send(m); });`],
-      [
-        `for (let i = o.begin(); ; i++) {
-        try {
-          await tx.send(m);
-          break;
-        } catch (e) {
-          if (i > 2) throw e;
-        }
-      }`,
-      ],
       [`await pRetry(() => tx.send(m), { onFailedAttempt: (e) => console.warn(e) });`],
 
       [
@@ -130,8 +124,6 @@ describe('sending once', () => {
         }
       }`,
       ],
-    ],
-    suggested: [
       [
         `let done = false;
       while (!done) {
@@ -145,6 +137,16 @@ describe('sending once', () => {
       ],
     ],
     unsafe: [
+      [
+        `for (let i = o.begin(); ; i++) {
+        try {
+          await tx.send(m);
+          break;
+        } catch (e) {
+          if (i > 2) throw e;
+        }
+      }`,
+      ],
       [
         `await pRetry(async () => {
         try {
@@ -262,7 +264,7 @@ describe('sending once', () => {
     }`,
     );
 
-    expect(messagesOf(code, 'program.ts').map(({ fix }) => fix?.text)).toEqual([
+    expect(messagesOf(code, 'program.ts').map((report) => afterFirstOffer(code, report))).toEqual([
       expect.stringMatching(/if \(o\.a\) \{\s+await tx\.send\(m\);\s+return;\s+\}/),
     ]);
   });
@@ -273,8 +275,10 @@ describe('passing on the error of a send', () => {
     ${inTransaction(work)}`;
 
   itFixesOnly('no-commit-after-failed-send', program, {
-    suggested: [[`await Promise.allSettled([tx.send(m), tx.send(o)]);`]],
-    safe: [[`try { await tx.send(m); } catch (e) { console.warn(e); }`]],
+    suggested: [
+      [`await Promise.allSettled([tx.send(m), tx.send(o)]);`],
+      [`try { await tx.send(m); } catch (e) { console.warn(e); }`],
+    ],
     unsafe: [
       [
         `for (const r of m) {
@@ -305,7 +309,10 @@ describe('adding one to an offset', () => {
     ${inTransaction(`await library.handle(message); ${work}`, '{ message }')}`;
 
   itFixesOnly('require-next-offset', program, {
-    safe: [[`await at(tx, message.offset);`], [`await at(tx, o.messages[o.messages.length - 1].offset);`]],
+    suggested: [
+      [`await at(tx, message.offset);`],
+      [`await at(tx, o.messages[o.messages.length - 1].offset);`],
+    ],
     unsafe: [
       [`await at(tx, o.messages[0].offset);`],
       [`if (o.a) await at(tx, message.offset); else await at(tx, String(BigInt(message.offset) + 1n));`],
@@ -361,7 +368,7 @@ describe('guarding an abort', () => {
     }`;
 
   itFixesOnly('no-unguarded-abort', program, {
-    safe: [[`console.error(error);`]],
+    suggested: [[`console.error(error);`]],
     unsafe: [[`if (error.type === 'INVALID_PRODUCER_EPOCH') await producer.disconnect();`]],
   });
 });
@@ -395,22 +402,20 @@ describe('moving a commit after its try, with a result that is returned after it
 });
 
 it('takes an empty catch out of a try that has a finally', () => {
-  const [{ fix } = {}] = messagesOf(
-    `${KAFKAJS} ${supervised('export async function run(m) { try { await write(m); } catch {} finally { console.info(); } }')}`,
-    'program.ts',
-  );
+  const code = `${KAFKAJS} ${supervised('export async function run(m) { try { await write(m); } catch {} finally { console.info(); } }')}`;
 
-  expect(fix?.text).toContain('try { await write(m); } finally {');
+  expect(afterFirstOffer(code, messagesOf(code, 'program.ts')[0])).toContain(
+    'try { await write(m); } finally {',
+  );
 });
 
 it('does not convert an offset that is a BigInt already', () => {
   const topics = `[{ topic: 't', partitions: [{ partition: 0, offset: String(BigInt(message.offset)) }] }]`;
-  const [{ fix } = {}] = messagesOf(
-    `${KAFKAJS} ${inTransaction(`await library.handle(message); await tx.sendOffsets({ consumerGroupId: 'g', topics: ${topics} });`, "{ message }: import('kafkajs').EachMessagePayload")}`,
-    'program.ts',
-  );
+  const code = `${KAFKAJS} ${inTransaction(`await library.handle(message); await tx.sendOffsets({ consumerGroupId: 'g', topics: ${topics} });`, "{ message }: import('kafkajs').EachMessagePayload")}`;
 
-  expect(fix?.text).toContain('offset: String(BigInt(message.offset) + 1n)');
+  expect(afterFirstOffer(code, messagesOf(code, 'program.ts')[0])).toContain(
+    'offset: String(BigInt(message.offset) + 1n)',
+  );
 });
 
 describe('waiting for a promise that was dropped', () => {
@@ -439,7 +444,7 @@ describe('sending once where more is done about a failure', () => {
     'no-transactional-send-retry',
     (work, helper = '') => `${KAFKAJS}\n${helper}\n${inTransaction(work)}`,
     {
-      safe: [
+      suggested: [
         [
           `try { await tx.send(m); } catch (e) { if (${IS_LATE}) { await tx.send(m); } else { console.warn(e); throw e; } }`,
         ],
@@ -457,8 +462,6 @@ describe('sending once where more is done about a failure', () => {
         ],
         ['await again(tx, m);', again('if (left === 0) { library.markFailed(m); throw e; }')],
         ['await again(tx, m);', again('if (left === 0) throw e;')],
-      ],
-      suggested: [
         [
           `for (let i = 0; i < 3; i++) { try { await tx.send(m); break; } catch (e) { if (${IS_LATE}) continue; throw e; } }`,
         ],
@@ -502,7 +505,7 @@ describe('throwing on where others depend on its not being thrown', () => {
     ${supervised(`export async function run(m) { ${use} }`)}`;
 
   itFixesOnly('require-application-recoverable-path', program, {
-    safe: [['await write(m);', 'await flush(m);']],
+    suggested: [['await write(m);', 'await flush(m);']],
     unsafe: [
       ['keyOf(m); await write(m);', 'await flush(m);'],
       ['validate(m); await write(m);', 'await flush(m);'],
@@ -558,7 +561,7 @@ describe('throwing on where a record may be refused inside of the transaction', 
     'no-commit-after-failed-send',
     (record) =>
       `${KAFKAJS}\n${inTransaction(`for (const one of m) try { await tx.send(${record}); } catch (e) { console.warn(e); }`)}`,
-    { safe: [['one']], unsafe: [['classify(one)']] },
+    { suggested: [['one']], unsafe: [['classify(one)']] },
   );
 });
 
@@ -591,7 +594,6 @@ describe('sending once where the retry may be a wait for room', () => {
       const AGAIN = new Set([${codes}]);
       ${inTransaction('for (let i = 0; ; i++) { try { await tx.send(m); break; } catch (e) { if (!AGAIN.has(e.code) || i > 3) throw e; } }')}`,
     {
-      safe: [],
       unsafe: [['ErrorCodes.ERR__MSG_TIMED_OUT, ErrorCodes.ERR__QUEUE_FULL']],
     },
   );
@@ -605,7 +607,7 @@ describe('sending once where the retry may be a wait for room', () => {
         } catch (e) { await abort().catch(console.warn); throw e; }
         await commit();
       }`,
-    { safe: [], unsafe: [[]] },
+    { unsafe: [[]] },
   );
 });
 
@@ -616,7 +618,7 @@ describe('adding one to an offset that may be a position', () => {
   const program = (work: string): string => `${KAFKAJS}\n${inTransaction(work, '{ batch, message }')}`;
 
   itFixesOnly('require-next-offset', program, {
-    safe: [[HANDLED + sent('message.offset')], [HANDLED + sent('(message.offset + 1).toString()')]],
+    suggested: [[HANDLED + sent('message.offset')], [HANDLED + sent('(message.offset + 1).toString()')]],
     unsafe: [
       // Nothing shows that the record is done with.
       [sent('message.offset')],
@@ -634,7 +636,7 @@ describe('adding one to an offset that may be a position', () => {
         ${other}
       }`,
     {
-      safe: [['']],
+      suggested: [['']],
       unsafe: [['async resumeAt(tx: Transaction, offset) { await this.#store(tx, { offset }); }']],
     },
   );
@@ -651,10 +653,15 @@ describe('taking a test for abortable errors out of a catch', () => {
       }
     }`;
 
-  itFixesOnly('no-abortable-handling-around-abort', program, {
-    safe: [['']],
-    unsafe: [['await library.sendPositions(producer);']],
-  });
+  itFixesOnly(
+    'no-abortable-handling-around-abort',
+    program,
+    {
+      safe: [['']],
+      unsafe: [['await library.sendPositions(producer);']],
+    },
+    'program.js',
+  );
 
   it('keeps the statements around it apart', () => {
     const [report] = messagesOf(program('', '[1].forEach(library.tell)'), 'program.ts');

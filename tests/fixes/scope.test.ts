@@ -4,6 +4,7 @@ import { inserted } from '../../src/fixes/editing/change.js';
 import { scopeOf } from '../../src/fixes/verification/scope.js';
 import { messagesOf } from '../lint.js';
 import { sourceOf } from '../source-of.js';
+import { afterFirstOffer } from './offered.js';
 import { KAFKAJS } from './preludes.js';
 
 const SWALLOWS = 'try { await write(m); } catch { /* here */ }';
@@ -54,7 +55,7 @@ it('selects the entry points that share an error test with the changed code', ()
   ).toEqual(['first', 'second']);
 });
 
-it('fixes a CommonJS module that also exports a function which is left out', () => {
+it('suggests a change in a CommonJS module that also exports a function which is left out', () => {
   const code = `const { Kafka } = require('kafkajs');
   const producer = new Kafka({ brokers: ['b'] }).producer({ transactionalId: 't' });
   async function publish(m) {
@@ -66,5 +67,5 @@ it('fixes a CommonJS module that also exports a function which is left out', () 
   module.exports = { publish, stop };`;
   const report = messagesOf(code, 'program.js').find(({ ruleId }) => ruleId?.endsWith('/no-unguarded-abort'));
 
-  expect(report?.fix?.text).toContain('tx.abort().catch(');
+  expect(afterFirstOffer(code, report)).toContain('tx.abort().catch(');
 });

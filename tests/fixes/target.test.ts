@@ -5,6 +5,7 @@ import * as parser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { afterAll, expect, it } from 'vitest';
 import plugin from '../../src/index.js';
+import { afterFirstOffer } from './offered.js';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'target-'));
 writeFileSync(path.join(folder, 'base.json'), '{ "compilerOptions": { "target": "ES2019" } } // shared');
@@ -25,7 +26,7 @@ export async function forward(producer: Producer, { topic, partition, message }:
     const partitions = [{ partition, offset: message.offset }];
     await transaction.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic, partitions }] });
   } catch (error) {
-    await transaction.abort();
+    await transaction.abort().catch(console.warn);
     throw error;
   }
   await transaction.commit();
@@ -35,10 +36,13 @@ export async function forward(producer: Producer, { topic, partition, message }:
 const BIGINT = 'offset: (BigInt(message.offset) + 1n).toString() }';
 const NUMBER = 'offset: String(Number(message.offset) + 1) }';
 
-function fixed(tsconfig: string, ecmaVersion: Linter.EcmaVersion = 'latest'): Linter.FixReport {
+function fixed(tsconfig: string, ecmaVersion: Linter.EcmaVersion = 'latest') {
   writeFileSync(path.join(folder, 'tsconfig.json'), tsconfig);
   const config = [{ files: ['**/*.ts'], languageOptions: { parser, ecmaVersion } }, plugin.configs.strict];
-  return new Linter({ cwd: folder }).verifyAndFix(code, config, path.join(folder, 'src/forward.ts'));
+  const lint = (text: string): Linter.LintMessage[] =>
+    new Linter({ cwd: folder }).verify(text, config, path.join(folder, 'src/forward.ts'));
+  const output = afterFirstOffer(code, lint(code)[0]) ?? code;
+  return { output, messages: lint(output) };
 }
 
 it.each([

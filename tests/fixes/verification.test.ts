@@ -4,6 +4,7 @@ import { ESLint, Linter } from 'eslint';
 import { describe, expect, it } from 'vitest';
 import plugin from '../../src/index.js';
 import { kafkajs } from '../rules/clients.js';
+import { afterFirstOffer } from './offered.js';
 
 /** Each call has a producer of its own, so that no broken one is kept. */
 const BEGIN = "new Kafka({}).producer({ transactionalId: 'orders' }).transaction()";
@@ -20,14 +21,27 @@ export async function publish(messages) {
   }
 }
 `);
-const moved = code
-  .replace('    await transaction.commit();\n', '')
-  .replace(/ {2}\}\n\}\n$/, '  }\n  await transaction.commit();\n}\n');
+
+/** A second abort, which has an autofix. */
+const ABORTS_TWICE = kafkajs(`
+export async function publish(messages) {
+  const transaction = await ${BEGIN};
+  try {
+    await transaction.abort();
+  } catch {
+    await transaction.abort();
+  }
+}
+`);
+const ABORTS_ONCE = ABORTS_TWICE.replace(/try \{[^]*\n {2}\}/, 'await transaction.abort();');
 
 function lint(
   text: string,
   languageOptions: Linter.LanguageOptions = {},
-  rules: Linter.RulesRecord = { 'kafka-transactions/no-abort-after-commit': 'error' },
+  rules: Linter.RulesRecord = {
+    'kafka-transactions/no-abort-after-commit': 'error',
+    'kafka-transactions/no-abortable-handling-around-abort': 'error',
+  },
 ): Linter.LintMessage[] {
   return new Linter().verify(
     text,
@@ -43,6 +57,9 @@ type Parser = Linter.Parser & {
   parseForESLint: (text: string, options?: unknown) => Linter.ESLintParseResult;
 };
 
+/** A fix also parses single functions, to simplify them. Verification parses the file, imports included. */
+const isWholeFile = (text: string): boolean => text.includes('kafkajs');
+
 /** A parser that tells of every text that it is given. */
 const telling = (tell: (text: string, options: Record<string, unknown>) => void): Linter.Parser => ({
   parseForESLint: (text: string, options: Record<string, unknown>) => {
@@ -52,26 +69,25 @@ const telling = (tell: (text: string, options: Record<string, unknown>) => void)
 });
 
 it('fixes what the parser of ESLint has read', () => {
-  expect(fixed(code, lint(code))).toBe(moved);
+  expect(fixed(ABORTS_TWICE, lint(ABORTS_TWICE))).toBe(ABORTS_ONCE);
 });
 
 it('keeps how lines end', () => {
-  const text = code.replaceAll('\n', '\r\n');
+  const text = ABORTS_TWICE.replaceAll('\n', '\r\n');
 
-  expect(fixed(text, lint(text))).toBe(moved.replaceAll('\n', '\r\n'));
+  expect(fixed(text, lint(text))).toBe(ABORTS_ONCE.replaceAll('\n', '\r\n'));
 });
 
 it('reads a script as the script that it was', () => {
-  const script = code
-    .replace(
-      /import \{ Kafka \} from 'kafkajs';/,
-      "'use strict'; const { Kafka } = require('kafkajs'); var let_ = 010 && 0;",
-    )
+  const script = ABORTS_TWICE.replace(
+    /import \{ Kafka \} from 'kafkajs';/,
+    "'use strict'; const { Kafka } = require('kafkajs'); var let_ = 010 && 0;",
+  )
     .replace("'use strict'; ", '')
     .replace('export async', 'exports.publish = async');
 
   expect(fixed(script, lint(script, { sourceType: 'commonjs' }))).toContain(
-    '  }\n  await transaction.commit();',
+    '.transaction();\n  await transaction.abort();\n}',
   );
 });
 
@@ -87,7 +103,7 @@ it('gives the parser what it had, but no project', () => {
     },
   };
 
-  expect(fixed(code, lint(code, options))).toBe(moved);
+  expect(fixed(ABORTS_TWICE, lint(ABORTS_TWICE, options))).toBe(ABORTS_ONCE);
   expect(seen.length).toBeGreaterThan(1);
   for (const given of seen.slice(1)) {
     expect(given).toMatchObject({ ecmaFeatures: { jsx: true }, warnOnUnsupportedTypeScriptVersion: false });
@@ -97,16 +113,15 @@ it('gives the parser what it had, but no project', () => {
 
 it('only suggests where the changed text cannot be read', () => {
   let readings = 0;
-  const once = telling(() => {
+  const once = telling((text) => {
+    if (!isWholeFile(text)) return;
     readings += 1;
     if (readings > 1) throw new Error('not a second time');
   });
-  const [message] = lint(code, { parser: once });
+  const [message] = lint(ABORTS_TWICE, { parser: once });
 
   expect(message?.fix).toBeUndefined();
-  expect(
-    message?.suggestions?.map(({ fix }) => code.slice(0, fix.range[0]) + fix.text + code.slice(fix.range[1])),
-  ).toEqual([moved]);
+  expect(afterFirstOffer(ABORTS_TWICE, message)).toBe(ABORTS_ONCE);
 });
 
 it('fixes with types, too, what is found without them', async () => {
@@ -123,10 +138,13 @@ it('fixes with types, too, what is found without them', async () => {
       plugin.configs['recommended-type-checked'],
     ],
   });
-  const [result] = await eslint.lintFiles(['examples/order-service/src/mistakes/confirm-payment.ts']);
+  // The project service knows only files that exist.
+  const [result] = await eslint.lintText(ABORTS_TWICE, {
+    filePath: 'examples/order-service/src/mistakes/confirm-payment.ts',
+  });
 
   expect(result?.messages).toEqual([]);
-  expect(result?.output).toContain('    }\n    await transaction.commit();\n');
+  expect(result?.output).toBe(ABORTS_ONCE);
 });
 
 /** How many texts are read while a file is linted, beside the file itself. */
@@ -215,17 +233,18 @@ export async function publish(messages) {
 });
 
 describe('one pass of --fix', () => {
-  const rules: Linter.RulesRecord = { 'kafka-transactions/no-abort-after-commit': 'error' };
-  const publisher = code.slice(code.indexOf('export async'));
+  const rules: Linter.RulesRecord = { 'kafka-transactions/no-abortable-handling-around-abort': 'error' };
+  const publisher = ABORTS_TWICE.slice(ABORTS_TWICE.indexOf('export async'));
   const publishers = (count: number): string[] =>
     Array.from({ length: count }, (_, index) => publisher.replace('publish', `publish${index}`));
 
-  /** The reports that remain after every fix of one lint is applied, and the number of texts parsed for that lint. */
+  /** The reports that remain after every fix of one lint is applied, and how often that lint parsed the file. */
   function pass(text: string, enabled = rules): { remaining: Linter.LintMessage[]; parses: number } {
     let parses = 0;
+    const counting = telling((given) => (parses += Number(isWholeFile(given))));
     let output = text;
     let start = Infinity;
-    for (const { fix } of lint(text, { parser: telling(() => parses++) }, enabled).toReversed()) {
+    for (const { fix } of lint(text, { parser: counting }, enabled).toReversed()) {
       if (!fix || fix.range[1] >= start) continue;
       [start] = fix.range;
       output = output.slice(0, start) + fix.text + output.slice(fix.range[1]);
@@ -246,25 +265,20 @@ describe('one pass of --fix', () => {
     });
   });
 
-  it('takes the next change for the one that fails verification', () => {
-    const all = publishers(40);
-    // Moved out of the block, the declaration would capture the `Kafka` that is returned.
-    all[3] = `export async function shadowing(messages) {
-  const transaction = await ${BEGIN};
-  try {
-    await transaction.send({ topic: 'orders', messages });
-    await transaction.commit();
-    const Kafka = 1;
-  } catch (error) {
-    await transaction.abort().catch(() => {});
-    throw error;
-  }
-  return Kafka;
-}`;
-    const { remaining, parses } = pass(kafkajs(`\n${all.join('\n')}`));
+  it('repairs the other functions where one change fails verification', () => {
+    const all = publishers(16);
+    all[3] = publisher.replace('publish', 'unverifiable');
+    const text = kafkajs(`\n${all.join('\n')}`);
+    let parses = 0;
+    const refusing = telling((given) => {
+      if (!isWholeFile(given)) return;
+      parses += 1;
+      if (/unverifiable.*\n.*\n +await transaction\.abort/.test(given)) throw new SyntaxError('Refused');
+    });
+    const messages = lint(text, { parser: refusing }, rules);
 
-    expect(remaining).toEqual([]);
-    expect(parses).toBeLessThan(16);
+    expect(messages.map(({ fix }) => fix !== undefined)).toEqual(all.map((_, index) => index !== 3));
+    expect(parses).toBeLessThan(all.length);
   });
 });
 

@@ -32,7 +32,7 @@ const MENDED = publishing(`console.error(error);
     throw error;`);
 
 it('makes one change for both reports of a handler that logs and aborts', () => {
-  const offer = { desc: 'autofix', output: kafkajs(MENDED) };
+  const offer = { desc: 'Abort only if `tx.isActive()`, and rethrow `error`.', output: kafkajs(MENDED) };
 
   expect(offersIn(kafkajs(SWALLOWING))).toEqual([offer, offer]);
   expect(offersIn(offer.output)).toEqual([]);
@@ -63,12 +63,12 @@ it.each([
   [
     'keeps a log that stands beside the abort',
     'if (tx) { console.error(error); await tx.abort(); } throw error;',
-    'if (tx) { console.error(error); if (tx.isActive()) { await tx.abort(); } } throw error;',
+    `if (tx) { console.error(error); if (tx.isActive()) { await tx.abort()${GUARD}; } } throw error;`,
   ],
   [
     'keeps an else with its if',
     'if (tx) await tx.abort(); else console.error(error); throw error;',
-    'if (tx) { if (tx.isActive()) await tx.abort(); } else console.error(error); throw error;',
+    `if (tx) { if (tx.isActive()) { await tx.abort()${GUARD}; } } else console.error(error); throw error;`,
   ],
   [
     'skips the log of a successful abort too',
@@ -88,7 +88,7 @@ it('uses a flag where the type of the transaction may lack isActive', () => {
   const code = publishing('console.error(error); await tx.abort(); throw error;');
   const [offer] = offersIn(kafkajs(`interface Unit { abort(): Promise<void> }${code}`), 'program.ts');
 
-  expect(offer?.output).toContain('if (canAbort) { await tx.abort(); }');
+  expect(offer?.output).toContain('if (canAbort) { await tx.abort().catch(');
 });
 
 it('does not let an abort that is now awaited skip a rollback', () => {

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { parse } from 'yaml';
 import { IS_EXHAUSTIVE } from '../thoroughness.js';
 import { installed, run, succeeds, type Project } from './fresh-project.js';
+import { plantSecondAbort } from './second-abort.js';
 
 const SLOW = 300_000;
 const EXAMPLE = 'src/publish.js';
@@ -174,6 +175,7 @@ describe('the stages for continuous integration', () => {
       expect(status).toBe(1);
       expect(annotations(stdout).map(({ file }) => path.relative(folder, file))).toEqual(['src/again.js']);
 
+      await plantSecondAbort(path.join(folder, 'src/again.js'));
       await succeeds('npx eslint src/again.js --fix', folder);
       await writeFile(path.join(folder, EXAMPLE), await text('src/again.js'));
 

@@ -6,6 +6,7 @@ import { ATOMICALLY, KAFKA_MODULE } from '../modules/project.js';
 import { IS_EXHAUSTIVE } from '../thoroughness.js';
 import { BIN, INSTALL, copied, run, succeeds } from './fresh-project.js';
 import { committedRepository, IDENTITY } from './repository.js';
+import { ABORTS_ONCE, withSecondAbort } from './second-abort.js';
 
 const SLOW = 600_000;
 const root = path.join(import.meta.dirname, '../..');
@@ -25,7 +26,8 @@ export async function publish(messages) {
 }
 `;
 
-const fixable = (): Promise<string> => readFile(path.join(setups, 'esm/src/publish.js'), 'utf8');
+const fixable = async (): Promise<string> =>
+  withSecondAbort(await readFile(path.join(setups, 'esm/src/publish.js'), 'utf8'));
 const good = (setup: string): Promise<string> => readFile(path.join(setups, setup, 'src/publish.js'), 'utf8');
 
 /** What the last commit holds of a file. */
@@ -80,7 +82,7 @@ describe('husky with lint-staged', () => {
       await writeFile(path.join(folder, 'src/fixable.js'), await fixable());
 
       expect(await commit()).toMatchObject({ status: 0 });
-      expect(await committed(folder, 'src/fixable.js')).toContain('  }\n  await transaction.commit();\n}\n');
+      expect(await committed(folder, 'src/fixable.js')).toContain(ABORTS_ONCE);
     },
     SLOW,
   );
@@ -120,7 +122,7 @@ describe('husky with lint-staged', () => {
       const refused = await run(`${BIN}kafka-transactions check --suppress-all`, folder);
       expect(refused.status).toBe(2);
       await succeeds(`npx ${/`(kafka-transactions check .*?)`/.exec(refused.stderr)?.[1] ?? ''}`, folder);
-      expect(await read('eslint-suppressions.json')).toContain('no-abort-after-commit');
+      expect(await read('eslint-suppressions.json')).toContain('no-abortable-handling-around-abort');
       await succeeds(`${BIN}eslint . && git add -A && git commit --no-verify -m baseline`, folder);
 
       const comment = '// eslint-disable-next-line kafka-transactions/require-transaction-end -- reviewed';
@@ -222,9 +224,7 @@ describe.each(IS_EXHAUSTIVE ? ['pre-commit', 'pre-commit<4'] : ['pre-commit'])(
         expect(status).toBe(1);
         expect(stdout + stderr).toContain('files were modified by this hook');
         expect(await commit()).toMatchObject({ status: 0 });
-        expect(await committed(folder, 'src/fixable.ts')).toContain(
-          '  }\n  await transaction.commit();\n}\n',
-        );
+        expect(await committed(folder, 'src/fixable.ts')).toContain(ABORTS_ONCE);
       },
       SLOW,
     );

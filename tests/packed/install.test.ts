@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { IS_EXHAUSTIVE } from '../thoroughness.js';
 import { BIN, INSTALL, packed, run, succeeds } from './fresh-project.js';
 import { committedRepository, served } from './repository.js';
+import { plantSecondAbort } from './second-abort.js';
 
 const setups = path.join(import.meta.dirname, '../../examples/setups');
 const NAME = 'eslint-plugin-kafka-transactions';
@@ -56,6 +57,8 @@ async function expectWorkingInstall(
   expect(await run(`${exec}kafka-transactions check packages`, folder)).toMatchObject(
     reporting('Checked 2 transactions in 2 of 2 source files'),
   );
+  for (const file of ['publish.js', 'publish.ts'])
+    await plantSecondAbort(path.join(folder, 'packages/orders/src', file));
   await succeeds(`${exec}eslint --fix packages`, folder);
 }
 
@@ -75,7 +78,7 @@ describe.runIf(IS_EXHAUSTIVE)('from a git URL', () => {
     const { stdout, status } = await run(`${npx} check`, folder);
 
     expect(status).toBe(1);
-    expect(stdout).toContain('publish.ts:12:11 error kafka-transactions/no-abort-after-commit (fixable)');
+    expect(stdout).toContain('publish.ts:12:11 error kafka-transactions/no-abort-after-commit');
     expect(stdout).toContain('Checked 2 transactions in 2 of 3 source files, with kafkajs.');
     expect(await readdir(folder, { recursive: true })).toEqual(before);
   });

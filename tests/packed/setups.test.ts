@@ -4,6 +4,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import plugin from '../../src/index.js';
 import { IS_EXHAUSTIVE } from '../thoroughness.js';
 import { installed, run, succeeds, type Project } from './fresh-project.js';
+import { ABORTS_ONCE, plantSecondAbort } from './second-abort.js';
 
 const SLOW = 300_000;
 
@@ -65,11 +66,12 @@ describe('the packed plugin, installed as the example says', () => {
       );
       expect(expected).toHaveLength(1);
       expect(await eslintReports(folder)).toEqual(expected);
-      expect(await eslintReports(folder, 'lint', '--fix')).toEqual([]);
       const [file = ''] = (expected[0] ?? '').split(':');
+      await plantSecondAbort(path.join(folder, file));
+      expect(await eslintReports(folder, 'lint', '--fix')).toEqual([]);
       const fixed = await readFile(path.join(folder, file), 'utf8');
 
-      expect(fixed).toContain('  }\n  await transaction.commit();\n}');
+      expect(fixed).toContain(ABORTS_ONCE);
     },
     SLOW,
   );
@@ -126,10 +128,12 @@ describe('the packed plugin, installed as the example says', () => {
           .sort(),
       ).toEqual(expected);
 
+      for (const file of ['publish.js', 'republish.ts'])
+        await plantSecondAbort(path.join(folder, 'src', file));
       await succeeds('npm run --silent lint -- --fix', folder);
       const fixed = await readFile(path.join(folder, 'src/publish.js'), 'utf8');
 
-      expect(fixed).toContain('  }\n  await transaction.commit();\n}\n');
+      expect(fixed).toContain(ABORTS_ONCE);
     },
     SLOW,
   );

@@ -4,6 +4,7 @@ import type { ESLint } from 'eslint';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { copyPrograms, IS_EXHAUSTIVE } from '../thoroughness.js';
 import { copied, INSTALL, packed, run, succeeds, type Project } from './fresh-project.js';
+import { plantSecondAbort } from './second-abort.js';
 
 const root = path.join(import.meta.dirname, '../..');
 
@@ -159,5 +160,6 @@ it('installs beside ESLint 7 without changing it, says what it needs there, and 
   );
   await rm(path.join(folder, '.eslintrc.json'));
   await expectWorkingMap(project);
+  await plantSecondAbort(path.join(folder, 'src/publish.ts'));
   expect(await succeeds('npx kafka-transactions check --fix src', folder)).toContain('Fixed 1 file.');
 });

@@ -173,8 +173,22 @@ export async function publish(messages) {
 }
 `),
       ),
-      output: supervised(
-        kafkajs(`
+
+      errors: [
+        {
+          messageId: 'ended',
+          message:
+            'kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit, and recreate the producer if it fails.',
+          line: 8,
+          column: 11,
+          endLine: 8,
+          endColumn: 30,
+          suggestions: [
+            {
+              messageId: 'moveCommit',
+              desc: 'Move the commit after the `try`.',
+              output: supervised(
+                kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
@@ -186,17 +200,9 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
-      ),
-
-      errors: [
-        {
-          messageId: 'ended',
-          message:
-            'kafkajs cannot abort after the commit on line 6 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit, and recreate the producer if it fails.',
-          line: 8,
-          column: 11,
-          endLine: 8,
-          endColumn: 30,
+              ),
+            },
+          ],
         },
       ],
     },
@@ -241,8 +247,22 @@ export async function publish(messages) {
 }
 `),
       ),
-      output: supervised(
-        kafkajs(`
+
+      errors: [
+        {
+          messageId: 'ended',
+          message:
+            'kafkajs cannot abort after the commit on line 7 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit, and recreate the producer if it fails.',
+          line: 10,
+          column: 22,
+          endLine: 10,
+          endColumn: 41,
+          suggestions: [
+            {
+              messageId: 'checkActive',
+              desc: 'Abort only if `transaction.isActive()`.',
+              output: supervised(
+                kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   let done = false;
@@ -255,17 +275,9 @@ export async function publish(messages) {
   }
 }
 `),
-      ),
-
-      errors: [
-        {
-          messageId: 'ended',
-          message:
-            'kafkajs cannot abort after the commit on line 7 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit, and recreate the producer if it fails.',
-          line: 10,
-          column: 22,
-          endLine: 10,
-          endColumn: 41,
+              ),
+            },
+          ],
         },
       ],
     },
@@ -457,7 +469,21 @@ export class Orders {
   }
 }
 `),
-      output: nestjs(`
+
+      errors: [
+        {
+          messageId: 'ended',
+          message:
+            'kafkajs cannot abort after the commit on line 9 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit, and recreate the producer if it fails.',
+          line: 11,
+          column: 13,
+          endLine: 11,
+          endColumn: 39,
+          suggestions: [
+            {
+              messageId: 'moveCommit',
+              desc: 'Move the commit after the `try`. A broken producer must still be recreated.',
+              output: nestjs(`
 export class Orders {
   constructor(private readonly client: ClientKafka) {}
   async publish(messages: { value: string }[]) {
@@ -476,16 +502,8 @@ export class Orders {
   }
 }
 `),
-
-      errors: [
-        {
-          messageId: 'ended',
-          message:
-            'kafkajs cannot abort after the commit on line 9 fails, even with a producer-retriable error such as REQUEST_TIMED_OUT. Abort only before the commit, and recreate the producer if it fails.',
-          line: 11,
-          column: 13,
-          endLine: 11,
-          endColumn: 39,
+            },
+          ],
         },
       ],
     },

@@ -295,7 +295,7 @@ export async function publish(messages, offsets) {
           suggestions: [
             {
               messageId: 'rethrow',
-              desc: 'Rethrow `error`. The transaction must still be aborted. Check that every caller handles the rejection and still cleans up. The process must still exit if the producer breaks.',
+              desc: 'Rethrow `error`. The transaction must still be aborted. Check that every caller handles the rejection and still cleans up. Check that no record always fails, as one that is too large does: it would now stop the consumer. The process must still exit if the producer breaks.',
               output: kafkajs(`
 export async function publish(messages, offsets) {
   const transaction = await producer.transaction();

@@ -141,15 +141,6 @@ export async function publish(messages) {
 }
 `),
       ),
-      output: supervised(
-        kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages });
-  await transaction.commit();
-}
-`),
-      ),
       errors: [
         {
           messageId: 'loop',
@@ -159,6 +150,21 @@ export async function publish(messages) {
           column: 3,
           endLine: 4,
           endColumn: 34,
+          suggestions: [
+            {
+              messageId: 'sendOnce',
+              desc: 'Remove the retry, and send once.',
+              output: supervised(
+                kafkajs(`
+export async function publish(messages) {
+  const transaction = await producer.transaction();
+  await transaction.send({ topic: 'orders', messages });
+  await transaction.commit();
+}
+`),
+              ),
+            },
+          ],
         },
       ],
     },
@@ -177,15 +183,6 @@ export async function publish(messages) {
 }
 `),
       ),
-      output: supervised(
-        kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages });
-  await transaction.commit();
-}
-`),
-      ),
       errors: [
         {
           messageId: 'handler',
@@ -195,6 +192,21 @@ export async function publish(messages) {
           column: 11,
           endLine: 7,
           endColumn: 58,
+          suggestions: [
+            {
+              messageId: 'sendOnce',
+              desc: 'Remove the retry, and send once.',
+              output: supervised(
+                kafkajs(`
+export async function publish(messages) {
+  const transaction = await producer.transaction();
+  await transaction.send({ topic: 'orders', messages });
+  await transaction.commit();
+}
+`),
+              ),
+            },
+          ],
         },
       ],
     },
@@ -238,15 +250,6 @@ export async function publish(messages) {
 }
 `),
       ),
-      output: supervised(
-        kafkajs(`
-export async function publish(messages) {
-  const transaction = await producer.transaction();
-  await transaction.send({ topic: 'orders', messages });
-  await transaction.commit();
-}
-`),
-      ),
       errors: [
         {
           messageId: 'loop',
@@ -256,6 +259,21 @@ export async function publish(messages) {
           column: 9,
           endLine: 5,
           endColumn: 86,
+          suggestions: [
+            {
+              messageId: 'sendOnce',
+              desc: 'Remove the retry, and send once.',
+              output: supervised(
+                kafkajs(`
+export async function publish(messages) {
+  const transaction = await producer.transaction();
+  await transaction.send({ topic: 'orders', messages });
+  await transaction.commit();
+}
+`),
+              ),
+            },
+          ],
         },
       ],
     },
@@ -308,15 +326,6 @@ export async function publish(messages) {
 }
 `),
       ),
-      output: supervised(
-        platformatic(`
-export async function publish(messages) {
-  const transaction = await producer.beginTransaction();
-  await transaction.send({ messages });
-  await transaction.commit();
-}
-`),
-      ),
       errors: [
         {
           messageId: 'handler',
@@ -326,6 +335,21 @@ export async function publish(messages) {
           column: 52,
           endLine: 4,
           endColumn: 82,
+          suggestions: [
+            {
+              messageId: 'sendOnce',
+              desc: 'Remove the retry, and send once.',
+              output: supervised(
+                platformatic(`
+export async function publish(messages) {
+  const transaction = await producer.beginTransaction();
+  await transaction.send({ messages });
+  await transaction.commit();
+}
+`),
+              ),
+            },
+          ],
         },
       ],
     },

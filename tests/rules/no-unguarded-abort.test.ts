@@ -120,7 +120,20 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
-      output: kafkajs(`
+      errors: [
+        {
+          messageId: 'unguarded',
+          message:
+            "If this abort fails, its error replaces the original error from line 5. Catch the abort's error, or throw both in an AggregateError.",
+          line: 7,
+          column: 11,
+          endLine: 7,
+          endColumn: 30,
+          suggestions: [
+            {
+              messageId: 'guard',
+              desc: "Log the abort's error, and go on with the original one.",
+              output: kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
@@ -132,15 +145,8 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
-      errors: [
-        {
-          messageId: 'unguarded',
-          message:
-            "If this abort fails, its error replaces the original error from line 5. Catch the abort's error, or throw both in an AggregateError.",
-          line: 7,
-          column: 11,
-          endLine: 7,
-          endColumn: 30,
+            },
+          ],
         },
       ],
     },
@@ -212,7 +218,20 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
-      output: platformatic(`
+      errors: [
+        {
+          messageId: 'unguarded',
+          message:
+            "If this abort fails, its error replaces the original error from line 8. Catch the abort's error, or throw both in an AggregateError.",
+          line: 10,
+          column: 11,
+          endLine: 10,
+          endColumn: 32,
+          suggestions: [
+            {
+              messageId: 'guard',
+              desc: "Log the abort's error, and go on with the original one.",
+              output: platformatic(`
 const rollBack = async (transaction) => {
   await transaction.abort();
 };
@@ -227,15 +246,8 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
-      errors: [
-        {
-          messageId: 'unguarded',
-          message:
-            "If this abort fails, its error replaces the original error from line 8. Catch the abort's error, or throw both in an AggregateError.",
-          line: 10,
-          column: 11,
-          endLine: 10,
-          endColumn: 32,
+            },
+          ],
         },
       ],
     },
@@ -284,7 +296,20 @@ export class Orders {
   }
 }
 `),
-      output: nestjs(`
+      errors: [
+        {
+          messageId: 'unguarded',
+          message:
+            "If this abort fails, its error replaces the original error from line 8. Catch the abort's error, or throw both in an AggregateError.",
+          line: 10,
+          column: 13,
+          endLine: 10,
+          endColumn: 32,
+          suggestions: [
+            {
+              messageId: 'guard',
+              desc: "Log the abort's error, and go on with the original one.",
+              output: nestjs(`
 export class Orders {
   constructor(private readonly client: ClientKafka) {}
   async publish(messages: { value: string }[]) {
@@ -300,15 +325,8 @@ export class Orders {
   }
 }
 `),
-      errors: [
-        {
-          messageId: 'unguarded',
-          message:
-            "If this abort fails, its error replaces the original error from line 8. Catch the abort's error, or throw both in an AggregateError.",
-          line: 10,
-          column: 13,
-          endLine: 10,
-          endColumn: 32,
+            },
+          ],
         },
       ],
     },

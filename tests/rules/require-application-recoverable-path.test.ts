@@ -164,8 +164,21 @@ export async function publish(messages) {
 }
 `),
       ),
-      output: supervised(
-        kafkajs(`
+      errors: [
+        {
+          messageId: 'swallowed',
+          message:
+            'This handler swallows application-recoverable errors from `commit()` (line 6), which leave the producer unusable. Recreate the producer and rethrow, or exit.',
+          line: 7,
+          column: 5,
+          endLine: 7,
+          endColumn: 18,
+          suggestions: [
+            {
+              messageId: 'rethrow',
+              desc: 'Rethrow `error`.',
+              output: supervised(
+                kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   await transaction.send({ topic: 'orders', messages });
@@ -177,16 +190,9 @@ export async function publish(messages) {
   }
 }
 `),
-      ),
-      errors: [
-        {
-          messageId: 'swallowed',
-          message:
-            'This handler swallows application-recoverable errors from `commit()` (line 6), which leave the producer unusable. Recreate the producer and rethrow, or exit.',
-          line: 7,
-          column: 5,
-          endLine: 7,
-          endColumn: 18,
+              ),
+            },
+          ],
         },
       ],
     },
@@ -206,8 +212,21 @@ export async function publish(messages) {
 }
 `),
       ),
-      output: supervised(
-        kafkajs(`
+      errors: [
+        {
+          messageId: 'swallowed',
+          message:
+            'This handler swallows application-recoverable errors from `send()` (line 5), which leave the producer unusable. Recreate the producer and rethrow, or exit.',
+          line: 6,
+          column: 5,
+          endLine: 6,
+          endColumn: 18,
+          suggestions: [
+            {
+              messageId: 'rethrow',
+              desc: 'Rethrow `error`.',
+              output: supervised(
+                kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
@@ -219,16 +238,9 @@ export async function publish(messages) {
   await transaction.commit();
 }
 `),
-      ),
-      errors: [
-        {
-          messageId: 'swallowed',
-          message:
-            'This handler swallows application-recoverable errors from `send()` (line 5), which leave the producer unusable. Recreate the producer and rethrow, or exit.',
-          line: 6,
-          column: 5,
-          endLine: 6,
-          endColumn: 18,
+              ),
+            },
+          ],
         },
       ],
     },
@@ -248,8 +260,21 @@ export async function publish(messages) {
 }
 `),
       ),
-      output: supervised(
-        kafkajs(`
+      errors: [
+        {
+          messageId: 'swallowed',
+          message:
+            'This handler swallows application-recoverable errors from `send()` (line 5), which leave the producer unusable. Recreate the producer and rethrow, or exit.',
+          line: 7,
+          column: 5,
+          endLine: 7,
+          endColumn: 18,
+          suggestions: [
+            {
+              messageId: 'rethrow',
+              desc: 'Rethrow `error`.',
+              output: supervised(
+                kafkajs(`
 export async function publish(messages) {
   const transaction = await producer.transaction();
   try {
@@ -262,16 +287,9 @@ export async function publish(messages) {
   }
 }
 `),
-      ),
-      errors: [
-        {
-          messageId: 'swallowed',
-          message:
-            'This handler swallows application-recoverable errors from `send()` (line 5), which leave the producer unusable. Recreate the producer and rethrow, or exit.',
-          line: 7,
-          column: 5,
-          endLine: 7,
-          endColumn: 18,
+              ),
+            },
+          ],
         },
       ],
     },

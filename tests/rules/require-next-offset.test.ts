@@ -109,16 +109,6 @@ await consumer.run({
   },
 });
 `),
-      output: kafkajs(`
-const consumer = new Kafka({}).consumer({ groupId: 'orders' });
-await consumer.run({
-  eachMessage: async ({ topic, partition, message }) => {
-    const transaction = await producer.transaction();
-    await transaction.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic, partitions: [{ partition, offset: (BigInt(message.offset) + 1n).toString() }] }] });
-    await transaction.commit();
-  },
-});
-`),
       errors: [
         {
           messageId: 'appendedDigit',
@@ -128,6 +118,22 @@ await consumer.run({
           column: 108,
           endLine: 6,
           endColumn: 134,
+          suggestions: [
+            {
+              messageId: 'addOne',
+              desc: 'Add one to the offset.',
+              output: kafkajs(`
+const consumer = new Kafka({}).consumer({ groupId: 'orders' });
+await consumer.run({
+  eachMessage: async ({ topic, partition, message }) => {
+    const transaction = await producer.transaction();
+    await transaction.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic, partitions: [{ partition, offset: (BigInt(message.offset) + 1n).toString() }] }] });
+    await transaction.commit();
+  },
+});
+`),
+            },
+          ],
         },
       ],
     },
@@ -143,16 +149,6 @@ await consumer.run({
   },
 });
 `),
-      output: kafkajs(`
-const consumer = new Kafka({}).consumer({ groupId: 'orders' });
-await consumer.run({
-  eachMessage: async ({ topic, partition, message }) => {
-    const transaction = await producer.transaction();
-    await transaction.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic, partitions: [{ partition, offset: (BigInt(message.offset) + 1n).toString() }] }] });
-    await transaction.commit();
-  },
-});
-`),
       errors: [
         {
           messageId: 'appendedDigit',
@@ -162,6 +158,22 @@ await consumer.run({
           column: 108,
           endLine: 6,
           endColumn: 142,
+          suggestions: [
+            {
+              messageId: 'addOne',
+              desc: 'Add one to the offset.',
+              output: kafkajs(`
+const consumer = new Kafka({}).consumer({ groupId: 'orders' });
+await consumer.run({
+  eachMessage: async ({ topic, partition, message }) => {
+    const transaction = await producer.transaction();
+    await transaction.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic, partitions: [{ partition, offset: (BigInt(message.offset) + 1n).toString() }] }] });
+    await transaction.commit();
+  },
+});
+`),
+            },
+          ],
         },
       ],
     },
@@ -177,16 +189,6 @@ await consumer.run({
   },
 });
 `),
-      output: kafkajs(`
-const consumer = new Kafka({}).consumer({ groupId: 'orders' });
-await consumer.run({
-  eachMessage: async ({ topic, partition, message }) => {
-    const transaction = await producer.transaction();
-    await transaction.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic, partitions: [{ partition, offset: (BigInt(message.offset) + 1n).toString() }] }] });
-    await transaction.commit();
-  },
-});
-`),
       errors: [
         {
           messageId: 'appendedDigit',
@@ -196,6 +198,22 @@ await consumer.run({
           column: 108,
           endLine: 6,
           endColumn: 139,
+          suggestions: [
+            {
+              messageId: 'addOne',
+              desc: 'Add one to the offset.',
+              output: kafkajs(`
+const consumer = new Kafka({}).consumer({ groupId: 'orders' });
+await consumer.run({
+  eachMessage: async ({ topic, partition, message }) => {
+    const transaction = await producer.transaction();
+    await transaction.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic, partitions: [{ partition, offset: (BigInt(message.offset) + 1n).toString() }] }] });
+    await transaction.commit();
+  },
+});
+`),
+            },
+          ],
         },
       ],
     },
@@ -211,16 +229,6 @@ await consumer.run({
   },
 });
 `),
-      output: kafkajs(`
-const consumer = new Kafka({}).consumer({ groupId: 'orders' });
-await consumer.run({
-  eachMessage: async ({ topic, partition, message }) => {
-    const transaction = await producer.transaction();
-    await transaction.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic, partitions: [{ partition, offset: (BigInt(message.offset) + 1n).toString() }] }] });
-    await transaction.commit();
-  },
-});
-`),
       errors: [
         {
           messageId: 'rawOffset',
@@ -230,6 +238,22 @@ await consumer.run({
           column: 108,
           endLine: 6,
           endColumn: 130,
+          suggestions: [
+            {
+              messageId: 'addOne',
+              desc: 'Add one to the offset.',
+              output: kafkajs(`
+const consumer = new Kafka({}).consumer({ groupId: 'orders' });
+await consumer.run({
+  eachMessage: async ({ topic, partition, message }) => {
+    const transaction = await producer.transaction();
+    await transaction.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic, partitions: [{ partition, offset: (BigInt(message.offset) + 1n).toString() }] }] });
+    await transaction.commit();
+  },
+});
+`),
+            },
+          ],
         },
       ],
     },
@@ -245,16 +269,6 @@ await consumer.run({
   },
 });
 `),
-      output: kafkajs(`
-const consumer = new Kafka({}).consumer({ groupId: 'orders' });
-await consumer.run({
-  eachBatch: async ({ batch }) => {
-    const transaction = await producer.transaction();
-    await transaction.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic: batch.topic, partitions: [{ partition: batch.partition, offset: (BigInt(batch.lastOffset()) + 1n).toString() }] }] });
-    await transaction.commit();
-  },
-});
-`),
       errors: [
         {
           messageId: 'rawOffset',
@@ -264,6 +278,22 @@ await consumer.run({
           column: 138,
           endLine: 6,
           endColumn: 164,
+          suggestions: [
+            {
+              messageId: 'addOne',
+              desc: 'Add one to the offset.',
+              output: kafkajs(`
+const consumer = new Kafka({}).consumer({ groupId: 'orders' });
+await consumer.run({
+  eachBatch: async ({ batch }) => {
+    const transaction = await producer.transaction();
+    await transaction.sendOffsets({ consumerGroupId: 'orders', topics: [{ topic: batch.topic, partitions: [{ partition: batch.partition, offset: (BigInt(batch.lastOffset()) + 1n).toString() }] }] });
+    await transaction.commit();
+  },
+});
+`),
+            },
+          ],
         },
       ],
     },
@@ -280,7 +310,20 @@ await consumer.run({
   },
 });
 `),
-      output: kafkajs(`
+      errors: [
+        {
+          messageId: 'rawOffset',
+          message:
+            'This is the offset of a record that was already processed, so a restart would process it again. Send the offset plus one.',
+          line: 7,
+          column: 108,
+          endLine: 7,
+          endColumn: 114,
+          suggestions: [
+            {
+              messageId: 'addOne',
+              desc: 'Add one to the offset.',
+              output: kafkajs(`
 const consumer = new Kafka({}).consumer({ groupId: 'orders' });
 await consumer.run({
   eachBatch: async ({ batch: { topic, partition, messages } }) => {
@@ -291,15 +334,8 @@ await consumer.run({
   },
 });
 `),
-      errors: [
-        {
-          messageId: 'rawOffset',
-          message:
-            'This is the offset of a record that was already processed, so a restart would process it again. Send the offset plus one.',
-          line: 7,
-          column: 108,
-          endLine: 7,
-          endColumn: 114,
+            },
+          ],
         },
       ],
     },
@@ -315,16 +351,6 @@ await consumer.run({
   },
 });
 `),
-      output: confluent(`
-const consumer = new KafkaJS.Kafka({}).consumer({ kafkaJS: { groupId: 'orders' } });
-await consumer.run({
-  eachMessage: async ({ topic, partition, message }) => {
-    await producer.transaction();
-    await producer.sendOffsets({ consumer, topics: [{ topic, partitions: [{ partition, offset: (BigInt(message.offset) + 1n).toString() }] }] });
-    await producer.commit();
-  },
-});
-`),
       errors: [
         {
           messageId: 'rawOffset',
@@ -334,6 +360,22 @@ await consumer.run({
           column: 88,
           endLine: 6,
           endColumn: 110,
+          suggestions: [
+            {
+              messageId: 'addOne',
+              desc: 'Add one to the offset.',
+              output: confluent(`
+const consumer = new KafkaJS.Kafka({}).consumer({ kafkaJS: { groupId: 'orders' } });
+await consumer.run({
+  eachMessage: async ({ topic, partition, message }) => {
+    await producer.transaction();
+    await producer.sendOffsets({ consumer, topics: [{ topic, partitions: [{ partition, offset: (BigInt(message.offset) + 1n).toString() }] }] });
+    await producer.commit();
+  },
+});
+`),
+            },
+          ],
         },
       ],
     },
@@ -349,16 +391,6 @@ consumer.on('data', (message) => {
   });
 });
 `),
-      output: rdkafka(`
-const consumer = new Kafka.KafkaConsumer({ 'group.id': 'orders' });
-consumer.on('data', (message) => {
-  const { topic, partition, offset } = message;
-  producer.produce('copies', null, message.value);
-  producer.sendOffsetsToTransaction([{ topic, partition, offset: offset + 1 }], consumer, (error) => {
-    if (error) throw error;
-  });
-});
-`),
       errors: [
         {
           messageId: 'rawOffset',
@@ -368,6 +400,22 @@ consumer.on('data', (message) => {
           column: 58,
           endLine: 6,
           endColumn: 64,
+          suggestions: [
+            {
+              messageId: 'addOne',
+              desc: 'Add one to the offset.',
+              output: rdkafka(`
+const consumer = new Kafka.KafkaConsumer({ 'group.id': 'orders' });
+consumer.on('data', (message) => {
+  const { topic, partition, offset } = message;
+  producer.produce('copies', null, message.value);
+  producer.sendOffsetsToTransaction([{ topic, partition, offset: offset + 1 }], consumer, (error) => {
+    if (error) throw error;
+  });
+});
+`),
+            },
+          ],
         },
       ],
     },
@@ -409,7 +457,20 @@ export class Orders {
   }
 }
 `),
-      output: nestjs(`
+      errors: [
+        {
+          messageId: 'rawOffset',
+          message:
+            'This is the offset of a record that was already processed, so a restart would process it again. Send the offset plus one.',
+          line: 9,
+          column: 152,
+          endLine: 9,
+          endColumn: 158,
+          suggestions: [
+            {
+              messageId: 'addOne',
+              desc: 'Add one to the offset.',
+              output: nestjs(`
 import { KafkaContext } from '@nestjs/microservices';
 export class Orders {
   constructor(private readonly client: ClientKafka) {}
@@ -422,15 +483,8 @@ export class Orders {
   }
 }
 `),
-      errors: [
-        {
-          messageId: 'rawOffset',
-          message:
-            'This is the offset of a record that was already processed, so a restart would process it again. Send the offset plus one.',
-          line: 9,
-          column: 152,
-          endLine: 9,
-          endColumn: 158,
+            },
+          ],
         },
       ],
     },

@@ -109,8 +109,12 @@ async function handle(record) {
   await producer.beginTransaction();${body}}
 consumer.run({ eachMessage: handle });`;
 
-  function offersOf(code: string, rule: string): { fix: string | undefined; suggestions: string[] } {
-    const report = messagesOf(code, 'processor.ts').find(({ ruleId }) => ruleId?.endsWith(rule));
+  function offersOf(
+    code: string,
+    rule: string,
+    filename = 'processor.js',
+  ): { fix: string | undefined; suggestions: string[] } {
+    const report = messagesOf(code, filename).find(({ ruleId }) => ruleId?.endsWith(rule));
     const applied = ({ range, text }: { range: [number, number]; text: string }): string =>
       code.slice(0, range[0]) + text + code.slice(range[1]);
     return {
@@ -165,7 +169,23 @@ consumer.run({ eachMessage: handle });`;
     ).toEqual({ fix: program('').replace(', TransactionAbortableException }', ' }'), suggestions: [] });
   });
 
-  it('rethrow the swallowed error by an autofix only if the broken producer is not kept', () => {
+  it('are withheld where TypeScript would no longer load an unknown module', () => {
+    const code = handler(`
+  await producer.send(record);
+  try {
+    await producer.abortTransaction();
+  } catch (error) {
+    if (error instanceof TransactionAbortableException) return producer.abortTransaction();
+    await producer.close();
+    throw error;
+  }
+`);
+
+    expect(offersOf(code, ABORT, 'processor.js').fix).toBeDefined();
+    expect(offersOf(code, ABORT, 'processor.ts')).toEqual({ fix: undefined, suggestions: [] });
+  });
+
+  it('rethrow the swallowed error by a suggestion, whether or not the broken producer is kept', () => {
     const program = (end: string): string =>
       handler(`
   await producer.send(record);
@@ -186,7 +206,10 @@ consumer.run({ eachMessage: handle });`;
       fix: undefined,
       suggestions: [program('\n    throw error;')],
     });
-    expect(offersOf(exiting(''), SWALLOWED)).toEqual({ fix: exiting('\n    throw error;'), suggestions: [] });
+    expect(offersOf(exiting(''), SWALLOWED)).toEqual({
+      fix: undefined,
+      suggestions: [exiting('\n    throw error;')],
+    });
   });
 });
 
