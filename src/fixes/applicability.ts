@@ -25,6 +25,8 @@ export const STILL_BROKEN = of('complete', 'A broken producer must still be recr
 export const STILL_CONSUMING = of('complete', 'The process must still exit if the producer breaks.');
 
 export const MENTIONS_RETRY = of('complete', 'Update the messages and comments that still mention a retry.');
+export const KEEPS_COMMENT = of('complete', 'Check the comment above the removed code.');
+export const LOGS_ABORT_ERROR = of('complete', 'A failure of the abort is then only logged.');
 
 export const UNKNOWN_CALLERS = of(
   'partial',

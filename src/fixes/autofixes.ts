@@ -2,7 +2,7 @@
 import type { ErrorOutcome, Finding } from '../analysis/result.js';
 import { profileOf, type ErrorVariant } from '../clients/index.js';
 import { breaksOnFailedSend } from '../clients/possible-clients.js';
-import { contains, enclosingFunction } from '../syntax/enclosing.js';
+import { contains, enclosingFunction, isInLoop } from '../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
 import { exitsOf } from '../syntax/exits.js';
 import { listedErrorsOf } from '../syntax/listed-errors.js';
@@ -10,7 +10,7 @@ import { isHandler } from '../syntax/node-kinds.js';
 import { nodesIn } from '../syntax/walk.js';
 import { directOperationsAt, performs } from './calls.js';
 import { clientOf, type Autofix, type FixContext } from './candidate.js';
-import { bodyOf, isThrowOf, statementsBefore } from './editing/statements.js';
+import { bodyOf, isThrowOf, statementsAfter, statementsBefore } from './editing/statements.js';
 import { doesOnly } from './effects.js';
 import { hasOneClient, isUncalled } from './preconditions/callers.js';
 import { onlyClientCallsCanThrow } from './preconditions/failures.js';
@@ -112,6 +112,9 @@ function suitsDefault(context: FixContext, branch: TSESTree.IfStatement | TSESTr
     exitsOf(statements)[0] === statements.at(-1) &&
     statements.every((one) => doesOnly(context, one, 'log', 'close')) &&
     statements.some((one) => performs(context, one, 'close')) &&
+    // The rethrow skips what follows the `try`.
+    !isInLoop(handler) &&
+    statementsAfter(handler.parent).every((one) => doesOnly(context, one, 'log')) &&
     isUncalled(context, handler)
   );
 }

@@ -8,7 +8,7 @@ import { contains } from '../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
 import { isFunction } from '../syntax/node-kinds.js';
 import { calledMethod } from '../syntax/static-name.js';
-import { isAddedTo, isWritten } from '../syntax/usage.js';
+import { assigneeOf, isAddedTo, isWritten } from '../syntax/usage.js';
 import { variableOf } from '../syntax/variables.js';
 import { childrenOf, nodesIn } from '../syntax/walk.js';
 import type { FixContext } from './candidate.js';
@@ -32,6 +32,7 @@ export function isSafeDeletion(
   deadCode: readonly TSESTree.Node[] = [],
 ): boolean {
   const { sourceCode, finding } = context;
+  const repeatedCall = finding.offender ?? finding.node;
   const isDeleted = (node: TSESTree.Node): boolean =>
     sourceCode.getTokens(node).every((token) => !isKept(token, change));
 
@@ -51,8 +52,10 @@ export function isSafeDeletion(
     if (/^TS\w+Declaration$|Definition$/.test(node.type)) return false;
     if (deadCode.some((branch) => contains(node, branch)))
       return childrenOf(node, sourceCode.visitorKeys).every(mayDelete);
-    const changed = nodesIn(sourceCode, node).filter((one) => isWritten(one) || isAddedTo(one));
-    const repeated = contains(node, finding.offender ?? finding.node) ? [finding.operation] : [];
+    const changed = nodesIn(sourceCode, node).filter(
+      (one) => (isWritten(one) || isAddedTo(one)) && one !== assigneeOf(repeatedCall),
+    );
+    const repeated = contains(node, repeatedCall) ? [finding.operation] : [];
     return doesOnly(context, node, 'log', 'sleep', 'assign', ...repeated) && changed.every(isDeletedVariable);
   }
 

@@ -23,7 +23,12 @@ export function childrenTouchedBy(source: Source, change: Change, node: TSESTree
   );
 }
 
-const nodesTouchedBy = (source: Source, change: Change, root: TSESTree.Node = source.ast): TSESTree.Node[] =>
+/** The nodes that overlap an edit of a change. */
+export const nodesTouchedBy = (
+  source: Source,
+  change: Change,
+  root: TSESTree.Node = source.ast,
+): TSESTree.Node[] =>
   childrenTouchedBy(source, change, root).flatMap((node) => [node, ...nodesTouchedBy(source, change, node)]);
 
 /** The simple statements that a change deletes. */

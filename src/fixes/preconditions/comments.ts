@@ -1,7 +1,8 @@
 /* A change must not leave a comment that no longer holds. */
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import type { Source } from '../candidate.js';
-import type { Change } from '../editing/change.js';
+import { nodesTouchedBy } from '../editing/affected.js';
+import { isKept, type Change } from '../editing/change.js';
 import { isFirstOnLine } from '../editing/layout.js';
 
 /** The literal, or the value of a property, that has exactly this range. */
@@ -23,3 +24,14 @@ export const outdatesComment = (source: Source, change: Change): boolean =>
       source.getAllComments().some(({ loc }) => loc.start.line === value.loc.end.line)
     );
   });
+
+/** Whether a change keeps the comment above an `if` whose test it removes. The comment may be about that test. */
+export const orphansComment = (source: Source, change: Change): boolean =>
+  nodesTouchedBy(source, change).some(
+    (node) =>
+      node.type === T.IfStatement &&
+      !isKept(node, change) &&
+      source
+        .getCommentsBefore(node)
+        .some((one) => isFirstOnLine(source, one.range[0]) && isKept(one, change)),
+  );

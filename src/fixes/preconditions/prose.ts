@@ -7,7 +7,7 @@ const ON_PURPOSE =
   /ignor|swallow|suppress|best.effort|no.?op\b|non.?fatal|carry on|continue|(?:n't|not|never) (?:re-?)?throw/i;
 const ROLLBACK = /abort|roll(?:ed|ing)?[ _-]?back|revert|discard/i;
 const RETRY =
-  /\b(?:re-?(?:tr[yi]|sen[dt])|again\b|once more|one more|attempt|tr(?:y|ies|ying)\b|back(?:ing)?.?off)/i;
+  /\b(?:re-?(?:tr[yi]|sen[dt])|again\b|once more|one more|twice\b|attempt|tr(?:y|ies|ying)\b|back(?:ing)?.?off)/i;
 
 /** Whether a comment in or above a handler says that the error is meant to end there. */
 export const explainsSwallowing = (source: Source, handler: TSESTree.Node): boolean =>

@@ -2,13 +2,23 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { exitsOf } from '../../syntax/exits.js';
 import { isLoop, type Handler } from '../../syntax/node-kinds.js';
 import { isAwaited } from '../../syntax/usage.js';
-import { MENTIONS_RETRY, OTHER_WORK, SAFE, STOPS, weakest, type Applicability } from '../applicability.js';
-import type { FixContext, Unnamed } from '../candidate.js';
-import { statementsDeletedBy } from '../editing/affected.js';
+import { usesOf } from '../../syntax/variables.js';
+import {
+  KEEPS_COMMENT,
+  MENTIONS_RETRY,
+  OTHER_WORK,
+  SAFE,
+  STOPS,
+  weakest,
+  type Applicability,
+} from '../applicability.js';
+import type { FixContext, Source, Unnamed } from '../candidate.js';
+import { nodesTouchedBy, statementsDeletedBy } from '../editing/affected.js';
 import { ChangedText, isKept, type Change } from '../editing/change.js';
 import { enclosingStatement, siblingsAfter } from '../editing/statements.js';
 import { reaches } from '../calls.js';
 import { doesOnly, mayDo } from '../effects.js';
+import { orphansComment } from '../preconditions/comments.js';
 import { announcesRetry } from '../preconditions/prose.js';
 import { simplified } from '../simplifier/simplified.js';
 import { fatesIn } from '../verification/recovery.js';
@@ -28,13 +38,29 @@ export function finished(context: FixContext, repairs: readonly Repair[]): Unnam
   for (const { between, mayDrop, ...repair } of repairs) {
     const edits = simplified(context, repair.change, between);
     if (!edits?.length || (mayDrop && !statementsDeletedBy(sourceCode, edits).every(mayDrop))) continue;
+    if (losesCount(sourceCode, repair.change, edits)) continue;
     const { text } = new ChangedText(sourceCode.text, edits);
-    const prose = between && leavesRetryProse(context, edits) ? MENTIONS_RETRY : SAFE;
+    const prose =
+      between && leavesRetryProse(context, edits)
+        ? MENTIONS_RETRY
+        : orphansComment(sourceCode, edits)
+          ? KEEPS_COMMENT
+          : SAFE;
     const applicability = weakest(repair.applicability ?? SAFE, prose);
     if (!byText.has(text)) byText.set(text, { ...repair, change: edits, applicability, isRepair: true });
   }
   return [...byText.values()];
 }
+
+/** Whether an edit replaces a test such as `++attempts > 3`, although the finished change still reads that counter. */
+const losesCount = (source: Source, edit: Change, finished: Change): boolean =>
+  nodesTouchedBy(source, edit).some(
+    (node) =>
+      node.type === T.UpdateExpression &&
+      node.parent.type === T.BinaryExpression &&
+      !isKept(node, edit) &&
+      usesOf(source, node.argument).some((use) => isKept(use, finished)),
+  );
 
 /** Whether a string or a comment in or beside a removed retry still speaks of it. No change rewords the user's text. */
 function leavesRetryProse({ sourceCode, finding: { node, handler } }: FixContext, change: Change): boolean {

@@ -5,7 +5,7 @@ import { AST_NODE_TYPES as T, type TSESTree } from '../../../syntax/estree.js';
 import { alwaysLeaves, exitsOf } from '../../../syntax/exits.js';
 import { chainEnd, discardOf, rejectionHandlerOf } from '../../../syntax/promise-chain.js';
 import { lastNameOf } from '../../../syntax/static-name.js';
-import { ASSUMES_ABORT, SAFE } from '../../applicability.js';
+import { ASSUMES_ABORT, LOGS_ABORT_ERROR, SAFE } from '../../applicability.js';
 import { limited, type Candidate, type FixContext, type Source } from '../../candidate.js';
 import { guarded } from '../../editing/abort-guard.js';
 import { replaced, type Change } from '../../editing/change.js';
@@ -119,9 +119,10 @@ export function conditionalAbort(
   const responds = rest.some((one) => isResponse(sourceCode, one, lastNameOf(handler?.param ?? one) ?? ''));
   if (endsHandler && !reportsFailure(context, handler, rest))
     return limited(throwing(context, abort, handler), responds ? ASSUMES_ABORT : SAFE);
-  const applicability = abort.mayThrow && mentionsRollback(sourceCode, rest) ? ASSUMES_ABORT : SAFE;
+  const assumesAbort = abort.mayThrow && mentionsRollback(sourceCode, rest);
   // The abort's failure must not hide the error being handled.
   const needsGuard = endsHandler && isUnguarded(finding.node);
+  const applicability = assumesAbort ? ASSUMES_ABORT : needsGuard ? LOGS_ABORT_ERROR : SAFE;
   const change = skipping(sourceCode, abort, needsGuard ? guarded(context, finding.node) : []);
   return [{ change, applicability, messageId: resumes ? 'resumeCommit' : 'checkActive', data: { test } }];
 }

@@ -1,0 +1,89 @@
+/* What a fix must not leave behind or skip. */
+import { expect, it } from 'vitest';
+import { offersOf } from './offered.js';
+
+const MAIN_RULES = /send-retry|around-abort|recoverable-path/;
+const summaryOf = (code: string) => offersOf(code, 'app.js', MAIN_RULES)[0]?.summary;
+
+it.each([
+  ['', /^autofix$/],
+  ['await locks.release(record.key);', /^none: A rethrow would skip clean-up/],
+])('makes a branch the default only if the rethrow skips nothing: %s', (after, summary) => {
+  const code = `export async function store(producer, record, locks) {
+  try {
+    await producer.send(record);
+    await producer.commitTransaction();
+  } catch (error) {
+    if (error.name === 'TransactionAbortableException') {
+      await producer.abortTransaction();
+    } else if (error.name === 'ProducerFencedException') {
+      await producer.close();
+      throw error;
+    }
+  }
+  ${after}
+}`;
+
+  expect(summaryOf(code)).toMatch(summary);
+});
+
+const resend = (loop: string) => `export async function store(producer, record) {
+  await producer.beginTransaction();
+  try {
+    ${loop}
+    await producer.commitTransaction();
+  } catch (failure) {
+    await producer.close();
+    throw failure;
+  }
+}`;
+
+it.each([
+  ['error', /^autofix$/],
+  ['new Error(`Failure ${failures}`, { cause: error })', /^none/],
+])('removes a test that counts only if nothing else reads the count: %s', (thrown, summary) => {
+  const loop = `let failures = 0;
+    while (true) {
+      try {
+        await producer.send(record);
+        break;
+      } catch (error) {
+        if (error.name !== 'TimeoutException' || ++failures > 2) throw ${thrown};
+      }
+    }`;
+
+  expect(summaryOf(resend(loop))).toMatch(summary);
+});
+
+it('removes a resend together with the assignment of its result', () => {
+  const retry = `let result;
+    try {
+      result = await producer.send(record);
+    } catch (error) {
+      if (error.name !== 'TimeoutException') throw error;
+      result = await producer.send(record);
+    }
+    console.log(result);`;
+
+  expect(summaryOf(resend(retry))).toBe('autofix');
+});
+
+it('points to a comment that stood above a removed test', () => {
+  const code = `export async function undo(producer) {
+  try {
+    await producer.abortTransaction();
+  } catch (error) {
+    // Old brokers do this.
+    if (error.name === 'TransactionAbortableException') {
+      await producer.abortTransaction();
+    } else {
+      await producer.close();
+      throw error;
+    }
+  }
+}`;
+
+  expect(summaryOf(code)).toBe(
+    'complete: Remove the check and its branch. Check the comment above the removed code.',
+  );
+});
