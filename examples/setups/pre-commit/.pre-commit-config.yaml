@@ -1,6 +1,6 @@
 repos:
   - repo: REPOSITORY_URL
-    rev: 7053f30b10aa09658d15540b3145e5087fbb3b62
+    rev: 9bc424cb668e002844934dcd5c4f2570c014f7b4
     hooks:
       - id: kafka-transactions
         args: [--fix]
