@@ -12,10 +12,11 @@ const SWALLOWS = 'try { await write(m); } catch { /* here */ }';
 /** The names of the entry points that are analysed again for a change in the handler that swallows. */
 function selectedIn(code: string): (string | undefined)[] {
   const text = `${KAFKAJS}\n${code}\nexport async function unrelated(m) { await write(m); }`;
-  const analysis = analyse(sourceOf(text));
+  const source = sourceOf(text);
+  const analysis = analyse(source);
   const resolves = analysis.findings.filter(({ kind }) => kind === 'swallowed');
   expect(resolves).not.toEqual([]);
-  return scopeOf({ resolves, change: [inserted(text.indexOf('/* here */'), 'throw 1;')] }, analysis)
+  return scopeOf({ resolves, change: [inserted(text.indexOf('/* here */'), 'throw 1;')] }, analysis, source)
     .entryPoints.flatMap(({ node }) => (node ? [/function (\w+)/.exec(text.slice(...node.range))?.[1]] : []))
     .sort();
 }
