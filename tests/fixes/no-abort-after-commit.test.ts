@@ -655,7 +655,7 @@ export async function finish(database) {
           suggestions: [
             {
               messageId: 'resumeCommit',
-              desc: 'Repeat a commit that times out, and abort only a commit that is refused. A broken producer must still be recreated.',
+              desc: 'Repeat a commit that times out, and abort only a commit that is refused. A failure of the abort is then only logged. A broken producer must still be recreated.',
             },
           ],
         },

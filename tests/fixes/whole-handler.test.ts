@@ -110,7 +110,7 @@ it('only suggests a change after which a failed commit throws another error, whi
     kafkajs(publishing("await tx.abort(); throw new Error('Try again', { cause: error });")),
   );
 
-  expect(offer?.desc).toBe('Abort only if `tx.isActive()`.');
+  expect(offer?.desc).toBe('Abort only if `tx.isActive()`. A failure of the abort is then only logged.');
 });
 
 it('gives each new setting a line where the others have one', () => {

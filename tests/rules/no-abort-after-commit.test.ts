@@ -305,7 +305,7 @@ export async function finish() {
           suggestions: [
             {
               messageId: 'resumeCommit',
-              desc: 'Repeat a commit that times out, and abort only a commit that is refused. A broken producer must still be recreated.',
+              desc: 'Repeat a commit that times out, and abort only a commit that is refused. A failure of the abort is then only logged. A broken producer must still be recreated.',
               output: rdkafka(`
 export async function finish() {
   let canAbort = true;
@@ -392,7 +392,7 @@ export async function publish(messages) {
           suggestions: [
             {
               messageId: 'resumeCommit',
-              desc: 'Repeat a commit that times out, and abort only a commit that is refused. A broken producer must still be recreated.',
+              desc: 'Repeat a commit that times out, and abort only a commit that is refused. A failure of the abort is then only logged. A broken producer must still be recreated.',
               output: confluent(`
 export async function publish(messages) {
   await producer.transaction();
