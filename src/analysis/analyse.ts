@@ -1,5 +1,6 @@
 /* Analyses one file. */
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
+import type { ErrorVariant } from '../clients/index.js';
 import type { OperationCall } from '../domain/errors.js';
 import { shapeOf } from '../domain/values.js';
 import type { Location } from '../ir/instructions.js';
@@ -47,6 +48,15 @@ function operationsByCall({ operations }: Run, nodes: Nodes): Map<TSESTree.Node,
   return byCall;
 }
 
+function retriedErrorsByCall({ retried }: Run, nodes: Nodes): Map<TSESTree.Node | undefined, ErrorVariant[]> {
+  const byCall = new Map<TSESTree.Node | undefined, ErrorVariant[]>();
+  for (const [site, variants] of retried) {
+    const call = nodeOf(nodes, site);
+    byCall.set(call, [...(byCall.get(call) ?? []), ...variants]);
+  }
+  return byCall;
+}
+
 function errorTestsOf({ tests }: Run, nodes: Nodes): Map<TSESTree.Node, ErrorTest> {
   const byNode = new Map<TSESTree.Node, ErrorTest>();
   for (const [at, { faults, canBeTrue, seesOtherErrors, property, expected }] of tests) {
@@ -73,7 +83,7 @@ function analyseTree(
   const { allFindings, inherited } = findingsOf(run, nodes, environment);
   const operations = operationsByCall(run, nodes);
   const callees = new Map([...run.resolutions].map(([at, resolutions]) => [nodes.get(at), resolutions]));
-  const retried = new Map([...run.retried].map(([at, variants]) => [nodes.get(at), variants]));
+  const retried = retriedErrorsByCall(run, nodes);
   const findings = reportedAmong(allFindings, inherited);
   let callers: Analysis['entryPoints'] | undefined;
   return {
@@ -95,7 +105,7 @@ function analyseTree(
       return footprintOf(run);
     },
     operationsAt: (call) => operations.get(call) ?? new Set(),
-    retriedErrorsOf: (call) => [...(retried.get(call) ?? [])],
+    retriedErrorsOf: (call) => retried.get(call) ?? [],
     fileOf(specifier) {
       const target = run.project.resolve(specifier, file);
       return target.kind === 'file' ? target.file : undefined;

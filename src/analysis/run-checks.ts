@@ -67,8 +67,8 @@ export interface Run {
   readonly coverage: Coverage;
   readonly budget: Budget;
   readonly fates: readonly FateRecord[];
-  /** The errors after which the operation at a place is tried again. */
-  readonly retried: ReadonlyMap<Location, ReadonlySet<ErrorVariant>>;
+  /** The errors after which the operation at a site is tried again. */
+  readonly retried: ReadonlyMap<Site, ReadonlySet<ErrorVariant>>;
   readonly handovers: Handovers;
   /** The calls whose client was inferred by an earlier run. */
   readonly assumptions: Assumptions;
@@ -118,7 +118,7 @@ function runOnce(
   };
   const coverage = new Coverage(module.main, isSkipped);
   const fates: FateRecord[] = [];
-  const retried = new Map<Location, Set<ErrorVariant>>();
+  const retried = new Map<Site, Set<ErrorVariant>>();
   let host: KafkaHost | undefined;
   let observer: Required<Observer> | undefined;
   const { limits, handovers } = runEngine({

@@ -303,10 +303,9 @@ function listedChanges(profile: 'confluent' | 'rdkafka'): FixCase[] {
 
 export const LISTED_CASES: readonly FixCase[] = [...listedChanges('confluent'), ...listedChanges('rdkafka')];
 
-/** Only the removals are autofixes. Known miss: the errors that reach the retry of a promisified send are unknown, so it gets a suggestion. */
+/** Only the removals are autofixes. */
 export const AUTOFIX_CASES = LISTED_CASES.filter(
-  ({ name, profile }) =>
-    name === 'listed: remove a branch' || (name === 'listed: remove a resend' && profile === 'confluent'),
+  ({ name }) => name === 'listed: remove a branch' || name === 'listed: remove a resend',
 );
 
 /** Mistakes for which every change could do harm. */

@@ -212,7 +212,6 @@ describe('a resend whose last failure reaches the clean-up', () => {
     );
   });
 
-  // Known miss: this is only a suggestion, because the errors that reach the retry of a promisified send are unknown.
   it('goes with node-rdkafka', () => {
     const send = "produce('orders', null, record, null, null)";
     const begin = 'const produce = promisify(producer.produce.bind(producer)); await begin()';
@@ -224,7 +223,7 @@ describe('a resend whose last failure reaches the clean-up', () => {
     const code = publishing(twice(send, 'error.code === Kafka.CODES.ERRORS.ERR__MSG_TIMED_OUT'));
 
     expect(offersOf(code, 'program.js', /send-retry/)).toMatchObject([
-      { output: publishing(`await ${send};`) },
+      { summary: 'autofix', output: publishing(`await ${send};`) },
     ]);
   });
 

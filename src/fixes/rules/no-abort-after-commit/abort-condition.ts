@@ -38,12 +38,6 @@ const COMMIT_ERROR_TESTS: Readonly<Partial<Record<ClientId, CommitErrorTests>>> 
     timedOut: 'commitError.isRetriable',
     needsAbort: 'commitError.isTxnRequiresAbort === true',
   },
-  platformatic: {
-    type: '{ findBy?: (field: string, value: unknown) => unknown }',
-    timedOut: "commitError.findBy?.('canRetry', true) || commitError.findBy?.('code', 'PLT_KFK_NETWORK')",
-    // After any refusal, the producer begins no other transaction until this one is aborted.
-    needsAbort: 'true',
-  },
 };
 
 /** The condition for the abort of a finding: `isActive()`, which kafkajs clears when a commit starts, or else a flag. */
@@ -109,7 +103,7 @@ function flagged(
 function resumed(context: FixContext, commit: TSESTree.Node): Change | undefined {
   const { sourceCode, target } = context;
   const tests = COMMIT_ERROR_TESTS[clientOf(context)];
-  if (!tests || (tests.timedOut.includes('?.') && target.syntax < 2020 && !target.isTyped)) return undefined;
+  if (!tests) return undefined;
   const receiver = calledMethod(commit)?.receiver;
   const { newline, indent, semicolon, quote } = layoutOf(sourceCode);
   const name = receiver ? sourceCode.getText(receiver) : '';
