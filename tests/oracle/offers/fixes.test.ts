@@ -3,27 +3,31 @@ import { IS_EXHAUSTIVE } from '../../thoroughness.js';
 import { runsOf } from '../generated/runs.js';
 import { nameOf, newViolations } from './new-violations.js';
 import { fixedText } from './offers.js';
+import { explorable, retryPrograms } from './retries/grammar.js';
 import { servicePrograms } from './service-programs.js';
 
-/** How many programs are tried, and the least number with an autofix. */
+/** How many programs of the general grammar are tried beside the retries. Few of them have an autofix. */
 const TRIED = [
-  { client: 'kafkajs', programs: IS_EXHAUSTIVE ? 1200 : 400, least: IS_EXHAUSTIVE ? 15 : 7 },
-  { client: 'confluent', programs: 40, least: 0 },
-  { client: 'platformatic', programs: 40, least: 0 },
-  { client: 'rdkafka', programs: 60, least: 1 },
+  { client: 'kafkajs', services: IS_EXHAUSTIVE ? 1200 : 60 },
+  { client: 'confluent', services: 40 },
+  { client: 'platformatic', services: 40 },
+  { client: 'rdkafka', services: 40 },
 ] as const;
 
-it.each(TRIED)(
-  '--fix breaks no invariant in generated $client programs',
-  async ({ client, programs, least }) => {
-    let fixed = 0;
-    for (const program of servicePrograms(client, programs)) {
-      const text = fixedText(program.text);
-      if (text === program.text) continue;
-      fixed++;
-      const broken = await newViolations(program, await runsOf(program), text);
-      expect.soft(broken.map(nameOf), `${program.text}\nis fixed to\n${text}`).toEqual([]);
-    }
-    expect(fixed).toBeGreaterThanOrEqual(least);
-  },
-);
+const RETRIES = IS_EXHAUSTIVE ? 200 : 12;
+const LEAST_FIXED = 3;
+
+it.each(TRIED)('--fix breaks no invariant in generated $client programs', async ({ client, services }) => {
+  let fixed = 0;
+  for (const program of [
+    ...retryPrograms(client, RETRIES).map(explorable),
+    ...servicePrograms(client, services),
+  ]) {
+    const text = fixedText(program.text);
+    if (text === program.text) continue;
+    fixed++;
+    const broken = await newViolations(program, await runsOf(program), text);
+    expect.soft(broken.map(nameOf), `${program.text}\nis fixed to\n${text}`).toEqual([]);
+  }
+  expect(fixed).toBeGreaterThanOrEqual(LEAST_FIXED);
+});

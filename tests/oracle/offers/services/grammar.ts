@@ -313,3 +313,19 @@ export function generatedServices(count: number, seed: number): Service[] {
     .map((numbers) => serviceOf(new Choices(numbers)));
   return [...new Map(services.map((service) => [JSON.stringify(service), service])).values()].slice(0, count);
 }
+
+const ABORT_AGAIN = `try {
+  await tx.abort();
+} catch (abortError) {
+  if (abortError.type !== 'TRANSACTION_ABORTABLE') throw abortError;
+  await tx.abort();
+}`;
+
+/** The service with a second abort that cannot run, which has an autofix. Empty if the service has no plain abort. */
+export function withDeadBranch(service: Service): Service[] {
+  const files = Object.entries(service.files).map(
+    ([name, text]) => [name, text.replace(/^ *await tx\.abort\(\);$/m, ABORT_AGAIN)] as const,
+  );
+  const isChanged = files.some(([name, text]) => text !== service.files[name]);
+  return isChanged ? [{ ...service, files: Object.fromEntries(files) }] : [];
+}

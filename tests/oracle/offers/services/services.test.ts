@@ -5,12 +5,16 @@ import { createPatch } from 'diff';
 import { expect, it } from 'vitest';
 import { IS_EXHAUSTIVE } from '../../../thoroughness.js';
 import { changesIn, type Change } from './changes.js';
-import { generatedServices } from './grammar.js';
+import { generatedServices, withDeadBranch } from './grammar.js';
 import { play } from './play.js';
 import { breachesOf, type Breach } from './promises.js';
 
 const { SEED = 2, RUNS = IS_EXHAUSTIVE ? 1500 : 200 } = process.env;
-const SERVICES = generatedServices(Number(RUNS), Number(SEED));
+const GENERATED = generatedServices(Number(RUNS), Number(SEED));
+const SERVICES = [
+  ...GENERATED,
+  ...GENERATED.flatMap(withDeadBranch).slice(0, Math.ceil(GENERATED.length / 20)),
+];
 
 function describeBreach(
   { description, file, original, changed }: Change,
