@@ -11,7 +11,7 @@ const run = (line) => execSync(line, { stdio: ['ignore', process.stderr, process
 function isBuilt() {
   // The build writes this file last.
   const builtAt = statSync('dist/rule-metadata.json', { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  const sources = ['src', 'esm', 'runners', 'scripts/build'].flatMap((folder) =>
+  const sources = ['src', 'esm', 'runners', 'docs/recipes', 'scripts/build'].flatMap((folder) =>
     readdirSync(folder, { recursive: true }).map((name) => join(folder, name)),
   );
   return [...sources, 'package.json', 'package-lock.json', 'tsdown.config.ts'].every(

@@ -1,26 +1,13 @@
-// The short consumer, and its near misses, when a commit fails for the client and succeeds on the broker.
+// The consumer recipe, and its near misses, when a commit fails for the client and succeeds on the broker.
 
 import { describe, expect, it } from 'vitest';
-import { blocksUnder, documentOf } from '../rule-documents.js';
 import type { TestClient } from './clients/client.js';
 import { clientsOf } from './clients/index.js';
+import { recipeFor } from './correct-programs.js';
 import { FAULTS, inject, type Fault } from './harness/faults.js';
 import { Scenario } from './harness/scenario.js';
 import { signal } from './harness/wait.js';
 import { supervise } from './harness/workloads.js';
-
-const RECIPE = blocksUnder(documentOf('require-application-recoverable-path'), 'A consumer')[0]?.code ?? '';
-
-/** Confluent's `connect` ends the previous transaction by itself. */
-const forConfluent = (code: string): string =>
-  withoutFirstBegin(code)
-    .replace(`{ Kafka } from 'kafkajs'`, `{ KafkaJS } from '@confluentinc/kafka-javascript'`)
-    .replace('new Kafka', 'new KafkaJS.Kafka')
-    .replace(', fromBeginning: true', '')
-    .replace('autoCommit: false, ', '')
-    .replace('groupId:', 'fromBeginning: true, autoCommit: false, groupId:')
-    .replace(`consumerGroupId: 'payments'`, 'consumer')
-    .replaceAll(/(\.(?:Kafka|producer|consumer))\((\{.*\})\)/g, '$1({ kafkaJS: $2 })');
 
 const withoutFirstBegin = (code: string): string => code.replace(/.*\.abort\(\);/, '');
 
@@ -28,9 +15,10 @@ const recreatingAndRethrowing = (code: string): string =>
   code
     .replace(/const producer = (.*)/, 'const create = () => $1\nlet producer = create();')
     .replace(
-      'process.exit(1);',
-      'await producer.disconnect(); producer = create(); await producer.connect(); throw error;',
-    );
+      '.catch(exit)',
+      '.catch(async (error) => { await producer.disconnect(); producer = create(); await producer.connect(); throw error; })',
+    )
+    .replace(/.*\.CRASH.*/, '');
 
 /** The network holds a commit request back until the next producer is about to fence its sender. */
 const COMMIT_DELAYED: Fault = {
@@ -51,9 +39,13 @@ const COMMIT_DELAYED: Fault = {
 };
 
 /** The output for the inputs a, b and c, of which the fault strikes b. */
-const outputOf = (client: TestClient, code: string, fault: Fault): Promise<string> =>
+const outputOf = (
+  client: TestClient,
+  fault: Fault,
+  change = (code: string): string => code,
+): Promise<string> =>
   Scenario.run({ output: 'payments' }, async (scenario) => {
-    const program = { language: 'js', code: client.profile === 'confluent' ? forConfluent(code) : code };
+    const program = { language: 'ts', code: change(recipeFor(client, 'consumer').code) };
     const runUntil = supervise(scenario, client, program);
     await scenario.cluster.write(scenario.name('orders'), ['a']);
     await runUntil(1);
@@ -72,11 +64,11 @@ describe.concurrent.each(clientsOf('kafkajs', 'confluent'))(
   '$name, after a lost commit response',
   (client) => {
     it('a consumer that recreates its producer and rethrows doubles its output', MAY_STALL, async () => {
-      expect(await outputOf(client, recreatingAndRethrowing(RECIPE), FAULTS.endTxnLost)).toBe('a b b c');
+      expect(await outputOf(client, FAULTS.endTxnLost, recreatingAndRethrowing)).toBe('a b b c');
     });
 
     it('a consumer that exits does not', async () => {
-      expect(await outputOf(client, withoutFirstBegin(RECIPE), FAULTS.endTxnLost)).toBe('a b c');
+      expect(await outputOf(client, FAULTS.endTxnLost, withoutFirstBegin)).toBe('a b c');
     });
   },
 );
@@ -86,11 +78,11 @@ describe.concurrent.each(clientsOf('kafkajs'))('$name, after a delayed commit re
     'a restarted consumer that reads its offsets before it begins doubles its output',
     MAY_STALL,
     async () => {
-      expect(await outputOf(client, withoutFirstBegin(RECIPE), COMMIT_DELAYED)).toBe('a b b c');
+      expect(await outputOf(client, COMMIT_DELAYED, withoutFirstBegin)).toBe('a b b c');
     },
   );
 
   it('one that begins first does not', async () => {
-    expect(await outputOf(client, RECIPE, COMMIT_DELAYED)).toBe('a b c');
+    expect(await outputOf(client, COMMIT_DELAYED)).toBe('a b c');
   });
 });

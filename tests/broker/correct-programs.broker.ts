@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { lint } from '../lint.js';
 import { exampleFile } from '../runner/runners.js';
-import { CLIENTS, clientsOf } from './clients/index.js';
+import { CLIENTS } from './clients/index.js';
 import { CORRECT_PROGRAMS } from './correct-programs.js';
 import { ALL_FAULTS } from './harness/faults.js';
 
@@ -12,12 +12,13 @@ const cases = CORRECT_PROGRAMS.flatMap(({ name, carriesOffsets, expectSurvives }
 );
 
 describe.concurrent('a program presented as correct', () => {
-  it('is found in the guide and the pages of the rules', () => {
-    const names = CORRECT_PROGRAMS.map(({ name }) => name).join('\n');
-    const hasKafkajs = clientsOf('kafkajs').length > 0;
-
-    for (const client of CLIENTS) expect(names).toContain(`${client.name}: docs/guide/`);
-    expect(names.includes(', Recovery')).toBe(hasKafkajs);
+  it.for(CLIENTS)('is found on the page of the runner: $name', (client) => {
+    expect(CORRECT_PROGRAMS.map(({ name }) => name)).toEqual(
+      expect.arrayContaining([
+        `${client.name}: runner, Publishing`,
+        `${client.name}: runner, Consume, transform, produce`,
+      ]),
+    );
   });
 
   it.for(CORRECT_PROGRAMS)('is clean under strict: $name', ({ program }) => {

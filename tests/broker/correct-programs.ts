@@ -1,6 +1,9 @@
-// The programs of the docs that use the runner or show a recovery, each paired with each client that can run it.
+// The recipes and the runner's example programs, each paired with each client that can run it.
 
-import { blocksUnder, type Block } from '../rule-documents.js';
+import { recipeSource } from '../../scripts/build/recipe-source.js';
+import { RECIPE_NAMES, type RecipeName } from '../../src/cli/recipes.js';
+import { blocksUnder } from '../rule-documents.js';
+import type { RunnerClient } from '../runner/runners.js';
 import type { TestClient } from './clients/client.js';
 import { CLIENTS } from './clients/index.js';
 import type { Fault } from './harness/faults.js';
@@ -15,24 +18,21 @@ export interface CorrectProgram {
   readonly expectSurvives: (fault: Fault) => Promise<void>;
 }
 
-const GUIDE = ['kafkajs', 'confluent', 'node-rdkafka', 'platformatic'].map((page) => `docs/guide/${page}.md`);
-const RULES = ['require-application-recoverable-path', 'no-transactional-send-retry'].map(
-  (rule) => `docs/rules/${rule}.md`,
-);
+export const recipeFor = ({ profile }: TestClient, name: RecipeName): Program => ({
+  language: 'ts',
+  code: recipeSource(profile as RunnerClient, name),
+});
 
-/** The programs of a document, with their headings. */
-function programsIn(file: string): [string, Block][] {
-  const text = readDocument(file);
-  return [...text.matchAll(/^## (.*)/gm)].flatMap(([, heading = '']) =>
-    blocksUnder(text, heading).map((block): [string, Block] => [`${file}, ${heading}`, block]),
-  );
-}
+export const runnerProgramsFor = (client: TestClient, heading: string): Program[] =>
+  blocksUnder(readDocument('docs/guide/runner.md'), heading).filter((block) => usesClient(block, client));
 
-function programsFor(client: TestClient): [string, Block][] {
-  return [...GUIDE, ...RULES]
-    .flatMap(programsIn)
-    .filter(([name]) => name.startsWith('docs/guide/') || name.endsWith(', Recovery'))
-    .filter(([, program]) => usesClient(program, client));
+function programsFor(client: TestClient): (readonly [string, Program])[] {
+  return [
+    ...RECIPE_NAMES.map((name) => [`recipe ${name}`, recipeFor(client, name)] as const),
+    ...['Publishing', 'NestJS', 'Consume, transform, produce'].flatMap((heading) =>
+      runnerProgramsFor(client, heading).map((program) => [`runner, ${heading}`, program] as const),
+    ),
+  ];
 }
 
 export const CORRECT_PROGRAMS: readonly CorrectProgram[] = CLIENTS.flatMap((client) =>
@@ -40,7 +40,7 @@ export const CORRECT_PROGRAMS: readonly CorrectProgram[] = CLIENTS.flatMap((clie
     const carriesOffsets = isPipeline(program);
     const expectSurvives = carriesOffsets ? expectPipelineSurvives : expectPublisherSurvives;
     return {
-      name: `${client.name}: ${name}, line ${program.line}`,
+      name: `${client.name}: ${name}`,
       client,
       program,
       carriesOffsets,

@@ -1,72 +1,150 @@
-// The short publishers and the short consumer with bad input and a shutdown. correct-programs.broker.ts runs them under each fault.
+// The recipes with bad input and a shutdown, and what the retrying publisher retries. correct-programs.broker.ts runs them under each fault.
 
 import { describe, expect, it } from 'vitest';
-import { RUNNER_SPECIFIER } from '../runner/runners.js';
-import { CLIENTS } from './clients/index.js';
-import { CORRECT_PROGRAMS } from './correct-programs.js';
+import type { TestClient } from './clients/client.js';
+import { CLIENTS, clientsOf } from './clients/index.js';
+import { recipeFor } from './correct-programs.js';
+import { delayNextEnd, FAULTS, inject, untilTransactionIs } from './harness/faults.js';
 import { loadProgram } from './harness/program.js';
+import { expectRebalanceSurvived } from './harness/rebalance.js';
 import { MAX_RECORD_BYTES, Scenario } from './harness/scenario.js';
-import { supervise } from './harness/workloads.js';
+import { runUntilCommitted, supervise, Supervisor } from './harness/workloads.js';
 
 type Publisher = Record<'publish' | 'close', (messages?: unknown) => Promise<void>>;
 
-const RECIPES = CORRECT_PROGRAMS.filter(({ program }) => !program.code.includes(RUNNER_SPECIFIER));
-const PUBLISHERS = RECIPES.filter(({ carriesOffsets }) => !carriesOffsets);
-
 const recordsOf = (...values: string[]): object[] => values.map((value) => ({ value }));
 
-it('each client has a short publisher', () => {
-  expect(PUBLISHERS.map(({ client }) => client)).toEqual(CLIENTS);
-});
+/** Starts a publisher recipe, and returns what is committed once `use` has finished. */
+const publishedBy =
+  (client: TestClient, recipe: 'publisher' | 'retry') =>
+  (use: (publisher: Publisher, scenario: Scenario) => Promise<void>): Promise<string[]> =>
+    Scenario.run({}, async (scenario) => {
+      const application = await scenario.startApplication();
+      await use((await loadProgram(application, client, recipeFor(client, recipe))) as Publisher, scenario);
+      return scenario.delivered();
+    });
 
 // A stall of the machine can fail a good call.
-describe.concurrent.each(PUBLISHERS)(
-  'the short publisher of $client.name',
-  { retry: 2 },
-  ({ client, program }) => {
-    const deliveredBy = (use: (publisher: Publisher) => Promise<void>): Promise<string[]> =>
-      Scenario.run({}, async (scenario) => {
-        await use((await loadProgram(await scenario.startApplication(), client, program)) as Publisher);
-        return scenario.delivered();
-      });
+const MAY_STALL = { retry: 2 };
 
-    it.for([
-      ['no list', undefined, 'rejected'],
-      ['an empty list', [], 'fulfilled'],
-      ['null after a record', [...recordsOf('aborted'), null], 'rejected'],
-      ['a record that is too large', recordsOf('aborted', 'x'.repeat(2 * MAX_RECORD_BYTES)), 'rejected'],
-    ] as const)('commits the calls that overlap one with %s', async ([, input, outcome]) => {
-      const delivered = await deliveredBy(async ({ publish }) => {
-        const results = await Promise.allSettled([recordsOf('a', 'b'), input, recordsOf('c')].map(publish));
+describe.concurrent.each(
+  CLIENTS.flatMap((client) => (['publisher', 'retry'] as const).map((recipe) => ({ client, recipe }))),
+)('the $recipe recipe on $client.name', MAY_STALL, ({ client, recipe }) => {
+  const deliveredBy = publishedBy(client, recipe);
 
-        expect(results).toMatchObject(['fulfilled', outcome, 'fulfilled'].map((status) => ({ status })));
-      });
+  it.for([
+    ['no list', undefined, 'rejected'],
+    ['an empty list', [], 'fulfilled'],
+    ['null after a record', [...recordsOf('aborted'), null], 'rejected'],
+    ['a record that is too large', recordsOf('aborted', 'x'.repeat(2 * MAX_RECORD_BYTES)), 'rejected'],
+  ] as const)('commits the calls that overlap one with %s', async ([, input, outcome]) => {
+    const delivered = await deliveredBy(async ({ publish }) => {
+      const results = await Promise.allSettled([recordsOf('a', 'b'), input, recordsOf('c')].map(publish));
 
-      expect(delivered).toEqual(['a', 'b', 'c']);
+      expect(results).toMatchObject(['fulfilled', outcome, 'fulfilled'].map((status) => ({ status })));
     });
 
-    it('commits the queued calls before it closes, and refuses later ones', async () => {
-      const delivered = await deliveredBy(async ({ publish, close }) => {
-        void Promise.allSettled([publish(recordsOf('a')), publish(recordsOf('b'))]);
-        const closed = close();
+    expect(delivered).toEqual(['a', 'b', 'c']);
+  });
 
-        await expect(publish(recordsOf('late'))).rejects.toThrow('The publisher is closed');
-        await closed;
-        await close();
+  it('commits the queued calls before it closes, and refuses later ones', async () => {
+    const delivered = await deliveredBy(async ({ publish, close }) => {
+      void Promise.allSettled([publish(recordsOf('a')), publish(recordsOf('b'))]);
+      const closed = close();
+
+      await expect(publish(recordsOf('late'))).rejects.toThrow('The publisher is closed');
+      await closed;
+      await close();
+    });
+
+    expect(delivered).toEqual(['a', 'b']);
+  });
+});
+
+describe.concurrent.each(CLIENTS)('the retry recipe on $name', MAY_STALL, (client) => {
+  const deliveredBy = publishedBy(client, 'retry');
+
+  it.for([FAULTS.produceLost, FAULTS.produceLate, FAULTS.recordTooLarge])(
+    'commits the records once, in the same call, after: $name',
+    async (fault) => {
+      const delivered = await deliveredBy(async ({ publish }, scenario) => {
+        await publish(recordsOf('first'));
+        const injection = await inject(scenario, fault);
+        await publish(recordsOf('a', 'b'.padEnd(fault.recordBytes ?? 0)));
+
+        expect(injection.hasStruck()).toBe(true);
       });
 
-      expect(delivered).toEqual(['a', 'b']);
+      expect(delivered).toEqual(['first', 'a', 'b']);
+    },
+  );
+
+  it('rejects a commit whose response is lost, and does not send its records again', async () => {
+    const delivered = await deliveredBy(async ({ publish }, scenario) => {
+      await inject(scenario, FAULTS.endTxnLost);
+
+      await expect(publish(recordsOf('a', 'b'))).rejects.toBeDefined();
+      await publish(recordsOf('c'));
     });
+
+    expect(delivered).toEqual(['a', 'b', 'c']);
+  });
+});
+
+// kafkajs does not repeat a commit request.
+it.concurrent.for(clientsOf('confluent', 'rdkafka', 'platformatic'))(
+  'the retry recipe on $name does not send again what a delayed commit request has committed',
+  MAY_STALL,
+  async (client) => {
+    const delivered = await publishedBy(
+      client,
+      'retry',
+    )(async ({ publish }, scenario) => {
+      const deliver = delayNextEnd(scenario);
+      await publish(recordsOf('first'));
+      scenario.once('before abort', async () => {
+        await deliver();
+        await untilTransactionIs(scenario, 'CompleteCommit');
+      });
+
+      await expect(publish([...recordsOf('a'), null])).rejects.toBeDefined();
+      expect(scenario.calls.filter(({ operation }) => operation === 'begin')).toHaveLength(2);
+    });
+
+    expect(delivered).toEqual([...new Set(delivered)]);
   },
 );
 
-it.for(RECIPES.filter(({ carriesOffsets }) => carriesOffsets))(
-  'the short consumer of $client.name skips a tombstone',
-  ({ client, program }) =>
+describe.concurrent.each(CLIENTS)('the consumer recipe on $name', (client) => {
+  const program = recipeFor(client, 'consumer');
+
+  it('skips a tombstone', () =>
     Scenario.run({ output: 'payments' }, async (scenario) => {
       await scenario.cluster.write(scenario.name('orders'), ['a', null, 'b']);
       await supervise(scenario, client, program)(3);
 
       expect(await scenario.delivered()).toEqual(['a', 'b']);
+    }));
+
+  it.for(['before sendOffsets', 'before commit'] as const)('can be stopped %s', (breakpoint) =>
+    Scenario.run({ output: 'payments' }, async (scenario) => {
+      const supervisor = new Supervisor(scenario, client, program);
+      await scenario.cluster.write(scenario.name('orders'), ['a']);
+      await runUntilCommitted(scenario, [supervisor], 1);
+      scenario.once(breakpoint, async () => {
+        await untilTransactionIs(scenario, 'Ongoing');
+        supervisor.kill();
+      });
+      await scenario.cluster.write(scenario.name('orders'), ['b', 'c']);
+      await runUntilCommitted(scenario, [supervisor], 3);
+
+      expect(await scenario.delivered()).toEqual(['a', 'b', 'c']);
     }),
+  );
+});
+
+// The other two consumers are for one instance.
+it.concurrent.for(clientsOf('confluent', 'rdkafka'))(
+  'two instances of the consumer recipe on $name deliver every input once through a rebalance',
+  (client) => expectRebalanceSurvived(client, recipeFor(client, 'consumer'), 'before commit'),
 );

@@ -5,10 +5,10 @@ import { DIALECTS } from '../runner/programs.js';
 import { RUNNER_SPECIFIER, type RunnerClient } from '../runner/runners.js';
 import type { TestClient } from './clients/client.js';
 import { CLIENTS, clientsOf } from './clients/index.js';
-import { FAULTS, inject, untilTransactionIs } from './harness/faults.js';
+import { delayNextEnd, FAULTS, inject, untilTransactionIs } from './harness/faults.js';
 import { loadProgram } from './harness/program.js';
 import { Scenario } from './harness/scenario.js';
-import { signal, waitUntil } from './harness/wait.js';
+import { waitUntil } from './harness/wait.js';
 
 type Method = (argument: unknown) => Promise<unknown>;
 type Transaction = Readonly<Record<'sendBatch' | 'addConsumer' | 'addOffset', Method>>;
@@ -26,21 +26,6 @@ async function startRunner(scenario: Scenario, client: TestClient): Promise<Run>
       .then(() => 'committed', (error) => error.outcome ?? 'aborted');`;
   const { run } = await loadProgram(await scenario.startApplication(), client, { language: 'js', code });
   return run as Run;
-}
-
-/** Holds back the next EndTxn request (KAFKA-17754). The result delivers it. */
-function delayNextEnd(scenario: Scenario): () => Promise<void> {
-  const [release, answer] = [signal(), signal()];
-  scenario.intercept = (api) => {
-    if (api !== 'EndTxn') return undefined;
-    scenario.intercept = () => undefined;
-    return { kind: 'delay-request', until: release.done, onAnswer: answer.fire };
-  };
-  return async () => {
-    await untilTransactionIs(scenario, 'Ongoing');
-    release.fire();
-    await answer.done;
-  };
 }
 
 const fail = (): Promise<never> => Promise.reject(new Error('The work fails'));

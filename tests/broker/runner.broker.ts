@@ -1,15 +1,14 @@
 // What correct-programs.broker.ts does not show of the runners: unusual work, and two instances of a pipeline.
 
 import { describe, expect, it } from 'vitest';
-import { blocksUnder } from '../rule-documents.js';
 import { DIALECTS } from '../runner/programs.js';
 import { RUNNER_SPECIFIER, type RunnerClient } from '../runner/runners.js';
 import type { TestClient } from './clients/client.js';
 import { CLIENTS } from './clients/index.js';
-import { loadProgram, readDocument, type Program } from './harness/program.js';
+import { runnerProgramsFor } from './correct-programs.js';
+import { loadProgram, type Program } from './harness/program.js';
+import { expectRebalanceSurvived } from './harness/rebalance.js';
 import { MAX_RECORD_BYTES, Scenario } from './harness/scenario.js';
-import { waitUntil } from './harness/wait.js';
-import { runUntilCommitted, Supervisor } from './harness/workloads.js';
 
 /** Runs each piece of work in turn on one runner, in which `send(value)` sends a record, and `stray(value)` one to a missing partition. */
 function outcomesOf(client: TestClient, ...works: readonly string[]) {
@@ -33,10 +32,8 @@ function outcomesOf(client: TestClient, ...works: readonly string[]) {
   });
 }
 
-function pipelineOf({ profile }: TestClient): Program {
-  const page = readDocument(`docs/guide/${profile === 'rdkafka' ? 'node-rdkafka' : profile}.md`);
-  return blocksUnder(page, 'Consume, transform, produce')[0] as Program;
-}
+const pipelineOf = (client: TestClient): Program =>
+  runnerProgramsFor(client, 'Consume, transform, produce')[0] as Program;
 
 describe.concurrent.each(CLIENTS)('the runner on $name', (client) => {
   // A stall of the machine adds a time-out of its own; a wrong claim fails every attempt.
@@ -82,62 +79,6 @@ describe.concurrent.each(CLIENTS)('the runner on $name', (client) => {
 
   it.each(['after begin', 'before commit'] as const)(
     'delivers every input once when a second instance joins while the first stalls %s, and then leaves',
-    (breakpoint) =>
-      Scenario.run(
-        { output: 'payments', inputPartitions: 2, transactionTimeoutMs: 30_000 },
-        async (scenario) => {
-          const [first, second] = ['a', 'b'].map(
-            (instance) => new Supervisor(scenario, client, pipelineOf(client), instance),
-          ) as [Supervisor, Supervisor];
-          const inputs: string[] = [];
-          async function feed(): Promise<void> {
-            for (const partition of [0, 1]) {
-              const values = [1, 2].map((index) => `${partition}-${inputs.length + index}`);
-              await scenario.cluster.write(scenario.name('orders'), values, partition);
-              inputs.push(...values);
-            }
-          }
-          const catchUp = (...supervisors: Supervisor[]): Promise<void> =>
-            runUntilCommitted(scenario, supervisors, inputs.length);
-
-          await feed();
-          await catchUp(first);
-
-          // librdkafka holds up the rebalance while a record is being processed. The other clients are overtaken.
-          const isWaitedFor = client.profile === 'confluent' || client.profile === 'rdkafka';
-          const stall = new Promise<void>((resolve, reject) => {
-            scenario.once(breakpoint, () =>
-              waitUntil('the second instance has joined', async () => {
-                await second.keepRunning();
-                return isWaitedFor
-                  ? (await scenario.cluster.groupState(scenario.name('payments'))) === 'PreparingRebalance' ||
-                      scenario.offsetsSentBy('b') > 0
-                  : scenario.offsetsSentBy('b') > 0;
-              }).then(resolve, reject),
-            );
-          });
-          await feed();
-          await stall;
-          await catchUp(first, second);
-
-          await waitUntil('both instances work side by side', async () => {
-            const before = ['a', 'b'].map((instance) => scenario.offsetsSentBy(instance));
-            await feed();
-            await catchUp(first, second);
-            return ['a', 'b'].every((instance, index) => scenario.offsetsSentBy(instance) !== before[index]);
-          });
-
-          second.kill();
-          await feed();
-          await catchUp(first);
-
-          const delivered = await scenario.delivered();
-          for (const partition of ['0', '1']) {
-            const ofPartition = (values: string[]): string[] =>
-              values.filter((value) => value.startsWith(partition));
-            expect(ofPartition(delivered)).toEqual(ofPartition(inputs));
-          }
-        },
-      ),
+    (breakpoint) => expectRebalanceSurvived(client, pipelineOf(client), breakpoint),
   );
 });

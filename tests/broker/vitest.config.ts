@@ -16,6 +16,6 @@ export default defineConfig({
     // The tests mostly wait for time-outs. Those of a restart all have to run at once.
     maxWorkers: 3,
     // Each librdkafka client runs several threads.
-    maxConcurrency: isExtra ? 24 : 40,
+    maxConcurrency: isExtra ? 26 : 40,
   },
 });

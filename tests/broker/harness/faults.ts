@@ -56,6 +56,21 @@ export async function untilTransactionIs(scenario: Scenario, ...states: readonly
   }
 }
 
+/** Holds back the next EndTxn request (KAFKA-17754). The result delivers it. */
+export function delayNextEnd(scenario: Scenario): () => Promise<void> {
+  const [release, answer] = [signal(), signal()];
+  scenario.intercept = (api) => {
+    if (api !== 'EndTxn') return undefined;
+    scenario.intercept = () => undefined;
+    return { kind: 'delay-request', until: release.done, onAnswer: answer.fire };
+  };
+  return async () => {
+    await untilTransactionIs(scenario, 'Ongoing');
+    release.fire();
+    await answer.done;
+  };
+}
+
 function responseFault(api: Api, how: 'lost' | 'late' | 'lost once'): Fault {
   return {
     name: `${api} response ${how}`,
