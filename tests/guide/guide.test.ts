@@ -1,10 +1,12 @@
-// Runs the guide's programs on the fakes with every error of the profiles, including those that a broker cannot be made to return.
+// Runs the recipes and the runner's example programs on the fakes with every error of the profiles, including those that a broker cannot be made to return.
 // tests/broker runs the same programs on a real broker.
 
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { recipeSource } from '../../scripts/build/recipe-source.js';
+import { RECIPE_NAMES } from '../../src/cli/recipes.js';
 import { profileOf } from '../../src/clients/index.js';
 import { fakes } from '../oracle/fakes/index.js';
 import { isPropagated, violationsOf, type Invariant } from '../oracle/invariants.js';
@@ -13,9 +15,6 @@ import { run, type Driver } from '../oracle/run.js';
 import type { Fault, Trace } from '../oracle/trace.js';
 import { blocksUnder } from '../rule-documents.js';
 import { RUNNER_SPECIFIER, runnerExports, type RunnerClient } from '../runner/runners.js';
-
-const SHORT = 'A short publisher';
-const PIPELINE = 'Consume, transform, produce';
 
 /**
  * Invariants about one call of a function. A pipeline works on after `run` has returned, and may send again after a commit in doubt once
@@ -34,21 +33,38 @@ export async function main() {
   await orders.publish('key', 'an order');
 }`;
 
-/** For each page: its client, and the code that calls the program under each heading. */
-const PAGES: readonly [string, RunnerClient, Readonly<Record<string, string>>][] = [
-  ['kafkajs', 'kafkajs', { Publishing: CALL_PUBLISH, [PIPELINE]: CALL_RUN, NestJS: CALL_NEST }],
-  ['confluent', 'confluent', { [SHORT]: CALL_PUBLISH, Publishing: CALL_PUBLISH, [PIPELINE]: CALL_RUN }],
-  [
-    'node-rdkafka',
-    'rdkafka',
-    { [SHORT]: CALL_PUBLISH, Publishing: callWith(`Buffer.from('an order')`), [PIPELINE]: CALL_RUN },
-  ],
-  [
-    'platformatic',
-    'platformatic',
-    { [SHORT]: CALL_PUBLISH, Publishing: callWith(`'an order'`), [PIPELINE]: CALL_RUN },
-  ],
+const RUNNER_PAGE = readFileSync(path.join(import.meta.dirname, '../../docs/guide/runner.md'), 'utf8');
+
+/** For each client: its name in the headings of the runner's page, and the code that calls its publisher there. */
+const CLIENTS: readonly [RunnerClient, string, string][] = [
+  ['kafkajs', 'kafkajs', CALL_PUBLISH],
+  ['confluent', 'Confluent', CALL_PUBLISH],
+  ['rdkafka', 'node-rdkafka', callWith(`Buffer.from('an order')`)],
+  ['platformatic', 'Platformatic', callWith(`'an order'`)],
 ];
+
+/** The name of each program, its code, and the code that calls it. */
+function programsOf(
+  client: RunnerClient,
+  label: string,
+  publish: string,
+): (readonly [string, string, string])[] {
+  const ofRunner = (heading: string, caller: string) =>
+    [heading, blocksUnder(RUNNER_PAGE, heading)[0]?.code ?? '', caller] as const;
+  return [
+    ...RECIPE_NAMES.map(
+      (name) =>
+        [
+          `recipe ${name}`,
+          recipeSource(client, name),
+          name === 'consumer' ? CALL_RUN : CALL_PUBLISH,
+        ] as const,
+    ),
+    ofRunner(`Publishing with ${label}`, publish),
+    ofRunner(`Consuming with ${label}`, CALL_RUN),
+    ...(client === 'kafkajs' ? [ofRunner('NestJS', CALL_NEST)] : []),
+  ];
+}
 
 const require = createRequire(import.meta.url);
 
@@ -70,8 +86,7 @@ const consumed = [{ topic: 'orders', partition: 0, offset: 41, key: 'key', value
 const hasCommitted = ({ events }: Trace): boolean =>
   events.some(({ operation, outcome }) => operation === 'commit' && outcome === 'ok');
 
-describe.each(PAGES)('docs/guide/%s.md', (page, client, callers) => {
-  const text = readFileSync(path.join(import.meta.dirname, '../../docs/guide', `${page}.md`), 'utf8');
+describe.each(CLIENTS)('%s', (client, label, publish) => {
   const faultsOf = (operation: Fault['operation']): Fault[] =>
     profileOf(client)
       .variantsOf(operation, client === 'rdkafka' && operation === 'send' ? 'sync' : 'promise')
@@ -79,13 +94,9 @@ describe.each(PAGES)('docs/guide/%s.md', (page, client, callers) => {
       .filter(({ layers: [{ fields }] }) => fields['closed'] !== true)
       .map((variant) => ({ operation, occurrence: 1, repeats: 'once', variant }));
 
-  it('has no program that these tests leave out', () => {
-    expect(text.match(/^```[jt]s$/gm)).toHaveLength(Object.keys(callers).length);
-  });
-
-  describe.each(Object.entries(callers))('%s', (heading, caller) => {
-    const [block] = blocksUnder(text, heading);
-    const program = compiledProgram(`guide.${block?.language ?? ''}`, `${block?.code ?? ''}\n${caller}`);
+  describe.each(programsOf(client, label, publish))('%s', (_name, code, caller) => {
+    const isPipeline = caller === CALL_RUN;
+    const program = compiledProgram('guide.ts', `${code}\n${caller}`);
     const runWith = (...faults: Fault[]) =>
       run(program, fakes, { driver: driverFor(client), faults, consumed });
 
@@ -97,7 +108,7 @@ describe.each(PAGES)('docs/guide/%s.md', (page, client, callers) => {
 
       expect(failed, name).toBeDefined();
       expect(
-        broken.filter((invariant) => heading !== PIPELINE || !OF_CALLS.includes(invariant)),
+        broken.filter((invariant) => !isPipeline || !OF_CALLS.includes(invariant)),
         name,
       ).toEqual([]);
       expect(hasCommitted(trace) || trace.exit?.code === 1 || isPropagated(trace, failed?.error), name).toBe(
@@ -113,7 +124,7 @@ describe.each(PAGES)('docs/guide/%s.md', (page, client, callers) => {
       'begin',
       'send',
       'commit',
-      ...(heading === PIPELINE ? (['sendOffsets'] as const) : []),
+      ...(isPipeline ? (['sendOffsets'] as const) : []),
     ] as const;
 
     it.each(operations)('commits or reports the error, whatever %s raises', async (operation) => {

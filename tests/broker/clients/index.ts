@@ -9,11 +9,14 @@ import { kafkajsClient } from './kafkajs.js';
 import { platformaticClient } from './platformatic.js';
 import { rdkafkaClient } from './rdkafka.js';
 
-/** Loads from the folder of scripts/testing/install-broker-clients.ts. */
-export function requireExtra(): NodeJS.Require {
-  const folder = process.env['KAFKA_TEST_NEWEST'] ? 'broker-clients-newest' : 'broker-clients';
-  return createRequire(path.join(import.meta.dirname, '../../../.cache', folder, 'package.json'));
-}
+/** The folder of scripts/testing/install-broker-clients.ts. */
+const EXTRA_FOLDER = path.join(
+  import.meta.dirname,
+  '../../../.cache',
+  process.env['KAFKA_TEST_NEWEST'] ? 'broker-clients-newest' : 'broker-clients',
+);
+
+export const requireExtra = (): NodeJS.Require => createRequire(path.join(EXTRA_FOLDER, 'package.json'));
 
 /** The clients that scripts/testing/install-broker-clients.ts provides. */
 function extraClients(): TestClient[] {
@@ -31,6 +34,12 @@ function extraClients(): TestClient[] {
 }
 
 export const IS_EXTRA = process.env['KAFKA_TEST_CLIENTS'] === 'extra';
+
+/** The `node_modules` that holds the clients of this run. */
+export const CLIENT_PACKAGES = path.join(
+  IS_EXTRA ? EXTRA_FOLDER : path.join(import.meta.dirname, '../..'),
+  'node_modules',
+);
 
 /** The clients that `npm ci` provides. */
 export const STANDARD_CLIENTS: readonly TestClient[] = [

@@ -37,6 +37,10 @@ function instrumented(platformatic: Package, application: Application): Package 
       const timing = { retryDelay: 300, maxWaitTime: 500, sessionTimeout: 10_000, rebalanceTimeout: 10_000 };
       const consumer = new platformatic.Consumer({ ...options, ...timing });
       application.onExit(() => promisify(consumer.close.bind(consumer) as Close)(true));
+      // An `error` event without a listener ends a real process. A closed consumer can still emit one.
+      consumer.on('error', () => {
+        application.exit();
+      });
       return consumer;
     }),
   };

@@ -34,6 +34,7 @@ function instrumented(rdkafka: Package, application: Application): Package {
     instrument<Rdkafka.Producer>(application, producer, {
       initTransactions: 'init',
       beginTransaction: 'begin',
+      flush: 'send',
       sendOffsetsToTransaction: 'sendOffsets',
       commitTransaction: 'commit',
       abortTransaction: 'abort',
@@ -65,7 +66,9 @@ function instrumented(rdkafka: Package, application: Application): Package {
     }),
     KafkaConsumer: constructing(rdkafka.KafkaConsumer, (config, topicConfig) => {
       const consumer = new rdkafka.KafkaConsumer({ ...config, ...CONSUMER_SETTINGS }, topicConfig);
-      application.onExit(() => promisify(consumer.disconnect.bind(consumer))());
+      // Confluent's client crashes the process if a consumer with `rebalance_cb` is disconnected before it has connected.
+      const ready = new Promise((resolve) => consumer.once('ready', resolve));
+      application.onExit(() => ready.then(() => promisify(consumer.disconnect.bind(consumer))()));
       return consumer;
     }),
   };

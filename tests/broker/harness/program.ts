@@ -49,15 +49,19 @@ function compile({ code }: Program): string {
   return text;
 }
 
+/** Points a program to an application's proxy, and to its scenario's topics, group and transactional ids. */
+export const withScenarioNames = (code: string, { address, scenario }: Application): string =>
+  code
+    .replaceAll(/'(?:localhost|kafka):9092'/g, `'${address}'`)
+    .replaceAll(/(?<=['`])(?:orders|payments)\b/g, (name) => scenario.name(name));
+
 /** Evaluates a program as part of an application, and returns its exports. `process.exit` ends that application only. */
 export async function loadProgram(
   application: Application,
   client: TestClient,
   program: Program,
 ): Promise<Record<string, unknown>> {
-  const text = compile(program)
-    .replaceAll(/'(?:localhost|kafka):9092'/g, `'${application.address}'`)
-    .replaceAll(/(?<=['`])(?:orders|payments)\b/g, (name) => application.scenario.name(name));
+  const text = withScenarioNames(compile(program), application);
   const silent = (): void => undefined;
   const exports = {};
   await new AsyncFunction('exports', 'require', 'process', 'console', text)(
