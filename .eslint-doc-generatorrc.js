@@ -1,6 +1,7 @@
 import '@oxc-node/core/register';
 import { format, resolveConfig } from 'prettier';
 
+const { withRecipeLinks } = await import('./scripts/docs/recipe-links.js');
 const { withSourceLinks } = await import('./scripts/docs/rule-sources.js');
 
 /** @type {import('eslint-doc-generator').GenerateOptions} */
@@ -16,5 +17,8 @@ export default {
     'recommended-type-checked-legacy',
   ],
   postprocess: async (content, path) =>
-    format(withSourceLinks(content, path), { ...(await resolveConfig(path)), parser: 'markdown' }),
+    format(withSourceLinks(withRecipeLinks(content), path), {
+      ...(await resolveConfig(path)),
+      parser: 'markdown',
+    }),
 };

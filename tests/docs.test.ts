@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { withSourceLinks } from '../scripts/docs/rule-sources.js';
+import { RECIPE_PAGES } from '../src/cli/recipes.js';
 import { rules } from '../src/rules/index.js';
-import { RECIPE_RULE } from '../src/rules/recipe-advice.js';
 import { lint } from './lint.js';
 import { blocksUnder, documentOf } from './rule-documents.js';
 import { exampleFile } from './runner/runners.js';
@@ -57,25 +57,8 @@ describe('the links at the end of a page', () => {
   });
 });
 
-describe('the recipes', () => {
-  it.each([
-    'no-transactional-send-retry',
-    'no-abortable-handling-around-abort',
-    'no-defunct-producer-reuse',
-    'no-concurrent-transactions',
-  ])('are named on the page of %s', (name) => {
-    expect(documentOf(name)).toContain(`kafka-transactions rule ${RECIPE_RULE}`);
-  });
+it.each(Object.keys(rules))('the page of %s links to the recipes before its first section', (name) => {
+  const [top = ''] = documentOf(name).split(/^## /m);
 
-  it.each(['A publisher', 'A consumer'])('%s is on one page, short, and clean', (heading) => {
-    const pages = Object.keys(rules).filter((name) => blocksUnder(documentOf(name), heading).length > 0);
-    const programs = blocksUnder(documentOf(RECIPE_RULE), heading).map(({ code }) => code);
-    const [code = ''] = programs;
-    const resending = code.replace(/await transaction\.send\(.*/, 'for (;;) try { $& break; } catch {}');
-
-    expect(pages).toEqual([RECIPE_RULE]);
-    expect(code.split('\n').length).toBeLessThanOrEqual(40);
-    expect(lint(code, 'example.js')).toEqual([]);
-    expect(lint(resending, 'example.js').map(({ rule }) => rule)).toContain('no-transactional-send-retry');
-  });
+  for (const page of Object.values(RECIPE_PAGES)) expect(top).toContain(`](../recipes/${page})`);
 });

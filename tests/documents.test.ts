@@ -23,6 +23,7 @@ import { checked } from './cli/checked.js';
 import { invoked } from './cli/invoked.js';
 import { project } from './cli/project.js';
 import { parses } from './lint.js';
+import { blocksUnder } from './rule-documents.js';
 import { exampleFile } from './runner/runners.js';
 
 const root = path.join(import.meta.dirname, '..');
@@ -193,28 +194,30 @@ describe('the code outside the rule pages', () => {
   const texts = documents.filter((file) => !/^docs\/(?:rules|settings)|^README/.test(file));
 
   it.each(texts)('%s gets exactly the announced reports', (file) => {
-    const preset = file.startsWith('docs/guide/') ? plugin.configs.strict : plugin.configs.recommended;
+    const preset = /^docs\/(?:guide|recipes)\//.test(file)
+      ? plugin.configs.strict
+      : plugin.configs.recommended;
     for (const block of read(file).blocks.filter(({ language }) => /^[jt]s$/.test(language))) {
       expect(reportsOn(block, preset), `line ${block.line}`).toEqual(announcedIn(block));
     }
   });
 
   // A program must not be clean merely because the analysis fails to follow it.
-  it.each(['kafkajs', 'confluent', 'node-rdkafka', 'platformatic'])(
-    'has programs in docs/guide/%s.md that are reported once they send again',
-    (page) => {
-      const { blocks } = read(`docs/guide/${page}.md`);
+  it("reports the runner's example programs once they send again", () => {
+    const blocks = ['Publishing', 'NestJS', 'Consume, transform, produce'].flatMap((heading) =>
+      blocksUnder(textOf('docs/guide/runner.md'), heading),
+    );
 
-      expect(blocks.length).toBeGreaterThan(1);
-      for (const block of blocks) {
-        const code = block.code.replace(SEND, '(async () => { try { await $& } catch { await $& } })()');
+    expect(blocks).toHaveLength(9);
+    for (const block of blocks) {
+      const code = block.code.replace(SEND, '(async () => { try { await $& } catch { await $& } })()');
 
-        expect(reportsOn({ ...block, code }, plugin.configs.strict).join(), `line ${block.line}`).toContain(
-          'no-transactional-send-retry',
-        );
-      }
-    },
-  );
+      expect(
+        reportsOn({ ...block, code, file: undefined }, plugin.configs.strict).join(),
+        `line ${block.line}`,
+      ).toContain('no-transactional-send-retry');
+    }
+  });
 });
 
 const SEND = /(?:transaction|producer)\.(?:send|produce)\((?:[^()]|\(\w*\))*\)/;

@@ -42,6 +42,8 @@ describe.each(all)('the rule %s', (name, rule) => {
         'require-complete-analysis',
         'no-defunct-producer-reuse',
         'no-outdated-runner',
+        'no-replay-after-commit',
+        'no-concurrent-transactions',
       ].includes(name)
         ? 'warn'
         : 'error';
@@ -109,10 +111,8 @@ describe('the plugin', () => {
 
   it('keeps what is merely possible out of the recommended presets', () => {
     const strictOnly = [
-      'no-concurrent-transactions',
       'no-consumer-auto-commit',
       'no-parallel-sends',
-      'no-replay-after-commit',
       'no-unguarded-abort',
       'require-matching-offsets',
       'require-rewind-after-abort',

@@ -57,9 +57,9 @@ describe('the built package', () => {
         readFileSync(path.join(dist, file), 'utf8'),
       );
 
-    expect(readdirSync(dist).filter((file) => !['runners', 'vendor'].includes(file) && refers(file))).toEqual(
-      [],
-    );
+    expect(
+      readdirSync(dist).filter((file) => !['recipes', 'runners', 'vendor'].includes(file) && refers(file)),
+    ).toEqual([]);
   });
 
   it('gives the same rules and presets to import', async () => {

@@ -1,5 +1,5 @@
 /* The parts of the analysis that parse and execute code. The build makes this a file of its own; see load-core.ts. */
-export { reportedAmong } from './precedence.js';
+export { reportedUnder } from './precedence.js';
 
 export { mayUse, reachOf } from '../selection/reach.js';
 export { hasClientType, mayOperateOnImport } from '../selection/receivers.js';

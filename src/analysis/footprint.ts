@@ -52,5 +52,12 @@ export function footprintOf(run: Run): Footprint {
       isKept: kept,
     }));
   });
-  return { begins: beginsOf(run), followed: followedCalls(run), escapes: [...escapes.values()], commits };
+  const unloaded = run.project.files.filter((file) => !run.project.moduleOf(file));
+  return {
+    begins: beginsOf(run),
+    followed: followedCalls(run),
+    escapes: [...escapes.values()],
+    commits,
+    unloaded,
+  };
 }

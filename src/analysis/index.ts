@@ -118,7 +118,11 @@ export function reportedFindings(sourceCode: Source, context: FileContext): read
   const lint = lintOf(sourceCode, context);
   const { allFindings = [], inherited = [] } = analysisOf(sourceCode, context) ?? {};
   const isOn = ({ kind }: Finding): boolean => lint.kinds.has(kind);
-  return (lint.findings ??= loadCore().reportedAmong(allFindings.filter(isOn), inherited.filter(isOn)));
+  return (lint.findings ??= loadCore().reportedUnder(
+    lint.kinds,
+    allFindings.filter(isOn),
+    inherited.filter(isOn),
+  ));
 }
 
 export interface AnalyseOptions {

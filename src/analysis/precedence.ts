@@ -140,3 +140,30 @@ export function reportedAmong(findings: readonly Finding[], inherited: readonly 
   }
   return findings.filter((finding) => reported.has(finding));
 }
+
+/** One kind of each rule that only the `strict` preset turns on. */
+const STRICT_KINDS: readonly FindingKind[] = [
+  'unguarded-abort',
+  'invalid-producer',
+  'missing-rewind',
+  'missing-offsets',
+  'parallel-sends',
+  'invalid-order',
+  'auto-commit',
+];
+
+/**
+ * {@link reportedAmong} for the rules that are on. A replay is only a warning in `recommended`, where it must not hide an error. ESLint does
+ * not tell a rule its severity, so a replay supersedes other findings only if all rules of `strict` are on.
+ */
+export function reportedUnder(
+  kinds: ReadonlySet<FindingKind>,
+  findings: readonly Finding[],
+  inherited: readonly Finding[],
+): Finding[] {
+  const reported = reportedAmong(findings, inherited);
+  if (STRICT_KINDS.every((kind) => kinds.has(kind))) return reported;
+  const isOther = ({ kind }: Finding): boolean => kind !== 'replay';
+  const others = reportedAmong(findings.filter(isOther), inherited.filter(isOther));
+  return findings.filter((finding) => (isOther(finding) ? others : reported).includes(finding));
+}

@@ -229,6 +229,8 @@ export interface Footprint {
   readonly followed: ReadonlySet<string>;
   readonly escapes: readonly Escape[];
   readonly commits: readonly CommitFate[];
+  /** The imported files that the run needed, but could not parse or load. */
+  readonly unloaded: readonly string[];
 }
 
 /** The result of analysing one file. */

@@ -16,7 +16,7 @@ import type { IrFunction, IrModule, Location } from '../ir/instructions.js';
 import { broadcast } from '../kafka/broadcast.js';
 import { isRedelivering } from '../kafka/consumers.js';
 import { ErrorTests } from '../kafka/error-tests.js';
-import type { Observer, OperationEvent } from '../kafka/events.js';
+import type { ClientCall, Observer, OperationEvent } from '../kafka/events.js';
 import { KafkaHost } from '../kafka/host.js';
 import type { Assumptions } from '../kafka/inference.js';
 import { requeues } from '../kafka/records.js';
@@ -108,6 +108,11 @@ function runOnce(
     if (call.begin && operation !== 'begin')
       continued.set(call.begin, new Set(continued.get(call.begin)).add(operation));
   };
+  // Platformatic's `cancel()` is no operation, but it ends a transaction as an abort does.
+  const noteCancel = ({ method, producer, invocation }: ClientCall): void => {
+    const begin = method.role === 'local-end' ? invocation.state.sessionOf(producer)?.begin : undefined;
+    if (begin) continued.set(begin, new Set(continued.get(begin)).add('abort'));
+  };
   const tests = new Map<Location, TestRecord>();
   const resolutions = new Map<Location, Resolution[]>();
   const resolved = ({ at }: Site, callee: Value, kind: Resolution['kind']): void => {
@@ -149,7 +154,7 @@ function runOnce(
         requeues,
         ...(extraCheck ? [extraCheck(context)] : []),
       ];
-      observer = broadcast(m, [...checks, { operation: noteOperation }]);
+      observer = broadcast(m, [...checks, { operation: noteOperation, called: noteCancel }]);
       return (host = new KafkaHost(m, { settings, cwd, tests: errorTests, observer, resolved, assumptions }));
     },
   });

@@ -56,6 +56,8 @@ export interface Configuration {
    * @throws UsageError if the ESLint configuration or its settings are wrong.
    */
   readonly configOf: (file: string) => Promise<FileConfig | undefined>;
+  /** The same configuration without `needsRules`, in which the default parsers match every file. */
+  readonly withDefaults: () => Promise<Configuration>;
 }
 
 export const sourcesText = ({ sources }: Configuration): string =>
@@ -177,5 +179,6 @@ export async function loadConfiguration(options: ConfigurationOptions): Promise<
   }
   const covers = async (file: string): Promise<boolean> =>
     !needsRules || (await eslint?.findConfigFile(file)) !== undefined;
-  return { cwd, Linter, needsRules, warnings, sources, covers, configOf };
+  const withDefaults = (): Promise<Configuration> => loadConfiguration({ ...options, needsRules: false });
+  return { cwd, Linter, needsRules, warnings, sources, covers, configOf, withDefaults };
 }

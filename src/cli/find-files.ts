@@ -10,6 +10,9 @@ import { argumentPathOf, nameOf, statOf } from './paths.js';
 import { reasonOf, UsageError } from './usage-error.js';
 
 const SOURCE_FILE = /\.(?:[cm]?[jt]s|[jt]sx)$/;
+
+export const isSourceFile = (path: string): boolean => SOURCE_FILE.test(path);
+
 /** What git and the package managers keep in a project, often without an entry in .gitignore. */
 const NOT_SOURCE = /^(?:node_modules|\.git|\.yarn|\.pnp\..*)$/;
 

@@ -8,6 +8,7 @@ Commands:
   check [paths...]    report the mistakes in a project; needs no configuration
   explain <file>      why there is no report: what the analysis saw, and where it stopped
   map <files...>      for each transaction, what happens after each error
+  recipe [name]       print a correct publisher or consumer for your client
   rule [name]         print a rule's page, or list the rules
   runner              print a module that runs transactions and recovers from their errors
   taxonomy [error]    the errors of KIP-1050, or one of them: its category, what to do,
@@ -43,7 +44,8 @@ Options:
                         configuration; its rules are used only with --preset eslint
       --ignore-pattern PATTERN
                         leave out files, in the syntax of .gitignore; can be repeated
-      --dependents      also check, but do not fix, the dependents of the given files
+      --dependents      also check, but do not fix, the dependents of the given files;
+                        for commit hooks, so --fix also leaves recorded errors alone
       --suppress-all    record the current errors, so that only new ones are reported
       --suppress-rule NAME
                         record those of one rule; can be repeated

@@ -1,3 +1,4 @@
+import { invocationOf } from './invocation.js';
 import { run } from './run.js';
 import { reasonOf } from './usage-error.js';
 
@@ -14,5 +15,12 @@ for (const stream of [process.stdout, process.stderr]) {
   });
 }
 
-const io = { stdout: process.stdout, stderr: process.stderr, cwd: process.cwd(), env: process.env };
+const cwd = process.cwd();
+const io = {
+  stdout: process.stdout,
+  stderr: process.stderr,
+  cwd,
+  env: process.env,
+  invocation: invocationOf(cwd),
+};
 void run(process.argv.slice(2), io).then((code) => (process.exitCode = hasLostOutput ? 2 : code));

@@ -11,9 +11,12 @@ export function ruleNamed(given: string): string {
   throw new UsageError(`There is no rule '${given}'. \`kafka-transactions rule\` lists the rules.`);
 }
 
-/** A rule's page in Markdown, without comments and without links to other files. */
-export const pageOf = (rule: string): string =>
-  readFileSync(installedPageOf(rule), 'utf8')
+/** Markdown without comments and without links to other files. */
+export const withoutLocalLinks = (page: string): string =>
+  page
     .replaceAll('\r\n', '\n')
     .replaceAll(/^<!--.*-->\n+/gm, '')
     .replaceAll(/\[([^\]]+)\]\((?:\.\.\/|#|[\w-]+\.md)[^)]*\)/g, '$1');
+
+export const pageOf = (rule: string): string =>
+  withoutLocalLinks(readFileSync(installedPageOf(rule), 'utf8'));

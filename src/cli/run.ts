@@ -6,6 +6,7 @@ import { HELP } from './help.js';
 import { mapCommand } from './map-command.js';
 import { HelpRequest, parsed } from './options.js';
 import { writeMessages } from './output.js';
+import { recipeCommand } from './recipe-command.js';
 import { ruleCommand } from './rule-command.js';
 import { runnerCommand } from './runner-command.js';
 import { taxonomyCommand } from './taxonomy-command.js';
@@ -16,6 +17,7 @@ const COMMANDS: Readonly<Record<string, (args: readonly string[], io: Io) => num
   check: checkCommand,
   explain: explainCommand,
   map: mapCommand,
+  recipe: recipeCommand,
   rule: ruleCommand,
   runner: runnerCommand,
   taxonomy: taxonomyCommand,

@@ -14,6 +14,8 @@ export interface Selection {
   readonly excluded?: readonly string[] | undefined;
   /** Gets the path of each Vue, Svelte or Astro file. These are not yielded. */
   readonly onComponent?: (path: string) => void;
+  /** Gets the path of each file that the ESLint configuration leaves out, and that is not yielded. */
+  readonly onIgnored?: (path: string) => void;
 }
 
 function mayConcernKafka(path: string): boolean {
@@ -28,7 +30,7 @@ function mayConcernKafka(path: string): boolean {
  * @throws UsageError if a path matches nothing, or the configuration is wrong.
  */
 export async function* selectedFiles(
-  { paths, excluded, onComponent }: Selection,
+  { paths, excluded, onComponent, onIgnored }: Selection,
   configuration: Configuration,
   progress: Progress,
 ): AsyncGenerator<SourceFile | SkippedFile | string> {
@@ -43,8 +45,10 @@ export async function* selectedFiles(
       progress.show('Reading', index, files.length, file.name);
       yield file;
     } else if (named.has(path)) yield file;
-    else if (file.kind === 'ignored') ignored++;
-    else if (mayConcernKafka(path)) yield file;
+    else if (file.kind === 'ignored') {
+      ignored++;
+      onIgnored?.(path);
+    } else if (mayConcernKafka(path)) yield file;
   }
   const what = configuration.needsRules ? "turns on none of the plugin's rules for the" : 'ignores all';
   if (ignored > 0 && ignored === files.length)

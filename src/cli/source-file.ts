@@ -7,9 +7,9 @@ import { readFileSync, statSync } from 'node:fs';
 import { dirname, extname } from 'node:path';
 import type { TSESLint } from '@typescript-eslint/utils';
 import type { Linter, Rule } from 'eslint';
-import { SKIP_REASONS } from '../selection/plan.js';
+import { SKIP_REASONS, type SkipReason } from '../selection/plan.js';
 import { generatedKindOf, MAX_SOURCE_BYTES, type GeneratedKind } from '../modules/generated-code.js';
-import type { FileContext } from '../analysis/index.js';
+import { skipReasonOf, usesTypes, type FileContext } from '../analysis/index.js';
 import { ConfigurationError } from '../configuration-error.js';
 import { isInside } from '../modules/file-system.js';
 import { typescriptParser } from '../modules/typescript-parser.js';
@@ -56,10 +56,11 @@ export interface RuleSet {
   readonly rules: Readonly<Record<string, Rule.RuleModule>>;
   /** By the name of a rule, without a namespace. */
   readonly severities: Readonly<Record<string, Linter.RuleSeverity>>;
-  readonly fix?: boolean;
+  /** Whether to apply the autofixes of a rule. */
+  readonly fixes?: (rule: string) => boolean;
 }
 
-/** With `fix`, everything here is about the fixed text. */
+/** With `fixes`, everything here is about the fixed text. */
 export interface LintedFile extends ParsedFile {
   readonly messages: readonly Linter.LintMessage[];
   /** The messages that comments turn off. */
@@ -115,10 +116,18 @@ export const contextOf = ({ path, config, configuration: { cwd } }: SourceFile):
   languageOptions: config.languageOptions,
 });
 
+/** Why a file need not be parsed. Without types, the selection reads only the text. */
+export function reasonNotToParse(file: SourceFile): SkipReason | undefined {
+  const context = contextOf(file);
+  return usesTypes(context)
+    ? undefined
+    : skipReasonOf({ text: file.text } as LintedFile['sourceCode'], context);
+}
+
 function lintWith(
   languageOptions: Linter.LanguageOptions,
   file: SourceFile,
-  { rules, severities, fix = false }: RuleSet,
+  { rules, severities, fixes }: RuleSet,
 ): LintedFile | Failure {
   const { namespace, settings, noInlineConfig } = file.config;
   let parsed: ParsedFile | undefined;
@@ -143,12 +152,14 @@ function lintWith(
   // Comments can name the rules of other plugins, and turn on those of ESLint. Neither their messages nor their fixes are wanted.
   const isOwn = ({ ruleId }: Pick<Linter.LintMessage, 'ruleId'>): boolean =>
     ruleId?.startsWith(`${namespace}/`) ?? false;
+  const isFixed = (message: Linter.LintMessage): boolean =>
+    isOwn(message) && fixes?.(message.ruleId?.slice(namespace.length + 1) ?? '') === true;
   const linter = new file.configuration.Linter({ configType: 'flat', cwd: contextOf(file).cwd });
   const { messages, fixed, output } = linter.verifyAndFix(
     file.text,
     [{ ignores: ['!**/node_modules/'] }, config],
     // ESLint's declarations lack the predicate that its `fix` option takes.
-    { filename: file.path, fix: (fix && isOwn) as boolean },
+    { filename: file.path, fix: (fixes !== undefined && isFixed) as boolean },
   );
   const fatal = messages.find(({ fatal, message }) => fatal && message.startsWith('Parsing error'));
   if (fatal ?? !parsed) {

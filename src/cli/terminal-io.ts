@@ -13,6 +13,8 @@ export interface Io {
   readonly stderr: Output;
   readonly cwd: string;
   readonly env: Readonly<Record<string, string | undefined>>;
+  /** The start of a command line that runs this program again. */
+  readonly invocation: string;
 }
 
 const STYLES = {

@@ -5,7 +5,8 @@ export const noConcurrentTransactions = createRule({
   meta: {
     docs: {
       description: 'disallow transactions that can overlap on one producer',
-      preset: 'strict',
+      preset: 'recommended',
+      warnsInRecommended: true,
     },
     messages: {
       requests:

@@ -19,7 +19,9 @@ export const noFutileRetry = createRule({
     messageId: finding.detail === 'endless' ? 'endless' : 'sameWork',
     data: {
       ...wordsOf(finding, finding.detail === 'endless' ? undefined : 'application-recoverable'),
-      advice: finding.isInConsumer ? RESTART : 'Retry with a new producer, or exit.',
+      advice: finding.isInConsumer
+        ? RESTART
+        : 'Exit, or retry errors from before the commit with a new producer.',
     },
   }),
 });

@@ -5,7 +5,8 @@ export const noReplayAfterCommit = createRule({
   meta: {
     docs: {
       description: 'disallow resending records in a new transaction after a commit that may have succeeded',
-      preset: 'strict',
+      preset: 'recommended',
+      warnsInRecommended: true,
     },
     messages: {
       inDoubt:

@@ -26,8 +26,8 @@ export const noTransactionalSendRetry = createRule({
       advice: finding.hasRunner
         ? "Retry `run()` if its `outcome` is 'aborted'."
         : breaksOnFailedSend(finding.client)
-          ? 'Abort, then retry with a new producer.'
-          : 'Abort, then retry in a new transaction.',
+          ? 'Abort, then retry with a new producer, but never after a failed commit.'
+          : 'Abort, then retry in a new transaction, but never after a failed commit.',
     },
   }),
   candidates: singleSend,

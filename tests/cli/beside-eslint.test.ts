@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { checked, CORRECT, FLOATING, placesIn, read, RULE } from './checked.js';
+import { checked, CORRECT, FIXABLE, FIXABLE_RULE, FIXED, FLOATING, placesIn, read, RULE } from './checked.js';
 import { invoked } from './invoked.js';
 import { project } from './project.js';
 
@@ -41,6 +41,29 @@ describe('--preset eslint', () => {
     expect(placesIn(await checked(folder, '--preset', 'eslint', 'app'))).toEqual([`app/a.js:6 ${RULE}`]);
   });
 
+  it('names the files with transactions that the configuration does not match, unless it ignores them', async () => {
+    const folder = project({
+      [CONFIG]: config('recommended', "{ ignores: ['old/'] }"),
+      'a.js': CORRECT,
+      'b.ts': FLOATING,
+      'b.test.ts': FLOATING,
+      'c.ts': "import { Kafka } from 'kafkajs';\nexport const admin = new Kafka({ brokers: [] }).admin();",
+      'old/d.ts': FLOATING,
+    });
+
+    expect(await checked(folder, '--preset', 'eslint')).toMatchObject({
+      code: 0,
+      notes: [
+        {
+          kind: 'unmatched',
+          file: 'b.ts',
+          message:
+            "This file has a transaction that is not checked, because the ESLint configuration turns on none of the plugin's rules for it. Match it in `files`, with a parser if it is TypeScript, or list it in a global `ignores`.",
+        },
+      ],
+    });
+  });
+
   it.each([
     [{}, '--preset eslint needs a flat ESLint configuration'],
     [
@@ -75,6 +98,78 @@ describe('--preset eslint', () => {
   });
 });
 
+describe('--fix in a hook, with a baseline', () => {
+  const HOOK = ['--preset', 'eslint', '--dependents', '--fix', 'a.js'];
+  /** The function of a program, under another name. */
+  const added = (program: string): string =>
+    program.slice(program.indexOf('export')).replace('publish', 'other');
+  const setUp = (text: string, rule: string): string =>
+    project({ [CONFIG]: config('recommended'), 'a.js': text, [FILE]: allowing(rule) });
+
+  it('leaves a recorded error alone', async () => {
+    const folder = setUp(FIXABLE, FIXABLE_RULE);
+
+    expect(await checked(folder, ...HOOK)).toMatchObject({ code: 0, baselined: 1, fixed: [] });
+    expect(read(folder, 'a.js')).toBe(FIXABLE);
+  });
+
+  it('fixes a new error beside a recorded one, whose suggestion it does not take', async () => {
+    const folder = setUp(FLOATING + added(FIXABLE), RULE);
+
+    expect(await checked(folder, ...HOOK, '--unsafe-fixes')).toMatchObject({ code: 0, baselined: 1 });
+    expect(read(folder, 'a.js')).toBe(FLOATING + added(FIXED));
+  });
+
+  it('reports an old and a new error of one rule, if the fixes would free the entry', async () => {
+    const folder = setUp(FIXABLE + added(FIXABLE), FIXABLE_RULE);
+
+    expect(await checked(folder, ...HOOK)).toMatchObject({
+      code: 1,
+      fixed: [],
+      reports: [{ rule: FIXABLE_RULE }, { rule: FIXABLE_RULE }],
+      notes: [{ kind: 'exceeded-suppression' }],
+    });
+  });
+
+  it('fixes a recorded error outside a hook, and names a command that also works after a revert', async () => {
+    const command = '--preset eslint --prune-suppressions --dependents --fix a.js';
+    const { notes } = await checked(setUp(FIXABLE, FIXABLE_RULE), '--preset', 'eslint', '--fix');
+    const folder = setUp(FIXABLE, FIXABLE_RULE);
+
+    expect(notes[0]?.message).toContain(`Run \`kafka-transactions check ${command}\`.`);
+    expect(await checked(folder, ...command.split(' '))).toMatchObject({ code: 0, fixed: ['a.js'] });
+    expect(JSON.parse(read(folder, FILE))).toEqual({});
+  });
+});
+
+describe('the text of the configuration', () => {
+  const off = `rules: { 'kafka-transactions/${STRICT_RULE}': 'off' }`;
+  const on = off.replace('off', 'error');
+
+  it.each([
+    ['a preset in a block comment', 0, '/* tx.configs.recommended, */ tx.configs.strict'],
+    ['a preset in a comment after code', 0, 'tx.configs.strict, // was tx.configs.recommended\n'],
+    ['only a preset in a comment', 2, '/*\n tx.configs.strict,\n*/'],
+    ['globs that look like a comment', 0, "{ ignores: ['a/*'] }, tx.configs.strict, { ignores: ['**/b'] }"],
+    ['a rule that is off for another folder', 0, `tx.configs.strict, { files: ['old/**'], ${off} }`],
+    ['a rule that is off for the folder', 2, `tx.configs.strict, { files: ['./src/**'], ${off} }`],
+    ['a rule that is off, except for the folder', 0, `tx.configs.strict, { ignores: ['src/**'], ${off} }`],
+    ['a rule that is on for another folder', 2, `tx.configs.recommended, { files: ['new/**'], ${on} }`],
+    ['a rule that is on for the folder', 0, `tx.configs.recommended, { files: ['src/**'], ${on} }`],
+    ['a preset for another folder', 2, "{ files: ['new/**'], extends: [tx.configs.strict] }"],
+    ['a rule that is on for unknown files', 2, `tx.configs.recommended, { files: globs, ${on} }`],
+    ['a rule that is on under a condition', 2, `tx.configs.recommended, process.env.CI ? { ${on} } : {}`],
+  ])('with %s, --suppress-all exits with %i', async (_, code, entries) => {
+    const text = `import tx from 'eslint-plugin-kafka-transactions';\nconst config: object[] = [${entries}];\nexport default config;`;
+    const folder = project({ 'eslint.config.ts': text, 'src/a.js': BOTH });
+
+    expect([(await checked(folder, '--suppress-all')).code, existsSync(path.join(folder, FILE))]).toEqual([
+      code,
+      code === 0,
+    ]);
+  });
+});
+
 describe('another preset', () => {
   it('finds the preset under any name that the import gives the plugin', async () => {
     const text =
@@ -91,7 +186,7 @@ describe('another preset', () => {
     expect(await checked(folder, 'my src', '--preset=strict', '--suppress-all')).toMatchObject({
       code: 2,
       errors: [
-        `${FILE}: The file is not changed, because ESLint reads it too and could fail on it: ${CONFIG} does not make ${STRICT_RULE} an error. ` +
+        `${FILE}: The file is not changed, because ESLint reads it too and could fail on it: ${CONFIG} does not make ${STRICT_RULE} an error in my src/a.js. ` +
           `To take the rules and settings from ${CONFIG}, run \`kafka-transactions check --preset eslint --format json 'my src' --suppress-all\`; --config can name another configuration. ` +
           "To give check a file of its own, run `kafka-transactions check --suppressions-location kafka-suppressions.json --format json 'my src' --preset=strict --suppress-all`, and pass that option to every later run.",
       ],

@@ -26,7 +26,7 @@ describe('kafka-transactions check', () => {
       `To read about a rule: kafka-transactions rule ${RULE}`,
       '',
       '1 error, 1 fixable with --fix --unsafe-fixes.',
-      'Checked 2 transactions in 2 of 3 source files, with kafkajs. Skipped 1 test file.',
+      'Checked 2 transactions in 2 of 3 source files, with kafkajs. Skipped 1 test file. Preset: strict.',
       '',
     ]);
     expect(read(folder, 'src/a.ts')).toBe(FLOATING);
@@ -35,12 +35,12 @@ describe('kafka-transactions check', () => {
   it('tells a clean run from one that found no transaction', async () => {
     expect(await invoked(['check'], project({ 'a.js': CORRECT }))).toEqual({
       code: 0,
-      out: 'No problems.\nChecked 1 transaction in 1 of 1 source file, with kafkajs.\n',
+      out: 'No problems.\nChecked 1 transaction in 1 of 1 source file, with kafkajs. Preset: strict.\n',
       err: '',
     });
     expect(await invoked(['check'], project({ 'a.js': 'db.transaction().commit();' }))).toEqual({
       code: 0,
-      out: 'Found no Kafka transactions in 1 source file.\n',
+      out: 'Found no Kafka transactions in 1 source file. Preset: strict.\n',
       err: '',
     });
   });
@@ -310,7 +310,9 @@ describe('the formats of check', () => {
   it('concise has one line for each report', async () => {
     const { out } = await invoked(['check', '-f', 'concise'], project({ 'a.js': FIXABLE }));
 
-    expect(out).toMatch(/^a\.js:6:45 error \S+ \(fixable\) kafkajs rejects .* instead\.\n1 error/);
+    expect(out).toMatch(
+      /^a\.js:6:45 error \S+ \(fixable\) kafkajs rejects .* instead\. For a publisher .* --js\n1 error/,
+    );
   });
 
   it('gitlab has fingerprints that differ between equal lines, and stay when lines move', async () => {

@@ -29,7 +29,13 @@ export async function invoked(
       written[to] += text;
     },
   });
-  const code = await run(args, { stdout: output('out'), stderr: output('err'), cwd, env });
+  const code = await run(args, {
+    stdout: output('out'),
+    stderr: output('err'),
+    cwd,
+    env,
+    invocation: 'kafka-transactions',
+  });
   return { code, ...written };
 }
 

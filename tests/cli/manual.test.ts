@@ -5,7 +5,7 @@ import { invoked } from './invoked.js';
 
 const root = path.join(import.meta.dirname, '../..');
 
-it.each(['check', 'explain', 'map', 'runner', 'taxonomy'])(
+it.each(['check', 'explain', 'map', 'recipe', 'runner', 'taxonomy'])(
   'docs/command-line.md names every option of %s',
   async (command) => {
     const options: string[] = (await invoked([command, '--help'], root)).out.match(/--[a-z-]+/g) ?? [];

@@ -93,9 +93,8 @@ describe('a producer that a failed commit can break', () => {
         {
           kind: 'kept-producer',
           line: 7,
-          message: expect.stringMatching(
-            /`this\.producer`.*rule require-application-recoverable-path/,
-          ) as string,
+          recipeCommand: 'kafka-transactions recipe --client kafkajs --js',
+          message: expect.stringMatching(/`this\.producer`.*replace it after an error/) as string,
         },
       ],
     });
@@ -149,6 +148,6 @@ it('the summary does not deny transactions below a report', async () => {
   const text = `${KAFKAJS.replace("'t'", 'crypto.randomUUID()')}export { producer };`;
 
   expect((await invoked(['check'], project({ 'a.js': text }))).out).toMatch(
-    /\n1 error\.\nChecked 1 source file\.\n$/,
+    /\n1 error\.\nChecked 1 source file\. Preset: strict\.\n$/,
   );
 });

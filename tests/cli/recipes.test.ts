@@ -1,11 +1,146 @@
+/* The `recipe` command, and how `check` points to it. tests/broker runs the recipes. */
+import path from 'node:path';
+import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
-import { RECIPE_RULE } from '../../src/rules/recipe-advice.js';
+import { recipeSource } from '../../scripts/build/recipe-source.js';
+import { RECIPE_NAMES } from '../../src/cli/recipes.js';
+import { CLIENT_TYPES } from '../client-types.js';
+import { lint } from '../lint.js';
 import { blocksUnder, documentOf } from '../rule-documents.js';
-import { checked, FLOATING } from './checked.js';
+import { RUNNER_CLIENTS, RUNNERS } from '../runner/runners.js';
+import { checked } from './checked.js';
 import { invoked } from './invoked.js';
 import { project } from './project.js';
 
-const COMMAND = 'kafka-transactions rule require-application-recoverable-path';
+const root = path.join(import.meta.dirname, '../..');
+const RECIPES = RUNNER_CLIENTS.flatMap((client) => RECIPE_NAMES.map((name) => [client, name] as const));
+
+const printed = async (...args: string[]): Promise<string> => (await invoked(['recipe', ...args], root)).out;
+const dependingOn = (...names: string[]): string =>
+  JSON.stringify({ dependencies: Object.fromEntries(names.map((name) => [name, '*'])) });
+
+describe.each(RECIPES)('the recipe for %s, %s', (client, name) => {
+  it('is printed as its page has it', async () => {
+    expect(await printed(name, '--client', client)).toBe(recipeSource(client, name));
+  });
+
+  it('has no report and no note under strict, in any form', async () => {
+    const folder = project({
+      'a.ts': await printed(name, '--client', client),
+      'b.mjs': await printed(name, '--client', client, '--js'),
+      'c.cjs': await printed(name, '--client', client, '--cjs'),
+    });
+
+    expect(await checked(folder)).toMatchObject({
+      reports: [],
+      notes: [],
+      errors: [],
+      coverage: ['a.ts', 'b.mjs', 'c.cjs'].map((file) => ({ file, client: RUNNERS[client] })),
+    });
+  });
+
+  it('exports its functions as CommonJS', async () => {
+    const code = await printed(name, '--client', client, '--cjs');
+
+    expect(code).not.toMatch(/^(?:import|export) /m);
+    expect(code).toContain(`module.exports = { ${name === 'consumer' ? 'run' : 'publish, close'} };`);
+  });
+
+  // A program must not be clean merely because the analysis fails to follow it.
+  it('is reported once it goes on after a failed commit', () => {
+    const code = recipeSource(client, name).replace(
+      /await (?:transaction\.commit|promisify\(producer\.commitTransaction).*/,
+      'try { $& } catch {}',
+    );
+
+    expect(lint(code, 'example.ts').map(({ rule }) => rule)).toContain(
+      'require-application-recoverable-path',
+    );
+  });
+});
+
+it.each(RUNNER_CLIENTS)('the retry recipe for %s is reported once it retries a failed commit', (client) => {
+  const code = recipeSource(client, 'retry').replace('mayBeCommitted || ', '');
+
+  expect(lint(code, 'example.ts').map(({ rule }) => rule)).toContain('no-replay-after-commit');
+});
+
+it("the recipes compile against the clients' own types", { timeout: 120_000 }, () => {
+  const sources = new Map(
+    RECIPES.map(([client, name]) => [
+      path.join(root, `tests/${client}.${name}.ts`),
+      recipeSource(client, name),
+    ]),
+  );
+  const options = {
+    ...CLIENT_TYPES,
+    strict: true,
+    skipLibCheck: true,
+    module: ts.ModuleKind.NodeNext,
+    lib: ['lib.es2022.d.ts'],
+    types: ['node'],
+  };
+  const host = ts.createCompilerHost(options);
+  host.readFile = (file) => sources.get(path.resolve(file)) ?? ts.sys.readFile(file);
+  const diagnostics = ts.getPreEmitDiagnostics(ts.createProgram([...sources.keys()], options, host));
+
+  expect(ts.formatDiagnostics(diagnostics, host)).toBe('');
+});
+
+describe('recipe', () => {
+  it('takes the client from package.json, and says which flag suits a project without TypeScript', async () => {
+    expect(
+      await invoked(['recipe', 'consumer'], project({ 'package.json': dependingOn(RUNNERS.confluent) })),
+    ).toEqual({
+      code: 0,
+      out: recipeSource('confluent', 'consumer'),
+      err: 'note: Printed TypeScript, but this project has no tsconfig.json. For JavaScript, add --cjs.\n',
+    });
+  });
+
+  it.each([
+    ['--js', `import kafka from '${RUNNERS.confluent}';`],
+    ['--cjs', `const kafka = require('${RUNNERS.confluent}');`],
+  ])('imports the package that the project has, with %s', async (flag, line) => {
+    const folder = project({ 'package.json': dependingOn(RUNNERS.confluent) });
+    const { out } = await invoked(['recipe', 'publisher', '--client', 'rdkafka', flag], folder);
+
+    expect(out).toContain(line);
+    expect(await checked(project({ 'a.js': out }))).toMatchObject({
+      reports: [],
+      notes: [],
+      coverage: [{ transactions: 1 }],
+    });
+  });
+
+  it("prints the client's page without a name, with its recipes in the chosen form", async () => {
+    const page = await printed('--client', 'platformatic', '--cjs');
+
+    expect(page).toContain('## Pitfalls');
+    expect(page).not.toContain('](');
+    for (const name of RECIPE_NAMES)
+      expect(page).toContain(
+        `\n\`\`\`js\n${await printed(name, '--client', 'platformatic', '--cjs')}\`\`\`\n`,
+      );
+  });
+
+  it.each([
+    [
+      ['kafkajs'],
+      "There is no recipe 'kafkajs'. The recipes are publisher, retry, consumer. Name the client with --client.",
+    ],
+    [['retry', 'kafkajs'], "Unexpected argument 'kafkajs'. Name one recipe, and the client with --client."],
+    [['--js', '--cjs'], 'Choose one of --js and --cjs.'],
+    [[], 'Found no Kafka client in package.json. Pass --client kafkajs|confluent|rdkafka|platformatic.'],
+  ])('refuses %j', async (args, message) => {
+    expect(await invoked(['recipe', ...args], project({}))).toEqual({
+      code: 2,
+      out: '',
+      err: `kafka-transactions: ${message}\nTry: kafka-transactions recipe --help\n`,
+    });
+  });
+});
+
 const ROUTE = `
 import express from 'express';
 express().post('/refunds', async (request, response) => {
@@ -16,21 +151,29 @@ express().post('/refunds', async (request, response) => {
     response.sendStatus(500);
   }
 });`;
-
-const recipeUnder = (heading: string): string => blocksUnder(documentOf(RECIPE_RULE), heading)[0]?.code ?? '';
-const SERVICE = recipeUnder('A publisher') + ROUTE;
+const SERVICE = recipeSource('kafkajs', 'publisher') + ROUTE;
 const DISCONNECTING = SERVICE.replace('producer = undefined;', '');
 const KEEPING = DISCONNECTING.replace('await producer?.disconnect().catch(console.error);', '');
 
-async function adviceFor(code: string): Promise<(string | undefined)[][]> {
-  const { reports } = await checked(project({ 'a.js': code }));
-  return reports.map(({ rule, recipe }) => [rule, recipe]);
+/** The rule and the arguments of `recipe` for each report. */
+async function pointersIn(files: Record<string, string>): Promise<(string | undefined)[][]> {
+  const { reports } = await checked(project(files));
+  return reports.map(({ rule, recipeCommand }) => [
+    rule,
+    recipeCommand?.replace('kafka-transactions recipe ', ''),
+  ]);
 }
 
 describe('the help of check', () => {
-  it('leads to a publisher that has no report and no note behind a route', async () => {
-    expect(await checked(project({ 'a.js': SERVICE }))).toMatchObject({ reports: [], notes: [] });
-  });
+  it.each(RECIPES.filter(([, name]) => name !== 'consumer'))(
+    'leads to a recipe that has no report and no note behind a route: %s, %s',
+    async (client, name) => {
+      expect(await checked(project({ 'a.ts': recipeSource(client, name) + ROUTE }))).toMatchObject({
+        reports: [],
+        notes: [],
+      });
+    },
+  );
 
   it.each([
     ['no-defunct-producer-reuse', KEEPING],
@@ -39,30 +182,74 @@ describe('the help of check', () => {
       blocksUnder(documentOf('no-concurrent-transactions'), 'Incorrect')[1]?.code ?? '',
     ],
   ])('names the publisher for %s', async (rule, code) => {
-    expect(await adviceFor(code)).toContainEqual([rule, `See "A publisher" in \`${COMMAND}\`.`]);
+    expect(await pointersIn({ 'a.ts': code })).toContainEqual([rule, 'publisher --client kafkajs']);
   });
 
   // A known miss: the analysis takes the disconnect for the recovery, although the next call gets that producer.
   it.fails('names the publisher if the producer is disconnected and kept', async () => {
-    expect(await adviceFor(DISCONNECTING)).not.toEqual([]);
+    expect(await pointersIn({ 'a.ts': DISCONNECTING })).not.toEqual([]);
   });
 
-  it('names the consumer, and its first begin', async () => {
-    expect(await adviceFor(recipeUnder('A consumer').replace('process.exit(1);', ''))).toContainEqual([
-      RECIPE_RULE,
-      `Before the consumer starts, begin and abort once to end the previous run's transaction. See "A consumer" in \`${COMMAND}\`.`,
+  it.each(RUNNER_CLIENTS)('names the consumer of the client that was found: %s', async (client) => {
+    const code = recipeSource(client, 'consumer').replace(
+      /await (?:transaction\.commit|promisify\(producer\.commitTransaction).*/,
+      'try { $& } catch {}',
+    );
+
+    expect(await pointersIn({ 'a.ts': code })).toContainEqual([
+      'require-application-recoverable-path',
+      `consumer --client ${client}`,
+    ]);
+  });
+
+  it.each(['--js', '--cjs'])('names the retry recipe in the language of the file: %s', async (flag) => {
+    const code = (await printed('retry', '--client', 'confluent', flag)).replace('mayBeCommitted || ', '');
+
+    expect(await pointersIn({ 'a.js': code })).toEqual([
+      ['no-replay-after-commit', `retry --client confluent ${flag}`],
     ]);
   });
 
   it('does not take the start-up of a consumer for a publisher', async () => {
-    expect(await adviceFor(`${recipeUnder('A consumer')}\nrun().catch(console.error);`)).toEqual([
-      [RECIPE_RULE, `See "Recovery" in \`${COMMAND}\`.`],
+    const code = recipeSource('kafkajs', 'consumer').replace('    exit(error);', 'console.error(error);');
+
+    expect(await pointersIn({ 'a.ts': code })).toEqual([
+      ['require-application-recoverable-path', '--client kafkajs'],
     ]);
   });
 
-  it('names one page, whichever report is first', async () => {
-    const { out } = await invoked(['check'], project({ 'a.js': FLOATING, 'b.js': KEEPING }));
+  it.each([
+    [[RUNNERS.confluent], 'publisher --client confluent --js'],
+    [[RUNNERS.confluent, RUNNERS.kafkajs], '--help'],
+  ])('does not guess the client of an unidentified producer, with %j', async (packages, args) => {
+    const code = `export async function publish(producer, messages) {
+      const transaction = await producer.transaction();
+      try {
+        await transaction.send({ topic: 'orders', messages });
+        await transaction.commit();
+      } catch (error) {
+        await transaction.abort().catch(console.error);
+        throw error;
+      }
+    }`;
 
-    expect(new Set(out.match(/kafka-transactions rule [\w-]+/g))).toEqual(new Set([COMMAND]));
+    expect(await pointersIn({ 'package.json': dependingOn(...packages), 'a.js': code })).toEqual([
+      ['no-abort-after-commit', args],
+    ]);
+  });
+
+  const POINTER = 'For a publisher that queues its calls and replaces its producer, run:';
+  const COMMAND = 'kafka-transactions recipe publisher --client kafkajs';
+
+  it.each(['concise', 'json', 'sarif', 'github', 'gitlab'])('is in the format %s', async (format) => {
+    const { out } = await invoked(['check', '--format', format], project({ 'a.ts': KEEPING }));
+
+    expect(out).toContain(`${POINTER} ${COMMAND}`);
+  });
+
+  it('keeps the command on one line in a narrow terminal', async () => {
+    const { out } = await invoked(['check'], project({ 'a.ts': KEEPING }), { columns: 40 });
+
+    expect(out).toContain(`run:\n        ${COMMAND}\n`);
   });
 });

@@ -133,6 +133,10 @@ describe('husky with lint-staged', () => {
       await write('src/reviewed.js', lines.toSpliced(line - 1, 0, comment).join('\n'));
       expect(await statuses()).toEqual([0, 0, 0]);
 
+      // The hook leaves the recorded error alone, although it has an autofix.
+      await write('src/old.ts', `${await read('src/old.ts')}// edited\n`);
+      expect(await statuses()).toEqual([0, 0, 0]);
+
       await succeeds(`${BIN}eslint . --fix --pass-on-unpruned-suppressions`, folder);
       expect(await read('src/reviewed.js')).toContain(comment);
       expect((await run(`${CHECK} --fix`, folder)).stdout).toContain('ESLint fails on that.');

@@ -15,6 +15,8 @@ const YARN_4 = 'npx --yes --prefer-offline --package @yarnpkg/cli-dist@4 yarn';
 /** Yarn 1 refuses the newest ESLint on Node.js 20, because of the `engines` of its dependencies. */
 const ESLINT = 'eslint@9';
 
+const recipeCommandIn = (output: string): string => /^ +(.* recipe .*)$/m.exec(output)?.[1] ?? 'false';
+
 let scratch: string;
 let repository: Awaited<ReturnType<typeof committedRepository>>;
 
@@ -54,9 +56,11 @@ async function expectWorkingInstall(
 
   for (const tool of ['eslint', 'kafka-transactions map'])
     expect(await run(`${exec}${tool} packages`, folder)).toMatchObject(reporting('no-abort-after-commit'));
-  expect(await run(`${exec}kafka-transactions check packages`, folder)).toMatchObject(
-    reporting('Checked 2 transactions in 2 of 2 source files'),
-  );
+  const checked = await run(`${exec}kafka-transactions check packages`, folder);
+  expect(checked).toMatchObject(reporting('Checked 2 transactions in 2 of 2 source files'));
+  // Yarn is not on the PATH here.
+  const command = recipeCommandIn(checked.stdout).replace(/^yarn /, exec);
+  expect(await succeeds(command, folder)).toContain("from 'kafkajs'");
   for (const file of ['publish.js', 'publish.ts'])
     await plantSecondAbort(path.join(folder, 'packages/orders/src', file));
   await succeeds(`${exec}eslint --fix packages`, folder);
@@ -80,6 +84,7 @@ describe.runIf(IS_EXHAUSTIVE)('from a git URL', () => {
     expect(status).toBe(1);
     expect(stdout).toContain('publish.ts:12:11 error kafka-transactions/no-abort-after-commit');
     expect(stdout).toContain('Checked 2 transactions in 2 of 3 source files, with kafkajs.');
+    expect(await succeeds(recipeCommandIn(stdout), folder)).toContain("from 'kafkajs'");
     expect(await readdir(folder, { recursive: true })).toEqual(before);
   });
 

@@ -19,6 +19,14 @@ export interface BaselineFile {
   readonly entries: Entries;
 }
 
+/** The recorded count of each of the plugin's rules in a file, by the rule's name. */
+export const allowedIn = ({ entries }: BaselineFile, file: string, namespace: string): Map<string, number> =>
+  new Map(
+    [...(entries.get(file) ?? [])]
+      .filter(([id]) => id.startsWith(`${namespace}/`))
+      .map(([id, { count }]) => [id.slice(namespace.length + 1), count]),
+  );
+
 function mapOf<Value>(json: unknown, read: (value: unknown) => Value): Map<string, Value> {
   if (typeof json !== 'object' || json === null || Array.isArray(json))
     throw new Error(`Expected an object, but found ${JSON.stringify(json)}.`);

@@ -4,13 +4,15 @@ import { resolve } from 'node:path';
 import { NAMESPACE } from '../../configs/index.js';
 import { counted } from '../../map/words.js';
 import { isInside } from '../../modules/file-system.js';
-import { writeBaseline, type BaselineFile, type Entries } from './baseline-file.js';
+import { quoted } from '../invocation.js';
+import { allowedIn, writeBaseline, type BaselineFile, type Entries } from './baseline-file.js';
 import type { CheckRun } from './check-files.js';
 import { errorsAsRecorded } from './recorded-errors.js';
 import type { CheckResult, Note, Report } from './result.js';
 import type { Severities } from './severities.js';
 
 export interface CountChange {
+  readonly file: string;
   readonly rule: string;
   readonly before: number;
   readonly after: number;
@@ -47,19 +49,10 @@ interface Tally {
   readonly needed: number;
 }
 
-function talliesIn(
-  file: string,
-  run: CheckRun,
-  { entries }: BaselineFile,
-  options: BaselineOptions,
-): Tally[] {
+function talliesIn(file: string, run: CheckRun, baseline: BaselineFile, options: BaselineOptions): Tally[] {
   const checked = run.checked.get(file);
   const { namespace = NAMESPACE, severities = options.severities } = checked ?? {};
-  const allowed = new Map(
-    [...(entries.get(file) ?? [])]
-      .filter(([id]) => id.startsWith(`${namespace}/`))
-      .map(([id, { count }]) => [id.slice(namespace.length + 1), count]),
-  );
+  const allowed = allowedIn(baseline, file, namespace);
   const found = run.result.reports.filter((report) => report.file === file && report.severity === 'error');
   const asRecorded = checked && !options.isESLint ? errorsAsRecorded(checked, found, allowed) : undefined;
   return [...new Set([...allowed.keys(), ...found.map(({ rule }) => rule)])].map((rule) => {
@@ -104,7 +97,7 @@ function updateBaseline(
     if (after > 0) own.set(id, { count: after });
     else own.delete(id);
     entries.set(file, own);
-    if (after !== before) changes.push({ rule, before, after, isDeleted });
+    if (after !== before) changes.push({ file, rule, before, after, isDeleted });
   }
   const conflict = conflictOf(changes);
   return conflict === undefined
@@ -137,8 +130,11 @@ export function applyBaseline(
     if (needed >= allowed) continue;
     const fails = options.isESLint && !isDeleted;
     const command = isError ? 'kafka-transactions check --preset eslint' : 'eslint .';
+    // A hook reverts the fixes of a run that fails, after which there is nothing to prune.
+    const fixes =
+      isError && result.fixed.length > 0 ? ['--dependents', '--fix', ...result.fixed.map(quoted)] : [];
     const advice = fails
-      ? `ESLint fails on that. Run \`${command} --prune-suppressions\`.`
+      ? `ESLint fails on that. Run \`${[command, '--prune-suppressions', ...fixes].join(' ')}\`.`
       : 'Run --prune-suppressions.';
     notes.push({ kind: 'unused-suppression', file, message: `${counts} ${advice}` });
     failsESLint ||= fails;

@@ -1,7 +1,7 @@
 /* Runs the rules on the files that the selection picks. Nothing is written. */
 import { invalidManifestsAbove } from '../../modules/project-root.js';
 import type { SkipReason } from '../../selection/plan.js';
-import { analysisOf, skipReasonOf, usesTypes } from '../../analysis/index.js';
+import { analysisOf, skipReasonOf } from '../../analysis/index.js';
 import plugin from '../../index.js';
 import { realPathOf } from '../../modules/file-system.js';
 import { runnerCommentIn } from '../../modules/runner-comment.js';
@@ -13,22 +13,27 @@ import { nameOf } from '../paths.js';
 import type { Progress } from '../progress.js';
 import { selectedFiles, type Selection } from '../selected-files.js';
 import {
-  contextOf,
   crashOf,
   lintSourceFile,
+  reasonNotToParse,
   skippedFile,
   type LintedFile,
   type SourceFile,
 } from '../source-file.js';
 import { coverageOf, type AnalysedFile } from './coverage.js';
 import { dependentsOf } from './dependents.js';
+import { helperErrors } from './helper-errors.js';
 import { keptProducerNotes, keptProducersIn, type KeptProducer } from './kept-producers.js';
 import { reportOf } from './reports.js';
 import { unsafeFixOf, type CheckResult, type Note, type Report } from './result.js';
 import type { Severities } from './severities.js';
 import { UncheckedTransactions } from './unchecked.js';
+import { unmatchedFileNotes } from './unmatched-files.js';
 
 export interface CheckOptions extends Selection {
+  readonly preset: string;
+  /** The start of the commands that the result suggests. */
+  readonly invocation: string;
   readonly severitiesIn: (file?: SourceFile) => Severities;
   readonly unsafeFixes: boolean;
   /** Whether to check the files that depend on the selected ones too. Those are never fixed. */
@@ -51,14 +56,6 @@ export interface CheckRun {
   readonly comments: readonly Pick<Report, 'file' | 'line' | 'rule'>[];
   /** The files with a report that `--fix` would take. */
   readonly fixable: readonly SourceFile[];
-}
-
-/** Why a file need not be parsed. Without types, the selection reads only the text. */
-function reasonNotToParse(file: SourceFile): SkipReason | undefined {
-  const context = contextOf(file);
-  return usesTypes(context)
-    ? undefined
-    : skipReasonOf({ text: file.text } as LintedFile['sourceCode'], context);
 }
 
 /** @throws UsageError if a path matches nothing, or the configuration is wrong. */
@@ -93,7 +90,9 @@ export async function checkFiles(
     for (const script of scriptsOf(path, configuration))
       if (!isTestFile(script.path, configuration.cwd)) unchecked.add(script);
   };
-  for await (const file of selectedFiles({ ...options, onComponent }, configuration, progress)) {
+  const ignored: string[] = [];
+  const onIgnored = (path: string): void => void ignored.push(path);
+  for await (const file of selectedFiles({ ...options, onComponent, onIgnored }, configuration, progress)) {
     if (typeof file === 'string') errors.push(file);
     else if ('kind' in file) notes.push(file);
     else
@@ -107,6 +106,7 @@ export async function checkFiles(
         errors.push(crashOf(file, error).message);
       }
   }
+  notes.push(...(await unmatchedFileNotes(ignored, configuration)));
   const selectedCount = relevant.length;
   if (options.dependents)
     for await (const file of dependentsOf(options, configuration))
@@ -127,8 +127,8 @@ export async function checkFiles(
     const analysis = analysisOf(sourceCode, context);
     count(file, skipReasonOf(sourceCode, context), linted);
     counts.suppressed += linted.suppressed.length;
-    comments.push(...linted.suppressed.map((message) => reportOf(message, file, linted)));
-    const own = messages.map((message) => reportOf(message, file, linted));
+    comments.push(...linted.suppressed.map((message) => reportOf(message, file, linted, options.invocation)));
+    const own = messages.map((message) => reportOf(message, file, linted, options.invocation));
     reports.push(...own);
     if (analysis) {
       const { sources, footprint } = analysis;
@@ -142,11 +142,25 @@ export async function checkFiles(
       fixable.push(file);
   }
   const footprints = analyses.map(({ footprint }) => footprint);
-  notes.push(...keptProducerNotes(kept, footprints, paths), ...unchecked.notes(footprints));
+  notes.push(
+    ...keptProducerNotes(kept, footprints, paths, options.invocation),
+    ...unchecked.notes(footprints),
+  );
+  for (const error of await helperErrors(footprints, configuration, options.excluded))
+    if (!errors.includes(error)) errors.push(error);
   const coverage = coverageOf(analyses, unchecked.lost);
   const analysed = [...checked.values()].flatMap(({ source }) => (source ? realPathOf(source.path) : []));
   for (const [manifest, reason] of invalidManifestsAbove(analysed, realPathOf(configuration.cwd)))
     errors.push(`${nameOf(manifest, configuration.cwd)}: Cannot read the package's dependencies: ${reason}`);
-  const result = { reports, notes, coverage, files: checked.size, ...counts, fixed: [], errors };
+  const result = {
+    preset: options.preset,
+    reports,
+    notes,
+    coverage,
+    files: checked.size,
+    ...counts,
+    fixed: [],
+    errors,
+  };
   return { result, checked, comments, fixable };
 }

@@ -60,6 +60,8 @@ export async function checkCommand(args: readonly string[], io: Io): Promise<num
   const preset = choice('preset', values.preset, PRESETS);
   const isESLint = preset === 'eslint';
   const options = {
+    preset,
+    invocation: io.invocation,
     paths: positionals.length > 0 ? positionals : ['.'],
     excluded: values['ignore-pattern'],
     dependents: values.dependents,
@@ -83,9 +85,11 @@ export async function checkCommand(args: readonly string[], io: Io): Promise<num
   });
   const progress = progressOn(io);
   const check = (): Promise<CheckRun> => checkFiles(options, configuration, progress).finally(progress.clear);
+  // A commit hook passes --dependents. It cannot commit a pruned suppressions file, so it must not free an entry.
+  const isHook = values.dependents && !values['prune-suppressions'] && recorded.length === 0;
   const run =
     values.fix || values.diff
-      ? await fixFiles(check, options, values.diff)
+      ? await fixFiles(check, options, values.diff, isHook ? baseline : undefined)
       : { ...(await check()), changes: [] };
 
   const eslint = isESLint ? undefined : eslintSetUpOf(io.cwd);

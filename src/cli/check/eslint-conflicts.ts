@@ -1,13 +1,11 @@
 /* Says where a run of `check` with a preset of its own would work against the project's ESLint. */
+import { quoted } from '../invocation.js';
 import type { CountChange } from './baseline.js';
 import { DEFAULT_LOCATION } from './baseline-file.js';
 import type { CheckRun } from './check-files.js';
 import type { ESLintSetUp } from './eslint-set-up.js';
 import type { Note } from './result.js';
 import { isOn } from './severities.js';
-
-const quoted = (argument: string): string =>
-  /^[\w@./:=,-]+$/.test(argument) ? argument : `'${argument.replaceAll("'", "'\\''")}'`;
 
 /** The command line with one option set anew. */
 function commandWith(args: readonly string[], option: string, value: string): string {
@@ -25,16 +23,18 @@ function commandWith(args: readonly string[], option: string, value: string): st
  */
 export function baselineConflict(
   changes: readonly CountChange[],
-  { name, canBePreset, severities, mayHaveSettings, readsSuppressions }: ESLintSetUp,
+  { name, canBePreset, severitiesIn, mayHaveSettings, readsSuppressions }: ESLintSetUp,
   { args, hasSettings }: { readonly args: readonly string[]; readonly hasSettings: boolean },
 ): string | undefined {
   const risky = changes.filter(({ isDeleted }) => !isDeleted);
   if (!readsSuppressions || risky.length === 0) return undefined;
-  const unknown = risky.find(({ rule, before, after }) => after > before && severities?.[rule] !== 'error');
-  const reason = !severities
+  const unknown = risky.find(
+    ({ file, rule, before, after }) => after > before && severitiesIn(file)?.[rule] !== 'error',
+  );
+  const reason = risky.some(({ file }) => !severitiesIn(file))
     ? `${name} may choose other rules or settings than this run`
     : unknown
-      ? `${name} does not make ${unknown.rule} an error`
+      ? `${name} does not make ${unknown.rule} an error in ${unknown.file}`
       : mayHaveSettings && !hasSettings
         ? `${name} has settings that this run lacks`
         : undefined;
@@ -48,10 +48,16 @@ export function baselineConflict(
 }
 
 /** A note for each comment that `check` needs, but that names a rule which ESLint does not run. */
-export function commentNotes({ comments }: CheckRun, { name, severities, canBePreset }: ESLintSetUp): Note[] {
+export function commentNotes(
+  { comments }: CheckRun,
+  { name, severitiesIn, canBePreset }: ESLintSetUp,
+): Note[] {
   const advice = canBePreset ? 'Turn the rule on there, or use --preset eslint.' : 'Turn the rule on there.';
   return comments
-    .filter(({ rule }) => severities && !isOn(severities, rule))
+    .filter(({ file, rule }) => {
+      const severities = severitiesIn(file);
+      return severities && !isOn(severities, rule);
+    })
     .map(({ file, line, rule }) => ({
       kind: 'comment-conflict',
       file,

@@ -2,13 +2,16 @@
  * What the project's ESLint does with the suppressions file and the comments that it shares with `check`. A configuration is executed only
  * on request, so this reads its text, and trusts only what that shows plainly.
  */
-import { join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
+import jsTokens from 'js-tokens';
 import manifest from '../../../package.json' with { type: 'json' };
+import { onceByKey } from '../../cache/memoize.js';
 import { NAMESPACE } from '../../configs/index.js';
 import { foldersUpTo, namesIn, readSource } from '../../modules/file-system.js';
 import { manifestIn } from '../../modules/manifest.js';
 import { installedFolderOf } from '../../modules/packages.js';
 import { nameOf, repositoryOf } from '../paths.js';
+import { scopesOf } from './config-scopes.js';
 import { severitiesOfPreset, type Severities } from './severities.js';
 
 export interface ESLintSetUp {
@@ -16,15 +19,15 @@ export interface ESLintSetUp {
   readonly name: string;
   /** Whether `--preset eslint` may find rules in it. */
   readonly canBePreset: boolean;
-  /** The severities of the plugin's rules; undefined if the text does not show them. */
-  readonly severities: Severities | undefined;
+  /** The severities of the plugin's rules in a file; undefined if the text does not show them. */
+  readonly severitiesIn: (file: string) => Severities | undefined;
   readonly mayHaveSettings: boolean;
   readonly readsSuppressions: boolean;
 }
 
 const FLAT_CONFIG = /^eslint\.config\.[cm]?[jt]s$/;
 const LEGACY_CONFIG = /^\.eslintrc(?:\.(?:c?js|json|ya?ml))?$/;
-const COMMENT = /^\s*(?:\/\/|#).*/gm;
+const YAML_COMMENT = /(?:^|\s)#.*/g;
 /** A relative import or a shared configuration, either of which can add rules and settings. */
 const OTHER_CONFIG =
   /(?:from|require\(|import\(|extends['"]?:)\s*\[?\s*['"](?:\.|[^'"]*config(?<!['"]eslint\/config)(?!-prettier))/;
@@ -38,24 +41,40 @@ const RULE = /kafka-transactions\/((?:no|require|valid)-[\w-]+)['"]?\s*:\s*\[?\s
 /** The fingerprint changes no report. */
 const SETTINGS = /kafka-transactions['"]?\]?\s*:(?!\s*\{\s*(?:fingerprint:[^,}]*,?\s*)?\})/;
 
+function withoutComments(text: string, path: string): string {
+  if (/\.(?:[cm]?[jt]s|json)$/.test(path) || text.trimStart().startsWith('{'))
+    return Array.from(jsTokens(text), ({ type, value }) =>
+      type.endsWith('Comment') ? value.replaceAll(/./g, ' ') : value,
+    ).join('');
+  return text.replaceAll(YAML_COMMENT, '');
+}
+
 /** The plugin's presets that a text uses. Other plugins have presets with the same names. */
-function presetsIn(text: string): { name: string | undefined; isTypeChecked: boolean }[] {
+function presetsIn(text: string): { name: string | undefined; isTypeChecked: boolean; index: number }[] {
   const plugin = PLUGIN_IMPORT.exec(text)?.[1];
   return [...text.matchAll(PRESET)]
     .filter(([, owner]) => [undefined, ')', plugin].includes(owner))
-    .map(([, , name, suffix]) => ({ name, isTypeChecked: suffix !== undefined }));
+    .map(({ 2: name, 3: suffix, index }) => ({ name, isTypeChecked: suffix !== undefined, index }));
 }
 
-function severitiesIn(text: string): Severities | undefined {
-  const presets = new Set(presetsIn(text).map(({ name }) => name));
-  if (presets.size > 1 || (presets.size === 0 && (text.includes(NAMESPACE) || UNKNOWN_PACKAGE.test(text))))
-    return undefined;
+/** @param applies - Whether the code at an offset applies to the file in question, if that is known. */
+function severitiesIn(
+  text: string,
+  applies: (offset: number) => boolean | undefined,
+): Severities | undefined {
+  const [presets, rules] = [presetsIn(text), [...text.matchAll(RULE)]];
+  if (presets.length === 0 && (text.includes(NAMESPACE) || UNKNOWN_PACKAGE.test(text))) return undefined;
+  if ([...presets, ...rules].some(({ index }) => applies(index) === undefined)) return undefined;
+  const names = new Set(presets.filter(({ index }) => applies(index)).map(({ name }) => name));
+  if (names.size > 1) return undefined;
   const severities =
-    presets.size === 0 ? {} : severitiesOfPreset(presets.has('strict') ? 'strict' : 'recommended');
-  const own = Array.from(text.matchAll(RULE), ([, rule = '', level = '']) => {
-    const severity = /^(?:error|2)$/.test(level) ? 'error' : /^(?:warn|1)$/.test(level) ? 'warn' : 'off';
-    return [rule, severity] as const;
-  });
+    names.size === 0 ? {} : severitiesOfPreset(names.has('strict') ? 'strict' : 'recommended');
+  const own = rules
+    .filter(({ index }) => applies(index))
+    .map(([, rule = '', level = '']) => {
+      const severity = /^(?:error|2)$/.test(level) ? 'error' : /^(?:warn|1)$/.test(level) ? 'warn' : 'off';
+      return [rule, severity] as const;
+    });
   return { ...severities, ...Object.fromEntries(own) };
 }
 
@@ -76,9 +95,16 @@ export function eslintSetUpOf(cwd: string): ESLintSetUp | undefined {
   );
   const [file] = files;
   if (!file) return undefined;
-  const text = (readSource(file.path) ?? '').replaceAll(COMMENT, '');
+  const text = withoutComments(readSource(file.path) ?? '', file.path);
   const isComplete = !OTHER_CONFIG.test(text);
-  const severities = isComplete ? severitiesIn(text) : undefined;
+  const severities = isComplete ? severitiesIn(text, () => true) : undefined;
+  // The `overrides` of an .eslintrc are not read.
+  const appliesTo =
+    file.pattern === FLAT_CONFIG ? scopesOf(text) : () => (text.includes('overrides') ? undefined : true);
+  const severitiesOf = (name: string): Severities | undefined => {
+    const relative = nameOf(resolve(cwd, name), dirname(file.path));
+    return isComplete ? severitiesIn(text, (offset) => appliesTo(offset, relative)) : undefined;
+  };
   const hasTypes = presetsIn(text).some(({ isTypeChecked }) => isTypeChecked);
   const mayHavePlugin = severities
     ? Object.keys(severities).length > 0
@@ -86,7 +112,7 @@ export function eslintSetUpOf(cwd: string): ESLintSetUp | undefined {
   return {
     name: nameOf(file.path, cwd),
     canBePreset: file.pattern === FLAT_CONFIG && mayHavePlugin,
-    severities,
+    severitiesIn: onceByKey(severitiesOf),
     mayHaveSettings: !isComplete || hasTypes || SETTINGS.test(text),
     readsSuppressions: readsSuppressions(cwd),
   };

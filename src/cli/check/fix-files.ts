@@ -3,16 +3,19 @@ import plugin from '../../index.js';
 import { refresh } from '../../modules/epoch.js';
 import { lintSourceFile, type SourceFile } from '../source-file.js';
 import { reasonOf } from '../usage-error.js';
+import { allowedIn, type BaselineFile } from './baseline-file.js';
 import type { CheckOptions, CheckRun } from './check-files.js';
 import { replaceFile } from './replace-file.js';
 import { reportOf } from './reports.js';
-import { unsafeFixOf, type Note } from './result.js';
+import { unsafeFixOf, type Note, type Report } from './result.js';
 
 export interface FileChange {
   readonly file: SourceFile;
   readonly text: string;
   /** The suggestions that were taken. Each says what is left to do. */
   readonly notes: readonly Note[];
+  /** The reports on the new text. */
+  readonly remaining: readonly Report[];
 }
 
 const MAX_SUGGESTIONS = 100;
@@ -22,22 +25,23 @@ const MAX_ROUNDS = 5;
 /** The change to a file, or why there is none. Suggestions are verified alone, so the file is linted again after each. */
 function changeOf(
   file: SourceFile,
-  { severitiesIn, unsafeFixes }: CheckOptions,
+  { severitiesIn, unsafeFixes, invocation }: CheckOptions,
   isDryRun: boolean,
+  fixes: (rule: string) => boolean,
 ): FileChange | string {
   if (!file.isUtf8) return `${file.name}: The file is not fixed, because it is not in UTF-8.`;
   const notes: Note[] = [];
   const severities = severitiesIn(file);
   const mark = file.text.startsWith('\uFEFF') ? 1 : 0;
   for (let { text } = file; ;) {
-    const linted = lintSourceFile({ ...file, text }, { rules: plugin.rules, severities, fix: true });
+    const linted = lintSourceFile({ ...file, text }, { rules: plugin.rules, severities, fixes });
     if ('failure' in linted) return `${linted.message} (after a fix, which is not written)`;
     text = linted.output ?? text;
-    const messages = unsafeFixes && notes.length < MAX_SUGGESTIONS ? linted.messages : [];
-    const reports = messages.map((one) => reportOf(one, file, linted));
-    const report = reports.find(unsafeFixOf);
+    const takesSuggestion = unsafeFixes && notes.length < MAX_SUGGESTIONS;
+    const reports = linted.messages.map((one) => reportOf(one, file, linted, invocation));
+    const report = reports.find((one) => takesSuggestion && fixes(one.rule) && unsafeFixOf(one));
     const edit = report && unsafeFixOf(report);
-    if (!edit) return { file, text, notes };
+    if (!edit) return { file, text, notes, remaining: reports };
     text = text.slice(0, mark + edit.range[0]) + edit.text + text.slice(mark + edit.range[1]);
     notes.push({
       kind: 'unsafe-fix',
@@ -46,6 +50,34 @@ function changeOf(
       message: `${isDryRun ? 'Unsafe fix in the patch' : 'Applied an unsafe fix'}: ${edit.description}`,
     });
   }
+}
+
+const errorCount = (reports: readonly Report[], rule: string): number =>
+  reports.filter((report) => report.rule === rule && report.severity === 'error').length;
+
+/**
+ * The change that fixes the new errors of a file, and frees none of its entries in the suppressions file. The entries are only counts, so
+ * where a rule has old and new errors, its fixes are taken only if enough errors remain.
+ */
+function changeBeside(
+  baseline: BaselineFile,
+  file: SourceFile,
+  { result }: CheckRun,
+  changeWith: (fixes: (rule: string) => boolean) => FileChange | string,
+): FileChange | string | undefined {
+  const allowed = allowedIn(baseline, file.name, file.config.namespace);
+  const before = result.reports.filter((report) => report.file === file.name);
+  const freesEntry = ({ remaining }: FileChange): boolean =>
+    [...allowed].some(
+      ([rule, count]) => errorCount(remaining, rule) < Math.min(count, errorCount(before, rule)),
+    );
+  const isUnrecorded = (rule: string): boolean => !allowed.has(rule);
+  const hasNewError = (rule: string): boolean => errorCount(before, rule) > (allowed.get(rule) ?? -1);
+  for (const fixes of [hasNewError, isUnrecorded]) {
+    const change = changeWith(fixes);
+    if (typeof change === 'string' || !freesEntry(change)) return change;
+  }
+  return undefined;
 }
 
 /** Returns the change if it was written, and otherwise why not. */
@@ -59,11 +91,16 @@ function write(change: FileChange): FileChange | string {
   }
 }
 
-/** Fixes what `check` reports. It runs again after the writes, so the result is always about the files as they are on disk. */
+/**
+ * Fixes what `check` reports. It runs again after the writes, so the result is always about the files as they are on disk.
+ *
+ * @param kept - The suppressions file, if its errors are to be left alone.
+ */
 export async function fixFiles(
   check: () => Promise<CheckRun>,
   options: CheckOptions,
   isDryRun: boolean,
+  kept?: BaselineFile,
 ): Promise<CheckRun & { readonly changes: readonly FileChange[] }> {
   const changes: FileChange[] = [];
   const failures = new Map<string, string>();
@@ -71,14 +108,20 @@ export async function fixFiles(
   for (let round = 0; round < MAX_ROUNDS; round++) {
     const files = run.fixable.filter(({ name }) => !failures.has(name));
     // All changes are computed before the first write, so that none depends on the order of the files.
-    for (const [name, change] of files.map(
-      (file) => [file.name, changeOf(file, options, isDryRun)] as const,
-    )) {
+    const planned = files.flatMap((file) => {
+      const changeWith = (fixes: (rule: string) => boolean): FileChange | string =>
+        changeOf(file, options, isDryRun, fixes);
+      const change = kept ? changeBeside(kept, file, run, changeWith) : changeWith(() => true);
+      return change === undefined || (typeof change !== 'string' && change.text === file.text)
+        ? []
+        : { name: file.name, change };
+    });
+    for (const { name, change } of planned) {
       const outcome = isDryRun || typeof change === 'string' ? change : write(change);
       if (typeof outcome === 'string') failures.set(name, outcome);
       else changes.push(outcome);
     }
-    if (isDryRun || files.length === 0) break;
+    if (isDryRun || planned.length === 0) break;
     refresh();
     run = await check();
   }

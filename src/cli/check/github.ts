@@ -1,6 +1,6 @@
 import { NAMESPACE } from '../../configs/index.js';
 import { withVisibleControls } from '../../map/control-characters.js';
-import { noteText, type CheckResult } from './result.js';
+import { noteText, withRecipe, type CheckResult } from './result.js';
 
 /** The runner decodes `%`, CR and LF in a message, and also `:` and `,` in a property. */
 const message = (text: string): string =>
@@ -28,7 +28,7 @@ export function githubText(
     };
     const list = Object.entries(properties).map(([name, value]) => `${name}=${property(String(value))}`);
     // The log shows only the message, so it repeats the place.
-    return `::${severity} ${list.join()}::${message(`${file}:${line}:${column} ${report.message}`)}\n`;
+    return `::${severity} ${list.join()}::${message(`${file}:${line}:${column} ${withRecipe(report)}`)}\n`;
   });
   return [
     ...annotations,

@@ -1,15 +1,16 @@
 import { lineKeyOf } from '../../analysis/line-key.js';
 import type { Analysis, CommitFate, ErrorOutcome, Footprint } from '../../analysis/result.js';
+import type { ClientId } from '../../clients/index.js';
 import { breaksOnFailedEnd } from '../../clients/possible-clients.js';
 import { shortCode } from '../../map/places.js';
 import { realPathOf } from '../../modules/file-system.js';
 import { importersOf } from '../../modules/package-index.js';
 import { projectRootOf } from '../../modules/project-root.js';
 import { runnerCommentIn } from '../../modules/runner-comment.js';
-import { RECIPE_RULE } from '../../rules/recipe-advice.js';
 import { enclosingFunction } from '../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { contextOf, type SourceFile } from '../source-file.js';
+import { recipePointer } from './recipe-pointer.js';
 import type { Note } from './result.js';
 
 /** A commit whose failure leaves its producer in use. */
@@ -18,6 +19,7 @@ export interface KeptProducer {
   readonly line: number;
   /** As the note names it. */
   readonly producer: string;
+  readonly client: ClientId;
   readonly isInjected: boolean;
 }
 
@@ -56,11 +58,11 @@ export function keptProducersIn(source: SourceFile, analysis: Analysis): KeptPro
 
   const all = analysis.entryPoints.flatMap(({ outcomes }) => outcomes);
   return all.flatMap((outcome) => {
-    const { call } = outcome;
+    const { call, client, isInjected } = outcome;
     const isImported = analysis.calleesAt(call).some((callee) => callee.kind === 'function');
     return isImported || !keepsBrokenProducer(outcome, all)
       ? []
-      : { source, line: call.loc.start.line, producer: producerAt(call), isInjected: outcome.isInjected };
+      : { source, line: call.loc.start.line, producer: producerAt(call), client, isInjected };
   });
 }
 
@@ -89,6 +91,7 @@ export function keptProducerNotes(
   kept: readonly KeptProducer[],
   footprints: readonly Footprint[],
   checked: ReadonlySet<string>,
+  invocation: string,
 ): Note[] {
   const commits = footprints.flatMap((footprint) => footprint.commits);
   const first = new Map<string, KeptProducer>();
@@ -97,10 +100,11 @@ export function keptProducerNotes(
     if (one.line < (first.get(key)?.line ?? Infinity) && !isRecoveredByCallers(one, commits, checked))
       first.set(key, one);
   }
-  return Array.from(first.values(), ({ source, line, producer }) => ({
+  return Array.from(first.values(), ({ source, line, producer, client }) => ({
     kind: 'kept-producer',
     file: source.name,
     line,
-    message: `One failed commit can break ${producer} for good, and this code keeps it. Unless every caller then exits, recover as \`kafka-transactions rule ${RECIPE_RULE}\` shows.`,
+    message: `One failed commit can break ${producer} for good, and this code keeps it. Unless every caller then exits, replace it after an error.`,
+    ...recipePointer('page', client, source, invocation),
   }));
 }

@@ -35,7 +35,7 @@ export function printResult(all: CheckResult, { format, patch, output, color }: 
   const isPrinted = output === undefined;
   const paint = painter(isPrinted && wantsColor(color, io));
   const text = {
-    terminal: () => terminalText(result, widthOf(io), paint),
+    terminal: () => terminalText(result, widthOf(io), paint, io.invocation),
     concise: () => conciseText(result, paint),
     json: () => jsonText({ schema: JSON_SCHEMA_VERSION, version: manifest.version, ...all }),
     sarif: () => jsonText(sarifLog(result, pathOf)),

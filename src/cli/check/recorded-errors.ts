@@ -37,8 +37,10 @@ export function errorsAsRecorded(
   );
   if (!source || allowed.size === 0 || isAsRecorded) return undefined;
   const recommended = severitiesOfPreset('recommended');
+  // A replay supersedes other reports only if all rules are on.
+  const needsAll = allowed.has('no-replay-after-commit');
   const rules = Object.keys(plugin.rules).filter(
-    (rule) => allowed.has(rule) || (isOn(recommended, rule) && isOn(severities, rule)),
+    (rule) => needsAll || allowed.has(rule) || (isOn(recommended, rule) && isOn(severities, rule)),
   );
   const linted = lintSourceFile(source, {
     rules: plugin.rules,
@@ -51,9 +53,11 @@ export function errorsAsRecorded(
     column,
   }));
   const counts = countsOf(errors);
-  const hasGrown = [...allowed].some(
-    ([rule, count]) => !isOn(severities, rule) && (counts.get(rule) ?? 0) > count,
+  // The errors of these rules are not in the run, so nothing else compares them with their entries.
+  const unchecked = rules.filter((rule) =>
+    allowed.has(rule) ? severities[rule] !== 'error' : !isOn(severities, rule),
   );
+  const hasGrown = unchecked.some((rule) => (counts.get(rule) ?? 0) > (allowed.get(rule) ?? 0));
   const isSuperseded = ({ rule, line, column }: Report): boolean =>
     rules.includes(rule) &&
     !errors.some((one) => one.rule === rule && one.line === line && one.column === column);

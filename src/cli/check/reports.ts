@@ -4,10 +4,10 @@ import type { Finding } from '../../analysis/result.js';
 import { readSource, realPathOf } from '../../modules/file-system.js';
 import type { Rule } from '../../rules/create-rule.js';
 import { rules, type RuleName } from '../../rules/index.js';
-import { recipeAdviceFor } from '../../rules/recipe-advice.js';
 import { errorNamedIn } from '../../rules/wording.js';
 import { nameOf } from '../paths.js';
 import type { LintedFile, SourceFile } from '../source-file.js';
+import { recipePointerFor } from './recipe-pointer.js';
 import type { Report, Step } from './result.js';
 
 /** The finding from which a rule has made a message. */
@@ -43,14 +43,19 @@ function traceOf(
     });
 }
 
-export function reportOf(message: Linter.LintMessage, file: SourceFile, linted: LintedFile): Report {
+/** @param invocation - The start of the command that prints a recipe. */
+export function reportOf(
+  message: Linter.LintMessage,
+  file: SourceFile,
+  linted: LintedFile,
+  invocation: string,
+): Report {
   const { line, column, endLine = line, endColumn = column, fix, suggestions = [] } = message;
   const rule = message.ruleId?.slice(file.config.namespace.length + 1) ?? '';
   // A comment that names an unknown rule is reported under that name.
   const own = Object.hasOwn(rules, rule) ? rules[rule as RuleName] : undefined;
   const finding = own && findingOf(message, own, linted);
   const { suggest = [], refusal } = (finding && own.offerFor?.(finding)) ?? {};
-  const recipe = finding && recipeAdviceFor(finding);
   return {
     file: file.name,
     line,
@@ -62,7 +67,7 @@ export function reportOf(message: Linter.LintMessage, file: SourceFile, linted: 
     message: message.message,
     source: linted.sourceCode.lines[line - 1] ?? '',
     trace: finding ? traceOf(message, finding, file, linted) : [],
-    ...(recipe !== undefined && { recipe }),
+    ...(finding && recipePointerFor(finding, file, invocation)),
     ...(fix && { fix: { ...fix, description: (finding && own.fixText?.(finding)) ?? '' } }),
     suggestions: suggestions.map((suggestion, index) => ({
       description: suggestion.desc,

@@ -11,7 +11,18 @@ export interface Step extends Pick<Report, 'file' | 'line' | 'column' | 'endColu
   readonly message: string;
 }
 
-export interface Report {
+/** Where to find a program that shows the remedy. */
+export interface RecipePointer {
+  /** A sentence that ends with the command. */
+  readonly recipe: string;
+  readonly recipeCommand: string;
+}
+
+/** A message followed by its pointer, for the formats that have one text. */
+export const withRecipe = ({ message, recipe }: Pick<Report, 'message' | 'recipe'>): string =>
+  recipe === undefined ? message : `${message} ${recipe}`;
+
+export interface Report extends Partial<RecipePointer> {
   readonly file: string;
   readonly line: number;
   readonly column: number;
@@ -26,8 +37,6 @@ export interface Report {
   readonly source: string;
   /** The path of the error, from the operation that fails to the wrong action. Empty for other reports. */
   readonly trace: readonly Step[];
-  /** Where to find a program that shows the remedy, in whole sentences. */
-  readonly recipe?: string;
   readonly fix?: Edit & { readonly description: string };
   /** `--unsafe-fixes` applies the first complete one. Only an editor offers a partial one. */
   readonly suggestions: readonly (Edit & {
@@ -54,7 +63,7 @@ export interface FileCoverage {
 export const UNCHECKED = 'unchecked';
 
 /** Something that the reader should know, but that is no report. */
-export interface Note {
+export interface Note extends Partial<RecipePointer> {
   /** A stable name for programs, in kebab case. */
   readonly kind: string;
   readonly file: string;
@@ -77,9 +86,11 @@ export interface Note {
 
 export const notePlace = ({ file, line }: Note): string => (line === undefined ? file : `${file}:${line}`);
 
-export const noteText = (note: Note): string => `${notePlace(note)}: ${note.message}`;
+export const noteText = (note: Note): string => `${notePlace(note)}: ${withRecipe(note)}`;
 
 export interface CheckResult {
+  /** The value of `--preset`. */
+  readonly preset: string;
   readonly reports: readonly Report[];
   readonly notes: readonly Note[];
   readonly coverage: readonly FileCoverage[];

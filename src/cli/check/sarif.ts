@@ -3,7 +3,7 @@ import manifest from '../../../package.json' with { type: 'json' };
 import { NAMESPACE } from '../../configs/index.js';
 import plugin from '../../index.js';
 import { pageOf } from '../rule-pages.js';
-import { noteText, type CheckResult, type Report, type Step } from './result.js';
+import { noteText, withRecipe, type CheckResult, type Report, type Step } from './result.js';
 import { summaryOf } from './summary.js';
 
 /** In SARIF, square brackets make a link, and braces a placeholder. */
@@ -46,7 +46,7 @@ export function sarifLog(result: CheckResult, pathOf: (file: string) => string):
   const resultOf = (report: Report): object => ({
     ruleId: `${NAMESPACE}/${report.rule}`,
     level: report.severity,
-    message: messageOf(report.message),
+    message: messageOf(withRecipe(report)),
     locations: [locationOf(report, report.endLine)],
     ...(report.trace.length > 0 && {
       codeFlows: [{ threadFlows: [{ locations: report.trace.map(stepOf) }] }],

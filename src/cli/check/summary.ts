@@ -67,7 +67,7 @@ export function summaryOf(result: CheckResult): string[] {
   return [
     ...(fixed.length > 0 ? [`Fixed ${counted(fixed.length, 'file')}.`] : []),
     ...(hasReports || coverage.length > 0 ? [problemsText(result)] : []),
-    coverageText(result, hasReports),
+    `${coverageText(result, hasReports)} Preset: ${result.preset}.`,
     ...(unchecked > 0
       ? [`Could not check transactions in ${counted(unchecked, 'place')}: see the notes.`]
       : []),

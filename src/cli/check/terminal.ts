@@ -2,9 +2,17 @@ import { NAMESPACE } from '../../configs/index.js';
 import { withVisibleControls } from '../../map/control-characters.js';
 import type { Paint } from '../../map/terminal.js';
 import { wrapped } from '../../map/wrap.js';
-import { RECIPE_RULE } from '../../rules/recipe-advice.js';
 import { textOf } from '../output.js';
-import { notePlace, noteText, unsafeFixOf, type CheckResult, type Report, type Step } from './result.js';
+import {
+  notePlace,
+  noteText,
+  unsafeFixOf,
+  withRecipe,
+  type CheckResult,
+  type RecipePointer,
+  type Report,
+  type Step,
+} from './result.js';
 
 const INDENT = '  ';
 const STYLES = { error: 'wrong', warning: 'open' } as const;
@@ -42,6 +50,19 @@ const labelled = (label: string, text: string, width: number, paint: Paint): str
     (line, index) => `${index === 0 ? paint('strong', `${label}:`) : ' '.repeat(label.length + 1)} ${line}`,
   );
 
+/** The command has a line of its own and is never wrapped, so that it can be copied. */
+const recipeLines = (
+  { recipe, recipeCommand }: Partial<RecipePointer>,
+  width: number,
+  paint: Paint,
+): string[] =>
+  recipe === undefined || recipeCommand === undefined
+    ? []
+    : [
+        ...labelled('help', recipe.slice(0, -recipeCommand.length).trimEnd(), width, paint),
+        `      ${withVisibleControls(recipeCommand)}`,
+      ];
+
 /** The numbered steps of a report's trace. The reported code is marked with `^`, and comes first if it is not one of them. */
 function sourceLines(report: Report, width: number, paint: Paint): string[] {
   const trace = report.trace.map((step, index) => ({ ...step, message: `${index + 1}. ${step.message}` }));
@@ -75,12 +96,13 @@ function reportLines(report: Report, width: number, paint: Paint): string[] {
   // A trace shows the cause.
   const message = report.trace.length > 0 ? report.message.replace(/ \(cause: .*\)$/, '') : report.message;
   const [problem, remedy] = partsOf(message);
-  const { recipe, fix, suggestions, noFixReason } = report;
+  const { fix, suggestions, noFixReason } = report;
   const suggestion = unsafeFixOf(report) ?? suggestions[0];
   const body = [
     ...wrapped(problem, width),
     ...sourceLines(report, width, paint),
-    ...[remedy, recipe].flatMap((help) => (help ? labelled('help', help, width, paint) : [])),
+    ...(remedy ? labelled('help', remedy, width, paint) : []),
+    ...recipeLines(report, width, paint),
     ...(fix ? labelled('fix', fix.description, width, paint) : []),
     ...(suggestion
       ? labelled(
@@ -96,17 +118,23 @@ function reportLines(report: Report, width: number, paint: Paint): string[] {
 }
 
 /** Each report with its labelled source lines, then each note with its places. */
-export function terminalText({ reports, notes }: CheckResult, width: number, paint: Paint): string {
-  const page = reports.some(({ recipe }) => recipe) ? RECIPE_RULE : reports[0]?.rule;
+export function terminalText(
+  { reports, notes }: CheckResult,
+  width: number,
+  paint: Paint,
+  invocation: string,
+): string {
+  const rule = reports[0]?.rule;
   const paragraphs = [
     ...reports.map((report) => reportLines(report, width - INDENT.length, paint)),
-    ...Array.from(new Set(notes.map(({ message }) => message)), (message) => [
-      ...labelled('note', message, width, paint),
+    ...Array.from(new Map(notes.map((note) => [withRecipe(note), note])), ([text, first]) => [
+      ...labelled('note', first.message, width, paint),
       ...notes
-        .filter((note) => note.message === message)
+        .filter((note) => withRecipe(note) === text)
         .map((note) => INDENT + withVisibleControls(notePlace(note))),
+      ...recipeLines(first, width - INDENT.length, paint).map((line) => INDENT + line),
     ]),
-    page ? [`To read about a rule: kafka-transactions rule ${withVisibleControls(page)}`] : [],
+    rule ? [withVisibleControls(`To read about a rule: ${invocation} rule ${rule}`)] : [],
   ];
   return paragraphs.map((lines) => (lines.length > 0 ? `${lines.join('\n')}\n\n` : '')).join('');
 }
@@ -115,5 +143,5 @@ export const noteLines = ({ notes }: CheckResult): string[] => notes.map((note) 
 
 /** One line for each report and note. */
 export const conciseText = (result: CheckResult, paint: Paint): string =>
-  result.reports.map((report) => `${headOf(report, paint)} ${textOf([report.message])}`).join('') +
+  result.reports.map((report) => `${headOf(report, paint)} ${textOf([withRecipe(report)])}`).join('') +
   textOf(noteLines(result));

@@ -1,4 +1,4 @@
-/* Chooses the runner, and the package that it takes its types from, by `--client` and the project's package.json. */
+/* Chooses the client of a runner or a recipe, and the package that it imports, by `--client` and the project's package.json. */
 import path from 'node:path';
 import { forksOf } from '../clients/forks.js';
 import { foldersUpTo, isFile } from '../modules/file-system.js';
@@ -8,7 +8,7 @@ import { UsageError } from './usage-error.js';
 
 const withForks = (name: string): readonly [string, ...string[]] => [name, ...forksOf(name)];
 
-/** The packages of each runner. Its source imports the first. */
+/** The packages of each client. The printed modules import the first. */
 const PACKAGES = {
   kafkajs: withForks('kafkajs'),
   confluent: withForks('@confluentinc/kafka-javascript'),
@@ -16,13 +16,13 @@ const PACKAGES = {
   platformatic: withForks('@platformatic/kafka'),
 } as const;
 
-type Client = keyof typeof PACKAGES;
+export type Client = keyof typeof PACKAGES;
 
 const CLIENTS = Object.keys(PACKAGES) as Client[];
 
-export interface RunnerChoice {
+export interface ClientChoice {
   readonly client: Client;
-  /** The package that the runner's source imports. */
+  /** The package that the printed module imports. */
   readonly original: string;
   /** The package that the project has in its place. */
   readonly installed: string;
@@ -41,6 +41,14 @@ function clientPackagesAt(start: string): readonly string[] {
   return folder === undefined ? [] : clientPackagesIn(folder);
 }
 
+/** The clients in the nearest package.json that has any. One that cannot be read has none. */
+export const clientsAt = (start: string): Client[] =>
+  [...foldersUpTo(start, repositoryOf(start))]
+    .map((folder) =>
+      CLIENTS.filter((client) => PACKAGES[client].some((name) => dependenciesIn(folder).has(name))),
+    )
+    .find((clients) => clients.length > 0) ?? [];
+
 function clientOf(asked: string | undefined, packages: readonly string[]): Client {
   const candidates = CLIENTS.filter((client) =>
     asked === undefined ? PACKAGES[client].some((name) => packages.includes(name)) : client === asked,
@@ -56,7 +64,7 @@ function clientOf(asked: string | undefined, packages: readonly string[]): Clien
   throw new UsageError(`${problem} Pass --client ${(only === undefined ? CLIENTS : candidates).join('|')}.`);
 }
 
-export function chooseRunner(asked: string | undefined, cwd: string): RunnerChoice {
+export function chooseClient(asked: string | undefined, cwd: string): ClientChoice {
   const packages = clientPackagesAt(path.resolve(cwd));
   const client = clientOf(asked, packages);
   const [original] = PACKAGES[client];

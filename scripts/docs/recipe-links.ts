@@ -1,0 +1,24 @@
+// The line at the top of each rule's page that links to the recipes.
+
+import { RECIPE_PAGES } from '../../src/cli/recipes.js';
+
+const HEADER_END = '<!-- end auto-generated rule header -->';
+const LABELS = {
+  kafkajs: 'kafkajs',
+  confluent: 'Confluent',
+  rdkafka: 'node-rdkafka',
+  platformatic: 'Platformatic',
+} as const;
+
+const links = Object.entries(LABELS).map(
+  ([client, label]) => `[${label}](../recipes/${RECIPE_PAGES[client as keyof typeof LABELS]})`,
+);
+
+/** Adds the line to the generated header, if the page has one. */
+export const withRecipeLinks = (page: string): string =>
+  page
+    .replace(/^📖 .*\n+/mu, '')
+    .replace(
+      HEADER_END,
+      `📖 Correct programs to copy, which \`kafka-transactions recipe\` prints: ${links.join(', ')}.\n\n${HEADER_END}`,
+    );

@@ -1,0 +1,73 @@
+/* Points a report or a note to the recipe that shows its remedy. A rule's message has no room for that, so `check` adds it. */
+import { dirname } from 'node:path';
+import type { Finding } from '../../analysis/result.js';
+import type { ClientId } from '../../clients/index.js';
+import { clientsAt, type Client } from '../client-choice.js';
+import type { RecipeName } from '../recipes.js';
+import type { SourceFile } from '../source-file.js';
+import type { RecipePointer } from './result.js';
+
+const DESCRIPTIONS: Readonly<Record<RecipeName | 'page', string>> = {
+  publisher: 'For a publisher that queues its calls and replaces its producer',
+  retry: 'For a publisher that retries only errors from before the commit',
+  consumer: 'For a consumer that exits and restarts without duplicates',
+  page: 'For a publisher and a consumer that recover',
+};
+
+/** Whether the remedy is a queue, a new producer or a restart, which no fix writes. */
+function needsRecipe({ kind, detail }: Finding): boolean {
+  if (kind === 'concurrent') return ['requests', 'ticks', 'same-id'].includes(detail);
+  if (kind === 'abort-after-commit' || kind === 'replay') return detail !== 'done';
+  if (kind === 'defunct-reuse') return detail !== 'factory';
+  return ['swallowed', 'futile-retry', 'abort-loop', 'resend', 'missing-rewind'].includes(kind);
+}
+
+function recipeFor({ kind, operation, isInConsumer }: Finding): RecipeName | 'page' {
+  if (isInConsumer || kind === 'missing-rewind') return 'consumer';
+  if (['resend', 'futile-retry', 'replay'].includes(kind)) return 'retry';
+  // A begin or an init outside the callback may still be the start-up of a consumer.
+  return kind === 'swallowed' && ['init', 'begin'].includes(operation) ? 'page' : 'publisher';
+}
+
+/** A producer that is known only by its methods may belong to kafkajs or to Confluent's client. The file's package.json can tell. */
+function clientOf(id: Exclude<ClientId, 'kip-1050'>, { path }: SourceFile): Client | undefined {
+  if (id !== 'kafkajs-like') return id;
+  const clients = clientsAt(dirname(path)).filter((one) => one === 'kafkajs' || one === 'confluent');
+  return clients.length === 1 ? clients[0] : undefined;
+}
+
+function languageFlagOf({ path, text }: SourceFile): string[] {
+  if (/\.[cm]?tsx?$/.test(path)) return [];
+  const isCommonJs = /\brequire\(|\bexports\b/.test(text) && !/^\s*(?:import|export)[\s{*]/m.test(text);
+  return [path.endsWith('.cjs') || isCommonJs ? '--cjs' : '--js'];
+}
+
+/**
+ * The command that prints a recipe for a client, in the language of a file. Undefined for an API that has no recipes.
+ *
+ * @param invocation - The start of the command line.
+ */
+export function recipePointer(
+  name: RecipeName | 'page',
+  id: ClientId,
+  file: SourceFile,
+  invocation: string,
+): RecipePointer | undefined {
+  if (id === 'kip-1050') return undefined;
+  const client = clientOf(id, file);
+  const args = client
+    ? [...(name === 'page' ? [] : [name]), '--client', client, ...languageFlagOf(file)]
+    : ['--help'];
+  const recipeCommand = [invocation, 'recipe', ...args].join(' ');
+  const action = client ? 'run' : 'choose your client from';
+  return { recipe: `${DESCRIPTIONS[name]}, ${action}: ${recipeCommand}`, recipeCommand };
+}
+
+export const recipePointerFor = (
+  finding: Finding,
+  file: SourceFile,
+  invocation: string,
+): RecipePointer | undefined =>
+  finding.hasRunner || !needsRecipe(finding)
+    ? undefined
+    : recipePointer(recipeFor(finding), finding.client, file, invocation);

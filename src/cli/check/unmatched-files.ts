@@ -1,0 +1,44 @@
+/* `--preset eslint`: finds the transactions that go unchecked because the ESLint configuration does not apply the plugin to their files. */
+import { analysisOf } from '../../analysis/index.js';
+import { SETTINGS_KEY } from '../../settings.js';
+import type { Configuration } from '../configuration.js';
+import { parseSourceFile, readSourceFile, reasonNotToParse, type SourceFile } from '../source-file.js';
+import type { Note } from './result.js';
+
+/** The configuration gives such a file no parser with type information. */
+function withoutTypes(file: SourceFile): SourceFile {
+  const settings = { [SETTINGS_KEY]: { ...(file.config.settings[SETTINGS_KEY] as object), types: false } };
+  return { ...file, config: { ...file.config, settings } };
+}
+
+function hasTransaction(file: SourceFile): boolean {
+  if (reasonNotToParse(file)) return false;
+  const parsed = parseSourceFile(file);
+  if ('failure' in parsed) return false;
+  return (analysisOf(parsed.sourceCode, parsed.context)?.sources.length ?? 0) > 0;
+}
+
+/**
+ * A file that the configuration ignores explicitly gets no note.
+ *
+ * @param paths - The files for which the configuration turns on none of the plugin's rules.
+ */
+export async function unmatchedFileNotes(
+  paths: readonly string[],
+  configuration: Configuration,
+): Promise<Note[]> {
+  if (!configuration.needsRules || paths.length === 0) return [];
+  const withDefaults = await configuration.withDefaults();
+  const notes: Note[] = [];
+  for (const path of paths) {
+    const file = await readSourceFile(path, withDefaults);
+    if ('text' in file && hasTransaction(withoutTypes(file)))
+      notes.push({
+        kind: 'unmatched',
+        file: file.name,
+        message:
+          "This file has a transaction that is not checked, because the ESLint configuration turns on none of the plugin's rules for it. Match it in `files`, with a parser if it is TypeScript, or list it in a global `ignores`.",
+      });
+  }
+  return notes;
+}

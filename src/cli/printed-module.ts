@@ -1,0 +1,58 @@
+/* What `runner` and `recipe` share: both print a module that the build has written, for one client and in one of three forms. */
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { chooseClient, javaScriptFlagAt, type ClientChoice } from './client-choice.js';
+import { packageFolder } from './invocation.js';
+import { writeMessages } from './output.js';
+import type { Io } from './terminal-io.js';
+import { UsageError } from './usage-error.js';
+
+export const MODULE_OPTIONS = {
+  client: { type: 'string' },
+  js: { type: 'boolean' },
+  cjs: { type: 'boolean' },
+} as const;
+
+export const MODULE_OPTIONS_HELP = `Options:
+      --client NAME   kafkajs, confluent, rdkafka or platformatic; by default the one in
+                      package.json. confluent is the KafkaJS API of Confluent's client, and
+                      rdkafka also serves its RdKafka API
+      --js            print an ES module instead of TypeScript
+      --cjs           print a CommonJS module instead of TypeScript
+  -h, --help          show this help
+
+Exit codes:
+  0  printed
+  2  invalid usage, or package.json does not tell the client
+`;
+
+export interface ModuleChoice extends ClientChoice {
+  readonly form: 'ts' | 'js' | 'cjs';
+}
+
+export function chooseModule(
+  { client, js, cjs }: { readonly client?: string; readonly js?: boolean; readonly cjs?: boolean },
+  cwd: string,
+): ModuleChoice {
+  if (js && cjs) throw new UsageError('Choose one of --js and --cjs.');
+  return { ...chooseClient(client, cwd), form: js ? 'js' : cjs ? 'cjs' : 'ts' };
+}
+
+/**
+ * A module's text, with the project's own package of the client in its imports.
+ *
+ * @param name - The module's path in dist, without its form.
+ */
+export const moduleText = (name: string, { form, original, installed }: ModuleChoice): string =>
+  readFileSync(path.join(packageFolder(), 'dist', `${name}.${form}.txt`), 'utf8')
+    .replace(`from '${original}'`, `from '${installed}'`)
+    .replace(`require('${original}')`, `require('${installed}')`);
+
+export function noteTypeScript({ form }: ModuleChoice, io: Io): void {
+  const flag = form === 'ts' && javaScriptFlagAt(io.cwd);
+  if (flag)
+    writeMessages(
+      [`note: Printed TypeScript, but this project has no tsconfig.json. For JavaScript, add ${flag}.`],
+      io,
+    );
+}

@@ -1,0 +1,63 @@
+/* `kafka-transactions recipe`: prints one recipe as a module, or a client's page with all three. */
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { packageFolder } from './invocation.js';
+import { parsed } from './options.js';
+import {
+  chooseModule,
+  MODULE_OPTIONS,
+  MODULE_OPTIONS_HELP,
+  moduleText,
+  noteTypeScript,
+  type ModuleChoice,
+} from './printed-module.js';
+import { RECIPE_HEADINGS, RECIPE_NAMES, RECIPE_PAGES, type RecipeName } from './recipes.js';
+import { withoutLocalLinks } from './rule-pages.js';
+import type { Io } from './terminal-io.js';
+import { UsageError } from './usage-error.js';
+
+const RECIPE_HELP = `Usage: kafka-transactions recipe [options] [${RECIPE_NAMES.join('|')}]
+
+Prints a short program that handles every error of a transaction, to copy into your source.
+
+  publisher   queues its calls, and replaces the producer after an error
+  retry       the same, and retries the errors after which nothing can have been committed
+  consumer    consumes, transforms and produces, and exits after an error
+
+Without a name, prints the client's page in Markdown: its pitfalls and all three recipes.
+
+${MODULE_OPTIONS_HELP}`;
+
+const recipeText = (name: RecipeName, choice: ModuleChoice): string =>
+  moduleText(`recipes/${choice.client}.${name}`, choice);
+
+/** A client's page, with its recipes in the chosen form. */
+function pageText(choice: ModuleChoice): string {
+  const page = readFileSync(path.join(packageFolder(), 'docs/recipes', RECIPE_PAGES[choice.client]), 'utf8');
+  const language = choice.form === 'ts' ? 'ts' : 'js';
+  return withoutLocalLinks(page)
+    .split(/^(?=## )/m)
+    .map((section) => {
+      const name = RECIPE_NAMES.find((one) => section.startsWith(`## ${RECIPE_HEADINGS[one]}\n`));
+      return name
+        ? section.replace(/^```ts\n[^]*?^(?=```$)/m, () => `\`\`\`${language}\n${recipeText(name, choice)}`)
+        : section;
+    })
+    .join('');
+}
+
+export function recipeCommand(args: readonly string[], io: Io): number {
+  const { values, positionals } = parsed(args, MODULE_OPTIONS, RECIPE_HELP);
+  const [given, other] = positionals;
+  if (other !== undefined)
+    throw new UsageError(`Unexpected argument '${other}'. Name one recipe, and the client with --client.`);
+  const name = RECIPE_NAMES.find((one) => one === given);
+  if (given !== undefined && !name)
+    throw new UsageError(
+      `There is no recipe '${given}'. The recipes are ${RECIPE_NAMES.join(', ')}. Name the client with --client.`,
+    );
+  const choice = chooseModule(values, io.cwd);
+  io.stdout.write(name ? recipeText(name, choice) : pageText(choice));
+  noteTypeScript(choice, io);
+  return 0;
+}
