@@ -26,8 +26,8 @@ export const noTransactionalSendRetry = createRule({
       advice: finding.hasRunner
         ? "Retry `run()` if its `outcome` is 'aborted'."
         : breaksOnFailedSend(finding.client)
-          ? 'Abort, then retry with a new producer, but never after a failed commit.'
-          : 'Abort, then retry in a new transaction, but never after a failed commit.',
+          ? 'Abort; retry only failed sends with a new producer.'
+          : 'Abort; retry only failed sends in a new transaction.',
     },
   }),
   candidates: singleSend,

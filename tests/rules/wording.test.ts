@@ -74,7 +74,7 @@ it('keeps every message within two sentences and about 200 characters', () => {
     method: '`commitTransaction()`',
     call: '`sendOffsets()` (line 120)',
     error: 'a producer-retriable error such as REQUEST_TIMED_OUT',
-    advice: 'Abort, then retry in a new transaction, but never after a failed commit.',
+    advice: 'Abort; retry only failed sends in a new transaction.',
     place: 'line 120',
     at: 'on line 120',
     remaining: ' A broken producer must still be recreated.',
