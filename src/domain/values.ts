@@ -347,8 +347,10 @@ export class Values {
     return ref;
   }
 
+  /** One call can enter different closures of a function, so its site does not determine the outer scopes of the closures made there. */
   closure(fn: IrFunction, scopes: readonly Site[], site: Site): Closure {
-    return this.#intern<Closure>(`closure ${site.id}`, { kind: 'closure', fn, scopes });
+    const outer = scopes.slice(0, -1).map(({ id }) => id);
+    return this.#intern<Closure>(`closure ${site.id} ${outer.join()}`, { kind: 'closure', fn, scopes });
   }
 
   bound(target: Value, receiver: Value, args: readonly Value[] = []): Bound {

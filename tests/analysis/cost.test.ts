@@ -185,3 +185,26 @@ it('a lazy field that reads the same field of another instance does not overflow
 
   expect(kindsOf(analyse(sourceOf(`${KAFKA_MODULE}\n${text}`, 'link.ts')))).toEqual(['abort-after-commit']);
 });
+
+it('follows a producer that a loop recreates, if a factory promisifies its methods', () => {
+  const stepsWith = (recovery: string): number =>
+    analyse(
+      sourceOf(`import { promisify } from 'node:util';
+      import Kafka from 'node-rdkafka';
+      function open() {
+        const client = new Kafka.Producer({ 'transactional.id': 'meter' });
+        return {
+          begin: promisify(client.beginTransaction).bind(client),
+          commit: promisify(client.commitTransaction).bind(client),
+          close: promisify(client.disconnect).bind(client),
+        };
+      }
+      export async function pump() {
+        for (let producer = open(); ; )
+          try { await producer.begin(); await producer.commit(); }
+          catch { await producer.close().catch(console.warn); ${recovery} }
+      }`),
+    ).budget.spent;
+
+  expect(stepsWith('producer = open();') / stepsWith('return;')).toBeLessThan(3);
+});
