@@ -9,4 +9,5 @@ export const DOUBT_REASONS: Readonly<Record<Reason, UnseenReason>> = {
   [Reason.Escape]: 'unknown-code',
   [Reason.UnknownHandler]: 'unknown-code',
   [Reason.Unsettled]: 'unsettled',
+  [Reason.NeverTrue]: 'error-test',
 };

@@ -1,6 +1,7 @@
 /* The steps that lead to a finding, each at its real place. They come from the sites of the report, and need no further run. */
 import type { Report } from '../checks/check.js';
 import type { FindingKind } from '../checks/finding-kind.js';
+import { assumedBranchOf } from '../checks/never-true.js';
 import { isBefore, userSite } from '../checks/places.js';
 import type { Choice, Fault } from '../domain/errors.js';
 import { contains, isWithin, type Site } from '../domain/sites.js';
@@ -17,6 +18,8 @@ type Step = readonly [site: Site | undefined, message: string];
 /** What the wrong action does, by kind or by kind and detail. The other kinds are not about an error's path. */
 const ACTIONS: Partial<Record<FindingKind | `${FindingKind} ${string}`, string>> = {
   resend: 'the same records are sent again, without an abort',
+  'resend never-true': 'the same records would be sent again, if the test were corrected',
+  'abort-loop never-true': 'the transaction would be aborted again, if the test were corrected',
   'abortable-test': 'this tests for an abortable error',
   'abort-loop': 'the transaction is aborted again',
   swallowed: 'this handler neither passes the error on nor replaces the producer',
@@ -74,19 +77,19 @@ function decidingChoice({ choices, call }: Fault, error: NamedError | undefined)
 /** From the failure to the last handler, and to the test that has chosen the branch. That test may be in an earlier handler. */
 function failureSteps(fault: Fault, error: NamedError | undefined): Step[] {
   const { site, call, handler } = fault;
-  const choice = decidingChoice(fault, error);
+  const neverTrue = fault.choices.find(({ site: test }) => test === assumedBranchOf(fault));
+  const choice = neverTrue ?? decidingChoice(fault, error);
   const subject = call && (SUBJECTS[call.table.operation] ?? `the ${call.table.operation}`);
   const isEarlier =
     choice?.handler && handler && choice.handler.at !== handler.at && !isWithin(handler, choice.handler);
   const first = isEarlier ? choice.handler : handler;
+  const choosing =
+    choice?.side === undefined ? 'the error is classified here' : 'this test chooses the branch';
   const catching = (from: Site, to: Site | undefined): Step[] => [...callsBetween(from, to), [to, CAUGHT]];
   return [
     [site, subject ? `${subject} fails${error ? ` with ${error.name}` : ''}` : 'this throws'],
     ...catching(site, first),
-    [
-      choice?.site,
-      choice?.side === undefined ? 'the error is classified here' : 'this test chooses the branch',
-    ],
+    [choice?.site, neverTrue ? 'this test is never true for that error' : choosing],
     ...(first && first !== handler ? catching(first, handler) : []),
   ];
 }

@@ -5,7 +5,8 @@
 import { dirname, relative, sep } from 'node:path';
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { Report } from '../checks/check.js';
-import { userSite } from '../checks/places.js';
+import { assumedBranchOf } from '../checks/never-true.js';
+import { callFrom, userSite } from '../checks/places.js';
 import { joinChoices } from '../domain/errors.js';
 import { rootOf, type Site } from '../domain/sites.js';
 import { rowsIn, variantsIn } from '../domain/variants.js';
@@ -13,6 +14,7 @@ import type { Location } from '../ir/instructions.js';
 import { isInRunner } from '../kafka/runner.js';
 import { isInherited } from './contracts.js';
 import { decisionsOf } from './decisions.js';
+import { liveTestsBeside, recreatesProducer } from './existing-handling.js';
 import { traceOf } from './finding-trace.js';
 import type { Analysis, Finding, RemoteLocation } from './result.js';
 import type { Environment, Run } from './run-checks.js';
@@ -54,9 +56,13 @@ function merged(reports: readonly Report[], nodes: Nodes): Report[] {
   return [...byKey.values()];
 }
 
-function findingOf(report: Report, nodes: Nodes, { project, consumers, coverage }: Run): Finding | undefined {
+function findingOf(report: Report, nodes: Nodes, run: Run): Finding | undefined {
+  const { project, consumers, coverage } = run;
   const { kind, detail = '', site, client, operation, fault, quoted, producer } = report;
   const node = nodeOf(nodes, site);
+  // No error really gets past a test that is never true.
+  const deadTest = fault && assumedBranchOf(fault);
+  const mask = fault && !deadTest ? fault.mask : 0n;
   const remote = (place: Site | undefined): RemoteLocation | undefined =>
     place && remoteLocationOf(project.linted.file, userSite(place).at);
   return (
@@ -71,8 +77,8 @@ function findingOf(report: Report, nodes: Nodes, { project, consumers, coverage 
       offender: nodeOf(nodes, report.offender),
       related: nodeOf(nodes, report.related),
       handler: nodeOf(nodes, fault?.handler),
-      rows: fault?.call ? rowsIn(fault.call.table, fault.mask) : new Set(),
-      variants: new Set(fault?.call ? variantsIn(fault.call.table, fault.mask) : []),
+      rows: fault?.call ? rowsIn(fault.call.table, mask) : new Set(),
+      variants: new Set(fault?.call ? variantsIn(fault.call.table, mask) : []),
       quoted,
       error: fault?.call && errorIdOf(nodes, fault.site, fault.call.table.operation),
       producer,
@@ -81,6 +87,9 @@ function findingOf(report: Report, nodes: Nodes, { project, consumers, coverage 
       remoteRelated: remote(report.related),
       hasRunner: [report.call, report.related, fault?.begin].some(isInRunner),
       isInConsumer: consumers.has(rootOf(report.call)),
+      recreatesProducer: recreatesProducer(run, report),
+      deadTest: nodeOf(nodes, deadTest && callFrom(fault.handler, deadTest)),
+      liveTests: kind === 'dead-test' ? liveTestsBeside(run, site) : [],
       traceOf: (error) => traceOf(report, error),
       decisions: () => (fault ? decisionsOf(fault, coverage, nodes) : []),
     }

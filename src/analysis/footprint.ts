@@ -1,7 +1,10 @@
 /* What a run has reached in all files, as plain data, so that `check` can compare the runs of different files. */
 import { userSite } from '../checks/places.js';
+import { isOfTransaction, type OperationCall } from '../domain/errors.js';
 import { contains, rootOf, type Site } from '../domain/sites.js';
 import type { Location } from '../ir/instructions.js';
+import { unusableVariants } from '../kafka/effects.js';
+import type { Operation } from '../taxonomy/index.js';
 import { lineKeyOf, locationKey } from './line-key.js';
 import type { Begin, Footprint } from './result.js';
 import type { Run } from './run-checks.js';
@@ -10,17 +13,22 @@ function beginsOf({ operations, continued, project }: Run): Begin[] {
   const all = [...operations.values()];
   const callerOf = (at: Location): string | undefined =>
     project.moduleOf(at.file)?.functions.findLast((fn) => fn.name !== undefined && contains(fn.at, at))?.name;
+  /** A transaction that is stored in a field goes on in another entry point, which does not see its begin. */
+  const continuedElsewhere = ({ producer }: OperationCall): Operation[] =>
+    all.flatMap((call) =>
+      !call.begin && call.producer === producer && isOfTransaction(call) ? call.table.operation : [],
+    );
   return all
     .filter(({ table }) => table.operation === 'begin')
-    .map(({ site }) => ({
-      at: userSite(site).at,
-      entry: rootOf(site).at,
-      calls: site.chain.map(({ at }) => ({ at, caller: callerOf(at) })),
-      operations: [...(continued.get(site) ?? [])],
+    .map((call) => ({
+      at: userSite(call.site).at,
+      entry: rootOf(call.site).at,
+      calls: call.site.chain.map(({ at }) => ({ at, caller: callerOf(at) })),
+      operations: [...(continued.get(call.site) ?? continuedElsewhere(call))],
     }));
 }
 
-function followedCalls({ operations, resolutions, escapes }: Run): Set<string> {
+function followedCalls({ operations, resolutions, escapes, intended }: Run): Set<string> {
   const unknown = new Set([...escapes.keys()].map(userSite));
   const places = new Set([...unknown].map(({ at }) => at));
   // A callback that unknown code is taken to run has the place of that call.
@@ -32,7 +40,10 @@ function followedCalls({ operations, resolutions, escapes }: Run): Set<string> {
   const resolved = [...resolutions].flatMap(([at, all]) =>
     !places.has(at) && all.some(({ kind }) => kind === 'function') ? at : [],
   );
-  return new Set([...leading, ...resolved].map(locationKey));
+  return new Set([
+    ...[...leading, ...resolved].map(locationKey),
+    ...(intended ? followedCalls(intended) : []),
+  ]);
 }
 
 export function footprintOf(run: Run): Footprint {
@@ -40,7 +51,9 @@ export function footprintOf(run: Run): Footprint {
   const commits = [...coverage.entries].flatMap(([entry, { calls }]) => {
     const isKept = new Map<string, boolean>();
     for (const { faults, fate } of fates.filter((record) => record.entry === entry))
-      for (const { site } of faults.filter(({ call }) => call?.table.operation === 'commit')) {
+      for (const { site, call, mask } of faults) {
+        // An abort repairs the producer after the other errors.
+        if (call?.table.operation !== 'commit' || (mask & unusableVariants(call.table)) === 0n) continue;
         const commit = lineKeyOf(userSite(site).at);
         isKept.set(commit, fate === 'kept' || fate === 'closed' || isKept.get(commit) === true);
       }

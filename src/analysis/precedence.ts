@@ -7,6 +7,7 @@ import type { Finding } from './result.js';
 /** For each kind, the kinds that supersede it when both are about the same error. */
 const SUPERSEDED_BY: Partial<Record<FindingKind, readonly FindingKind[]>> = {
   'abort-loop': ['abortable-test'],
+  'dead-test': ['resend', 'abort-loop'],
   'futile-retry': ['resend', 'abort-loop', 'abortable-test'],
   'defunct-reuse': [
     'resend',
@@ -45,7 +46,13 @@ const SUPERSEDED_AT: Partial<Record<FindingKind, (finding: Finding, other: Findi
   'left-open': ({ call }, other) =>
     isOneOf(other, 'invalid-call', 'floating') && other.detail !== 'arguments' && other.call === call,
   outside: ({ related }, other) => other.detail === 'discarded-handle' && other.call === related,
-  floating: ({ call }, other) => other.kind === 'invalid-call' && other.call === call,
+  floating: ({ call, detail }, other) =>
+    other.call === call &&
+    (other.kind === 'invalid-call' ||
+      (detail === 'race' && isOneOf(other, 'resend', 'commit-after-failed-send'))),
+  // One retry may follow both a timer and an error.
+  resend: ({ call, detail }, other) =>
+    detail === 'race' && other.kind === 'resend' && other.detail !== 'race' && other.call === call,
   'missing-rewind': ({ node }, other) => other.kind === 'swallowed' && !isSkip(other) && other.node === node,
   'abort-loop': ({ offender, call }, other) =>
     other.kind === 'abort-after-commit' && other.offender === offender && offender !== call,

@@ -84,6 +84,12 @@ export interface Finding {
   readonly hasRunner: boolean;
   /** The transaction is for consumed records, which are delivered again if their handler throws. */
   readonly isInConsumer: boolean;
+  /** Its entry point replaces the producer after some errors. */
+  readonly recreatesProducer: boolean;
+  /** The test that keeps the mistake from happening because it is never true, or the handler's call of the classifier that has it. */
+  readonly deadTest: TSESTree.Node | undefined;
+  /** For a test that is never true: the other tests of its handler that errors do pass. */
+  readonly liveTests: readonly Pick<ErrorTest, 'property' | 'expected'>[];
   /**
    * The path in the order of execution, with the wrong action last. Empty for a finding that is not about an error's path.
    *

@@ -4,6 +4,7 @@ import type { Check, CheckContext, Report } from '../checks/check.js';
 import type { TestRecord } from '../checks/error-checks.js';
 import { FatalAborts } from '../checks/fatal-aborts.js';
 import { startChecks } from '../checks/index.js';
+import { errorBranches, type ErrorBranch } from '../checks/never-true.js';
 import type { ErrorVariant } from '../clients/index.js';
 import type { OperationCall } from '../domain/errors.js';
 import { rootOf, type Site } from '../domain/sites.js';
@@ -15,7 +16,7 @@ import { runEngine } from '../engine/run.js';
 import type { IrFunction, IrModule, Location } from '../ir/instructions.js';
 import { broadcast } from '../kafka/broadcast.js';
 import { isRedelivering } from '../kafka/consumers.js';
-import { ErrorTests } from '../kafka/error-tests.js';
+import { ErrorTests, type AssumedPasses } from '../kafka/error-tests.js';
 import type { ClientCall, Observer, OperationEvent } from '../kafka/events.js';
 import { KafkaHost } from '../kafka/host.js';
 import type { Assumptions } from '../kafka/inference.js';
@@ -26,6 +27,7 @@ import type { Scope } from '../selection/scope.js';
 import type { Handovers } from '../selection/wiring.js';
 import type { Operation } from '../taxonomy/index.js';
 import { recordEscapes } from './escapes.js';
+import { withIntendedRun } from './intended-run.js';
 import { lateFailures } from './late-failures.js';
 import { producerFates, type FateRecord } from './producer-fates.js';
 import type { Escape } from './result.js';
@@ -63,6 +65,7 @@ export interface Run {
   readonly consumers: ReadonlyMap<Site, IrFunction>;
   readonly escapes: ReadonlyMap<Site, Escape>;
   readonly tests: ReadonlyMap<Location, TestRecord>;
+  readonly branches: ReadonlyMap<string, ErrorBranch>;
   readonly resolutions: ReadonlyMap<Location, readonly Resolution[]>;
   readonly coverage: Coverage;
   readonly budget: Budget;
@@ -72,13 +75,20 @@ export interface Run {
   readonly handovers: Handovers;
   /** The calls whose client was inferred by an earlier run. */
   readonly assumptions: Assumptions;
+  /** The run in which errors have passed the tests that are never true, if there are such tests. */
+  readonly intended?: Run;
+}
+
+export interface RunOptions {
+  readonly extraCheck?: Check | undefined;
+  readonly assumedPasses?: AssumedPasses;
 }
 
 function runOnce(
   module: IrModule,
   environment: Environment,
-  extraCheck: Check | undefined,
   assumptions: Assumptions,
+  { extraCheck, assumedPasses }: RunOptions,
 ): Run & { readonly inferred: Assumptions } {
   const {
     settings,
@@ -114,6 +124,7 @@ function runOnce(
     if (begin) continued.set(begin, new Set(continued.get(begin)).add('abort'));
   };
   const tests = new Map<Location, TestRecord>();
+  const branches = new Map<string, ErrorBranch>();
   const resolutions = new Map<Location, Resolution[]>();
   const resolved = ({ at }: Site, callee: Value, kind: Resolution['kind']): void => {
     if (at.file !== module.file) return;
@@ -134,9 +145,9 @@ function runOnce(
     coverage,
     budget,
     hasContract: onceByKey((begin: Site) => hasContract?.(begin, project) ?? false),
-    isMapping: environment.timelines === true && extraCheck !== undefined,
+    isMapping: environment.timelines === true && extraCheck !== undefined && !assumedPasses,
     createHost(m) {
-      const errorTests = new ErrorTests(settings);
+      const errorTests = new ErrorTests(settings, assumedPasses);
       const fatalAborts = new FatalAborts();
       const context: CheckContext = {
         m,
@@ -146,6 +157,7 @@ function runOnce(
       };
       const checks = [
         ...startChecks(context, tests),
+        errorBranches(context, branches),
         producerFates(context, fates),
         lateFailures(context),
         recordEscapes(context, escapes),
@@ -169,6 +181,7 @@ function runOnce(
     consumers,
     escapes,
     tests,
+    branches,
     resolutions,
     coverage,
     budget,
@@ -188,10 +201,10 @@ const NEED_EXACT_CLIENT: ReadonlySet<Report['kind']> = new Set([
   'concurrent',
 ]);
 
-export function runChecks(module: IrModule, environment: Environment, extraCheck?: Check): Run {
-  const first = runOnce(module, environment, extraCheck, new Map());
+function runWithClients(module: IrModule, environment: Environment, extraCheck?: Check): Run {
+  const first = runOnce(module, environment, new Map(), { extraCheck });
   if (first.inferred.size === 0) return first;
-  const second = runOnce(module, environment, extraCheck, first.inferred);
+  const second = runOnce(module, environment, first.inferred, { extraCheck });
   second.budget.spent += first.budget.spent;
   const clients = new Set(
     [...first.inferred.values()].flatMap((shape) => (shape.is === 'client' ? [shape.client] : [])),
@@ -203,4 +216,12 @@ export function runChecks(module: IrModule, environment: Environment, extraCheck
       ({ kind, client }) => !NEED_EXACT_CLIENT.has(kind) || !clients.has(client) || known.has(client),
     ),
   };
+}
+
+/** @param extraCheck - It watches only what the module really does. */
+export function runChecks(module: IrModule, environment: Environment, extraCheck?: Check): Run {
+  const run = runWithClients(module, environment, extraCheck);
+  return extraCheck || environment.isSearch
+    ? run
+    : withIntendedRun(run, (options) => runOnce(module, environment, run.assumptions, options));
 }

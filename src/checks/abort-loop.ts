@@ -4,7 +4,7 @@ import type { ErrorRecord, Fault } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import { finalAbortVariants } from '../kafka/effects.js';
 import { relationOf } from '../kafka/transitions.js';
-import { certainFaults, reportFault, type Check } from './check.js';
+import { certainOrAssumedFaults, reportFault, type Check } from './check.js';
 import { CleanUpAborts } from './clean-up-aborts.js';
 import { repetitionOf } from './places.js';
 
@@ -18,7 +18,11 @@ export const abortLoop: Check = (context) => {
         if (!error.table || relationOf(error, event) !== 'retry') continue;
         const final = finalAbortVariants(error.table);
         // Whatever a test selects, a second abort is wrong, unless it may select an abort that can be resumed.
-        for (const fault of certainFaults(error, final, final === error.table.raised ? Reason.ErrorTest : 0))
+        for (const fault of certainOrAssumedFaults(
+          error,
+          final,
+          final === error.table.raised ? Reason.ErrorTest : 0,
+        ))
           suspects.push({ error, fault, abort: event.site });
       }
     },

@@ -1,5 +1,6 @@
 /* What a check is, and what the checks have in common. */
 import type { ClientId } from '../clients/index.js';
+import { Reason } from '../domain/doubts.js';
 import type { ErrorRecord, Fault } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import type { Machine } from '../engine/machine.js';
@@ -47,6 +48,14 @@ export function certainFaults(error: ErrorRecord, mask = -1n, harmless = 0): Fau
     .filter((fault) => ((fault.doubt?.reasons ?? 0) & ~harmless) === 0 && (fault.mask & mask) !== 0n)
     .map((fault) => ({ ...fault, mask: fault.mask & mask }));
 }
+
+/** The same, and the faults that are assumed to have passed a test that is never true. Their variants are only stand-ins, so any will do. */
+export const certainOrAssumedFaults = (error: ErrorRecord, mask: bigint, harmless: number): Fault[] => [
+  ...certainFaults(error, mask, harmless),
+  ...certainFaults(error, -1n, harmless | Reason.NeverTrue).filter(
+    ({ doubt }) => doubt?.reason === Reason.NeverTrue,
+  ),
+];
 
 /** The parts of a report that is about a call, and is placed there. */
 export const about = ({ client, operation, site }: Pick<Report, 'client' | 'operation' | 'site'>) =>

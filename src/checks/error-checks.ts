@@ -12,7 +12,15 @@ import type { Observer } from '../kafka/events.js';
 import { isCanonicalName } from '../taxonomy/index.js';
 import type { CheckContext } from './check.js';
 import { callFrom, userSite } from './places.js';
-import { asksForAbortable, asksForFailedSend, isAboutKafka, questionOf, type Question } from './questions.js';
+import {
+  asksForAbortable,
+  asksForFailedSend,
+  isAboutKafka,
+  isOwnField,
+  NAMING,
+  questionOf,
+  type Question,
+} from './questions.js';
 import { hasSecondAbort } from './unreached-abort.js';
 
 export interface TestRecord extends Question {
@@ -24,9 +32,6 @@ export interface TestRecord extends Question {
   canBeTrue: boolean;
   seesOtherErrors: boolean;
 }
-
-/** The fields that say which error it is. */
-const NAMING: ReadonlySet<string> = new Set(['name', 'type', 'code']);
 
 /**
  * Whether a test is false for every error that reaches it. Unless `seesAll`, errors of other operations may reach it too, so it must
@@ -125,11 +130,15 @@ function reportDeadTests(
         // A search through nested errors is not followed to its end.
         !readsProperty(m.project.linted.functions, 'errors') &&
         ![...record.entries].some((entry) => withEscapes.has(entry)));
-    const isOwnField = !NAMING.has(record.property) && m.project.propertyWriters(record.property).length > 0;
     record.seesOtherErrors ||= [...record.faults.values()].some(
       ({ handler }) => handler && m.ownErrorHandlers.has(handler),
     );
-    if (!fault?.call || isOwnField || tests.declaredCategory(record.expected) || !isDead(record, seesAll))
+    if (
+      !fault?.call ||
+      isOwnField(m, record) ||
+      tests.declaredCategory(record.expected) ||
+      !isDead(record, seesAll)
+    )
       continue;
     const { client, operation } = fault.call.table;
     report({

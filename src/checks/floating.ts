@@ -7,12 +7,12 @@ import { fieldNameOf, type Value } from '../domain/values.js';
 import { traitsOf } from '../engine/entry-kinds.js';
 import { errorsIn } from '../engine/error-flow.js';
 import type { Exit, Machine } from '../engine/machine.js';
-import { codeOf } from '../ir/uses.js';
+import { codeOf, instructionsOf } from '../ir/uses.js';
 import { firstSetting } from '../kafka/settings-reader.js';
 import { CLIENT_METHODS } from '../selection/relevance.js';
 import { about, certainFaults, type Check } from './check.js';
 import { outliving } from './exits.js';
-import { userSite } from './places.js';
+import { divergence, userSite } from './places.js';
 
 const isDirect = ({ site, call }: Pending): boolean => site === call.site;
 
@@ -49,6 +49,18 @@ function isDropped(m: Machine, { state, kind, entry }: Exit, pending: Pending): 
   );
 }
 
+/** Whether a commit is pending while its function runs a `finally` block or a disposer, as after `return transaction.commit()`. */
+function isCommitBeforeFinally({ project }: Machine, { call, site }: Pending, close: Site): boolean {
+  const step = divergence(site, close);
+  return (
+    call.table.operation === 'commit' &&
+    step.caller === site.caller &&
+    instructionsOf(project.moduleOf(step.at.file)?.functions ?? [], 'catch').some(
+      ({ isFinally, at }) => isFinally && contains(at, step.at) && !contains(at, site.at),
+    )
+  );
+}
+
 export const floating: Check = ({ m, report }) => {
   const note = ({ site, call }: Pick<Pending, 'site' | 'call'>, detail: string, related: Site): void => {
     report({
@@ -63,6 +75,7 @@ export const floating: Check = ({ m, report }) => {
 
   /** The producers whose sends a commit does not wait for, although their client flushes. */
   const delaying = new Set<Value>();
+  const overtaken = new Map<Site, { readonly pending: Pending; readonly close: Site }>();
   return {
     created({ client, state, settings, created }) {
       const { delaysSends = [] } = profileOf(client).behaviour;
@@ -75,7 +88,12 @@ export const floating: Check = ({ m, report }) => {
       if (pending?.call.table.operation === 'begin' && CLIENT_METHODS.includes(fieldNameOf(callee) ?? ''))
         note(pending, 'never-awaited', pending.call.site);
     },
-    operation({ state, site, operation, producer, client }) {
+    operation({ state, site, operation, producer, client, session: { overdue } }) {
+      if (operation === 'close' && state.errors.length === 0)
+        for (const pending of state.pending)
+          if (pending.call.producer === producer && isCommitBeforeFinally(m, pending, site))
+            overtaken.set(pending.site, { pending, close: site });
+      if (operation === 'commit' && overdue) note({ site: overdue.site, call: overdue }, 'race', site);
       if (operation !== 'commit' || state.errors.length > 0) return;
       if (profileOf(client).behaviour.commitFlushes && !delaying.has(producer)) return;
       for (const pending of state.pending)
@@ -97,6 +115,10 @@ export const floating: Check = ({ m, report }) => {
       for (const pending of kind === 'exit' ? [] : state.pending)
         if (isDropped(m, exit, pending) && !outliving(m, exit).has(pending.promise))
           note(pending, isDirect(pending) ? 'never-awaited' : 'dropped', pending.call.site);
+    },
+    // Last, so that a commit whose promise is dropped is reported as such.
+    finish() {
+      for (const { pending, close } of overtaken.values()) note(pending, 'before-close', close);
     },
   };
 };

@@ -27,6 +27,7 @@ import { replay } from './replay.js';
 import { resend } from './resend.js';
 import { rivalRunners } from './rival-runners.js';
 import { skippedRecovery } from './skipped-recovery.js';
+import { staleOffsets } from './stale-offsets.js';
 import { swallowed } from './swallowed.js';
 import { unabortedCommit } from './unaborted-commit.js';
 import { unfinishedBatch } from './unfinished-batch.js';
@@ -55,6 +56,7 @@ const CHECKS: readonly Check[] = [
   rawOffset,
   missingRewind,
   missingOffsets,
+  staleOffsets,
   unfinishedBatch,
   concurrent,
   rivalRunners,

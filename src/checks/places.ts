@@ -61,9 +61,11 @@ export function outsideHelper(m: Machine, step: Site, site: Site): Site {
 /** What makes an operation run again after a fault: a loop, a call that leads back, or the second call itself. */
 export function repetitionOf(m: Machine, error: ErrorRecord, fault: Fault, site: Site): Site {
   const isInHandler = fault.handler && isWithin(site, fault.handler);
+  // The loop of `records.map(send)` has ended before a later statement sends a record again.
+  const loop = error.loop && isWithin(site, error.loop) ? error.loop : undefined;
   return outsideHelper(
     m,
-    error.loop ?? (isInHandler ? callFrom(fault.handler, site) : divergence(fault.site, site)),
+    loop ?? (isInHandler ? callFrom(fault.handler, site) : divergence(fault.site, site)),
     site,
   );
 }

@@ -1,9 +1,25 @@
 /* Reads a test of an error as a question: which field is compared with what, and whether that can only concern a Kafka producer. */
+import { LIBRDKAFKA_CODES } from '../clients/codes/librdkafka.js';
 import { isFlag } from '../clients/index.js';
 import { fieldNameOf, isErrorPath, nameIn, shapeOf, type Term, type Value } from '../domain/values.js';
-import { maskOf, variantsIn, variantTable, type VariantTable } from '../domain/variants.js';
+import {
+  effectOfCategory,
+  maskOf,
+  variantsIn,
+  variantTable,
+  type Effect,
+  type VariantTable,
+} from '../domain/variants.js';
+import type { Machine } from '../engine/machine.js';
 import { classNameOf } from '../kafka/evaluation.js';
-import { categoryOf, isRowId, rowByProtocolCode, rowByProtocolName } from '../taxonomy/index.js';
+import {
+  categoryOf,
+  isRowId,
+  rowByProtocolCode,
+  rowByProtocolName,
+  type Operation,
+  type RowId,
+} from '../taxonomy/index.js';
 
 /** What a test asks of an error. */
 export interface Question {
@@ -44,6 +60,47 @@ export function questionOf(test: Term): Question | undefined {
     expected: primitiveOf(other.args[0]),
     names: 'missing',
   };
+}
+
+/** The tests of which a condition needs one to be true: those of `list.includes(error.code)`, or else the condition itself. */
+export const alternativesOf = (condition: Term): Term[] =>
+  condition.op === 'any' ? condition.args.filter((test) => test.kind === 'term') : [condition];
+
+/** The fields that say which error it is. */
+export const NAMING: ReadonlySet<string> = new Set(['name', 'type', 'code']);
+
+/** Whether the project itself sets the field that a test reads. */
+export const isOwnField = ({ project }: Machine, { property }: Question): boolean =>
+  !NAMING.has(property) && project.propertyWriters(property).length > 0;
+
+function rowNamedBy(expected: Question['expected']): RowId | undefined {
+  if (typeof expected === 'number') return rowByProtocolCode(expected)?.id;
+  if (typeof expected !== 'string') return undefined;
+  return isRowId(expected) ? expected : rowByProtocolName(expected.replace(/^ERR_/, ''))?.id;
+}
+
+/** The fields, classes, texts and patterns that a test mentions. A known code stands for its name. */
+export function wordsIn(test: Value): string {
+  if (test.kind === 'constant') {
+    const local = Object.entries(LIBRDKAFKA_CODES).find(([, code]) => code === test.value)?.[0];
+    return local ?? rowNamedBy(primitiveOf(test)) ?? String(test.value);
+  }
+  return test.kind === 'term' ? [classNameOf(test) ?? '', ...test.args.map(wordsIn)].join(' ') : '';
+}
+
+const EFFECT_WORDS: readonly (readonly [RegExp, Effect])[] = [
+  [/queue.?full/i, 'before-send'],
+  [/abort/i, 'abortable'],
+  [/fenc|fatal/i, 'recoverable'],
+  [/timed?.?out|(?<!non.?)retr[iy]/i, 'retriable'],
+];
+
+/** The kind of error that a test asks for, judging by its words. */
+export function effectAskedFor(test: Term, operation: Operation): Effect | undefined {
+  const row = rowNamedBy(questionOf(test)?.expected);
+  if (row) return effectOfCategory[categoryOf(row, operation)];
+  const words = wordsIn(test);
+  return EFFECT_WORDS.find(([pattern]) => pattern.test(words))?.[1];
 }
 
 /** How programs spell the flags of Kafka's errors, rightly or not. */
@@ -90,12 +147,6 @@ export function asksForFailedSend({ property, expected }: Question, abort: Varia
 export function asksForAbortable({ property, expected }: Question): boolean {
   if (expected === undefined || expected === true)
     return property === 'isTxnRequiresAbort' || property === 'abortable';
-  if (expected === false) return false;
-  const row =
-    typeof expected === 'number'
-      ? rowByProtocolCode(expected)?.id
-      : isRowId(expected)
-        ? expected
-        : rowByProtocolName(expected.replace(/^ERR_/, ''))?.id;
+  const row = rowNamedBy(expected);
   return row !== undefined && categoryOf(row, 'abort') === 'producer-abortable';
 }

@@ -1,6 +1,6 @@
 /*
- * A retriable error of a send, or of sendOffsets, leads to the same records being sent again in the same transaction. Misses resends of a
- * failed subset.
+ * A retriable error of a send, of sendOffsets or of a commit, or a timer that wins a race against a send, leads to the same records being sent
+ * again in the same transaction. Misses resends of a failed subset.
  */
 import { Reason } from '../domain/doubts.js';
 import { has, newStatus, variantsOf, type ErrorRecord, type Fault } from '../domain/errors.js';
@@ -9,12 +9,12 @@ import { maskOf, type VariantTable } from '../domain/variants.js';
 import { errorsWhere, mark } from '../engine/error-flow.js';
 import { retriableVariants } from '../kafka/effects.js';
 import type { OperationEvent } from '../kafka/events.js';
-import { hasAdvanced, isResent } from '../kafka/records.js';
+import { hasAdvanced, isResent, repeatsOverdueSend } from '../kafka/records.js';
 import { relationOf } from '../kafka/transitions.js';
-import { certainFaults, reportFault, type Check } from './check.js';
-import { repetitionOf } from './places.js';
+import { about, certainOrAssumedFaults, reportFault, type Check } from './check.js';
+import { divergence, outsideHelper, repetitionOf } from './places.js';
 
-/** The attempt after a failed sendOffsets has tested a counter, flag or collection, which may record what was already sent. */
+/** The attempt after a failed sendOffsets or commit has tested a counter, flag or collection, which may record what was already sent. */
 const MAY_RESUME = newStatus();
 
 /** The faults of a failed send whose records are sent again. */
@@ -25,43 +25,57 @@ function failedSends(event: OperationEvent, error: ErrorRecord, table: VariantTa
     Reason.SharedFlag |
     Reason.Progress |
     (variantsOf(error) & maskOf(table, 'before-send') ? 0 : Reason.ErrorTest);
-  return certainFaults(error, retriableVariants(table), harmless).filter((fault) =>
+  return certainOrAssumedFaults(error, retriableVariants(table), harmless).filter((fault) =>
     isResent(event, error, fault),
   );
 }
 
-/** The faults of a failed sendOffsets after which records that the transaction already has are sent again. */
-function failedOffsets(event: OperationEvent, error: ErrorRecord, table: VariantTable): Fault[] {
+/** The faults of a failed sendOffsets or commit after which records that the transaction already has are sent again. */
+function failedLaterCalls(event: OperationEvent, error: ErrorRecord, table: VariantTable): Fault[] {
   const { payload } = event;
   if (!payload || relationOf(error, event) !== 'continuation') return [];
   // An index may go on where it was, and the next input may give an equal record.
   const mayBeNew = hasFlag(payload, Flag.Counter) || (hasAdvanced(error) && payload.roots.length === 0);
   if (mayBeNew || has(error, MAY_RESUME)) return [];
-  return certainFaults(error, retriableVariants(table), Reason.ErrorTest).filter((fault) =>
+  return certainOrAssumedFaults(error, retriableVariants(table), Reason.ErrorTest).filter((fault) =>
     isResent(event, error, fault),
   );
 }
 
+const isLaterCall = (table: VariantTable | undefined): boolean =>
+  table?.operation === 'sendOffsets' || table?.operation === 'commit';
+
 export const resend: Check = (context) => ({
   branched(state, test, { loopExit }) {
     if (loopExit || test.kind === 'constant' || !hasFlag(test, PROGRESS | Flag.Shared)) return;
-    const retried = errorsWhere(state, ({ table, loop }) => table?.operation === 'sendOffsets' && !!loop);
+    const retried = errorsWhere(state, ({ table, loop }) => isLaterCall(table) && !!loop);
     mark(state, retried, MAY_RESUME);
   },
   operation(event) {
     const { state, site, operation } = event;
     if (operation !== 'send') return;
+    const { overdue } = event.session;
+    if (overdue && repeatsOverdueSend(event))
+      context.report({
+        ...about({ ...overdue.table, site: overdue.site }),
+        kind: 'resend',
+        detail: 'race',
+        site: outsideHelper(context.m, divergence(overdue.site, site), site),
+        offender: site,
+        related: overdue.site,
+      });
     for (const error of state.errors) {
       const { table } = error;
       if (!table || error.abort) continue;
-      const isOffsets = table.operation === 'sendOffsets';
-      for (const fault of (isOffsets ? failedOffsets : failedSends)(event, error, table))
+      const isLater = isLaterCall(table);
+      const later = table.operation === 'commit' ? 'commit' : 'offsets';
+      for (const fault of (isLater ? failedLaterCalls : failedSends)(event, error, table))
         reportFault(context, fault, {
           kind: 'resend',
-          detail: isOffsets ? 'offsets' : fault.site.at === site.at ? 'loop' : 'handler',
+          detail: isLater ? later : fault.site.at === site.at ? 'loop' : 'handler',
           site: repetitionOf(context.m, error, fault, site),
           offender: site,
-          related: isOffsets ? site : fault.site,
+          related: isLater ? site : fault.site,
         });
     }
   },

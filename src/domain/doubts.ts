@@ -17,6 +17,8 @@ export const Reason = {
   UnknownHandler: 16,
   /** The path waits for a promise that the error may have left unsettled. */
   Unsettled: 32,
+  /** The error is assumed to pass a test that is never true. Only a run that follows what the author meant has such paths. */
+  NeverTrue: 64,
 } as const;
 
 export type Reason = (typeof Reason)[keyof typeof Reason];

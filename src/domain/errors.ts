@@ -45,6 +45,8 @@ export interface OperationCall {
   readonly producer: Value;
   /** Where its transaction began, if on this path. */
   readonly begin: Site | undefined;
+  /** The identity of the records of a send. */
+  readonly payload?: Term | undefined;
 }
 
 export const isOfTransaction = ({ table }: OperationCall): boolean =>

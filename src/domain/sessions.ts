@@ -1,6 +1,7 @@
 /* The typestate of a producer and of its current transaction. A producer without a session is in an unknown state. */
 import type { ClientId } from '../clients/index.js';
 import type { Doubt } from './doubts.js';
+import type { OperationCall } from './errors.js';
 import type { Site } from './sites.js';
 import type { Term, Value } from './values.js';
 
@@ -18,6 +19,8 @@ export interface Session {
   readonly end: Site | undefined;
   /** The records sent in the transaction. */
   readonly payloads: readonly Term[];
+  /** A send or sendOffsets that has lost a race against a timer, and is still pending. */
+  readonly overdue?: OperationCall | undefined;
   /** Unknown code has received the handle and may have ended the transaction. */
   readonly isEscaped: boolean;
   /** A branch on the progress of the work could not be decided, so that this path may not be a real one. */
@@ -49,6 +52,7 @@ export const hasEnded = ({ phase }: Session): boolean => phase === 'committed' |
 export function sessionKey(session: Session): string {
   if (session.isClosed)
     return `${session.producer.id} closed${session.phase === 'committed' ? ' committed' : ''};`;
-  const sites = isActive(session) ? `${session.begin?.id ?? ''} ${session.end?.id ?? ''}` : '';
+  const overdue = session.overdue ? `${session.overdue.site.id}/${session.overdue.payload?.id ?? ''}` : '';
+  const sites = isActive(session) ? `${session.begin?.id ?? ''} ${session.end?.id ?? ''} ${overdue}` : '';
   return `${session.producer.id} ${session.phase} ${session.setup ?? ''} ${sites} ${Number(session.isEscaped)};`;
 }

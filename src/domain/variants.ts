@@ -12,7 +12,7 @@ import { categoryOf, rowOf, type Category, type Operation, type RowId } from '..
 /** What an error means for the transaction and the producer. `before-send`: back-pressure, nothing was sent. */
 export type Effect = 'retriable' | 'abortable' | 'recoverable' | 'configuration' | 'before-send';
 
-const effectOfCategory: Readonly<Record<Category, Effect>> = {
+export const effectOfCategory: Readonly<Record<Category, Effect>> = {
   'producer-retriable': 'retriable',
   'producer-refresh-retriable': 'retriable',
   'producer-abortable': 'abortable',

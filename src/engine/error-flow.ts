@@ -132,6 +132,9 @@ export function age(state: State, root: Term, mark: Term = root): void {
   for (const session of state.sessions)
     if (session.phase === 'committed' && session.payloads.some(isDerived))
       state.putSession({ ...session, payloads: session.payloads.filter((sent) => !isDerived(sent)) });
+  for (const { overdue, ...session } of state.sessions.filter((one) => one.overdue))
+    if (overdue?.payload && isDerived(overdue.payload))
+      state.putSession({ ...session, overdue: { ...overdue, payload: undefined } });
   state.updateErrors((error) =>
     error.aged.includes(mark) ? error : { ...error, aged: [...error.aged, mark] },
   );

@@ -91,11 +91,16 @@ function awaitUnknown(
 /** Once the user's code has waited for an operation's promise, the chains on it that are fulfilled no longer count as pending. */
 export function settleChains(m: Machine, state: State, promise: Value): void {
   const call = m.operationOf.get(promise);
-  if (call)
-    state.pending = state.pending.filter(
-      (one) => one.call.site !== call.site || (one.promise.kind === 'promise' && one.promise.isRejected),
-    );
+  if (!call) return;
+  state.pending = state.pending.filter(
+    (one) => one.call.site !== call.site || (one.promise.kind === 'promise' && one.promise.isRejected),
+  );
+  const session = state.sessionOf(call.producer);
+  if (session?.overdue?.site === call.site) state.putSession({ ...session, overdue: undefined });
 }
+
+/** The field of a deferred promise that is never fulfilled. */
+export const ONLY_REJECTS = '$onlyRejects';
 
 export function awaitValue(m: Machine, state: State, value: Value, position: Position): Outcome[] {
   m.events.awaited(state, value, position);
@@ -109,7 +114,10 @@ export function awaitValue(m: Machine, state: State, value: Value, position: Pos
     if (object.items[0]) return awaitValue(m, state, object.items[0], position);
     // It may never settle, if the error was what should have settled it.
     if (object.isOpen) doubt(state, caughtErrors(state), position.site, Reason.Unsettled);
-    return awaitUnknown(m, state, value, position, !object.isExact);
+    const outcomes = awaitUnknown(m, state, value, position, !object.isExact);
+    const failures = outcomes.filter(({ isThrow }) => isThrow);
+    // A path that follows no further failure must still go on.
+    return object.fields.has(ONLY_REJECTS) && failures.length > 0 ? failures : outcomes;
   }
   // A model's thenable has the promise that it stands for in this field.
   const wrapped = object?.fields.get('$promise');

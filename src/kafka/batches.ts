@@ -16,7 +16,7 @@ function ownerOf(value: Value | undefined, name: string): Value | undefined {
   return field?.kind === 'term' && fieldNameOf(field) === name ? field.args[0] : undefined;
 }
 
-const isBatchPayload = (shape: ReturnType<typeof shapeOf>): boolean =>
+export const isBatchPayload = (shape: ReturnType<typeof shapeOf>): boolean =>
   shape?.is === 'client' && shape.type === 'batchPayload';
 
 /** Whether an entry point is a consumer's `eachBatch`. */
@@ -28,6 +28,10 @@ const isBatch = (value: Value | undefined): boolean => isBatchPayload(shapeOf(ow
 export const isBatchRecords = (value: Value | undefined): boolean => isBatch(ownerOf(value, 'messages'));
 
 export const isHighWatermark = (value: Value): boolean => isBatch(ownerOf(value, 'highWatermark'));
+
+/** Whether a value is the function `uncommittedOffsets` of a batch. */
+export const isUncommittedOffsets = (value: Value): boolean =>
+  isBatchPayload(shapeOf(ownerOf(value, 'uncommittedOffsets')));
 
 /** Whether the arguments of a call hold a value that passes a test, or that is computed from one. */
 export function derivesFrom(

@@ -223,14 +223,15 @@ export class ClientCalls {
     const { state, site } = invocation;
     const session = this.#sessionOf(event);
     const table = (this.lastTable = variantTable(client, operation, style, this.#excludedReleases(client)));
+    const payload = operation === 'send' ? payloadOf(m.values, event) : undefined;
     const call: OperationCall = {
       site,
       table,
       method: event.runner ? 'run' : event.name,
       producer,
       begin: operation === 'begin' ? site : session.begin,
+      payload,
     };
-    const payload = operation === 'send' ? payloadOf(m.values, event) : undefined;
     if (payload) this.#sends.add(site);
     const full: OperationEvent = {
       m,

@@ -1,6 +1,6 @@
 /* Splits the set of variants that an error can be by a condition on it. */
 import { Reason, withDoubt } from '../domain/doubts.js';
-import { joinChoices, type ErrorRecord } from '../domain/errors.js';
+import { joinChoices, type ErrorRecord, type Fault } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import type { Term } from '../domain/values.js';
@@ -16,10 +16,16 @@ export interface Answers {
   readonly no: bigint;
 }
 
+/** The variants of a fault that are let through a branch although they fail its test. */
+export type AssumedPasses = (condition: Term, site: Site, fault: Fault) => bigint;
+
 export class ErrorTests {
   readonly #answers = new Map<string, Answers>();
 
-  constructor(private readonly settings: Settings) {}
+  constructor(
+    private readonly settings: Settings,
+    private readonly assumedPasses?: AssumedPasses,
+  ) {}
 
   /** The category that the settings give to an error code or a class name. */
   declaredCategory(name: unknown): Category | undefined {
@@ -58,12 +64,16 @@ export class ErrorTests {
         const isChoice = condition.op !== 'nullish' && yes !== (error.table?.all ?? 1n);
         const faults = error.faults.flatMap((before) => {
           const [certain, undecided] = [before.mask & (holds ? yes : no), before.mask & ~(yes | no)];
-          const chosen = { site, side: holds, mask: certain | undecided, handler: before.handler };
+          const assumed = holds ? no & (this.assumedPasses?.(condition, site, before) ?? 0n) : 0n;
+          const chosen = { site, side: holds, mask: certain | undecided | assumed, handler: before.handler };
           const fault = isChoice ? { ...before, choices: joinChoices(before.choices, [chosen]) } : before;
           return [
             ...(certain ? [certain === fault.mask ? fault : { ...fault, mask: certain }] : []),
             ...(undecided
               ? [{ ...fault, mask: undecided, doubt: withDoubt(fault.doubt, site, Reason.ErrorTest, holds) }]
+              : []),
+            ...(assumed
+              ? [{ ...fault, mask: assumed, doubt: withDoubt(fault.doubt, site, Reason.NeverTrue) }]
               : []),
           ];
         });

@@ -12,7 +12,7 @@ import type { Machine } from '../engine/machine.js';
 import { isModelCode } from '../modules/project.js';
 import type { ClientCall, Observer, OperationEvent } from './events.js';
 
-type Send = Pick<OperationEvent, 'm' | 'payload' | 'site'>;
+type Send = Pick<OperationEvent, 'm' | 'payload' | 'site' | 'isRoutine'>;
 
 /** How a record is delivered is not part of what it is. */
 const IGNORED_FIELDS: ReadonlySet<string> = new Set([
@@ -124,6 +124,12 @@ export const isSamePayload = (payload: Term | undefined, error: ErrorRecord, fau
   (error.table?.operation === 'send' ? fault.payloads[0] === payload : fault.payloads.includes(payload)) &&
   !isAged(payload, error);
 
+/** Whether a send carries the records of one that has lost a race against a timer. Records that hold only the time are new each time. */
+export const repeatsOverdueSend = ({ payload, session }: OperationEvent): boolean =>
+  payload !== undefined &&
+  payload === session.overdue?.payload &&
+  (hasData(payload) || readingsIn(payload).length === 0);
+
 /** Whether the path has taken another element of a collection, or another record, since the error. */
 export const hasAdvanced = ({ aged }: ErrorRecord): boolean =>
   aged.some(({ op }) => op === 'advanced' || op === 'consumed');
@@ -163,10 +169,37 @@ function isRecomputed({ m, payload, site }: Send, error: ErrorRecord, fault: Fau
   );
 }
 
+/** A value in which all elements of a collection are alike: `records[i]` equals the `record` of `records.map((record) => ...)`. */
+function withoutPositions(values: Values, value: Value): Value {
+  if (value.kind !== 'term' || value.args.length === 0) return value;
+  const args = value.args.map((arg) => withoutPositions(values, arg));
+  const isElement = value.op === 'element' || value.op === 'index';
+  return isElement ? values.term('element', args.slice(0, 1)) : values.reapplied(value, args);
+}
+
+/** Whether a send that only follows a failure takes an element of the collection that an earlier loop has sent, as after `Promise.allSettled`. */
+function isElementResent(
+  { m, payload, site, isRoutine }: Send,
+  { loop }: ErrorRecord,
+  fault: Fault,
+): boolean {
+  const [failed] = fault.payloads;
+  if (!payload || !failed || isRoutine || !loop || isWithin(site, loop)) return false;
+  return (
+    failed.roots.some(({ op }) => op === 'element') &&
+    withoutPositions(m.values, payload) === withoutPositions(m.values, failed)
+  );
+}
+
 /** Whether a send repeats a failed one: with the same records, or in its handler with some of them. */
 export function isResent(send: Send, error: ErrorRecord, fault: Fault): boolean {
   const { payload, site } = send;
-  if (isSamePayload(payload, error, fault) || isRecomputed(send, error, fault)) return true;
+  if (
+    isSamePayload(payload, error, fault) ||
+    isRecomputed(send, error, fault) ||
+    isElementResent(send, error, fault)
+  )
+    return true;
   const [failed] = fault.payloads;
   if (
     !payload ||

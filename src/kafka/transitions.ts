@@ -147,12 +147,13 @@ function nextSession(
           setup: session.isEscaped || session.setup !== 'new' ? undefined : 'new',
           end: undefined,
           payloads: [],
+          overdue: undefined,
           isEscaped: false,
           doubt: undefined,
           isClosed: false,
         }
       : session;
-  if (phase) return { ...session, phase, end: site, isEscaped: false, doubt: undefined };
+  if (phase) return { ...session, phase, end: site, overdue: undefined, isEscaped: false, doubt: undefined };
   return operation === 'send' && payload
     ? { ...session, payloads: joinPayloads(session.payloads, [payload]) }
     : session;

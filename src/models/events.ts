@@ -10,6 +10,7 @@ import { STOPPED } from '../engine/second-call.js';
 import { forgetAssignedFlags } from '../engine/shared-state.js';
 import { callUnknown, isRelevant } from '../engine/unknown-calls.js';
 import { computing } from './intrinsics.js';
+import { noteTimer } from './races.js';
 
 /** The site at which a function runs that a call has received. */
 export const activationOf = (callback: Value, site: Site): Site =>
@@ -84,6 +85,7 @@ const timer =
       const args = isInterval || name.endsWith('setTimeout') ? rest.slice(1) : rest;
       return callDetached(m, callback, call, args).map(({ state }) => returning(state, handle));
     }
+    if (name.endsWith('setTimeout')) noteTimer(m, call.state, callback, rest.slice(1));
     const repeating = durationOf(rest[0]) >= LONGEST_TRANSACTION ? 'listener' : 'interval';
     register(m, callback, call, isInterval ? repeating : 'detached');
     return [returning(call.state, handle)];

@@ -2,7 +2,7 @@
 import { cell } from '../domain/heap.js';
 import { digest, isTracked, reachable } from '../domain/reachability.js';
 import { returning, type Outcome } from '../domain/state.js';
-import { Flag, isNullish, rootsOf, type Value } from '../domain/values.js';
+import { Flag, isNullish, nameIn, rootsOf, type Value } from '../domain/values.js';
 import { allocate, append, elementsOf } from '../engine/collections.js';
 import { endPath } from '../engine/limits.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
@@ -70,8 +70,9 @@ export const INTRINSICS: ReadonlyMap<string, Native> = new Map<string, Native>([
       const [object, pair] = [state.get(list), state.heap.get(value)];
       const key = pair?.kind === 'list' && pair.items.length === 2 ? pair.items[0] : undefined;
       // The next `[key, value]` pair is allocated at the same site, so this one is moved.
-      const item =
-        pair && key?.kind === 'constant' ? allocate(m, state, site.child(key, site.at), pair) : value;
+      const name =
+        key?.kind === 'constant' ? key : nameIn(key, 'position') === undefined ? undefined : pair?.items[1];
+      const item = pair && name ? allocate(m, state, site.child(name, site.at), pair) : value;
       if (object) state.set(list, append(object, item));
       return list;
     }),

@@ -1,13 +1,17 @@
 /* Promises. */
 import { Reason } from '../domain/doubts.js';
-import { heapObject } from '../domain/heap.js';
+import { heapObject, withField } from '../domain/heap.js';
+import { contains } from '../domain/sites.js';
 import { returning, throwing } from '../domain/state.js';
+import type { Value } from '../domain/values.js';
 import { allocate } from '../engine/collections.js';
 import { doubt, errorsIn, onThrow } from '../engine/error-flow.js';
-import { innerCall, type Native } from '../engine/machine.js';
-import { awaitValue, observe, settleChains, toPromise } from '../engine/promises.js';
+import { innerCall, type Machine, type Native } from '../engine/machine.js';
+import { awaitValue, observe, ONLY_REJECTS, settleChains, toPromise } from '../engine/promises.js';
 import { escape } from '../engine/unknown-calls.js';
+import { instructionsOf } from '../ir/uses.js';
 import { computing } from './intrinsics.js';
+import { RACE_NATIVES } from './races.js';
 
 export const PROMISE_SOURCE = `
 async function then(onFulfilled, onRejected) {
@@ -58,6 +62,15 @@ async function race(promises) {
   let first;
   for (const promise of promises) {
     observe(waitedFor(promise));
+    // An operation that fails after it has lost looks the same as one that succeeds.
+    if (!first || hasFailed(promise) || (!hasFailed(first.promise) && choose())) first = { promise };
+  }
+  return finishRace(promises, first.promise);
+}
+async function any(promises) {
+  let first;
+  for (const promise of promises) {
+    observe(waitedFor(promise));
     if (!first || choose()) first = { promise };
   }
   return await first.promise;
@@ -75,7 +88,12 @@ function withResolvers() {
   const promise = new Promise((a, b) => ([resolve, reject] = [a, b]));
   return { promise, resolve, reject };
 }
-async function sleep() {}
+async function sleep(delay, value) {
+  return value;
+}
+async function immediate(value) {
+  return value;
+}
 `;
 
 export const PROMISE_MODELS: Readonly<Record<string, string>> = {
@@ -85,14 +103,25 @@ export const PROMISE_MODELS: Readonly<Record<string, string>> = {
   'Promise.all': 'all',
   'Promise.allSettled': 'allSettled',
   'Promise.race': 'race',
-  'Promise.any': 'race',
+  'Promise.any': 'any',
   'Promise.withResolvers': 'withResolvers',
   'util:promisify': 'promisify',
   'bluebird:promisify': 'promisify',
   promisified: 'promisified',
   'timers/promises:setTimeout': 'sleep',
-  'timers/promises:setImmediate': 'sleep',
+  'timers/promises:setImmediate': 'immediate',
 };
+
+/** Whether an executor takes `reject` and never uses `resolve`, as in `(_, reject) => setTimeout(reject, 2000)`. */
+function onlyRejects({ project }: Machine, executor: Value | undefined): boolean {
+  if (executor?.kind !== 'closure' || executor.fn.parameterNames.length !== 2) return false;
+  const { at, parameterNames } = executor.fn;
+  const code = project.moduleOf(at.file)?.functions.filter((fn) => contains(at, fn.at));
+  return (
+    code !== undefined &&
+    !instructionsOf(code, 'read').some(({ variable }) => variable.name === parameterNames[0])
+  );
+}
 
 /** `new Promise(executor)` gives a settled promise if the executor settles it, and otherwise a deferred object. */
 const construct: Native = (m, call) => {
@@ -119,7 +148,11 @@ const construct: Native = (m, call) => {
     const [executor] = call.args;
     const canReject =
       operation !== undefined || executor?.kind !== 'closure' || executor.fn.parameters.length !== 1;
-    after.set(deferred, { ...object, isOpen: operation !== undefined, isExact: !canReject });
+    const unsettled = { ...object, isOpen: operation !== undefined, isExact: !canReject };
+    after.set(
+      deferred,
+      onlyRejects(m, executor) ? withField(unsettled, ONLY_REJECTS, values.constant(true)) : unsettled,
+    );
     return returning(after, deferred);
   });
 };
@@ -154,6 +187,7 @@ const settled = (isRejected: boolean): Native =>
   });
 
 export const PROMISE_NATIVES: ReadonlyMap<string, Native> = new Map([
+  ...RACE_NATIVES,
   ['Promise', construct],
 
   ['bluebird:', construct],

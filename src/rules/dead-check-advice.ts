@@ -1,7 +1,13 @@
 /* What to write instead of an error check that is never true. */
 import type { Finding } from '../analysis/result.js';
 import { isAlternative } from '../syntax/alternatives.js';
-import { neverOccurs, variantsInAnyStyle, type ErrorLayer, type ErrorVariant } from '../clients/index.js';
+import {
+  constantsOf,
+  neverOccurs,
+  variantsInAnyStyle,
+  type ErrorLayer,
+  type ErrorVariant,
+} from '../clients/index.js';
 import { nearSpelling, rowNamed, similarTable } from '../fixes/rules/no-dead-error-check.js';
 import { categoryOf, type RowId } from '../taxonomy/index.js';
 import { errorSpellingOf, type ErrorSpelling } from './error-spelling.js';
@@ -21,12 +27,36 @@ const flagMatching = (finding: Finding, meaning: RegExp | undefined): string | u
     .flatMap(({ layers: [{ fields }] }) => Object.entries(fields))
     .find(([name, value]) => value === true && meaning?.test(name))?.[0];
 
-function checkFor({ field, name, on }: ErrorSpelling, property: string): string {
-  if (field === 'class') return `Check for \`${name}\`.`;
-  const value = field === 'code' ? `\`${name}\`` : `'${name}'`;
+/** Whether the handler already has a working test of a field, for a value or its constant if one is given. */
+function isChecked({ liveTests, client }: Finding, field: string, value?: string | number): boolean {
+  const code = constantsOf(client).find(([name]) => name === value)?.[1];
+  return liveTests.some(
+    ({ property, expected }) =>
+      property === field && (value === undefined || expected === (code ?? value) || expected === value),
+  );
+}
+
+const covered = (spelling: string): string => `Remove it: the handler already checks ${spelling}.`;
+
+function checkFor(finding: Finding, { field, name, on }: ErrorSpelling, property: string): string {
+  const value = field === 'code' || field === 'class' ? `\`${name}\`` : `'${name}'`;
+  if (isChecked(finding, field === 'class' ? 'instanceof' : field, name)) return covered(`for ${value}`);
+  if (field === 'class') return `Check for ${value}.`;
   if (on === 'inner') return `Use \`findBy('${field}', ${value})\`.`;
   if (on === 'cause') return `Check \`cause.${field}\` for ${value}.`;
   return field === property ? `Check for ${value}.` : `Check \`${field}\` for ${value}.`;
+}
+
+const checkFlag = (finding: Finding, flag: string): string =>
+  isChecked(finding, flag) ? covered(`\`${flag}\``) : `Check \`${flag}\`.`;
+
+/** Advice for a check whose branch makes it wrong, or not enough, to correct the check. */
+export function branchAdvice({ detail }: Finding): string | undefined {
+  if (detail === 'repeats')
+    return 'Remove the check instead of correcting it: the retry that it guards would be wrong.';
+  return detail === 'recovers'
+    ? 'Recover by default, not only from the errors that a check lists.'
+    : undefined;
 }
 
 /** Advice for a flag that is never set. */
@@ -36,11 +66,12 @@ export function flagAdvice(finding: Finding, flag: string): string {
     finding,
     FLAG_MEANINGS.find((meaning) => meaning.test(flag)),
   );
-  if (own !== undefined && own !== flag) return `Check \`${own}\`.`;
+  if (own !== undefined && own !== flag) return checkFlag(finding, own);
   const { field } = errorSpellingOf('ProducerFencedException', client, operation) ?? {};
-  return (field === 'code' || field === 'type') && neverOccurs(client, flag, true)
-    ? `Check \`${field}\` instead.`
-    : REMOVE;
+  if ((field !== 'code' && field !== 'type') || !neverOccurs(client, flag, true)) return REMOVE;
+  return isChecked(finding, field)
+    ? `Remove it, and rely on the check of \`${field}\`.`
+    : `Check \`${field}\` instead.`;
 }
 
 /** Advice for a table of codes that does not exist, given as `Table.CONSTANT`. */
@@ -59,6 +90,7 @@ export function valueAdvice(finding: Finding, property: string, value: string | 
   // The spelling is right, but an earlier check has taken these errors.
   if (variants.some(({ layers }) => matches(layers[0])))
     return 'Move the check before the wider one, or remove it.';
+  if (isChecked(finding, property, value)) return covered('the nested error for it');
   if (variants.some(({ layers }) => matches(layers[1])))
     return isClass ? "Check the error's `cause`." : `Check \`cause.${property}\`.`;
   if (variants.some(({ inner }) => inner?.some(matches))) return 'Search the nested errors with `findBy()`.';
@@ -69,14 +101,15 @@ export function valueAdvice(finding: Finding, property: string, value: string | 
     near ?? (own?.field === property && own.on !== 'cause' && own.on !== 'inner' ? own.name : undefined);
   if (meant !== undefined && isAlternative(finding.node, meant))
     return `Remove it: the same check already covers '${meant}'.`;
-  if (near !== undefined) return `Check for '${near}'.`;
+  if (near !== undefined)
+    return isChecked(finding, property, near) ? covered(`for '${near}'`) : `Check for '${near}'.`;
   return (row && rowAdvice(finding, row, property)) ?? REMOVE;
 }
 
 function rowAdvice(finding: Finding, row: RowId, property: string): string | undefined {
   const { client, operation } = finding;
   const spelling = errorSpellingOf(row, client, operation);
-  if (spelling) return checkFor(spelling, property);
+  if (spelling) return checkFor(finding, spelling, property);
   const flag = categoryOf(row, operation) === 'producer-abortable' && flagMatching(finding, /abort/i);
-  return flag ? `Check \`${flag}\`.` : undefined;
+  return flag ? checkFlag(finding, flag) : undefined;
 }

@@ -9,8 +9,9 @@ function messageIdOf({
   kind,
   client,
   detail,
-}: Finding): 'abortableTest' | 'sharedTest' | 'again' | 'anyClient' | 'ended' {
+}: Finding): 'abortableTest' | 'sharedTest' | 'again' | 'anyClient' | 'ended' | 'neverTrue' {
   if (kind === 'abortable-test') return detail === 'shared' ? 'sharedTest' : 'abortableTest';
+  if (detail === 'never-true') return 'neverTrue';
   if (profileOf(client).behaviour.stuckAfterFailedEnd) return 'ended';
   return breaksOnFailedEnd(client) ? 'anyClient' : 'again';
 }
@@ -33,6 +34,8 @@ export const noAbortableHandlingAroundAbort = createRule({
       anyClient: 'This repeats {{call}} even after {{error}}. Abort once, and {{recover}} if that fails.',
       ended:
         '{{client}} rejects a second abort once {{call}} has failed, even with {{error}}. {{Recover}} instead.',
+      neverTrue:
+        '{{client}} raises no error from {{call}} that passes the check, so its retry never runs. Remove the retry instead of correcting the check: a second abort cannot succeed.',
       removeBranch: 'Remove the check and its branch.{{remaining}}',
       abortOnce: 'Remove the retry, and abort once.{{remaining}}',
     },

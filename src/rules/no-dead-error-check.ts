@@ -1,23 +1,25 @@
 import type { Finding } from '../analysis/result.js';
 import { liveTest } from '../fixes/rules/no-dead-error-check.js';
 import { createRule, type Message } from './create-rule.js';
-import { flagAdvice, tableAdvice, valueAdvice } from './dead-check-advice.js';
+import { branchAdvice, flagAdvice, tableAdvice, valueAdvice } from './dead-check-advice.js';
 
 function messageOf(
   finding: Finding,
 ): Message<'runnerError' | 'deadClass' | 'deadFlag' | 'deadValue' | 'missingConstant' | 'throws'> {
   const { property = '', spelling = '', missing } = finding.quoted ?? {};
   if (finding.detail === 'runner') return { messageId: 'runnerError' };
-  if (property === 'throws') return { messageId: 'throws', data: { advice: tableAdvice(finding, spelling) } };
+  const advice = branchAdvice(finding);
+  if (property === 'throws')
+    return { messageId: 'throws', data: { advice: advice ?? tableAdvice(finding, spelling) } };
   if (spelling === 'true' || spelling === property)
-    return { messageId: 'deadFlag', data: { advice: flagAdvice(finding, property) } };
+    return { messageId: 'deadFlag', data: { advice: advice ?? flagAdvice(finding, property) } };
   const isNumber = /^-?\d+$/.test(spelling);
   return {
     messageId:
       missing !== undefined ? 'missingConstant' : property === 'instanceof' ? 'deadClass' : 'deadValue',
     data: {
       literal: isNumber || spelling === 'false' ? spelling : `'${spelling}'`,
-      advice: valueAdvice(finding, property, isNumber ? Number(spelling) : spelling),
+      advice: advice ?? valueAdvice(finding, property, isNumber ? Number(spelling) : spelling),
     },
   };
 }

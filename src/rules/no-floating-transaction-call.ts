@@ -16,6 +16,9 @@ export const noFloatingTransactionCall = createRule({
         'The promise from {{method}} is never awaited, so there is no transaction to use yet. Await it and use the result.',
       beforeEnd:
         'The promise from {{call}} can still be pending at the commit {{at}}, so a failure is noticed too late. Await it before committing.',
+      race: 'If the timer wins the race, {{call}} is still pending at the commit {{at}}. Treat the timeout as a failure, and do not commit.',
+      beforeClose:
+        'The promise from {{method}} is still pending when the producer is closed {{at}}, so the commit can be lost. Await it before the function returns.',
       dropped:
         'This drops the promise from {{call}}, so the code continues even if it fails. Await or return it.',
       unhandled:

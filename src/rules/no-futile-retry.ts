@@ -1,5 +1,5 @@
 import { createRule } from './create-rule.js';
-import { RESTART, wordsOf } from './wording.js';
+import { restartAdvice, wordsOf } from './wording.js';
 
 export const noFutileRetry = createRule({
   name: 'no-futile-retry',
@@ -20,8 +20,8 @@ export const noFutileRetry = createRule({
     data: {
       ...wordsOf(finding, finding.detail === 'endless' ? undefined : 'application-recoverable'),
       advice: finding.isInConsumer
-        ? RESTART
-        : 'Exit, or retry errors from before the commit with a new producer.',
+        ? restartAdvice(finding)
+        : `${finding.recreatesProducer ? 'Retry' : 'Exit, or retry'} errors from before the commit with a new producer.`,
     },
   }),
 });

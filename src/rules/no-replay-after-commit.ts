@@ -1,4 +1,5 @@
 import { createRule } from './create-rule.js';
+import { restartAdvice } from './wording.js';
 
 export const noReplayAfterCommit = createRule({
   name: 'no-replay-after-commit',
@@ -12,7 +13,7 @@ export const noReplayAfterCommit = createRule({
       inDoubt:
         'This can duplicate records: the commit {{at}} may have succeeded despite {{error}}. Retry only after errors before the commit, and pass this one on.',
       redelivered:
-        'This can duplicate records: the commit {{at}} may have succeeded despite {{error}}, and a throw delivers them again. Exit, and restart from the committed offsets.',
+        'This can duplicate records: the commit {{at}} may have succeeded despite {{error}}, and a throw delivers them again. {{advice}}',
       done: 'This can duplicate records: it resends them after the commit {{at}} has succeeded. Move the code that follows the commit out of the retry.',
       runInDoubt:
         "This can duplicate records: {{call}} may have committed despite {{error}}. Retry only if the error's `outcome` is 'aborted'.",
@@ -23,8 +24,13 @@ export const noReplayAfterCommit = createRule({
     },
   },
   kinds: ['replay'],
-  message({ detail, hasRunner }) {
-    if (detail === 'redelivered') return { messageId: hasRunner ? 'runRedelivered' : 'redelivered' };
+  message(finding) {
+    const { detail, hasRunner, recreatesProducer } = finding;
+    const advice = recreatesProducer
+      ? 'Recreate the consumer too, so that it restarts from the committed offsets.'
+      : restartAdvice(finding);
+    if (detail === 'redelivered')
+      return { messageId: hasRunner ? 'runRedelivered' : 'redelivered', data: { advice } };
     if (detail === 'done') return { messageId: hasRunner ? 'runDone' : 'done' };
     return { messageId: hasRunner ? 'runInDoubt' : 'inDoubt' };
   },

@@ -1,6 +1,7 @@
-import { breaksOnFailedSend } from '../clients/possible-clients.js';
+import { breaksOnFailedEnd, breaksOnFailedSend } from '../clients/possible-clients.js';
 import { singleSend } from '../fixes/rules/no-transactional-send-retry.js';
 import { createRule } from './create-rule.js';
+import { wordsOf } from './wording.js';
 
 export const noTransactionalSendRetry = createRule({
   name: 'no-transactional-send-retry',
@@ -16,6 +17,11 @@ export const noTransactionalSendRetry = createRule({
         'This resends the records of {{call}} in the same transaction after {{error}}, which can duplicate them. {{advice}}',
       offsets:
         'This repeats the send {{at}} in the same transaction after {{error}} from {{call}}, which duplicates its records. Repeat only {{method}}.',
+      commit:
+        'This repeats the send {{at}} without an abort after {{error}} from {{call}}, which may have committed its records. {{afterCommit}}',
+      race: 'This resends the records of {{call}} after a timer has won the race. That call is still pending, so this can duplicate them. {{advice}}',
+      neverTrue:
+        '{{client}} raises no error from {{call}} that passes the check, so its retry never runs. Remove the retry instead of correcting the check: a resend can duplicate records.',
       sendOnce: 'Remove the retry, and send once.{{remaining}}',
     },
   },
@@ -23,6 +29,9 @@ export const noTransactionalSendRetry = createRule({
   message: (finding, ofDetail) => ({
     messageId: ofDetail ?? 'handler',
     data: {
+      afterCommit: breaksOnFailedEnd(finding.client)
+        ? `${wordsOf(finding).Recover} instead.`
+        : 'Repeat only the commit.',
       advice: finding.hasRunner
         ? "Retry `run()` if its `outcome` is 'aborted'."
         : breaksOnFailedSend(finding.client)

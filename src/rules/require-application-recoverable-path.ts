@@ -2,7 +2,7 @@ import { surfaced } from '../fixes/rules/require-application-recoverable-path.js
 import { listedErrorsOf } from '../syntax/listed-errors.js';
 import { createRule } from './create-rule.js';
 import { WHOLE_HANDLER_MESSAGES } from './whole-handler-messages.js';
-import { RESTART } from './wording.js';
+import { restartAdvice } from './wording.js';
 
 export const requireApplicationRecoverablePath = createRule({
   name: 'require-application-recoverable-path',
@@ -29,13 +29,14 @@ export const requireApplicationRecoverablePath = createRule({
     },
   },
   kinds: ['swallowed'],
-  message({ detail, node, rows, isInConsumer }) {
+  message(finding) {
+    const { detail, node, rows, isInConsumer, recreatesProducer } = finding;
     if (detail === 'skipped') return { messageId: 'skipped' };
     const isSkipped = detail === 'listed' && rows.has('unknown') && listedErrorsOf(node).lacksDefault;
-    const usual = `${isSkipped ? 'For those, recreate' : 'Recreate'} the producer and rethrow, or exit.`;
+    const usual = `${isSkipped ? 'For those, recreate' : 'Recreate'} the producer and rethrow${recreatesProducer ? '' : ', or exit'}.`;
     return {
       messageId: isSkipped ? 'noDefault' : 'swallowed',
-      data: { advice: isInConsumer ? RESTART : usual },
+      data: { advice: isInConsumer ? restartAdvice(finding) : usual },
     };
   },
   candidates: surfaced,

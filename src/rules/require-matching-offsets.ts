@@ -11,6 +11,8 @@ export const requireMatchingOffsets = createRule({
     messages: {
       missing:
         'This sends output of a consumed record, but the transaction begun {{at}} never gets its offset, so a restart can duplicate the output. Call {{methods}} before the commit.',
+      unresolved:
+        "`uncommittedOffsets()` has only resolved offsets, so this commits none of the current batch, and a restart duplicates its output. Send the batch's last offset plus one.",
       watermark:
         "`highWatermark` is the end of the partition, not of the batch, so this commits records that were never processed. Send the batch's last offset plus one.",
       unfinished:
@@ -19,7 +21,7 @@ export const requireMatchingOffsets = createRule({
   },
   kinds: ['missing-offsets', 'unfinished-batch'],
   message: ({ kind, client, hasRunner }, ofDetail) => {
-    if (kind === 'unfinished-batch') return { messageId: ofDetail ?? 'unfinished' };
+    if (ofDetail || kind === 'unfinished-batch') return { messageId: ofDetail ?? 'unfinished' };
     // The runner promisifies librdkafka's method under another name.
     const names =
       hasRunner && client === 'rdkafka'

@@ -1,9 +1,10 @@
 /* The phrases that fill the placeholders of the rules' messages. */
 import type { Finding, NamedError, RemoteLocation } from '../analysis/result.js';
-import { methodsOf, profileOf } from '../clients/index.js';
+import { methodsOf, profileOf, type ErrorVariant } from '../clients/index.js';
+import { categoryOfVariant } from '../domain/variants.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
 import { lastNameOf } from '../syntax/static-name.js';
-import { categoryOf, type Category, type RowId } from '../taxonomy/index.js';
+import type { Category, RowId } from '../taxonomy/index.js';
 import { errorNameAmong } from './error-spelling.js';
 
 /** The errors that most readers have met. A message names the first that applies. */
@@ -23,13 +24,20 @@ export function errorPhrase(
   { rows, variants, client, operation }: Pick<Finding, 'rows' | 'variants' | 'client' | 'operation'>,
   about?: Category,
 ): string {
-  const familiar = [...FAMILIAR.filter((row) => rows.has(row)), ...rows];
-  const candidates = [...familiar.filter((row) => categoryOf(row, operation) === about), ...familiar];
-  const nameOf = (row: RowId | 'unknown'): string | undefined =>
-    row === 'unknown' ? undefined : errorNameAmong(variants, row, client, operation);
+  // A client may give an error another category than that of its row.
+  const categoryIn = (variant: ErrorVariant): Category =>
+    categoryOfVariant(profileOf(client), variant, operation);
+  const familiar = [...FAMILIAR, ...rows].flatMap((row) => [...variants].filter((one) => one.row === row));
+  const candidates = [...familiar.filter((one) => categoryIn(one) === about), ...familiar];
+  const nameOf = (variant: ErrorVariant): string | undefined => {
+    const { row } = variant;
+    if (row === 'unknown' || row === 'local') return undefined;
+    const alike = [...variants].filter((one) => one.row === row && categoryIn(one) === categoryIn(variant));
+    return errorNameAmong(alike, row, client, operation);
+  };
   const example = candidates.find(nameOf) ?? candidates[0];
   if (example === undefined) return 'an error';
-  const [category, name] = [categoryOf(example, operation), nameOf(example)];
+  const [category, name] = [categoryIn(example), nameOf(example)];
   const phrase = `${/^[aeiou]/.test(category) ? 'an' : 'a'} ${category} error`;
   return name === undefined ? phrase : `${phrase} such as ${name}`;
 }
@@ -58,8 +66,15 @@ function methodOf({ client, operation, call, remoteCall, method }: Finding): str
 const placeOf = (node: TSESTree.Node, remote: RemoteLocation | undefined): string =>
   remote ? `${remote.file}:${remote.line}` : `line ${node.loc.start.line}`;
 
-/** The advice for a consumer whose producer is broken. */
-export const RESTART = 'Exit, and restart from the committed offsets.';
+/** What to do about a broken producer. A consumer must go back to the committed offsets, or it repeats a commit that is in doubt. */
+function recoveryFor({ isInConsumer, recreatesProducer }: Finding): string {
+  if (!isInConsumer) return 'recreate the producer';
+  return recreatesProducer ? 'recreate both clients' : 'exit the process';
+}
+
+/** The same for a consumer, as a sentence. */
+export const restartAdvice = ({ recreatesProducer }: Finding): string =>
+  `${recreatesProducer ? 'Recreate both clients' : 'Exit'}, and restart from the committed offsets.`;
 
 /** The placeholders that all messages can use, besides those of {@link Finding.quoted}. */
 export interface Words extends Record<string, string> {
@@ -69,7 +84,7 @@ export interface Words extends Record<string, string> {
   readonly call: string;
   /** See {@link errorPhrase}. */
   readonly error: string;
-  /** What to do about a broken producer. A consumer that only recreates it would repeat a commit that is in doubt. */
+  /** See {@link recoveryFor}. */
   readonly recover: string;
   /** The same, as the start of a sentence. */
   readonly Recover: string;
@@ -91,7 +106,7 @@ export function wordsOf(finding: Finding, about?: Category): Words {
   const { label } = profileOf(finding.client);
   const remote = finding.remoteRelated ?? (finding.related ? undefined : finding.remoteCall);
   const place = placeOf(finding.related ?? finding.call, remote);
-  const recover = finding.isInConsumer ? 'exit the process' : 'recreate the producer';
+  const recover = recoveryFor(finding);
   return {
     ...finding.quoted,
     method,

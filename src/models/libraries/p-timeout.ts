@@ -12,6 +12,7 @@ class TimeoutError extends Error {
 async function pTimeout(promise, options) {
   const value = await promise;
   if (!choose()) return value;
+  giveUp(promise);
   const { fallback, message } = typeof options === 'number' ? {} : options;
   if (fallback) return await fallback();
   if (message === false) return undefined;

@@ -1,0 +1,78 @@
+/*
+ * A test that is never true can hide one of the three main mistakes: correcting it would start a resend, for example. A module with such a test
+ * therefore runs a second time, as its author meant it. That run adds the main mistakes, and says what the branch behind each test would do.
+ */
+import type { Report } from '../checks/check.js';
+import { deadBranches, type DeadBranch } from '../checks/dead-branches.js';
+import { assumedBranchOf, assumedPasses, branchKey } from '../checks/never-true.js';
+import type { Site } from '../domain/sites.js';
+import type { Run, RunOptions } from './run-checks.js';
+
+/** For each branch on an error, whether it is never true or has an alternative that is. */
+function neverTrueBranches({ branches, reports }: Run): Map<string, boolean> {
+  const dead = new Set(
+    reports.flatMap(({ kind, detail, site }) => (kind === 'dead-test' && detail !== 'runner' ? site.at : [])),
+  );
+  return new Map(
+    Array.from(branches, ([key, { isNeverTrue, tests }]) => [
+      key,
+      isNeverTrue || [...tests].some((at) => dead.has(at)),
+    ]),
+  );
+}
+
+const isSamePlace = (a: Site | undefined, b: Site | undefined): boolean =>
+  a !== undefined && b !== undefined && branchKey(a) === branchKey(b);
+
+/** The main mistakes that only the second run has. */
+function hiddenMistakes(real: Run, intended: Run, branches: readonly DeadBranch[]): Report[] {
+  const isKnown = ({ kind, detail, site, offender }: Report): boolean =>
+    real.reports.some(
+      (other) =>
+        other.kind === kind &&
+        (kind === 'swallowed'
+          ? other.detail === detail && isSamePlace(other.site, site)
+          : isSamePlace(other.offender, offender)),
+    );
+  return intended.reports.flatMap((report) => {
+    const { kind, detail, fault } = report;
+    if (kind === 'swallowed') return detail === 'skipped' && !isKnown(report) ? report : [];
+    const branch = fault && assumedBranchOf(fault);
+    const isGuarded = branches.some(
+      ({ site, action, servesFullQueue }) => site === branch && action === 'repeats' && !servesFullQueue,
+    );
+    return (kind === 'resend' || kind === 'abort-loop') && isGuarded && !isKnown(report)
+      ? { ...report, detail: 'never-true' }
+      : [];
+  });
+}
+
+/** Gives the report of a dead test the action of its branch. One that repeats also gets the error, so that the main rule supersedes it. */
+function withAction(report: Report, real: Run, branches: readonly DeadBranch[]): Report {
+  if (report.kind !== 'dead-test' || report.detail === 'runner') return report;
+  const own = branches.filter(({ site }) => real.branches.get(branchKey(site))?.tests.has(report.site.at));
+  const repeating = own.find(({ action }) => action === 'repeats');
+  if (repeating) return { ...report, detail: 'repeats', fault: repeating.fault };
+  return own.length > 0 ? { ...report, detail: 'recovers' } : report;
+}
+
+/** Adds to a run what its never-true tests hide. */
+export function withIntendedRun(real: Run, runAgain: (options: RunOptions) => Run): Run {
+  const neverTrue = neverTrueBranches(real);
+  if (![...neverTrue.values()].includes(true)) return real;
+  const branches: DeadBranch[] = [];
+  const intended = runAgain({
+    assumedPasses: assumedPasses(neverTrue),
+    extraCheck: () => deadBranches(branches),
+  });
+  real.budget.spent += intended.budget.spent;
+  return {
+    ...real,
+    intended,
+    consumers: new Map([...real.consumers, ...intended.consumers]),
+    reports: [
+      ...real.reports.map((report) => withAction(report, real, branches)),
+      ...hiddenMistakes(real, intended, branches),
+    ],
+  };
+}

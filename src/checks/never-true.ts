@@ -1,0 +1,147 @@
+/*
+ * Finds the branches that test for an error by a name which the client does not use there, such as `error.type === 'REQUEST_TIMED_OUT'` after a
+ * kafkajs send. A second run lets some errors pass these tests, and so sees what their authors meant to happen.
+ *
+ * The errors of a send are judged in each calling context, because clients wrap them: a classifier may work for a commit, and never for a send.
+ * After another operation, a test that works elsewhere is taken to be meant for those other errors.
+ */
+import { profileOf } from '../clients/index.js';
+import { Reason } from '../domain/doubts.js';
+import { variantsOf, type Fault } from '../domain/errors.js';
+import { rootOf, type Site } from '../domain/sites.js';
+import { fieldNameOf, type Term, type Value } from '../domain/values.js';
+import { maskOf, type VariantTable } from '../domain/variants.js';
+import type { Machine } from '../engine/machine.js';
+import type { Location } from '../ir/instructions.js';
+import { unknownVariants } from '../kafka/effects.js';
+import type { AssumedPasses } from '../kafka/error-tests.js';
+import type { Observer } from '../kafka/events.js';
+import { isCanonicalName } from '../taxonomy/index.js';
+import type { CheckContext } from './check.js';
+import { userSite } from './places.js';
+import {
+  alternativesOf,
+  effectAskedFor,
+  isAboutKafka,
+  isOwnField,
+  questionOf,
+  wordsIn,
+} from './questions.js';
+
+/** A branch on the error of an operation, in one calling context. */
+export interface ErrorBranch {
+  /** The comparisons and flags of its condition. They may be in a classifier or a list. */
+  readonly tests: ReadonlySet<Location>;
+  /** It asks for an error of Kafka's, and no error passes it. */
+  readonly isNeverTrue: boolean;
+}
+
+interface BranchRecord {
+  readonly condition: Term;
+  readonly tests: Set<Location>;
+  readonly handlers: Set<Site | undefined>;
+  canBeTrue: boolean;
+  followsSend: boolean;
+}
+
+/** Identifies a branch and its calling context in all runs of a module. */
+export const branchKey = (site: Site): string =>
+  [rootOf(site), ...site.chain].map(({ at }) => `${at.file}:${at.start}-${at.end}`).join(' ');
+
+const KAFKA_WORDS = /fenc|abortable|requires?_?abort|epoch/i;
+/** Databases and HTTP clients use these too. */
+const GENERAL_WORDS = /timed?.?out|retr[iy]able|fatal/i;
+
+/** @param seesOtherErrors - The errors of other code reach the test too, and it may be meant for those. */
+function isMeantForKafka(m: Machine, test: Term, seesOtherErrors: boolean): boolean {
+  const question = questionOf(test);
+  if (test.args.some(({ kind }) => kind === 'closure') || isCanonicalName(String(question?.expected)))
+    return false;
+  if (question && isOwnField(m, question)) return false;
+  if (question && isAboutKafka(question)) return true;
+  // `error.abortable === undefined` and `error.fenced ?? false` ask whether a field is missing.
+  if (!question && !['method', 'instanceof'].includes(test.op)) return false;
+  const words = wordsIn(test);
+  return KAFKA_WORDS.test(words) || (!seesOtherErrors && GENERAL_WORDS.test(words));
+}
+
+/** Fills `branches` with every branch on an operation's error, by its {@link branchKey}. */
+export function errorBranches({ m, tests }: CheckContext, branches: Map<string, ErrorBranch>): Observer {
+  const records = new Map<Site, BranchRecord>();
+  const computedAt = new Map<Value, Location>();
+  /** An imported function that runs and handles a whole transaction is judged in its own file. */
+  const isImported = ({ site, begin, handler }: Fault): boolean =>
+    begin !== undefined &&
+    [userSite(site), handler].every((one) => one?.at.file !== m.project.linted.file) &&
+    m.hasContract(begin);
+  return {
+    tested(state, condition, site, isBranch) {
+      if (!isBranch) return void computedAt.set(condition, site.at);
+      const error = state.errors.find(({ bit }) => bit === condition.taint);
+      if (!error?.table || condition.op === 'nullish' || error.faults.every(isImported)) return;
+      const record = records.get(site) ?? {
+        condition,
+        tests: new Set(),
+        handlers: new Set(),
+        canBeTrue: false,
+        followsSend: false,
+      };
+      records.set(site, record);
+      record.canBeTrue ||= (variantsOf(error) & ~tests.answers(condition, error).no) !== 0n;
+      record.followsSend ||= error.table.operation === 'send';
+      for (const { handler } of error.faults) record.handlers.add(handler);
+      for (const test of alternativesOf(condition)) {
+        const at = fieldNameOf(test) === undefined ? computedAt.get(test) : test.site?.at;
+        record.tests.add(at ?? site.at);
+      }
+    },
+    finish() {
+      // After a limit, an error that passes a test may not have been followed to it.
+      if (m.limits.length > 0) return;
+      const live = new Set([...records.values()].flatMap((one) => (one.canBeTrue ? [...one.tests] : [])));
+      for (const [site, { condition, tests: places, handlers, canBeTrue, followsSend }] of records) {
+        const key = branchKey(site);
+        const seesOtherErrors = [...handlers].some((handler) => handler && m.ownErrorHandlers.has(handler));
+        const isNeverTrue =
+          !canBeTrue &&
+          (followsSend || ![...places].some((at) => live.has(at))) &&
+          branches.get(key)?.isNeverTrue !== false &&
+          alternativesOf(condition).some((test) => isMeantForKafka(m, test, seesOtherErrors));
+        branches.set(key, { tests: places, isNeverTrue });
+      }
+    },
+  };
+}
+
+/** Of the variants in `mask`, those that a condition may be meant for. The unknown error is never among them. */
+function intendedVariants(condition: Term, table: VariantTable, mask: bigint): bigint {
+  const named = mask & table.raised & ~unknownVariants(table) & ~maskOf(table, 'before-send');
+  return alternativesOf(condition).reduce((all, test) => {
+    const effect = effectAskedFor(test, table.operation);
+    const ofEffect = effect ? named & maskOf(table, effect) : 0n;
+    // Once the test is corrected, it is right to wait for a full queue, or to resume an abort that has timed out.
+    const isRightIfCorrected =
+      effect === 'before-send' ||
+      (effect === 'retriable' &&
+        table.operation === 'abort' &&
+        profileOf(table.client).behaviour.resumesAbort);
+    return isRightIfCorrected ? all : all | (ofEffect || named);
+  }, 0n);
+}
+
+/** The branch whose test an error has passed only because it was assumed to. */
+export const assumedBranchOf = ({ doubt }: Fault): Site | undefined =>
+  doubt?.reason === Reason.NeverTrue ? doubt.site : undefined;
+
+/**
+ * Lets errors pass the branches that an earlier run has found to be never true. That run has not reached the second test of
+ * `error.retriable && error.code === 7`, so the errors that have passed the first are assumed to pass it too.
+ */
+export function assumedPasses(isNeverTrue: ReadonlyMap<string, boolean>): AssumedPasses {
+  return (condition, site, fault) => {
+    const isAssumed =
+      isNeverTrue.get(branchKey(site)) ??
+      (assumedBranchOf(fault) !== undefined && alternativesOf(condition).some(questionOf));
+    return isAssumed && fault.call ? intendedVariants(condition, fault.call.table, fault.mask) : 0n;
+  };
+}

@@ -1,0 +1,99 @@
+/*
+ * `Promise.race` of an operation and a timer. A timer does not cancel the operation, so the path on which it wins keeps the operation in
+ * its session until the code awaits it or ends the transaction.
+ */
+import { withField } from '../domain/heap.js';
+import { reachable } from '../domain/reachability.js';
+import { returning, type Outcome, type State } from '../domain/state.js';
+import { isFunction, type Value } from '../domain/values.js';
+import { elementsOf } from '../engine/collections.js';
+import { errorsIn, errorsWhere } from '../engine/error-flow.js';
+import { innerCall, type Invocation, type Machine, type Native } from '../engine/machine.js';
+import { awaitValue, isCallResult } from '../engine/promises.js';
+import { computing } from './intrinsics.js';
+
+/** The field of a deferred promise that holds the callback of its timer. */
+const TIMER = '$timer';
+
+/** Remembers the timer that settles a promise, as in `new Promise((resolve) => setTimeout(resolve, 2000, 'timeout'))`. */
+export function noteTimer(m: Machine, state: State, callback: Value, args: readonly Value[]): void {
+  if (!isFunction(callback)) return;
+  for (const address of reachable(m.values, state, [callback], 'all')) {
+    const object = state.heap.get(address);
+    if (object?.kind === 'deferred' && object.items.length === 0 && !object.fields.has(TIMER))
+      state.set(address, withField(object, TIMER, m.values.bound(callback, m.values.undefined, args)));
+  }
+}
+
+/** The promise or value that a fulfilled promise has adopted. */
+function innermost(state: State, value: Value): Value {
+  if (value.kind === 'promise') return value.isRejected ? value : innermost(state, value.value);
+  const object = state.get(value);
+  return object?.kind === 'deferred' && object.items[0] ? innermost(state, object.items[0]) : value;
+}
+
+/** Whether it is known that a promise is fulfilled. One of unknown code may only ever be rejected. */
+function isFulfilled(state: State, promise: Value): boolean {
+  const value = innermost(state, promise);
+  if (value.kind === 'term') return promise.kind !== 'term' && value.op !== 'await' && !isCallResult(value);
+  return value.kind !== 'promise' && state.get(value)?.kind !== 'deferred';
+}
+
+/** Notes that the code has stopped waiting for the send or the offsets of a promise. */
+function giveUp(m: Machine, state: State, promise: Value): void {
+  const call = m.operationOf.get(promise);
+  const session = call && state.sessionOf(call.producer);
+  if (
+    session?.phase === 'open' &&
+    (call?.table.operation === 'send' || call?.table.operation === 'sendOffsets')
+  )
+    state.putSession({ ...session, overdue: call });
+}
+
+function runTimer(m: Machine, call: Invocation, promise: Value): State[] {
+  const { state, site } = call;
+  const timer = state.get(innermost(state, promise))?.fields.get(TIMER);
+  if (!timer) return [state];
+  const outcomes = m.call(timer, innerCall(m, call, site.child(runTimer, site.at), []));
+  return outcomes.flatMap((outcome) => (outcome.isThrow ? [] : outcome.state));
+}
+
+/** Awaits the winner of a race. */
+const finishRace: Native = computing((m, call, promises, winner): Outcome[] => {
+  const losers = elementsOf(m, call.state, promises).items.filter((promise) => promise !== winner);
+  // A timer such as `sleep(ms).then(() => { throw error; })` has run ahead of time. Having lost, it has thrown nothing yet.
+  const own = errorsWhere(call.state, ({ table }) => !table);
+  const rejected = losers.filter((loser) => innermost(call.state, loser).kind === 'promise');
+  const ignored = own & errorsIn(m, call.state, rejected) & ~errorsIn(m, call.state, [winner]);
+  call.state.updateErrors((error) => (error.bit & ignored ? undefined : error));
+  if (m.operationOf.has(winner) || !losers.some((loser) => m.operationOf.has(loser)))
+    return awaitValue(m, call.state, winner, call);
+  return runTimer(m, call, winner).flatMap((state) => {
+    const isKnown = isFulfilled(state, winner);
+    const outcomes = awaitValue(m, state, winner, call);
+    for (const outcome of outcomes)
+      for (const loser of outcome.isThrow || isKnown ? losers : []) giveUp(m, outcome.state, loser);
+    return outcomes;
+  });
+});
+
+export const RACE_NATIVES: ReadonlyMap<string, Native> = new Map([
+  ['finishRace', finishRace],
+  // Whether a promise is rejected with the error of an operation.
+  [
+    'hasFailed',
+    computing((m, { state }, promise) =>
+      m.values.constant(
+        innermost(state, promise).kind === 'promise' &&
+          (errorsIn(m, state, [promise]) & errorsWhere(state, ({ table }) => table !== undefined)) !== 0,
+      ),
+    ),
+  ],
+  [
+    'giveUp',
+    (m, { state, args: [promise = m.values.undefined] }) => {
+      giveUp(m, state, promise);
+      return [returning(state, m.values.undefined)];
+    },
+  ],
+]);

@@ -1,0 +1,68 @@
+/* Advice does not ask for what the code already does. */
+import { describe, expect, it } from 'vitest';
+import { lint } from '../lint.js';
+
+const messagesIn = (code: string): string[] =>
+  lint(code, 'worker.js', 'recommended').map(({ message }) => message);
+
+const CONFLUENT = `import { KafkaJS } from '@confluentinc/kafka-javascript';
+const kafka = new KafkaJS.Kafka({});
+const make = () => kafka.producer({ kafkaJS: { transactionalId: 'worker' } });`;
+
+describe('a consumer whose handler lists errors', () => {
+  const consumer = (recovery: string): string => `${CONFLUENT}
+let producer = make();
+await kafka.consumer({}).run({
+  async eachMessage({ message }) {
+    try {
+      const transaction = await producer.transaction();
+      await transaction.commit();
+    } catch (error) {
+      if (error.code === KafkaJS.ErrorCodes.ERR__FENCED) ${recovery};
+      throw error;
+    }
+  },
+});`;
+  const adviceFor = (recovery: string): string[] =>
+    messagesIn(consumer(recovery)).map((message) => message.replace(/.*?\. /, ''));
+
+  it('is told to exit only if it does not recreate its producer', () => {
+    expect(adviceFor('process.exit(1)')).toEqual(['Exit the process by default.']);
+    expect(adviceFor('producer = make()')).toEqual(['Recreate both clients by default.']);
+  });
+});
+
+describe('a dead test beside a working one', () => {
+  const publisher = (test: string): string => `${CONFLUENT}
+export async function publish() {
+  try {
+    await (await make().transaction()).commit();
+  } catch (error) {
+    if (${test}) console.warn('replaced');
+    throw error;
+  }
+}`;
+
+  it.each([
+    ['[90, -144].includes(error.code)', 'Remove it: the handler already checks for `ERR__FENCED`.'],
+    ['error.fatal || error.code === -144', 'Remove it, and rely on the check of `code`.'],
+    ['error.code === 90', 'Check for `ERR__FENCED`.'],
+  ])('is not to be replaced by that one: %s', (test, advice) => {
+    expect(messagesIn(publisher(test)).map((message) => message.replace(/.*? here\. /, ''))).toEqual([
+      advice,
+    ]);
+  });
+});
+
+it('names the category that the client gives an error, where that differs from its row', () => {
+  const code = `/** @param {import('kafkajs').Transaction} transaction */
+export const add = (transaction, record) =>
+  transaction.send(record).catch((error) => {
+    if (error.cause?.name === 'KafkaJSError' && error.name.endsWith('Exceeded')) return transaction.send(record);
+    throw error;
+  });`;
+
+  expect(messagesIn(code)).toEqual([
+    'This resends the records of `send()` (line 3) in the same transaction after a producer-retriable error, which can duplicate them. Abort, then retry with a new producer.',
+  ]);
+});
