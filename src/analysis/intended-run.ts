@@ -39,7 +39,7 @@ function hiddenMistakes(real: Run, intended: Run, branches: readonly DeadBranch[
     if (kind === 'swallowed') return detail === 'skipped' && !isKnown(report) ? report : [];
     const branch = fault && assumedBranchOf(fault);
     const isGuarded = branches.some(
-      ({ site, action, servesFullQueue }) => site === branch && action === 'repeats' && !servesFullQueue,
+      ({ site, action, hasValidUse }) => site === branch && action === 'repeats' && !hasValidUse,
     );
     return (kind === 'resend' || kind === 'abort-loop') && isGuarded && !isKnown(report)
       ? { ...report, detail: 'never-true' }

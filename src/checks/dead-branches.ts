@@ -2,8 +2,8 @@
 import type { Fault } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
-import { maskOf } from '../domain/variants.js';
-import { unknownVariants } from '../kafka/effects.js';
+import { maskOf, type VariantTable } from '../domain/variants.js';
+import { finalAbortVariants, unknownVariants } from '../kafka/effects.js';
 import type { Observer, OperationEvent } from '../kafka/events.js';
 import { isResent } from '../kafka/records.js';
 import { relationOf } from '../kafka/transitions.js';
@@ -16,8 +16,8 @@ export interface DeadBranch {
   /** It sends or aborts again, or it recovers although the unknown error gets no recovery. */
   readonly action: 'repeats' | 'recovers';
   readonly fault: Fault;
-  /** A full queue leads to the same retry, which therefore has to stay. */
-  readonly servesFullQueue: boolean;
+  /** A full queue, or an abort that can be resumed, leads to the same retry, which therefore has to stay. */
+  readonly hasValidUse: boolean;
 }
 
 /** The errors that reach an action. */
@@ -44,6 +44,10 @@ const repeatedBy = (event: OperationEvent): Fault[] =>
       : [];
   });
 
+/** The errors after which it is right to make the same call again. */
+const repeatableVariants = (table: VariantTable): bigint =>
+  table.operation === 'abort' ? table.raised & ~finalAbortVariants(table) : maskOf(table, 'before-send');
+
 /** Fills `branches`. */
 export function deadBranches(branches: DeadBranch[]): Observer {
   const repeats = new Map<Site, Arrivals>();
@@ -59,7 +63,7 @@ export function deadBranches(branches: DeadBranch[]): Observer {
       if (!site || !table || (fault.mask & ~others) === 0n) continue;
       // A recovery is not the only one if the unknown error has one too.
       if (action === 'recovers' && others & unknownVariants(table)) continue;
-      branches.push({ site, action, fault, servesFullQueue: (others & maskOf(table, 'before-send')) !== 0n });
+      branches.push({ site, action, fault, hasValidUse: (others & repeatableVariants(table)) !== 0n });
     }
   };
   return {

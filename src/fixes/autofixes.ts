@@ -36,18 +36,19 @@ export function meetsConditions(context: FixContext, autofix: Autofix): boolean 
  *
  * @param outcomes - What becomes of the errors of the finding after the change.
  */
-export const endsAsAutofix = ({ kind }: Finding, outcomes: readonly ErrorOutcome[]): boolean =>
+export const endsAsAutofix = ({ kind, deadTest }: Finding, outcomes: readonly ErrorOutcome[]): boolean =>
   kind !== 'resend' ||
+  deadTest !== undefined ||
   (outcomes.length > 0 &&
     outcomes.every(({ isFailure, fate, isAborted }) => isFailure && (isAborted || RECOVERED.includes(fate))));
 
 /** No error that reaches the test can take its branch, with any client that reaches this code. */
 function isDeadBranch(context: FixContext): boolean {
   const { finding } = context;
-  const { handler, node } = finding;
+  const { handler, node, deadTest = node } = finding;
   return (
     isHandler(handler) &&
-    contains(handler, node) &&
+    contains(handler, deadTest) &&
     onlyClientCallsCanThrow(context, attemptOf(handler)) &&
     hasOneClient(context) &&
     !mayNeedSecondAbort(finding)

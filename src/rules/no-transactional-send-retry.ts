@@ -22,6 +22,7 @@ export const noTransactionalSendRetry = createRule({
       race: 'This resends the records of {{call}} after a timer has won the race. That call is still pending, so this can duplicate them. {{advice}}',
       neverTrue:
         '{{client}} raises no error from {{call}} that passes the check, so its retry never runs. Remove the retry instead of correcting the check: a resend can duplicate records.',
+      removeBranch: 'Remove the check and its branch.{{remaining}}',
       sendOnce: 'Remove the retry, and send once.{{remaining}}',
     },
   },

@@ -132,7 +132,7 @@ describe('a second abort behind a test that is never true', () => {
 
   it('is not reported if the test works for the errors of a send', () => {
     const work = `const twice = (call) => call().catch((error) => {
-      if (error.name === 'KafkaJSNumberOfRetriesExceeded') return call();
+      if (error.cause?.name === 'KafkaJSRequestTimeoutError') return call();
       throw error;
     });
     await twice(() => transaction.send(entry));
@@ -182,4 +182,60 @@ describe('a recovery behind a test that is never true', () => {
 it.each([RESEND, ABORT, RECOVER])('the page of %s has an example that the rule reports', (rule) => {
   const examples = blocksUnder(documentOf(rule), 'A check that is never true');
   expect(examples.map(({ code }) => rulesIn(code))).toEqual([rule === RECOVER ? [rule, DEAD] : [rule]]);
+});
+
+describe('the removal of a retry that cannot run', () => {
+  const fixed = (code: string): string | undefined => {
+    const { fix } = messagesOf(code, 'ledger.js', 'recommended').find((report) => report.fix) ?? {};
+    return fix && code.slice(0, fix.range[0]) + fix.text + code.slice(fix.range[1]);
+  };
+  const workOf = (code = ''): string | undefined =>
+    /await begin\(\);([^]*)\} catch \(failure\)/.exec(code)?.[1]?.replaceAll(/\s+/g, ' ').trim();
+  const ONCE = 'await transaction.send(entry); await transaction.commit();';
+
+  it.each<[Client, string]>([
+    ['kafkajs', "error.type === 'REQUEST_TIMED_OUT'"],
+    ['kafkajs', "error.type === 'REQUEST_TIMED_OUT' || error.code === 7"],
+    ['kafkajs', "['REQUEST_TIMED_OUT', 'NETWORK_EXCEPTION'].includes(error.type)"],
+    ['kafkajs', "error.name === 'KafkaJSProtocolError' && error.type === 'REQUEST_TIMED_OUT'"],
+    ['confluent', 'error.retriable'],
+    ['platformatic', "error.code === 'PLT_KFK_TIMEOUT'"],
+  ])('is an autofix for a resend: %s, %s', (client, test) => {
+    expect(workOf(fixed(program(client, resending(test))))).toBe(ONCE);
+  });
+
+  it('is an autofix for a loop of attempts', () => {
+    const work = `for (let attempt = 1; ; attempt++) {
+      try {
+        await transaction.send(entry);
+        break;
+      } catch (error) {
+        if (error.name !== 'KafkaJSRequestTimeoutError' || attempt === 3) throw error;
+        metrics.count('resent');
+      }
+    }
+    await transaction.commit();`;
+    expect(workOf(fixed(program('kafkajs', work)))).toBe(ONCE);
+  });
+
+  it.each<Client>(['kafkajs', 'confluent'])('is an autofix for a second abort: %s', (client) => {
+    expect(workOf(fixed(program(client, abortingAgain('error.isAbortable'))))).toBe(
+      'await transaction.abort();',
+    );
+  });
+
+  it('is no autofix if other code can throw into the handler', () => {
+    const work = resending('error.retriable').replace('try {', 'try { await audit(entry);');
+    expect(fixed(program('confluent', work))).toBeUndefined();
+  });
+
+  it('takes only the dead alternative if the retry also resumes an abort', () => {
+    const code = program('confluent', abortingAgain('error.code === -185 || error.fatal'));
+    expect(
+      messagesOf(code, 'ledger.js', 'recommended').map(({ ruleId, suggestions = [] }) => [
+        ruleId,
+        ...suggestions.map(({ messageId }) => messageId),
+      ]),
+    ).toEqual([[`kafka-transactions/${DEAD}`, 'removeTest']]);
+  });
 });

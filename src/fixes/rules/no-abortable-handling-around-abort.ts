@@ -1,10 +1,13 @@
 import { named, type Candidate, type FixContext } from '../candidate.js';
+import { withoutDeadRetry } from '../repairs/dead-retry.js';
 import { forcedDeadTest } from '../repairs/forced-test.js';
 import { finished } from '../repairs/repair.js';
 import { withoutRetry } from '../repairs/without-retry.js';
 
 /** Removes a test for abortable errors from the handler of an abort, or a second abort. */
-export const abortHandling = (context: FixContext): Candidate<'removeBranch' | 'abortOnce'>[] =>
-  context.finding.kind === 'abortable-test'
-    ? named('removeBranch', finished(context, forcedDeadTest(context)))
-    : named('abortOnce', withoutRetry(context));
+export function abortHandling(context: FixContext): Candidate<'removeBranch' | 'abortOnce'>[] {
+  if (context.finding.kind === 'abortable-test')
+    return named('removeBranch', finished(context, forcedDeadTest(context)));
+  const removals = finished(context, withoutDeadRetry(context));
+  return removals.length > 0 ? named('removeBranch', removals) : named('abortOnce', withoutRetry(context));
+}

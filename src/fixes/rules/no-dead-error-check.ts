@@ -20,6 +20,8 @@ type MessageIds = 'spell' | 'askCause' | 'find' | 'table' | 'removeTest';
 /** Rewrites an error test that is never true to what it was meant to test, or removes it. */
 export function liveTest(context: FixContext): Candidate<MessageIds>[] {
   const { finding } = context;
+  // Correcting the test would start a resend or a second abort.
+  if (finding.detail === 'repeats') return alternatives(removal(context));
   if (finding.quoted?.['property'] === 'throws') return table(context);
   const live = [...respelled(context), ...withoutTypo(context), ...testsNestedError(context)];
   // The branch will run for errors that have never reached it.

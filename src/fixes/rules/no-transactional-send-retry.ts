@@ -1,13 +1,20 @@
 import { profileOf } from '../../clients/index.js';
 import { LOSES_RECOVERY, SAFE } from '../applicability.js';
 import { limited, named, type Candidate, type FixContext } from '../candidate.js';
+import { withoutDeadRetry } from '../repairs/dead-retry.js';
+import { finished } from '../repairs/repair.js';
 import { withoutRetry } from '../repairs/without-retry.js';
 
 /** Removes the retry of a transactional send, so that the first error goes where the last one did. */
-export const singleSend = (context: FixContext): Candidate<'sendOnce'>[] =>
+const withoutResend = (context: FixContext): Candidate<'sendOnce'>[] =>
   named('sendOnce', limited(withoutRetry(context), waitsForQueue(context) ? LOSES_RECOVERY : SAFE))
     // A helper that other code uses may test for errors that only the send has raised.
     .map((one) => ({ ...one, followUps: { 'dead-test': 'sendOnce' } }));
+
+export function singleSend(context: FixContext): Candidate<'sendOnce' | 'removeBranch'>[] {
+  const removals = finished(context, withoutDeadRetry(context));
+  return removals.length > 0 ? named('removeBranch', removals) : withoutResend(context);
+}
 
 /** Whether a handler of the send tests for a full queue. Sending again is then right, and the program would no longer recover from one. */
 const waitsForQueue = ({ analysis, finding }: FixContext): boolean =>

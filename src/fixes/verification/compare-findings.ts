@@ -37,8 +37,9 @@ export function compareFindings(
   const isNew = (key: string): boolean => (old.get(key)?.nodes.size ?? 0) < (now.get(key)?.nodes.size ?? 0);
   const targets = resolved.map((finding) => keyOf(finding, (offset) => offset));
   // A retry must not turn into a commit without its records, even if its last attempt led to one.
-  const isIgnored = ({ kind, call }: Finding): boolean =>
+  const isIgnored = ({ kind, call, deadTest }: Finding): boolean =>
     kind === 'resend' &&
+    !deadTest &&
     after.allFindings.some(
       (one) => one.kind === 'commit-after-failed-send' && toOld(one.call.range[0]) === call.range[0],
     );

@@ -116,9 +116,9 @@ export const outcomesOf = (
   );
 
 /** Contrary to KIP-1050, librdkafka can mark a refused abort as abortable. It never uses the name of Java's class. */
-export const mayNeedSecondAbort = ({ kind, client, quoted = {} }: Finding): boolean =>
+export const mayNeedSecondAbort = ({ kind, client, deadTest, quoted = {} }: Finding): boolean =>
   kind === 'abort-loop'
-    ? !breaksOnFailedEnd(client)
+    ? !deadTest && !breaksOnFailedEnd(client)
     : kind === 'abortable-test' &&
       (client === 'rdkafka' || client === 'confluent') &&
       !profileOf(client).behaviour.alwaysFalse.includes(quoted['property'] ?? '') &&
@@ -153,6 +153,8 @@ function safetyOfOutcomes(finding: Finding, outcomes: readonly ErrorOutcome[]): 
 
 /** The same, and where the producer is left to the callers in other files, with what they do. */
 export function safetyOfFailure(finding: Finding, after: Analysis, toOld: ToOld): Applicability {
+  // No error has reached a retry behind a dead test, so none goes another way without it.
+  if (finding.deadTest) return SAFE;
   const own = outcomesOf(finding, after, toOld);
   const local = safetyOfOutcomes(finding, own);
   if (!hasReason(local, LOSES_RECORD, CALLERS_PRODUCER, MAY_RESUME, STILL_OPEN)) return local;

@@ -1,0 +1,53 @@
+/* Removes a retry that cannot run, because the test before it is never true. */
+import type { Decision } from '../../analysis/result.js';
+import { contains } from '../../syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import { directOperationsAt } from '../calls.js';
+import type { FixContext } from '../candidate.js';
+import { decided, withoutTest, type Removal } from '../editing/dead-branch.js';
+import { doesOnly } from '../effects.js';
+import type { Repair } from './repair.js';
+
+/** The truth value that a condition has for every error that reaches it. */
+function truthOf(node: TSESTree.Node, decisions: readonly Decision[]): boolean | undefined {
+  const own = decisions.find(({ test }) => test === node);
+  if (own) return own.isConstant ? own.side : undefined;
+  if (node.type === T.ChainExpression) return truthOf(node.expression, decisions);
+  if (node.type === T.UnaryExpression && node.operator === '!') {
+    const operand = truthOf(node.argument, decisions);
+    return operand === undefined ? undefined : !operand;
+  }
+  if (node.type !== T.LogicalExpression || node.operator === '??') return undefined;
+  const operands = [node.left, node.right].map((operand) => truthOf(operand, decisions));
+  const deciding = node.operator === '||';
+  return operands.includes(deciding) ? deciding : operands.includes(undefined) ? undefined : !deciding;
+}
+
+/** Removes the largest constant condition around a dead test, so that all alternatives of `isTimeout || isReset` go at once. */
+function removalAround(context: FixContext, deadTest: TSESTree.Node): Removal | undefined {
+  const { finding, sourceCode, analysis } = context;
+  const isPure = (test: TSESTree.Node): boolean => doesOnly(context, test, 'compute');
+  const decisions = finding.decisions();
+  for (const condition of [...sourceCode.getAncestors(deadTest), deadTest]) {
+    const truth = truthOf(condition, decisions);
+    if (truth === undefined) continue;
+    const tests = [...analysis.errorTests].filter(([test]) => contains(condition, test));
+    // A test that reads a missing table is not false: it throws.
+    if (!isPure(condition) || tests.some(([, { property }]) => property === 'throws')) return undefined;
+    return condition.parent?.type === T.SwitchCase
+      ? withoutTest(sourceCode, condition, isPure)
+      : decided(sourceCode, condition, truth, isPure);
+  }
+  return undefined;
+}
+
+export function withoutDeadRetry(context: FixContext): Repair[] {
+  const { deadTest, handler, call } = context.finding;
+  if (!deadTest || !handler?.parent || !contains(handler, deadTest)) return [];
+  // A helper that runs any callback may get errors that do pass the test.
+  if (!contains(handler.parent, call) || directOperationsAt(context, call).size === 0) return [];
+  const removal = removalAround(context, deadTest);
+  return removal && context.analysis.complete
+    ? [{ change: removal.change, autofix: { is: 'remove-branch', deadCode: removal.dropped ?? [] } }]
+    : [];
+}
