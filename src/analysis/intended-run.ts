@@ -48,12 +48,20 @@ function hiddenMistakes(real: Run, intended: Run, branches: readonly DeadBranch[
 }
 
 /** Gives the report of a dead test the action of its branch. One that repeats also gets the error, so that the main rule supersedes it. */
-function withAction(report: Report, real: Run, branches: readonly DeadBranch[]): Report {
+function withAction(
+  report: Report,
+  real: Run,
+  branches: readonly DeadBranch[],
+  all: readonly Report[],
+): Report {
   if (report.kind !== 'dead-test' || report.detail === 'runner') return report;
   const own = branches.filter(({ site }) => real.branches.get(branchKey(site))?.tests.has(report.site.at));
   const repeating = own.find(({ action }) => action === 'repeats');
   if (repeating) return { ...report, detail: 'repeats', fault: repeating.fault };
-  return own.length > 0 ? { ...report, detail: 'recovers' } : report;
+  // A handler that only closes, and leaves the other errors to an unknown caller, is right once its test is corrected.
+  const isSkipped = ({ fault }: DeadBranch): boolean =>
+    all.some(({ kind, call }) => kind === 'swallowed' && isSamePlace(call, fault.site));
+  return own.some(isSkipped) ? { ...report, detail: 'recovers' } : report;
 }
 
 /** Adds to a run what its never-true tests hide. */
@@ -66,13 +74,11 @@ export function withIntendedRun(real: Run, runAgain: (options: RunOptions) => Ru
     extraCheck: () => deadBranches(branches),
   });
   real.budget.spent += intended.budget.spent;
+  const all = [...real.reports, ...hiddenMistakes(real, intended, branches)];
   return {
     ...real,
     intended,
     consumers: new Map([...real.consumers, ...intended.consumers]),
-    reports: [
-      ...real.reports.map((report) => withAction(report, real, branches)),
-      ...hiddenMistakes(real, intended, branches),
-    ],
+    reports: all.map((report) => withAction(report, real, branches, all)),
   };
 }
