@@ -59,9 +59,16 @@ describe.each(all)('the rule %s', (name, rule) => {
     const test = ['tests/rules', 'tests/fixes']
       .map((folder) => path.join(root, folder, `${name}.test.ts`))
       .concat(
-        ['runner/contract', 'rules/pipeline-mistakes', 'rules/advice', 'fixes/by-form', 'fixes/exit'].map(
-          (file) => path.join(root, `tests/${file}.test.ts`),
-        ),
+        [
+          'runner/contract',
+          'rules/pipeline-mistakes',
+          'rules/advice',
+          'fixes/by-form',
+          'fixes/exit',
+          'analysis/never-true',
+          'analysis/late-calls',
+          'models/races',
+        ].map((file) => path.join(root, `tests/${file}.test.ts`)),
       )
       .filter((file) => existsSync(file))
       .map((file) => readFileSync(file, 'utf8'))

@@ -62,7 +62,8 @@ export function outsideHelper(m: Machine, step: Site, site: Site): Site {
 export function repetitionOf(m: Machine, error: ErrorRecord, fault: Fault, site: Site): Site {
   const isInHandler = fault.handler && isWithin(site, fault.handler);
   // The loop of `records.map(send)` has ended before a later statement sends a record again.
-  const loop = error.loop && isWithin(site, error.loop) ? error.loop : undefined;
+  const loop =
+    error.loop && isModelCode(error.loop.at) && !isWithin(site, error.loop) ? undefined : error.loop;
   return outsideHelper(
     m,
     loop ?? (isInHandler ? callFrom(fault.handler, site) : divergence(fault.site, site)),

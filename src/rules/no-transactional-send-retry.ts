@@ -1,7 +1,18 @@
+import type { Finding } from '../analysis/result.js';
 import { breaksOnFailedEnd, breaksOnFailedSend } from '../clients/possible-clients.js';
 import { singleSend } from '../fixes/rules/no-transactional-send-retry.js';
 import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
+
+function adviceFor(finding: Finding): string {
+  const { client, operation, hasRunner } = finding;
+  if (hasRunner) return "Retry `run()` if its `outcome` is 'aborted'.";
+  if (operation === 'commit')
+    return breaksOnFailedEnd(client) ? `${wordsOf(finding).Recover} instead.` : 'Repeat only the commit.';
+  return breaksOnFailedSend(client)
+    ? 'Abort; retry only failed sends with a new producer.'
+    : 'Abort; retry only failed sends in a new transaction.';
+}
 
 export const noTransactionalSendRetry = createRule({
   name: 'no-transactional-send-retry',
@@ -18,7 +29,7 @@ export const noTransactionalSendRetry = createRule({
       offsets:
         'This repeats the send {{at}} in the same transaction after {{error}} from {{call}}, which duplicates its records. Repeat only {{method}}.',
       commit:
-        'This repeats the send {{at}} without an abort after {{error}} from {{call}}, which may have committed its records. {{afterCommit}}',
+        'This repeats the send {{at}} without an abort after {{error}} from {{call}}, which may have committed its records. {{advice}}',
       race: 'This resends the records of {{call}} after a timer has won the race. That call is still pending, so this can duplicate them. {{advice}}',
       neverTrue:
         '{{client}} raises no error from {{call}} that passes the check, so its retry never runs. Remove the retry instead of correcting the check: a resend can duplicate records.',
@@ -29,16 +40,7 @@ export const noTransactionalSendRetry = createRule({
   kinds: ['resend'],
   message: (finding, ofDetail) => ({
     messageId: ofDetail ?? 'handler',
-    data: {
-      afterCommit: breaksOnFailedEnd(finding.client)
-        ? `${wordsOf(finding).Recover} instead.`
-        : 'Repeat only the commit.',
-      advice: finding.hasRunner
-        ? "Retry `run()` if its `outcome` is 'aborted'."
-        : breaksOnFailedSend(finding.client)
-          ? 'Abort; retry only failed sends with a new producer.'
-          : 'Abort; retry only failed sends in a new transaction.',
-    },
+    data: { advice: adviceFor(finding) },
   }),
   candidates: singleSend,
 });

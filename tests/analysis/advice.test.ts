@@ -63,6 +63,6 @@ export const add = (transaction, record) =>
   });`;
 
   expect(messagesIn(code)).toEqual([
-    'This resends the records of `send()` (line 3) in the same transaction after a producer-retriable error, which can duplicate them. Abort, then retry with a new producer.',
+    'This resends the records of `send()` (line 3) in the same transaction after a producer-retriable error, which can duplicate them. Abort; retry only failed sends with a new producer.',
   ]);
 });

@@ -1,6 +1,6 @@
 /* Calls that come too early or too late for the call before them. */
 import { describe, expect, it } from 'vitest';
-import { lint } from '../lint.js';
+import { lint, messagesOf } from '../lint.js';
 
 const reportsIn = (code: string): string[] =>
   lint(code, 'job.ts').map(({ line, message }) => `${line} ${message}`);
@@ -29,6 +29,9 @@ describe('after a commit that has timed out', () => {
     });`);
 
   it('the records must not be sent again', () => {
+    expect(
+      messagesOf(repeating('await transaction.send(record);'), 'job.ts').map(({ messageId }) => messageId),
+    ).toContain('commit');
     expect(reportsIn(repeating('await transaction.send(record); await transaction.commit();'))).toEqual([
       '9 This repeats the send on line 9 without an abort after a producer-retriable error such as ERR__TIMED_OUT from `commit()` (line 7), which may have committed its records. Repeat only the commit.',
     ]);
@@ -48,7 +51,7 @@ describe('after `Promise.allSettled`', () => {
 
   it('a record that is sent again is reported at that send', () => {
     expect(reportsIn(settling('await transaction.send(records[index])'))).toEqual([
-      '8 This resends the records of `send()` (line 6) in the same transaction after a producer-retriable error such as ERR__TIMED_OUT, which can duplicate them. Abort, then retry in a new transaction.',
+      '8 This resends the records of `send()` (line 6) in the same transaction after a producer-retriable error such as ERR__TIMED_OUT, which can duplicate them. Abort; retry only failed sends in a new transaction.',
     ]);
   });
 
@@ -71,6 +74,9 @@ export async function run() {
 }`;
 
   it.each(CLOSING)('must be awaited before the producer is closed: %s', (closing) => {
+    expect(
+      messagesOf(job(closing, 'transaction.commit()'), 'job.ts').map(({ messageId }) => messageId),
+    ).toContain('beforeClose');
     expect(reportsIn(job(closing, 'transaction.commit()'))).toEqual([
       '7 The promise from `commit()` is still pending when the producer is closed on line 7, so the commit can be lost. Await it before the function returns.',
     ]);
@@ -105,6 +111,9 @@ await kafka.consumer({ groupId: 'job' }).run({
   const RESOLVE = 'payload.resolveOffset(payload.batch.lastOffset());';
 
   it.each([RESOLVE, ''])('has no offset of a batch that is not resolved yet: %s', (after) => {
+    expect(messagesOf(consumer('', after), 'job.ts').map(({ messageId }) => messageId)).toContain(
+      'unresolved',
+    );
     expect(reportsIn(consumer('', after))).toEqual([
       "15 `uncommittedOffsets()` has only resolved offsets, so this commits none of the current batch, and a restart duplicates its output. Send the batch's last offset plus one.",
     ]);

@@ -84,7 +84,7 @@ describe('a resend behind a test that is never true', () => {
   it('keeps the usual message, and no advice to correct, if another alternative is true', () => {
     const test = "error.type === 'REQUEST_TIMED_OUT' || error.name === 'KafkaJSNumberOfRetriesExceeded'";
     expect(messagesIn(program('kafkajs', resending(test)))).toEqual([
-      'This resends the records of `send()` (line 9) in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT, which can duplicate them. Abort, then retry with a new producer.',
+      'This resends the records of `send()` (line 9) in the same transaction after a producer-retriable error such as REQUEST_TIMED_OUT, which can duplicate them. Abort; retry only failed sends with a new producer.',
     ]);
   });
 
@@ -125,6 +125,11 @@ describe('a second abort behind a test that is never true', () => {
   });
 
   it('is to be removed, not corrected', () => {
+    expect(
+      messagesOf(program('kafkajs', abortingAgain('error.isAbortable')), 'ledger.js').map(
+        ({ messageId }) => messageId,
+      ),
+    ).toContain('neverTrue');
     expect(messagesIn(program('kafkajs', abortingAgain('error.isAbortable')))).toEqual([
       'kafkajs raises no error from `abort()` (line 8) that passes the check, so its retry never runs. Remove the retry instead of correcting the check: a second abort cannot succeed.',
     ]);

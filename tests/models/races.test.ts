@@ -1,6 +1,6 @@
 /* An operation that loses `Promise.race` against a timer is still pending. */
 import { describe, expect, it } from 'vitest';
-import { lint } from '../lint.js';
+import { lint, messagesOf } from '../lint.js';
 
 const RESEND = 'no-transactional-send-retry';
 const FLOATING = 'no-floating-transaction-call';
@@ -78,9 +78,12 @@ describe('a race', () => {
       `${race('pause(500)')};`,
       `if (!(${race('pause(500)')})) await transaction.send(reading);`,
     ];
+    expect(
+      messagesOf(program(`${race('pause(500)')};`), 'meters.js').map(({ messageId }) => messageId),
+    ).toContain('race');
     expect(works.flatMap(reportsIn).map(({ message }) => message)).toEqual([
       'If the timer wins the race, `send()` (line 14) is still pending at the commit on line 15. Treat the timeout as a failure, and do not commit.',
-      'This resends the records of `send()` (line 14) after a timer has won the race. That call is still pending, so this can duplicate them. Abort, then retry with a new producer.',
+      'This resends the records of `send()` (line 14) after a timer has won the race. That call is still pending, so this can duplicate them. Abort; retry only failed sends with a new producer.',
     ]);
   });
 

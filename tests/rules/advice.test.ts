@@ -24,7 +24,7 @@ describe('a consumer', () => {
     expect(said(consuming(`${ABORT} ${RECREATE} throw error;`))).toEqual([
       [
         'redelivered',
-        'This can duplicate records: the commit on line 6 may have succeeded despite a producer-retriable error such as REQUEST_TIMED_OUT, and a throw delivers them again. Exit, and restart from the committed offsets.',
+        'This can duplicate records: the commit on line 6 may have succeeded despite a producer-retriable error such as REQUEST_TIMED_OUT, and a throw delivers them again. Recreate the consumer too, so that it restarts from the committed offsets.',
       ],
     ]);
   });
