@@ -84,7 +84,8 @@ export const RACE_NATIVES: ReadonlyMap<string, Native> = new Map([
     'hasFailed',
     computing((m, { state }, promise) =>
       m.values.constant(
-        innermost(state, promise).kind === 'promise' &&
+        m.operationOf.has(promise) &&
+          innermost(state, promise).kind === 'promise' &&
           (errorsIn(m, state, [promise]) & errorsWhere(state, ({ table }) => table !== undefined)) !== 0,
       ),
     ),

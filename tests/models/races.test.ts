@@ -114,6 +114,14 @@ describe('a race', () => {
     expect(rulesIn(`${race('deadline(500)')};`)).toEqual([]);
   });
 
+  it('can be won by the work after that has handled an error', () => {
+    const work = `const commit = () => transaction.commit().catch(() => transaction.abort()).finally(() => producer.disconnect());
+    const done = commit().catch(console.error);
+    await Promise.race([done, new Promise((_, reject) => setTimeout(() => reject(new Late()), 500))]);
+    return;`;
+    expect(rulesIn(work)).toContain('no-abort-after-commit');
+  });
+
   it('is what p-timeout does', () => {
     const work = 'await pTimeout(transaction.send(reading), { fallback: () => transaction.send(reading) });';
     expect(rulesIn(work)).toEqual([RESEND]);
