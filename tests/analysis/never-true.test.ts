@@ -231,7 +231,9 @@ describe('the removal of a retry that cannot run', () => {
 
   it('is no autofix if other code can throw into the handler', () => {
     const work = resending('error.retriable').replace('try {', 'try { await audit(entry);');
-    expect(fixed(program('confluent', work))).toBeUndefined();
+    const [report] = messagesOf(program('confluent', work), 'ledger.js', 'recommended');
+    expect(report?.fix).toBeUndefined();
+    expect(report?.suggestions?.map(({ messageId }) => messageId)).toEqual(['removeBranch']);
   });
 
   it('takes only the dead alternative if the retry also resumes an abort', () => {
