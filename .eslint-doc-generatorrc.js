@@ -2,7 +2,6 @@ import '@oxc-node/core/register';
 import { format, resolveConfig } from 'prettier';
 
 const { withRecipeLinks } = await import('./scripts/docs/recipe-links.js');
-const { withSourceLinks } = await import('./scripts/docs/rule-sources.js');
 
 /** @type {import('eslint-doc-generator').GenerateOptions} */
 export default {
@@ -17,7 +16,7 @@ export default {
     'recommended-type-checked-legacy',
   ],
   postprocess: async (content, path) =>
-    format(withSourceLinks(withRecipeLinks(content), path), {
+    format(withRecipeLinks(content), {
       ...(await resolveConfig(path)),
       parser: 'markdown',
     }),

@@ -8,11 +8,16 @@ export interface Block {
   readonly line: number;
 }
 
-/** The text of a rule's page; empty if there is none. */
-export function documentOf(rule: string): string {
-  const file = path.join(import.meta.dirname, '../docs/rules', `${rule}.md`);
+function pageIn(folder: string, rule: string): string {
+  const file = path.join(import.meta.dirname, folder, `${rule}.md`);
   return existsSync(file) ? readFileSync(file, 'utf8') : '';
 }
+
+/** The text of a rule's page; empty if there is none. */
+export const documentOf = (rule: string): string => pageIn('../docs/rules', rule);
+
+/** The examples of a rule that the broker tests need and its page leaves out; empty if there are none. */
+export const brokerExamplesOf = (rule: string): string => pageIn('broker/rule-examples', rule);
 
 /** The code blocks under every second- or third-level heading with this text. */
 export function blocksUnder(text: string, heading: string): Block[] {

@@ -1,4 +1,4 @@
-// What the incorrect examples on the rules' pages do on a broker. Most correct ones are in correct-programs.broker.ts.
+// What the incorrect examples on the rules' pages and in ./rule-examples do on a broker. Most correct ones are in correct-programs.broker.ts.
 //
 // To add a rule: take its examples with `ruleExamples`, and run them with `runUnderFault` (publishers) or `supervise` (pipelines).
 
@@ -60,7 +60,7 @@ describe.concurrent('the examples of', { retry: 2 }, () => {
     it.for(clientsOf('kafkajs'))(
       '$name: rounds commit the failed record twice and lose the next',
       async (client) => {
-        const inRounds = example('no-commit-after-failed-send', 'Incorrect', client, 2);
+        const inRounds = example('no-commit-after-failed-send', 'Incorrect', client, 1);
         const run = await runUnderFault(client, inRounds, FAULTS.produceLost, ['a', 'b']);
 
         expect(run).toMatchObject({ outcome: 'returned', delivered: ['a', 'a'] });

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import ts from 'typescript';
-import { blocksUnder } from '../../rule-documents.js';
+import { blocksUnder, brokerExamplesOf, documentOf } from '../../rule-documents.js';
 import { RUNNER_SPECIFIER, runnerExports, type RunnerClient } from '../../runner/runners.js';
 import type { TestClient } from '../clients/client.js';
 import type { Application } from './scenario.js';
@@ -25,11 +25,11 @@ export const readDocument = (file: string): string =>
 export const usesClient = ({ code }: Program, { specifier }: TestClient): boolean =>
   code.includes(`'${specifier}'`) || (specifier === 'kafkajs' && code.includes("'@nestjs/microservices'"));
 
-/** The examples for one client on a rule's page, in the page's order. */
+/** The examples for one client on a rule's page, followed by those in ../rule-examples. */
 export function ruleExamples(rule: string, section: 'Incorrect' | 'Correct', client: TestClient): Program[] {
-  return blocksUnder(readDocument(`docs/rules/${rule}.md`), section).filter((block) =>
-    usesClient(block, client),
-  );
+  return [documentOf(rule), brokerExamplesOf(rule)]
+    .flatMap((text) => blocksUnder(text, section))
+    .filter((block) => usesClient(block, client));
 }
 
 const require = createRequire(import.meta.url);
