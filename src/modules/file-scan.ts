@@ -6,7 +6,7 @@ import { perEpoch } from './epoch.js';
 import { readSource, versionOf } from './file-system.js';
 import { importsIn, type ScannedImports } from './import-scan.js';
 import { runnerIn } from './installed-runner.js';
-import { codeOf, declaredExportsIn, decorationsIn } from './scan.js';
+import { codeOf, declaredExportsIn, decorationsIn, exportedTypesIn } from './scan.js';
 
 /** A dependency that is larger than this is not even scanned. */
 export const MAX_SCANNED_BYTES = 20_000_000;
@@ -16,8 +16,8 @@ interface Scan extends ScannedImports {
   readonly spelling: Spelling;
   /** The client, if the file is a printed transaction runner. */
   readonly runner: ClientId | undefined;
-  /** Whether it declares an interface, a type or an abstract class. */
-  readonly declaresType: boolean;
+  /** The names of the interfaces, types and abstract classes that it exports. */
+  readonly exportedTypes: readonly string[];
   readonly derivedClasses: readonly DerivedClass[];
   readonly decorations: readonly string[];
 }
@@ -28,7 +28,7 @@ function scanText(text: string, file: string): Scan {
     ...importsIn(text),
     spelling: spellingOf(code),
     runner: runnerIn(text, file)?.client,
-    declaresType: /\bexport (?:default )?(?:interface|type|abstract class) \w/.test(code),
+    exportedTypes: exportedTypesIn(code),
     derivedClasses: derivedClassesIn(code),
     decorations: decorationsIn(code),
   };

@@ -1,11 +1,17 @@
 /* Reads what it can from a source text without parsing it. The results only decide what is worth parsing. */
 import { reachableFrom } from '../work-list.js';
+import { tokensOf } from './tokens.js';
 
 /** Comments that start a line. Telling others from strings and regular expressions takes the lexer, which is too slow for every file. */
-const COMMENT = /^[ \t]*(?:\/\/.*|\/\*[*\s][^]*?\*\/)/gm;
+const COMMENT = /^[ \t]*(?:\/\/.*|\/\*(?=[*\s])[^]*?\*\/)/gm;
+
+/** The first sign of a template in a comment. The backtick that ends a template is not followed by a word, a quote or a brace. */
+const TEMPLATE_SIGN = /\\`|\$\{|`(?<opens>[\w$@#{'"`])?/;
 
 const EXPORT =
   /\bexport\s*(?:(?:type|const|let|var)\s*)?\{[^{}]*\}(?!\s*from\b)|\bexport\s(?!\s*(?:type\s*)?[{*])[^\n(;'"]{1,200}|\bexport\s*(?:type\s*)?\*\s*as\s+[\w$]+/g;
+const TYPE_DECLARATION =
+  /\b(?:interface|type|abstract class) ([\w$]+)(?=\s*(?:[<={]|extends\b|implements\b))/g;
 const DECORATION = /\.decorate(?:Request)?(?:<[^(]*>)?\(\s*['"`]([\w$]+)|\bapp\.locals\.([\w$]+) = /g;
 
 /** A substring would keep the whole text in memory. */
@@ -14,12 +20,43 @@ export const copyOf = (part: string): string => Buffer.from(part).toString();
 /** Whether a JSDoc comment gives a type. */
 export const hasTypeTag = (comment: string): boolean => /@(?:import\b|\w+\s*\{)/.test(comment);
 
-/** A text without most of its comments. Those that give a type stay. */
-export const codeOf = (text: string): string =>
-  text.replace(COMMENT, (comment) => (hasTypeTag(comment) ? comment : ''));
+/** Whether what looks like a comment may start inside a template or a string, and go on into code. */
+function mayLeaveLiteral(comment: string, text: string, start: number): boolean {
+  // A backslash continues a string on the next line.
+  if (text[start - (text[start - 2] === '\r' ? 3 : 2)] === '\\') return true;
+  const sign = TEMPLATE_SIGN.exec(comment);
+  return sign !== null && sign.groups?.['opens'] === undefined && text.lastIndexOf('`', start) >= 0;
+}
+
+function commentOffsetsIn(text: string): Set<number> {
+  const offsets = new Set<number>();
+  for (const { kind, start } of tokensOf(text)) if (kind === 'comment') offsets.add(start);
+  return offsets;
+}
+
+/** A text without most of its comments. Those that give a type stay. The lexer runs only if dropping one could drop code. */
+export function codeOf(text: string): string {
+  let offsets: Set<number> | undefined;
+  return text.replace(COMMENT, (comment: string, start: number) => {
+    const isCode =
+      mayLeaveLiteral(comment, text, start) &&
+      !(offsets ??= commentOffsetsIn(text)).has(start + comment.indexOf('/'));
+    return isCode || hasTypeTag(comment) ? comment : '';
+  });
+}
 
 /** The parts of its `export` statements that have the names which a file itself declares. */
 export const declaredExportsIn = (code: string): string => copyOf(code.match(EXPORT)?.join(' ') ?? '');
+
+/** The interfaces, types and abstract classes that a text exports, where it declares them or later as in `export type { Bus }`. */
+export function exportedTypesIn(code: string): string[] {
+  let exports: string | undefined;
+  return [...code.matchAll(TYPE_DECLARATION)].flatMap(({ 1: name = '', index }) =>
+    code.endsWith('export ', index) || mentions((exports ??= declaredExportsIn(code)), name)
+      ? copyOf(name)
+      : [],
+  );
+}
 
 /** The names under which a text attaches values to a Fastify instance or request, or to Express's `locals`. */
 export const decorationsIn = (code: string): string[] =>

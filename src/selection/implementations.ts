@@ -1,6 +1,6 @@
 /* An interface or an abstract class stands for its one implementation that uses Kafka. Others, such as one in memory, do not matter. */
 import { perProject } from '../modules/epoch.js';
-import { declaredExportsOf, scanFile } from '../modules/file-scan.js';
+import { scanFile } from '../modules/file-scan.js';
 import { importersOf } from '../modules/package-index.js';
 import { importsClient, providersFor } from '../modules/source-files.js';
 import { reachableFrom } from '../work-list.js';
@@ -11,17 +11,15 @@ export interface Implementation {
   readonly name: string;
 }
 
-const ABSTRACT_TYPE = /(?<=\b(?:interface|type|abstract class) )[\w$]+/g;
-
 /** A type with more classes than this is a family, such as the handlers of commands, and stands for none of them. */
 const MAX_ALTERNATIVES = 4;
 
 /** The implementation of each exported type of a file that has one, by the type's name. */
 export const implementationsIn = perProject((port, root): ReadonlyMap<string, Implementation> => {
-  const classes = (scanFile(port).declaresType ? [port, ...importersOf(port, root)] : []).flatMap((file) =>
+  const types = scanFile(port).exportedTypes;
+  const classes = (types.length > 0 ? [port, ...importersOf(port, root)] : []).flatMap((file) =>
     scanFile(file).derivedClasses.map((one) => ({ ...one, file })),
   );
-  const types = classes.length > 0 ? (declaredExportsOf(port).match(ABSTRACT_TYPE) ?? []) : [];
   /** What the port imports says nothing about one of its implementations. */
   const uses = ({ file }: Implementation, test: (used: string) => boolean): boolean =>
     [...reachableFrom([file], (at) => providersFor(at, root).filter((next) => next !== port))].some(test);
