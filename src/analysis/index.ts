@@ -62,6 +62,7 @@ interface Lint {
   /** The kinds of findings whose rules are switched on. */
   readonly kinds: Set<FindingKind>;
   analysis?: Analysis;
+  /** Set once the rules have started to report. */
   findings?: readonly Finding[];
 }
 
@@ -106,11 +107,14 @@ export function analysisOf(sourceCode: Source, context: FileContext = STANDALONE
   return lint.analysis;
 }
 
-/** Notes that the rule for these kinds is switched on. ESLint creates all rules of a file before it runs any. */
+/**
+ * Notes that the rule for these kinds is switched on. ESLint creates all rules of a file before it runs any, so a rule that is created after
+ * the reports belongs to another lint of the same `SourceCode`, which starts afresh.
+ */
 export function switchOn(kinds: readonly FindingKind[], sourceCode: Source, context: FileContext): void {
+  if (lints.get(sourceCode)?.findings) lints.delete(sourceCode);
   const lint = lintOf(sourceCode, context);
   for (const kind of kinds) lint.kinds.add(kind);
-  delete lint.findings;
 }
 
 /** What the rules that are switched on report: one finding for each mistake. A rule that is off silences no other. */
