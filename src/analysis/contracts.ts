@@ -141,6 +141,12 @@ const MAX_STEPS_TO_REFINE = 10_000;
 
 const hasTransaction = ({ operations }: Run): boolean => [...operations.values()].some(isOfTransaction);
 
+/** Whether the client of some transaction is known from its origin. On another path it may be inferred, as for an earlier entry of a `Map`. */
+function hasIdentifiedTransaction({ operations, assumptions }: Run): boolean {
+  const inferred = new Set([...assumptions.values()].map((shape) => 'client' in shape && shape.client));
+  return [...operations.values()].some((call) => isOfTransaction(call) && !inferred.has(call.table.client));
+}
+
 /** A run that reaches a transaction by itself holds for all callers, which says more than a run with the arguments of one. */
 const needsWiring = (run: Run): boolean =>
   !hasTransaction(run) || (run.assumptions.size > 0 && run.budget.spent < MAX_STEPS_TO_REFINE);
@@ -168,6 +174,6 @@ export function runInProject(module: IrModule, text: string, environment: Enviro
   if (wiringFiles.length === 0) return first;
   const wired = runWithContracts(module, { ...environment, wiringFiles });
   wired.budget.spent += first.budget.spent;
-  const isWorse = wired.limits.length > 0 || wired.assumptions.size > 0 || !hasTransaction(wired);
+  const isWorse = wired.limits.length > 0 || !hasIdentifiedTransaction(wired);
   return hasTransaction(first) && isWorse ? first : wired;
 }

@@ -4,6 +4,7 @@ import { newMark, type State } from '../domain/state.js';
 import { Flag, hasFlag, libraryNameOf, shapeOf, type Value } from '../domain/values.js';
 import { mayBeTested } from '../ir/uses.js';
 import type { Observer } from '../kafka/events.js';
+import { isRequestBody } from '../models/request-bodies.js';
 import type { Project } from '../selection/project.js';
 import { divergence, isBefore } from './places.js';
 
@@ -12,9 +13,10 @@ export const GUARDED = newMark();
 
 /** Whether a value is a promise that is unsettled, or comes from unknown code of the project. */
 const isUnknownWait = (state: State, value: Value): boolean =>
-  value.kind === 'term'
+  !isRequestBody(value) &&
+  (value.kind === 'term'
     ? libraryNameOf(value) === undefined && shapeOf(value)?.is !== 'promise' && value.op !== 'resource'
-    : state.get(value)?.kind === 'deferred';
+    : state.get(value)?.kind === 'deferred');
 
 /** Whether a wait follows a begin in the same invocation, so that it cannot hold back the begin of another. */
 const isAfterOwnBegin = ({ sessions, pending }: State, wait: Site): boolean =>

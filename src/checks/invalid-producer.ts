@@ -1,8 +1,9 @@
 /* A producer that begins transactions was made without a stable transactional id, or without the settings that transactions need. */
 import { profileOf, profiles } from '../clients/index.js';
 import type { Site } from '../domain/sites.js';
-import { Flag, libraryNameOf, type Value } from '../domain/values.js';
+import type { Value } from '../domain/values.js';
 import type { Machine } from '../engine/machine.js';
+import { changesAtStart } from '../engine/skipped-results.js';
 import type { Location } from '../ir/instructions.js';
 import type { Creation } from '../kafka/events.js';
 import { firstSetting, settingIn, type Setting } from '../kafka/settings-reader.js';
@@ -28,11 +29,6 @@ interface Verdict {
   readonly hasId: boolean;
   readonly problems: readonly Problem[];
 }
-
-const changesAtStart = (value: Value): boolean =>
-  (value.flags & Flag.Volatile) !== 0 ||
-  /^process[.:]p?pid$/.test(libraryNameOf(value) ?? '') ||
-  (value.kind === 'term' && value.args.some(changesAtStart));
 
 function longTimeouts(
   m: Machine,
@@ -74,7 +70,9 @@ function judge(m: Machine, creation: Creation): Verdict {
   if (isAbsent)
     return { hasId: false, problems: [{ detail: randomByDefault ? 'random-by-default' : 'no-id', at }] };
   const problems = ids.flatMap((id): Problem[] =>
-    typeof id === 'object' && changesAtStart(id.value) ? [{ detail: 'random-id', at: id.written ?? at }] : [],
+    typeof id === 'object' && changesAtStart(m, state, id.value)
+      ? [{ detail: 'random-id', at: id.written ?? at }]
+      : [],
   );
   const unset = Object.entries(toReuseId).filter(([key]) => read([key]) === 'absent');
   // A random id has never been used before.

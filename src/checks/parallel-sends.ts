@@ -2,7 +2,7 @@
  * A send starts while another of its transaction is pending, with a client that then mixes up their sequence numbers.
  *
  * Reported: `Promise.all(records.map((record) => transaction.send(record)))`.
- * Missed: the same through `p-limit` or `p-map`, whose models do not read the concurrency.
+ * Missed: the same through `p-limit` or `p-queue`, whose models do not read the concurrency.
  */
 import { profileOf, type ClientId } from '../clients/index.js';
 import { isWithin, type Site } from '../domain/sites.js';

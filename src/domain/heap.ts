@@ -63,6 +63,10 @@ export const withField = (object: HeapObject, name: string, value: Value): HeapO
   fields: new Map(object.fields).set(name, value),
 });
 
+/** Whether an object is an array, a set, a map or an object literal with nothing in it. */
+export const isEmptyCollection = ({ kind, prototype, items, fields }: HeapObject): boolean =>
+  kind !== 'deferred' && !prototype && items.length + fields.size === 0;
+
 /** A collection about whose size nothing is known. */
 export const opened = (object: HeapObject): HeapObject => ({
   ...object,

@@ -1,15 +1,28 @@
 /* Resolves a call: to a client, to the settings, to the project's source, to a library model, to a logger, or to unknown code. */
 import { returning, type Outcome, type State } from '../domain/state.js';
-import { isNullish, libraryNameOf, shapeOf, type Term, type Value } from '../domain/values.js';
+import {
+  isFunction,
+  isNullish,
+  libraryNameOf,
+  shapeOf,
+  type Closure,
+  type Term,
+  type Value,
+} from '../domain/values.js';
+import type { IrModule } from '../ir/instructions.js';
+import { isModelCode } from '../modules/project.js';
 import { callClosure, construct } from './closure-calls.js';
 import { passesDependency } from './dependencies.js';
 import { errorsIn } from './error-flow.js';
+import { isUnderContract } from './imported-calls.js';
 import { nameOf } from './keys.js';
 import { endPath } from './limits.js';
 import { applySurfaceSetting, callLogger, isFormatting, writtenPath } from './logger-calls.js';
 import type { Invocation, Machine, Model } from './machine.js';
+import { afterNext } from './middleware.js';
 import { load, outcomesOf, resolveObject } from './objects.js';
 import { memberName } from './shapes.js';
+import { hasWrites } from './skipped-effects.js';
 import {
   callThrough,
   callUnknown,
@@ -21,16 +34,63 @@ import {
   wrapsOperation,
 } from './unknown-calls.js';
 
-function callModel(m: Machine, model: Model, call: Invocation): Outcome[] {
-  if (typeof model === 'function') return model(m, call);
-  const closure = m.variable(call.state, model.module, model.name);
+/**
+ * Whether a call passes a function that its model would never call: after the model's parameters, like the handler of Bluebird's
+ * `catch(TypeError, handler)`, or as an option that the model does not read and that may change something.
+ */
+function hasUnknownArgument(
+  m: Machine,
+  module: IrModule,
+  { fn }: Closure,
+  { state, args, code }: Invocation,
+): boolean {
+  if (!code || isModelCode(code.at)) return false;
+  const isUnknownHook = ([name, value]: readonly [string, Value]): boolean =>
+    value.kind === 'closure' &&
+    !isModelCode(value.fn.at) &&
+    !module.main.names.has(name) &&
+    (isRelevant(m, value) || hasWrites(m, value));
+  return args.some((arg, index) =>
+    index >= fn.parameters.length
+      ? fn.restIndex === undefined && isFunction(arg)
+      : // Options are a pattern, or have a default.
+        fn.parameterNames[index] === undefined && [...(state.get(arg)?.fields ?? [])].some(isUnknownHook),
+  );
+}
+
+function callModel(m: Machine, model: Model, written: Invocation): Outcome[] {
+  if (typeof model === 'function') return model(m, written);
+  const closure = m.variable(written.state, model.module, model.name);
   // Options and policies are often imported.
-  const args = call.args.map((arg) => m.force(call.state, arg));
-  return closure ? m.call(closure, { ...call, args }) : endPath(m, call, 'model');
+  const call = { ...written, args: written.args.map((arg) => m.force(written.state, arg)) };
+  if (closure?.kind === 'closure' && hasUnknownArgument(m, model.module, closure, call))
+    return callUnknown(m, m.values.term('unknown'), call, true);
+  return closure ? m.call(closure, call) : endPath(m, call, 'model');
+}
+
+/**
+ * Whether an imported function makes a value whose identity matters to the open transaction: the error in `throw new Invalid()`, or a part of
+ * a record such as `newId()`, which would otherwise count as other data in each attempt.
+ */
+function makesTransactionValue(
+  m: Machine,
+  callee: Term,
+  { state, frame, code, args, isNew }: Invocation,
+): boolean {
+  if (!code || !state.isBusy || isUnderContract(m, state, frame)) return false;
+  const [owner] = callee.args;
+  const isExport = owner?.kind === 'term' && owner.op === 'module';
+  const isUsedAtOnce = !isNew && !code.isAwaited && !code.isDiscarded;
+  return (
+    code.isThrown === true || (isExport && isUsedAtOnce && args.every(({ kind }) => kind === 'constant'))
+  );
 }
 
 const isWorthResolving = (m: Machine, callee: Term, call: Invocation): boolean =>
-  (mayReact(m, call) && !wasSkipped(m, callee, call)) || getsTracked(m, call) || passesDependency(m, call);
+  (mayReact(m, call) && !wasSkipped(m, callee, call)) ||
+  getsTracked(m, call) ||
+  passesDependency(m, call) ||
+  (makesTransactionValue(m, callee, call) && !wasSkipped(m, callee, call));
 
 function callTerm(m: Machine, callee: Term, call: Invocation): Outcome[] {
   const { state, site } = call;
@@ -58,7 +118,7 @@ function callTerm(m: Machine, callee: Term, call: Invocation): Outcome[] {
 
   if (isTransparent(m, call, isLogger)) return callThrough(m, callee, call, isLogger);
   const failures = library === undefined ? m.host.failInSend(call) : [];
-  return [...callUnknown(m, callee, call, library === undefined), ...failures];
+  return [...afterNext(m, callee, call, callUnknown(m, callee, call, library === undefined)), ...failures];
 }
 
 /** The names that spell a function that is passed as a value or called through an alias, as far as its term has them. */
@@ -106,19 +166,30 @@ function builtInMethod(m: Machine, { state, receiver }: Invocation, name: string
   if (receiver.kind === 'term') return builtInMethodOfTerm(m, state, receiver, name);
   const kind = receiver.kind === 'object' ? state.get(receiver)?.kind : undefined;
   if (kind === 'list' || kind === 'map')
-    return m.models.find(`${kind}.${name}`) ?? m.models.find(`unknown.${name}`) ?? m.models.find('pure');
+    return (
+      m.models.find(`${kind}.${name}`) ?? m.models.find(`unknown.${name}`) ?? m.models.find('other method')
+    );
   if (kind === 'record') return undefined;
   if (receiver.kind === 'closure' && name !== 'call' && name !== 'apply' && name !== 'bind') return undefined;
   return (
-    m.models.find(`unknown.${name}`) ?? (receiver.kind === 'constant' ? m.models.find('pure') : undefined)
+    m.models.find(`unknown.${name}`) ??
+    (receiver.kind === 'constant' ? m.models.find('other method') : undefined)
   );
 }
 
+const isModelObject = (state: State, value: Value): boolean =>
+  [value, state.get(value)?.prototype].some((one) => one?.kind === 'object' && isModelCode(one.site.at));
+
+/** The methods that search a table. An imported one is resolved if it is asked about an error, as in `FATAL.has(error.type)`. */
+const LOOK_UP = /^(?:has|get|includes|indexOf|test|some|every|find)$/;
+
 export function callMethod(m: Machine, key: Value, original: Invocation): Outcome[] {
-  const receiver = resolveObject(m, original.state, original.receiver);
+  const name = nameOf(key);
+  const isErrorLookUp = original.state.errors.length > 0 && LOOK_UP.test(name) && getsTracked(m, original);
+  const written = isErrorLookUp ? m.force(original.state, original.receiver) : original.receiver;
+  const receiver = resolveObject(m, original.state, written);
   if (isNullish(receiver)) return endPath(m, original, 'nullish');
   const call = receiver === original.receiver ? original : { ...original, receiver };
-  const name = nameOf(key);
   const model = builtInMethod(m, call, name);
   if (model) {
     m.host.resolved(call.site, m.values.library(`.${name}`), 'library');
@@ -126,6 +197,9 @@ export function callMethod(m: Machine, key: Value, original: Invocation): Outcom
   }
   return outcomesOf(call.state, load(m, call.state, receiver, key, call)).flatMap((loaded) => {
     if (loaded.isThrow) return [loaded];
+    // The library's object may have more methods than that of its model.
+    if (isNullish(loaded.value) && isModelObject(loaded.state, receiver) && !isModelCode(call.site.at))
+      return callUnknown(m, m.values.field(receiver, name), { ...call, state: loaded.state }, true);
     // A method that the object is not known to have is inherited from a built-in class, or from one that is unknown.
     const inherited =
       loaded.value.kind === 'term' && receiver.kind === 'object' && !isRelevant(m, loaded.value)

@@ -5,7 +5,7 @@ import { isActive } from '../domain/sessions.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
 import type { Closure } from '../domain/values.js';
 import { isModelCode } from '../modules/project.js';
-import { allocate } from './collections.js';
+import { allocate, UNROLLING } from './collections.js';
 import { handOver } from './dependencies.js';
 import { caughtErrors, errorsIn, setHandler } from './error-flow.js';
 import { execute } from './execute.js';
@@ -118,8 +118,23 @@ function throughDecorator(m: Machine, closure: Closure, call: Invocation): Invoc
   return decorator ? { ...call, site: call.site.child(decorator, decorator.at) } : call;
 }
 
+/**
+ * In a loop over a known list, as in `[new Base(), new Sub()].map((worker) => worker.start())`, an inherited method gets an activation for each
+ * class. Otherwise the handlers that it registers would all have the first `this`.
+ */
+function perClass(closure: Closure, call: Invocation): Invocation {
+  const { state, site, receiver } = call;
+  if (!(state.marks & UNROLLING) || state.isBusy || !call.isInLoop || closure.fn.kind !== 'function')
+    return call;
+  const prototype = state.get(receiver)?.prototype;
+  const methods = prototype && state.get(prototype)?.fields;
+  return methods && ![...methods.values()].includes(closure) && !isModelCode(closure.fn.at)
+    ? { ...call, site: site.child(prototype, site.at) }
+    : call;
+}
+
 export function callClosure(m: Machine, closure: Closure, written: Invocation): Outcome[] {
-  const call = throughDecorator(m, closure, written);
+  const call = perClass(closure, throughDecorator(m, closure, written));
   if (isModelCode(closure.fn.at)) return enter(m, closure, call, call.frame?.plainDepth ?? 0);
   const plainDepth = handOver(m, closure, call) ? 0 : plainDepthOf(m, closure, call);
   return (

@@ -13,7 +13,7 @@ import { traitsOf, type EntryKind } from './entry-kinds.js';
 import { exportedValue, runModule, scopeOf } from './imports.js';
 import { invoke, type Result } from './invoke.js';
 import type { Entry, Machine, Registration } from './machine.js';
-import { initialState } from './middleware.js';
+import { afterErrorHandlers, initialState } from './middleware.js';
 import { callAgain } from './second-call.js';
 import { publish } from './shared-state.js';
 import { isRelevant } from './unknown-calls.js';
@@ -149,6 +149,7 @@ export class EntryPoints {
         this.#add({
           callee: part,
           receiver: part.kind === 'closure' && part.fn.kind !== 'arrow' ? receiver : undefined,
+          ...this.#overrideCalledBy(state, part, receiver),
           ...registration,
         });
       if (visited.has(part)) return;
@@ -164,6 +165,20 @@ export class EntryPoints {
       }
     };
     visit(value, undefined);
+  }
+
+  /** The place of the override that a base class's function calls. What goes wrong in the base class only with that override is reported there. */
+  #overrideCalledBy(state: State, template: Value, receiver: Value | undefined): Pick<Entry, 'at'> {
+    if (template.kind !== 'closure' || !this.#templates.has(template.fn)) return {};
+    for (let at = receiver && state.get(receiver); at; at = at.prototype && state.get(at.prototype))
+      for (const [name, method] of at.fields)
+        if (
+          method.kind === 'closure' &&
+          method.fn.at.file === this.module.file &&
+          template.fn.names.has(name)
+        )
+          return { at: method.fn.at };
+    return {};
   }
 
   #addTemplates(state: State, prototype: Value): void {
@@ -197,7 +212,8 @@ export class EntryPoints {
     const isNew = fn.kind === 'constructor' || this.#isClass(new State(m.shared), entry.callee);
     m.entry = entry;
     this.#withFuel(() => {
-      const outcomes = invoke(m, entry, site, { isNew, state: initialState(m, entry, site) });
+      const state = initialState(m, entry, site);
+      const outcomes = afterErrorHandlers(m, entry, site, invoke(m, entry, site, { isNew, state }));
       this.#finish(entry, site, isNew ? outcomes.filter(({ isThrow }) => !isThrow) : outcomes);
       callAgain(m, entry, site, outcomes);
     });

@@ -166,15 +166,15 @@ class Execution {
           value: m.values.term('unknown', [], { site: at().site }),
           isThrow: false,
         });
-      if (!result || !('to' in code)) continue;
+      if (!result) continue;
       if (!Array.isArray(result)) {
-        state.registers[code.to] = result;
+        if ('to' in code) state.registers[code.to] = result;
         continue;
       }
       for (const outcome of result) {
         if (outcome.isThrow) this.#raise(block, outcome.state, outcome.value);
         else {
-          outcome.state.registers[code.to] = outcome.value;
+          if ('to' in code) outcome.state.registers[code.to] = outcome.value;
           this.#runFrom(block, index + 1, outcome.state);
         }
       }

@@ -19,6 +19,13 @@ export function nameOf(key: Value): string {
 
 export const isComputed = (name: string): boolean => name.startsWith('[');
 
+/** The hidden field that holds the setter of a property. The property's own name is left to its getter. */
+export const setterField = (name: string): string => `[set ${name}]`;
+
+/** The field in which a literal or a class keeps a member. */
+export const fieldFor = (key: Value, value: Value): string =>
+  value.kind === 'closure' && value.fn.kind === 'setter' ? setterField(nameOf(key)) : nameOf(key);
+
 /** A table indexed by a field of an error selects each entry for the errors that have its key. */
 export function lookUpByError(
   m: Machine,

@@ -6,6 +6,7 @@ import type { Heap, Outcome, State } from '../domain/state.js';
 import type { Closure, Shape, Term, Value, Values } from '../domain/values.js';
 import type { Branch, Call, IrFunction, IrModule, Location } from '../ir/instructions.js';
 import type { Project } from '../selection/project.js';
+import type { Route } from './applications.js';
 import type { Coverage } from './coverage.js';
 import type { EntryKind } from './entry-kinds.js';
 import type { Summaries } from './summaries.js';
@@ -104,6 +105,7 @@ export interface Entry {
   readonly at?: Location;
   /** The middleware that runs before it. An unknown value stands for code that cannot be seen. */
   readonly middleware?: readonly Value[];
+  readonly route?: Route | undefined;
 }
 
 /** How a function is registered. */
@@ -210,6 +212,8 @@ export interface Models {
   routeKindOf(method: string, file: string): EntryKind | undefined;
   /** Whether a library's function is middleware that never makes a request wait for another. */
   isPlainMiddleware(name: string): boolean;
+  /** Whether a place is in the model of a package that may run functions in turn. */
+  isLibraryModel(at: Location): boolean;
   /** The one instance that a container makes of a class, if it does. */
   singletonOf(m: Machine, constructor: Closure): Value | undefined;
   /** Has the containers make the services that the linted file defines or names. */

@@ -1,10 +1,15 @@
-/* Runs the middleware of a route, for the marks that it sets before it calls `next`. */
+/* Runs what a framework runs around a route: its middleware, for the marks that it sets before it calls `next`, and its error handlers. */
+import { onceByKey, oncePer } from '../cache/memoize.js';
 import { cell } from '../domain/heap.js';
 import { Site } from '../domain/sites.js';
-import { State } from '../domain/state.js';
-import { isFunction, libraryNameOf, type Value } from '../domain/values.js';
+import { State, type Outcome } from '../domain/state.js';
+import { isFunction, libraryNameOf, nameIn, type Term, type Value } from '../domain/values.js';
 import type { IrFunction } from '../ir/instructions.js';
-import { outerCall, type Entry, type Machine } from './machine.js';
+import { instructionsOf } from '../ir/uses.js';
+import { layersAround, type Route } from './applications.js';
+import { isArgument, type Result } from './invoke.js';
+import { outerCall, type Entry, type Invocation, type Machine } from './machine.js';
+import { awaitValue } from './promises.js';
 import { publish } from './shared-state.js';
 
 /** The function that a value stands for. Middleware is often made by a call of an imported factory, which was not followed when it ran. */
@@ -19,20 +24,33 @@ function resolved(m: Machine, state: State, value: Value): Value {
   return made?.value ?? value;
 }
 
+/** The middleware of an application is resolved once for all of its routes. */
+const resolverOf = oncePer((m: Machine) =>
+  onceByKey((value: Value) => resolved(m, new State(m.shared), value)),
+);
+
 /** Whether a middleware may detect the end of the request, as it must to release a lock: it listens to an event, or has a `finally` block. */
 const mayWaitForEnd = ({ names, blocks }: IrFunction): boolean =>
   ['on', 'once', 'addListener', 'finally'].some((name) => names.has(name)) ||
   blocks.some(({ terminator }) => terminator.op === 'resume');
+
+/** A router that is mounted before a route serves other routes. */
+const isRouter = (value: Value): boolean =>
+  /^(?:express[\w-]*|hono):\w*\(\)/.test(libraryNameOf(value) ?? '');
+
+const isExpressErrorHandler = (value: Value): boolean =>
+  value.kind === 'closure' && value.fn.parameters.length === 4;
 
 /** The state in which a middleware calls `next`; undefined if it is not seen to. */
 function stateAtNext(m: Machine, middleware: Value, site: Site): State | undefined {
   const { values } = m;
   const state = new State(m.shared);
   if (m.models.isPlainMiddleware(libraryNameOf(middleware) ?? '')) return state;
-  const callee = resolved(m, state, middleware);
+  const callee = resolverOf(m)(middleware);
+  if (isRouter(callee) || isExpressErrorHandler(callee)) return state;
   if (callee.kind !== 'closure' || mayWaitForEnd(callee.fn)) return undefined;
   const called = values.ref(site);
-  const next = values.bound(values.library('setFlag'), called);
+  const next = values.bound(values.library('middlewareNext'), called);
   const request = values.term('arguments', [], { site });
   // Koa and Hono pass one context where Express passes a request and a response.
   const isContextual = callee.fn.parameters.length === 2;
@@ -49,12 +67,93 @@ function stateAtNext(m: Machine, middleware: Value, site: Site): State | undefin
 }
 
 /** The state in which an entry point starts. Middleware that cannot be followed to its call of `next` is an unknown wrapper. */
-export function initialState(m: Machine, { middleware = [] }: Entry, site: Site): State {
+export function initialState(m: Machine, { middleware = [], route }: Entry, site: Site): State {
   const state = new State(m.shared);
-  for (const one of middleware) {
+  const layers = route ? layersAround(m, route).filter((one) => one.isBefore && !one.isErrorHandler) : [];
+  for (const one of [...layers.map(({ value }) => value), ...middleware]) {
     const before = stateAtNext(m, one, new Site(site.at));
     if (before) state.marks |= before.marks;
     else m.events.calledUnknown(one, outerCall(m, state, site), true);
   }
   return state;
+}
+
+/** A function that gets the errors of a route. Koa's middleware gets them from `await next()`. */
+interface ErrorHandler {
+  readonly callee: Value;
+  readonly isAroundNext: boolean;
+}
+
+/** All are registered by the time that a route runs. */
+const errorHandlersOf = oncePer((route: Route, m: Machine): ErrorHandler[] => {
+  return layersAround(m, route).flatMap(({ application, value, isBefore, isErrorHandler }) => {
+    const callee = resolverOf(m)(value);
+    if (callee.kind !== 'closure') return [];
+    const isAroundNext =
+      isBefore &&
+      libraryNameOf(application)?.includes('koa') === true &&
+      instructionsOf([callee.fn], 'catch').length > 0;
+    return isErrorHandler || isAroundNext || (!isBefore && isExpressErrorHandler(callee))
+      ? { callee, isAroundNext }
+      : [];
+  });
+});
+
+/** The states after an error handler. A path on which it ends the process has none. */
+function statesAfter(
+  m: Machine,
+  { callee, isAroundNext }: ErrorHandler,
+  state: State,
+  error: Value,
+  route: Site,
+): State[] {
+  const { values } = m;
+  const site = route.child(callee, route.at);
+  const rest = values.term('arguments', [], { site });
+  const args = isAroundNext
+    ? [rest, values.bound(values.library('Promise.reject'), values.undefined, [error])]
+    : [error];
+  const call = { ...outerCall(m, state, site, args), rest };
+  return m
+    .call(callee, call)
+    .flatMap((outcome) => (outcome.isThrow ? [outcome] : awaitValue(m, outcome.state, outcome.value, call)))
+    .map((outcome) => outcome.state);
+}
+
+/** The outcomes after all error handlers of a route have got an error. They may replace the producer or end the process. */
+function handled<T extends Outcome>(m: Machine, route: Route, outcome: T, error: Value, site: Site): T[] {
+  return errorHandlersOf(route, m)
+    .reduce(
+      (states, handler) => states.flatMap((state) => statesAfter(m, handler, state, error, site)),
+      [outcome.state],
+    )
+    .map((state) => ({ ...outcome, state }));
+}
+
+/** Passes each failure of a route that its framework catches to the error handlers. It stays a failure of the route. */
+export function afterErrorHandlers(
+  m: Machine,
+  { kind, route }: Entry,
+  site: Site,
+  outcomes: Result[],
+): Result[] {
+  return route && kind === 'request'
+    ? outcomes.flatMap((one) => (one.isThrow ? handled(m, route, one, one.value, site) : [one]))
+    : outcomes;
+}
+
+/** Passes the error to the error handlers if a call is `next(error)`, where `next` is the third argument of the running route. */
+export function afterNext(
+  m: Machine,
+  callee: Term,
+  { args: [error], site }: Invocation,
+  outcomes: Outcome[],
+): Outcome[] {
+  const { route, callee: handler } = m.entry ?? {};
+  if (!route || !error || handler?.kind !== 'closure' || m.isMuted || !isArgument(callee)) return outcomes;
+  return nameIn(callee, 'parameter') === (handler.fn.parameterNames[2] ?? '2')
+    ? outcomes.flatMap((one) =>
+        one.isThrow || one.state.errors.length === 0 ? [one] : handled(m, route, one, error, site),
+      )
+    : outcomes;
 }

@@ -3,7 +3,7 @@ import { heapObject, type HeapObject } from '../domain/heap.js';
 import type { State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
 import type { Location } from '../ir/instructions.js';
-import { nameOf } from './keys.js';
+import { fieldFor, nameOf } from './keys.js';
 import type { Machine } from './machine.js';
 
 export interface PropertyValue {
@@ -19,7 +19,7 @@ export function objectOf(state: State, properties: readonly PropertyValue[]): He
   let isOpen = false;
   for (const { key, value, at } of properties) {
     if (key) {
-      fields.set(nameOf(key), value);
+      fields.set(fieldFor(key, value), value);
       written.set(nameOf(key), at);
       continue;
     }

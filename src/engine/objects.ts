@@ -16,7 +16,7 @@ import type { IrFunction } from '../ir/instructions.js';
 import { attach, isLocals } from './attached.js';
 import { append, elementsOf, sizeOf } from './collections.js';
 import { errorsIn, mark } from './error-flow.js';
-import { isComputed, loadComputed, nameOf } from './keys.js';
+import { fieldFor, hasConstantKeys, isComputed, loadComputed, nameOf, setterField } from './keys.js';
 import { endPath } from './limits.js';
 import type { Machine, Position } from './machine.js';
 import { spreadWith } from './object-literals.js';
@@ -124,7 +124,7 @@ function loadFromList(
   name: string,
 ): Value | undefined {
   if (list.kind !== 'list' && list.kind !== 'map') return undefined;
-  if (name === 'length' || name === 'size') return sizeOf(m, state, address, list);
+  if (name === 'size' || (name === 'length' && list.kind === 'list')) return sizeOf(m, state, address, list);
   if (list.kind !== 'list' || !/^\d+$/.test(name)) return undefined;
   if (list.isExact) return list.items[Number(name)] ?? m.values.undefined;
   return list.isNonEmpty && name === '0'
@@ -179,10 +179,31 @@ function loadUnlisted(m: Machine, state: State, field: Field, position: Position
   });
 }
 
-function mayExist(m: Machine, { object, name, shape, unknownBase, isShared }: Field): boolean {
-  if (object.isOpen) return true;
+/** Whether the language gives a member to every object of a kind, such as `name` to a function. Its value is not modelled. */
+function isBuiltInMember(address: Value, { kind }: HeapObject, name: string): boolean {
+  if (address.kind === 'closure') return name in Function.prototype;
+  if (kind === 'list') return name in Array.prototype || name in Set.prototype || name.startsWith('Symbol.');
+  if (kind === 'map') return name in Map.prototype || name.startsWith('Symbol.');
+  return name in (kind === 'deferred' ? Promise.prototype : Object.prototype);
+}
+
+/** The value of `key in address`; undefined if it is not certain. */
+export function hasProperty(m: Machine, state: State, key: Value, address: Value): boolean | undefined {
+  const object = key.kind === 'constant' && address.kind === 'object' ? state.get(address) : undefined;
+  if (object?.kind !== 'record' || object.prototype || !hasConstantKeys(object)) return undefined;
+  const name = nameOf(key);
+  if (state.shared.has(address) && m.project.propertyWriters(name).length > 0) return undefined;
+  const value = object.fields.get(name);
+  // `delete` stores undefined.
+  return value === m.values.undefined || isBuiltInMember(address, object, name) ? undefined : !!value;
+}
+
+function mayExist(m: Machine, { address, object, name, shape, unknownBase, isShared }: Field): boolean {
+  if (object.isOpen || isBuiltInMember(address, object, name)) return true;
+  // A key that was computed may be this name.
+  if (object.kind === 'record' && [...object.fields.keys()].some((key) => /^\[\d/.test(key))) return true;
   // An error that the program constructs has only the fields that it was given.
-  if (libraryNameOf(unknownBase)?.endsWith('Error.prototype')) return name === 'stack' || name === 'toString';
+  if (libraryNameOf(unknownBase)?.endsWith('Error.prototype')) return name === 'stack';
   const isInjected = shape?.is === 'client' && m.project.propertyWriters(name).length === 0;
   return object.prototype !== undefined && (isShared || unknownBase !== undefined || isInjected);
 }
@@ -259,6 +280,24 @@ const overwritten = (state: State, address: Value, name: string): Value | undefi
   state.get(address)?.fields.get(name) ??
   (isComputed(name) ? address : undefined);
 
+/** Executes `target[key] = value`. Gives the outcomes of the property's setter, if it has one. */
+export function assignProperty(
+  m: Machine,
+  state: State,
+  target: Value,
+  key: Value,
+  value: Value,
+  position: Position,
+): Outcome[] | undefined {
+  const receiver = resolveObject(m, state, target);
+  // The static accessors of a class are defined by stores.
+  const isAccessor = value.kind === 'closure' && (value.fn.kind === 'getter' || value.fn.kind === 'setter');
+  const setter = isAccessor ? undefined : lookUp(state, receiver, setterField(nameOf(key))).value;
+  if (setter) return m.call(setter, { ...position, state, receiver, args: [value] });
+  store(m, state, receiver, key, value, position);
+  return undefined;
+}
+
 export function store(
   m: Machine,
   state: State,
@@ -269,7 +308,7 @@ export function store(
 ): void {
   const address = resolveObject(m, state, target);
   if (address.kind !== 'object' && address.kind !== 'closure' && address.kind !== 'term') return;
-  const name = nameOf(key);
+  const name = fieldFor(key, value);
   const object = state.get(address);
   const own = state.heap.get(address);
   if (object?.kind === 'list') {

@@ -8,6 +8,8 @@ import {
   isImportedConstant,
   isNullish,
   libraryNameOf,
+  nameIn,
+  ownersOf,
   shapeOf,
   type Value,
 } from '../domain/values.js';
@@ -95,15 +97,17 @@ function isLess(m: Machine, a: Value, b: Value): Value {
   return m.values.term('<', [a, b], { flags: Flag.Numeric });
 }
 
-/** A library's class is the class in its model, if it has one. */
-function modelledClass(m: Machine, state: State, constructor: Value): Value {
+/** The class that a value is tested for. That of a library is the class in its model, and an import is resolved if it can decide the test. */
+function classOf(m: Machine, state: State, value: Value, constructor: Value): Value {
   const model = m.models.find(libraryNameOf(constructor) ?? '');
-  return (typeof model === 'object' ? m.variable(state, model.module, model.name) : undefined) ?? constructor;
+  if (typeof model === 'object') return m.variable(state, model.module, model.name) ?? constructor;
+  return value.kind === 'object' ? m.force(state, constructor) : constructor;
 }
 
 function isInstance(m: Machine, state: State, value: Value, constructor: Value): Value {
   const prototype =
     constructor.kind === 'closure' ? state.get(constructor)?.fields.get('prototype') : undefined;
+  if (value.kind === 'constant') return m.values.constant(false);
   if (value.kind === 'term')
     return value.op === 'resource' && value.shape?.is === 'library'
       ? m.values.constant(false)
@@ -111,17 +115,26 @@ function isInstance(m: Machine, state: State, value: Value, constructor: Value):
   let at = value.kind === 'object' ? state.get(value)?.prototype : undefined;
   for (; at?.kind === 'object'; at = state.get(at)?.prototype)
     if (at === prototype) return m.values.constant(true);
-  const verdict = at ? extendsClass(at, constructor) : false;
-  return verdict === undefined && !prototype
+  const verdict = constructor.kind === 'closure' ? false : extendsClass(at, constructor);
+  return verdict === undefined
     ? m.values.term('instanceof', [value, constructor])
-    : m.values.constant(verdict === true);
+    : m.values.constant(verdict);
 }
 
-/** Whether a prototype that is not the project's inherits from a class. An unknown one may extend an unknown class. */
-function extendsClass(prototype: Value, constructor: Value): boolean | undefined {
-  const [base, name] = [libraryNameOf(prototype), libraryNameOf(constructor) ?? ''];
-  if (base === `${name}.prototype` || (name === 'Error' && base?.endsWith('Error.prototype'))) return true;
-  return shapeOf(constructor)?.is === 'member' || base?.includes(':') === false ? false : undefined;
+/**
+ * Whether an object is of a class that is not the project's. `prototype` is its first one that is not the project's either; a literal has
+ * none. Undefined if the class is `Object` or `Array`, for example, or if either is unknown.
+ */
+function extendsClass(prototype: Value | undefined, constructor: Value): boolean | undefined {
+  const [base, name] = [libraryNameOf(prototype), libraryNameOf(constructor)];
+  if (name !== undefined && base === `${name}.prototype`) return true;
+  if (name === 'Error' && base?.endsWith('Error.prototype')) return true;
+  if (shapeOf(constructor)?.is === 'member') return false;
+  const isBaseBuiltIn = !prototype || base?.includes(':') === false;
+  const isUnresolvedImport = ownersOf(constructor).some((owner) => nameIn(owner, 'import') !== undefined);
+  const isOtherClass =
+    isUnresolvedImport || /:|Error$|Exception$/.test(name ?? nameIn(constructor, 'global') ?? '');
+  return isBaseBuiltIn && isOtherClass ? false : undefined;
 }
 
 function typeOf(m: Machine, value: Value): Value {
@@ -157,14 +170,28 @@ function forced(m: Machine, state: State, value: Value, other: Value): Value {
   return isImportedConstant(other) ? asErrorClass(m, m.force(state, value)) : value;
 }
 
+/** `left == right`. It is `===` unless the operands may be of different types, one of which is then converted. */
+function looselyEquals(m: Machine, left: Value, right: Value): Value {
+  const [a, b] = left.kind === 'constant' ? [right, left] : [left, right];
+  if (isNullish(a) || isNullish(b)) return isNullishTest(m, isNullish(a) ? b : a);
+  if (b.kind !== 'constant') return equals(m, left, right);
+  if (a.kind === 'constant')
+    return typeof a.value === typeof b.value ? equals(m, a, b) : m.values.constant(a.value == b.value);
+  const number = typeof b.value === 'string' ? Number(b.value) : NaN;
+  if (!isObject(a) && Number.isNaN(number)) return equals(m, a, b);
+  // The codes of errors are numbers or words, so `error.code == '47'` tests for the number.
+  return isErrorPath(a) && !isObject(a) && b.value !== ''
+    ? equals(m, a, m.values.constant(number))
+    : m.values.term('operator', [a, b], { name: '==' });
+}
+
 function compare(m: Machine, state: State, operator: string, left: Value, right: Value, site: Site): Value {
   const [a, b] = [forced(m, state, left, right), forced(m, state, right, left)];
-  const isLoose = (operator === '==' || operator === '!=') && (isNullish(a) || isNullish(b));
   const test =
     operator === 'instanceof'
-      ? isInstance(m, state, a, modelledClass(m, state, b))
-      : isLoose
-        ? isNullishTest(m, isNullish(a) ? b : a)
+      ? isInstance(m, state, a, classOf(m, state, a, b))
+      : operator === '==' || operator === '!='
+        ? looselyEquals(m, a, b)
         : equals(m, a, b);
   if (test.kind === 'term' && isErrorPath(test.args[0])) m.events.tested(state, test, site, false);
   return operator.startsWith('!') ? negate(m, test) : test;

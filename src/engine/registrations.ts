@@ -2,6 +2,7 @@
 import { reachable } from '../domain/reachability.js';
 import { fieldNameOf, isFunction, libraryNameOf, ownersOf, textOf, type Value } from '../domain/values.js';
 import { testsFirstParameter } from '../ir/uses.js';
+import { routeOf } from './applications.js';
 import type { EntryKind } from './entry-kinds.js';
 import type { Invocation, Machine, Registration } from './machine.js';
 
@@ -58,5 +59,5 @@ export function registeredBy(m: Machine, callee: Value, call: Invocation): Regis
       index === 0 && !isFunction(arg) && arg !== last ? [] : [...reachable(m.values, state, [arg], 'data')],
     )
     .filter((part) => part !== handler && (isFunction(part) || part.kind === 'term'));
-  return { handler, registration: { kind, at: site.at, middleware } };
+  return { handler, registration: { kind, at: site.at, middleware, route: routeOf(m, callee, call) } };
 }

@@ -3,8 +3,8 @@
  * assign starts unknown if it holds a primitive; if it starts empty, those functions are run to learn what it can hold.
  */
 import { oncePer } from '../cache/memoize.js';
-import { cell, opened, type HeapObject } from '../domain/heap.js';
-import { capturedCells, isTracked, reachable } from '../domain/reachability.js';
+import { cell, isEmptyCollection, opened, type HeapObject } from '../domain/heap.js';
+import { isTracked, reachable } from '../domain/reachability.js';
 import type { Outcome, State } from '../domain/state.js';
 import { Flag, isNullish, type Shape, type Value } from '../domain/values.js';
 import type { IrFunction, Writer } from '../ir/instructions.js';
@@ -58,9 +58,7 @@ export function publish(m: Machine, state: State, roots: Iterable<Value>): void 
         m.shared.set(address, joinPublished(m, state, address, known, object));
       continue;
     }
-    const isEmptyCollection =
-      object.kind !== 'deferred' && !object.prototype && object.items.length + object.fields.size === 0;
-    m.shared.set(address, isEmptyCollection ? opened(object) : object);
+    m.shared.set(address, isEmptyCollection(object) ? opened(object) : object);
     publishers(m).set(address, m.entry);
   }
 }
@@ -141,26 +139,4 @@ export function initialValues(m: Machine, location: SharedLocation): readonly Va
     );
   }
   return values;
-}
-
-/** Forgets the flags that a closure may assign and the empty lists that it may fill, once unknown code can call it. */
-export function forgetAssignedFlags(m: Machine, state: State, closure: Value): void {
-  if (closure.kind !== 'closure') return;
-  const cells = capturedCells(m.values, closure);
-  for (const [index, { writers }] of [...closure.fn.captures].entries()) {
-    const address = cells[index];
-    const object = address && state.heap.get(address);
-    const list = object?.items[0] && state.heap.get(object.items[0]);
-    if (object?.items[0] && list?.kind === 'list' && list.items.length === 0)
-      state.set(object.items[0], opened(list));
-    if (
-      !address ||
-      !object ||
-      !writers.some(({ fn }) => fn.at.start >= closure.fn.at.start && fn.at.end <= closure.fn.at.end)
-    )
-      continue;
-    const [value] = object.items;
-    if (value?.kind === 'constant')
-      state.set(address, { ...object, items: [m.values.term('shared', [address], { flags: Flag.Shared })] });
-  }
 }

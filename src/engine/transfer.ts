@@ -17,7 +17,7 @@ import { nameOf } from './keys.js';
 import { endPath } from './limits.js';
 import type { Frame, Invocation, Machine, Position } from './machine.js';
 import { objectOf } from './object-literals.js';
-import { load, store } from './objects.js';
+import { assignProperty, hasProperty, load } from './objects.js';
 import { evaluate, step } from './operators.js';
 import { awaitValue } from './promises.js';
 import { lazyType, resolveType } from './shapes.js';
@@ -76,9 +76,8 @@ function primitive(
     return object.isExact
       ? allocate(m, state, site, heapObject('list', { items: object.items.slice(Number(nameOf(second))) }))
       : first;
-  const record = operator === 'in' && first.kind === 'constant' ? state.get(second) : undefined;
-  if (record?.kind === 'record' && !record.prototype && !record.isOpen)
-    return m.values.constant(record.fields.has(nameOf(first)));
+  const isPresent = operator === 'in' ? hasProperty(m, state, first, second) : undefined;
+  if (isPresent !== undefined) return m.values.constant(isPresent);
   const value = evaluate(m, state, operator, args, site);
   const hidden =
     value.kind === 'term' && args.some(({ kind }) => kind === 'object') ? errorsIn(m, state, args) : 0;
@@ -156,8 +155,7 @@ export function transfer(
     case 'load':
       return load(m, state, get(code.object), get(code.key), at());
     case 'store':
-      store(m, state, get(code.object), get(code.key), get(code.from), at());
-      return undefined;
+      return assignProperty(m, state, get(code.object), get(code.key), get(code.from), at());
     case 'object':
       return newObject(m, state, code, at());
     case 'list':

@@ -21,6 +21,7 @@ import {
   type Value,
 } from '../domain/values.js';
 import { isPassedOn } from '../ir/uses.js';
+import { noteLayers } from './applications.js';
 import { age, caughtErrors, doubt, errorsIn, errorsWhere, surface, throwOwnError } from './error-flow.js';
 import { innerCall, type Invocation, type Machine } from './machine.js';
 import { awaitValue, mayThrow, observe } from './promises.js';
@@ -28,7 +29,8 @@ import { noteEffect } from './reactions.js';
 import { registeredBy, type Registered } from './registrations.js';
 import { STOPPED } from './second-call.js';
 import { resultShape } from './shapes.js';
-import { forgetAssignedFlags, publish } from './shared-state.js';
+import { publish } from './shared-state.js';
+import { forgetWrites } from './skipped-effects.js';
 
 /** The shape of what a logger gives. */
 export const LOGGER: Shape = { is: 'library', name: 'console()' };
@@ -160,7 +162,7 @@ function runCallbacks(m: Machine, call: Invocation, registered: Registered | und
   for (const arg of handler ? union(call.args, [handler]) : call.args) {
     const isHandler = registration && arg === handler;
     const runsNow = isFunction(arg) && (isFailing || (isBusy && isRelevant(m, arg)));
-    if (!runsNow) forgetAssignedFlags(m, state, arg);
+    if (!runsNow) forgetWrites(m, state, arg);
     if (isHandler && !m.isMuted && !m.previous) publish(m, state, registration.middleware ?? []);
     if (!runsNow || (isHandler && !isFailing))
       m.expose(state, arg, isHandler ? registration : { kind: 'callback' });
@@ -198,9 +200,11 @@ export function callUnknown(m: Machine, callee: Value, call: Invocation, isOpaqu
   // The call that gave a failed producer may give a new one.
   const mayRecreate = call.state.errors.some(({ producer }) => ownersOf(producer).includes(computed));
   const isFresh = !call.isNew && (mayRecreate || args.every(({ kind }) => kind === 'constant'));
+  if (callee.kind === 'closure') forgetWrites(m, call.state, callee, [receiver, ...args]);
   if (call.state.errors.length === 0) skippedCalls(m).add(computed);
   if (call.state.isRoutine) m.routine.add(routineKey(call));
   m.events.calledUnknown(callee, call, false);
+  noteLayers(m, callee, call);
   if (call.state.errors.length > 0 && STOPPING.test(libraryNameOf(callee) ?? '')) call.state.marks |= STOPPED;
   return runCallbacks(m, call, registeredBy(m, callee, call)).flatMap(({ state, value, isThrow }) => {
     const given = [...args, ...(call.rest ? [call.rest] : []), ...(isOpaque ? [receiver] : []), value];

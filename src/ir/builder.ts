@@ -98,6 +98,8 @@ export class Builder {
   isAssigning = false;
   /** The expression of the current statement whose value is not used. */
   discarded: TSESTree.Node | undefined;
+  /** The argument of the current `throw` statement. */
+  thrown: TSESTree.Node | undefined;
   readonly #free: Register[] = [];
   readonly #temporaries: Register[] = [];
 

@@ -53,14 +53,25 @@ function lowerObject(b: Builder, node: TSESTree.MemberExpression, chain: Chain):
   return object;
 }
 
-function lowerCall(
-  b: Builder,
-  node: TSESTree.CallExpression | TSESTree.NewExpression,
-  chain: Chain,
-): Operand {
+type CallNode = TSESTree.CallExpression | TSESTree.NewExpression | TSESTree.TaggedTemplateExpression;
+
+/** The tag of a template gets its strings, as one unknown value, and then its expressions. */
+function lowerArguments(b: Builder, node: CallNode): Item[] {
+  if (node.type !== T.TaggedTemplateExpression) return lowerItems(b, node.arguments, node);
+  const { quasi } = node;
+  const strings = quasi.quasis.map(({ value }) => ({ constant: value.raw }));
+  return [
+    { value: b.prim('strings', strings, quasi), isSpread: false, at: b.at(quasi) },
+    ...lowerItems(b, quasi.expressions, quasi),
+  ];
+}
+
+function lowerCall(b: Builder, node: CallNode, chain: Chain): Operand {
   const specifier = requiredSpecifier(node);
   if (specifier !== undefined) return b.import({ specifier, name: undefined }, node);
-  const target = withoutWrappers(node.callee);
+  const isTagged = node.type === T.TaggedTemplateExpression;
+  const written = isTagged ? node.tag : node.callee;
+  const target = withoutWrappers(written);
   const isOptional = node.type === T.CallExpression && node.optional;
   const form = node.type === T.NewExpression ? 'new' : target.type === T.Super ? 'super' : 'call';
   let callee: Operand;
@@ -68,7 +79,8 @@ function lowerCall(
   let isMethod = false;
   const path = pathOf(target);
   const isBound = /^(?:bind|call|apply)$/.test(path.at(-1) ?? '');
-  if (isBound || node.arguments.length === 0) b.mention(`${path.at(isBound ? -2 : -1) ?? ''}()`);
+  if (isBound || (!isTagged && node.arguments.length === 0))
+    b.mention(`${path.at(isBound ? -2 : -1) ?? ''}()`);
   // The receiver of `restart().catch(…)` is called for its effect.
   const depth = /^(?:then|catch|finally)$/.test(path.at(-1) ?? '') || path[0] === 'Promise' ? 0 : 1;
   b.operandDepth += depth;
@@ -81,8 +93,8 @@ function lowerCall(
     b.mention(callee);
     isMethod = target.object.type !== T.Super;
     if (!isMethod) [callee, receiver] = [b.load(receiver, callee, target), b.read('this', node)];
-  } else callee = lowerLink(b, node.callee, { skip: chain.skip });
-  const args = lowerItems(b, node.arguments, node);
+  } else callee = lowerLink(b, written, { skip: chain.skip });
+  const args = lowerArguments(b, node);
   b.operandDepth -= depth;
   const isAwaited = chain.isAwaited ?? false;
   const result = b.call(callee, b.at(node), {
@@ -94,6 +106,7 @@ function lowerCall(
     isAwaited,
     isOptional,
     isDiscarded: b.discarded === node,
+    isThrown: b.thrown === node,
     isOperand: b.operandDepth > 0 && !isAwaited,
   });
   if (form === 'super') b.initialise?.(b);
@@ -106,6 +119,7 @@ export function lowerLink(b: Builder, node: TSESTree.Node, chain: Chain = {}): O
   switch (node.type) {
     case T.CallExpression:
     case T.NewExpression:
+    case T.TaggedTemplateExpression:
       return lowerCall(b, node, chain);
     case T.MemberExpression: {
       const object = lowerObject(b, node, chain);

@@ -154,8 +154,7 @@ export function lowerClass(b: Builder, node: ClassNode, options: FunctionOptions
       if (
         member.type !== T.MethodDefinition ||
         member.value.type !== T.FunctionExpression ||
-        member.kind === 'constructor' ||
-        member.kind === 'set'
+        member.kind === 'constructor'
       )
         continue;
       const key = lowerKey(b, member.key, member.computed);

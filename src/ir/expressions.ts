@@ -14,12 +14,11 @@ import { typeExpressionOf } from './type-expression.js';
 function lowerProperty(b: Builder, node: TSESTree.ObjectLiteralElement): Property[] {
   const at = b.at(node);
   if (node.type === T.SpreadElement) return [{ key: undefined, value: b.expression(node.argument), at }];
-  if (node.kind === 'set') return [];
   const key = lowerKey(b, node.key, node.computed);
   const options: FunctionOptions = {
     name: staticName(node.key, node.computed),
     tags: b.module.tagsOf(node),
-    ...(node.kind === 'get' && { kind: 'getter' }),
+    ...(node.kind !== 'init' && { kind: node.kind === 'get' ? 'getter' : 'setter' }),
   };
   return [{ key, value: b.expression(node.value, options), at }];
 }
@@ -75,8 +74,6 @@ export function lowerExpression(b: Builder, node: TSESTree.Node, options?: Funct
       return b.read('this', node);
     case T.TemplateLiteral:
       return lowerTemplate(b, node);
-    case T.TaggedTemplateExpression:
-      return b.prim('tagged', [b.expression(node.tag), lowerTemplate(b, node.quasi)], node);
     case T.ArrayExpression:
       return b.value({ op: 'list', items: lowerItems(b, node.elements, node), at: b.at(node) });
     case T.ObjectExpression:
@@ -94,6 +91,7 @@ export function lowerExpression(b: Builder, node: TSESTree.Node, options?: Funct
       return lowerClass(b, node, options);
     case T.CallExpression:
     case T.NewExpression:
+    case T.TaggedTemplateExpression:
     case T.MemberExpression:
     case T.ChainExpression:
       return lowerLink(b, node);

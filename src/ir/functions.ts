@@ -6,7 +6,7 @@ import { lowerBinding } from './assignments.js';
 import { Builder, UNDEFINED, type FunctionOptions, type ModuleContext, type Scope } from './builder.js';
 import { EXCEPTION, RECEIVER, REST, type IrFunction, type Operand } from './instructions.js';
 import type { TypeTag } from './jsdoc.js';
-import { boundNames, hoistedNames } from './names.js';
+import { boundNames, hoistedNames, initialisedNames } from './names.js';
 import { typeExpressionOf, type TypeExpression } from './type-expression.js';
 
 type Header = Pick<IrFunction, 'name' | 'kind' | 'at'> &
@@ -97,6 +97,21 @@ function lowerParameters(b: Builder, node: FunctionNode, tags: readonly TypeTag[
   }
 }
 
+/**
+ * Declares the `var`s of a function's body. Each starts as undefined, like `let name;`. One that a statement of the body itself initialises
+ * is left to that statement, so that it is assigned once, like a `const`.
+ */
+export function hoistVariables(b: Builder, body: readonly TSESTree.Node[], owner: TSESTree.Node): void {
+  const names = body.flatMap(hoistedNames);
+  if (names.length === 0) return;
+  const initialised = new Set(body.flatMap(initialisedNames));
+  for (const name of names) {
+    if (b.scope.variables.has(name)) continue;
+    b.declare(name);
+    if (!initialised.has(name)) b.write(name, UNDEFINED, owner);
+  }
+}
+
 /** Lowers a function and gives its closure. `prototype` is the base class of a constructor. */
 export function lowerFunction(
   outer: Builder,
@@ -123,7 +138,7 @@ export function lowerFunction(
   if (prototype === undefined) options.initialise?.(b);
   else b.initialise = options.initialise;
   if (node.body.type === T.BlockStatement) {
-    for (const name of hoistedNames(node.body)) b.declare(name);
+    hoistVariables(b, node.body.body, node);
     b.module.lowerStatements(b, node.body.body);
     b.end({ op: 'return', value: UNDEFINED, at });
   } else {

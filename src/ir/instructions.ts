@@ -71,6 +71,8 @@ export interface Call {
   readonly isOperand?: boolean;
   /** The call, awaited or not, is a statement of its own. */
   readonly isDiscarded?: boolean;
+  /** Its value is thrown at once. */
+  readonly isThrown?: boolean;
   readonly at: Location;
 }
 

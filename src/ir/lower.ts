@@ -4,11 +4,10 @@ import { CHECKS_INVARIANTS } from '../invariant.js';
 import { scriptStatements } from '../syntax/script-statements.js';
 import type { ModuleContext, ModuleTables } from './builder.js';
 import { lowerExpression } from './expressions.js';
-import { beginFunction } from './functions.js';
+import { beginFunction, hoistVariables } from './functions.js';
 import type { IrModule, Location } from './instructions.js';
 import { assertValidModule } from './invariants.js';
 import { typeTagsOf, type TypeTag } from './jsdoc.js';
-import { hoistedNames } from './names.js';
 import { lowerStatements } from './statements.js';
 import type { TypeExpression } from './type-expression.js';
 
@@ -72,7 +71,7 @@ export function lowerModule({ file, text, ast, checkedTypeOf, nodes }: Source): 
   for (const [name, value] of Object.entries({ exports, module }))
     b.emit({ op: 'write', variable: b.declare(name), from: value, at });
   const statements = scriptStatements(ast);
-  for (const name of statements.flatMap(hoistedNames)) b.declare(name);
+  hoistVariables(b, statements, ast);
   lowerStatements(b, statements);
   b.end({ op: 'return', value: module, at });
   // Exports and `typeof` types read top-level variables after the top level has run.

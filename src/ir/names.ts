@@ -63,6 +63,14 @@ export function lexicalNames(statement: TSESTree.Node): string[] {
   }
 }
 
+/** The variables to which a declaration gives a value. That of `declare var` is given elsewhere. */
+export function initialisedNames(statement: TSESTree.Node): string[] {
+  const node = declarationOf(statement);
+  return node.type === T.VariableDeclaration
+    ? node.declarations.flatMap(({ id, init }) => (init || node.declare ? boundNames(id) : []))
+    : [];
+}
+
 /** The names that a statement declares with `var`, in nested statements too. */
 export function hoistedNames(node: TSESTree.Node): string[] {
   if (node.type !== T.VariableDeclaration) return nestedStatements(node).flatMap(hoistedNames);

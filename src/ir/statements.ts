@@ -170,6 +170,7 @@ function lowerStatement(b: Builder, statement: TSESTree.Node, labels: readonly s
       );
       break;
     case T.ThrowStatement:
+      b.thrown = node.argument;
       b.end({ op: 'throw', value: b.expression(node.argument), at: b.at(node) });
       break;
     case T.FunctionDeclaration:

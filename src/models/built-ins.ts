@@ -1,7 +1,7 @@
 /* The language's built-in functions, and those of Node.js that matter. */
 import { heapObject, opened, type HeapObject } from '../domain/heap.js';
 import { returning } from '../domain/state.js';
-import { Flag, isErrorPath, libraryNameOf, type Value } from '../domain/values.js';
+import { Flag, isErrorPath, isFunction, libraryNameOf, type Value } from '../domain/values.js';
 import { allocate, elementsOf, entriesOf, listOf } from '../engine/collections.js';
 import { age, throwOwnError } from '../engine/error-flow.js';
 import { nameOf } from '../engine/keys.js';
@@ -9,7 +9,8 @@ import { innerCall, type Invocation, type Machine, type Native } from '../engine
 import { store } from '../engine/objects.js';
 import { negate } from '../engine/operators.js';
 import { mayThrow } from '../engine/promises.js';
-import { uninterpreted } from '../engine/unknown-calls.js';
+import { forgetFields } from '../engine/skipped-effects.js';
+import { callUnknown, uninterpreted } from '../engine/unknown-calls.js';
 import type { IrFunction } from '../ir/instructions.js';
 import { instructionsOf } from '../ir/uses.js';
 import { valuesOf } from './collections.js';
@@ -19,6 +20,16 @@ const ERROR_CLASSES = ['Error', 'TypeError', 'RangeError', 'SyntaxError', 'Refer
 /** The globals whose functions only compute. */
 const PURE =
   /^(?:JSON|Math|Number|String|BigInt|Symbol|Object|Array|Buffer|Date|RegExp|Reflect|Intl|URL|Uint8Array|TextEncoder|TextDecoder|parseInt|parseFloat|isNaN|encodeURIComponent|clear(?:Timeout|Interval|Immediate)|(?:path|crypto|zlib):|util:(?:inspect|format|types)|timers:Timeout)(?![a-z]*Error)/;
+/** Those of them that read or change the members of a function, and do not call it. */
+const MEMBER_ACCESS = /^(?:Object\.(?!groupBy)|Reflect\.(?!construct)|util:)/;
+const CHANGING = [
+  'Object.defineProperties',
+  'Object.setPrototypeOf',
+  'Reflect.set',
+  'Reflect.defineProperty',
+  'Reflect.deleteProperty',
+  'Reflect.setPrototypeOf',
+];
 const OTHER_GLOBALS =
   /^(?:Promise|Map|Set|WeakMap|WeakSet|Boolean|console|process|globalThis|global|performance|crypto|fetch|structuredClone|queueMicrotask|set(?:Timeout|Interval|Immediate)|Abort(?:Controller|Signal)|Infinity|NaN|it|test)$/;
 const VOLATILE =
@@ -33,7 +44,7 @@ const volatile = computing((m, { state, site }) => {
   return value;
 });
 const identity = computing((m, { state }, value) => m.force(state, value));
-const pureFunction = (name: string): Native =>
+const computed = (name: string): Native =>
   computing((m, call) =>
     uninterpreted(
       m,
@@ -45,6 +56,26 @@ const pureFunction = (name: string): Native =>
       { name },
     ),
   );
+
+/** A built-in that gets a function, as `Object.groupBy` and `zlib.gzip` do, is unknown code. */
+const pureFunction =
+  (name: string): Native =>
+  (m, call) =>
+    call.args.some(isFunction) && !MEMBER_ACCESS.test(name)
+      ? callUnknown(m, m.values.library(name), call, false)
+      : computed(name)(m, call);
+
+/** A built-in that changes the members of its first argument in a way that is not modelled. */
+const changing =
+  (name: string): Native =>
+  (m, call) => {
+    const [target = m.values.undefined] = call.args;
+    const key = name.endsWith('Properties') ? undefined : call.args[1];
+    forgetFields(m, call.state, target, (field) => key?.kind !== 'constant' || field === nameOf(key));
+    const object = call.state.heap.get(target);
+    if (object?.kind === 'record') call.state.set(target, { ...object, isOpen: true });
+    return computed(name)(m, call);
+  };
 
 const errorConstructor = (name: string): Native =>
   computing((m, { state, site, args, frame }) => {
@@ -113,7 +144,7 @@ const defineProperty: Native = (m, call) => {
   } = call;
   const fields = descriptor && state.get(descriptor)?.fields;
   if (!target || !key || !fields || frame?.closure.fn.kind !== 'module')
-    return pureFunction('Object.defineProperty')(m, call);
+    return changing('Object.defineProperty')(m, call);
   const getter = fields.get('get');
   const [only, other] =
     getter?.kind === 'closure' && readsConstant(getter.fn)
@@ -122,6 +153,7 @@ const defineProperty: Native = (m, call) => {
   const value =
     only && !other && !only.isThrow && only.value.kind !== 'constant' ? only.value : fields.get('value');
   if (value) store(m, state, target, key, value, call);
+  else changing('Object.defineProperty')(m, call);
   return [returning(state, target)];
 };
 
@@ -172,6 +204,17 @@ const callWith: Native = (m, call) => {
   });
 };
 
+const reflectApply: Native = (m, call) => {
+  const [receiver = m.values.undefined, ...args] = call.args;
+  return callWith(m, {
+    ...call,
+    code: call.code && { ...call.code, path: [] },
+    method: 'apply',
+    receiver,
+    args,
+  });
+};
+
 const NATIVES: ReadonlyMap<string, Native> = new Map([
   ...ERROR_CLASSES.map((name) => [name, errorConstructor(name)] as const),
   ['Map', newMap],
@@ -191,6 +234,8 @@ const NATIVES: ReadonlyMap<string, Native> = new Map([
   ['Symbol', computing((m, { site }) => m.values.constant(`Symbol ${site.id}`))],
   ['Object.assign', assign],
   ['Object.defineProperty', defineProperty],
+  ...CHANGING.map((name) => [name, changing(name)] as const),
+  ['Reflect.apply', reflectApply],
   ['Object.values', objectValues],
   ['Object.entries', objectEntries],
   ['Object.fromEntries', fromEntries],

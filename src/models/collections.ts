@@ -11,7 +11,8 @@ import type { Invocation, Machine, Native } from '../engine/machine.js';
 import { equals } from '../engine/operators.js';
 import { observe } from '../engine/promises.js';
 import { itemShape } from '../engine/shapes.js';
-import { callUnknown, uninterpreted } from '../engine/unknown-calls.js';
+import { forgetWrites } from '../engine/skipped-effects.js';
+import { callUnknown, uninterpreted, wrapsOperation } from '../engine/unknown-calls.js';
 import { forkOver, onSharedStore } from '../engine/variables.js';
 import { computing } from './intrinsics.js';
 
@@ -27,6 +28,17 @@ export const pure: Native = (m, call) => {
   const result = uninterpreted(m, receiver, resolved, 'method', { name });
   if (result.kind === 'term' && isErrorPath(receiver)) m.events.tested(state, result, call.site, false);
   return [returning(state, result)];
+};
+
+/** A method of an array, a map or a primitive that has no model. It may call a function that it gets, and `fill` or `copyWithin` replace elements. */
+const otherMethod: Native = (m, call) => {
+  const { state, receiver, args, method: name } = call;
+  const list = name === 'fill' || name === 'copyWithin' ? state.heap.get(receiver) : undefined;
+  if (list) state.set(receiver, opened(list));
+  for (const arg of args) forgetWrites(m, state, arg);
+  return wrapsOperation(m, call)
+    ? callUnknown(m, m.values.library(`.${name ?? ''}`), call, false)
+    : pure(m, call);
 };
 
 function noteAdded(m: Machine, { state, receiver, site }: Invocation, value: Value): void {
@@ -277,9 +289,9 @@ export const COLLECTION_METHODS: ReadonlyMap<string, Native> = new Map([
     'unknown',
     'toString toISOString toFixed toJSON valueOf getTime join includes has indexOf lastIndexOf startsWith endsWith test match exec search split replace replaceAll trim ' +
       'toLowerCase toUpperCase padStart padEnd substring substr charAt repeat concat flat keys localeCompare hasOwnProperty findBy subarray',
-    pure,
+    otherMethod,
   ),
-  ['pure', pure],
+  ['other method', otherMethod],
   // Platformatic's function form of `error.findBy(name, value)`.
   [
     'findErrorBy',

@@ -7,10 +7,11 @@ import type { EntryKind } from '../engine/entry-kinds.js';
 import { caughtErrors } from '../engine/error-flow.js';
 import { innerCall, type Invocation, type Machine, type Native } from '../engine/machine.js';
 import { STOPPED } from '../engine/second-call.js';
-import { forgetAssignedFlags } from '../engine/shared-state.js';
+import { forgetWrites } from '../engine/skipped-effects.js';
 import { callUnknown, isRelevant } from '../engine/unknown-calls.js';
 import { computing } from './intrinsics.js';
 import { noteTimer } from './races.js';
+import { noteBodyListener } from './request-bodies.js';
 
 /** The site at which a function runs that a call has received. */
 export const activationOf = (callback: Value, site: Site): Site =>
@@ -48,7 +49,7 @@ function runAside(m: Machine, callback: Value, call: Invocation): State[] {
 /** Registers a function that an event or a timer calls later. In the middle of a transaction it runs on a side path, an interval twice. */
 export function register(m: Machine, callback: Value, call: Invocation, kind: EntryKind): void {
   const { state, site } = call;
-  forgetAssignedFlags(m, state, callback);
+  forgetWrites(m, state, callback);
   if (!state.isBusy || !isFunction(callback) || !isRelevant(m, callback)) {
     m.expose(state, callback, { kind, at: site.at });
     return;
@@ -131,6 +132,7 @@ function listenerKind({ receiver, args: [event] }: Invocation, method: string | 
 const listen =
   (method: string): Native =>
   (m, call) => {
+    noteBodyListener(m, call);
     for (const arg of call.args) if (isFunction(arg)) register(m, arg, call, listenerKind(call, method));
     return [returning(call.state, call.receiver)];
   };

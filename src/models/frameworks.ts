@@ -1,6 +1,7 @@
 /* The functions and decorators with which servers and schedulers register handlers. */
 import type { EntryKind } from '../engine/entry-kinds.js';
-import { declaredMajorVersion } from '../modules/project-root.js';
+import { declaredRange } from '../modules/project-root.js';
+import { majorReleaseOf } from '../modules/releases.js';
 
 const VERB = '(?:get|post|put|patch|delete|all)';
 
@@ -24,19 +25,24 @@ const REGISTRATIONS: readonly (readonly [RegExp, EntryKind])[] = [
   [/^async[:/](?:queue|priorityQueue|cargo|cargoQueue):?$/, 'worker'],
 ];
 
+/** Express catches a handler's rejection since version 5. express-async-errors patches version 4 to do so, from whichever file loads it. */
+const doesExpressCatch = (file: string): boolean =>
+  (majorReleaseOf(file, 'express') ?? 5) >= 5 || declaredRange(file, 'express-async-errors') !== undefined;
+
 /** How the functions that a call or a decorator in `file` registers are called. */
 export function entryKindOf(name: string, file: string): EntryKind | undefined {
   const kind = REGISTRATIONS.find(([pattern]) => pattern.test(name))?.[1];
-  // Express catches a handler's rejection since version 5.
-  const isBare = kind && name.startsWith('express:') && (declaredMajorVersion(file, 'express') ?? 5) < 5;
-  return isBare ? 'bare-request' : kind;
+  return kind && name.startsWith('express:') && !doesExpressCatch(file) ? 'bare-request' : kind;
 }
 
 /** The frameworks spell their routes alike. Express stands for all, since only its version matters. */
 export const routeKindOf = (method: string, file: string): EntryKind | undefined =>
   entryKindOf(`express:().${method}`, file);
 
+/** The packages whose middleware parses, logs, authenticates, rejects or sets headers. */
+const PLAIN_MIDDLEWARE =
+  /^(?:express|body-parser|cookie-parser|cookie-session|compression|cors|helmet|hpp|morgan|multer|passport|pino-http|response-time|serve-(?:favicon|static)|swagger-ui-express|express-(?:fileupload|jwt|pino-logger|prom-bundle|rate-limit|session|validator|winston)|koa-(?:body|bodyparser|compress|helmet|json|jwt|logger|pino-logger|router|static)|hono\/[^:]+|@(?:hono|koa|nestjs|sentry)\/[^:]+):/;
+
 /** Whether a library's middleware or decorator never makes a request wait for another. */
 export const isPlainMiddleware = (name: string): boolean =>
-  /^(?:express|body-parser|cors|helmet|multer|express-validator|passport|@nestjs\/[^:]+):/.test(name) &&
-  name !== '@nestjs/common:UseInterceptors';
+  PLAIN_MIDDLEWARE.test(name) && name !== '@nestjs/common:UseInterceptors';

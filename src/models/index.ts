@@ -70,11 +70,12 @@ export const modelsFor = (settings: Settings): Models => ({
   entryKindOf,
   routeKindOf,
   isPlainMiddleware,
+  isLibraryModel,
   isLogger: (path, library) => isLogger(path, library, settings),
   isDeclaredLogger: (path) => isNamed(path, settings.log),
   isSurfacing: (path) => isNamed(path, settings.surface),
 });
 
-/** Whether a place is in the model of a package, as opposed to a built-in. */
+/** Whether a place is in the model of a package that may run functions in turn, as opposed to a built-in. */
 export const isLibraryModel = ({ file }: Location): boolean =>
-  LIBRARIES.some((library) => file === fileOf(library));
+  LIBRARIES.some((library) => !library.isParallel && file === fileOf(library));

@@ -1,16 +1,18 @@
 /* The functions that models written in JavaScript call for what JavaScript cannot say. */
 import { cell } from '../domain/heap.js';
 import { digest, isTracked, reachable } from '../domain/reachability.js';
+import { contains } from '../domain/sites.js';
 import { returning, type Outcome } from '../domain/state.js';
 import { Flag, isNullish, nameIn, rootsOf, type Value } from '../domain/values.js';
 import { allocate, append, elementsOf } from '../engine/collections.js';
 import { endPath } from '../engine/limits.js';
 import type { Invocation, Machine, Native } from '../engine/machine.js';
 import { outcomesOf } from '../engine/objects.js';
-import { forgetAssignedFlags } from '../engine/shared-state.js';
+import { observe } from '../engine/promises.js';
+import { forgetWrites } from '../engine/skipped-effects.js';
 import { callUnknown, isRelevant } from '../engine/unknown-calls.js';
-import { declaredMajorVersion } from '../modules/project-root.js';
 import { isModelCode } from '../modules/project.js';
+import { majorReleaseOf } from '../modules/releases.js';
 
 /** A native that gets its first two arguments, and may give a value in place of its outcomes. */
 export const computing =
@@ -31,11 +33,12 @@ export const INTRINSICS: ReadonlyMap<string, Native> = new Map<string, Native>([
   ],
   // Whether an optional argument is there. An unknown value is.
   ['isGiven', computing((m, _, value) => m.values.constant(!isNullish(value)))],
-  // Sets the cell that is its receiver.
+  // A middleware's `next`. It sets the cell that is its receiver, unless a lock or a queue calls it, as in `mutex.runExclusive(next)`.
   [
-    'setFlag',
-    computing((m, { state, receiver }) => {
-      state.set(receiver, cell(m.values.constant(true)));
+    'middlewareNext',
+    computing((m, { state, site, receiver }) => {
+      if (!site.chain.some(({ at }) => m.models.isLibraryModel(at)))
+        state.set(receiver, cell(m.values.constant(true)));
       return m.values.undefined;
     }),
   ],
@@ -52,8 +55,22 @@ export const INTRINSICS: ReadonlyMap<string, Native> = new Map<string, Native>([
       let caller = frame;
       while (caller?.parent && isModelCode(caller.site.at)) caller = caller.parent;
       if (!caller || name.kind !== 'constant' || major.kind !== 'constant') return m.values.constant(false);
-      const declared = declaredMajorVersion(caller.site.at.file, String(name.value));
+      const declared = majorReleaseOf(caller.site.at.file, String(name.value));
       return m.values.constant(declared !== undefined && declared < Number(major.value));
+    }),
+  ],
+  // Waits for the calls of a model's function. One that has failed stays pending, since nothing has received its error.
+  [
+    'waitForCallsOf',
+    computing((m, { state }, fn) => {
+      const finished = state.pending.filter(
+        ({ promise, call }) =>
+          fn.kind === 'closure' &&
+          !(promise.kind === 'promise' && promise.isRejected) &&
+          call.site.chain.some(({ at }) => contains(fn.fn.at, at)),
+      );
+      for (const { promise } of finished) state.last = observe(state, promise);
+      return m.values.undefined;
     }),
   ],
   // The position of an element: it changes whenever the element does.
@@ -126,7 +143,7 @@ export const INTRINSICS: ReadonlyMap<string, Native> = new Map<string, Native>([
   [
     'skip',
     computing((m, { state }, callback) => {
-      forgetAssignedFlags(m, state, callback);
+      forgetWrites(m, state, callback);
       return m.values.undefined;
     }),
   ],

@@ -2,7 +2,7 @@
 import { dirname, join } from 'node:path';
 import { perEpoch } from './epoch.js';
 import { exists, foldersUpTo, isInside } from './file-system.js';
-import { dependenciesIn, majorVersionOf, manifestIn, manifestProblemIn } from './manifest.js';
+import { dependenciesIn, manifestIn, manifestProblemIn } from './manifest.js';
 import { isWorkspaceRoot, membersOf } from './workspace.js';
 
 /** The nearest root of a repository, or of a workspace that is not itself a member of one. */
@@ -38,7 +38,3 @@ export function declaredRange(file: string, name: string): string | undefined {
   const folders = [...foldersUpTo(dirname(file), markedRootOf(dirname(file)))];
   return folders.map((folder) => dependenciesIn(folder).get(name)).find((range) => range !== undefined);
 }
-
-/** The major version of a dependency, if its declared range is simple. */
-export const declaredMajorVersion = (file: string, name: string): number | undefined =>
-  majorVersionOf(declaredRange(file, name));

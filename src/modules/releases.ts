@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { fieldsOf } from './config-file.js';
 import { foldersUpTo } from './file-system.js';
 import { loadLibrary } from './load-library.js';
-import { manifestIn } from './manifest.js';
+import { majorVersionOf, manifestIn } from './manifest.js';
 import { installedFolderOf } from './packages.js';
 import { declaredRange } from './project-root.js';
 
@@ -17,6 +17,15 @@ function readRange(range: unknown): string | undefined {
 function releasesOf(file: string, name: string): string | undefined {
   const folder = installedFolderOf(name, dirname(file));
   return readRange(folder === undefined ? declaredRange(file, name) : manifestIn(folder)?.['version']);
+}
+
+/** The major version of a dependency: by its declared range if that allows only one, and otherwise, as for `catalog:`, the installed one. */
+export function majorReleaseOf(file: string, name: string): number | undefined {
+  const range = declaredRange(file, name);
+  const declared = majorVersionOf(range);
+  if (range === undefined || declared !== undefined) return declared;
+  const folder = installedFolderOf(name, dirname(file));
+  return folder === undefined ? undefined : majorVersionOf(manifestIn(folder)?.['version']);
 }
 
 const intersects = (a: string, b: string): boolean =>

@@ -161,7 +161,7 @@ class LeadFlow extends Flow {
       case 'next':
         return unknownIf(this.ofOperands(code));
       case 'prim':
-        return ['rest', 'tail', 'tagged'].includes(code.operator) ? this.ofOperands(code) : 0;
+        return ['rest', 'tail'].includes(code.operator) ? this.ofOperands(code) : 0;
       case 'call':
         return this.#call(code, fn);
       case 'return':

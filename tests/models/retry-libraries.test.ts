@@ -223,6 +223,14 @@ compare('cockatiel', cockatiel, {
     library.retry(library.handleWhen(isTransient), {}).execute(task),
   'on handleType and orType': (library, { task }) =>
     library.retry(library.handleType(Fatal).orType(RangeError), { maxAttempts: 1 }).execute(task),
+  'on listeners': (library, { task, note }) => {
+    const policy = library.retry(library.handleWhen(isTransient), { maxAttempts: 2 });
+    for (const event of ['onSuccess', 'onFailure', 'onRetry', 'onGiveUp'] as const)
+      policy[event](() => {
+        note(event);
+      });
+    return policy.execute(task);
+  },
   'on wrapped policies': (library, { task }) =>
     library
       .wrap(

@@ -40,10 +40,10 @@ const rewriting =
   };
 
 export const splitting =
-  (types: Parameters<typeof split>[1], link = NAMED): Change =>
+  (isMoved: Parameters<typeof split>[1], link = NAMED): Change =>
   (source, file) => {
     const extension = path.extname(file);
-    const parts = split(source, types, link);
+    const parts = split(source, isMoved, link);
     if (!parts) return undefined;
     const cwd = mkdtempSync(path.join(tmpdir(), 'split-'));
     try {
@@ -65,7 +65,7 @@ export const REWRITES: Record<string, Change> = Object.fromEntries(
 );
 
 export const MOVES: Record<string, Change> = Object.fromEntries(
-  Object.entries(SPLITS).map(([name, types]) => [name, splitting(types)]),
+  Object.entries(SPLITS).map(([name, isMoved]) => [name, splitting(isMoved)]),
 );
 
 export const RENAMES: Record<string, Change> = { rename: rewriting(rename) };

@@ -41,10 +41,6 @@ export const DIFFERENCES: Readonly<Record<string, Difference>> = {
     changes: { 'move-helpers': '-concurrent' },
     cause: 'The file that starts both consumers does not enter the handlers of another file.',
   },
-  'incorrect/no-dead-error-check/seat-upgrades.service.ts': {
-    changes: { 'move-variables': '-dead-test', 'move-helpers': '-dead-test' },
-    cause: 'An imported set is not resolved for a call of `has`.',
-  },
   'incorrect/no-floating-transaction-call/photo-tagger.ts': {
     changes: { 'if-to-switch': '-floating' },
     cause: 'A `switch` without a default on an unknown value is taken to match one of its cases.',

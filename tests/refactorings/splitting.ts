@@ -1,13 +1,36 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
+import { lastNameOf } from '../../src/syntax/static-name.js';
 import { NAMED, type Link } from './links.js';
 
 type Statement = TSESTree.ProgramStatement;
 
-/** Which top-level declarations a split moves. What they use moves with them. */
+type Selection = (statement: Statement) => boolean;
+
+const ofTypes =
+  (...types: T[]): Selection =>
+  ({ type }) =>
+    types.includes(type);
+
+/** Whether an expression is a literal, or a table or a set of them. */
+function isData(node: TSESTree.Node | null): boolean {
+  if (node?.type === T.TSAsExpression) return isData(node.expression);
+  if (node?.type === T.NewExpression) return /^(?:Set|Map)$/.test(lastNameOf(node.callee) ?? '');
+  return [T.Literal, T.TemplateLiteral, T.ArrayExpression, T.ObjectExpression].some(
+    (type) => type === node?.type,
+  );
+}
+
+/** Which top-level declarations a split moves. One that uses a declaration which stays, stays too. */
 export const SPLITS = {
-  'move-variables': [T.VariableDeclaration],
-  'move-helpers': [T.VariableDeclaration, T.FunctionDeclaration, T.ClassDeclaration],
-} as const;
+  'move-constants': (statement) =>
+    statement.type === T.TSEnumDeclaration ||
+    (statement.type === T.VariableDeclaration &&
+      statement.kind === 'const' &&
+      statement.declarations.every(({ init }) => isData(init))),
+  'move-classes': ofTypes(T.ClassDeclaration),
+  'move-variables': ofTypes(T.VariableDeclaration),
+  'move-helpers': ofTypes(T.VariableDeclaration, T.FunctionDeclaration, T.ClassDeclaration),
+} satisfies Record<string, Selection>;
 
 const IN_BOTH: readonly T[] = [T.ImportDeclaration, T.TSInterfaceDeclaration, T.TSTypeAliasDeclaration];
 
@@ -18,7 +41,7 @@ function topLevelOf(node: TSESTree.Node): Statement {
 /** Moves declarations that a program does not export into a second module. Every statement keeps its line. Undefined if nothing can move. */
 export function split(
   source: TSESLint.SourceCode,
-  types: readonly T[],
+  isMoved: Selection,
   link: Link,
 ): Record<'main' | 'moved' | 'barrel', string> | undefined {
   const { ast, text } = source;
@@ -39,7 +62,7 @@ export function split(
         })),
       })),
   );
-  const moved = new Set(ast.body.filter(({ type }) => types.includes(type)));
+  const moved = new Set(ast.body.filter(isMoved));
   for (let size = -1; size !== moved.size;) {
     size = moved.size;
     for (const { statement, uses } of variables)

@@ -15,9 +15,6 @@ function all(promises) {
 async function attempt(fn) {
   return await fn();
 }
-async function map(items, mapper) {
-  return await Promise.all((await items).map(async (item, index) => await mapper(await item, index)));
-}
 async function mapSeries(items, mapper) {
   const list = await items;
   const results = [];
@@ -33,7 +30,7 @@ async function delay(milliseconds, value) {
 }
 `,
   exports: {
-    ...sameNames('bluebird:', ['resolve', 'reject', 'all', 'attempt', 'map', 'mapSeries', 'each', 'delay']),
+    ...sameNames('bluebird:', ['resolve', 'reject', 'all', 'attempt', 'mapSeries', 'each', 'delay']),
     'bluebird:try': 'attempt',
   },
 };

@@ -16,44 +16,67 @@ function handleType(type, test) {
 function handlesAll() {
   return true;
 }
-function policy(execute) {
-  const listen = () => ({ dispose() {} });
+// The list is never empty, because other code is taken to add to an empty one.
+function event() {
+  const listeners = [() => {}];
   return {
-    execute,
-    onSuccess: listen,
-    onFailure: listen,
-    onRetry: listen,
-    onGiveUp: listen,
-    onBreak: listen,
-    onReset: listen,
-    onHalfOpen: listen,
-    onStateChange: listen,
-    onTimeout: listen,
-    onReject: listen,
+    listen(listener) {
+      append(listeners, listener);
+      return { dispose() {} };
+    },
+    emit(data) {
+      for (const listener of listeners) listener(data);
+    },
+  };
+}
+// The other events, such as onBreak, are unknown methods.
+function policy(run) {
+  const [success, failure] = [event(), event()];
+  async function attempt(fn, context) {
+    let value;
+    try {
+      value = await fn({ ...context, signal: AbortSignal.prototype });
+    } catch (error) {
+      failure.emit({ reason: { error } });
+      throw error;
+    }
+    success.emit({});
+    return value;
+  }
+  return {
+    execute: (fn) => run(fn, attempt),
+    onSuccess: success.listen,
+    onFailure: failure.listen,
     dangerouslyUnref() {
       return this;
     },
   };
 }
 function retry(errors, { maxAttempts = Infinity } = {}) {
-  return policy(async (fn) => {
+  const [retrying, givingUp] = [event(), event()];
+  const retrier = policy(async (fn, call) => {
     for (let attempt = 0; ; attempt++) {
       try {
-        return await fn({ attempt, signal: AbortSignal.prototype });
+        return await call(fn, { attempt });
       } catch (error) {
         if (!errors.handles(error)) throw error;
-        if (maxAttempts !== Infinity && attempt >= maxAttempts) throw error;
+        if (maxAttempts !== Infinity && attempt >= maxAttempts) {
+          givingUp.emit({ error });
+          throw error;
+        }
+        retrying.emit({ error, attempt });
       }
     }
   });
+  return { ...retrier, onRetry: retrying.listen, onGiveUp: givingUp.listen };
 }
 function once() {
-  return policy(async (fn) => await fn({ signal: AbortSignal.prototype }));
+  return policy((fn, call) => call(fn, {}));
 }
 function fallback(errors, substitute) {
-  return policy(async (fn) => {
+  return policy(async (fn, call) => {
     try {
-      return await once().execute(fn);
+      return await call(fn, {});
     } catch (error) {
       if (!errors.handles(error)) throw error;
       return typeof substitute === 'function' ? substitute() : substitute;
@@ -64,7 +87,8 @@ function wrap(outer, next, ...others) {
   if (isUnknown(next)) return unknown(outer, next);
   if (!next) return outer;
   const inner = wrap(next, ...others);
-  return policy((fn) => outer.execute((context) => inner.execute((own) => fn({ ...context, ...own }))));
+  const both = policy((fn) => outer.execute((context) => inner.execute((own) => fn({ ...context, ...own }))));
+  return { ...both, onSuccess: outer.onSuccess, onFailure: outer.onFailure };
 }
 `,
   exports: {

@@ -11,10 +11,16 @@ async function limit(fn, ...args) {
 async function run(task) {
   return await task({});
 }
-function runAll(tasks) {
-  return Promise.all(tasks.map((task) => run(task)));
+async function enqueue(task) {
+  return await task({});
 }
-async function pMap(items, mapper, { stopOnError = true } = {}) {
+function enqueueAll(tasks) {
+  return Promise.all(tasks.map((task) => enqueue(task)));
+}
+async function onIdle() {
+  waitForCallsOf(enqueue);
+}
+async function mapInTurn(items, mapper, { stopOnError = true } = {}) {
   const results = [];
   const errors = [];
   for (const item of items) {
@@ -32,10 +38,31 @@ async function pMap(items, mapper, { stopOnError = true } = {}) {
   exports: {
     'p-limit:()': 'limit',
     'p-limit:LimitFunction()': 'limit',
-    'p-queue:().add': 'run',
-    'p-queue:().addAll': 'runAll',
-    'p-map:': 'pMap',
-
+    'p-queue:().add': 'enqueue',
+    'p-queue:().addAll': 'enqueueAll',
+    'p-queue:().onIdle': 'onIdle',
+    'p-queue:().onPendingZero': 'onIdle',
+    mapInTurn: 'mapInTurn',
     ...Object.fromEntries(LOCKS.map((name) => [`async-mutex:${name}().runExclusive`, 'run'])),
   },
+};
+
+/** A map without a limit of one starts several mappers at once, like `Promise.all(items.map(mapper))`. */
+export const PARALLEL_MAPS: Library = {
+  source: `
+function isParallel(options) {
+  if (isUnknown(options)) return false;
+  const { concurrency = Infinity } = options ?? {};
+  const isUnlimited = concurrency === Infinity;
+  return isUnknown(concurrency) ? !isUnknown(isUnlimited) && isUnlimited : concurrency > 1;
+}
+async function map(items, mapper, options) {
+  if (!isParallel(options) || options?.stopOnError === false) return await mapInTurn(await items, mapper, options);
+  // Awaiting an unknown value would count as waiting for a lock.
+  const list = isUnknown(items) ? items : await items;
+  return await Promise.all(list.map(async (item, index) => await mapper(isUnknown(item) ? item : await item, index)));
+}
+`,
+  exports: { 'p-map:': 'map', 'bluebird:map': 'map' },
+  isParallel: true,
 };

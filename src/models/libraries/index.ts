@@ -2,7 +2,7 @@ import { ASYNC } from './async.js';
 import { AWAIT_TO_JS } from './await-to-js.js';
 import { BLUEBIRD } from './bluebird.js';
 import { COCKATIEL } from './cockatiel.js';
-import { CONCURRENCY } from './concurrency.js';
+import { CONCURRENCY, PARALLEL_MAPS } from './concurrency.js';
 import { ES_TOOLKIT } from './es-toolkit.js';
 import { EXPONENTIAL_BACKOFF } from './exponential-backoff.js';
 import { GENERIC_POOL } from './generic-pool.js';
@@ -29,6 +29,7 @@ export const LIBRARIES: readonly Library[] = [
   NODE_RETRY,
   NODE,
   OPENTELEMETRY,
+  PARALLEL_MAPS,
   P_RETRY,
   P_TIMEOUT,
   RXJS,

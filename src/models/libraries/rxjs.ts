@@ -24,6 +24,9 @@ function observable(run, held) {
     pipe(...operators) {
       return pipe(this, ...operators);
     },
+    async toPromise() {
+      return (await subscribe(this))?.value;
+    },
     subscribe(observer) {
       observe(notify(this, typeof observer === 'function' ? { next: observer } : observer));
       return { unsubscribe() {} };

@@ -1,0 +1,84 @@
+/* What a server's application or router runs around all of its routes: the middleware of `app.use()`, and its error handlers. */
+import { oncePer } from '../cache/memoize.js';
+import { reachable } from '../domain/reachability.js';
+import { fieldNameOf, isFunction, libraryNameOf, ownersOf, textOf, type Value } from '../domain/values.js';
+import type { Invocation, Machine } from './machine.js';
+import { publish } from './shared-state.js';
+
+/** An argument of `use()`, or an error handler. */
+interface Layer {
+  readonly application: Value;
+  /** The path under which it applies; empty for all, or if that is not known. */
+  readonly prefix: string;
+  readonly value: Value;
+  /** It was registered with Fastify's `setErrorHandler()` or Hono's `onError()`. */
+  readonly isErrorHandler: boolean;
+}
+
+/** Where a route is registered. */
+export interface Route {
+  readonly application: Value;
+  readonly path: string | undefined;
+  /** How many layers were registered before it. */
+  readonly position: number;
+}
+
+const layersOf = oncePer<Machine, [], Layer[]>(() => []);
+
+/** The application or router that a value is, or is a method of: `express()` for `express().use(a).post`. */
+function applicationOf(value: Value): Value | undefined {
+  const owners = ownersOf(value).filter((owner) => owner.kind !== 'term' || owner.op !== 'typed');
+  return owners.find((owner) => /^[^()]*\(\)$/.test(libraryNameOf(owner) ?? '')) ?? owners[1];
+}
+
+export function routeOf(m: Machine, callee: Value, { args }: Invocation): Route | undefined {
+  const application = applicationOf(callee);
+  return application && { application, path: textOf(args[0]), position: layersOf(m).length };
+}
+
+/** Notes what a call of unknown code adds to an application, if it is such a call. */
+export function noteLayers(m: Machine, callee: Value, { state, args }: Invocation): void {
+  const method = fieldNameOf(callee);
+  const isErrorHandler = method === 'setErrorHandler' || method === 'onError';
+  // Hono mounts a router with `route('/orders', router)`.
+  const isLayer = isErrorHandler || method === 'use' || (method === 'route' && args.length === 2);
+  const application = isLayer && !m.previous ? applicationOf(callee) : undefined;
+  if (!application) return;
+  const layers = layersOf(m);
+  const prefix =
+    textOf(args[0])
+      ?.replace(/[*:{].*/, '')
+      .replace(/\/$/, '') ?? '';
+  // A router, or the options of a framework's own middleware, are not entered.
+  const values = args.flatMap((arg) =>
+    arg.kind === 'object' ? [...reachable(m.values, state, [arg], 'data')] : [arg],
+  );
+  for (const value of values) {
+    if (!isFunction(value) && (value.kind !== 'term' || value.op === 'template' || value.op === '+'))
+      continue;
+    if (layers.some((one) => one.application === application && one.value === value && one.prefix === prefix))
+      continue;
+    if (isFunction(value)) publish(m, state, [value]);
+    layers.push({ application, prefix, value, isErrorHandler });
+  }
+}
+
+/** The layers of a route's application and of those in which that is mounted, innermost first. Each is registered before the route, or after it. */
+export function layersAround(m: Machine, route: Route): (Layer & { readonly isBefore: boolean })[] {
+  const layers = layersOf(m);
+  const routes = new Map([[route.application, route]]);
+  const found: ReturnType<typeof layersAround> = [];
+  for (const { application, path, position } of routes.values())
+    for (const [index, layer] of layers.entries()) {
+      const { value, prefix } = layer;
+      if (layer.application === application && (path?.startsWith(prefix) ?? true))
+        found.push({ ...layer, isBefore: index < position });
+      else if (ownersOf(value).includes(application) && !routes.has(layer.application))
+        routes.set(layer.application, {
+          application: layer.application,
+          path: path === undefined ? undefined : prefix + path,
+          position: index,
+        });
+    }
+  return found;
+}

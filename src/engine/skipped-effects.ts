@@ -1,0 +1,124 @@
+/*
+ * A function that is not executed, such as a generator or a callback of unknown code, may still change what it can reach. What the path
+ * knows of those variables, fields and collections is forgotten. Clients, errors and functions stay, since they are tracked separately.
+ */
+import { oncePer } from '../cache/memoize.js';
+import { isEmptyCollection, opened, withField } from '../domain/heap.js';
+import { capturedCells, isTracked, reachable } from '../domain/reachability.js';
+import { contains } from '../domain/sites.js';
+import type { State } from '../domain/state.js';
+import { Flag, type Closure, type Value } from '../domain/values.js';
+import type { IrFunction, IrModule } from '../ir/instructions.js';
+import { reachableFrom } from '../work-list.js';
+import { setterField } from './keys.js';
+import type { Machine } from './machine.js';
+
+/** The methods that change the size of an array, a set or a map. */
+const RESIZING = ['push', 'unshift', 'pop', 'shift', 'splice', 'add', 'set', 'delete', 'clear'];
+
+/** What a function, or one inside of it, assigns. */
+interface Writes {
+  /** For each variable that it captures, whether it assigns it. */
+  readonly variables: readonly boolean[];
+  readonly fields: readonly string[];
+  readonly resizes: boolean;
+}
+
+const writesOf = oncePer((fn: IrFunction, module: IrModule | undefined): Writes => {
+  const isInside = (writer: { readonly fn: IrFunction }): boolean => contains(fn.at, writer.fn.at);
+  return {
+    variables: [...fn.captures].map(({ writers }) => writers.some(isInside)),
+    fields: [...(module?.propertyWriters ?? [])].flatMap(([name, all]) => (all.some(isInside) ? name : [])),
+    resizes: RESIZING.some((name) => fn.names.has(name)),
+  };
+});
+
+const writesIn = (m: Machine, { fn }: Closure): Writes => writesOf(fn, m.project.moduleOf(fn.at.file));
+
+/** Whether a function assigns a variable of another function, or a field. */
+export function hasWrites(m: Machine, closure: Closure): boolean {
+  const { variables, fields } = writesIn(m, closure);
+  return variables.includes(true) || fields.length > 0;
+}
+
+/** The functions that a closure has captured, and the methods and setters that it names of the objects that it has captured or is given. */
+function calleesOf(m: Machine, state: State, closure: Closure, given: readonly Value[]): Closure[] {
+  const captured = capturedCells(m.values, closure).flatMap((address) => state.get(address)?.items ?? []);
+  const setters = writesIn(m, closure).fields.map(setterField);
+  const found = [...captured, ...given];
+  for (const owner of [...captured, ...given])
+    for (let at = state.get(owner); at; at = at.prototype && state.get(at.prototype))
+      for (const [name, value] of at.fields)
+        if (closure.fn.names.has(name) || setters.includes(name)) found.push(value);
+  return found.filter((value) => value.kind === 'closure');
+}
+
+/** Whether a value is data that can be given up: a constant, or an object that holds nothing else. */
+const isData = (m: Machine, state: State, value: Value | undefined): boolean =>
+  value?.kind === 'constant' ||
+  (value?.kind === 'object' &&
+    state.get(value)?.kind !== 'deferred' &&
+    ![...reachable(m.values, state, [value], 'data')].some(isTracked));
+
+const unknownAt = (m: Machine, address: Value, name = ''): Value =>
+  m.values.term('shared', [address], { name, flags: Flag.Shared });
+
+/** Makes the fields of an object unknown that hold data and pass a test. */
+export function forgetFields(
+  m: Machine,
+  state: State,
+  address: Value,
+  test: (name: string) => boolean,
+): void {
+  for (const [name, value] of state.heap.get(address)?.fields ?? []) {
+    const object = test(name) && isData(m, state, value) ? state.heap.get(address) : undefined;
+    if (object) state.set(address, withField(object, name, unknownAt(m, address, name)));
+  }
+}
+
+/** Lets an object have fields that it lacks so far. A literal is only opened, so that it still counts as the same data. */
+function allowFields(m: Machine, state: State, address: Value, names: Iterable<string>): void {
+  for (const name of names) {
+    const object = address.kind === 'object' ? state.heap.get(address) : undefined;
+    if (object?.kind !== 'record' || object.isOpen || object.fields.has(name)) continue;
+    if (!object.prototype) state.set(address, { ...object, isOpen: true });
+    else if (!state.get(object.prototype)?.fields.has(name))
+      state.set(address, withField(object, name, unknownAt(m, address, name)));
+  }
+}
+
+/** Forgets what a function may change if it is called without being executed. `given` are its receiver and its arguments, if they are known. */
+export function forgetWrites(m: Machine, state: State, callee: Value, given: readonly Value[] = []): void {
+  if (callee.kind === 'bound') forgetWrites(m, state, callee.target, [callee.receiver, ...callee.args]);
+  if (callee.kind !== 'closure') return;
+  const closures = [...reachableFrom([callee], (one) => calleesOf(m, state, one, given))];
+  const roots = [...given];
+  const fields = new Set<string>();
+  let resizes = false;
+  for (const closure of closures) {
+    const writes = writesIn(m, closure);
+    for (const name of writes.fields) fields.add(name);
+    resizes ||= writes.resizes;
+    for (const [index, address] of capturedCells(m.values, closure).entries()) {
+      const cell = state.heap.get(address);
+      const value = cell?.items[0];
+      if (cell && writes.variables[index] && isData(m, state, value))
+        state.set(address, { ...cell, items: [unknownAt(m, address)] });
+      else if (value?.kind === 'object') {
+        roots.push(value);
+        // There are many ways to fill an empty collection.
+        const object = state.heap.get(value);
+        if (object && !object.isOpen && isEmptyCollection(object)) state.set(value, opened(object));
+      }
+    }
+  }
+  if (fields.size === 0 && !resizes) return;
+  for (const root of roots) allowFields(m, state, root, fields);
+  for (const address of reachable(m.values, state, roots, 'local')) {
+    const object = state.heap.get(address);
+    if (object?.kind === 'record' || object?.kind === 'patch')
+      forgetFields(m, state, address, (name) => fields.has(name));
+    else if (resizes && (object?.kind === 'list' || object?.kind === 'map') && !object.items.some(isTracked))
+      state.set(address, opened(object));
+  }
+}

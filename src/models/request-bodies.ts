@@ -1,0 +1,24 @@
+/* Recognises the promise of a request's body. Waiting for it holds no other request back. */
+import { reachable } from '../domain/reachability.js';
+import { fieldNameOf, isFunction, ownersOf, textOf, type Value } from '../domain/values.js';
+import { isArgument } from '../engine/invoke.js';
+import type { Invocation, Machine } from '../engine/machine.js';
+
+const BODY_READER = /^(?:json|text|formData|parseBody|arrayBuffer|blob|bytes|file|toArray)$/;
+
+/** The promises that the end of a request's stream settles. */
+const streamed = new WeakSet<Value>();
+
+/** Notes the promises that a listener can settle, if the call is `request.on('end', listener)`. */
+export function noteBodyListener(m: Machine, { state, receiver, args: [event, listener] }: Invocation): void {
+  if (textOf(event) !== 'end' || !isFunction(listener) || !isArgument(receiver)) return;
+  for (const value of reachable(m.values, state, [listener], 'local'))
+    if (state.get(value)?.kind === 'deferred') streamed.add(value);
+}
+
+/** Whether a value is such a promise, `c.req.json()`, or a chunk in `for await (const chunk of request)`. */
+export function isRequestBody(value: Value): boolean {
+  if (value.kind !== 'term' || !isArgument(value)) return streamed.has(value);
+  const method = ownersOf(value).map(fieldNameOf).find(Boolean);
+  return value.op === 'element' || BODY_READER.test(method ?? '');
+}
