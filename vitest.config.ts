@@ -14,6 +14,7 @@ const PROPERTY_TESTS = [
   'tests/runner/{behaviour,generated,rivals}.test.ts',
   'tests/refactorings/*.test.ts',
   'tests/robustness.test.ts',
+  'tests/analysis/certain-values.test.ts',
   'tests/fixes/fixpoint.test.ts',
   'tests/modules/type-checker.test.ts',
   'tests/oracle/invariants.test.ts',
