@@ -8,6 +8,7 @@ import GithubSlugger from 'github-slugger';
 import type { Code } from 'mdast';
 import { fromMarkdown } from 'mdast-util-from-markdown';
 import { toString } from 'mdast-util-to-string';
+import { globSync } from 'tinyglobby';
 import { visit } from 'unist-util-visit';
 import { describe, expect, it } from 'vitest';
 import { parse as parseYaml } from 'yaml';
@@ -18,6 +19,7 @@ import type { CheckResult } from '../src/cli/check/result.js';
 import { categoryOf, rowsCalled } from '../src/exports/taxonomy.js';
 import plugin from '../src/index.js';
 import { CLIENT_MODULES } from '../src/settings.js';
+import { linksLeaving } from './document-links.js';
 import { changesIn } from './documented-changes.js';
 import { checked } from './cli/checked.js';
 import { invoked } from './cli/invoked.js';
@@ -39,6 +41,7 @@ const documents = [
   'CONTRIBUTING.md',
   'SECURITY.md',
   '.changeset/README.md',
+  'tests/broker/fault-table.md',
   ...markdownIn('docs'),
   ...markdownIn('examples'),
 ].sort();
@@ -191,10 +194,10 @@ describe.each(documents)('%s', (file) => {
 });
 
 describe('the code outside the rule pages', () => {
-  const texts = documents.filter((file) => !/^docs\/(?:rules|settings)|^README/.test(file));
+  const texts = documents.filter((file) => !/^docs\/(?:rules|configuration)|^README/.test(file));
 
   it.each(texts)('%s gets exactly the announced reports', (file) => {
-    const preset = /^docs\/(?:guide|recipes)\//.test(file)
+    const preset = /^docs\/(?:getting-started|runner|recipes)/.test(file)
       ? plugin.configs.strict
       : plugin.configs.recommended;
     for (const block of read(file).blocks.filter(({ language }) => /^[jt]s$/.test(language))) {
@@ -205,7 +208,7 @@ describe('the code outside the rule pages', () => {
   // A program must not be clean merely because the analysis fails to follow it.
   it("reports the runner's example programs once they send again", () => {
     const blocks = ['Publishing', 'NestJS', 'Consume, transform, produce'].flatMap((heading) =>
-      blocksUnder(textOf('docs/guide/runner.md'), heading),
+      blocksUnder(textOf('docs/runner.md'), heading),
     );
 
     expect(blocks).toHaveLength(9);
@@ -242,19 +245,20 @@ describe('README.md', () => {
   const text = textOf('README.md');
 
   it('opens with kafkajs code, and its report as `check` prints it', async () => {
-    const [code, report] = blocks.map((block) => block.code.trimEnd());
+    const [code, report] = blocks
+      .filter(({ language }) => language !== 'sh')
+      .map((block) => block.code.trimEnd());
     const { out } = await invoked(['check', 'examples/kafkajs'], root);
 
     expect(textOf('examples/kafkajs/src/publish.js')).toContain(code?.replaceAll(/^/gm, '  '));
     expect(out.split('\n\nTo read about')[0]).toBe(report);
   });
 
-  it('shows the three mistakes that its first command reports', async () => {
-    const command =
-      /check \S+/.exec(blocks.find(({ language }) => language === 'sh')?.code ?? '')?.[0].split(' ') ?? [];
+  it('shows the three mistakes that its example command reports', async () => {
+    const command = /check examples\S+/.exec(text)?.[0].split(' ') ?? [];
     const { out } = await invoked([...command, '--format', 'json'], root);
     const { reports, notes } = JSON.parse(out) as CheckResult;
-    const section = text.slice(text.indexOf('## Three mistakes'), text.indexOf('## Use it'));
+    const section = text.slice(text.indexOf('## Three mistakes'), text.indexOf('## Limits'));
     const source = textOf('examples/three-mistakes/src/orders.js');
 
     expect([reports.length, notes]).toEqual([3, []]);
@@ -262,13 +266,13 @@ describe('README.md', () => {
       reports.map(({ rule }) => rule),
     );
     expect(
-      changesIn('README.md')
+      changesIn('examples/three-mistakes/README.md')
         .map(({ before }) => before)
         .join('\n'),
     ).toBe(source);
   });
 
-  it.for(changesIn('README.md'))(
+  it.for(changesIn('examples/three-mistakes/README.md'))(
     'shows what --fix makes of example %#, which then has no report',
     ({ before, after }) => {
       expect(new Linter().verifyAndFix(before, plugin.configs.strict)).toEqual({
@@ -279,25 +283,36 @@ describe('README.md', () => {
     },
   );
 
+  it('links to every page of the manual', () => {
+    const pages = documents.filter((file) => file.startsWith('docs/'));
+
+    expect(pages.filter((page) => !text.includes(`](${page})`))).toEqual([]);
+  });
+});
+
+describe('the manual', () => {
+  it('links only to files that package.json ships', () => {
+    const files = globSync(['README.md', 'LICENSE', ...manifest.files], { cwd: root });
+
+    expect(files).toContain('docs/cli.md');
+    expect(linksLeaving(files)).toEqual([]);
+  });
+
   it('gives each example error its category', () => {
-    const rows = [...text.matchAll(/^\| ([a-z-]+) +\| `(\w+Exception)`/gm)];
+    const rows = [...textOf('docs/getting-started.md').matchAll(/^\| ([a-z-]+) +\| `(\w+Exception)`/gm)];
 
     expect(rows).toHaveLength(5);
     for (const [, category, name = ''] of rows)
       expect(rowsCalled(name).map(({ row }) => categoryOf(row, 'send'))).toEqual([category]);
   });
 
-  it('matches the editor picture (run npm run docs:pictures if not)', async () => {
+  it('has a current editor picture (run npm run docs:pictures if not)', async () => {
     expect(await editorPage()).toBe(textOf('docs/images/editor.html'));
   });
 
-  it('has no reports in its other code', () => {
-    for (const block of blocks.slice(1).filter(({ language }) => language === 'js'))
-      expect(reportsOn(block, plugin.configs.recommended), `line ${block.line}`).toEqual([]);
-  });
-
   it('lists the presets', () => {
-    const section = text.slice(text.indexOf('## Presets'), text.indexOf('## Clients'));
+    const text = textOf('docs/configuration.md');
+    const section = text.slice(text.indexOf('## Presets'), text.indexOf('## Settings'));
 
     expect([...section.matchAll(/^\| `(\S+)`/gm)].map(([, name]) => name)).toEqual(
       Object.keys(plugin.configs).filter((name) => !name.endsWith('-legacy')),
@@ -305,20 +320,38 @@ describe('README.md', () => {
   });
 
   it('lists the clients', () => {
-    const section = text.slice(text.indexOf('## Clients'), text.indexOf('## Command line'));
-
-    for (const name of CLIENT_MODULES) expect(section).toContain(name.split('/lib/')[0]);
+    for (const name of CLIENT_MODULES)
+      expect(textOf('docs/reference/clients.md')).toContain(name.split('/lib/')[0]);
   });
 
-  it('links to every page under docs', () => {
-    const pages = documents.filter((file) => /^docs\/[^/]+$/.test(file));
+  it('summarises the recoveries that the broker tests observe', () => {
+    const rowsOf = (text: string): string[][] =>
+      (text.match(/^\|.*/gm) ?? []).slice(2).map((line) => line.split(/ *\| */).slice(1, -1));
+    const observed = rowsOf(textOf('tests/broker/fault-table.md'));
+    const summary = rowsOf(textOf('docs/reference/clients.md').split('## Client by fault')[1] ?? '');
+    const columns = [
+      ['kafkajs'],
+      ['Confluent, KafkaJS API'],
+      ['node-rdkafka', 'Confluent, RdKafka API'],
+      ['Platformatic 1'],
+      ['Platformatic 2'],
+    ];
 
-    expect(pages.filter((page) => !text.includes(`](${page})`))).toEqual([]);
+    expect(summary.length).toBeGreaterThan(0);
+    for (const [fault, ...cells] of summary) {
+      for (const [index, clients] of columns.entries()) {
+        for (const client of clients) {
+          const recovery = observed.find((row) => row[0] === fault && row[1] === client)?.at(-1);
+
+          expect(/[a-z ]+/.exec(recovery ?? '')?.[0], `${fault}, ${client}`).toBe(cells[index]);
+        }
+      }
+    }
   });
 
   it('states the versions that the manifest supports', () => {
     const row = (what: string): string =>
-      new RegExp(`^\\| ${what} +\\| (.*?) +\\|$`, 'm').exec(text)?.[1] ?? '';
+      new RegExp(`^\\| ${what} +\\| (.*?) +\\|$`, 'm').exec(textOf('docs/integrations.md'))?.[1] ?? '';
 
     expect(manifest.engines.node).toBe('^20.19.0 || ^22.13.0 || >=24.0.0');
     expect(row('Node.js')).toBe('20.19 and later 20, 22.13 and later 22, 24 and later');

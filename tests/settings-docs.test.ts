@@ -7,7 +7,7 @@ import plugin from '../src/index.js';
 import { settingsOf } from '../src/settings.js';
 
 const root = resolve(import.meta.dirname, '..');
-const text = readFileSync(resolve(root, 'docs', 'settings.md'), 'utf8');
+const text = readFileSync(resolve(root, 'docs', 'configuration.md'), 'utf8');
 
 interface Block {
   readonly language: string;
@@ -19,7 +19,7 @@ const blocks = [...text.matchAll(/^```(\w+)\n([^]*?)^```$/gm)].map((match): Bloc
   const heading =
     text
       .slice(0, match.index)
-      .match(/^## (.*)$/gm)
+      .match(/^###? (.*)$/gm)
       ?.at(-1) ?? 'the start';
   return { language: match[1] ?? '', code: match[2] ?? '', heading };
 });
@@ -31,13 +31,21 @@ async function settingsIn(code: string): Promise<Record<string, unknown>> {
   return loaded.default.settings;
 }
 
-describe('docs/settings.md', () => {
+describe('docs/configuration.md', () => {
   const fragments = blocks.filter(({ code }) => code.startsWith('settings:'));
 
   it('has a section for every setting', () => {
-    const headings = [...text.matchAll(/^## `(\w+)`$/gm)].map((match) => match[1]);
+    const headings = [...text.matchAll(/^### `(\w+)`$/gm)].map((match) => match[1]);
 
     expect(() => settingsOf({ nothing: true })).toThrow(`not one of ${headings.join(', ')}.`);
+  });
+
+  it('shows a disable comment that turns off a report', () => {
+    const code = blocks.find(({ heading }) => heading === '## Disable comments')?.code ?? '';
+    const linter = new Linter();
+
+    expect(linter.verify(code, plugin.configs.strict)).toEqual([]);
+    expect(linter.getSuppressedMessages()).toHaveLength(1);
   });
 
   it.each(fragments)(

@@ -1,4 +1,4 @@
-// Takes the pictures in docs/handling-map.md. It uses the Chromium that CHROMIUM names, or the first in PATH.
+// Takes the pictures of the map in docs/images. It uses the Chromium that CHROMIUM names, or the first in PATH.
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

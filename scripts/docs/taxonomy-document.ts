@@ -2,7 +2,7 @@ import { format } from 'prettier';
 import { LIBRDKAFKA_CODES } from '../../src/clients/codes/librdkafka.js';
 import { profiles, spellingsOf } from '../../src/clients/index.js';
 import { CATEGORY_OVERRIDES, type CategoryOverride } from '../../src/clients/overrides.js';
-import { CATEGORIES, categoryDoc, knownIssues, rows, type Api, type Row } from '../../src/taxonomy/index.js';
+import { CATEGORIES, categoryDoc, knownIssues, rows, type Row } from '../../src/taxonomy/index.js';
 
 /** A Markdown table of a head and rows of cells. */
 function table(head: readonly string[], body: readonly (readonly string[])[]): string {
@@ -13,35 +13,12 @@ function table(head: readonly string[], body: readonly (readonly string[])[]): s
 const code = (text: string | number) => `\`${text}\``;
 const list = (items: readonly string[]) => (items.length === 0 ? '–' : items.join(', '));
 
-function handling(row: Row, api: Api): string {
-  const since = row.after[api];
-  if (since === null) return '–';
-  const before = row.before[api];
-  return before === null ? since : `${since} (was: ${before})`;
+/** One category, or one for `send` and one for the other operations. */
+function categoryCell({ after: { producerApi, transactionApi } }: Row): string {
+  return producerApi && transactionApi && producerApi !== transactionApi
+    ? `${producerApi} from send, otherwise ${transactionApi}`
+    : (producerApi ?? transactionApi ?? '–');
 }
-
-function rowCells(row: Row): string[] {
-  const protocol = row.protocolName === null ? '–' : `${code(row.protocolName)} (${row.protocolCode ?? ''})`;
-  return [
-    code(row.id),
-    protocol,
-    row.extends === null ? '–' : code(row.extends),
-    handling(row, 'producerApi'),
-    handling(row, 'transactionApi'),
-    list([...row.raisedBy]),
-    row.comment ?? '',
-  ];
-}
-
-const ROW_HEAD = [
-  'Error',
-  'In the protocol',
-  'Extends',
-  'Producer API',
-  'Transaction API',
-  'Raised by',
-  'Note',
-];
 
 /** Classes that carry any error: they do not tell one row from another. */
 const CARRIERS = new Set([
@@ -65,25 +42,26 @@ function constantOf(value: number | string): string {
   return names.length === 0 ? code(value) : names.join(' or ');
 }
 
-function spellingCells({ id }: Row): string[] {
-  const kafkajs = spellingsOf(id, 'kafkajs');
-  const confluent = spellingsOf(id, 'confluent');
-  const rdkafka = spellingsOf(id, 'rdkafka');
-  const platformatic = spellingsOf(id, 'platformatic');
+function rowCells(row: Row): string[] {
+  const kafkajs = spellingsOf(row.id, 'kafkajs');
+  const platformatic = spellingsOf(row.id, 'platformatic');
   return [
-    code(id),
+    code(row.id),
+    categoryCell(row),
     list([...kafkajs.types.map(code), ...tellingClasses(kafkajs.classes)]),
-    list(tellingClasses(confluent.classes)),
-    list(rdkafka.codes.map(constantOf)),
+    list([
+      ...spellingsOf(row.id, 'rdkafka').codes.map(constantOf),
+      ...tellingClasses(spellingsOf(row.id, 'confluent').classes),
+    ]),
     list([...platformatic.apiIds.map(code), ...tellingClasses(platformatic.classes)]),
   ];
 }
 
-const SPELLING_HEAD = [
+const ROW_HEAD = [
   'Error',
+  'Category',
   'kafkajs: `type`, class',
-  'Confluent, KafkaJS API: class (the code is in the next column)',
-  'node-rdkafka and Confluent: `code`',
+  "node-rdkafka and Confluent: `code`, class in Confluent's KafkaJS API",
   'Platformatic: `apiId`, class',
 ];
 
@@ -97,15 +75,15 @@ function overrideCells({ clients, rows: ids, field, category, reason }: Category
   ];
 }
 
-/** The text of docs/taxonomy.md: the taxonomy and how its rows show up, as Markdown, formatted. */
+/** The text of docs/reference/taxonomy.md: the taxonomy and how its rows show up, as Markdown, formatted. */
 export function taxonomyDocument(): Promise<string> {
   const text = `# The error taxonomy
 
 <!-- Generated from src/taxonomy and src/clients by npm run docs:taxonomy: change those. -->
 
-The rules take the category of an error from this table, apart from a few [overrides](#overrides). It restates
-[KIP-1050](https://cwiki.apache.org/confluence/display/KAFKA/KIP-1050%3A+Consistent+error+handling+for+Transactions), and adds the
-other errors that a transactional producer can raise. \`npx kafka-transactions taxonomy NAME\` [looks up one error](command-line.md#taxonomy).
+The rules take each error's category from these tables, apart from a few [overrides](#overrides). The categories are those of
+[KIP-1050](https://cwiki.apache.org/confluence/display/KAFKA/KIP-1050%3A+Consistent+error+handling+for+Transactions).
+For more about one error, such as its protocol code and the operations that raise it, run [\`npx kafka-transactions taxonomy NAME\`](../cli.md#taxonomy).
 
 ## Categories
 
@@ -120,13 +98,12 @@ ${table(
 An error that is not listed is application-recoverable.
 
 The last column is what KIP-1050 specifies. Two clients differ from it: whatever the category,
-[recreate the producer](broker.md#what-the-broker-showed) after a failed send with kafkajs or Platformatic, and after a failed commit or
+[recreate the producer](clients.md#what-the-broker-showed) after a failed send with kafkajs or Platformatic, and after a failed commit or
 abort with kafkajs.
 
 ## The exceptions of KIP-1050
 
-The Producer API column applies to send. The Transaction API column applies to init, begin, sendOffsets, commit and abort. If one
-of them is empty, the other applies. "Was" gives the Java client's handling before KIP-1050.
+Each client's column lists the values that a handler can test for, on the error or on its causes. A client uses no other spelling.
 
 ${table(
   ROW_HEAD,
@@ -136,7 +113,7 @@ ${table(
 ## Other errors
 
 KIP-1050 does not list these. Each takes the category of its superclass, or is application-recoverable if no superclass
-has one. Names and codes come from Kafka's protocol error table.
+has one.
 
 ${table(
   ROW_HEAD,
@@ -145,25 +122,17 @@ ${table(
 
 ## Overrides
 
-For these errors, the client decides what can follow, whatever the row says. The first line that applies counts. Every other error has the
-category of its row.
+For these errors, the client's behaviour decides the category instead of the tables above. The first line that applies counts.
 
 ${table(['Client', 'Errors', 'Category', 'Reason'], CATEGORY_OVERRIDES.map(overrideCells))}
 
-## Spellings in each client
-
-These are the values that a handler can test for, on the error or on its causes. A client never uses a spelling that is not listed.
-
-${table(
-  SPELLING_HEAD,
-  rows.map((row) => spellingCells(row)),
-)}
+## How each client presents errors
 
 - After its own retries, kafkajs throws \`KafkaJSNumberOfRetriesExceeded\` with the listed error in \`cause\`. It can wrap an error that it
   does not retry in \`KafkaJSNonRetriableError\`. It reports every code that it does not know as \`KAFKAJS_UNKNOWN_ERROR_CODE\` (-99).
 - kafkajs sends old request versions. The broker therefore answers \`INVALID_PRODUCER_EPOCH\` in place of \`PRODUCER_FENCED\` and
   \`INVALID_TXN_STATE\` in place of \`TRANSACTION_ABORTABLE\`, and never checks group membership for \`sendOffsets\`.
-- The KafkaJS API of Confluent's package has the codes of the node-rdkafka column. Its \`retriable\`, \`fatal\` and \`abortable\` are
+- In Confluent's KafkaJS API, an error's \`retriable\`, \`fatal\` and \`abortable\` are
   always false; its \`type\` is the name of the code, or -1 where the code has no name or several.
 - node-rdkafka's \`isFatal\`, \`isRetriable\` and \`isTxnRequiresAbort\` exist only on errors of init, sendOffsets, commit and abort.
 - Platformatic wraps a broker's \`ProtocolError\` in a \`ResponseError\` or \`MultipleErrors\`. Use \`findBy\` to find it.
@@ -179,17 +148,6 @@ ${table(
     seenBy.map(({ operation, effect }) => `${operation}: ${effect}`).join(' '),
   ]),
 )}
-
-## Evidence
-
-| Fact | Checked against |
-| --- | --- |
-| Each error's superclasses, protocol name and code | The \`kafka-clients\` jar of Apache Kafka |
-| Error classes, codes, flags and members of each client | The installed client packages |
-| Errors from fencing, timeouts, lost responses, refused records and denied access | [A real broker](broker.md) |
-| How a client presents the other errors | Injection only: the client's JavaScript runs against a stub that returns the code |
-| Which flag and code librdkafka picks for the other errors | Its C source, except for its own codes and the idempotence errors of Produce, which were read |
-| Which operations can raise an error | The protocol and the clients' sources. In case of doubt, the operation is listed |
 `;
   return format(text, { parser: 'markdown', singleQuote: true, printWidth: 110 });
 }

@@ -1,6 +1,6 @@
-// Writes docs/taxonomy.md from the taxonomy and the client profiles.
+// Writes docs/reference/taxonomy.md from the taxonomy and the client profiles.
 
 import { writeFile } from 'node:fs/promises';
 import { taxonomyDocument } from './taxonomy-document.js';
 
-await writeFile(new URL('../../docs/taxonomy.md', import.meta.url), await taxonomyDocument());
+await writeFile(new URL('../../docs/reference/taxonomy.md', import.meta.url), await taxonomyDocument());

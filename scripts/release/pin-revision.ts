@@ -7,7 +7,7 @@ import { root } from '../root.js';
 
 const revision = execFileSync('git', ['rev-parse', 'HEAD'], { cwd: root, encoding: 'utf8' }).trim();
 
-for (const name of ['examples/setups/pre-commit/.pre-commit-config.yaml', 'docs/set-ups.md']) {
+for (const name of ['examples/setups/pre-commit/.pre-commit-config.yaml', 'docs/integrations.md']) {
   const file = join(root, name);
   writeFileSync(
     file,

@@ -14,7 +14,7 @@ export interface CategoryOverride {
   readonly reason: string;
 }
 
-/** The first that applies counts. docs/taxonomy.md is generated from this list. */
+/** The first that applies counts. docs/reference/taxonomy.md is generated from this list. */
 export const CATEGORY_OVERRIDES: readonly CategoryOverride[] = [
   // src/retry/index.js: only errors that the client takes for retriable end in this class.
   {

@@ -24,7 +24,7 @@ export const recipeFor = ({ profile }: TestClient, name: RecipeName): Program =>
 });
 
 export const runnerProgramsFor = (client: TestClient, heading: string): Program[] =>
-  blocksUnder(readDocument('docs/guide/runner.md'), heading).filter((block) => usesClient(block, client));
+  blocksUnder(readDocument('docs/runner.md'), heading).filter((block) => usesClient(block, client));
 
 function programsFor(client: TestClient): (readonly [string, Program])[] {
   return [

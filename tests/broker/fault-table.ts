@@ -1,4 +1,4 @@
-// The table of docs/broker.md: each row is produced from an observation and compared with the document, or written into it.
+// The table of fault-table.md: each row is produced from an observation and compared with the document, or written into it.
 
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -11,7 +11,7 @@ import type { Fault } from './harness/faults.js';
 import { readDocument } from './harness/program.js';
 import type { Observation } from './harness/recovery.js';
 
-const DOCUMENT = 'docs/broker.md';
+const DOCUMENT = 'tests/broker/fault-table.md';
 const HEAD =
   '| Fault | Client | The application sees | Committed | What recovers |\n| --- | --- | --- | --- | --- |\n';
 

@@ -2,7 +2,7 @@
 //
 //   --extra-clients   test the clients of scripts/testing/install-broker-clients.ts in place of kafkajs and Platformatic 1
 //   --newest-clients  the same, with the releases that the script installs under `--newest`
-//   --update-docs     write the observed rows into docs/broker.md in place of comparing them
+//   --update-docs     write the observed rows into fault-table.md in place of comparing them
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

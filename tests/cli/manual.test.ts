@@ -6,10 +6,10 @@ import { invoked } from './invoked.js';
 const root = path.join(import.meta.dirname, '../..');
 
 it.each(['check', 'explain', 'map', 'recipe', 'runner', 'taxonomy'])(
-  'docs/command-line.md names every option of %s',
+  'docs/cli.md names every option of %s',
   async (command) => {
     const options: string[] = (await invoked([command, '--help'], root)).out.match(/--[a-z-]+/g) ?? [];
-    const page = read(root, 'docs/command-line.md');
+    const page = read(root, 'docs/cli.md');
 
     expect(options.length).toBeGreaterThan(2);
     expect(options.filter((option) => !page.includes(option))).toEqual([]);

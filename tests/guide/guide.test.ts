@@ -33,7 +33,7 @@ export async function main() {
   await orders.publish('key', 'an order');
 }`;
 
-const RUNNER_PAGE = readFileSync(path.join(import.meta.dirname, '../../docs/guide/runner.md'), 'utf8');
+const RUNNER_PAGE = readFileSync(path.join(import.meta.dirname, '../../docs/runner.md'), 'utf8');
 
 /** For each client: its name in the headings of the runner's page, and the code that calls its publisher there. */
 const CLIENTS: readonly [RunnerClient, string, string][] = [

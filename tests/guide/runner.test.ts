@@ -1,4 +1,4 @@
-// Runs the examples of docs/guide/runner.md, with the real kafkajs producer on brokers in memory.
+// Runs the examples of docs/runner.md, with the real kafkajs producer on brokers in memory.
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -10,7 +10,7 @@ import { RUNNER_SPECIFIER, runnerExports } from '../runner/runners.js';
 
 type Call = (...args: unknown[]) => Promise<unknown>;
 
-const text = readFileSync(path.join(import.meta.dirname, '../../docs/guide/runner.md'), 'utf8');
+const text = readFileSync(path.join(import.meta.dirname, '../../docs/runner.md'), 'utf8');
 const messages = [
   { key: '0', value: 'a' },
   { key: '1', value: 'b' },

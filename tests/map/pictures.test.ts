@@ -8,7 +8,7 @@ import { stepWords, STEP_KINDS } from '../../src/map/words.js';
 const root = path.resolve(import.meta.dirname, '../..');
 const imageOf = (name: string): string => readFileSync(path.join(root, 'docs/images', name), 'utf8');
 
-describe('docs/handling-map.md: the pictures (run npm run docs:pictures to update them)', () => {
+describe('the pictures of the map (run npm run docs:pictures to update them)', () => {
   let pages: { terminal: string; page: string };
   beforeAll(() => {
     pages = mapPages();
@@ -23,14 +23,14 @@ describe('docs/handling-map.md: the pictures (run npm run docs:pictures to updat
   });
 });
 
-describe('docs/handling-map.md', () => {
-  const text = readFileSync(path.join(root, 'docs/handling-map.md'), 'utf8');
+describe('docs/cli.md', () => {
+  const text = readFileSync(path.join(root, 'docs/cli.md'), 'utf8');
 
   it('explains every step', () => {
     // Creating and closing a producer have no line in a map.
     const lines = OPERATIONS.filter((operation) => operation !== 'create' && operation !== 'close');
     const shown = lines.flatMap((operation) => STEP_KINDS.map((kind) => stepWords(kind, operation)));
-    const table = text.slice(text.indexOf('## Steps'), text.indexOf('## Other files'));
+    const table = text.slice(text.indexOf('### Steps'), text.indexOf('## `runner`'));
 
     for (const words of new Set(shown)) expect(table).toContain(words);
   });

@@ -2,13 +2,15 @@ import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { IS_EXHAUSTIVE } from '../thoroughness.js';
+import { linksLeaving } from '../document-links.js';
 import { changesIn } from '../documented-changes.js';
 import { BIN, copied, installed, packed, run, succeeds, type Project } from './fresh-project.js';
 
 const SLOW = 300_000;
 const VERSIONS = IS_EXHAUSTIVE ? ['5.4', '5.6', '5.9', '6.0', '7.1'] : ['5.4', '7.1'];
 
-const readme = (): Promise<string> => readFile(path.join(import.meta.dirname, '../../README.md'), 'utf8');
+const integrationsPage = (): Promise<string> =>
+  readFile(path.join(import.meta.dirname, '../../docs/integrations.md'), 'utf8');
 
 /** A configuration that TypeScript checks: what it may say, and what it may not. */
 const CONFIGURATION = `import kafkaTransactions from 'eslint-plugin-kafka-transactions';
@@ -75,9 +77,9 @@ describe('the types', () => {
   afterAll(() => project.remove());
 
   it(
-    'come with rules that fix the examples as the README says',
+    'come with rules that fix the examples as their README says',
     async () => {
-      const changes = changesIn('README.md');
+      const changes = changesIn('examples/three-mistakes/README.md');
       const files = changes.map((_, index) => path.join(project.folder, `example-${index}.js`));
       const configuration =
         "import plugin from 'eslint-plugin-kafka-transactions';\nexport default [plugin.configs.recommended];";
@@ -96,7 +98,7 @@ describe('the types', () => {
   );
 
   it('are stated to be right for these versions', async () => {
-    expect(await readme()).toMatch(
+    expect(await integrationsPage()).toMatch(
       new RegExp(`^\\| TypeScript +\\| ${VERSIONS[0] ?? ''} to ${VERSIONS.at(-1) ?? ''},`, 'm'),
     );
   });
@@ -119,6 +121,12 @@ describe('the types', () => {
 });
 
 describe('the package', () => {
+  it('has the target of every relative link in its documents', async () => {
+    const { files } = await packed();
+
+    expect(linksLeaving(files.map((file) => file.path))).toEqual([]);
+  });
+
   it('holds what is needed at run time, and its documents', async () => {
     const { files } = await packed();
     const folders = new Set(files.map((file) => file.path.split('/')[0]));
@@ -134,9 +142,9 @@ describe('the package', () => {
   });
 
   it(
-    'is of the size that the README states, and brings neither TypeScript, typescript-eslint nor ESLint',
+    'is of the size that the manual states, and brings neither TypeScript, typescript-eslint nor ESLint',
     async () => {
-      const [, size = ''] = /takes less than ([\d.]+) MB on disk/.exec(await readme()) ?? [];
+      const [, size = ''] = /takes less than ([\d.]+) MB on disk/.exec(await integrationsPage()) ?? [];
       const { unpackedSize } = await packed();
       const { folder, remove } = await copied('setups/esm');
       onTestFinished(remove);

@@ -76,7 +76,7 @@ export async function begin() {
 });
 
 it.each(profiles)('the table of supported versions has those of $label', ({ label, versions }) => {
-  const page = readFileSync(new URL('../../docs/broker.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../docs/reference/clients.md', import.meta.url), 'utf8');
   const row = page.split('\n').find((line) => line.startsWith('|') && line.includes(`\`${label}\``));
 
   expect(versions.filter((version) => !row?.includes(version))).toEqual([]);

@@ -128,7 +128,7 @@ describe('the kafkajs runner', () => {
     );
   }
 
-  /** A limit that docs/guide/runner.md states: nothing shows the runner what the partitioner has picked. */
+  /** A limit that docs/runner.md states: nothing shows the runner what the partitioner has picked. */
   const isUnverifiable = ({ wrapper, partitioner }: Case) =>
     wrapper.startsWith('copies') && partitioner === 'off by one';
 
