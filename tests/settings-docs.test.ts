@@ -42,10 +42,10 @@ describe('docs/configuration.md', () => {
 
   it('shows a disable comment that turns off a report', () => {
     const code = blocks.find(({ heading }) => heading === '## Disable comments')?.code ?? '';
-    const linter = new Linter();
+    const reports = (allowInlineConfig: boolean) =>
+      new Linter().verify(code, plugin.configs.strict, { allowInlineConfig }).length;
 
-    expect(linter.verify(code, plugin.configs.strict)).toEqual([]);
-    expect(linter.getSuppressedMessages()).toHaveLength(1);
+    expect([reports(false), reports(true)]).toEqual([1, 0]);
   });
 
   it.each(fragments)(

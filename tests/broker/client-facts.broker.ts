@@ -1,4 +1,4 @@
-// The facts in the clients' profiles and in the guide that the fault table does not show by itself.
+// The facts in the clients' profiles and in the manual that the fault table does not show by itself.
 
 import type * as Platformatic from '@platformatic/kafka';
 import type kafkajs from 'kafkajs';

@@ -1,4 +1,4 @@
-// Each client with the settings of the guide. A package is loaded only in the process that uses it.
+// Each client with the settings of the manual. A package is loaded only in the process that uses it.
 
 import { createRequire } from 'node:module';
 import path from 'node:path';
