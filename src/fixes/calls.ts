@@ -71,7 +71,8 @@ export function localCallee(
 ): FunctionNode | undefined {
   const [callee, ...others] = analysis.calleesAt(call);
   const node = callee?.kind === 'function' && others.length === 0 ? callee.node : undefined;
-  // An empty function is the default of a hook, which the analysis prefers to an unknown one.
+  // In `function publish(onError = () => {})`, the analysis resolves `onError` to the empty default. A caller may pass any
+  // function.
   if (node && isFunction(node) && isEmptyBlock(node.body)) return undefined;
   return node && isFunction(node) ? node : declaredFunction(sourceCode, call.callee);
 }

@@ -10,7 +10,7 @@ import type { Target } from './target.js';
 export type { Source };
 export type Context = Readonly<TSESLint.RuleContext<string, readonly unknown[]>>;
 
-/** An entry of the list in autofixes.ts, and the code that its conditions are about. */
+/** Which of the autofixes in autofixes.ts a candidate claims to be, with the nodes needed to check its conditions. */
 export type Autofix =
   | { readonly is: 'remove-branch'; readonly deadCode: readonly TSESTree.Node[] }
   /** Removes a resend or a second abort, so that the first attempt fails as the last one did. */
@@ -20,19 +20,19 @@ export type Autofix =
 /** A change that may resolve a finding. */
 export interface Candidate<MessageIds extends string> {
   readonly change: Change;
-  /** Without this, it is a suggestion. */
+  /** Without this field, the candidate is at most a suggestion. */
   readonly autofix?: Autofix | undefined;
-  /** A limit on its tier. Verification can add others. */
+  /** The highest tier that it may get. Verification can lower it further. */
   readonly applicability?: Applicability;
   /** The findings that it removes together, if there are several. */
   readonly resolves?: readonly Finding[];
-  /** The statement or promise from which an error will propagate, where the program carries on today. */
+  /** The statement that will throw, or the promise that will reject, where the unchanged program continues after an error. */
   readonly raisesAt?: TSESTree.Node | undefined;
-  /** It mends one of the three main mistakes, so its verification may cost more. */
+  /** It fixes one of the three main mistakes, so its verification gets a larger budget. */
   readonly isRepair?: boolean;
-  /** Its purpose is to make a name refer to another variable. */
+  /** It makes a name refer to another variable on purpose, so verification skips the check that bindings stay the same. */
   readonly rebinds?: boolean;
-  /** Suggested only if no earlier candidate is. It can still be the autofix. */
+  /** It is suggested only if no earlier candidate is. This does not stop it from being the autofix. */
   readonly isLastResort?: boolean;
   /** The message if it becomes a suggestion. */
   readonly messageId: MessageIds;
@@ -44,17 +44,17 @@ export interface Candidate<MessageIds extends string> {
   readonly followUps?: Readonly<Partial<Record<FindingKind | 'any', MessageIds>>>;
 }
 
-/** A candidate to which its rule adds the message. */
+/** A candidate without its message, which the rule adds. */
 export type Unnamed = Omit<Candidate<never>, 'messageId'>;
 
 export const named = <Id extends string>(messageId: Id, candidates: readonly Unnamed[]): Candidate<Id>[] =>
   alternatives<Id>(candidates.map((one) => ({ ...one, messageId })));
 
-/** Candidates of which only the first that works is suggested. */
+/** Marks candidates as alternatives: only the first that passes verification is suggested. */
 export const alternatives = <Ids extends string>(candidates: readonly Candidate<Ids>[]): Candidate<Ids>[] =>
   candidates.map((candidate) => ({ ...candidate, isLastResort: true }));
 
-/** Candidates that are at most as applicable as a limit. */
+/** Lowers the tier of each candidate to a limit. */
 export const limited = <One extends Pick<Candidate<string>, 'applicability'>>(
   candidates: readonly One[],
   limit: Applicability,
@@ -68,7 +68,7 @@ export interface Proposal extends Pick<Candidate<string>, 'change' | 'rebinds'> 
 /** What a fix generator works from: a finding and its file. */
 export interface FixContext {
   readonly finding: Finding;
-  /** What all rules that are on report in the file. */
+  /** The findings that all enabled rules report in the file. */
   readonly reported: readonly Finding[];
   readonly analysis: Analysis;
   readonly sourceCode: Source;

@@ -71,7 +71,8 @@ export function isSafeDeletion(
     const isCatchCall = [node, node.parent ?? node].some((one) => calledMethod(one)?.name === 'catch');
     // `import { a } from 'm'` may become `import 'm'`, which still loads the module.
     const isImport = [node, node.parent ?? node].some((one) => loadedModuleOf(sourceCode, one) !== undefined);
-    // No function loses its head: code that left it would give `await`, `return` and `this` another meaning.
+    // Other nodes may lose only punctuation. In particular no function is inlined, which would change what `await`, `return` and
+    // `this` mean.
     return (
       CONTROL_FLOW.test(node.type) ||
       isCatchCall ||

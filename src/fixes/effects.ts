@@ -92,7 +92,7 @@ export function effectsOf(
   }
 
   function visit(node: TSESTree.Node, frame: Frame): void {
-    // To define a function does nothing.
+    // Defining a function has no effect. Its body counts only where it is called.
     if (isFunction(node)) return;
     const delay = delayOf(frame.source, node);
     if (delay) effects.add('sleep');

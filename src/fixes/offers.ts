@@ -50,7 +50,7 @@ export interface Offer<MessageIds extends string> {
     readonly descriptor: TSESLint.SuggestionReportDescriptor<MessageIds>;
     readonly tier: Applicability['tier'];
   }[];
-  /** Why there is neither. */
+  /** Why the report has neither an autofix nor a suggestion. */
   readonly refusal: string | undefined;
 }
 
@@ -64,11 +64,14 @@ type Chosen<Ids extends string> = readonly [Option<Ids>, TSESLint.ReportFixFunct
 /** The analyses that one rule may spend on batches in one file: enough to isolate a failing change among a hundred. */
 const MAX_BATCHES = 16;
 
-/** The part of a file's budget that all rules may spend on suggestions. Later findings get their offers once earlier ones are gone. */
+/**
+ * How many steps all rules together may spend on verifying suggestions in one file. Later findings get suggestions once the
+ * earlier ones are fixed.
+ */
 const MAX_SUGGESTION_STEPS = 30_000;
 const MAX_REPAIR_STEPS = 100_000;
 
-/** What the rules have spent on a file, and have learnt. */
+/** The steps that verification has used in a file, and its cached results. */
 interface FileState {
   steps: number;
   suggestionSteps: number;
@@ -90,7 +93,7 @@ const isSafe = ({ applicability }: Pick<Verdict, 'applicability'>): boolean =>
 const keyOf = ({ change, resolves }: Proposal): string =>
   JSON.stringify([change, resolves.map(({ kind, node }) => [kind, node.range])]);
 
-/** An exception costs the change that was being built, and not the report. The project's tests see it. */
+/** If building a fix throws, the report is still made, without a fix. In the project's tests the exception is rethrown. */
 function orElse<Result>(build: () => Result, onFailure: (reason: Applicability) => Result): Result {
   try {
     return build();
@@ -192,7 +195,7 @@ export function offersFor<Ids extends string>(
   const offers = new Map<Finding, Offer<Ids>>();
   for (const finding of findings) {
     const of = { ...shared, finding };
-    // A finding that stands in for that of a rule that is off has no fix.
+    // A finding that is reported only because a more specific rule is turned off gets no fix.
     const isOwn = !finding.remote && analysis.findings.includes(finding);
     orElse<unknown>(
       () => options.set(finding, isOwn ? generate(of).map((candidate) => optionOf(candidate, of)) : []),
@@ -269,7 +272,10 @@ function offerAmong<Ids extends string>(
   return { fix, description, suggest, refusal: fix || suggest.length > 0 ? undefined : reasons[0]?.text };
 }
 
-/** What a change to a handler leaves to do for its producer. The removal of a retry or of a test does not claim to recover. */
+/**
+ * Adds "the producer must still be recreated" to a fix that leaves it broken. Removing a retry or a test gets no such note,
+ * because it does not claim to recover.
+ */
 function recoveryLeftBy(
   { of, resolves }: Option<string>,
   found: Applicability,
@@ -300,9 +306,11 @@ function disjointBatches<Item extends { readonly change: Change }>(items: readon
 }
 
 /**
- * The autofixes for changes that were verified together. Changes that were verified apart must not be applied to one function in the same
- * pass. ESLint skips a fix that overlaps another, so a fix is widened to its whole function. One batch per function is exempt: the first
- * with several changes in it.
+ * Creates the ESLint fixes for changes that were verified together.
+ *
+ * Changes that were verified separately must not be applied to one function in the same pass. ESLint skips a fix that overlaps
+ * another, so each fix is widened to cover its function. The first batch with several changes in one function is not widened, so
+ * that those apply in one pass.
  */
 function autofixes<Ids extends string>(
   batch: readonly Option<Ids>[],

@@ -29,7 +29,8 @@ export function targetOf({ cwd, filename, languageOptions: { ecmaVersion } }: Co
   const config = tsconfigOf(file, root);
   const newest = Math.min(linted, config ? newestCompiledYear(file) : Infinity);
   const declared = declaredClientPackage(file, root) ?? '';
-  // The target may be set in a base that is not installed. Code that awaits has at least the promises of ES2015.
+  // An unknown target, as in a base tsconfig that is not installed, counts as ES2015: code that uses promises needs at least
+  // that.
   const { target = 'es2015', lib } = config ?? { target: 'esnext', lib: [] };
   return {
     syntax: Math.min(newest, yearOf(target)),
@@ -46,7 +47,10 @@ export function isImportedFile({ cwd, filename }: Context): boolean {
   return mayBeImported(file, projectRootOf(file, realPathOf(resolve(cwd))));
 }
 
-/** `esnext` is what the project's compiler knows. TypeScript has the `?.` of ES2020 since 3.7, and nothing newer is written. */
+/**
+ * The newest edition that `esnext` can mean for the project's TypeScript. Before 3.7 it lacks `?.`, the newest syntax that a fix
+ * writes.
+ */
 const newestCompiledYear = (file: string): number =>
   declaredRange(file, 'typescript') === undefined || hasRelease(file, 'typescript', '3.7.0')
     ? Infinity

@@ -1,4 +1,4 @@
-/* The guard that logs the failure of an abort or of other clean-up, so that the handler goes on with its own error. */
+/* Builds the `.catch(…)` that logs a failed abort, so that the handler around it continues with the original error. */
 import { methodsOf, type ClientId } from '../../clients/index.js';
 import { enclosingCatch, enclosingFunction } from '../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
@@ -77,7 +77,7 @@ export function guardOf(
   const log = logFunctionAt(context, place);
   if (name === undefined || log === undefined) return undefined;
   const { quote } = layoutOf(sourceCode);
-  // Loggers disagree on where the error goes, but all take one string.
+  // pino expects the error before the message and winston after it, but every logger accepts a single string.
   const entry =
     log === 'console.error'
       ? `${quote}${MESSAGES[method]}${quote}, ${name}`

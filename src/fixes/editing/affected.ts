@@ -55,7 +55,7 @@ function variableAt(source: Source, use: TSESTree.Node): Declaration | undefined
   const { name, node } = definition;
   const pattern = name.parent.parent;
   const hasRest = pattern?.type === T.ObjectPattern && pattern.properties.at(-1)?.type === T.RestElement;
-  // A recursive call is no use of its function.
+  // A function that only calls itself still counts as unused.
   const isOwn = (one: TSESTree.Node): boolean => 'id' in node && node.id === name && contains(node, one);
   return {
     name,

@@ -88,7 +88,7 @@ function withoutOperand(
   if ((whole.operator === '||') === truth)
     return whole.left === constant || isPure(other) ? decided(source, whole, truth, isPure) : undefined;
   if (whole.right === constant && !isTested(whole)) return undefined;
-  // In `(a || dead) && b` the parentheses go with the operator.
+  // `(a || dead) && b` becomes `a && b`: the parentheses are removed too.
   return /^(Identifier|Member|Call|Binary)/.test(other.type) && whole.parent.type === T.LogicalExpression
     ? { change: [replaced(withParentheses(source, whole), other.range)] }
     : { change: [replaced(whole.range, withParentheses(source, other))] };

@@ -12,10 +12,13 @@ import {
   type StatementList,
 } from './statements.js';
 
-/** Where an `if` chain or a `switch` takes the values that it does not list. */
+/**
+ * The default branch of an `if` chain or a `switch`: the last `else`, the `default` case, or the statements after a branch that
+ * exits.
+ */
 interface Default {
   readonly statements: StatementList;
-  /** Adds lines to it, before the statement with which it leaves. */
+  /** Adds lines to the default branch, before its `throw` or `return`. Creates the branch if there is none. */
   readonly add: (lines: readonly string[]) => Change;
 }
 

@@ -31,7 +31,7 @@ export function inTurn(source: Source, calls: TSESTree.Node, statement: TSESTree
   return statement.type === T.ExpressionStatement ? keepingComments(source, change) : undefined;
 }
 
-/** Only calls: a promise that has been started before could reject while nothing waits for it. */
+/** Every element must be a call. A promise that was started earlier could reject while another is awaited, and go unhandled. */
 function awaitedInTurn(
   source: Source,
   calls: readonly (TSESTree.Node | null)[],
@@ -64,7 +64,7 @@ function asLoop(source: Source, call: TSESTree.Node, indent: string): Piece[] | 
     one.range[0],
     ('typeAnnotation' in one ? one.typeAnnotation?.range[0] : undefined) ?? one.range[1],
   ]);
-  // Only with `map` is the second parameter known to be an index.
+  // `map` belongs to arrays, so its second parameter is an index. `forEach` may be that of a Map or a Set, where it is not.
   const maxParameters = name === 'map' ? 2 : name === 'forEach' ? 1 : 0;
   const body = loopBody(source, fn, indent);
   if (

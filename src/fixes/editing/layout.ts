@@ -86,7 +86,7 @@ export const isFirstOnLine = (source: Source, offset: number): boolean =>
 const isInTemplate = (source: Source, offset: number): boolean =>
   source.getNodeByRangeIndex(offset - 1)?.type === T.TemplateElement;
 
-/** A range, with some edits applied inside it, for a line with another indentation. */
+/** The text of a range, with some edits applied, re-indented to `to`. */
 export function moved(source: Source, range: TSESTree.Range, to: string, edits: Change = []): Piece[] {
   const pieces: Piece[] = [];
   let [at] = range;

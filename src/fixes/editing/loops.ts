@@ -45,7 +45,7 @@ export function falsifies(source: Source, statement: TSESTree.Node, test: TSESTr
   );
 }
 
-/** Whether a loop does not go on after a statement of its body. */
+/** Whether the loop always ends after a statement of its body, because it exits or sets the flag that the loop tests. */
 export function alwaysEnds(source: Source, loop: LoopNode, code: TSESTree.Statement): boolean {
   const ends = (one: TSESTree.Statement): boolean => {
     if (one.type === T.TryStatement) return ends(one.block) && (!one.handler || ends(one.handler.body));
@@ -72,7 +72,7 @@ const hasOwnDeadline = (source: Source, test: TSESTree.Node): boolean =>
     );
   });
 
-/** Whether a name is that of a variable which is declared beside a loop and changes only in it. */
+/** Whether a variable controls a loop: it is declared in or beside the loop, and is assigned only inside it. */
 export function isControl(source: Source, loop: LoopNode, name: TSESTree.Node): boolean {
   const { block } = variableOf(source, name)?.scope ?? {};
   const isBeside = block === loop || block === loop.parent || block === loop.parent.parent;
@@ -84,7 +84,7 @@ export function isControl(source: Source, loop: LoopNode, name: TSESTree.Node): 
   );
 }
 
-/** Undefined if the loop may run zero times for a reason other than its limit, such as a shutdown. */
+/** Turns a retry loop into `do … while (false)`. Undefined if the loop may run zero times, as `while (!isStopping)` does. */
 export function singlePass(source: Source, loop: LoopNode): Change | undefined {
   const isOwn = (test: TSESTree.Node): boolean =>
     test.type === T.Literal ||
@@ -98,7 +98,7 @@ export function singlePass(source: Source, loop: LoopNode): Change | undefined {
   if (!listOf(loop) || !('right' in loop ? isOverDelays : conditionsOf(loop).every(isOwn))) return undefined;
   const { newline, semicolon } = layoutOf(source);
   const start = newline + indentAt(source, loop.range[0]);
-  // The block keeps a counter apart from others of its name.
+  // The counter is declared inside the block, so that it cannot clash with another variable of the same name.
   const init =
     loop.type === T.ForStatement && loop.init
       ? [

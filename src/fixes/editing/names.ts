@@ -45,7 +45,10 @@ export const sharesVariables = (
     .flatMap(({ references }) => references)
     .some(({ identifier }) => using.some((statement) => contains(statement, identifier)));
 
-/** The name of a caught error, and the edit that adds one where the handler has none, or one such as `_`. Undefined if it is destructured or reassigned. */
+/**
+ * The name of the caught error. For `catch {` or `catch (_)`, also the edit that gives it a name. Undefined if the error is
+ * destructured or reassigned.
+ */
 export function errorNameOf(
   source: Source,
   handler: TSESTree.CatchClause | FunctionNode,

@@ -28,7 +28,10 @@ export function deleted(source: Source, node: TSESTree.Node, extent = rangeWithC
   return separator ? replaced(range, separator) : removedWithLine(source, extent);
 }
 
-/** Puts a part of a node in its place, with some edits inside. A block keeps its braces if its names would clash. */
+/**
+ * Replaces a node with one of its parts, such as a `try` with its block, and applies some edits to that part. A block keeps its
+ * braces if its declarations would clash with outer names.
+ */
 export function hoisted(source: Source, node: TSESTree.Node, part: TSESTree.Node, edits?: Change): Edit {
   if (isEmptyBlock(part)) return deleted(source, node);
   const last =

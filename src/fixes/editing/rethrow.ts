@@ -40,7 +40,7 @@ export function rethrown(
       : isChained
         ? fromRejectionHandler(context, handler)
         : [];
-  // A branch that throws already may become redundant.
+  // After `throw error` is added, an existing `if (…) throw error` is redundant, and the simplifier removes it.
   const throws = exitsOf([handler.body]).some(({ type }) => type === T.ThrowStatement);
   return limited(found, safetyOfLeaving(context, handler)).map((one) => ({
     ...one,
@@ -61,7 +61,7 @@ function fromCatch(
   const error = errorNameOf(sourceCode, handler);
   if (!error) return [];
   const { name, binding } = error;
-  // Now that errors leave the handler, that of an abort must not replace the one being handled.
+  // The handler now rethrows. If its abort failed, that error would be thrown instead, so each abort gets a `.catch()`.
   const guards = isSend ? [] : guardsIn(context, handler);
   const isGuardable = abortsIn(context, handler).every((abort) => canBeGuarded(context, abort));
   const candidate = (edits: Change, added = guards): Candidate<MessageIds> => ({
@@ -98,7 +98,7 @@ function thrownByDefault(
   return statements.some(alwaysLeaves) ? undefined : add([`throw ${name}${layoutOf(sourceCode).semicolon}`]);
 }
 
-/** The aborts whose failure leaves a handler. */
+/** The aborts in a handler that have no `try` or `.catch()` of their own. */
 const abortsIn = (context: FixContext, handler: TSESTree.CatchClause): TSESTree.Node[] =>
   [...new Set(context.analysis.sources.map(({ node }) => node))]
     .filter((call) => enclosingCatch(call) === handler && directOperationsAt(context, call).has('abort'))

@@ -103,7 +103,7 @@ export function removedWithLine(source: Source, [start, end]: TSESTree.Range): E
     return removed([start, end + gap]);
   }
   const [from, to] = [lineStart(source, start), Math.min(end + rest.length + 1, source.text.length)];
-  // Neither two blank lines remain, nor one at the start of a block.
+  // Also remove the blank line below if there is one above, or if it would become the first line of a block.
   const isApart = /(?:^|[\n{]\r?\n)$/.test(source.text.slice(Math.max(0, from - 3), from));
   return removed([from, to + ((isApart ? /^\r?\n/.exec(source.text.slice(to))?.[0].length : 0) ?? 0)]);
 }
@@ -227,7 +227,7 @@ export const siblingsAfter = (node: TSESTree.Node): StatementList =>
 export const siblingBefore = (node: TSESTree.Node): TSESTree.Statement | undefined =>
   listOf(node)?.findLast(({ range }) => range[1] <= node.range[0]);
 
-/** The loop or function whose body ends when a statement has completed. */
+/** The loop or function whose body ends with this statement, looking through enclosing blocks, `if` and `try`. */
 export function ownerEndedBy(node: TSESTree.Node): TSESTree.Node | undefined {
   const { parent } = node;
   if (!parent || siblingsAfter(node).length > 0 || ('finalizer' in parent && parent.finalizer === node))
@@ -235,7 +235,7 @@ export function ownerEndedBy(node: TSESTree.Node): TSESTree.Node | undefined {
   return /^(Block|If|Try)Statement$|^CatchClause$/.test(parent.type) ? ownerEndedBy(parent) : parent;
 }
 
-/** The statements that lead up to a node, in the blocks around it, from an offset on. */
+/** The statements before a node in each of its enclosing blocks, starting at the offset `from`. */
 export function statementsBefore(node: TSESTree.Node, from: number): StatementList {
   const siblings = listOf(node)?.filter(({ range }) => from <= range[0] && range[1] <= node.range[0]) ?? [];
   return node.parent ? [...statementsBefore(node.parent, from), ...siblings] : siblings;

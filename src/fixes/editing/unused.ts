@@ -38,7 +38,7 @@ function declarationOf(
   if (parent && DECLARATIONS.test(parent.type) && 'id' in parent && parent.id === name)
     return [parent, [name]];
   const pattern = parent?.parent?.type === T.ObjectPattern ? parent.parent : undefined;
-  // A name beside `...rest` keeps its property out of the rest.
+  // In `const { delay, ...record } = job`, removing `delay` would add that property to `record`.
   if (pattern?.properties.some(({ type }) => type === T.RestElement)) return undefined;
   const declarator = (pattern ?? name).parent;
   if (declarator?.type !== T.VariableDeclarator || declarator.parent.declarations.length > 1)
@@ -75,7 +75,10 @@ function withoutDeclaration(context: FixContext, statement: TSESTree.Node): Chan
     : [];
 }
 
-/** Removes the last parameters of a function, and their arguments. TypeScript needs them for the callers in other files. */
+/**
+ * Removes the unused last parameters of a function, and the matching arguments. In TypeScript, if other files may pass them,
+ * they get an underscore instead.
+ */
 function withoutParameters(
   context: FixContext,
   fn: FunctionNode,
@@ -114,7 +117,7 @@ function withoutParameters(
     });
 }
 
-/** Removes some names from their declarations, and a declaration that has no other. */
+/** Removes some names from their declarations. A declaration that loses all its names is removed entirely. */
 function withoutNames(context: FixContext, names: readonly TSESTree.Node[], change: Change): Change {
   const functions = new Set(
     names
@@ -139,7 +142,7 @@ function withoutNames(context: FixContext, names: readonly TSESTree.Node[], chan
     if (dropsModule && !isPureModule(context, statement.source.value)) return [];
     return list.flatMap((item, index) => {
       const other = list[index < last ? index + 1 : index - 1];
-      // A brace stands between a default import and the others.
+      // In `import a, { b } from 'm'`, the text between `a` and `b` includes a brace, which must stay.
       if (!isUnused(item) || other?.type !== item.type) return [];
       return removed(index < last ? [item.range[0], other.range[0]] : [other.range[1], item.range[1]]);
     });
@@ -187,7 +190,8 @@ export function withoutUnused(
   );
   if (next) return withoutUnused(context, change, [...known, next.name]);
 
-  // ESLint applies overlapping fixes in turn, so the one that removes the last use of a name also removes the name.
+  // Two fixes may each remove one of the last two uses of a name. An empty edit at its declaration makes them overlap, so ESLint
+  // applies them in separate passes, and the second one removes the declaration.
   const isInOtherMistake = (use: TSESTree.Node): boolean =>
     enclosingFunction(use) !== enclosingFunction(finding.node) &&
     reported.some(({ node }) => enclosingFunction(node) === enclosingFunction(use));

@@ -1,6 +1,7 @@
 /*
- * After a commit, an abort fails and ends its handler. A change that skips or guards that abort lets the rest of the handler run for records
- * that may have been committed, so the rest must not treat them as aborted.
+ * In `catch (error) { await tx.abort(); markAborted(); }`, the abort throws after a failed commit, so `markAborted` does not
+ * run. A fix that skips or guards the abort makes it run for records that may be committed. These checks decide whether that is
+ * harmless.
  */
 import { contains, enclosingCatch } from '../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
@@ -53,7 +54,7 @@ export function suitsFailedCommit(context: FixContext, statements: StatementList
       );
     if (statement.type === T.ContinueStatement) return false;
     const hasError = namesIn(sourceCode, statement).has(error);
-    // Another error may ask the caller to try again.
+    // `throw new RetryLater()` may make the caller resend the records. Only a throw that includes the caught error is accepted.
     if (statement.type === T.ThrowStatement) return hasError;
     const isResult = statement.type === T.ReturnStatement && hasError;
     return (

@@ -32,7 +32,10 @@ function isExposed(context: FixContext, node: TSESTree.Node, seen = new Set<Func
   return referencesTo(context.sourceCode, fn)?.map(bound).some(leadsOut) ?? true;
 }
 
-/** Limits a change that alters which errors the callers get. One in another file may retry them, only log them, or drop the promise. */
+/**
+ * Makes a fix an editor fix if other files may call its function. Such a caller may retry the new error, only log it, or drop
+ * the promise.
+ */
 export const safetyForOtherFiles = (context: FixContext): Applicability =>
   isExposed(context, context.finding.node) && context.isImported() ? OTHER_FILES_CALL : SAFE;
 
@@ -66,7 +69,7 @@ export function hasOneClient(context: FixContext): boolean {
   const { analysis, sourceCode, finding } = context;
   const { call, client } = finding;
   if (analysis.sources.some((one) => one.node === call && one.client !== client)) return false;
-  // These stand for every client that has their API.
+  // These profiles already cover every client with their API.
   if (client === 'kip-1050' || client === 'kafkajs-like') return true;
   return !comesFromOtherFiles(sourceCode, call);
 }

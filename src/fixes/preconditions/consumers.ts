@@ -5,7 +5,7 @@ import { calledMethod, staticName } from '../../syntax/static-name.js';
 import { wrapped } from '../../syntax/unwrapped.js';
 import type { Source } from '../candidate.js';
 
-/** A reference to a function, or the call that binds it. */
+/** For `handle.bind(this)`, the `bind` call. For any other reference to a function, the reference itself. */
 export function bound(reference: TSESTree.Node): TSESTree.Node {
   const use = wrapped(reference);
   const call = use.parent?.type === T.MemberExpression ? use.parent.parent : undefined;

@@ -1,4 +1,7 @@
-/* Whether code can throw errors of the application's own. A handler around it may be right for those, as one that skips a bad record is. */
+/*
+ * Decides whether code can throw errors that do not come from the Kafka client. A handler that swallows those may be deliberate,
+ * for example to skip a malformed record.
+ */
 import { contains, enclosingCatch, enclosingFunction } from '../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { calledMethod, lastNameOf } from '../../syntax/static-name.js';
@@ -17,11 +20,11 @@ import { isConsumerCallback } from './consumers.js';
 import { directOperationsAt, isPromiseCall, reaches } from '../calls.js';
 import { mayDo, onlyRecords } from '../effects.js';
 
-/** The built-ins that accept any value. */
+/** Built-ins that do not throw for any argument. */
 const TOTAL =
   /^(String|Number|Boolean|Date|Promise|setTimeout|\w*Error|parse(Int|Float)|JSON\.stringify|(Math|Date|console)\.\w+)$/;
 
-/** What a consumer always passes to its callback, unlike the key, the value and the headers of a record. */
+/** The fields that a consumer always passes to its callback. A record's key, value and headers can be null. */
 const GIVEN = /^(batch|messages?|topic|partition|offset|lastOffset)$/;
 
 /** Whether a value cannot be null or undefined, whatever the input. */
@@ -59,7 +62,10 @@ function isPresent(context: FixContext, expression: TSESTree.Node): boolean {
   );
 }
 
-/** Whether a member leads to a method of the client or of a logger. */
+/**
+ * Whether a member expression is part of the callee of a client call or a log call, as `this.producer` is in
+ * `this.producer.send()`.
+ */
 function isReceiver(context: FixContext, node: TSESTree.Node): boolean {
   const { parent } = wrapped(node);
   if (parent?.type === T.MemberExpression) return isReceiver(context, parent);
@@ -71,7 +77,7 @@ function isReceiver(context: FixContext, node: TSESTree.Node): boolean {
   );
 }
 
-/** The values that make a node throw if they are missing. */
+/** The operands that make a node throw if they are null or undefined, such as `a` in `a.b`. */
 function requiredBy(context: FixContext, node: TSESTree.Node): readonly TSESTree.Node[] {
   if (node.type === T.MemberExpression)
     return node.optional || isReceiver(context, node) ? [] : [node.object];

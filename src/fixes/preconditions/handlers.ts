@@ -31,7 +31,10 @@ import { doesOnly, mayDo, PASSIVE } from '../effects.js';
 import { hasOtherFailures } from './failures.js';
 import { explainsSwallowing } from './prose.js';
 
-/** The code whose errors a handler receives. For an error-first callback, only the name of the function that gets it. */
+/**
+ * The code whose errors a handler receives: the `try` block, the promise before `.catch`, or the callee that takes an
+ * error-first callback.
+ */
 export const attemptOf = ({ parent }: Handler): TSESTree.Node =>
   parent.type === T.TryStatement ? parent.block : parent.type === T.CallExpression ? parent.callee : parent;
 
@@ -52,21 +55,24 @@ const throwsBoth = (exit: Exit): boolean =>
 export const alwaysThrows = (block: TSESTree.BlockStatement): boolean =>
   alwaysLeaves(block) && exitsOf(block.body).every(({ type }) => type === T.ThrowStatement);
 
-/** Whether the failure of a call leaves the handler, or the helper, that makes it. */
+/** Whether a call is awaited in a handler or a helper, with no `try` of its own to catch its failure. */
 export function isUnguarded(call: TSESTree.Node): boolean {
   const [attempt, handler] = [enclosingTry(call), enclosingCatch(call)];
   const guard = attempt && (!handler || contains(handler, attempt)) ? attempt.handler : undefined;
   return isAwaited(call) && !guard;
 }
 
-/** Whether a throw or an exit would undo what a handler achieves, such as a dead-letter send or the skipping of a bad item. */
+/**
+ * Whether a handler may be made to throw. It may not if it passes the record on, as to a dead-letter topic, or skips bad items
+ * in a loop.
+ */
 export function safetyOfLeaving(context: FixContext, handler: Handler): Applicability {
   if (passesWorkOn(context, handler)) return PASSES_WORK_ON;
   if (explainsSwallowing(context.sourceCode, handler)) return DELIBERATE;
   return isInLoop(handler.parent) && hasOtherFailures(context, attemptOf(handler)) ? STOPS : SAFE;
 }
 
-/** Judges statements of a handler that will run for errors which did not reach them. */
+/** The tier of a fix that makes some statements of a handler run for more errors than before. */
 export function safetyOfReaching(context: FixContext, code: readonly TSESTree.Node[]): Applicability {
   if (code.some((one) => mayDo(context, one, 'exit'))) return NEEDS_RESTART;
   return code.every((one) => doesOnly(context, one, ...PASSIVE, 'abort', 'close')) ? SAFE : RUNS_RECOVERY;

@@ -35,9 +35,9 @@ import { hasOtherFailures } from './failures.js';
 import { attemptOf, errorOf } from './handlers.js';
 
 interface Search extends FixContext {
-  /** The exception has passed a handler that rethrows, so the callers in other files expect some errors. */
+  /** A handler on the way already rethrows some errors, so callers in other files must expect a rejection. */
   readonly isExpected?: boolean;
-  /** Errors of the application's own propagate too. */
+  /** The code can also throw errors that do not come from the client, and those propagate too. */
   readonly hasOwnErrors: boolean;
 }
 
@@ -45,7 +45,7 @@ interface Search extends FixContext {
 type Callers = ReadonlySet<FunctionNode>;
 
 /**
- * How a change may be applied that lets an error propagate from a place where the program used to carry on.
+ * The tier of a fix that lets an error propagate where the program used to continue.
  *
  * @param place - The statement that will throw, or the promise that will reject.
  */
@@ -61,14 +61,20 @@ export function propagationFrom(context: FixContext, place: TSESTree.Node): Appl
   return weakest(leaving(context, place, further), context.finding.isInConsumer ? STOPS_CONSUMER : SAFE);
 }
 
-/** Adds the statements that an exception skips after a node. A script that ends need not run its other transactions, nor close its producer. */
+/**
+ * Refuses the fix if the exception would skip clean-up or the rest of a loop. If it ends a script, the script's later Kafka
+ * calls do not count.
+ */
 const leaving = (context: FixContext, node: TSESTree.Node, further: Applicability): Applicability =>
   skipsCleanup(context, node, further.reasons.length === 1 && hasReason(further, ENDS_SCRIPT)) ||
   endsLoop(context, node)
     ? SKIPS_WORK
     : further;
 
-/** Judges a handler that gets more errors. That of a whole script may end the process for any. */
+/**
+ * The tier for a handler that now receives more errors. Only the top-level handler of a script may exit the process for errors
+ * of any kind.
+ */
 function arrivalAt(context: Search, handler: TSESTree.Node | null | undefined): Applicability {
   const code = isHandler(handler) ? handler : handler && declaredFunction(context.sourceCode, handler);
   if (!code) return SAFE;
@@ -156,7 +162,7 @@ function rejectionBy(context: Search, fn: FunctionNode, callers: Callers): Appli
   return weakest(...references.map((reference) => rejectionAt(context, fn, reference, more)));
 }
 
-/** What becomes of the rejections of a function wherever one reference to it leads. */
+/** Follows one reference to a function that now rejects: a call of it, or its use as a callback. */
 function rejectionAt(
   context: Search,
   fn: FunctionNode,
@@ -176,13 +182,14 @@ function rejectionAt(
   const callee = localCallee(context, parent);
   const parameter = callee && parametersOf(callee)[parent.arguments.findIndex((one) => one === use)];
   const reads = parameter && variableOf(context.sourceCode, parameter)?.references;
-  // A lock or a queue that the analysis has followed passes the outcome of its task on.
+  // `withLock(task)`: if the analysis has seen the wrapper run the task, assume that it rejects when the task does.
   const isWrapper =
     context.analysis.operationsAt(parent).size > 0 &&
     !discardOf(parent) &&
     !globalPathOf(context.sourceCode, parent.callee);
   if (!reads) return isWrapper ? rejectionOf(context, parent, callers) : UNHANDLED;
-  // A function of this file that awaits its callback: only this call of it rejects more often.
+  // The callback is passed to a function of this file. Follow its uses there, and then this call, but not that function's other
+  // callers.
   const inside = new Set(callers).add(callee);
   const uses = callers.has(callee)
     ? []

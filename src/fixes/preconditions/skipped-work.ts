@@ -29,7 +29,7 @@ export function skipsCleanup(context: FixContext, node: TSESTree.Node, isFinal =
   return false;
 }
 
-/** Whether a new exception at a node would end a loop that has other work than that of one transaction. */
+/** Whether a new exception at a node would end a loop that begins further transactions or has other effects. */
 export function endsLoop(context: FixContext, node: TSESTree.Node): boolean {
   for (let at = node; at.parent && !isFunction(at); at = at.parent) {
     const { parent } = at;

@@ -51,7 +51,10 @@ import { canForce, finished } from './repair.js';
 
 type Branch = TSESTree.IfStatement | TSESTree.SwitchCase;
 
-/** The largest part of a condition around a test that is about errors alone, and its value for the errors that are diverted. */
+/**
+ * Extends an error test to the largest enclosing condition that reads only the error, as from `isFenced(e)` to `isFenced(e) ||
+ * isFatal(e)`. Returns it with its value for the errors that get the recovery.
+ */
 function widened(
   context: FixContext,
   test: TSESTree.Node,
@@ -62,7 +65,7 @@ function widened(
   if (parent?.type === T.UnaryExpression && parent.operator === '!')
     return widened(context, parent, !value, name);
   const isOnError = parent?.type === T.LogicalExpression && testsOnlyError(context, parent, name);
-  // A callback's `error &&` also keeps its successes out.
+  // In an error-first callback, `error && isFenced(error)` must keep `error &&`, or the branch would also run after a success.
   const seesSuccess =
     isOnError &&
     [parent.left, parent.right].some(
@@ -72,7 +75,7 @@ function widened(
   return isOnError && !seesSuccess ? widened(context, parent, value, name) : [wrapped(test), value];
 }
 
-/** The statement that a condition belongs to, and which side a value of that condition leads to. */
+/** The `if` or `case` that a condition belongs to. */
 function branchOf({ parent }: TSESTree.Node): Branch | undefined {
   if (parent?.type === T.LogicalExpression) return branchOf(parent);
   return parent?.type === T.IfStatement || parent?.type === T.SwitchCase ? parent : undefined;
@@ -111,7 +114,7 @@ export function defaultRecovery(context: FixContext): Unnamed[] {
   if (!best) return [];
   const { owner, branch, condition, value, code } = best;
 
-  // A message about the listed errors stays with them.
+  // Log lines at the start of the branch, such as `console.error('fenced')`, describe the listed errors and stay in the branch.
   const own = code.slice(
     code.findIndex(
       (one) =>
@@ -140,7 +143,8 @@ export function defaultRecovery(context: FixContext): Unnamed[] {
   const common = {
     applicability: safetyAsDefault(context, handler, own, alike),
     raisesAt: throws && finding.detail !== 'skipped' ? handler.parent : undefined,
-    // The other errors keep their branches. Their log line can go once they are thrown.
+    // The fix may delete only duplicates of the recovery and, if the recovery throws, the log line or `return` of the old
+    // default.
     mayDrop: (one: TSESTree.Node) =>
       (throws && (onlyLogs(one) || (one.type === T.ReturnStatement && !one.argument))) ||
       code.some((twin) => isSameCode(sourceCode, [twin], [one])),
@@ -159,7 +163,10 @@ export function defaultRecovery(context: FixContext): Unnamed[] {
   return finished(context, repairs).slice(0, 1);
 }
 
-/** Forces the test, or moves the recovery out of a branch that starts with a message. Later branches must keep their errors. */
+/**
+ * Makes the recovery unconditional: removes the test, or moves the recovery out of the branch if a log line stays there.
+ * Undefined if a later `else if` would become unreachable.
+ */
 function unconditional(
   source: Source,
   branch: TSESTree.IfStatement,
@@ -190,7 +197,7 @@ const relabelled = ({ parent, test, range }: TSESTree.SwitchCase, isWhole: boole
     ? [replaced([range[0], test.range[1]], 'default')]
     : undefined;
 
-/** Repeats the recovery in the default, so that the order of the tests stays. */
+/** Copies the recovery into the default branch, and leaves the existing tests as they are. */
 function copied(source: Source, branch: Branch, code: StatementList): Change | undefined {
   const { statements, add } = defaultOf(source, branch);
   const missing = code.filter(
@@ -209,7 +216,10 @@ function copied(source: Source, branch: Branch, code: StatementList): Change | u
   return lines.length > 0 ? add(lines) : undefined;
 }
 
-/** An exit, or a close without a new producer, must not follow an error that the program survives. */
+/**
+ * The tier for running a recovery by default. Refuses one that would exit, or close the producer without replacing it, after an
+ * error that the program now survives.
+ */
 function safetyAsDefault(
   context: FixContext,
   handler: Handler,
@@ -227,7 +237,8 @@ function safetyAsDefault(
     return PASSES_WORK_ON;
   const closes = code.some((one) => operationsIn(context, one).includes('close'));
   const onlyCloses = closes && !findings.some(({ call }) => fatesIn(analysis, call).includes('replaced'));
-  // These clients refuse the begin of an overlapping call, whose handler would then close the producer under the other call.
+  // These clients throw when a second call begins a transaction while one is open. The handler would then close the producer
+  // that the first call is still using.
   const begins = finding.client !== 'kip-1050' && operationsIn(context, attempt).includes('begin');
   if (begins && closes && analysis.allFindings.some(({ kind }) => kind === 'concurrent'))
     return CLOSES_IN_USE;

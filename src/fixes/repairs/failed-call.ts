@@ -1,4 +1,4 @@
-/* The second edit: the call that repeats an operation is replaced by what its failure would do. */
+/* Removes a second send or abort from a handler. The call is replaced by what would happen if it failed too. */
 import { contains, enclosingCatch, enclosingFunction, enclosingTry } from '../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { exitsOf } from '../../syntax/exits.js';
@@ -28,7 +28,10 @@ import { alwaysThrows, attemptOf, errorOf, styleOf } from '../preconditions/hand
 import { forced, forcedGuard, isPreferred, limitsIn } from './forced-test.js';
 import { canForce, newExitOf, type Repair } from './repair.js';
 
-/** Gives the first error to the handler of the second call. One that only logs it once more goes. */
+/**
+ * Replaces the second call with the body of its own error handler, which now gets the first error. If that handler would only
+ * log the error again, both are removed.
+ */
 function handled(
   context: FixContext,
   first: Handler,
@@ -67,7 +70,7 @@ function handled(
     : hoisted(sourceCode, code, second.body, edits);
 }
 
-/** The code around a call that handles its failure within a handler, and the handler of that code. */
+/** If the second call has its own `try`, `.catch()` or callback, returns that construct and its handler. */
 function guardAround(
   context: FixContext,
   handler: Handler,
@@ -127,7 +130,8 @@ export function withoutSecondCall(
   if (!limits.every(([test]) => canForce(context, test))) return [];
   if (limits.length > 0) return [{ ...base, change: limits.map(([test, value]) => forced(test, value)) }];
 
-  // Another function may do more than repeat the operation, and an abort may also serve other errors.
+  // Offer nothing if the handler calls a different function, which may do more than repeat the operation, or if its abort also
+  // cleans up after other errors.
   const isSameCall =
     directOperationsAt(context, call).size > 0 ||
     nodesIn(sourceCode, attempt).some((one) => isCalled(one) && isSameCode(sourceCode, [one], [call.callee]));
@@ -135,7 +139,7 @@ export function withoutSecondCall(
     finding.operation === 'abort' &&
     (operationsIn(context, attempt).some((one) => one !== 'abort') || hasOtherFailures(context, attempt));
   const error = errorNameOf(sourceCode, handler);
-  // The arguments of the second call go with it.
+  // The second call is deleted with its arguments, so these must not assign or record anything.
   const losesEffects = call.arguments.some(
     (one) => !isFunction(one) && mayDo(context, one, 'write', 'record'),
   );
@@ -158,7 +162,8 @@ export function withoutSecondCall(
     : [];
   const guards = forcedGuard(context, handler, call);
   const all = !code && isPreferred(guards, handler) ? [...guards, ...failed] : [...failed, ...guards];
-  // An abort that cleans up after another error must not replace that error, so its logged failure is the end of it.
+  // If the first abort's failure is already logged, the second abort can simply be deleted. Prefer that inside a `catch` that
+  // rethrows, where throwing the abort's error would replace the original one.
   const [outer, statement] = [enclosingCatch(handler.parent), awaitingStatement(call)];
   const isLogged = statementsBefore(call, handler.range[0]).some((one) => onlyRecords(context, one));
   if (finding.operation === 'abort' && !code && isLogged && statement && newExitOf(handler)) {
@@ -168,6 +173,6 @@ export function withoutSecondCall(
       change: [deleted(sourceCode, statement)],
     });
   }
-  // A recursion without a limit has no last attempt.
+  // Only the first repair can be an autofix, and not for an unbounded recursion, which never passed the error on.
   return all.map((one, index) => (index > 0 || isRecursive || !edit ? { ...one, autofix: undefined } : one));
 }

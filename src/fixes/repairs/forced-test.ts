@@ -1,4 +1,4 @@
-/* The first edit: a test on the path of the error becomes a constant. */
+/* Replaces a test in a handler with `true` or `false`. The simplifier then removes the branch that cannot run. */
 import { contains, enclosingFunction } from '../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { alwaysLeaves, exitsOf } from '../../syntax/exits.js';
@@ -21,7 +21,7 @@ import { canForce, newExitOf, type Repair } from './repair.js';
 export const forced = (test: TSESTree.Node, value: boolean): Edit => replaced(test.range, String(value));
 
 /**
- * The comparisons of a counter, or else of the clock, in some code, with the values that they have in the last attempt.
+ * Finds the tests of a retry limit, such as `attempt < 3` or `Date.now() > deadline`, each with its value in the last attempt.
  *
  * @param steps - Expressions that may advance a counter of attempts.
  */
@@ -47,7 +47,7 @@ export function limitsIn(
   return limits;
 }
 
-/** Forces the last test before a repetition, so that the retried errors take the way of the others. */
+/** Makes the last test before a retry constant, so that the retried errors are handled like all others. */
 export function forcedGuard(context: FixContext, handler: Handler, repetition: TSESTree.Node): Repair[] {
   const { sourceCode, finding } = context;
   const decisions = finding.decisions();
@@ -90,11 +90,14 @@ export function forcedGuard(context: FixContext, handler: Handler, repetition: T
   ];
 }
 
-/** The way of the other errors is the better one if it at most logs and aborts before it throws. */
+/** Whether to try `forcedGuard` first: the branch for the other errors at most logs, aborts or closes, and the handler can throw. */
 export const isPreferred = ([guard]: readonly Repair[], handler: Handler): boolean =>
   guard?.applicability?.tier === 'autofix' && !newExitOf(handler);
 
-/** Forces a test that no error makes true, or the condition to which a predicate or a constant takes it. */
+/**
+ * Removes a test that no error passes. If the test is inside a predicate or stored in a constant, removes the condition that
+ * uses it.
+ */
 export function forcedDeadTest(context: FixContext): Repair[] {
   const { finding, analysis, sourceCode } = context;
   const isPure = (test: TSESTree.Node): boolean => doesOnly(context, test, 'compute');

@@ -31,7 +31,7 @@ export interface Repair extends Unnamed {
   readonly mayDrop?: (statement: TSESTree.Node) => boolean;
 }
 
-/** Simplifies repairs. Of those that then give the same text, the first remains. */
+/** Simplifies each repair, and drops those that give the same text as an earlier one. */
 export function finished(context: FixContext, repairs: readonly Repair[]): Unnamed[] {
   const { sourceCode } = context;
   const byText = new Map<string, Unnamed>();
@@ -87,7 +87,7 @@ function leavesRetryProse({ sourceCode, finding: { node, handler } }: FixContext
 export const canForce = (context: FixContext, test: TSESTree.Node): boolean =>
   doesOnly(context, test, 'assign', 'compute');
 
-/** The code must not be retried for another reason than the finding's operation. */
+/** Lowers the tier if the attempt also awaits other work, such as a database call, which would lose its retry too. */
 export function safetyOfSingleAttempt(context: FixContext, attempt: TSESTree.Node): Applicability {
   const { analysis, finding } = context;
   const awaitsOtherWork = reaches(
@@ -98,7 +98,7 @@ export function safetyOfSingleAttempt(context: FixContext, attempt: TSESTree.Nod
   return !awaitsOtherWork ? SAFE : fatesIn(analysis, finding.call).includes('exits') ? STOPS : OTHER_WORK;
 }
 
-/** Where errors newly leave a retry whose handler has never given up. */
+/** For a retry whose handler never throws, the place from which errors will now propagate. Undefined if it can throw already. */
 export const newExitOf = (
   { body, parent }: Handler,
   place: TSESTree.Node = parent,

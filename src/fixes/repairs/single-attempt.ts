@@ -1,4 +1,4 @@
-/* The fourth edit: the body of a retry loop runs once, as its last attempt did. */
+/* Removes a retry loop. Its body runs once, and a failure is handled as that of the last attempt was. */
 import { constantOf } from '../../syntax/constants.js';
 import { contains, enclosingFunction } from '../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
@@ -28,7 +28,10 @@ import { testsOnlyError } from '../preconditions/handlers.js';
 import { forced, forcedGuard, isPreferred, limitsIn } from './forced-test.js';
 import { canForce, newExitOf, type Repair } from './repair.js';
 
-/** The statements after a loop that run only if every attempt has failed, and the code that holds them. */
+/**
+ * Finds the code after a loop that runs only if every attempt has failed, such as `if (!sent) throw …`. Returns its statements,
+ * and the statements that contain them.
+ */
 function endingOf(
   source: Source,
   loop: LoopNode,
@@ -68,7 +71,7 @@ export function withoutLoop(context: FixContext, handler: TSESTree.CatchClause, 
     autofix: undefined,
   }));
   const rest = siblingsAfter(attempt);
-  // A loop that goes on after a success has other items.
+  // A retry loop ends after a success. A loop that continues is iterating over records, and must stay.
   const isRetry =
     bodyOf(loop.body).includes(attempt) &&
     [attempt.block, ...rest].some((one) => alwaysEnds(source, loop, one));
@@ -87,14 +90,15 @@ export function withoutLoop(context: FixContext, handler: TSESTree.CatchClause, 
   if (![...headOf(loop), ...tests.map(([test]) => test)].every((one) => canForce(context, one)))
     return guards;
   const limits = tests.map(([test, value]) => forced(test, value));
-  // An error that leaves the handler would skip what follows the `try`, and overtake its `finally`.
+  // Whether the handler may throw directly. It must not skip clean-up after the `try`, nor run the loop's ending before the
+  // `finally`.
   const canLeaveEarly =
     !attempt.finalizer &&
     ((afterFailure !== rest && !isShared) ||
       rest.every((one) => doesOnly(context, one, 'log', 'sleep', 'assign')));
   const runsOut = 'right' in loop || limitsIn(source, conditionsOf(loop), steps).size > 0;
   const [ending, holders = []] = (runsOut ? endingOf(source, loop, handler, steps) : undefined) ?? [];
-  // The counter no longer says how the loop has ended.
+  // Code after the loop that tests `attempt === 3` to see whether it failed would be wrong once the counter no longer counts.
   const isReadLater = (use: TSESTree.Node): boolean => use.range[0] > (holders.at(-1) ?? loop).range[1];
   if (limitsIn(source, statementsAfter(loop).filter(isReadLater), steps).size > 0) return [];
 
@@ -141,7 +145,8 @@ export function withoutLoop(context: FixContext, handler: TSESTree.CatchClause, 
     ];
   };
   if (ending) {
-    // In TypeScript, the caught error lacks the type of the variable that has kept it.
+    // `lastError` is replaced by the caught error. In TypeScript that is `unknown`, so replace it only where any type is
+    // accepted.
     const copies = copiesOf(source, handler.param).filter(
       (use) =>
         ending.some((one) => contains(one, use)) &&
@@ -172,7 +177,7 @@ export function withoutLoop(context: FixContext, handler: TSESTree.CatchClause, 
   };
   // TypeScript rejects a function that no longer returns a value on every path.
   const returnsValue = exitsOf([loop]).some((exit) => exit.type === T.ReturnStatement && exit.argument);
-  // A rethrow would pass over the way in which the retry gives up.
+  // If the retry has its own way to give up, such as `break` or a fallback value, an added `throw` would bypass it.
   const hasOwnEnding =
     jumps.length > repeats.length ||
     copiesOf(source, handler.param).some(isReadLater) ||

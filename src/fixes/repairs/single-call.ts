@@ -1,4 +1,4 @@
-/* The third edit: the call of a retry helper is replaced by one call of its callback. */
+/* Removes a retry helper: `await pRetry(() => send())` becomes `await send()`. */
 import { contains } from '../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { exitsOf } from '../../syntax/exits.js';
@@ -34,7 +34,7 @@ export function withoutHelper(context: FixContext, call: TSESTree.CallExpression
   if (!failures.every((one) => one !== undefined)) return [];
   const edit = fn === work ? inlined(sourceCode, call, fn, failures) : replaced(call.range, work.range, '()');
   const helper = safetyOfHelper(context, call, work);
-  // The result may be the helper's own.
+  // A helper that does more than retry may return something else than its callback does, so its result must be unused.
   if (
     !edit ||
     (helper === HELPER_DOES_MORE && awaitingStatement(chainEnd(call))?.type !== T.ExpressionStatement)
@@ -44,7 +44,10 @@ export function withoutHelper(context: FixContext, call: TSESTree.CallExpression
   return [{ change: [edit], applicability, between: [] }];
 }
 
-/** `send().catch(again)` and `bail(error)` pass the failure to the helper. */
+/**
+ * Rewrites a use of the helper's `bail` or `retry` parameter, as in `bail(error)` or `.catch(retry)`, into a throw or a
+ * rejection.
+ */
 function asFailure(source: Source, use: TSESTree.Node): Edit | undefined {
   const { parent: call } = use;
   if (call?.type !== T.CallExpression) return undefined;
@@ -71,10 +74,10 @@ function safetyOfHelper(
     [option, ...nodesIn(sourceCode, option).filter(isFunction)].some(
       (one) => !doesOnly(context, one, 'log', 'compute', 'sleep'),
     ) || ['signal', 'timeout'].some((name) => namesIn(sourceCode, option).has(name));
-  // To evaluate the arguments must have no effect, because that also happens without a fault.
+  // The helper's arguments are evaluated on every call, also without a fault, so they must have no effects.
   const evaluated = [call.callee, ...call.arguments.filter((one) => !isFunction(one))];
   if (!evaluated.every((one) => doesOnly(context, one, 'compute'))) return OTHER_SHAPE;
-  // p-retry unwraps its AbortError.
+  // p-retry throws the error inside an `AbortError`. Without the helper, the caller would get the wrapper.
   const ofOptions =
     options.some(doesMore) || namesIn(sourceCode, work).has('AbortError') ? HELPER_DOES_MORE : SAFE;
   const [callee] = analysis.calleesAt(call);
@@ -91,7 +94,7 @@ function safetyOfHelper(
   const handlers = nodes.flatMap((node) =>
     node.type === T.CatchClause ? node : (rejectionHandlerOf(node) ?? []),
   );
-  // The steps of the helper, apart from the call of the work and of the helper itself.
+  // The calls and outer assignments in the helper, except calls of its callback and of itself.
   const steps = nodes.flatMap((node) => {
     if (isWritten(node))
       return contains(helper, variableOf(source, node)?.identifiers[0] ?? source.ast)

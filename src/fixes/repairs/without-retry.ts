@@ -17,7 +17,7 @@ export function withoutRetry(context: FixContext): Unnamed[] {
   if (node.type === T.CallExpression && !isInHandler) return finished(context, withoutHelper(context, node));
   if (!isHandler(handler)) return [];
   const attempt = attemptOf(handler);
-  // A callback may be other work for other callers.
+  // The retry is in a generic helper that runs a callback. Other callers may rely on it for other operations.
   const isGeneric = nodesIn(context.sourceCode, attempt).some(
     (one) =>
       one.type === T.CallExpression &&

@@ -45,7 +45,10 @@ const withoutDeadTest = (context: FixContext): Removal | undefined =>
 const expectedIn = (test: TSESTree.Node): TSESTree.Node =>
   test.type === T.BinaryExpression ? (test.left.type === T.Literal ? test.left : test.right) : test;
 
-/** Removes a dead test. One that guards a recovery is worth repairing instead: without it, no report would recall the missing recovery. */
+/**
+ * Removes a dead test, unless its branch recovers. That test should be corrected instead, because removing it would hide the
+ * missing recovery.
+ */
 function removal(context: FixContext): Candidate<MessageIds>[] {
   const removed = withoutDeadTest(context);
   const recovers = (code: TSESTree.Node): boolean => !doesOnly(context, code, ...PASSIVE);
@@ -81,7 +84,7 @@ function respelled(context: FixContext): Candidate<MessageIds>[] {
   const meant = rowNamed(node.value);
   const arrivals = arrivalsAt(context);
   const own = meant && spellingOf(arrivals, meant, property, typeof node.value);
-  // Brokers report fencing to a client as old as kafkajs as an invalid epoch.
+  // kafkajs uses old protocol versions, in which a fenced producer gets INVALID_PRODUCER_EPOCH.
   const other =
     meant === 'ProducerFencedException'
       ? spellingOf(arrivals, 'InvalidProducerEpochException', property, typeof node.value)
@@ -107,7 +110,10 @@ function withoutTypo(context: FixContext): Candidate<MessageIds>[] {
   return spelling === undefined ? [] : spelled(node, spelling);
 }
 
-/** The value of a property of some errors that a string may be a misspelling of. The name of a real error is no misspelling. */
+/**
+ * If a string looks like a typo of a value that the errors have in this property, returns that value. Undefined for the name of
+ * a real error.
+ */
 export function nearSpelling(
   variants: readonly ErrorVariant[],
   property: string,
@@ -207,7 +213,10 @@ function renamed(source: Source, access: TSESTree.Node, name: string): Edit | un
     : undefined;
 }
 
-/** The only table of the client whose name is a prefix or an extension of a name. */
+/**
+ * The client's table of error codes with a similar name, such as `ErrorCodes` for `ErrorCode`. Undefined unless there is exactly
+ * one.
+ */
 export function similarTable(client: FixContext['finding']['client'], wrong: string): string | undefined {
   const names = new Set(membersOf(client).flatMap(({ name, member }) => (member.is === 'codes' ? name : [])));
   const similar = [...names].filter((name) => name.startsWith(wrong) || wrong.startsWith(name));

@@ -8,7 +8,7 @@ import { withoutRetry } from '../repairs/without-retry.js';
 /** Removes the retry of a transactional send, so that the first error goes where the last one did. */
 const withoutResend = (context: FixContext): Candidate<'sendOnce'>[] =>
   named('sendOnce', limited(withoutRetry(context), waitsForQueue(context) ? LOSES_RECOVERY : SAFE))
-    // A helper that other code uses may test for errors that only the send has raised.
+    // Without the retry, a test in a shared helper may become dead. That is no reason to withhold this fix.
     .map((one) => ({ ...one, followUps: { 'dead-test': 'sendOnce' } }));
 
 export function singleSend(context: FixContext): Candidate<'sendOnce' | 'removeBranch'>[] {

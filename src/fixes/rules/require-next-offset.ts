@@ -98,8 +98,8 @@ function holdsOffset(
 const POSITION = /^(?:offset|partition|topic)$/;
 
 /**
- * Whether the code shows that a record is done with. The offset of the first record that was not processed is right as it is. A record is
- * done if it is the last of its list, the one that `eachMessage` gets, or if a statement on the way to the call uses its contents.
+ * Whether the code shows that a record has been processed: it is the last of its list, the one that `eachMessage` gets, or an
+ * earlier statement uses its contents. The offset of an unprocessed record is already right.
  *
  * @param read - The record, or its offset after destructuring.
  */

@@ -27,7 +27,8 @@ type MessageIds =
 
 /** Suggestions for a transaction that is left open. */
 export function transactionEnd(context: FixContext): Candidate<MessageIds>[] {
-  // An abort rejects the sends in flight, and nothing handles the rejection of a floating one.
+  // Offer nothing while the function has a send that is not awaited: an abort would reject it, and that rejection would be
+  // unhandled.
   const owner = enclosingFunction(context.finding.call) ?? context.sourceCode.ast;
   if (context.reported.some(({ kind, node }) => kind === 'floating' && contains(owner, node))) return [];
   const begin = beginningOf(context);
@@ -127,7 +128,7 @@ function abortedBefore(context: FixContext, begin: Beginning): Candidate<Message
   if (!fn?.async || fn.body.type !== T.BlockStatement) return [];
   const scope = handle && variableOf(sourceCode, handle)?.scope.block;
   const all = exitsOf(fn.body.body);
-  // A resend hides whether the loop that an abort lets go on ever ends.
+  // Do not abort before `continue` in a function that resends: the analysis could not tell whether the changed loop ever ends.
   const mayContinue = !context.analysis.findings.some(
     ({ kind, node }) => kind === 'resend' && contains(fn, node),
   );

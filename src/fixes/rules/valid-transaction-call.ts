@@ -26,7 +26,7 @@ export function ownMethod({ finding, analysis }: FixContext): Candidate<MessageI
       change: [replaced(callee.property.range, name)],
       messageId: 'rename',
       data: { name },
-      // The wrong name hid whatever else is wrong with the call.
+      // With the right name, other mistakes in the call can be reported for the first time.
       followUps: { any: 'renameThenRest' },
     },
   ];

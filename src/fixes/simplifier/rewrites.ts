@@ -91,7 +91,7 @@ const mergeEnds: Rewrite = (source, node) => {
         ),
       ]
     );
-  // The result of an error-first callback is not used.
+  // In an error-first callback, `return done()` and `done()` are the same, because the result is ignored.
   const fn = ownerEndedBy(following[0] ?? node);
   const isCallback = fn && isFunction(fn) && !fn.async && 'arguments' in fn.parent && !isChainCall(fn.parent);
   const ends = [own, ...(isCallback && own.type === T.ReturnStatement && own.argument ? [own.argument] : [])];

@@ -1,4 +1,7 @@
-/* Tidies up after an edit, by rewriting a draft until no rewrite applies. What could be rewritten before the edit is the author's, and stays. */
+/*
+ * Cleans up after an edit, by applying rewrites until none applies. A rewrite that was already possible before the edit is
+ * skipped, so unrelated code stays as its author wrote it.
+ */
 import { contains, enclosingFunction, topLevelOf } from '../../syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
 import { isBoolean, isEmptyBlock, isLoop } from '../../syntax/node-kinds.js';

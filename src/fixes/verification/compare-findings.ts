@@ -8,7 +8,7 @@ import type { ChangedText, ToOld } from '../editing/change.js';
 interface Comparison {
   /** The findings that the change is for are gone. */
   readonly isResolved: boolean;
-  /** They were there before, which one that needs type information was not. */
+  /** The findings were present in the analysis without types. One that only type information reveals cannot be verified. */
   readonly wasSeen: boolean;
   /** A finding is new, or holds for more errors. */
   readonly isWorse: boolean;
@@ -24,14 +24,15 @@ export function compareFindings(
   const toOld: ToOld = (offset) => changed.oldPosition(offset);
   const old = originalFindings(before);
   const now = findingsByKey(after, toOld);
-  // A producer that was kept all along is reported once its error is no longer swallowed or retried. Only a branch that becomes reachable
-  // can add a reuse, and `safetyOfBreakages` finds a producer that is newly kept.
+  // Removing a retry or adding a rethrow can reveal that a broken producer was reused all along. That is not a new mistake.
+  // `safetyOfBreakages` detects the case in which the fix itself keeps the producer.
   const mayUncoverReuse = resolved.every(({ kind }) => kind !== 'dead-test');
   for (const [key, { kind }] of now) if (mayUncoverReuse && kind === 'defunct-reuse') now.delete(key);
-  // A corrected test reaches its recovery, which unknown errors have skipped all along.
+  // Once a dead test is corrected, its recovery runs, and the analysis sees that unknown errors skip it. They always did.
   for (const one of mayUncoverReuse ? [] : after.allFindings)
     if (one.kind === 'swallowed' && one.detail === 'skipped') now.delete(keyOf(one, toOld));
-  // Where the failure of a second abort has replaced an error, that of the first now does.
+  // After a second abort is removed, the first one is reported as unguarded in its place. That is the same mistake, not a new
+  // one.
   for (const { kind, call, node, offender } of resolved)
     if (kind === 'abort-loop' && node === offender) now.delete(`unguarded-abort ${call.range[0]}`);
   const isNew = (key: string): boolean => (old.get(key)?.nodes.size ?? 0) < (now.get(key)?.nodes.size ?? 0);
@@ -63,7 +64,7 @@ interface Group {
   readonly rows: Set<string>;
 }
 
-/** All findings, including the superseded ones: to uncover one of these is no new mistake. */
+/** Groups all findings, including those that a more specific one hides. A fix that only reveals such a finding adds no mistake. */
 function findingsByKey({ allFindings }: Analysis, toOld: ToOld): Map<string, Group> {
   const groups = new Map<string, Group>();
   for (const finding of allFindings) {

@@ -1,4 +1,4 @@
-/* A change that removes the last report about a broken producer says so, and is left to the editor. */
+/* If a fix removes the last report about a broken producer that the program keeps, it becomes an editor fix that says so. */
 import type { Analysis, EntryPoint, Finding } from '../../analysis/result.js';
 import type { FindingKind } from '../../checks/finding-kind.js';
 import { breaksOnFailedEnd } from '../../clients/possible-clients.js';
@@ -36,7 +36,10 @@ const keepsStuckProducer = ({ outcomes }: EntryPoint): boolean =>
       rows.size > 0 && !isInjected && operation === 'commit' && fate === 'kept' && breaksOnFailedEnd(client),
   );
 
-/** Whether an entry point is a method that takes its producer from an instance that only other files make. They can make another. */
+/**
+ * Whether an entry point is a method that uses `this.producer`, in a class that only other files instantiate. Those files can
+ * replace the instance.
+ */
 function belongsToCaller({ node }: EntryPoint, { sources }: Analysis, source: Source): boolean {
   const owner = node && enclosingClass(node);
   if (!owner || (node.parent && 'static' in node.parent && node.parent.static)) return false;

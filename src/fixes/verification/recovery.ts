@@ -23,7 +23,7 @@ import {
 } from '../applicability.js';
 import type { ToOld } from '../editing/change.js';
 
-/** One error after which a new producer is needed, and what one path does with the old one. */
+/** Errors of one call that break the producer, and what one path does with that producer. */
 export interface Breakage extends Pick<ErrorOutcome, 'operation' | 'fate' | 'isFailure'> {
   /** The offset of the failed call in the old text; undefined for a call that the change adds. */
   readonly at: number | undefined;
@@ -128,7 +128,7 @@ export const mayNeedSecondAbort = ({ kind, client, deadTest, quoted = {} }: Find
 function safetyOfOutcomes(finding: Finding, outcomes: readonly ErrorOutcome[]): Applicability {
   const { kind, client } = finding;
   if (mayNeedSecondAbort(finding)) {
-    // A second abort gets over a timeout, so only a new producer makes up for it.
+    // A second abort recovers from a timeout of the first. Without it, the program recovers only if it replaces the producer.
     const worse = outcomes.filter(({ fate }) =>
       kind === 'abort-loop' ? fate !== 'replaced' && fate !== 'discarded' : fate === 'kept',
     );
@@ -143,7 +143,8 @@ function safetyOfOutcomes(finding: Finding, outcomes: readonly ErrorOutcome[]): 
       visibility,
       outcomes.some((one) => one.fate === 'kept' && !one.isAborted) ? STILL_OPEN : SAFE,
     );
-  // The resend keeps the sequence numbers right and an abort does not. A closed producer of kafkajs can be connected again.
+  // With kafkajs and Platformatic, an abort after a failed send leaves wrong sequence numbers, so the producer must not be used
+  // again. Closing is not enough with kafkajs, whose producer can be reconnected.
   const open = outcomes.filter(
     ({ fate }) => !NEVER_REUSED.includes(fate) && (fate !== 'closed' || client !== 'platformatic'),
   );
@@ -151,7 +152,7 @@ function safetyOfOutcomes(finding: Finding, outcomes: readonly ErrorOutcome[]): 
   return weakest(visibility, open.length > 0 || outcomes.length === 0 ? CALLERS_PRODUCER : SAFE);
 }
 
-/** The same, and where the producer is left to the callers in other files, with what they do. */
+/** Like `safetyOfOutcomes`, but if the producer is left to callers in other files, also analyses what they do with it. */
 export function safetyOfFailure(finding: Finding, after: Analysis, toOld: ToOld): Applicability {
   // No error has reached a retry behind a dead test, so none goes another way without it.
   if (finding.deadTest) return SAFE;

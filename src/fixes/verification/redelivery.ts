@@ -1,4 +1,7 @@
-/* A consumer delivers a record again if its callback throws. It does so from its own position, whatever offsets were committed. */
+/*
+ * Checks that a fix does not make a consumer lose or duplicate a record. If its callback throws, a consumer delivers the record
+ * again, even if the transaction has committed its offset.
+ */
 import type { EntryPoint, Finding } from '../../analysis/result.js';
 import { breaksOnFailedSend } from '../../clients/possible-clients.js';
 import { enclosingTry } from '../../syntax/enclosing.js';
@@ -14,7 +17,10 @@ import { NEVER_REUSED } from './recovery.js';
 interface Redeliveries {
   /** The record goes to a producer that may drop it as a duplicate. */
   readonly lost: (number | undefined)[];
-  /** The commit has succeeded, or is in doubt while the record goes to a new producer. A restart prevents that only if it had the offsets. */
+  /**
+   * The output is written twice: the commit has succeeded, or is in doubt and a new producer repeats it. A restart avoids that
+   * only if the transaction included the offsets.
+   */
   readonly doubled: (number | undefined)[];
 }
 
@@ -47,7 +53,8 @@ export function safetyOfRedeliveries(
   before: Redeliveries,
   after: Redeliveries,
 ): Applicability {
-  // An abort after a commit fails with an error that stops a kafkajs consumer, so the errors of that `try` were not redelivered.
+  // In the unchanged code, the abort after the commit fails and stops a kafkajs consumer. So errors in that `try` caused no
+  // redelivery before the fix.
   const blocks = resolved.flatMap(({ kind, call, handler }) =>
     kind === 'abort-after-commit' ? [enclosingTry(call)?.block ?? call, handler?.parent ?? []].flat() : [],
   );

@@ -98,7 +98,7 @@ const dependenciesIn = oncePer((source: Source): { uses: Graph; users: Graph } =
       const to = topLevelOf(declaration);
       if (from === to) continue;
       users.add(to, from);
-      // `module.exports = { a, b }` stays for `a` without keeping `b`.
+      // `module.exports = { a, b }` does not count as a use of `b`. Otherwise no exported function could be left out.
       if (scope.block.type !== T.Program || !isCommonJsExport(source, from)) uses.add(from, to);
       const { identifier } = reference;
       if (reference.isWrite() || isAddedTo(identifier) || isConnected(identifier)) uses.add(to, from);
@@ -107,7 +107,10 @@ const dependenciesIn = oncePer((source: Source): { uses: Graph; users: Graph } =
   return { uses, users };
 });
 
-/** Whether a name is the object of `connect`. That is no operation, but the operations depend on it. */
+/**
+ * Whether a name is the `producer` in `producer.connect()`. The statement must stay, because later operations need a connected
+ * producer.
+ */
 const isConnected = ({ parent }: TSESTree.Node): boolean =>
   parent?.type === T.MemberExpression &&
   parent.property.type === T.Identifier &&

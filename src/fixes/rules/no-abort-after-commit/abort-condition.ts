@@ -31,7 +31,7 @@ interface CommitErrorTests {
 }
 
 const COMMIT_ERROR_TESTS: Readonly<Partial<Record<ClientId, CommitErrorTests>>> = {
-  // Its errors do not say whether they are abortable.
+  // Confluent's errors do not say whether they are abortable, so abort after anything but a timeout.
   confluent: { type: 'Error', timedOut: "commitError.name === 'KafkaJSTimeout'", needsAbort: 'true' },
   rdkafka: {
     type: '{ isRetriable?: boolean; isTxnRequiresAbort?: boolean }',
@@ -84,7 +84,8 @@ function flagged(
   let whole: TSESTree.Node | undefined = statement;
   while (whole && !contains(whole, abort)) whole = whole.parent;
   if (!statement || whole?.type !== T.TryStatement || !listOf(whole)) return undefined;
-  // What fails once the flag is cleared gets no abort: other work in a helper, or the next transaction of a loop.
+  // Errors after the flag is cleared no longer lead to an abort. So the commit must not be in a loop, or in a helper that also
+  // sends.
   const isRepeated = someNode(
     whole,
     sourceCode.visitorKeys,
@@ -99,7 +100,7 @@ function flagged(
   return { test: FLAG, change: [...resumption, ...change], resumes: resumption.length > 0 };
 }
 
-/** Repeats a commit once after a time-out, and sets the flag again where only an abort frees the producer. */
+/** Adds a `.catch()` to the commit that repeats it once after a timeout, and sets the flag again if the error requires an abort. */
 function resumed(context: FixContext, commit: TSESTree.Node): Change | undefined {
   const { sourceCode, target } = context;
   const tests = COMMIT_ERROR_TESTS[clientOf(context)];
@@ -107,7 +108,7 @@ function resumed(context: FixContext, commit: TSESTree.Node): Change | undefined
   const receiver = calledMethod(commit)?.receiver;
   const { newline, indent, semicolon, quote } = layoutOf(sourceCode);
   const name = receiver ? sourceCode.getText(receiver) : '';
-  // In a callback, TypeScript forgets that a field or a reassigned variable is set.
+  // Inside the new callback, TypeScript no longer knows that a field or a reassigned variable is defined, so add `!`.
   const mayBeUnset =
     target.isTyped &&
     receiver &&

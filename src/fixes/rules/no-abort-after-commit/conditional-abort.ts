@@ -32,7 +32,7 @@ import { abortConditionOf, type AbortCondition } from './abort-condition.js';
 export interface LateAbort {
   readonly statement: TSESTree.Statement;
   readonly condition: AbortCondition;
-  /** Its failure leaves the statement, so what follows does not run after a commit today. */
+  /** A failure of the abort is thrown. So in the unchanged code, the statements after it do not run after a commit. */
   readonly mayThrow: boolean;
 }
 
@@ -48,7 +48,8 @@ export function lateAbortOf(context: FixContext): LateAbort | undefined {
   const attempt = enclosingTry(statement);
   const guard = attempt && !contains(attempt.block, related) ? attempt : undefined;
   const onFailure = guard?.handler ?? rejectionHandlerOf(chainEnd(abort));
-  // After a commit the abort fails, so its handler runs today. Only a log may be lost.
+  // In the unchanged code the abort fails after a commit, and its own handler runs. Skipping that handler is harmless only if it
+  // just logs.
   if (onFailure && !onlyAbortsAndLogs(context, onFailure)) return undefined;
   const throws = (code: TSESTree.Node): boolean =>
     reaches(context, code, ({ type }) => type === T.ThrowStatement);
@@ -115,7 +116,7 @@ export function conditionalAbort(
   const handler = handlerOf(finding);
   const endsHandler = handler && abort.mayThrow;
   const rest = [...new Set([abort.statement, finding.node].flatMap(restAfter))];
-  // A rethrow would silence the report, and leave the request without its answer.
+  // If the handler sends a response after the abort, an early rethrow would leave the request unanswered.
   const responds = rest.some((one) => isResponse(sourceCode, one, lastNameOf(handler?.param ?? one) ?? ''));
   if (endsHandler && !reportsFailure(context, handler, rest))
     return limited(throwing(context, abort, handler), responds ? ASSUMES_ABORT : SAFE);
@@ -127,7 +128,10 @@ export function conditionalAbort(
   return [{ change, applicability, messageId: resumes ? 'resumeCommit' : 'checkActive', data: { test } }];
 }
 
-/** Throws the commit's error in place of the abort's, so that the same statements run as before. */
+/**
+ * Adds `if (!tx.isActive()) throw error` before the abort. The abort would have thrown there, so the same statements run as
+ * before.
+ */
 function throwing(
   { sourceCode: source, finding: { call, related: commit = call } }: FixContext,
   { statement, condition }: LateAbort,

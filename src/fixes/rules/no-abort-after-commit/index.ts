@@ -52,10 +52,10 @@ import { wholeHandler, type WholeHandlerIds } from './whole-handler.js';
 type MessageIds =
   'moveCommit' | 'removeAbort' | 'checkActive' | 'rethrowEnded' | 'resumeCommit' | WholeHandlerIds;
 
-/** Keeps the abort away from the errors of the commit. */
+/** The fixes that keep a failed commit from leading to an abort. */
 export function withoutLateAbort(context: FixContext): Candidate<MessageIds>[] {
   const { call, isInConsumer, related: commit = call } = context.finding;
-  // With any other client the abort may be what frees the producer after a refused commit.
+  // Only with kafkajs can the abort simply go. The other clients need it after a refused commit.
   const simplest = profileOf(clientOf(context)).behaviour.stuckAfterFailedEnd
     ? [...withoutAbort(context, commit), ...commitAfterTry(context, commit)]
     : inCallback(context, commit);
@@ -72,7 +72,10 @@ export function withoutLateAbort(context: FixContext): Candidate<MessageIds>[] {
   );
 }
 
-/** An outer handler that tells errors apart now gets that of the commit, where it used to get the refusal of the abort. */
+/**
+ * A caller's handler used to get the error of the failed abort, and now gets the commit's. If it tests the error, it may now
+ * retry a commit that has succeeded.
+ */
 function safetyForCallers(context: FixContext, attempt: TSESTree.Node | undefined): Applicability {
   if (!attempt || !isUnguarded(context.finding.node)) return SAFE;
   const mayRecover = [...context.analysis.errorTests].some(([test, { sources }]) => {
@@ -94,7 +97,7 @@ function isSingleStatement(node: TSESTree.Statement): boolean {
   return node.type !== T.BlockStatement || (node.body.length === 1 && node.body.every(isSingleStatement));
 }
 
-/** Whether a handler consists of the abort and a rethrow, so that the commit's errors lose nothing without it. */
+/** Whether a handler only aborts and rethrows, so that the commit can move out of its `try` without losing any handling. */
 function onlyAborts(
   context: FixContext,
   { body: [first, ...rest] }: TSESTree.BlockStatement,

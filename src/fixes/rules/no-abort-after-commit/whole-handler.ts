@@ -1,4 +1,4 @@
-/* The changes for a whole handler that aborts after a commit. If it also swallows the error, both reports offer them. */
+/* One fix for a handler with two mistakes: it aborts after a commit, and swallows the error. Both reports offer it. */
 import { ASSUMES_ABORT, SAFE } from '../../applicability.js';
 import { limited, type Candidate, type FixContext } from '../../candidate.js';
 import { rethrown } from '../../editing/rethrow.js';
