@@ -2,7 +2,7 @@ import tests from './tests/package.json' with { type: 'json' };
 
 export default {
   entry: [
-    'src/exports/taxonomy.ts',
+    'src/taxonomy-exports.ts',
     'runners/*.ts',
     'tests/**/*.test.ts',
     'tests/broker/*.broker.ts',

@@ -31,7 +31,7 @@ const licences = (bundle: string): Rolldown.Plugin => ({
   },
 });
 
-const exported = { index: 'src/index.ts', taxonomy: 'src/exports/taxonomy.ts' };
+const exported = { index: 'src/index.ts', taxonomy: 'src/taxonomy-exports.ts' };
 /** The parts that src/deferred.ts loads when the first file needs them. */
 const deferred = {
   clients: 'src/clients/index.ts',
@@ -53,7 +53,7 @@ export default defineConfig([
       // What every lint loads is one chunk, apart from the little that `./taxonomy` shares with it.
       codeSplitting: {
         groups: [
-          { name: 'shared', test: /src[\\/](?:taxonomy[\\/]categories|cache[\\/]memoize)\.ts$/ },
+          { name: 'shared', test: /src[\\/](?:taxonomy[\\/]categories|support[\\/]memoize)\.ts$/ },
           { name: 'plugin', test: /src[\\/]index\.ts$/ },
         ],
       },

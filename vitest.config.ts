@@ -5,7 +5,7 @@ import { IS_EXHAUSTIVE } from './tests/thoroughness.js';
 const hasMaglev = Number.parseInt(process.versions.node, 10) >= 24;
 
 /** Tests that need more than Node.js (a registry, git, pre-commit, Chromium), or that run other linters. */
-const HOST_TESTS = ['tests/packed/*.test.ts', 'tests/linters.test.ts', 'tests/map/page.test.ts'];
+const HOST_TESTS = ['tests/packed/*.test.ts', 'tests/linters.test.ts', 'tests/cli/map/page.test.ts'];
 
 /** Tests that generate, transform, run or type-check many programs. */
 const PROPERTY_TESTS = [
@@ -16,7 +16,7 @@ const PROPERTY_TESTS = [
   'tests/robustness.test.ts',
   'tests/analysis/certain-values.test.ts',
   'tests/fixes/fixpoint.test.ts',
-  'tests/modules/type-checker.test.ts',
+  'tests/analysis/project/type-checker.test.ts',
   'tests/oracle/invariants.test.ts',
 ];
 

@@ -1,11 +1,11 @@
 import type { ESLint, Linter, Rule } from 'eslint';
 import manifest from '../package.json' with { type: 'json' };
 import { isWithoutClient } from './analysis/index.js';
-import { NAMESPACE, presets, typeCheckedPresets, type PresetName } from './configs/index.js';
+import { NAMESPACE, presets, typeCheckedPresets, type PresetName } from './presets.js';
 import { ConfigurationError } from './configuration-error.js';
 import { documentationUrl } from './documentation-url.js';
-import { fingerprint } from './selection/fingerprint.js';
-import { runnerCommentIn } from './modules/runner-comment.js';
+import { fingerprint } from './analysis/selection/fingerprint.js';
+import { runnerCommentIn } from './analysis/project/runner-comment.js';
 import { SETTINGS_KEY, type KafkaTransactionsSettings } from './settings.js';
 import type { Rule as OwnRule } from './rules/create-rule.js';
 import type { RuleName } from './rules/index.js';

@@ -1,4 +1,4 @@
-import { profiles, type ClientId } from '../clients/index.js';
+import { profiles, type ClientId } from './clients/index.js';
 
 /** The table that the rules use, exported for other tools: KIP-1050's categories and rows, and how each client spells a row. */
 export {
@@ -27,16 +27,10 @@ export {
   type Operation,
   type Row,
   type RowId,
-} from '../taxonomy/index.js';
-export { appearancesOf, type Appearance, type Appearances } from '../clients/appearances.js';
-export { rowsCalled, type Called } from '../clients/called.js';
-export {
-  rowsSpelled,
-  spellingsOf,
-  type ClientId,
-  type ErrorLayer,
-  type Spellings,
-} from '../clients/index.js';
+} from './taxonomy/index.js';
+export { appearancesOf, type Appearance, type Appearances } from './clients/appearances.js';
+export { rowsCalled, type Called } from './clients/called.js';
+export { rowsSpelled, spellingsOf, type ClientId, type ErrorLayer, type Spellings } from './clients/index.js';
 
 /** A client that the table knows. */
 export interface Client {

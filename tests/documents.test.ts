@@ -16,7 +16,7 @@ import testManifest from './package.json' with { type: 'json' };
 import manifest from '../package.json' with { type: 'json' };
 import { editorPage } from '../scripts/docs/editor-picture.js';
 import type { CheckResult } from '../src/cli/check/result.js';
-import { categoryOf, rowsCalled } from '../src/exports/taxonomy.js';
+import { categoryOf, rowsCalled } from '../src/taxonomy-exports.js';
 import plugin from '../src/index.js';
 import { CLIENT_MODULES } from '../src/settings.js';
 import { linksLeaving } from './document-links.js';

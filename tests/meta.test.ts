@@ -11,7 +11,7 @@ import type { Rule } from '../src/rules/create-rule.js';
 import { rules, type RuleName } from '../src/rules/index.js';
 
 const root = path.join(import.meta.dirname, '..');
-// `remote` wraps a rule's other messages, and is tested in tests/modules.
+// `remote` wraps a rule's other messages, and is tested in tests/analysis/project.
 const ownMessages = ({ meta }: Rule) => Object.entries(meta.messages).filter(([id]) => id !== 'remote');
 
 const all = Object.entries<Rule>(rules);

@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { rules } from '../src/rules/index.js';
 import { labelledPrograms, PROGRAMS_ROOT, type Label } from './labelled-programs.js';
 import { lint, type Report } from './lint.js';
-import { expectConsistent } from './map/consistency.js';
-import { lintedAndMapped } from './map/map-of.js';
+import { expectConsistent } from './cli/map/consistency.js';
+import { lintedAndMapped } from './cli/map/map-of.js';
 import { IS_EXHAUSTIVE } from './thoroughness.js';
 
 const covers = ({ rule, lines: [first, last] }: Label, report: Report): boolean =>

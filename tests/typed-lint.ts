@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import * as parser from '@typescript-eslint/parser';
 import { ESLint, Linter, type Rule } from 'eslint';
-import type { PresetName } from '../src/configs/index.js';
+import type { PresetName } from '../src/presets.js';
 import plugin from '../src/index.js';
 
 /** The programs that are linted with type information. */

@@ -1,22 +1,22 @@
 /* Analyses one file. */
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 import type { ErrorVariant } from '../clients/index.js';
-import type { OperationCall } from '../domain/errors.js';
-import { shapeOf } from '../domain/values.js';
-import type { Location } from '../ir/instructions.js';
-import { lowerModule, type Source } from '../ir/lower.js';
-import { withinStack } from '../syntax/within-stack.js';
+import type { OperationCall } from './domain/errors.js';
+import { shapeOf } from './domain/values.js';
+import type { Location } from './ir/instructions.js';
+import { lowerModule, type Source } from './ir/lower.js';
+import { withinStack } from '../support/syntax/within-stack.js';
 import type { Operation } from '../taxonomy/index.js';
-import { callersOf } from './callers.js';
-import { runInProject, sharedRun } from './contracts.js';
-import { entryPointsOf } from './entry-points.js';
-import { errorIdOf, findingsOf, nodeOf, type Nodes } from './findings.js';
-import { footprintOf } from './footprint.js';
-import { limitsOf } from './limits.js';
-import { reportedAmong } from './precedence.js';
+import { callersOf } from './results/callers.js';
+import { runInProject, sharedRun } from './results/contracts.js';
+import { entryPointsOf } from './results/entry-points.js';
+import { errorIdOf, findingsOf, nodeOf, type Nodes } from './results/findings.js';
+import { footprintOf } from './results/footprint.js';
+import { limitsOf } from './results/limits.js';
+import { reportedAmong } from './results/precedence.js';
 import type { Analysis, Callee, ErrorSource, ErrorTest } from './result.js';
-import type { Environment, Resolution, Run } from './run-checks.js';
-import { timelinesOf } from './transactions.js';
+import type { Environment, Resolution, Run } from './results/run-checks.js';
+import { timelinesOf } from './results/transactions.js';
 
 function sourceOf(nodes: Nodes, { site, table: { client, operation, style } }: OperationCall): ErrorSource[] {
   const node = nodeOf(nodes, site);

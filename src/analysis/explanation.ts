@@ -1,7 +1,7 @@
 /* What the `explain` command prints, as read-only data. */
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { ClientId } from '../clients/index.js';
-import type { PathEnd } from '../engine/machine.js';
+import type { PathEnd } from './engine/machine.js';
 import type { Operation } from '../taxonomy/index.js';
 import type { Finding } from './result.js';
 import type { UnseenReason } from './timeline-result.js';

@@ -3,9 +3,9 @@
  * node belongs to the linted file.
  */
 import type { TSESTree } from '@typescript-eslint/utils';
-import type { FindingKind } from '../checks/finding-kind.js';
+import type { FindingKind } from './checks/finding-kind.js';
 import type { CallStyle, ClientId, ErrorVariant } from '../clients/index.js';
-import type { Location } from '../ir/instructions.js';
+import type { Location } from './ir/instructions.js';
 import type { Operation, RowId } from '../taxonomy/index.js';
 import type { Timelines } from './timeline-result.js';
 

@@ -1,7 +1,7 @@
 /* The timelines of a file as read-only data: for each transaction, what the program does after each error. */
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { ClientId } from '../clients/index.js';
-import type { VariantTable } from '../domain/variants.js';
+import type { VariantTable } from './domain/variants.js';
 
 /** One action of a path after an error. */
 export type StepKind =

@@ -1,8 +1,8 @@
 /* Chooses the client of a runner or a recipe, and the package that it imports, by `--client` and the project's package.json. */
 import path from 'node:path';
 import { forksOf } from '../clients/forks.js';
-import { foldersUpTo, isFile } from '../modules/file-system.js';
-import { dependenciesIn, manifestIn, manifestProblemIn } from '../modules/manifest.js';
+import { foldersUpTo, isFile } from '../analysis/project/file-system.js';
+import { dependenciesIn, manifestIn, manifestProblemIn } from '../analysis/project/manifest.js';
 import { repositoryOf } from './paths.js';
 import { UsageError } from './usage-error.js';
 

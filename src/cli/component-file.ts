@@ -1,8 +1,8 @@
 /* Reads the scripts of Vue, Svelte and Astro files. They are not analysed, only searched for transactions. */
 import type { Linter } from 'eslint';
-import { NAMESPACE } from '../configs/index.js';
-import { readSource } from '../modules/file-system.js';
-import { typescriptParser } from '../modules/typescript-parser.js';
+import { NAMESPACE } from '../presets.js';
+import { readSource } from '../analysis/project/file-system.js';
+import { typescriptParser } from '../analysis/project/typescript-parser.js';
 import type { Configuration } from './configuration.js';
 import { nameOf } from './paths.js';
 import type { SourceFile } from './source-file.js';

@@ -1,10 +1,10 @@
 /* The text of `explain`. The lines contain users' text as it is; the command escapes them. */
 import type { ClientEvidence, Stop, StopReason, StopSubject } from '../analysis/explanation.js';
-import { SKIP_REASONS } from '../selection/plan.js';
-import { functionNameAt } from '../map/function-name.js';
-import type { MapReport } from '../map/handling-map.js';
-import { fullPlace, shortCode } from '../map/places.js';
-import { UNSEEN_WORDS } from '../map/words.js';
+import { SKIP_REASONS } from '../analysis/selection/plan.js';
+import { functionNameAt } from './map/function-name.js';
+import type { MapReport } from './map/handling-map.js';
+import { fullPlace, shortCode } from './map/places.js';
+import { UNSEEN_WORDS } from './map/words.js';
 import { OPERATIONS } from '../taxonomy/index.js';
 import type { ExplainedFile } from './explain-file.js';
 

@@ -2,8 +2,8 @@
 import { readdirSync } from 'node:fs';
 import { join, parse, resolve, sep } from 'node:path';
 import { Minimatch } from 'minimatch';
-import { realPathOf } from '../modules/file-system.js';
-import { isIgnored, listOf, type Ignored } from '../modules/ignore-lists.js';
+import { realPathOf } from '../analysis/project/file-system.js';
+import { isIgnored, listOf, type Ignored } from '../analysis/project/ignore-lists.js';
 import { isComponent } from './component-file.js';
 import { ignoredIn } from './ignored-paths.js';
 import { argumentPathOf, nameOf, statOf } from './paths.js';

@@ -1,7 +1,7 @@
 /* Decides which paths a search leaves out. Git is asked where it can be, since only it knows what is tracked. */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { listsAbove, listsFor, type Ignored } from '../modules/ignore-lists.js';
+import { listsAbove, listsFor, type Ignored } from '../analysis/project/ignore-lists.js';
 import { listedByGit } from './git-files.js';
 import { repositoryOf } from './paths.js';
 

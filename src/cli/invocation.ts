@@ -5,8 +5,8 @@
 import { createRequire } from 'node:module';
 import { basename, dirname, join, sep } from 'node:path';
 import manifest from '../../package.json' with { type: 'json' };
-import { foldersUpTo, isFile, isInside, realPathOf } from '../modules/file-system.js';
-import { manifestIn } from '../modules/manifest.js';
+import { foldersUpTo, isFile, isInside, realPathOf } from '../analysis/project/file-system.js';
+import { manifestIn } from '../analysis/project/manifest.js';
 import { nameOf } from './paths.js';
 
 export const PROGRAM = 'kafka-transactions';

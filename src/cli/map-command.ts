@@ -1,9 +1,9 @@
 import manifest from '../../package.json' with { type: 'json' };
-import { htmlPage } from '../map/html.js';
-import { jsonText } from '../map/json.js';
-import { markdownText } from '../map/markdown.js';
-import { totalsOf } from '../map/totals.js';
-import { terminalText } from '../map/terminal.js';
+import { htmlPage } from './map/html.js';
+import { jsonText } from './map/json.js';
+import { markdownText } from './map/markdown.js';
+import { totalsOf } from './map/totals.js';
+import { terminalText } from './map/terminal.js';
 import { CONFIGURATION_OPTIONS, loadConfiguration, sourcesText } from './configuration.js';
 import { MAP_HELP } from './help.js';
 import { mappedFiles } from './mapped-files.js';

@@ -1,8 +1,8 @@
 import { skipReasonOf } from '../analysis/index.js';
-import type { HandlingMap } from '../map/handling-map.js';
-import { handlingMapOf } from '../map/handling-map-of.js';
-import { reportsOf } from '../map/reports.js';
-import { withSuppressions } from '../map/suppressions.js';
+import type { HandlingMap } from './map/handling-map.js';
+import { handlingMapOf } from './map/handling-map-of.js';
+import { reportsOf } from './map/reports.js';
+import { withSuppressions } from './map/suppressions.js';
 import type { Configuration } from './configuration.js';
 import type { Progress } from './progress.js';
 import { selectedFiles } from './selected-files.js';

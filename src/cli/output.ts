@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { withVisibleControls } from '../map/control-characters.js';
+import { withVisibleControls } from './map/control-characters.js';
 import type { Io } from './terminal-io.js';
 import { reasonOf, UsageError } from './usage-error.js';
 

@@ -1,6 +1,6 @@
 import { existsSync, statSync, type Stats } from 'node:fs';
 import { join, relative, resolve, sep } from 'node:path';
-import { foldersUpTo, isInside, realPathOf } from '../modules/file-system.js';
+import { foldersUpTo, isInside, realPathOf } from '../analysis/project/file-system.js';
 
 /** A path relative to a folder, with forward slashes. */
 export const nameOf = (path: string, folder: string): string => relative(folder, path).split(sep).join('/');

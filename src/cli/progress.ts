@@ -1,4 +1,4 @@
-import { withVisibleControls } from '../map/control-characters.js';
+import { withVisibleControls } from './map/control-characters.js';
 import type { Io } from './terminal-io.js';
 
 export interface Progress {

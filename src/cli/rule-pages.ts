@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { NAMESPACE } from '../configs/index.js';
+import { NAMESPACE } from '../presets.js';
 import { installedPageOf } from '../documentation-url.js';
 import plugin from '../index.js';
 import { UsageError } from './usage-error.js';

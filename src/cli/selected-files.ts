@@ -1,6 +1,6 @@
 /* Reads all the files that the arguments of a command name. */
-import { MAX_SCANNED_BYTES } from '../modules/file-scan.js';
-import { readSource } from '../modules/file-system.js';
+import { MAX_SCANNED_BYTES } from '../analysis/project/file-scan.js';
+import { readSource } from '../analysis/project/file-system.js';
 import type { Configuration } from './configuration.js';
 import { findFiles } from './find-files.js';
 import type { Progress } from './progress.js';

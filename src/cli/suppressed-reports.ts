@@ -1,6 +1,6 @@
 import type { TSESLint } from '@typescript-eslint/utils';
 import type { Rule, SourceCode } from 'eslint';
-import type { MapReport } from '../map/handling-map.js';
+import type { MapReport } from './map/handling-map.js';
 import type { SourceFile } from './source-file.js';
 
 /**

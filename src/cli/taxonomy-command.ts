@@ -1,9 +1,9 @@
 import { appearancesOf, type Appearance, type Appearances } from '../clients/appearances.js';
 import { knownNames, rowsCalled, type Called } from '../clients/called.js';
 import { constantsOf, profileOf, profiles, type ClientId, type ErrorLayer } from '../clients/index.js';
-import type { Paint } from '../map/terminal.js';
-import { HEADINGS } from '../map/words.js';
-import { wrapped } from '../map/wrap.js';
+import type { Paint } from './map/terminal.js';
+import { HEADINGS } from './map/words.js';
+import { wrapped } from './map/wrap.js';
 import {
   CATEGORIES,
   categoryDoc,
@@ -19,7 +19,7 @@ import {
   type Row,
   type RowId,
 } from '../taxonomy/index.js';
-import { closeNames } from '../syntax/close-names.js';
+import { closeNames } from '../support/syntax/close-names.js';
 import { TAXONOMY_HELP } from './help.js';
 import { parsed } from './options.js';
 import { painter, wantsColor, widthOf, type Io } from './terminal-io.js';

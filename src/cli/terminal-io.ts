@@ -1,5 +1,5 @@
 import { styleText } from 'node:util';
-import type { Paint } from '../map/terminal.js';
+import type { Paint } from './map/terminal.js';
 
 export interface Output {
   write(text: string): unknown;

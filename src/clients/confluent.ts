@@ -1,4 +1,4 @@
-import { onceByKey } from '../cache/memoize.js';
+import { onceByKey } from '../support/memoize.js';
 import type { Operation } from '../taxonomy/index.js';
 import { TOPIC_OFFSETS, objectOf } from './argument-shapes.js';
 import { LIBRDKAFKA_CODES } from './codes/librdkafka.js';

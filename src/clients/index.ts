@@ -1,4 +1,4 @@
-import { onceByKey } from '../cache/memoize.js';
+import { onceByKey } from '../support/memoize.js';
 import { isRowId, OPERATIONS, type Operation, type RowId } from '../taxonomy/index.js';
 import { confluent } from './confluent.js';
 import { INFERRED_PROFILES } from './inferred.js';

@@ -1,5 +1,5 @@
 /* Profiles for producers whose origin cannot be resolved. No module exports them: the methods that are called on a value select one. */
-import { onceByKey } from '../cache/memoize.js';
+import { onceByKey } from '../support/memoize.js';
 import { rowsRaisedBy, supersOf, type Operation, type RowId } from '../taxonomy/index.js';
 import { confluent } from './confluent.js';
 import { UNKNOWN_VARIANT } from './error-shapes.js';

@@ -1,4 +1,4 @@
-import { onceByKey } from '../cache/memoize.js';
+import { onceByKey } from '../support/memoize.js';
 import { rowOf, rowsRaisedBy, type Operation, type Row, type RowId } from '../taxonomy/index.js';
 import { TOPIC_OFFSETS, objectOf } from './argument-shapes.js';
 import { KAFKAJS_ERRORS, UNKNOWN_CODE } from './codes/kafkajs.js';

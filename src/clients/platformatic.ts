@@ -1,4 +1,4 @@
-import { onceByKey } from '../cache/memoize.js';
+import { onceByKey } from '../support/memoize.js';
 import { rowsRaisedBy, type Operation, type Row, type RowId } from '../taxonomy/index.js';
 import { objectOf } from './argument-shapes.js';
 import { PLATFORMATIC_ERRORS } from './codes/platformatic.js';

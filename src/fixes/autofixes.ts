@@ -2,12 +2,12 @@
 import type { ErrorOutcome, Finding } from '../analysis/result.js';
 import { profileOf, type ErrorVariant } from '../clients/index.js';
 import { breaksOnFailedSend } from '../clients/possible-clients.js';
-import { contains, enclosingFunction, isInLoop } from '../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
-import { exitsOf } from '../syntax/exits.js';
-import { listedErrorsOf } from '../syntax/listed-errors.js';
-import { isHandler } from '../syntax/node-kinds.js';
-import { nodesIn } from '../syntax/walk.js';
+import { contains, enclosingFunction, isInLoop } from '../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../support/syntax/estree.js';
+import { exitsOf } from '../support/syntax/exits.js';
+import { listedErrorsOf } from '../support/syntax/listed-errors.js';
+import { isHandler } from '../support/syntax/node-kinds.js';
+import { nodesIn } from '../support/syntax/walk.js';
 import { directOperationsAt, performs } from './calls.js';
 import { clientOf, type Autofix, type FixContext } from './candidate.js';
 import { bodyOf, isThrowOf, statementsAfter, statementsBefore } from './editing/statements.js';

@@ -1,16 +1,16 @@
 /* Resolves a call to what it runs: an operation of the client, or a function of the project. */
 import type { Analysis } from '../analysis/result.js';
-import { onceByKey, oncePer } from '../cache/memoize.js';
-import { readSource } from '../modules/file-system.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
-import { declaredFunction } from '../syntax/function-references.js';
-import { importedFrom } from '../syntax/imported-from.js';
-import { isEmptyBlock, isFunction, type FunctionNode } from '../syntax/node-kinds.js';
-import { isChainCall } from '../syntax/promise-chain.js';
-import { calledMethod, lastNameOf } from '../syntax/static-name.js';
-import { isCalled } from '../syntax/usage.js';
-import { globalPathOf, isDeclaredAsExport, resolved, variableOf } from '../syntax/variables.js';
-import { childrenOf, nodesIn } from '../syntax/walk.js';
+import { onceByKey, oncePer } from '../support/memoize.js';
+import { readSource } from '../analysis/project/file-system.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../support/syntax/estree.js';
+import { declaredFunction } from '../support/syntax/function-references.js';
+import { importedFrom } from '../support/syntax/imported-from.js';
+import { isEmptyBlock, isFunction, type FunctionNode } from '../support/syntax/node-kinds.js';
+import { isChainCall } from '../support/syntax/promise-chain.js';
+import { calledMethod, lastNameOf } from '../support/syntax/static-name.js';
+import { isCalled } from '../support/syntax/usage.js';
+import { globalPathOf, isDeclaredAsExport, resolved, variableOf } from '../support/syntax/variables.js';
+import { childrenOf, nodesIn } from '../support/syntax/walk.js';
 import type { Operation } from '../taxonomy/index.js';
 import type { FixContext, Source } from './candidate.js';
 import { isSameCode } from './editing/statements.js';

@@ -1,8 +1,8 @@
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 import type { Analysis, Finding } from '../analysis/result.js';
-import type { FindingKind } from '../checks/finding-kind.js';
+import type { FindingKind } from '../analysis/checks/finding-kind.js';
 import type { ClientId } from '../clients/index.js';
-import type { Source } from '../syntax/estree.js';
+import type { Source } from '../support/syntax/estree.js';
 import { SAFE, weakest, type Applicability } from './applicability.js';
 import type { Change } from './editing/change.js';
 import type { Target } from './target.js';

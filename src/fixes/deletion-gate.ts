@@ -4,13 +4,13 @@
  * An autofix only deletes. It may add `default` in the place of a `case`, and `throw` of the caught error in the place of a repeated
  * call. Outside a branch that cannot run, it deletes only what this file lists.
  */
-import { contains } from '../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
-import { isFunction } from '../syntax/node-kinds.js';
-import { calledMethod } from '../syntax/static-name.js';
-import { assigneeOf, isAddedTo, isWritten } from '../syntax/usage.js';
-import { variableOf } from '../syntax/variables.js';
-import { childrenOf, nodesIn } from '../syntax/walk.js';
+import { contains } from '../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../support/syntax/estree.js';
+import { isFunction } from '../support/syntax/node-kinds.js';
+import { calledMethod } from '../support/syntax/static-name.js';
+import { assigneeOf, isAddedTo, isWritten } from '../support/syntax/usage.js';
+import { variableOf } from '../support/syntax/variables.js';
+import { childrenOf, nodesIn } from '../support/syntax/walk.js';
 import type { FixContext } from './candidate.js';
 import { childrenTouchedBy } from './editing/affected.js';
 import { inOrder, isKept, type Change } from './editing/change.js';

@@ -2,18 +2,18 @@
  * What a piece of code may do. Every fix asks this before it deletes code, skips it, or runs it for other errors.
  * Only the syntax and the calls that are listed here are known to have no effect. Anything else is `unknown`.
  */
-import { contains, enclosingFunction } from '../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
-import { isProcessExit } from '../syntax/exits.js';
-import { importedFrom } from '../syntax/imported-from.js';
-import { isFunction, isLoop } from '../syntax/node-kinds.js';
-import { parametersOf } from '../syntax/parameters.js';
-import { discardOf, rejectionHandlerOf } from '../syntax/promise-chain.js';
-import { calledMethod, lastNameOf } from '../syntax/static-name.js';
-import { unwrapped, wrapped } from '../syntax/unwrapped.js';
-import { isAddedTo, isAwaited } from '../syntax/usage.js';
-import { globalPathOf, resolved, variableOf } from '../syntax/variables.js';
-import { childrenOf } from '../syntax/walk.js';
+import { contains, enclosingFunction } from '../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../support/syntax/estree.js';
+import { isProcessExit } from '../support/syntax/exits.js';
+import { importedFrom } from '../support/syntax/imported-from.js';
+import { isFunction, isLoop } from '../support/syntax/node-kinds.js';
+import { parametersOf } from '../support/syntax/parameters.js';
+import { discardOf, rejectionHandlerOf } from '../support/syntax/promise-chain.js';
+import { calledMethod, lastNameOf } from '../support/syntax/static-name.js';
+import { unwrapped, wrapped } from '../support/syntax/unwrapped.js';
+import { isAddedTo, isAwaited } from '../support/syntax/usage.js';
+import { globalPathOf, resolved, variableOf } from '../support/syntax/variables.js';
+import { childrenOf } from '../support/syntax/walk.js';
 import type { Operation } from '../taxonomy/index.js';
 import { definitionOf, directOperationsAt, functionOf, isPromiseCall, type Code } from './calls.js';
 import type { FixContext, Source } from './candidate.js';

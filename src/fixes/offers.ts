@@ -5,10 +5,10 @@
  */
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 import type { Analysis, Finding } from '../analysis/result.js';
-import { lazy, oncePer } from '../cache/memoize.js';
-import { CHECKS_INVARIANTS } from '../invariant.js';
-import { enclosingFunction } from '../syntax/enclosing.js';
-import { isFunction } from '../syntax/node-kinds.js';
+import { lazy, oncePer } from '../support/memoize.js';
+import { CHECKS_INVARIANTS } from '../support/invariant.js';
+import { enclosingFunction } from '../support/syntax/enclosing.js';
+import { isFunction } from '../support/syntax/node-kinds.js';
 import {
   failureOf,
   hasReason,

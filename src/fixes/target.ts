@@ -1,11 +1,11 @@
 import { resolve } from 'node:path';
 import { profileOf, type ClientId } from '../clients/index.js';
-import { declaredClientPackage } from '../modules/declared-client.js';
-import { realPathOf } from '../modules/file-system.js';
-import { mayBeImported } from '../modules/package-index.js';
-import { declaredRange, projectRootOf } from '../modules/project-root.js';
-import { hasRelease } from '../modules/releases.js';
-import { tsconfigOf } from '../modules/tsconfig.js';
+import { declaredClientPackage } from '../analysis/project/declared-client.js';
+import { realPathOf } from '../analysis/project/file-system.js';
+import { mayBeImported } from '../analysis/project/package-index.js';
+import { declaredRange, projectRootOf } from '../analysis/project/project-root.js';
+import { hasRelease } from '../analysis/project/releases.js';
+import { tsconfigOf } from '../analysis/project/tsconfig.js';
 import type { Context } from './candidate.js';
 
 /** What the code that a fix writes may use. */

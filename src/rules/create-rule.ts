@@ -1,7 +1,7 @@
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 import { analysisOf, isWithoutClient, reportedFindings, switchOn } from '../analysis/index.js';
 import type { Finding } from '../analysis/result.js';
-import type { FindingKind } from '../checks/finding-kind.js';
+import type { FindingKind } from '../analysis/checks/finding-kind.js';
 import { documentationUrl } from '../documentation-url.js';
 import type { Candidate, FixContext } from '../fixes/candidate.js';
 import { offersFor, type Offer } from '../fixes/offers.js';

@@ -1,6 +1,6 @@
 /* What to write instead of an error check that is never true. */
 import type { Finding } from '../analysis/result.js';
-import { isAlternative } from '../syntax/alternatives.js';
+import { isAlternative } from '../support/syntax/alternatives.js';
 import {
   constantsOf,
   neverOccurs,

@@ -1,5 +1,5 @@
 /* How a client spells the error of a taxonomy row, for messages that name one. */
-import { onceByKey } from '../cache/memoize.js';
+import { onceByKey } from '../support/memoize.js';
 import {
   constantsOf,
   profileOf,

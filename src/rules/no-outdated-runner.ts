@@ -1,5 +1,5 @@
 import { documentationUrl } from '../documentation-url.js';
-import { runnerFaultIn } from '../modules/runner-faults.js';
+import { runnerFaultIn } from '../analysis/project/runner-faults.js';
 import type { Rule } from './create-rule.js';
 
 const name = 'no-outdated-runner';

@@ -1,5 +1,5 @@
 import { surfaced } from '../fixes/rules/require-application-recoverable-path.js';
-import { listedErrorsOf } from '../syntax/listed-errors.js';
+import { listedErrorsOf } from '../support/syntax/listed-errors.js';
 import { createRule } from './create-rule.js';
 import { WHOLE_HANDLER_MESSAGES } from './whole-handler-messages.js';
 import { restartAdvice } from './wording.js';

@@ -1,6 +1,6 @@
 import { analysisOf, isWithoutClient } from '../analysis/index.js';
 import { documentationUrl } from '../documentation-url.js';
-import { AST_NODE_TYPES as T } from '../syntax/estree.js';
+import { AST_NODE_TYPES as T } from '../support/syntax/estree.js';
 import { headOf, type Rule } from './create-rule.js';
 
 const name = 'require-complete-analysis';

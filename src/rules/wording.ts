@@ -1,9 +1,9 @@
 /* The phrases that fill the placeholders of the rules' messages. */
 import type { Finding, NamedError, RemoteLocation } from '../analysis/result.js';
 import { methodsOf, profileOf, type ErrorVariant } from '../clients/index.js';
-import { categoryOfVariant } from '../domain/variants.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
-import { lastNameOf } from '../syntax/static-name.js';
+import { categoryOfVariant } from '../analysis/domain/variants.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../support/syntax/estree.js';
+import { lastNameOf } from '../support/syntax/static-name.js';
 import type { Category, RowId } from '../taxonomy/index.js';
 import { errorNameAmong } from './error-spelling.js';
 

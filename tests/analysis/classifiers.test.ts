@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { TestProject } from '../modules/project.js';
+import { TestProject } from './project/project.js';
 import { HERE, itTellsApart, twins } from './twins.js';
 
 const RDKAFKA = `import { promisify } from 'node:util';

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { analyse, skipReasonOf } from '../../src/analysis/index.js';
-import { KAFKA_MODULE, TestProject } from '../modules/project.js';
+import { KAFKA_MODULE, TestProject } from './project/project.js';
 import { sourceOf } from '../source-of.js';
 
 /** The commit is on line 6, and the handler on line 7. */

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { analyse, skipReasonOf } from '../../src/analysis/index.js';
 import type { Analysis } from '../../src/analysis/result.js';
-import { KAFKA_MODULE, TestProject } from '../modules/project.js';
+import { KAFKA_MODULE, TestProject } from './project/project.js';
 import { sourceOf } from '../source-of.js';
 
 const times = (count: number, part: (index: number) => string): string =>

@@ -1,9 +1,9 @@
 /* The work of the analysis grows about linearly with the length of a handler. Work is counted, not timed. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { runChecks } from '../../src/analysis/run-checks.js';
-import type { State } from '../../src/domain/state.js';
-import { lowerModule } from '../../src/ir/lower.js';
+import { runChecks } from '../../src/analysis/results/run-checks.js';
+import type { State } from '../../src/analysis/domain/state.js';
+import { lowerModule } from '../../src/analysis/ir/lower.js';
 import { NO_SETTINGS } from '../../src/settings.js';
 import { sourceOf } from '../source-of.js';
 import { ABORT, KAFKAJS } from './twins.js';

@@ -1,6 +1,6 @@
 /* A class, constant, helper or type gives the same reports from another file. */
 import { describe, expect, it } from 'vitest';
-import { ATOMICALLY, caller, FLOATING, KAFKA_MODULE, NEW_PRODUCER, TestProject } from '../modules/project.js';
+import { ATOMICALLY, caller, FLOATING, KAFKA_MODULE, NEW_PRODUCER, TestProject } from './project/project.js';
 import { KAFKAJS, transaction } from './twins.js';
 
 /** The reports of a program with a declaration in its own file, and in an imported one. */

@@ -1,6 +1,6 @@
 /* Shapes of ordinary services: each mistake gets one report, and each correct form gets none. */
 import { describe, expect, it } from 'vitest';
-import { ATOMICALLY, KAFKA_MODULE, TestProject } from '../modules/project.js';
+import { ATOMICALLY, KAFKA_MODULE, TestProject } from './project/project.js';
 
 const lint = (text: string, file = 'a.js'): string[] => new TestProject({ [file]: text }).lint(file);
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { lint } from '../lint.js';
-import { TestProject } from '../modules/project.js';
+import { TestProject } from './project/project.js';
 import { blocksUnder, documentOf } from '../rule-documents.js';
 import { HERE, itTellsApart, KAFKAJS, transaction, twins } from './twins.js';
 

@@ -1,15 +1,15 @@
 /* Summaries only save work: a program has the same findings with and without them. */
 import type { TSESTree } from '@typescript-eslint/utils';
 import { describe, expect, it } from 'vitest';
-import { findingsOf } from '../../src/analysis/findings.js';
-import { runChecks, type Environment } from '../../src/analysis/run-checks.js';
+import { findingsOf } from '../../src/analysis/results/findings.js';
+import { runChecks, type Environment } from '../../src/analysis/results/run-checks.js';
 import type { Finding } from '../../src/analysis/result.js';
-import type { Summaries } from '../../src/engine/summaries.js';
-import type { Location } from '../../src/ir/instructions.js';
-import { lowerModule } from '../../src/ir/lower.js';
+import type { Summaries } from '../../src/analysis/engine/summaries.js';
+import type { Location } from '../../src/analysis/ir/instructions.js';
+import { lowerModule } from '../../src/analysis/ir/lower.js';
 import { NO_SETTINGS } from '../../src/settings.js';
 import { labelledPrograms } from '../labelled-programs.js';
-import { KAFKA_MODULE } from '../modules/project.js';
+import { KAFKA_MODULE } from './project/project.js';
 import { sourceOf } from '../source-of.js';
 
 const ENVIRONMENT: Environment = { settings: NO_SETTINGS, cwd: '.', root: undefined, parser: undefined };

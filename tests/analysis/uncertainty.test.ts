@@ -1,6 +1,6 @@
 /* What the analysis cannot decide must not hide a mistake that is one however it is decided. */
 import { describe, expect, it } from 'vitest';
-import { TestProject } from '../modules/project.js';
+import { TestProject } from './project/project.js';
 import { ABORT, HERE, itTellsApart, KAFKAJS, transaction, twins } from './twins.js';
 
 const SEND = "tx.send({ topic: 't', messages })";

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { ATOMICALLY, caller, KAFKA_MODULE, MANIFEST } from '../modules/project.js';
+import { ATOMICALLY, caller, KAFKA_MODULE, MANIFEST } from '../analysis/project/project.js';
 import { checked, FLOATING } from './checked.js';
 import { invoked } from './invoked.js';
 import { project } from './project.js';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { Ajv2020 } from 'ajv8/dist/2020.js';
 import { expect } from 'vitest';
-import type { HandlingMap } from '../../src/map/handling-map.js';
+import type { HandlingMap } from '../../src/cli/map/handling-map.js';
 import { invoked } from './invoked.js';
 
 const schema = readFileSync(path.join(import.meta.dirname, '../../docs/handling-map.schema.json'), 'utf8');

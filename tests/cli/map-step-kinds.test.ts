@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { KAFKA_MODULE } from '../modules/project.js';
+import { KAFKA_MODULE } from '../analysis/project/project.js';
 import { mapJson } from './map-json.js';
 import { project } from './project.js';
 

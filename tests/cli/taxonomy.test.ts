@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { knownNames, rowsCalled } from '../../src/clients/called.js';
 import { appearancesOf } from '../../src/clients/appearances.js';
 import { profiles, spellingsOf } from '../../src/clients/index.js';
-import { closeNames } from '../../src/syntax/close-names.js';
+import { closeNames } from '../../src/support/syntax/close-names.js';
 import { categoryOf, rows } from '../../src/taxonomy/index.js';
 import { invoked, plain } from './invoked.js';
 

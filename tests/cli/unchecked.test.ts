@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ATOMICALLY, KAFKA_MODULE } from '../modules/project.js';
+import { ATOMICALLY, KAFKA_MODULE } from '../analysis/project/project.js';
 import { checked, CORRECT } from './checked.js';
 import { invoked } from './invoked.js';
 import { project } from './project.js';

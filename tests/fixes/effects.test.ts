@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { analyse } from '../../src/analysis/index.js';
 import type { FixContext } from '../../src/fixes/candidate.js';
 import { effectsOf, type Effect } from '../../src/fixes/effects.js';
-import { AST_NODE_TYPES as T } from '../../src/syntax/estree.js';
-import { nodesIn } from '../../src/syntax/walk.js';
+import { AST_NODE_TYPES as T } from '../../src/support/syntax/estree.js';
+import { nodesIn } from '../../src/support/syntax/walk.js';
 import { kafkajs } from '../rules/clients.js';
 import { sourceOf } from '../source-of.js';
 

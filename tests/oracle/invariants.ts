@@ -1,5 +1,5 @@
 /* What must hold in every run, stated over its trace. Nothing here depends on the analysis. */
-import type { FindingKind } from '../../src/checks/finding-kind.js';
+import type { FindingKind } from '../../src/analysis/checks/finding-kind.js';
 import { profileOf, type Behaviour, type ClientId, type ErrorVariant } from '../../src/clients/index.js';
 import { overrideOf } from '../../src/clients/overrides.js';
 import { categoryOf, type Category, type Operation } from '../../src/taxonomy/index.js';

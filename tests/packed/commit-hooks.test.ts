@@ -2,7 +2,7 @@ import { cp, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { ATOMICALLY, KAFKA_MODULE } from '../modules/project.js';
+import { ATOMICALLY, KAFKA_MODULE } from '../analysis/project/project.js';
 import { IS_EXHAUSTIVE } from '../thoroughness.js';
 import { BIN, INSTALL, copied, run, succeeds } from './fresh-project.js';
 import { committedRepository, IDENTITY } from './repository.js';

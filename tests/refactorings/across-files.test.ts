@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ATOMICALLY, caller, FLOATING, KAFKA_MODULE, TestProject } from '../modules/project.js';
+import { ATOMICALLY, caller, FLOATING, KAFKA_MODULE, TestProject } from '../analysis/project/project.js';
 import { sourceOf } from '../source-of.js';
 import { differencesIn, programAt, programsOneIn, splitting } from './comparison.js';
 import { LINK_DIFFERENCES } from './link-differences.js';

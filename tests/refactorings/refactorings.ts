@@ -1,6 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESTree } from '@typescript-eslint/utils';
-import { enclosingFunction } from '../../src/syntax/enclosing.js';
-import { isFunction, isLoop, type FunctionNode } from '../../src/syntax/node-kinds.js';
+import { enclosingFunction } from '../../src/support/syntax/enclosing.js';
+import { isFunction, isLoop, type FunctionNode } from '../../src/support/syntax/node-kinds.js';
 import type { Refactoring, Rewriter } from './rewriter.js';
 
 type Node = TSESTree.Node;

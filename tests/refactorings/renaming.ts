@@ -1,8 +1,8 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { oncePer } from '../../src/cache/memoize.js';
-import { isLogger } from '../../src/models/loggers.js';
+import { oncePer } from '../../src/support/memoize.js';
+import { isLogger } from '../../src/analysis/models/loggers.js';
 import { NO_SETTINGS } from '../../src/settings.js';
-import { walk } from '../../src/syntax/walk.js';
+import { walk } from '../../src/support/syntax/walk.js';
 import type { Refactoring } from './rewriter.js';
 
 type Node = TSESTree.Node;

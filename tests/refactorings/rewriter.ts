@@ -1,6 +1,6 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { isFunction } from '../../src/syntax/node-kinds.js';
-import { childrenOf } from '../../src/syntax/walk.js';
+import { isFunction } from '../../src/support/syntax/node-kinds.js';
+import { childrenOf } from '../../src/support/syntax/walk.js';
 
 type Node = TSESTree.Node;
 

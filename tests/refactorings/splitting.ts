@@ -1,5 +1,5 @@
 import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '@typescript-eslint/utils';
-import { lastNameOf } from '../../src/syntax/static-name.js';
+import { lastNameOf } from '../../src/support/syntax/static-name.js';
 import { NAMED, type Link } from './links.js';
 
 type Statement = TSESTree.ProgramStatement;

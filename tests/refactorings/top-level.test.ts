@@ -2,7 +2,7 @@ import * as parser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { describe, expect, it } from 'vitest';
 import plugin from '../../src/index.js';
-import { KAFKA_MODULE } from '../modules/project.js';
+import { KAFKA_MODULE } from '../analysis/project/project.js';
 import { sourceOf } from '../source-of.js';
 import { programAt, programsOneIn } from './comparison.js';
 import { movedToTopLevel } from './top-level.js';

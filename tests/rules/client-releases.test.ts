@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { profiles } from '../../src/clients/index.js';
 import { lint } from '../lint.js';
-import { TestProject } from '../modules/project.js';
+import { TestProject } from '../analysis/project/project.js';
 import { confluent, platformatic } from './clients.js';
 
 const CONFLUENT = '@confluentinc/kafka-javascript';

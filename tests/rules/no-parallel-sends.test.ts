@@ -1,7 +1,7 @@
 import * as parser from '@typescript-eslint/parser';
 import { expect, it } from 'vitest';
 import { noParallelSends } from '../../src/rules/no-parallel-sends.js';
-import { TestProject } from '../modules/project.js';
+import { TestProject } from '../analysis/project/project.js';
 import { RuleTester } from '../rule-tester.js';
 import { confluent, kafkajs, platformatic } from './clients.js';
 

@@ -2,7 +2,7 @@ import type { Linter } from 'eslint';
 import { describe, expect, it } from 'vitest';
 import { analyse } from '../../src/analysis/index.js';
 import { sourceOf } from '../source-of.js';
-import { KAFKA_MODULE, mistake, NEW_PRODUCER, TestProject, type Files } from '../modules/project.js';
+import { KAFKA_MODULE, mistake, NEW_PRODUCER, TestProject, type Files } from '../analysis/project/project.js';
 
 const RULE = 'kafka-transactions/require-complete-analysis';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { validOperationOrder } from '../../src/rules/valid-operation-order.js';
-import { KAFKA_MODULE, NEW_PRODUCER, TestProject } from '../modules/project.js';
+import { KAFKA_MODULE, NEW_PRODUCER, TestProject } from '../analysis/project/project.js';
 import { RuleTester } from '../rule-tester.js';
 import { confluent, kafkajs, platformatic, rdkafka } from './clients.js';
 

@@ -3,7 +3,7 @@
 import { createRequire } from 'node:module';
 import { describe, expect, it } from 'vitest';
 import { profileOf, type ErrorVariant } from '../../src/clients/index.js';
-import { categoryOfVariant } from '../../src/domain/variants.js';
+import { categoryOfVariant } from '../../src/analysis/domain/variants.js';
 import { categoryOf, type Operation } from '../../src/taxonomy/index.js';
 import { errorOf } from '../oracle/fakes/error-of.js';
 import { fakes } from '../oracle/fakes/index.js';

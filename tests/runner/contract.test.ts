@@ -1,7 +1,7 @@
 /* What the rules and commands say about the callers of a printed runner. */
 import { describe, expect, it } from 'vitest';
 import { invoked } from '../cli/invoked.js';
-import { NEW_PRODUCER, TestProject } from '../modules/project.js';
+import { NEW_PRODUCER, TestProject } from '../analysis/project/project.js';
 import { printed } from './printed.js';
 
 const RUN = 'runner.run((tx) => tx.send(record))';

@@ -1,7 +1,7 @@
 /* A runner that several services share through a package. */
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
-import { MANIFEST, NEW_PRODUCER, TestProject, type Files } from '../modules/project.js';
+import { MANIFEST, NEW_PRODUCER, TestProject, type Files } from '../analysis/project/project.js';
 import { DIALECTS } from './programs.js';
 import { RUNNER_CLIENTS, runnerSource, type RunnerClient } from './runners.js';
 

@@ -1,6 +1,6 @@
 /* Two runners with one transactional id. */
 import { expect, it } from 'vitest';
-import { TestProject } from '../modules/project.js';
+import { TestProject } from '../analysis/project/project.js';
 import { runnerSource } from './runners.js';
 
 const HEAD = `import express from 'express'; import { Kafka } from 'kafkajs'; import { createTransactionRunner } from './runner.js';

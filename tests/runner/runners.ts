@@ -5,7 +5,7 @@ import { createRequire } from 'node:module';
 import path from 'node:path';
 import { RUNNER_CLIENTS, runnerSource, type RunnerClient } from '../../scripts/build/runner-source.js';
 import { root } from '../../scripts/root.js';
-import { onceByKey } from '../../src/cache/memoize.js';
+import { onceByKey } from '../../src/support/memoize.js';
 import { compiledProgram } from '../oracle/program.js';
 
 export { RUNNER_CLIENTS, runnerSource, type RunnerClient };

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { profiles, variantsInAnyStyle } from '../../src/clients/index.js';
 import { INFERRED_PROFILES } from '../../src/clients/inferred.js';
 import { CATEGORY_OVERRIDES, overrideOf } from '../../src/clients/overrides.js';
-import { categoryOfVariant } from '../../src/domain/variants.js';
+import { categoryOfVariant } from '../../src/analysis/domain/variants.js';
 import { CATEGORIES, categoryOf, isRowId, OPERATIONS, rowOf } from '../../src/taxonomy/index.js';
 import { lint } from '../lint.js';
 import { confluent, kafkajs, platformatic } from '../rules/clients.js';

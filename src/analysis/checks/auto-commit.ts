@@ -1,5 +1,5 @@
 /* A consumer whose offsets go into a transaction also commits them by itself. Silent unless all of its settings are known. */
-import type { ClientId } from '../clients/index.js';
+import type { ClientId } from '../../clients/index.js';
 import { reachable } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
 import type { Value } from '../domain/values.js';

@@ -1,12 +1,12 @@
 /* What a check is, and what the checks have in common. */
-import type { ClientId } from '../clients/index.js';
+import type { ClientId } from '../../clients/index.js';
 import { Reason } from '../domain/doubts.js';
 import type { ErrorRecord, Fault } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import type { Machine } from '../engine/machine.js';
 import type { ErrorTests } from '../kafka/error-tests.js';
 import type { Observer } from '../kafka/events.js';
-import type { Operation } from '../taxonomy/index.js';
+import type { Operation } from '../../taxonomy/index.js';
 import type { FindingKind } from './finding-kind.js';
 
 /** A finding in terms of sites; `analysis/` maps them to the linted file's nodes. */

@@ -1,5 +1,5 @@
 /* Tells the aborts that only clean up: on every path the error is rethrown afterwards, and the producer is given up. */
-import { profileOf } from '../clients/index.js';
+import { profileOf } from '../../clients/index.js';
 import { has, Status, variantsOf, type ErrorRecord } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import type { Exit, Machine } from '../engine/machine.js';

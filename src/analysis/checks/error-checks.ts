@@ -1,5 +1,5 @@
 /* Tests of errors that are never true, and tests of an abort's error for abortable errors. */
-import { neverOccurs } from '../clients/index.js';
+import { neverOccurs } from '../../clients/index.js';
 import { variantsOf, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { contains, type Site } from '../domain/sites.js';
 import type { Fact, State } from '../domain/state.js';
@@ -9,7 +9,7 @@ import type { Location } from '../ir/instructions.js';
 import { readsProperty } from '../ir/property-reads.js';
 import type { ErrorTests } from '../kafka/error-tests.js';
 import type { Observer } from '../kafka/events.js';
-import { isCanonicalName } from '../taxonomy/index.js';
+import { isCanonicalName } from '../../taxonomy/index.js';
 import type { CheckContext } from './check.js';
 import { callFrom, userSite } from './places.js';
 import {

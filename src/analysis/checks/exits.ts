@@ -1,5 +1,5 @@
 /* What leaves an entry point. */
-import { oncePer } from '../cache/memoize.js';
+import { oncePer } from '../../support/memoize.js';
 import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { contentsOf } from '../domain/heap.js';
 import { reachable, sharedAddresses } from '../domain/reachability.js';

@@ -2,7 +2,7 @@
  * librdkafka refuses the abort of a producer that has had a fatal error. A program that exits or stops whenever its
  * abort fails therefore never goes on with a dead one.
  */
-import { profileOf } from '../clients/index.js';
+import { profileOf } from '../../clients/index.js';
 import type { ErrorRecord } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import { STOPPED } from '../engine/second-call.js';

@@ -1,5 +1,5 @@
 /* The promise of an operation is not awaited before its transaction ends, or at all. */
-import { profileOf } from '../clients/index.js';
+import { profileOf } from '../../clients/index.js';
 import { has, Status } from '../domain/errors.js';
 import { contains, isWithin, type Site } from '../domain/sites.js';
 import type { Pending } from '../domain/state.js';

@@ -1,5 +1,5 @@
 /* An error that no retry cures is retried on the same producer, or one that may last is retried without a bound. */
-import { profileOf } from '../clients/index.js';
+import { profileOf } from '../../clients/index.js';
 import { has, Status, type ErrorRecord } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import { maskOf, type VariantTable } from '../domain/variants.js';

@@ -1,5 +1,5 @@
 /* A call that the client does not have, or understands otherwise than it is meant. */
-import { oncePer } from '../cache/memoize.js';
+import { oncePer } from '../../support/memoize.js';
 import {
   methodsOf,
   profileOf,
@@ -7,15 +7,15 @@ import {
   type ApiType,
   type ArgumentShape,
   type ClientId,
-} from '../clients/index.js';
+} from '../../clients/index.js';
 import type { State } from '../domain/state.js';
 import { fieldNameOf, isFunction, isNullish, textOf, type Value } from '../domain/values.js';
 import type { Location } from '../ir/instructions.js';
 import { kindOf } from '../kafka/api.js';
 import { callbackOf } from '../kafka/client-calls.js';
 import type { ClientCall } from '../kafka/events.js';
-import { isModelCode } from '../modules/project.js';
-import type { Operation } from '../taxonomy/index.js';
+import { isModelCode } from '../project/project.js';
+import type { Operation } from '../../taxonomy/index.js';
 import { about, type Check, type Report } from './check.js';
 
 /** Whether a value is certainly not what a method wants. An unknown value is believed. */

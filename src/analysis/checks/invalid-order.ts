@@ -1,5 +1,5 @@
 /* An operation that the producer's known state refuses. Every path without an error must find that state, or one must go from the end of a transaction straight to its use. */
-import { profileOf } from '../clients/index.js';
+import { profileOf } from '../../clients/index.js';
 import { hasEnded } from '../domain/sessions.js';
 import type { Site } from '../domain/sites.js';
 import { newMark, type State } from '../domain/state.js';

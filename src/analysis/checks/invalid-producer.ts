@@ -1,5 +1,5 @@
 /* A producer that begins transactions was made without a stable transactional id, or without the settings that transactions need. */
-import { profileOf, profiles } from '../clients/index.js';
+import { profileOf, profiles } from '../../clients/index.js';
 import type { Site } from '../domain/sites.js';
 import type { Value } from '../domain/values.js';
 import type { Machine } from '../engine/machine.js';
@@ -8,7 +8,7 @@ import type { Location } from '../ir/instructions.js';
 import type { Creation } from '../kafka/events.js';
 import { firstSetting, settingIn, type Setting } from '../kafka/settings-reader.js';
 import { durationOf, LONGEST_TRANSACTION } from '../models/events.js';
-import { hasTestName } from '../modules/test-files.js';
+import { hasTestName } from '../project/test-files.js';
 import type { Check } from './check.js';
 import { isHandedOut } from './exits.js';
 

@@ -1,5 +1,5 @@
 /* A transactional librdkafka producer sends, although no code begins a transaction on it. Silent unless the producer is private to its file. */
-import { profileOf } from '../clients/index.js';
+import { profileOf } from '../../clients/index.js';
 import type { Value } from '../domain/values.js';
 import { idsOf } from '../kafka/creations.js';
 import { about, type Check } from './check.js';

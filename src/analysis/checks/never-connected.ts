@@ -1,5 +1,5 @@
 /* A route uses a producer of its module that nothing connects. invalid-order.ts covers a use on the path that has made the producer. */
-import { profileOf } from '../clients/index.js';
+import { profileOf } from '../../clients/index.js';
 import type { Value } from '../domain/values.js';
 import { about, type Check, type Report } from './check.js';
 import { isHandedOut } from './exits.js';

@@ -5,7 +5,7 @@
  * The errors of a send are judged in each calling context, because clients wrap them: a classifier may work for a commit, and never for a send.
  * After another operation, a test that works elsewhere is taken to be meant for those other errors.
  */
-import { profileOf } from '../clients/index.js';
+import { profileOf } from '../../clients/index.js';
 import { Reason } from '../domain/doubts.js';
 import { variantsOf, type Fault } from '../domain/errors.js';
 import { rootOf, type Site } from '../domain/sites.js';
@@ -16,7 +16,7 @@ import type { Location } from '../ir/instructions.js';
 import { unknownVariants } from '../kafka/effects.js';
 import type { AssumedPasses } from '../kafka/error-tests.js';
 import type { Observer } from '../kafka/events.js';
-import { isCanonicalName } from '../taxonomy/index.js';
+import { isCanonicalName } from '../../taxonomy/index.js';
 import type { CheckContext } from './check.js';
 import { userSite } from './places.js';
 import {

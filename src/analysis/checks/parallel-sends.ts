@@ -4,7 +4,7 @@
  * Reported: `Promise.all(records.map((record) => transaction.send(record)))`.
  * Missed: the same through `p-limit` or `p-queue`, whose models do not read the concurrency.
  */
-import { profileOf, type ClientId } from '../clients/index.js';
+import { profileOf, type ClientId } from '../../clients/index.js';
 import { isWithin, type Site } from '../domain/sites.js';
 import type { Pending, State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
@@ -12,7 +12,7 @@ import { isCallResult } from '../engine/promises.js';
 import type { OperationEvent } from '../kafka/events.js';
 import { isInRunner } from '../kafka/runner.js';
 import { isLibraryModel } from '../models/index.js';
-import { hasRelease } from '../modules/releases.js';
+import { hasRelease } from '../project/releases.js';
 import type { Check } from './check.js';
 import { userSite } from './places.js';
 

@@ -3,7 +3,7 @@ import type { ErrorRecord, Fault, OperationCall } from '../domain/errors.js';
 import { contains, isWithin, type Site } from '../domain/sites.js';
 import type { Machine } from '../engine/machine.js';
 import type { Location } from '../ir/instructions.js';
-import { isModelCode } from '../modules/project.js';
+import { isModelCode } from '../project/project.js';
 
 /** The nearest site in the project's own code. */
 export const userSite = (site: Site): Site =>

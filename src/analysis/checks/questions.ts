@@ -1,6 +1,6 @@
 /* Reads a test of an error as a question: which field is compared with what, and whether that can only concern a Kafka producer. */
-import { LIBRDKAFKA_CODES } from '../clients/codes/librdkafka.js';
-import { isFlag } from '../clients/index.js';
+import { LIBRDKAFKA_CODES } from '../../clients/codes/librdkafka.js';
+import { isFlag } from '../../clients/index.js';
 import { fieldNameOf, isErrorPath, nameIn, shapeOf, type Term, type Value } from '../domain/values.js';
 import {
   effectOfCategory,
@@ -19,7 +19,7 @@ import {
   rowByProtocolName,
   type Operation,
   type RowId,
-} from '../taxonomy/index.js';
+} from '../../taxonomy/index.js';
 
 /** What a test asks of an error. */
 export interface Question {

@@ -1,5 +1,5 @@
 /* The offset of a consumed record is sent as the group's position, which is the offset of the next one. */
-import { profileOf, typeOf } from '../clients/index.js';
+import { profileOf, typeOf } from '../../clients/index.js';
 import type { State } from '../domain/state.js';
 import { fieldNameOf, nameIn, shapeOf, type Term, type Value, type Values } from '../domain/values.js';
 import type { Location } from '../ir/instructions.js';

@@ -1,5 +1,5 @@
 /* Records where handlers give up a producer, and for which errors of each operation: they replace or close it, or stop the program. */
-import { profileOf } from '../clients/index.js';
+import { profileOf } from '../../clients/index.js';
 import {
   has,
   variantsOf,

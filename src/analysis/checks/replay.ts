@@ -1,5 +1,5 @@
 /* The records of a commit that succeeded, or may have, are sent again in a new transaction. */
-import { profileOf } from '../clients/index.js';
+import { profileOf } from '../../clients/index.js';
 import { has, Status } from '../domain/errors.js';
 import { inDoubtVariants } from '../kafka/effects.js';
 import { isSamePayload } from '../kafka/records.js';

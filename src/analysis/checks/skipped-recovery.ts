@@ -2,7 +2,7 @@
  * A handler recovers from the errors that it lists, and an unknown error passes it with the producer still in use. A rethrow is no excuse if
  * the handler replaces the producer for the listed errors. If it only closes it or exits, the program must be known to begin again.
  */
-import { profileOf } from '../clients/index.js';
+import { profileOf } from '../../clients/index.js';
 import { Reason } from '../domain/doubts.js';
 import { has, Status, type Choice, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { contentsOf } from '../domain/heap.js';
@@ -17,7 +17,7 @@ import { reactionsTo } from '../engine/reactions.js';
 import { STOPPED } from '../engine/second-call.js';
 import { shapelessVariants, unknownVariants } from '../kafka/effects.js';
 import { isOnProducer } from '../kafka/transitions.js';
-import { isModelCode } from '../modules/project.js';
+import { isModelCode } from '../project/project.js';
 import { certainFaults, reportFault, type Check } from './check.js';
 import { outliving } from './exits.js';
 import { divergence, functionAround } from './places.js';

@@ -1,5 +1,5 @@
 /* A queue passes its worker's error to the code that has added the task. That path is not executed, so this reads it from the code. */
-import { oncePer } from '../cache/memoize.js';
+import { oncePer } from '../../support/memoize.js';
 import { contains } from '../domain/sites.js';
 import type { Call, IrFunction, IrModule } from '../ir/instructions.js';
 import { codeOf, instructionsOf } from '../ir/uses.js';

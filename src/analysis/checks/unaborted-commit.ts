@@ -1,5 +1,5 @@
 /* A commit fails with an abortable error, and the next transaction begins on that producer without the abort. */
-import { profileOf } from '../clients/index.js';
+import { profileOf } from '../../clients/index.js';
 import { has, Status, type ErrorRecord } from '../domain/errors.js';
 import type { State } from '../domain/state.js';
 import { maskOf } from '../domain/variants.js';

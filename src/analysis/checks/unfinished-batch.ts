@@ -10,7 +10,7 @@ import { newMark, type State } from '../domain/state.js';
 import { kindOf } from '../kafka/api.js';
 import { derivesFrom, isBatchRecords, isEndOfBatch, isHighWatermark } from '../kafka/batches.js';
 import type { OperationEvent } from '../kafka/events.js';
-import { isModelCode } from '../modules/project.js';
+import { isModelCode } from '../project/project.js';
 import { about, type Check } from './check.js';
 
 /** The path has entered the loop over a batch, and has not come to its end. */

@@ -1,5 +1,5 @@
 /* What joins and checks assume of every state. */
-import { failInvariant } from '../invariant.js';
+import { failInvariant } from '../../support/invariant.js';
 import { OWN_ERROR, type ErrorRecord } from './errors.js';
 import type { Site } from './sites.js';
 import type { State } from './state.js';

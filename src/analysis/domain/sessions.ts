@@ -1,5 +1,5 @@
 /* The typestate of a producer and of its current transaction. A producer without a session is in an unknown state. */
-import type { ClientId } from '../clients/index.js';
+import type { ClientId } from '../../clients/index.js';
 import type { Doubt } from './doubts.js';
 import type { OperationCall } from './errors.js';
 import type { Site } from './sites.js';

@@ -1,5 +1,5 @@
 /* Abstract values. They are interned, so that equality is `===`. */
-import type { ClientId } from '../clients/index.js';
+import type { ClientId } from '../../clients/index.js';
 import type { IrFunction, Primitive } from '../ir/instructions.js';
 import type { Site } from './sites.js';
 import type { TermOperator } from './term-operators.js';

@@ -5,9 +5,9 @@ import {
   type ClientId,
   type ClientProfile,
   type ErrorVariant,
-} from '../clients/index.js';
-import { overrideOf } from '../clients/overrides.js';
-import { categoryOf, rowOf, type Category, type Operation, type RowId } from '../taxonomy/index.js';
+} from '../../clients/index.js';
+import { overrideOf } from '../../clients/overrides.js';
+import { categoryOf, rowOf, type Category, type Operation, type RowId } from '../../taxonomy/index.js';
 
 /** What an error means for the transaction and the producer. `before-send`: back-pressure, nothing was sent. */
 export type Effect = 'retriable' | 'abortable' | 'recoverable' | 'configuration' | 'before-send';

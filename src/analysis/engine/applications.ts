@@ -1,5 +1,5 @@
 /* What a server's application or router runs around all of its routes: the middleware of `app.use()`, and its error handlers. */
-import { oncePer } from '../cache/memoize.js';
+import { oncePer } from '../../support/memoize.js';
 import { reachable } from '../domain/reachability.js';
 import { fieldNameOf, isFunction, libraryNameOf, ownersOf, textOf, type Value } from '../domain/values.js';
 import type { Invocation, Machine } from './machine.js';

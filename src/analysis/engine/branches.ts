@@ -6,7 +6,7 @@ import { isWithin, type Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import { Flag, hasFlag, PROGRESS, rootsOf, type Value } from '../domain/values.js';
 import type { Branch } from '../ir/instructions.js';
-import { isModelCode } from '../modules/project.js';
+import { isModelCode } from '../project/project.js';
 import { assume, type Split } from './conditions.js';
 import { caughtErrors, doubt, errorsWhere, hasFailedAlone, markBounded } from './error-flow.js';
 import type { Machine, Position } from './machine.js';

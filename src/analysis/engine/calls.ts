@@ -10,7 +10,7 @@ import {
   type Value,
 } from '../domain/values.js';
 import type { IrModule } from '../ir/instructions.js';
-import { isModelCode } from '../modules/project.js';
+import { isModelCode } from '../project/project.js';
 import { callClosure, construct } from './closure-calls.js';
 import { passesDependency } from './dependencies.js';
 import { errorsIn } from './error-flow.js';

@@ -4,7 +4,7 @@ import { reachable } from '../domain/reachability.js';
 import { isActive } from '../domain/sessions.js';
 import { returning, type Outcome, type State } from '../domain/state.js';
 import type { Closure } from '../domain/values.js';
-import { isModelCode } from '../modules/project.js';
+import { isModelCode } from '../project/project.js';
 import { allocate, UNROLLING } from './collections.js';
 import { handOver } from './dependencies.js';
 import { caughtErrors, errorsIn, setHandler } from './error-flow.js';

@@ -6,7 +6,7 @@ import type { Site } from '../domain/sites.js';
 import { MAX_FACTS, newMark, type State } from '../domain/state.js';
 import { Flag, rootsOf, shapeOf, union, type Ref, type Term, type Value } from '../domain/values.js';
 import type { Location } from '../ir/instructions.js';
-import { isModelCode } from '../modules/project.js';
+import { isModelCode } from '../project/project.js';
 import { age, hasFailedAlone, markBounded, rejuvenate } from './error-flow.js';
 import type { Machine } from './machine.js';
 import { itemShape } from './shapes.js';

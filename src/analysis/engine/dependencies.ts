@@ -5,8 +5,8 @@
 import { capturedCells } from '../domain/reachability.js';
 import type { State } from '../domain/state.js';
 import { shapeOf, textOf, type Closure, type Value } from '../domain/values.js';
-import { isModelCode } from '../modules/project.js';
-import { reachableFrom } from '../work-list.js';
+import { isModelCode } from '../project/project.js';
+import { reachableFrom } from '../../support/work-list.js';
 import type { Invocation, Machine } from './machine.js';
 
 /** A search through a value looks at no more parts than this. */

@@ -9,7 +9,7 @@ import { collectGarbage } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
 import type { Outcome, State } from '../domain/state.js';
 import type { Closure, Value } from '../domain/values.js';
-import { CHECKS_INVARIANTS } from '../invariant.js';
+import { CHECKS_INVARIANTS } from '../../support/invariant.js';
 import {
   EXCEPTION,
   RECEIVER,
@@ -20,7 +20,7 @@ import {
   type Terminator,
 } from '../ir/instructions.js';
 import { liveRegisters } from '../ir/liveness.js';
-import { isModelCode } from '../modules/project.js';
+import { isModelCode } from '../project/project.js';
 import { branch } from './branches.js';
 import { advance, allocate, listOf } from './collections.js';
 import { onBackEdge, onThrow } from './error-flow.js';

@@ -2,12 +2,12 @@
  * Calls into other files. A transaction that its own file has analysed is one operation to the linted file: it succeeds, or one of its
  * calls fails. What else can go wrong around it (a failed abort, an exception of the application's, a dropped promise) is checked there.
  */
-import { oncePer } from '../cache/memoize.js';
+import { oncePer } from '../../support/memoize.js';
 import { hasEnded, isActive } from '../domain/sessions.js';
 import type { Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import type { Closure } from '../domain/values.js';
-import { isModelCode } from '../modules/project.js';
+import { isModelCode } from '../project/project.js';
 import type { Frame, Invocation, Machine } from './machine.js';
 
 /** How a new activation relates to the linted file. */

@@ -2,13 +2,13 @@
  * Modules. An import from the project is a lazy reference. It is resolved at once if its module reaches a client, and otherwise only when
  * something tracked depends on it. Resolving runs the module's top level, without findings.
  */
-import { oncePer } from '../cache/memoize.js';
+import { oncePer } from '../../support/memoize.js';
 import { Site } from '../domain/sites.js';
 import { State, type Outcome } from '../domain/state.js';
 import { fieldNameOf, isNullish, type Term, type Value } from '../domain/values.js';
 import type { Import, IrModule } from '../ir/instructions.js';
-import { runnerForwardedBy } from '../modules/installed-runner.js';
-import { isEsModule } from '../modules/project.js';
+import { runnerForwardedBy } from '../project/installed-runner.js';
+import { isEsModule } from '../project/project.js';
 import { muted } from './invoke.js';
 import { outerCall, outermost, type Machine } from './machine.js';
 import { load, outcomesOf } from './objects.js';

@@ -2,7 +2,7 @@
  * A loop that survives failures takes each of them into its next round, where each call can fail again. Paths that leave their errors behind at
  * one place, with the same typestate and shared state, are joined for that purpose: only the first repeats the failures that are known.
  */
-import { oncePer } from '../cache/memoize.js';
+import { oncePer } from '../../support/memoize.js';
 import type { ErrorRecord } from '../domain/errors.js';
 import { sharedContents } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';

@@ -2,7 +2,7 @@
 import { returning, type Outcome } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
 import { onlyReaches } from '../ir/uses.js';
-import { isModelCode } from '../modules/project.js';
+import { isModelCode } from '../project/project.js';
 import { caughtErrors, surface } from './error-flow.js';
 import type { Invocation, Machine } from './machine.js';
 import { LOGGER, uninterpreted, wrapsOperation } from './unknown-calls.js';

@@ -1,5 +1,5 @@
 /* Runs what a framework runs around a route: its middleware, for the marks that it sets before it calls `next`, and its error handlers. */
-import { onceByKey, oncePer } from '../cache/memoize.js';
+import { onceByKey, oncePer } from '../../support/memoize.js';
 import { cell } from '../domain/heap.js';
 import { Site } from '../domain/sites.js';
 import { State, type Outcome } from '../domain/state.js';

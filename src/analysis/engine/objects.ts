@@ -1,5 +1,5 @@
 /* Reads and writes the properties of objects. */
-import { oncePer } from '../cache/memoize.js';
+import { oncePer } from '../../support/memoize.js';
 import { Status } from '../domain/errors.js';
 import { heapObject, withField, type HeapObject } from '../domain/heap.js';
 import { returning, type Outcome, type State } from '../domain/state.js';

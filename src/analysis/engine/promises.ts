@@ -4,7 +4,7 @@ import type { OperationCall } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import { returning, throwing, type Outcome, type State } from '../domain/state.js';
 import { shapeOf, type Term, type Value } from '../domain/values.js';
-import { isModelCode } from '../modules/project.js';
+import { isModelCode } from '../project/project.js';
 import { age, caughtErrors, doubt, throwOwnError } from './error-flow.js';
 import { isUnderContract } from './imported-calls.js';
 import { followsFailure } from './later-failures.js';

@@ -2,7 +2,7 @@
  * Effects that others can see: an unknown call, an assignment to shared state, a returned value. One that only paths with an error have may
  * be the recovery, or may report the failure.
  */
-import { oncePer } from '../cache/memoize.js';
+import { oncePer } from '../../support/memoize.js';
 import { joinReactions, MAX_REACTIONS, type Fault, type Reaction } from '../domain/errors.js';
 import { digest } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';

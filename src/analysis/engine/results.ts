@@ -4,7 +4,7 @@ import { isWithin, type Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import { Flag, isNullish, type Value } from '../domain/values.js';
 import { instructionsOf } from '../ir/uses.js';
-import { isModelCode } from '../modules/project.js';
+import { isModelCode } from '../project/project.js';
 import { caughtErrors, errorsIn, errorsWhere, mark, setHandler, updateFaults } from './error-flow.js';
 import type { Frame, Machine } from './machine.js';
 import { noteEffect } from './reactions.js';

@@ -1,5 +1,5 @@
 /* Resolves declared types to shapes. Only the types of clients, of libraries and of the project's classes matter to the analysis. */
-import { oncePer } from '../cache/memoize.js';
+import { oncePer } from '../../support/memoize.js';
 import { State } from '../domain/state.js';
 import type { LazyShape, Shape } from '../domain/values.js';
 import type { Import, IrModule } from '../ir/instructions.js';

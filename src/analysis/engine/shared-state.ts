@@ -2,7 +2,7 @@
  * State that outlives an entry point. Module top levels and constructors leave it in the shared heap. A location that other functions
  * assign starts unknown if it holds a primitive; if it starts empty, those functions are run to learn what it can hold.
  */
-import { oncePer } from '../cache/memoize.js';
+import { oncePer } from '../../support/memoize.js';
 import { cell, isEmptyCollection, opened, type HeapObject } from '../domain/heap.js';
 import { isTracked, reachable } from '../domain/reachability.js';
 import type { Outcome, State } from '../domain/state.js';

@@ -2,14 +2,14 @@
  * A function that is not executed, such as a generator or a callback of unknown code, may still change what it can reach. What the path
  * knows of those variables, fields and collections is forgotten. Clients, errors and functions stay, since they are tracked separately.
  */
-import { oncePer } from '../cache/memoize.js';
+import { oncePer } from '../../support/memoize.js';
 import { isEmptyCollection, opened, withField } from '../domain/heap.js';
 import { capturedCells, isTracked, reachable } from '../domain/reachability.js';
 import { contains } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import { Flag, type Closure, type Value } from '../domain/values.js';
 import type { IrFunction, IrModule } from '../ir/instructions.js';
-import { reachableFrom } from '../work-list.js';
+import { reachableFrom } from '../../support/work-list.js';
 import { setterField } from './keys.js';
 import type { Machine } from './machine.js';
 

@@ -10,7 +10,7 @@ import {
   type InstructionOf,
   type Operand,
 } from '../ir/instructions.js';
-import { isModelCode } from '../modules/project.js';
+import { isModelCode } from '../project/project.js';
 import { allocate, elementsOf, listOf } from './collections.js';
 import { errorsIn, mark, onCatch } from './error-flow.js';
 import { nameOf } from './keys.js';

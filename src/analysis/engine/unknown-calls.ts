@@ -2,7 +2,7 @@
  * The one policy for code that the analysis cannot see: a finding must hold whatever that code does with what it can reach. Errors that it
  * receives are surfaced, promises are observed, and transactions may have ended. A function that it receives runs at most once.
  */
-import { oncePer } from '../cache/memoize.js';
+import { oncePer } from '../../support/memoize.js';
 import { Reason } from '../domain/doubts.js';
 import { opened } from '../domain/heap.js';
 import { digest, isTrackedIn, reachable, taintOf } from '../domain/reachability.js';

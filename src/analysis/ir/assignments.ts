@@ -1,7 +1,7 @@
 /* Lowers assignments and destructuring patterns. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
-import { staticName } from '../syntax/static-name.js';
-import { withoutWrappers } from '../syntax/unwrapped.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { staticName } from '../../support/syntax/static-name.js';
+import { withoutWrappers } from '../../support/syntax/unwrapped.js';
 import type { Builder } from './builder.js';
 import { lowerShortCircuit } from './conditions.js';
 import type { Operand } from './instructions.js';

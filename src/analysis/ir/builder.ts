@@ -1,4 +1,4 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import type {
   Block,
   Call,

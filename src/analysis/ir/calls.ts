@@ -1,7 +1,7 @@
 /* Lowers calls, member accesses and optional chains. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
-import { staticName } from '../syntax/static-name.js';
-import { withoutWrappers } from '../syntax/unwrapped.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { staticName } from '../../support/syntax/static-name.js';
+import { withoutWrappers } from '../../support/syntax/unwrapped.js';
 import { lowerKey } from './assignments.js';
 import { UNDEFINED, type Builder } from './builder.js';
 import { BASE_CLASS, type Block, type Item, type Operand } from './instructions.js';

@@ -1,7 +1,7 @@
 /* Lowers a class into a constructor function and a prototype object. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
-import type { ClassNode } from '../syntax/node-kinds.js';
-import { staticName } from '../syntax/static-name.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import type { ClassNode } from '../../support/syntax/node-kinds.js';
+import { staticName } from '../../support/syntax/static-name.js';
 import { lowerKey } from './assignments.js';
 import { UNDEFINED, type Builder, type FunctionOptions } from './builder.js';
 import { lowerItems } from './calls.js';

@@ -1,6 +1,6 @@
 /* Lowers short-circuit operators into branches. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
-import { withoutWrappers } from '../syntax/unwrapped.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { withoutWrappers } from '../../support/syntax/unwrapped.js';
 import type { Builder } from './builder.js';
 import type { Block, Operand, Register } from './instructions.js';
 

@@ -1,6 +1,6 @@
 /* Lowers declarations, and records imports, exports and types. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
-import { staticName } from '../syntax/static-name.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { staticName } from '../../support/syntax/static-name.js';
 import { lowerBinding } from './assignments.js';
 import { addAlias, UNDEFINED, type Builder } from './builder.js';
 import { requiredSpecifier } from './calls.js';

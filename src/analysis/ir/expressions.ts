@@ -1,6 +1,6 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
-import { staticName } from '../syntax/static-name.js';
-import { withoutWrappers } from '../syntax/unwrapped.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { staticName } from '../../support/syntax/static-name.js';
+import { withoutWrappers } from '../../support/syntax/unwrapped.js';
 import { lowerAssignment, lowerBinding, lowerKey, lowerUpdate } from './assignments.js';
 import { UNDEFINED, type Builder, type FunctionOptions } from './builder.js';
 import { lowerItems, lowerLink } from './calls.js';

@@ -1,7 +1,7 @@
 /* Lowers functions: parameters, `this`, hoisting and the implicit return. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
-import type { FunctionNode } from '../syntax/node-kinds.js';
-import { parametersOf } from '../syntax/parameters.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import type { FunctionNode } from '../../support/syntax/node-kinds.js';
+import { parametersOf } from '../../support/syntax/parameters.js';
 import { lowerBinding } from './assignments.js';
 import { Builder, UNDEFINED, type FunctionOptions, type ModuleContext, type Scope } from './builder.js';
 import { EXCEPTION, RECEIVER, REST, type IrFunction, type Operand } from './instructions.js';

@@ -1,5 +1,5 @@
 /* What the engine assumes of every lowered function. */
-import { failInvariant } from '../invariant.js';
+import { failInvariant } from '../../support/invariant.js';
 import { EXCEPTION, RECEIVER, REST, type Block, type IrFunction, type IrModule } from './instructions.js';
 import { liveRegisters, operandsOf, successorsOf, targetOf } from './liveness.js';
 

@@ -1,5 +1,5 @@
 /* Backward liveness analysis of registers. States that differ only in dead registers can be joined. */
-import { oncePer } from '../cache/memoize.js';
+import { oncePer } from '../../support/memoize.js';
 import {
   EXCEPTION,
   type Block,

@@ -1,6 +1,6 @@
 /* Lowers the five loops. Each has one header and one back edge. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
-import type { LoopNode } from '../syntax/node-kinds.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import type { LoopNode } from '../../support/syntax/node-kinds.js';
 import { lowerBinding } from './assignments.js';
 import type { Builder } from './builder.js';
 import { lowerCondition } from './conditions.js';

@@ -1,7 +1,7 @@
 /* Lowers a syntax tree into the IR. This folder is the only part of the analysis that reads syntax. */
 import type { TSESTree } from '@typescript-eslint/utils';
-import { CHECKS_INVARIANTS } from '../invariant.js';
-import { scriptStatements } from '../syntax/script-statements.js';
+import { CHECKS_INVARIANTS } from '../../support/invariant.js';
+import { scriptStatements } from '../../support/syntax/script-statements.js';
 import type { ModuleContext, ModuleTables } from './builder.js';
 import { lowerExpression } from './expressions.js';
 import { beginFunction, hoistVariables } from './functions.js';

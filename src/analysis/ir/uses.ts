@@ -1,5 +1,5 @@
 /* Where the result of an instruction goes within its function, whatever the path. */
-import { oncePer } from '../cache/memoize.js';
+import { oncePer } from '../../support/memoize.js';
 import type {
   Call,
   Instruction,

@@ -8,7 +8,7 @@ import {
   type ClientId,
   type Member,
   type ModuleShape,
-} from '../clients/index.js';
+} from '../../clients/index.js';
 import { has, Status } from '../domain/errors.js';
 import { hasEnded } from '../domain/sessions.js';
 import type { State } from '../domain/state.js';

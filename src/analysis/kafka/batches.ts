@@ -1,10 +1,10 @@
 /* Recognises what a consumer gives to `eachMessage` and `eachBatch`. */
-import { typeOf } from '../clients/index.js';
+import { typeOf } from '../../clients/index.js';
 import { reachable } from '../domain/reachability.js';
 import { fieldNameOf, shapeOf, type Value } from '../domain/values.js';
 import { traitsOf } from '../engine/entry-kinds.js';
 import type { Entry, Invocation, Machine } from '../engine/machine.js';
-import { reachableFrom } from '../work-list.js';
+import { reachableFrom } from '../../support/work-list.js';
 
 /** A value without the types that declarations have given it. */
 const untyped = (value: Value | undefined): Value | undefined =>

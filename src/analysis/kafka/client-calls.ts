@@ -1,8 +1,8 @@
 /* Calls of a client's methods: their styles of completion, and the methods that are no operations. */
-import { onceByKey } from '../cache/memoize.js';
-import { profileOf, typeOf, type CallStyle, type ClientId } from '../clients/index.js';
-import { breaksOnFailedEnd } from '../clients/possible-clients.js';
-import type { MethodMember } from '../clients/profile.js';
+import { onceByKey } from '../../support/memoize.js';
+import { profileOf, typeOf, type CallStyle, type ClientId } from '../../clients/index.js';
+import { breaksOnFailedEnd } from '../../clients/possible-clients.js';
+import type { MethodMember } from '../../clients/profile.js';
 import { newError, Status, type OperationCall } from '../domain/errors.js';
 import { isActive, newSession, type Session } from '../domain/sessions.js';
 import type { Site } from '../domain/sites.js';
@@ -16,10 +16,10 @@ import type { Invocation, Machine } from '../engine/machine.js';
 import { toPromise } from '../engine/promises.js';
 import { STOPPED } from '../engine/second-call.js';
 import { activationOf } from '../models/events.js';
-import { isModelCode } from '../modules/project.js';
-import { mayHaveRelease } from '../modules/releases.js';
+import { isModelCode } from '../project/project.js';
+import { mayHaveRelease } from '../project/releases.js';
 import { mayUseOnProducer } from '../selection/relevance.js';
-import type { Operation } from '../taxonomy/index.js';
+import type { Operation } from '../../taxonomy/index.js';
 import { clientShape, kindOf, partOf, RECORD, RECORDS } from './api.js';
 import type { Creations } from './creations.js';
 import type { ClientCall, Observer, OperationEvent } from './events.js';

@@ -1,5 +1,5 @@
 /* What the settings of a consumer say about how it calls its handlers and commits its offsets. */
-import type { ClientId } from '../clients/index.js';
+import type { ClientId } from '../../clients/index.js';
 import type { State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
 import { traitsOf, type EntryKind } from '../engine/entry-kinds.js';

@@ -1,6 +1,6 @@
 /* The creation of producers and consumers, by a class or by a factory method. */
-import { profileOf, type ClassMember } from '../clients/index.js';
-import type { ClientId } from '../clients/profile.js';
+import { profileOf, type ClassMember } from '../../clients/index.js';
+import type { ClientId } from '../../clients/profile.js';
 import { digest } from '../domain/reachability.js';
 import { newSession } from '../domain/sessions.js';
 import { returning, type Outcome } from '../domain/state.js';

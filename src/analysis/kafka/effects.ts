@@ -1,9 +1,9 @@
 /* What each error means for the producer and its transaction, from the taxonomy and the client's profile. */
-import { oncePer } from '../cache/memoize.js';
-import { LIBRDKAFKA_CODES } from '../clients/codes/librdkafka.js';
-import { isShapeless } from '../clients/error-shapes.js';
-import { profileOf } from '../clients/index.js';
-import type { ErrorLayer, ErrorVariant } from '../clients/profile.js';
+import { oncePer } from '../../support/memoize.js';
+import { LIBRDKAFKA_CODES } from '../../clients/codes/librdkafka.js';
+import { isShapeless } from '../../clients/error-shapes.js';
+import { profileOf } from '../../clients/index.js';
+import type { ErrorLayer, ErrorVariant } from '../../clients/profile.js';
 import { maskOf, type VariantTable } from '../domain/variants.js';
 
 const variantsWhere = (table: VariantTable, test: (variant: ErrorVariant) => boolean): bigint =>

@@ -6,8 +6,8 @@ import type { State } from '../domain/state.js';
 import type { Term } from '../domain/values.js';
 import type { VariantTable } from '../domain/variants.js';
 import type { Split } from '../engine/conditions.js';
-import { categoryOfCode, type Settings } from '../settings.js';
-import type { Category } from '../taxonomy/index.js';
+import { categoryOfCode, type Settings } from '../../settings.js';
+import type { Category } from '../../taxonomy/index.js';
 import { Evaluation, isOwnClassTest, OWN_VARIANT } from './evaluation.js';
 
 /** The variants for which a condition is certainly true, and certainly false. */

@@ -1,6 +1,6 @@
 /* Evaluates a condition on an error for one variant of that error. */
-import { isShapeless } from '../clients/error-shapes.js';
-import { profileOf, type ErrorLayer, type ErrorVariant } from '../clients/index.js';
+import { isShapeless } from '../../clients/error-shapes.js';
+import { profileOf, type ErrorLayer, type ErrorVariant } from '../../clients/index.js';
 import {
   fieldNameOf,
   isErrorPath,
@@ -13,8 +13,8 @@ import {
 } from '../domain/values.js';
 import { categoryOfVariant, type VariantTable } from '../domain/variants.js';
 import type { Primitive } from '../ir/instructions.js';
-import { categoryOfCode, type Settings } from '../settings.js';
-import { isCanonicalName, isRowId, supersOf } from '../taxonomy/index.js';
+import { categoryOfCode, type Settings } from '../../settings.js';
+import { isCanonicalName, isRowId, supersOf } from '../../taxonomy/index.js';
 import { memberOf } from './api.js';
 import { isRunnerErrorClass, runnerErrorOf } from './runner-error.js';
 

@@ -1,5 +1,5 @@
 /* What the checks subscribe to. They may set their own marks and statuses on a state, and change nothing else. */
-import type { ClientId, MethodMember } from '../clients/index.js';
+import type { ClientId, MethodMember } from '../../clients/index.js';
 import type { ErrorRecord, OperationCall } from '../domain/errors.js';
 import type { Session } from '../domain/sessions.js';
 import type { Site } from '../domain/sites.js';
@@ -7,7 +7,7 @@ import type { State } from '../domain/state.js';
 import type { Term, Value } from '../domain/values.js';
 import type { EngineEvents, Exit, Invocation, Machine } from '../engine/machine.js';
 import type { Location } from '../ir/instructions.js';
-import type { Operation } from '../taxonomy/index.js';
+import type { Operation } from '../../taxonomy/index.js';
 
 /** A call of a client's method or class, whether or not it is an operation. */
 export interface ClientCall {

@@ -1,5 +1,5 @@
 /* Connects the engine with the clients' profiles and with the checks. */
-import { foreignOperationOf, moduleShapeOf, profileOf, profiles, typeOf } from '../clients/index.js';
+import { foreignOperationOf, moduleShapeOf, profileOf, profiles, typeOf } from '../../clients/index.js';
 import { has, Status, type ErrorRecord } from '../domain/errors.js';
 import { reachable } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
@@ -20,7 +20,7 @@ import { endPath } from '../engine/limits.js';
 import type { EngineEvents, Exit, Host, Invocation, Machine } from '../engine/machine.js';
 import { awaitedShape } from '../engine/shapes.js';
 import { callUnknown } from '../engine/unknown-calls.js';
-import type { Settings } from '../settings.js';
+import type { Settings } from '../../settings.js';
 import {
   clientShape,
   importedType,

@@ -2,7 +2,7 @@
  * Recognises producers of unknown origin by the API that is called on them. One run collects the calls on each unknown receiver. If some are
  * evidence of a client, the module is run again with that client's shape on the receivers of those calls.
  */
-import type { ClientId } from '../clients/index.js';
+import type { ClientId } from '../../clients/index.js';
 import { digest } from '../domain/reachability.js';
 import {
   fieldNameOf,
@@ -17,7 +17,7 @@ import {
 import type { Frame, Invocation, Machine } from '../engine/machine.js';
 import { awaitedShape, resultShape } from '../engine/shapes.js';
 import type { Location } from '../ir/instructions.js';
-import { isCanonicalName } from '../taxonomy/index.js';
+import { isCanonicalName } from '../../taxonomy/index.js';
 import { inputsOf } from './records.js';
 
 /** The shape that the receiver of each call is taken to have. */

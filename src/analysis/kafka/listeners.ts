@@ -1,5 +1,5 @@
 /* The functions that a client calls back: the handlers of a consumer, and the listeners of its events. */
-import { typeOf } from '../clients/index.js';
+import { typeOf } from '../../clients/index.js';
 import { newError, Status } from '../domain/errors.js';
 import { heapObject, withField } from '../domain/heap.js';
 import { newSession } from '../domain/sessions.js';

@@ -1,6 +1,6 @@
 /* The identity of what is sent. Two sends carry the same records if their identities are equal and no root of it has changed in between. */
-import { oncePer } from '../cache/memoize.js';
-import { profileOf } from '../clients/index.js';
+import { oncePer } from '../../support/memoize.js';
+import { profileOf } from '../../clients/index.js';
 import { has, hasAged, newStatus, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { digest } from '../domain/reachability.js';
 import { isWithin } from '../domain/sites.js';
@@ -9,7 +9,7 @@ import type { TermOperator } from '../domain/term-operators.js';
 import { Flag, hasFlag, rootsOf, union, type Term, type Value, type Values } from '../domain/values.js';
 import { caughtErrors, mark } from '../engine/error-flow.js';
 import type { Machine } from '../engine/machine.js';
-import { isModelCode } from '../modules/project.js';
+import { isModelCode } from '../project/project.js';
 import type { ClientCall, Observer, OperationEvent } from './events.js';
 
 type Send = Pick<OperationEvent, 'm' | 'payload' | 'site' | 'isRoutine'>;

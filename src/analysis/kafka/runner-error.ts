@@ -1,9 +1,9 @@
 /* The `TransactionError` with which the transaction runner rejects. */
-import { profileOf, type ErrorVariant } from '../clients/index.js';
-import type { ErrorLayer } from '../clients/profile.js';
+import { profileOf, type ErrorVariant } from '../../clients/index.js';
+import type { ErrorLayer } from '../../clients/profile.js';
 import type { Value } from '../domain/values.js';
 import { categoryOfVariant, type VariantTable } from '../domain/variants.js';
-import { scanFile } from '../modules/file-scan.js';
+import { scanFile } from '../project/file-scan.js';
 
 export const RUNNER_ERROR = 'TransactionError';
 

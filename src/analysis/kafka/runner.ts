@@ -2,7 +2,7 @@
  * The contract of the module that `kafka-transactions runner` prints. Its callers see `run` as a begin, their work and a commit. After any
  * failure of Kafka it aborts, replaces the producer and rejects with a `TransactionError`. Its own code is analysed only in its own file.
  */
-import { methodsOf, type ClientId } from '../clients/index.js';
+import { methodsOf, type ClientId } from '../../clients/index.js';
 import { has, Status, type ErrorRecord } from '../domain/errors.js';
 import { heapObject } from '../domain/heap.js';
 import { newSession } from '../domain/sessions.js';
@@ -14,8 +14,8 @@ import { onCatch, onThrow } from '../engine/error-flow.js';
 import { innerCall, type Invocation, type Machine, type Position } from '../engine/machine.js';
 import { awaitValue, runAsync } from '../engine/promises.js';
 import type { Location } from '../ir/instructions.js';
-import { MODEL_PREFIX } from '../modules/project.js';
-import type { Operation } from '../taxonomy/index.js';
+import { MODEL_PREFIX } from '../project/project.js';
+import type { Operation } from '../../taxonomy/index.js';
 import { clientShape, handleTypeOf, kindOf, memberOf, memberValue, partOf } from './api.js';
 import { impliedCall, type ClientCalls } from './client-calls.js';
 

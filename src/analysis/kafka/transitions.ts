@@ -2,7 +2,7 @@
  * The transition table: what an operation does to the typestate, and how it can fail. A failing operation gives one state whose error can
  * be any of the operation's variants. A path follows one failure at a time, and in addition the failure of the abort that cleans up after it.
  */
-import { profileOf } from '../clients/index.js';
+import { profileOf } from '../../clients/index.js';
 import {
   has,
   hasAged,
@@ -17,7 +17,7 @@ import { isRecursion, isWithin, type Site } from '../domain/sites.js';
 import { returning, throwing, type Outcome, type State } from '../domain/state.js';
 import type { Value, Values } from '../domain/values.js';
 import { endPath } from '../engine/limits.js';
-import type { Operation } from '../taxonomy/index.js';
+import type { Operation } from '../../taxonomy/index.js';
 import type { OperationEvent } from './events.js';
 import { isRefetched, isResent, isSameWork } from './records.js';
 

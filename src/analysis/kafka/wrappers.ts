@@ -1,15 +1,15 @@
 /* The modules that the settings declare to wrap or re-export a client. */
 import { posix, resolve, win32 } from 'node:path';
-import { oncePer } from '../cache/memoize.js';
+import { oncePer } from '../../support/memoize.js';
 import type { LazyShape, Shape } from '../domain/values.js';
-import { loadLibrary } from '../modules/load-library.js';
+import { loadLibrary } from '../project/load-library.js';
 import {
   typeOfKind,
   type ExportSetting,
   type Settings,
   type ValueKind,
   type WrapperModule,
-} from '../settings.js';
+} from '../../settings.js';
 import { clientShape, exportedType } from './api.js';
 
 const isRelative = (specifier: string): boolean => /^\.{0,2}(\/|$)/.test(specifier);

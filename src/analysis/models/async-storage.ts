@@ -1,5 +1,5 @@
 /* `AsyncLocalStorage`. An asynchronous callback runs at once, so its store is a field that is set for the time of the call. */
-import { oncePer } from '../cache/memoize.js';
+import { oncePer } from '../../support/memoize.js';
 import type { Outcome, State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
 import { innerCall, type Invocation, type Machine, type Native } from '../engine/machine.js';

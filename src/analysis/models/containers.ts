@@ -2,7 +2,7 @@
  * The APIs of awilix (lib/container.js, lib/resolvers.js), tsyringe (dependency-container.js) and inversify (container/container.js, syntax/).
  * A call that registers something is still a call of unknown code, whose result stands for the registration in the calls chained to it.
  */
-import { oncePer } from '../cache/memoize.js';
+import { oncePer } from '../../support/memoize.js';
 import { Status } from '../domain/errors.js';
 import { returning } from '../domain/state.js';
 import { libraryNameOf, textOf, type Value } from '../domain/values.js';

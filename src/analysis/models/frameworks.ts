@@ -1,7 +1,7 @@
 /* The functions and decorators with which servers and schedulers register handlers. */
 import type { EntryKind } from '../engine/entry-kinds.js';
-import { declaredRange } from '../modules/project-root.js';
-import { majorReleaseOf } from '../modules/releases.js';
+import { declaredRange } from '../project/project-root.js';
+import { majorReleaseOf } from '../project/releases.js';
 
 const VERB = '(?:get|post|put|patch|delete|all)';
 

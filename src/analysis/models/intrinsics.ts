@@ -11,8 +11,8 @@ import { outcomesOf } from '../engine/objects.js';
 import { observe } from '../engine/promises.js';
 import { forgetWrites } from '../engine/skipped-effects.js';
 import { callUnknown, isRelevant } from '../engine/unknown-calls.js';
-import { isModelCode } from '../modules/project.js';
-import { majorReleaseOf } from '../modules/releases.js';
+import { isModelCode } from '../project/project.js';
+import { majorReleaseOf } from '../project/releases.js';
 
 /** A native that gets its first two arguments, and may give a value in place of its outcomes. */
 export const computing =

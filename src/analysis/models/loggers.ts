@@ -1,5 +1,5 @@
 /* Recognises loggers, metrics and error reporters: they read their arguments and let nothing escape. This is the only place where a user's identifier counts. */
-import { isNamed, type Settings } from '../settings.js';
+import { isNamed, type Settings } from '../../settings.js';
 
 const PACKAGES =
   /^(?:console\b|process\.(?:std(?:out|err)|emitWarning)|(?:pino|winston|bunyan|debug|loglevel|log4js|consola|prom-client|hot-shots|dd-trace|newrelic|rollbar|@sentry\/[^:]+|@bugsnag\/[^:]+):|util:debuglog|@nestjs\/common:Logger)/;

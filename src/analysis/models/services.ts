@@ -2,7 +2,7 @@
  * What the dependency injection containers have in common: services are registered under tokens, and made on first use. All containers
  * of a run share one registry, so a token that is registered in two ways is unknown.
  */
-import { oncePer } from '../cache/memoize.js';
+import { oncePer } from '../../support/memoize.js';
 import { heapObject } from '../domain/heap.js';
 import { rootOf, Site } from '../domain/sites.js';
 import { State } from '../domain/state.js';
@@ -17,7 +17,7 @@ import { resolveType } from '../engine/shapes.js';
 import { publish } from '../engine/shared-state.js';
 import { injectedField } from '../ir/instructions.js';
 import { instructionsOf } from '../ir/uses.js';
-import { reachableFrom } from '../work-list.js';
+import { reachableFrom } from '../../support/work-list.js';
 
 export interface Service {
   kind: 'class' | 'factory' | 'value' | 'alias';

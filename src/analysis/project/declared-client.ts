@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { CLIENT_PACKAGES } from '../clients/packages.js';
+import { CLIENT_PACKAGES } from '../../clients/packages.js';
 import { foldersUpTo } from './file-system.js';
 import { dependenciesIn } from './manifest.js';
 

@@ -4,7 +4,7 @@
  * In a large project that check has a short lifetime, or the cost of linting all files would be quadratic in their number.
  */
 
-import { cachedIn, onceByKey } from '../cache/memoize.js';
+import { cachedIn, onceByKey } from '../../support/memoize.js';
 
 /** More observations than this end the epoch, so that a long-lived process does not collect every project that it has seen. */
 const MAX_OBSERVATIONS = 100_000;

@@ -1,5 +1,5 @@
 /* What is known of each file without parsing it. A scan outlives its epoch, so that saving one file does not make an editor read all others again. */
-import type { ClientId } from '../clients/index.js';
+import type { ClientId } from '../../clients/index.js';
 import { spellingOf, type Spelling } from './spelling.js';
 import { derivedClassesIn, type DerivedClass } from './derived-classes.js';
 import { perEpoch } from './epoch.js';

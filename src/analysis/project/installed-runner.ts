@@ -1,7 +1,7 @@
 /* Finds a printed runner in an installed package. Such a package is the project's own code, published so that several services share it. */
 import { resolve } from 'node:path';
-import { isClientPackage } from '../clients/packages.js';
-import { reachableFrom } from '../work-list.js';
+import { isClientPackage } from '../../clients/packages.js';
+import { reachableFrom } from '../../support/work-list.js';
 import { perEpoch } from './epoch.js';
 import { isInside, readSource } from './file-system.js';
 import { importsIn } from './import-scan.js';

@@ -1,6 +1,6 @@
 /* The index of a package that depends on a client: who imports a file, and who attaches values to Fastify. It answers what a file's own imports cannot. */
 import { basename, dirname, join } from 'node:path';
-import { reachableFrom } from '../work-list.js';
+import { reachableFrom } from '../../support/work-list.js';
 import { perProject } from './epoch.js';
 import { scanFile } from './file-scan.js';
 import { entriesIn } from './file-system.js';

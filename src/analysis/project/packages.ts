@@ -1,7 +1,7 @@
 /* Finds the package behind a name as a package manager would link it, whether or not the dependencies are installed. */
 import { dirname, join, relative, resolve, sep } from 'node:path';
-import { isClientPackage } from '../clients/packages.js';
-import { reachableFrom } from '../work-list.js';
+import { isClientPackage } from '../../clients/packages.js';
+import { reachableFrom } from '../../support/work-list.js';
 import { perProject } from './epoch.js';
 import { foldersUpTo, isFolder, isInside, realPathOf } from './file-system.js';
 import {

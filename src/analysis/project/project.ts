@@ -1,9 +1,9 @@
 /* The modules that one analysis consults: the linted one, its dependencies, and the library models. */
-import { oncePer } from '../cache/memoize.js';
-import { moduleShapeOf, type ClientId } from '../clients/index.js';
+import { oncePer } from '../../support/memoize.js';
+import { moduleShapeOf, type ClientId } from '../../clients/index.js';
 import type { Import, IrModule, Location, Writer } from '../ir/instructions.js';
 import { instructionsOf } from '../ir/uses.js';
-import { reachableFrom } from '../work-list.js';
+import { reachableFrom } from '../../support/work-list.js';
 import { scanFile } from './file-scan.js';
 import { MAX_FILE_BYTES, versionOf } from './file-system.js';
 import type { ScannedImport } from './import-scan.js';

@@ -4,8 +4,8 @@
  */
 import { isBuiltin } from 'node:module';
 import { dirname, join, relative, resolve, sep } from 'node:path';
-import { onceByKey } from '../cache/memoize.js';
-import { isClientPackage } from '../clients/packages.js';
+import { onceByKey } from '../../support/memoize.js';
+import { isClientPackage } from '../../clients/packages.js';
 import { perProject } from './epoch.js';
 import { isInside } from './file-system.js';
 import { installedPackageOf, mayHaveRunner, runnerBehind } from './installed-runner.js';

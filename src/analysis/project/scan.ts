@@ -1,5 +1,5 @@
 /* Reads what it can from a source text without parsing it. The results only decide what is worth parsing. */
-import { reachableFrom } from '../work-list.js';
+import { reachableFrom } from '../../support/work-list.js';
 import { tokensOf } from './tokens.js';
 
 /** Comments that start a line. Telling others from strings and regular expressions takes the lexer, which is too slow for every file. */

@@ -1,8 +1,8 @@
 /* The import graph of a project, from the text of its files. Nothing is parsed here. */
-import { onceByKey } from '../cache/memoize.js';
-import { isClientPackage } from '../clients/packages.js';
+import { onceByKey } from '../../support/memoize.js';
+import { isClientPackage } from '../../clients/packages.js';
 import type { Import } from '../ir/instructions.js';
-import { reachableFrom } from '../work-list.js';
+import { reachableFrom } from '../../support/work-list.js';
 import { perProject } from './epoch.js';
 import { declaredExportsOf, scanFile } from './file-scan.js';
 import { readSource } from './file-system.js';

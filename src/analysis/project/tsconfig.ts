@@ -3,7 +3,7 @@
  * be missing, or lie in a member of the workspace that is not linked yet; the library then rejects the whole file.
  */
 import { dirname, join, resolve, sep } from 'node:path';
-import { reachableFrom } from '../work-list.js';
+import { reachableFrom } from '../../support/work-list.js';
 import { fieldsOf, readConfig, stringsOf, type Fields } from './config-file.js';
 import { perProject } from './epoch.js';
 import { foldersUpTo, isFile, isInside, namesIn, realPathOf } from './file-system.js';

@@ -1,12 +1,18 @@
 /* Asks the type checker whether a value has a client's type. */
-import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '../syntax/estree.js';
+import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '../../support/syntax/estree.js';
 import type * as ts from 'typescript';
-import { ALL_MEMBERS, moduleShapeOf, resolveTypeName, typeOf, type ClientModule } from '../clients/index.js';
+import {
+  ALL_MEMBERS,
+  moduleShapeOf,
+  resolveTypeName,
+  typeOf,
+  type ClientModule,
+} from '../../clients/index.js';
 import type { TypeExpression } from '../ir/type-expression.js';
-import { oncePer } from '../cache/memoize.js';
-import { ConfigurationError } from '../configuration-error.js';
-import { SETTINGS_KEY } from '../settings.js';
-import { memberName, staticName } from '../syntax/static-name.js';
+import { oncePer } from '../../support/memoize.js';
+import { ConfigurationError } from '../../configuration-error.js';
+import { SETTINGS_KEY } from '../../settings.js';
+import { memberName, staticName } from '../../support/syntax/static-name.js';
 
 /** What typescript-eslint's parser provides when type information is switched on. */
 interface TypeServices {

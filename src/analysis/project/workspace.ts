@@ -1,6 +1,6 @@
 /* Workspaces of npm, Yarn, Bun, pnpm and Lerna. */
 import { dirname, join } from 'node:path';
-import { reachableFrom } from '../work-list.js';
+import { reachableFrom } from '../../support/work-list.js';
 import { fieldsOf, readConfig, stringsOf } from './config-file.js';
 import { observed, perEpoch } from './epoch.js';
 import { isFile, realPathOf } from './file-system.js';

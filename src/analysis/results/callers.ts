@@ -1,12 +1,12 @@
 /* Follows the errors that leave a module into the files that call it, to see whether those replace the producer or exit. */
 import type { IrModule } from '../ir/instructions.js';
-import { importersOf } from '../modules/package-index.js';
-import { loadModule } from '../modules/parse.js';
+import { importersOf } from '../project/package-index.js';
+import { loadModule } from '../project/parse.js';
 import type { Scope } from '../selection/scope.js';
-import { withinStack } from '../syntax/within-stack.js';
+import { withinStack } from '../../support/syntax/within-stack.js';
 import { entryPointsOf } from './entry-points.js';
 import type { Nodes } from './findings.js';
-import type { EntryPoint } from './result.js';
+import type { EntryPoint } from '../result.js';
 import { runChecks } from './run-checks.js';
 
 const MAX_CALLERS = 6;

@@ -5,8 +5,8 @@ import { ownersOf } from '../domain/values.js';
 import type { Assumptions } from '../kafka/inference.js';
 import { isInRunner } from '../kafka/runner.js';
 import { wrapperShape } from '../kafka/wrappers.js';
-import type { Settings } from '../settings.js';
-import type { ClientEvidence } from './explanation.js';
+import type { Settings } from '../../settings.js';
+import type { ClientEvidence } from '../explanation.js';
 import type { Recording } from './stops.js';
 
 export function clientEvidenceOf(

@@ -1,20 +1,20 @@
 /* What the analysis of a dependency alone tells its importers. Each result is computed once, until a file changes. */
-import { onceByKey } from '../cache/memoize.js';
+import { onceByKey } from '../../support/memoize.js';
 import type { Check, Report } from '../checks/check.js';
 import type { FindingKind } from '../checks/finding-kind.js';
 import { userSite } from '../checks/places.js';
 import { isOfTransaction } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import type { IrModule } from '../ir/instructions.js';
-import { scanFile } from '../modules/file-scan.js';
-import { readSource } from '../modules/file-system.js';
-import { loadModule } from '../modules/parse.js';
+import { scanFile } from '../project/file-scan.js';
+import { readSource } from '../project/file-system.js';
+import { loadModule } from '../project/parse.js';
 import type { Project } from '../selection/project.js';
 import { rollsBack } from '../selection/relevance.js';
 import { dependenciesOf, isCandidate } from '../selection/roots.js';
 import { isInProject, perScope, type ProjectScope, type Scope } from '../selection/scope.js';
-import { withinStack } from '../syntax/within-stack.js';
-import { reachability } from '../work-list.js';
+import { withinStack } from '../../support/syntax/within-stack.js';
+import { reachability } from '../../support/work-list.js';
 import { runChecks, type Environment, type Run } from './run-checks.js';
 import { wiringOf } from './wiring.js';
 

@@ -4,8 +4,8 @@ import type { Fault } from '../domain/errors.js';
 import { maskOf } from '../domain/variants.js';
 import type { Coverage } from '../engine/coverage.js';
 import type { Location } from '../ir/instructions.js';
-import { enclosingCatch } from '../syntax/enclosing.js';
-import type { Decision } from './result.js';
+import { enclosingCatch } from '../../support/syntax/enclosing.js';
+import type { Decision } from '../result.js';
 
 export function decisionsOf(
   { call, mask }: Fault,

@@ -1,6 +1,6 @@
 /* Names the engine's doubts for the handling map and the `explain` command. */
 import { Reason } from '../domain/doubts.js';
-import type { UnseenReason } from './timeline-result.js';
+import type { UnseenReason } from '../timeline-result.js';
 
 export const DOUBT_REASONS: Readonly<Record<Reason, UnseenReason>> = {
   [Reason.ErrorTest]: 'error-test',

@@ -4,7 +4,7 @@ import { rowsIn } from '../domain/variants.js';
 import { isArgument } from '../engine/invoke.js';
 import type { IrFunction } from '../ir/instructions.js';
 import { nodeOf, type Nodes } from './findings.js';
-import type { EntryPoint, ErrorOutcome } from './result.js';
+import type { EntryPoint, ErrorOutcome } from '../result.js';
 import type { Run } from './run-checks.js';
 
 export function entryPointsOf({ coverage, fates, project, consumers }: Run, nodes: Nodes): EntryPoint[] {

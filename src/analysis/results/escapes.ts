@@ -12,9 +12,9 @@ import { isRelevant } from '../engine/unknown-calls.js';
 import type { IrFunction } from '../ir/instructions.js';
 import { isPassedOn } from '../ir/uses.js';
 import type { Observer } from '../kafka/events.js';
-import { isModelCode } from '../modules/project.js';
+import { isModelCode } from '../project/project.js';
 import { lineKeyOf } from './line-key.js';
-import type { Escape } from './result.js';
+import type { Escape } from '../result.js';
 
 /** Whether a call gets a transaction, or a function that uses it. A service that holds the producer does not count. */
 const getsTransaction = (m: Machine, { state, args }: Invocation, handle: Value): boolean =>

@@ -1,17 +1,17 @@
 /* Runs a module with the recorder of stops, and groups what it has recorded by transaction. The recorder changes no state, so that the run is the one that the rules see. */
-import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '../syntax/estree.js';
+import { AST_NODE_TYPES as T, type TSESLint, type TSESTree } from '../../support/syntax/estree.js';
 import { userSite } from '../checks/places.js';
 import { isOfTransaction, type OperationCall } from '../domain/errors.js';
 import { rootOf, type Site } from '../domain/sites.js';
 import type { IrModule, Location } from '../ir/instructions.js';
 import { lowerModule, type Source } from '../ir/lower.js';
 import { printModule } from '../ir/print.js';
-import { unresolvedImportsOf } from '../modules/project.js';
+import { unresolvedImportsOf } from '../project/project.js';
 import { clientEvidenceOf } from './client-evidence.js';
-import type { ExplainedTransaction, Explanation, Stop } from './explanation.js';
+import type { ExplainedTransaction, Explanation, Stop } from '../explanation.js';
 import { nodeOf, type Nodes } from './findings.js';
 import { locationKey } from './line-key.js';
-import type { Analysis } from './result.js';
+import type { Analysis } from '../result.js';
 import { runWithContracts } from './contracts.js';
 import type { Environment } from './run-checks.js';
 import { newRecording, recordStops, type RecordedStop } from './stops.js';

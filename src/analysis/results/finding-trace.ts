@@ -7,9 +7,9 @@ import type { Choice, Fault } from '../domain/errors.js';
 import { contains, isWithin, type Site } from '../domain/sites.js';
 import { variantsIn } from '../domain/variants.js';
 import type { Location } from '../ir/instructions.js';
-import { isModelCode } from '../modules/project.js';
-import type { Operation } from '../taxonomy/index.js';
-import type { NamedError, TraceStep } from './result.js';
+import { isModelCode } from '../project/project.js';
+import type { Operation } from '../../taxonomy/index.js';
+import type { NamedError, TraceStep } from '../result.js';
 
 const CAUGHT = 'the error is caught here';
 

@@ -16,7 +16,7 @@ import { isInherited } from './contracts.js';
 import { decisionsOf } from './decisions.js';
 import { liveTestsBeside, recreatesProducer } from './existing-handling.js';
 import { traceOf } from './finding-trace.js';
-import type { Analysis, Finding, RemoteLocation } from './result.js';
+import type { Analysis, Finding, RemoteLocation } from '../result.js';
 import type { Environment, Run } from './run-checks.js';
 
 export type Nodes = ReadonlyMap<Location, TSESTree.Node>;

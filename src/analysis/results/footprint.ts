@@ -4,9 +4,9 @@ import { isOfTransaction, type OperationCall } from '../domain/errors.js';
 import { contains, rootOf, type Site } from '../domain/sites.js';
 import type { Location } from '../ir/instructions.js';
 import { unusableVariants } from '../kafka/effects.js';
-import type { Operation } from '../taxonomy/index.js';
+import type { Operation } from '../../taxonomy/index.js';
 import { lineKeyOf, locationKey } from './line-key.js';
-import type { Begin, Footprint } from './result.js';
+import type { Begin, Footprint } from '../result.js';
 import type { Run } from './run-checks.js';
 
 function beginsOf({ operations, continued, project }: Run): Begin[] {

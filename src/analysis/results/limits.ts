@@ -3,12 +3,12 @@ import { userSite } from '../checks/places.js';
 import { isOfTransaction } from '../domain/errors.js';
 import { rootOf } from '../domain/sites.js';
 import { MAX_CALL_DEPTH, MAX_STATES } from '../engine/limits.js';
-import { MAX_FILE_BYTES } from '../modules/file-system.js';
-import { MAX_FILES, type FileLimit } from '../modules/project.js';
+import { MAX_FILE_BYTES } from '../project/file-system.js';
+import { MAX_FILES, type FileLimit } from '../project/project.js';
 import { namesBegin } from '../selection/relevance.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { nodeOf, remoteLocationOf, type Nodes } from './findings.js';
-import type { ReachedLimit } from './result.js';
+import type { ReachedLimit } from '../result.js';
 import type { Run } from './run-checks.js';
 
 const MAXIMA = {

@@ -1,8 +1,8 @@
 /* One mistake, one report: where two findings describe the same mistake, the more specific one is reported. */
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { FindingKind } from '../checks/finding-kind.js';
-import { isFunction } from '../syntax/node-kinds.js';
-import type { Finding } from './result.js';
+import { isFunction } from '../../support/syntax/node-kinds.js';
+import type { Finding } from '../result.js';
 
 /** For each kind, the kinds that supersede it when both are about the same error. */
 const SUPERSEDED_BY: Partial<Record<FindingKind, readonly FindingKind[]>> = {

@@ -13,7 +13,7 @@ import { reactionsTo } from '../engine/reactions.js';
 import type { IrFunction } from '../ir/instructions.js';
 import type { Observer } from '../kafka/events.js';
 import { isOnProducer } from '../kafka/transitions.js';
-import type { Fate } from './result.js';
+import type { Fate } from '../result.js';
 
 export interface FateRecord {
   /** The function of the entry point. */

@@ -1,7 +1,7 @@
 /* Records the errors after which each operation is tried again. A fix may remove a retry only if it knows them all. */
 import type { Site } from '../domain/sites.js';
 import { variantsIn } from '../domain/variants.js';
-import type { ErrorVariant } from '../clients/index.js';
+import type { ErrorVariant } from '../../clients/index.js';
 import type { Observer } from '../kafka/events.js';
 import { relationOf } from '../kafka/transitions.js';
 

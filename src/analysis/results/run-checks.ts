@@ -1,11 +1,11 @@
 /* Runs the engine and all checks on one module. */
-import { onceByKey } from '../cache/memoize.js';
+import { onceByKey } from '../../support/memoize.js';
 import type { Check, CheckContext, Report } from '../checks/check.js';
 import type { TestRecord } from '../checks/error-checks.js';
 import { FatalAborts } from '../checks/fatal-aborts.js';
 import { startChecks } from '../checks/index.js';
 import { errorBranches, type ErrorBranch } from '../checks/never-true.js';
-import type { ErrorVariant } from '../clients/index.js';
+import type { ErrorVariant } from '../../clients/index.js';
 import type { OperationCall } from '../domain/errors.js';
 import { rootOf, type Site } from '../domain/sites.js';
 import type { Value } from '../domain/values.js';
@@ -25,12 +25,12 @@ import { modelsFor } from '../models/index.js';
 import { Project } from '../selection/project.js';
 import type { Scope } from '../selection/scope.js';
 import type { Handovers } from '../selection/wiring.js';
-import type { Operation } from '../taxonomy/index.js';
+import type { Operation } from '../../taxonomy/index.js';
 import { recordEscapes } from './escapes.js';
 import { withIntendedRun } from './intended-run.js';
 import { lateFailures } from './late-failures.js';
 import { producerFates, type FateRecord } from './producer-fates.js';
-import type { Escape } from './result.js';
+import type { Escape } from '../result.js';
 import { recordRetriedErrors } from './retried-errors.js';
 
 export interface Environment extends Scope {

@@ -14,7 +14,7 @@ import { lastingVariants } from '../kafka/effects.js';
 import type { Observer } from '../kafka/events.js';
 import { relationOf } from '../kafka/transitions.js';
 import { DOUBT_REASONS } from './doubt-reasons.js';
-import type { StopReason, StopSubject } from './explanation.js';
+import type { StopReason, StopSubject } from '../explanation.js';
 
 export interface RecordedStop {
   readonly site: Site;

@@ -6,7 +6,7 @@
  */
 import type { Check } from '../checks/check.js';
 import { userSite } from '../checks/places.js';
-import type { ClientId } from '../clients/index.js';
+import type { ClientId } from '../../clients/index.js';
 import type { Doubt } from '../domain/doubts.js';
 import { has, Status, type ErrorRecord, type Fault, type MapStep } from '../domain/errors.js';
 import type { Session } from '../domain/sessions.js';
@@ -18,9 +18,9 @@ import type { Exit } from '../engine/machine.js';
 import { callbackOf } from '../kafka/client-calls.js';
 import type { Observer, OperationEvent } from '../kafka/events.js';
 import { isOnProducer, relationOf } from '../kafka/transitions.js';
-import { isModelCode } from '../modules/project.js';
-import type { Operation } from '../taxonomy/index.js';
-import type { StepKind, UnseenReason } from './timeline-result.js';
+import { isModelCode } from '../project/project.js';
+import type { Operation } from '../../taxonomy/index.js';
+import type { StepKind, UnseenReason } from '../timeline-result.js';
 
 /** `throws` only gives a later `surfaces` its place. */
 type Kind = StepKind | 'throws';

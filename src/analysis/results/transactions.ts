@@ -5,21 +5,21 @@
  * first run, the one that the rules see. Sites of the two runs are matched by their locations.
  */
 import type { TSESLint } from '@typescript-eslint/utils';
-import { onceByKey } from '../cache/memoize.js';
+import { onceByKey } from '../../support/memoize.js';
 import type { Report } from '../checks/check.js';
 import { userSite } from '../checks/places.js';
 import type { OperationCall } from '../domain/errors.js';
 import { rootOf, type Site } from '../domain/sites.js';
 import { maskOf, type VariantTable } from '../domain/variants.js';
-import { readSource } from '../modules/file-system.js';
-import { reachableFrom } from '../work-list.js';
+import { readSource } from '../project/file-system.js';
+import { reachableFrom } from '../../support/work-list.js';
 import { runWithContracts } from './contracts.js';
 import { DOUBT_REASONS } from './doubt-reasons.js';
 import { errorIdOf, nodeOf, type Nodes } from './findings.js';
 import { limitsOf } from './limits.js';
 import { locationKey } from './line-key.js';
 import { isSameMistake, supersedes } from './precedence.js';
-import type { Analysis, Finding, ReachedLimit } from './result.js';
+import type { Analysis, Finding, ReachedLimit } from '../result.js';
 import type { Environment, Run } from './run-checks.js';
 import type {
   Coverage,
@@ -28,7 +28,7 @@ import type {
   Timeline,
   RecordedTransaction,
   Timelines,
-} from './timeline-result.js';
+} from '../timeline-result.js';
 import { TimelineRecorder, type TimelineNode } from './timelines.js';
 
 interface Handling {

@@ -1,9 +1,9 @@
 /* Runs the files that may wire another, each once for each version of the project. */
-import { onceByKey } from '../cache/memoize.js';
-import { loadModule } from '../modules/parse.js';
+import { onceByKey } from '../../support/memoize.js';
+import { loadModule } from '../project/parse.js';
 import { perScope, type ProjectScope, type Subject } from '../selection/scope.js';
 import { selectWiring } from '../selection/wiring.js';
-import { withinStack } from '../syntax/within-stack.js';
+import { withinStack } from '../../support/syntax/within-stack.js';
 import { runChecks } from './run-checks.js';
 
 const handoversIn = perScope((scope) =>

@@ -1,13 +1,13 @@
 /* Finds the files from which other code can get a transaction without calling a function that begins one. */
-import { moduleShapeOf, profileOf } from '../clients/index.js';
+import { moduleShapeOf, profileOf } from '../../clients/index.js';
 import type { Call, IrModule } from '../ir/instructions.js';
 import type { TypeExpression } from '../ir/type-expression.js';
 import { instructionsOf } from '../ir/uses.js';
-import { scanFile } from '../modules/file-scan.js';
-import { importersOf } from '../modules/package-index.js';
-import { loadModule } from '../modules/parse.js';
-import { resolveSpecifier } from '../modules/resolver.js';
-import { reachability } from '../work-list.js';
+import { scanFile } from '../project/file-scan.js';
+import { importersOf } from '../project/package-index.js';
+import { loadModule } from '../project/parse.js';
+import { resolveSpecifier } from '../project/resolver.js';
+import { reachability } from '../../support/work-list.js';
 import { Flow, keyName, methodOf, STORING_METHODS } from './flow.js';
 import { DIRECT } from './leads.js';
 import { reachOf, runsTransaction } from './reach.js';

@@ -1,9 +1,9 @@
 /* Hashes the files on which the findings of other files can depend. */
 import { readdirSync } from 'node:fs';
 import { join, relative, resolve, sep } from 'node:path';
-import { refresh } from '../modules/epoch.js';
-import { readSource, realPathOf, versionOf } from '../modules/file-system.js';
-import { projectRootOf } from '../modules/project-root.js';
+import { refresh } from '../project/epoch.js';
+import { readSource, realPathOf, versionOf } from '../project/file-system.js';
+import { projectRootOf } from '../project/project-root.js';
 import { filesUsedBy, inputsOf } from './inputs.js';
 
 const LINTED_FILE = /\.(?:[cm]?[jt]sx?|vue|svelte|astro)$/;

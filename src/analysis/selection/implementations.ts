@@ -1,9 +1,9 @@
 /* An interface or an abstract class stands for its one implementation that uses Kafka. Others, such as one in memory, do not matter. */
-import { perProject } from '../modules/epoch.js';
-import { scanFile } from '../modules/file-scan.js';
-import { importersOf } from '../modules/package-index.js';
-import { importsClient, providersFor } from '../modules/source-files.js';
-import { reachableFrom } from '../work-list.js';
+import { perProject } from '../project/epoch.js';
+import { scanFile } from '../project/file-scan.js';
+import { importersOf } from '../project/package-index.js';
+import { importsClient, providersFor } from '../project/source-files.js';
+import { reachableFrom } from '../../support/work-list.js';
 
 export interface Implementation {
   readonly file: string;

@@ -1,8 +1,8 @@
 /* The files whose change can change the findings of others. */
-import { scanFile } from '../modules/file-scan.js';
-import { readSource } from '../modules/file-system.js';
-import { barrelsBehind, importedFiles } from '../modules/source-files.js';
-import { reachability, reachableFrom } from '../work-list.js';
+import { scanFile } from '../project/file-scan.js';
+import { readSource } from '../project/file-system.js';
+import { barrelsBehind, importedFiles } from '../project/source-files.js';
+import { reachability, reachableFrom } from '../../support/work-list.js';
 import { dependenciesOf, reachesCandidate, reachesExposure, reachesKafka } from './roots.js';
 import { surroundingsOf } from './surroundings.js';
 

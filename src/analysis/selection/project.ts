@@ -1,6 +1,6 @@
 /* Judges which of the modules and functions that one analysis consults are worth executing. */
 import type { IrFunction, IrModule } from '../ir/instructions.js';
-import { isModelCode, ProjectModules } from '../modules/project.js';
+import { isModelCode, ProjectModules } from '../project/project.js';
 import { implementationsIn, type Implementation } from './implementations.js';
 import { importedLeads, reachOf } from './reach.js';
 import { recipientFunctionsIn } from './recipients.js';

@@ -2,16 +2,16 @@
  * The second step of the selection: the names through which a file's importers can reach a transaction. They are a least fixpoint over
  * the import graph, so they do not depend on which file asks first. Only the files whose text may use one are parsed.
  */
-import { onceByKey, oncePer } from '../cache/memoize.js';
+import { onceByKey, oncePer } from '../../support/memoize.js';
 import type { Import, IrModule } from '../ir/instructions.js';
-import { scanFile } from '../modules/file-scan.js';
-import { readSource } from '../modules/file-system.js';
-import type { ScannedImport } from '../modules/import-scan.js';
-import { loadModule } from '../modules/parse.js';
-import { importsOf } from '../modules/project.js';
-import { codeOf, mayCall, mentions } from '../modules/scan.js';
-import { isBarrel, providersOf, providersOfImport } from '../modules/source-files.js';
-import { reachableFrom } from '../work-list.js';
+import { scanFile } from '../project/file-scan.js';
+import { readSource } from '../project/file-system.js';
+import type { ScannedImport } from '../project/import-scan.js';
+import { loadModule } from '../project/parse.js';
+import { importsOf } from '../project/project.js';
+import { codeOf, mayCall, mentions } from '../project/scan.js';
+import { isBarrel, providersOf, providersOfImport } from '../project/source-files.js';
+import { reachableFrom } from '../../support/work-list.js';
 import { DIRECT, Lead, leadsIn, type Leads } from './leads.js';
 import { namesBegin, TRANSACTION_METHODS } from './relevance.js';
 import { dependenciesOf, isCandidate, reachesCandidate } from './roots.js';

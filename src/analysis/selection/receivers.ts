@@ -2,7 +2,7 @@
 import type { Import, IrModule } from '../ir/instructions.js';
 import type { TypeExpression } from '../ir/type-expression.js';
 import { instructionsOf } from '../ir/uses.js';
-import { providersOfImport } from '../modules/source-files.js';
+import { providersOfImport } from '../project/source-files.js';
 import { exposesTransaction } from './exposure.js';
 import { Flow, keyName, methodOf, STORING_METHODS } from './flow.js';
 import { SEND_METHODS, TRANSACTION_METHODS } from './relevance.js';

@@ -1,12 +1,12 @@
 /* What a file may hand to its imports, and what they may do with it. Nothing is executed. */
-import { onceByKey, oncePer } from '../cache/memoize.js';
+import { onceByKey, oncePer } from '../../support/memoize.js';
 import type { IrModule } from '../ir/instructions.js';
 import { instructionsOf } from '../ir/uses.js';
-import { readSource } from '../modules/file-system.js';
-import { importersOf } from '../modules/package-index.js';
-import { loadModule } from '../modules/parse.js';
-import { codeOf, mayCall } from '../modules/scan.js';
-import { providersOfImport } from '../modules/source-files.js';
+import { readSource } from '../project/file-system.js';
+import { importersOf } from '../project/package-index.js';
+import { loadModule } from '../project/parse.js';
+import { codeOf, mayCall } from '../project/scan.js';
+import { providersOfImport } from '../project/source-files.js';
 import { exposesTransaction } from './exposure.js';
 import { DIRECT, Lead, leadsIn, type Leads } from './leads.js';
 import { reachOf, runsTransaction } from './reach.js';

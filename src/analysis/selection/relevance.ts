@@ -2,12 +2,12 @@
  * Finds the functions that may lead to an operation, by the names that they use: a client's method, or the name of such a function. It only
  * decides what is worth executing; what a name stands for is decided by the engine.
  */
-import { oncePer } from '../cache/memoize.js';
-import { ALL_MEMBERS } from '../clients/index.js';
+import { oncePer } from '../../support/memoize.js';
+import { ALL_MEMBERS } from '../../clients/index.js';
 import type { IrFunction, IrModule } from '../ir/instructions.js';
 import { instructionsOf } from '../ir/uses.js';
-import type { Operation } from '../taxonomy/index.js';
-import { reachableFrom } from '../work-list.js';
+import type { Operation } from '../../taxonomy/index.js';
+import { reachableFrom } from '../../support/work-list.js';
 
 /** Much else is named `transaction`, so that only a call without arguments counts. */
 const usedNameOf = (method: string): string => (method === 'transaction' ? 'transaction()' : method);

@@ -1,8 +1,8 @@
 /* The first step of the selection: the files that begin or end a Kafka transaction, and whether a file depends on one. */
-import { perProject } from '../modules/epoch.js';
-import { scanFile } from '../modules/file-scan.js';
-import { importsClient, namesClient, providersFor } from '../modules/source-files.js';
-import { reachability } from '../work-list.js';
+import { perProject } from '../project/epoch.js';
+import { scanFile } from '../project/file-scan.js';
+import { importsClient, namesClient, providersFor } from '../project/source-files.js';
+import { reachability } from '../../support/work-list.js';
 import { implementationsIn } from './implementations.js';
 
 /** A file's imports, and the classes that its interfaces stand for. */

@@ -1,8 +1,8 @@
-import { oncePer } from '../cache/memoize.js';
+import { oncePer } from '../../support/memoize.js';
 import type { IrModule } from '../ir/instructions.js';
-import { perProject } from '../modules/epoch.js';
-import type { Parser } from '../modules/parse.js';
-import type { Settings } from '../settings.js';
+import { perProject } from '../project/epoch.js';
+import type { Parser } from '../project/parse.js';
+import type { Settings } from '../../settings.js';
 
 /** What the results for a file depend on, apart from the files. */
 export interface Scope {

@@ -1,7 +1,7 @@
-import { lazy } from '../cache/memoize.js';
+import { lazy } from '../../support/memoize.js';
 import { lowerModule, type Source } from '../ir/lower.js';
-import { loadModule } from '../modules/parse.js';
-import { withinStack } from '../syntax/within-stack.js';
+import { loadModule } from '../project/parse.js';
+import { withinStack } from '../../support/syntax/within-stack.js';
 import type { Scope, Subject } from './scope.js';
 
 /** A text without a tree is the one on disk. */

@@ -1,10 +1,10 @@
 /* The files from which a text can get a producer or a publisher. Nothing is parsed. */
-import { scanFile } from '../modules/file-scan.js';
-import { readSource } from '../modules/file-system.js';
-import { importsIn, type ScannedImport } from '../modules/import-scan.js';
-import { decoratorsNear, importersOf } from '../modules/package-index.js';
-import { codeOf, mentions } from '../modules/scan.js';
-import { providersOf } from '../modules/source-files.js';
+import { scanFile } from '../project/file-scan.js';
+import { readSource } from '../project/file-system.js';
+import { importsIn, type ScannedImport } from '../project/import-scan.js';
+import { decoratorsNear, importersOf } from '../project/package-index.js';
+import { codeOf, mentions } from '../project/scan.js';
+import { providersOf } from '../project/source-files.js';
 import { reachesKafka } from './roots.js';
 
 /** A value is followed through this many files on its way to the one that uses it. */

@@ -1,11 +1,11 @@
 /* Finds the files that hand a file its producer or publisher. Names say which are worth running, and their runs decide; see engine/wiring.ts. */
-import { lazy, onceByKey } from '../cache/memoize.js';
+import { lazy, onceByKey } from '../../support/memoize.js';
 import type { IrModule } from '../ir/instructions.js';
-import { readSource } from '../modules/file-system.js';
-import { loadModule } from '../modules/parse.js';
-import { codeOf, mayCall, mentions } from '../modules/scan.js';
-import { providersOfImport } from '../modules/source-files.js';
-import { spellingOf } from '../modules/spelling.js';
+import { readSource } from '../project/file-system.js';
+import { loadModule } from '../project/parse.js';
+import { codeOf, mayCall, mentions } from '../project/scan.js';
+import { providersOfImport } from '../project/source-files.js';
+import { spellingOf } from '../project/spelling.js';
 import { DIRECT } from './leads.js';
 import { mayUse, reachOf } from './reach.js';
 import { mayPassOn, mayPassTransaction, namesAtHand } from './recipients.js';

@@ -1,9 +1,9 @@
 /* Compares the errors of a run with the counts in the suppressions file, and updates those. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { NAMESPACE } from '../../configs/index.js';
-import { counted } from '../../map/words.js';
-import { isInside } from '../../modules/file-system.js';
+import { NAMESPACE } from '../../presets.js';
+import { counted } from '../map/words.js';
+import { isInside } from '../../analysis/project/file-system.js';
 import { quoted } from '../invocation.js';
 import { allowedIn, writeBaseline, type BaselineFile, type Entries } from './baseline-file.js';
 import type { CheckRun } from './check-files.js';

@@ -1,12 +1,12 @@
 /* Runs the rules on the files that the selection picks. Nothing is written. */
-import { invalidManifestsAbove } from '../../modules/project-root.js';
-import type { SkipReason } from '../../selection/plan.js';
+import { invalidManifestsAbove } from '../../analysis/project/project-root.js';
+import type { SkipReason } from '../../analysis/selection/plan.js';
 import { analysisOf, skipReasonOf } from '../../analysis/index.js';
 import plugin from '../../index.js';
-import { realPathOf } from '../../modules/file-system.js';
-import { runnerCommentIn } from '../../modules/runner-comment.js';
-import { runnerFaultIn } from '../../modules/runner-faults.js';
-import { isTestFile } from '../../modules/test-files.js';
+import { realPathOf } from '../../analysis/project/file-system.js';
+import { runnerCommentIn } from '../../analysis/project/runner-comment.js';
+import { runnerFaultIn } from '../../analysis/project/runner-faults.js';
+import { isTestFile } from '../../analysis/project/test-files.js';
 import { scriptsOf } from '../component-file.js';
 import type { Configuration } from '../configuration.js';
 import { nameOf } from '../paths.js';

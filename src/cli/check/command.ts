@@ -1,5 +1,5 @@
-import { presets } from '../../configs/index.js';
-import { counted } from '../../map/words.js';
+import { presets } from '../../presets.js';
+import { counted } from '../map/words.js';
 import { CONFIGURATION_OPTIONS, loadConfiguration } from '../configuration.js';
 import { CHECK_HELP } from '../help.js';
 import { choice, parsed } from '../options.js';

@@ -1,9 +1,9 @@
 /* Reads from the text of a flat ESLint configuration to which files each part of it applies. */
 import { minimatch } from 'minimatch';
-import { parseJavaScript } from '../../modules/parse.js';
-import { typescriptParser } from '../../modules/typescript-parser.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { staticName } from '../../syntax/static-name.js';
+import { parseJavaScript } from '../../analysis/project/parse.js';
+import { typescriptParser } from '../../analysis/project/typescript-parser.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { staticName } from '../../support/syntax/static-name.js';
 
 /** Whether the code at an offset applies to a file, named from the configuration's folder. Undefined if the text does not show that. */
 export type AppliesTo = (offset: number, file: string) => boolean | undefined;

@@ -1,4 +1,4 @@
-import { locationKey } from '../../analysis/line-key.js';
+import { locationKey } from '../../analysis/results/line-key.js';
 import type { Analysis, ErrorSource } from '../../analysis/result.js';
 import { profileOf, type ClientId } from '../../clients/index.js';
 import type { Operation } from '../../taxonomy/index.js';

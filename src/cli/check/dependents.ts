@@ -1,7 +1,7 @@
 /* `--dependents`. */
 import { resolve } from 'node:path';
 import { dependentTests } from '../../analysis/index.js';
-import { realPathOf } from '../../modules/file-system.js';
+import { realPathOf } from '../../analysis/project/file-system.js';
 import type { Configuration } from '../configuration.js';
 import { findFiles } from '../find-files.js';
 import { listedByGit } from '../git-files.js';

@@ -5,11 +5,11 @@
 import { dirname, join, resolve } from 'node:path';
 import jsTokens from 'js-tokens';
 import manifest from '../../../package.json' with { type: 'json' };
-import { onceByKey } from '../../cache/memoize.js';
-import { NAMESPACE } from '../../configs/index.js';
-import { foldersUpTo, namesIn, readSource } from '../../modules/file-system.js';
-import { manifestIn } from '../../modules/manifest.js';
-import { installedFolderOf } from '../../modules/packages.js';
+import { onceByKey } from '../../support/memoize.js';
+import { NAMESPACE } from '../../presets.js';
+import { foldersUpTo, namesIn, readSource } from '../../analysis/project/file-system.js';
+import { manifestIn } from '../../analysis/project/manifest.js';
+import { installedFolderOf } from '../../analysis/project/packages.js';
 import { nameOf, repositoryOf } from '../paths.js';
 import { scopesOf } from './config-scopes.js';
 import { severitiesOfPreset, type Severities } from './severities.js';

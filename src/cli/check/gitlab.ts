@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { NAMESPACE } from '../../configs/index.js';
+import { NAMESPACE } from '../../presets.js';
 import { withRecipe, type CheckResult } from './result.js';
 
 /** The reports in GitLab's code quality format. A fingerprint has no line number, so a report that moves is not a new one. */

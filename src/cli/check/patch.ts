@@ -1,6 +1,6 @@
-import { withVisibleControls } from '../../map/control-characters.js';
-import type { Paint } from '../../map/terminal.js';
-import { foldersUpTo, isInside } from '../../modules/file-system.js';
+import { withVisibleControls } from '../map/control-characters.js';
+import type { Paint } from '../map/terminal.js';
+import { foldersUpTo, isInside } from '../../analysis/project/file-system.js';
 import { nameOf, repositoryOf } from '../paths.js';
 import type { FileChange } from './fix-files.js';
 

@@ -1,7 +1,7 @@
 import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
-import { isInside } from '../../modules/file-system.js';
-import { projectRootOf } from '../../modules/project-root.js';
+import { isInside } from '../../analysis/project/file-system.js';
+import { projectRootOf } from '../../analysis/project/project-root.js';
 
 /** The file that a path leads to. A path outside of the working directory's project is judged by its own project. */
 function targetOf(path: string, cwd: string): string {

@@ -1,7 +1,7 @@
 import type { Linter } from 'eslint';
 import { reportedFindings } from '../../analysis/index.js';
 import type { Finding } from '../../analysis/result.js';
-import { readSource, realPathOf } from '../../modules/file-system.js';
+import { readSource, realPathOf } from '../../analysis/project/file-system.js';
 import type { Rule } from '../../rules/create-rule.js';
 import { rules, type RuleName } from '../../rules/index.js';
 import { errorNamedIn } from '../../rules/wording.js';

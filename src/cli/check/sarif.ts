@@ -1,6 +1,6 @@
 import type { Rule } from 'eslint';
 import manifest from '../../../package.json' with { type: 'json' };
-import { NAMESPACE } from '../../configs/index.js';
+import { NAMESPACE } from '../../presets.js';
 import plugin from '../../index.js';
 import { pageOf } from '../rule-pages.js';
 import { noteText, withRecipe, type CheckResult, type Report, type Step } from './result.js';

@@ -1,5 +1,5 @@
 /* Which rules a run of `check` turns on in each file. */
-import { presets } from '../../configs/index.js';
+import { presets } from '../../presets.js';
 import { choice } from '../options.js';
 import { ruleNamed } from '../rule-pages.js';
 import type { RuleSet, SourceFile } from '../source-file.js';

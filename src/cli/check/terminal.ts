@@ -1,7 +1,7 @@
-import { NAMESPACE } from '../../configs/index.js';
-import { withVisibleControls } from '../../map/control-characters.js';
-import type { Paint } from '../../map/terminal.js';
-import { wrapped } from '../../map/wrap.js';
+import { NAMESPACE } from '../../presets.js';
+import { withVisibleControls } from '../map/control-characters.js';
+import type { Paint } from '../map/terminal.js';
+import { wrapped } from '../map/wrap.js';
 import { textOf } from '../output.js';
 import {
   notePlace,

@@ -1,5 +1,5 @@
 /* Why a transaction was not checked, and what helps. */
-import type { Target } from '../../modules/resolver.js';
+import type { Target } from '../../analysis/project/resolver.js';
 import type { Note } from './result.js';
 
 export type Cause = Required<Pick<Note, 'reason' | 'message'>> & Pick<Note, 'setting'>;

@@ -1,17 +1,17 @@
 /* Names the transactions that a run could not check. */
 import type { FileLine } from '../../analysis/explanation.js';
 import { analysisOf } from '../../analysis/index.js';
-import { lineKeyOf, locationKey } from '../../analysis/line-key.js';
+import { lineKeyOf, locationKey } from '../../analysis/results/line-key.js';
 import type { Begin, Escape, Footprint } from '../../analysis/result.js';
-import { mayHaveUntracedBegin } from '../../map/kafka-lookalikes.js';
-import { untracedBegins } from '../../map/untraced-begins.js';
-import { scanFile } from '../../modules/file-scan.js';
-import { readSource, realPathOf } from '../../modules/file-system.js';
-import { importersOf } from '../../modules/package-index.js';
-import { hasClientDependency } from '../../modules/packages.js';
-import { projectRootOf } from '../../modules/project-root.js';
-import { resolveSpecifier } from '../../modules/resolver.js';
-import { isBarrel } from '../../modules/source-files.js';
+import { mayHaveUntracedBegin } from '../map/kafka-lookalikes.js';
+import { untracedBegins } from '../map/untraced-begins.js';
+import { scanFile } from '../../analysis/project/file-scan.js';
+import { readSource, realPathOf } from '../../analysis/project/file-system.js';
+import { importersOf } from '../../analysis/project/package-index.js';
+import { hasClientDependency } from '../../analysis/project/packages.js';
+import { projectRootOf } from '../../analysis/project/project-root.js';
+import { resolveSpecifier } from '../../analysis/project/resolver.js';
+import { isBarrel } from '../../analysis/project/source-files.js';
 import { SETTINGS_KEY, settingsOf } from '../../settings.js';
 import type { Operation } from '../../taxonomy/index.js';
 import { isComponent } from '../component-file.js';

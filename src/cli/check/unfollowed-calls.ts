@@ -3,15 +3,15 @@
  * alone is often a coincidence, so the receiver must be named after that function's file, or the name must have no other meaning.
  */
 import { join, parse } from 'node:path';
-import { locationKey } from '../../analysis/line-key.js';
+import { locationKey } from '../../analysis/results/line-key.js';
 import type { Begin } from '../../analysis/result.js';
-import type { Location } from '../../ir/instructions.js';
-import { spelledName, TRANSACTIONAL_SEND } from '../../map/kafka-lookalikes.js';
-import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../syntax/estree.js';
-import { importedFrom } from '../../syntax/imported-from.js';
-import { isFunction } from '../../syntax/node-kinds.js';
-import { calledMethod, lastNameOf } from '../../syntax/static-name.js';
-import { walk } from '../../syntax/walk.js';
+import type { Location } from '../../analysis/ir/instructions.js';
+import { spelledName, TRANSACTIONAL_SEND } from '../map/kafka-lookalikes.js';
+import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../support/syntax/estree.js';
+import { importedFrom } from '../../support/syntax/imported-from.js';
+import { isFunction } from '../../support/syntax/node-kinds.js';
+import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
+import { walk } from '../../support/syntax/walk.js';
 import { parseSourceFile, type SourceFile } from '../source-file.js';
 
 export interface UnfollowedCall {

@@ -1,7 +1,7 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../syntax/estree.js';
-import { enclosingClass, enclosingFunction } from '../syntax/enclosing.js';
-import { isFunction } from '../syntax/node-kinds.js';
-import { staticName } from '../syntax/static-name.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { enclosingClass, enclosingFunction } from '../../support/syntax/enclosing.js';
+import { isFunction } from '../../support/syntax/node-kinds.js';
+import { staticName } from '../../support/syntax/static-name.js';
 
 const keyName = (key: TSESTree.Node, computed: boolean): string | undefined =>
   staticName(key, computed) ?? (key.type === T.Identifier ? `[${key.name}]` : undefined);

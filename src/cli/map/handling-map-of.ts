@@ -1,10 +1,10 @@
 import { relative, resolve, sep } from 'node:path';
 import type { TSESLint } from '@typescript-eslint/utils';
-import { analyse, isWithoutClient, usesTypes, type FileContext } from '../analysis/index.js';
-import type { Position } from '../analysis/timeline-result.js';
-import { realPathOf } from '../modules/file-system.js';
-import { hasClientDependency } from '../modules/packages.js';
-import { projectRootOf } from '../modules/project-root.js';
+import { analyse, isWithoutClient, usesTypes, type FileContext } from '../../analysis/index.js';
+import type { Position } from '../../analysis/timeline-result.js';
+import { realPathOf } from '../../analysis/project/file-system.js';
+import { hasClientDependency } from '../../analysis/project/packages.js';
+import { projectRootOf } from '../../analysis/project/project-root.js';
 import type { HandlingMap, Place } from './handling-map.js';
 import { hasLostPath } from './layout.js';
 import { mapLimitOf } from './limits.js';

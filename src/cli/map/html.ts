@@ -1,5 +1,5 @@
-import { categoryDoc, CATEGORIES } from '../taxonomy/index.js';
-import { rules } from '../rules/index.js';
+import { categoryDoc, CATEGORIES } from '../../taxonomy/index.js';
+import { rules } from '../../rules/index.js';
 import { withVisibleControls } from './control-characters.js';
 import type {
   Cell,

@@ -1,12 +1,12 @@
 /* Judges by spelling alone whether a call belongs to a Kafka transaction. Databases spell theirs alike, so some sign of Kafka is required. */
-import { enclosingFunction } from '../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../syntax/estree.js';
-import { importedFrom } from '../syntax/imported-from.js';
-import { isFunction } from '../syntax/node-kinds.js';
-import { calledMethod, lastNameOf } from '../syntax/static-name.js';
-import { unwrapped } from '../syntax/unwrapped.js';
-import { assigneeOf } from '../syntax/usage.js';
-import { walk } from '../syntax/walk.js';
+import { enclosingFunction } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../support/syntax/estree.js';
+import { importedFrom } from '../../support/syntax/imported-from.js';
+import { isFunction } from '../../support/syntax/node-kinds.js';
+import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
+import { unwrapped } from '../../support/syntax/unwrapped.js';
+import { assigneeOf } from '../../support/syntax/usage.js';
+import { walk } from '../../support/syntax/walk.js';
 
 const BEGINS: readonly string[] = ['transaction', 'beginTransaction'];
 const SENDS: readonly string[] = ['send', 'sendBatch', 'sendOffsets', 'sendOffsetsToTransaction', 'produce'];

@@ -1,5 +1,5 @@
 /* What the terminal, Markdown and HTML formats have in common: the columns of a table, the entries of a cell, and their text. */
-import { profileOf } from '../clients/index.js';
+import { profileOf } from '../../clients/index.js';
 import type {
   Assessment,
   Cell,

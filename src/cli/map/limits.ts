@@ -1,5 +1,5 @@
 import { dirname, resolve } from 'node:path';
-import type { ReachedLimit } from '../analysis/result.js';
+import type { ReachedLimit } from '../../analysis/result.js';
 import type { MapLimit } from './handling-map.js';
 import { placeOf } from './places.js';
 

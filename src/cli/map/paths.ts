@@ -1,5 +1,5 @@
 /* Turns timelines into the paths that a cell shows. */
-import type { Position, Step, Timeline } from '../analysis/timeline-result.js';
+import type { Position, Step, Timeline } from '../../analysis/timeline-result.js';
 import { isHandled, type Failure } from './handled.js';
 import type { MapStep, Path, Place } from './handling-map.js';
 import { placeKey } from './places.js';

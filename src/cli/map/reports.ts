@@ -1,6 +1,6 @@
-import type { Finding } from '../analysis/result.js';
-import type { Rule } from '../rules/create-rule.js';
-import { rules, type RuleName } from '../rules/index.js';
+import type { Finding } from '../../analysis/result.js';
+import type { Rule } from '../../rules/create-rule.js';
+import { rules, type RuleName } from '../../rules/index.js';
 import type { HandlingMap, MapReport } from './handling-map.js';
 import { placeOf } from './places.js';
 

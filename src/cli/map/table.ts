@@ -1,15 +1,15 @@
 /* Builds the table of one transaction. A cell is wrong if a finding covers it, and right only if every path is known to handle the error. */
-import type { Finding } from '../analysis/result.js';
+import type { Finding } from '../../analysis/result.js';
 import type {
   Coverage,
   Handling,
   Position,
   RecordedCall,
   RecordedTransaction,
-} from '../analysis/timeline-result.js';
-import { profileOf } from '../clients/index.js';
-import { categoryOfVariant, type VariantTable } from '../domain/variants.js';
-import { CATEGORIES, OPERATIONS, type Category } from '../taxonomy/index.js';
+} from '../../analysis/timeline-result.js';
+import { profileOf } from '../../clients/index.js';
+import { categoryOfVariant, type VariantTable } from '../../analysis/domain/variants.js';
+import { CATEGORIES, OPERATIONS, type Category } from '../../taxonomy/index.js';
 import { functionNameAt } from './function-name.js';
 import type { Failure } from './handled.js';
 import type {

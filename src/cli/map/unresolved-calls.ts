@@ -1,7 +1,7 @@
 /* Describes the untraced begins of a file for the map and for `explain`. */
-import type { Analysis } from '../analysis/result.js';
-import { SETTINGS_KEY } from '../settings.js';
-import type { Source } from '../syntax/estree.js';
+import type { Analysis } from '../../analysis/result.js';
+import { SETTINGS_KEY } from '../../settings.js';
+import type { Source } from '../../support/syntax/estree.js';
 import type { UnresolvedCall } from './handling-map.js';
 import { placeOf, shortCode } from './places.js';
 import { untracedBegins, type UntracedBegin } from './untraced-begins.js';

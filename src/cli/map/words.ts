@@ -1,6 +1,6 @@
 /* The words and marks of a map. */
-import type { UnseenReason } from '../analysis/timeline-result.js';
-import type { Category, Operation } from '../taxonomy/index.js';
+import type { UnseenReason } from '../../analysis/timeline-result.js';
+import type { Category, Operation } from '../../taxonomy/index.js';
 import type { MapStep, OwnLine, Verdict } from './handling-map.js';
 
 type Kind = MapStep['kind'];

@@ -1,10 +1,10 @@
 /* Builds the `.catch(…)` that logs a failed abort, so that the handler around it continues with the original error. */
 import { methodsOf, type ClientId } from '../../clients/index.js';
-import { enclosingCatch, enclosingFunction } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { calledMethod } from '../../syntax/static-name.js';
-import { isGlobalName, variableNamed, variableOf } from '../../syntax/variables.js';
-import { walk } from '../../syntax/walk.js';
+import { enclosingCatch, enclosingFunction } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { calledMethod } from '../../support/syntax/static-name.js';
+import { isGlobalName, variableNamed, variableOf } from '../../support/syntax/variables.js';
+import { walk } from '../../support/syntax/walk.js';
 import type { FixContext, Source } from '../candidate.js';
 import { inserted, type Change } from './change.js';
 import { layoutOf } from './layout.js';

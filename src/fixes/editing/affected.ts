@@ -1,10 +1,10 @@
 /* The code that a change deletes, and the declarations that lose a use with it. */
-import { firstIndexWhere } from '../../first-index.js';
-import { contains, enclosingClass } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { memberName, staticName } from '../../syntax/static-name.js';
-import { isDeclaredAsExport, isParameter, variableOf } from '../../syntax/variables.js';
-import { childrenOf, nodesIn } from '../../syntax/walk.js';
+import { firstIndexWhere } from '../../support/first-index.js';
+import { contains, enclosingClass } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { memberName, staticName } from '../../support/syntax/static-name.js';
+import { isDeclaredAsExport, isParameter, variableOf } from '../../support/syntax/variables.js';
+import { childrenOf, nodesIn } from '../../support/syntax/walk.js';
 import type { Source } from '../candidate.js';
 import { isKept, namesWrittenBy, type Change } from './change.js';
 

@@ -1,6 +1,6 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { alwaysLeaves } from '../../syntax/exits.js';
-import { isFunction } from '../../syntax/node-kinds.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { alwaysLeaves } from '../../support/syntax/exits.js';
+import { isFunction } from '../../support/syntax/node-kinds.js';
 import type { Source } from '../candidate.js';
 import { removed, replaced, type Change } from './change.js';
 import { deleted, hoisted } from './removal.js';

@@ -1,5 +1,5 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { alwaysLeaves } from '../../syntax/exits.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { alwaysLeaves } from '../../support/syntax/exits.js';
 import type { Source } from '../candidate.js';
 import { inserted, replaced, type Change } from './change.js';
 import { indentAt, layoutOf } from './layout.js';

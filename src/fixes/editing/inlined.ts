@@ -1,10 +1,10 @@
-import { enclosingFunction, enclosingTry } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { alwaysLeaves, exitsOf } from '../../syntax/exits.js';
-import { isEmptyBlock, isFunction, type FunctionNode } from '../../syntax/node-kinds.js';
-import { hasOwnThis } from '../../syntax/own-this.js';
-import { discardOf } from '../../syntax/promise-chain.js';
-import { isAwaited } from '../../syntax/usage.js';
+import { enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
+import { isEmptyBlock, isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
+import { hasOwnThis } from '../../support/syntax/own-this.js';
+import { discardOf } from '../../support/syntax/promise-chain.js';
+import { isAwaited } from '../../support/syntax/usage.js';
 import type { Source } from '../candidate.js';
 import { isKept, replaced, type Change, type Edit } from './change.js';
 import { layoutOf } from './layout.js';

@@ -1,6 +1,6 @@
-import { oncePer } from '../../cache/memoize.js';
-import { AST_NODE_TYPES as T, AST_TOKEN_TYPES, type TSESTree } from '../../syntax/estree.js';
-import { walk } from '../../syntax/walk.js';
+import { oncePer } from '../../support/memoize.js';
+import { AST_NODE_TYPES as T, AST_TOKEN_TYPES, type TSESTree } from '../../support/syntax/estree.js';
+import { walk } from '../../support/syntax/walk.js';
 import type { Source } from '../candidate.js';
 import { inOrder, textOf, type Change, type Piece } from './change.js';
 

@@ -1,13 +1,13 @@
 /* Reduces a loop to one pass, which is written `do ... while (false)` until the simplifier has removed its jumps. */
-import { constantOf } from '../../syntax/constants.js';
-import { contains, enclosingFunction } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { alwaysLeaves, exitsOf } from '../../syntax/exits.js';
-import { isBoolean, type LoopNode } from '../../syntax/node-kinds.js';
-import { calledMethod } from '../../syntax/static-name.js';
-import { isWritten } from '../../syntax/usage.js';
-import { globalPathOf, resolved, usesOf, variableOf } from '../../syntax/variables.js';
-import { nodesIn } from '../../syntax/walk.js';
+import { constantOf } from '../../support/syntax/constants.js';
+import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
+import { isBoolean, type LoopNode } from '../../support/syntax/node-kinds.js';
+import { calledMethod } from '../../support/syntax/static-name.js';
+import { isWritten } from '../../support/syntax/usage.js';
+import { globalPathOf, resolved, usesOf, variableOf } from '../../support/syntax/variables.js';
+import { nodesIn } from '../../support/syntax/walk.js';
 import type { Source } from '../candidate.js';
 import { inserted, replaced, type Change } from './change.js';
 import { indentAt, layoutOf } from './layout.js';

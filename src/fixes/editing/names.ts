@@ -1,9 +1,9 @@
-import { contains } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import type { FunctionNode } from '../../syntax/node-kinds.js';
-import { parametersOf } from '../../syntax/parameters.js';
-import { lastNameOf } from '../../syntax/static-name.js';
-import { nodesIn, someNode, walk } from '../../syntax/walk.js';
+import { contains } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import type { FunctionNode } from '../../support/syntax/node-kinds.js';
+import { parametersOf } from '../../support/syntax/parameters.js';
+import { lastNameOf } from '../../support/syntax/static-name.js';
+import { nodesIn, someNode, walk } from '../../support/syntax/walk.js';
 import type { Source } from '../candidate.js';
 import { inserted, replaced, type Change, type Edit } from './change.js';
 

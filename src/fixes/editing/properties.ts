@@ -1,5 +1,5 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { staticName } from '../../syntax/static-name.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { staticName } from '../../support/syntax/static-name.js';
 import type { Source } from '../candidate.js';
 import { inserted, type Change } from './change.js';
 import { isFirstOnLine, lineBreakAt } from './layout.js';

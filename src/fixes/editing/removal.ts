@@ -1,9 +1,9 @@
 /* Removes a statement, or the construct around some statements. */
-import { contains } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { isEmptyBlock, type Handler } from '../../syntax/node-kinds.js';
-import { calledMethod } from '../../syntax/static-name.js';
-import { nodesIn } from '../../syntax/walk.js';
+import { contains } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { isEmptyBlock, type Handler } from '../../support/syntax/node-kinds.js';
+import { calledMethod } from '../../support/syntax/static-name.js';
+import { nodesIn } from '../../support/syntax/walk.js';
 import type { Source } from '../candidate.js';
 import { removed, replaced, type Change, type Edit } from './change.js';
 import { indentAt, moved, trimmed } from './layout.js';

@@ -1,10 +1,15 @@
-import { enclosingCatch } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { alwaysLeaves, exitsOf, isJump } from '../../syntax/exits.js';
-import { listedErrorsOf } from '../../syntax/listed-errors.js';
-import { isAbsentValue, isEmptyBlock, isHandler, type FunctionNode } from '../../syntax/node-kinds.js';
-import { chainEnd, discardOf, rejectionHandlerOf } from '../../syntax/promise-chain.js';
-import { unwrapped } from '../../syntax/unwrapped.js';
+import { enclosingCatch } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { alwaysLeaves, exitsOf, isJump } from '../../support/syntax/exits.js';
+import { listedErrorsOf } from '../../support/syntax/listed-errors.js';
+import {
+  isAbsentValue,
+  isEmptyBlock,
+  isHandler,
+  type FunctionNode,
+} from '../../support/syntax/node-kinds.js';
+import { chainEnd, discardOf, rejectionHandlerOf } from '../../support/syntax/promise-chain.js';
+import { unwrapped } from '../../support/syntax/unwrapped.js';
 import { ASSUMES_ABORT, SAFE } from '../applicability.js';
 import { limited, type Candidate, type FixContext, type Source } from '../candidate.js';
 import { canBeGuarded } from '../preconditions/after-abort.js';

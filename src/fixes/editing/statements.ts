@@ -1,6 +1,6 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { isFunction, type FunctionNode } from '../../syntax/node-kinds.js';
-import { wrapped } from '../../syntax/unwrapped.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
+import { wrapped } from '../../support/syntax/unwrapped.js';
 import type { Source } from '../candidate.js';
 import { inserted, isKept, removed, replaced, type Change, type Edit, type Piece } from './change.js';
 import { indentAt, isFirstOnLine, layoutOf, lineStart, moved } from './layout.js';

@@ -1,12 +1,12 @@
 /* Removes the imports, counters and helpers that a change leaves unused. */
-import { contains, enclosingFunction } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { referencesTo } from '../../syntax/function-references.js';
-import { isFunction, type FunctionNode } from '../../syntax/node-kinds.js';
-import { parametersOf } from '../../syntax/parameters.js';
-import { discardOf } from '../../syntax/promise-chain.js';
-import { isCalled, isWritten } from '../../syntax/usage.js';
-import { isParameter } from '../../syntax/variables.js';
+import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { referencesTo } from '../../support/syntax/function-references.js';
+import { isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
+import { parametersOf } from '../../support/syntax/parameters.js';
+import { discardOf } from '../../support/syntax/promise-chain.js';
+import { isCalled, isWritten } from '../../support/syntax/usage.js';
+import { isParameter } from '../../support/syntax/variables.js';
 import type { FixContext, Source } from '../candidate.js';
 import { doesOnly } from '../effects.js';
 import { isPureModule, loadedModuleOf, loaderOf } from '../preconditions/modules.js';

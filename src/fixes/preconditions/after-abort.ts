@@ -3,13 +3,13 @@
  * run. A fix that skips or guards the abort makes it run for records that may be committed. These checks decide whether that is
  * harmless.
  */
-import { contains, enclosingCatch } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { exitsOf, isJump } from '../../syntax/exits.js';
-import { isFunction } from '../../syntax/node-kinds.js';
-import { calledMethod, lastNameOf } from '../../syntax/static-name.js';
-import { unwrapped } from '../../syntax/unwrapped.js';
-import { isParameter } from '../../syntax/variables.js';
+import { contains, enclosingCatch } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { exitsOf, isJump } from '../../support/syntax/exits.js';
+import { isFunction } from '../../support/syntax/node-kinds.js';
+import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
+import { unwrapped } from '../../support/syntax/unwrapped.js';
+import { isParameter } from '../../support/syntax/variables.js';
 import type { FixContext, Source } from '../candidate.js';
 import { namesIn } from '../editing/names.js';
 import { bodyOf, statementsAfter, statementsBefore, type StatementList } from '../editing/statements.js';

@@ -1,15 +1,15 @@
 /* Who may call the code of a finding. A fix is checked against the callers in its own file only. */
-import { oncePer } from '../../cache/memoize.js';
-import { contains, enclosingFunction, topLevelOf } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { referencesTo } from '../../syntax/function-references.js';
-import { isFunction, type FunctionNode } from '../../syntax/node-kinds.js';
-import { parametersOf } from '../../syntax/parameters.js';
-import { calledMethod, lastNameOf } from '../../syntax/static-name.js';
-import { unwrapped } from '../../syntax/unwrapped.js';
-import { isCalled } from '../../syntax/usage.js';
-import { resolved, variableOf } from '../../syntax/variables.js';
-import { nodesIn } from '../../syntax/walk.js';
+import { oncePer } from '../../support/memoize.js';
+import { contains, enclosingFunction, topLevelOf } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { referencesTo } from '../../support/syntax/function-references.js';
+import { isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
+import { parametersOf } from '../../support/syntax/parameters.js';
+import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
+import { unwrapped } from '../../support/syntax/unwrapped.js';
+import { isCalled } from '../../support/syntax/usage.js';
+import { resolved, variableOf } from '../../support/syntax/variables.js';
+import { nodesIn } from '../../support/syntax/walk.js';
 import { OTHER_FILES_CALL, SAFE, type Applicability } from '../applicability.js';
 import type { FixContext, Source } from '../candidate.js';
 import { isCommonJsExport } from '../verification/relevant-text.js';

@@ -1,5 +1,5 @@
 /* A change must not leave a comment that no longer holds. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import type { Source } from '../candidate.js';
 import { nodesTouchedBy } from '../editing/affected.js';
 import { isKept, type Change } from '../editing/change.js';

@@ -1,8 +1,8 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { referencesTo } from '../../syntax/function-references.js';
-import { isFunction } from '../../syntax/node-kinds.js';
-import { calledMethod, staticName } from '../../syntax/static-name.js';
-import { wrapped } from '../../syntax/unwrapped.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { referencesTo } from '../../support/syntax/function-references.js';
+import { isFunction } from '../../support/syntax/node-kinds.js';
+import { calledMethod, staticName } from '../../support/syntax/static-name.js';
+import { wrapped } from '../../support/syntax/unwrapped.js';
 import type { Source } from '../candidate.js';
 
 /** For `handle.bind(this)`, the `bind` call. For any other reference to a function, the reference itself. */

@@ -2,11 +2,11 @@
  * Decides whether code can throw errors that do not come from the Kafka client. A handler that swallows those may be deliberate,
  * for example to skip a malformed record.
  */
-import { contains, enclosingCatch, enclosingFunction } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { calledMethod, lastNameOf } from '../../syntax/static-name.js';
-import { unwrapped, wrapped } from '../../syntax/unwrapped.js';
-import { isCalled } from '../../syntax/usage.js';
+import { contains, enclosingCatch, enclosingFunction } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
+import { unwrapped, wrapped } from '../../support/syntax/unwrapped.js';
+import { isCalled } from '../../support/syntax/usage.js';
 import {
   globalPathOf,
   initialiserOf,
@@ -14,7 +14,7 @@ import {
   isReassigned,
   resolved,
   variableOf,
-} from '../../syntax/variables.js';
+} from '../../support/syntax/variables.js';
 import type { FixContext } from '../candidate.js';
 import { isConsumerCallback } from './consumers.js';
 import { directOperationsAt, isPromiseCall, reaches } from '../calls.js';

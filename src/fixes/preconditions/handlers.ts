@@ -5,15 +5,15 @@ import {
   enclosingFunction,
   enclosingTry,
   isInLoop,
-} from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { alwaysLeaves, exitsOf, type Exit } from '../../syntax/exits.js';
-import type { Handler } from '../../syntax/node-kinds.js';
-import { parametersOf } from '../../syntax/parameters.js';
-import { lastNameOf } from '../../syntax/static-name.js';
-import { isAddedTo, isAwaited } from '../../syntax/usage.js';
-import { isParameter, resolved, variableOf } from '../../syntax/variables.js';
-import { someNode } from '../../syntax/walk.js';
+} from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { alwaysLeaves, exitsOf, type Exit } from '../../support/syntax/exits.js';
+import type { Handler } from '../../support/syntax/node-kinds.js';
+import { parametersOf } from '../../support/syntax/parameters.js';
+import { lastNameOf } from '../../support/syntax/static-name.js';
+import { isAddedTo, isAwaited } from '../../support/syntax/usage.js';
+import { isParameter, resolved, variableOf } from '../../support/syntax/variables.js';
+import { someNode } from '../../support/syntax/walk.js';
 import {
   DELIBERATE,
   NEEDS_RESTART,

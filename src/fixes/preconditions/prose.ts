@@ -1,5 +1,5 @@
 /* What comments and messages tell their readers. This can withhold a change or add to its description; it never shows that a change is safe. */
-import type { TSESTree } from '../../syntax/estree.js';
+import type { TSESTree } from '../../support/syntax/estree.js';
 import type { Source } from '../candidate.js';
 import { enclosingStatement } from '../editing/statements.js';
 

@@ -2,16 +2,21 @@
  * Follows a new exception through the file. It does no harm if every path ends in a handler, or leaves a function that already rethrows.
  * Otherwise a caller may not await it, and an unhandled rejection ends the process.
  */
-import { enclosingFunction, enclosingTry } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { exitsOf } from '../../syntax/exits.js';
-import { declaredFunction, referencesTo } from '../../syntax/function-references.js';
-import { isHandler, isLoop, type FunctionNode } from '../../syntax/node-kinds.js';
-import { parametersOf } from '../../syntax/parameters.js';
-import { discardOf, isChainCall, nextInChain, rejectionHandlerOf } from '../../syntax/promise-chain.js';
-import { calledMethod, lastNameOf } from '../../syntax/static-name.js';
-import { wrapped } from '../../syntax/unwrapped.js';
-import { globalPathOf, variableOf } from '../../syntax/variables.js';
+import { enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { exitsOf } from '../../support/syntax/exits.js';
+import { declaredFunction, referencesTo } from '../../support/syntax/function-references.js';
+import { isHandler, isLoop, type FunctionNode } from '../../support/syntax/node-kinds.js';
+import { parametersOf } from '../../support/syntax/parameters.js';
+import {
+  discardOf,
+  isChainCall,
+  nextInChain,
+  rejectionHandlerOf,
+} from '../../support/syntax/promise-chain.js';
+import { calledMethod, lastNameOf } from '../../support/syntax/static-name.js';
+import { wrapped } from '../../support/syntax/unwrapped.js';
+import { globalPathOf, variableOf } from '../../support/syntax/variables.js';
 import {
   ENDS_SCRIPT,
   hasReason,

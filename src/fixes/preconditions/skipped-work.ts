@@ -1,6 +1,6 @@
 /* The work that a new exception would skip on its way out of a function. */
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { isFunction, isLoop } from '../../syntax/node-kinds.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { isFunction, isLoop } from '../../support/syntax/node-kinds.js';
 import { operationsIn, performs } from '../calls.js';
 import type { FixContext } from '../candidate.js';
 import { siblingsAfter } from '../editing/statements.js';

@@ -1,7 +1,7 @@
 /* Removes a retry that cannot run, because the test before it is never true. */
 import type { Decision } from '../../analysis/result.js';
-import { contains } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import { contains } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { directOperationsAt } from '../calls.js';
 import type { FixContext } from '../candidate.js';
 import { decided, withoutTest, type Removal } from '../editing/dead-branch.js';

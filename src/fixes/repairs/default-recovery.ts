@@ -1,14 +1,14 @@
 /* Sends unknown errors to the recovery that a handler has for other application-recoverable errors. */
 import type { Finding } from '../../analysis/result.js';
-import { contains, enclosingCatch } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { alwaysLeaves, exitsOf } from '../../syntax/exits.js';
-import { isHandler, isText, type Handler } from '../../syntax/node-kinds.js';
-import { lastNameOf } from '../../syntax/static-name.js';
-import { wrapped } from '../../syntax/unwrapped.js';
-import { isAddedTo } from '../../syntax/usage.js';
-import { resolved, usesOf } from '../../syntax/variables.js';
-import { nodesIn } from '../../syntax/walk.js';
+import { contains, enclosingCatch } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
+import { isHandler, isText, type Handler } from '../../support/syntax/node-kinds.js';
+import { lastNameOf } from '../../support/syntax/static-name.js';
+import { wrapped } from '../../support/syntax/unwrapped.js';
+import { isAddedTo } from '../../support/syntax/usage.js';
+import { resolved, usesOf } from '../../support/syntax/variables.js';
+import { nodesIn } from '../../support/syntax/walk.js';
 import {
   CLOSES_IN_USE,
   IN_DOUBT,

@@ -1,13 +1,18 @@
 /* Removes a second send or abort from a handler. The call is replaced by what would happen if it failed too. */
-import { contains, enclosingCatch, enclosingFunction, enclosingTry } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { exitsOf } from '../../syntax/exits.js';
-import { declaredFunction } from '../../syntax/function-references.js';
-import { isFunction, isHandler, type Handler } from '../../syntax/node-kinds.js';
-import { discardOf, isChainCall, nextInChain, rejectionHandlerOf } from '../../syntax/promise-chain.js';
-import { assigneeOf, isCalled, isWritten } from '../../syntax/usage.js';
-import { globalPathOf, isParameter, usesOf, variableOf } from '../../syntax/variables.js';
-import { nodesIn } from '../../syntax/walk.js';
+import { contains, enclosingCatch, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { exitsOf } from '../../support/syntax/exits.js';
+import { declaredFunction } from '../../support/syntax/function-references.js';
+import { isFunction, isHandler, type Handler } from '../../support/syntax/node-kinds.js';
+import {
+  discardOf,
+  isChainCall,
+  nextInChain,
+  rejectionHandlerOf,
+} from '../../support/syntax/promise-chain.js';
+import { assigneeOf, isCalled, isWritten } from '../../support/syntax/usage.js';
+import { globalPathOf, isParameter, usesOf, variableOf } from '../../support/syntax/variables.js';
+import { nodesIn } from '../../support/syntax/walk.js';
 import type { FixContext } from '../candidate.js';
 import { replaced, type Edit } from '../editing/change.js';
 import { isTested } from '../editing/dead-branch.js';

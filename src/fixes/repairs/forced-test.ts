@@ -1,11 +1,11 @@
 /* Replaces a test in a handler with `true` or `false`. The simplifier then removes the branch that cannot run. */
-import { contains, enclosingFunction } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { alwaysLeaves, exitsOf } from '../../syntax/exits.js';
-import type { Handler } from '../../syntax/node-kinds.js';
-import { lastNameOf } from '../../syntax/static-name.js';
-import { usesOf } from '../../syntax/variables.js';
-import { nodesIn } from '../../syntax/walk.js';
+import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
+import type { Handler } from '../../support/syntax/node-kinds.js';
+import { lastNameOf } from '../../support/syntax/static-name.js';
+import { usesOf } from '../../support/syntax/variables.js';
+import { nodesIn } from '../../support/syntax/walk.js';
 import { RUNS_RECOVERY, SAFE, weakest } from '../applicability.js';
 import type { FixContext, Source } from '../candidate.js';
 import { replaced, type Edit } from '../editing/change.js';

@@ -1,8 +1,8 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { exitsOf } from '../../syntax/exits.js';
-import { isLoop, type Handler } from '../../syntax/node-kinds.js';
-import { isAwaited } from '../../syntax/usage.js';
-import { usesOf } from '../../syntax/variables.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { exitsOf } from '../../support/syntax/exits.js';
+import { isLoop, type Handler } from '../../support/syntax/node-kinds.js';
+import { isAwaited } from '../../support/syntax/usage.js';
+import { usesOf } from '../../support/syntax/variables.js';
 import {
   KEEPS_COMMENT,
   MENTIONS_RETRY,

@@ -1,13 +1,13 @@
 /* Removes a retry loop. Its body runs once, and a failure is handled as that of the last attempt was. */
-import { constantOf } from '../../syntax/constants.js';
-import { contains, enclosingFunction } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { alwaysLeaves, exitsOf, isJump } from '../../syntax/exits.js';
-import type { LoopNode } from '../../syntax/node-kinds.js';
-import { wrapped } from '../../syntax/unwrapped.js';
-import { isWritten } from '../../syntax/usage.js';
-import { usesOf } from '../../syntax/variables.js';
-import { nodesIn } from '../../syntax/walk.js';
+import { constantOf } from '../../support/syntax/constants.js';
+import { contains, enclosingFunction } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { alwaysLeaves, exitsOf, isJump } from '../../support/syntax/exits.js';
+import type { LoopNode } from '../../support/syntax/node-kinds.js';
+import { wrapped } from '../../support/syntax/unwrapped.js';
+import { isWritten } from '../../support/syntax/usage.js';
+import { usesOf } from '../../support/syntax/variables.js';
+import { nodesIn } from '../../support/syntax/walk.js';
 import type { FixContext, Source } from '../candidate.js';
 import { inserted, removed, replaced, spanOf, type Change, type Piece } from '../editing/change.js';
 import { indentAt, layoutOf, moved } from '../editing/layout.js';

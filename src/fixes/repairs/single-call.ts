@@ -1,14 +1,14 @@
 /* Removes a retry helper: `await pRetry(() => send())` becomes `await send()`. */
-import { contains } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { exitsOf } from '../../syntax/exits.js';
-import { declaredFunction } from '../../syntax/function-references.js';
-import { isFunction, type FunctionNode } from '../../syntax/node-kinds.js';
-import { chainEnd, discardOf, isChainCall, rejectionHandlerOf } from '../../syntax/promise-chain.js';
-import { unwrapped } from '../../syntax/unwrapped.js';
-import { isCalled, isWritten } from '../../syntax/usage.js';
-import { isParameter, resolved, usesOf, variableOf } from '../../syntax/variables.js';
-import { nodesIn } from '../../syntax/walk.js';
+import { contains } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { exitsOf } from '../../support/syntax/exits.js';
+import { declaredFunction } from '../../support/syntax/function-references.js';
+import { isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
+import { chainEnd, discardOf, isChainCall, rejectionHandlerOf } from '../../support/syntax/promise-chain.js';
+import { unwrapped } from '../../support/syntax/unwrapped.js';
+import { isCalled, isWritten } from '../../support/syntax/usage.js';
+import { isParameter, resolved, usesOf, variableOf } from '../../support/syntax/variables.js';
+import { nodesIn } from '../../support/syntax/walk.js';
 import { HELPER_DOES_MORE, OTHER_SHAPE, SAFE, weakest, type Applicability } from '../applicability.js';
 import type { FixContext, Source } from '../candidate.js';
 import { replaced, type Edit } from '../editing/change.js';

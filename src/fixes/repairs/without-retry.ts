@@ -1,8 +1,8 @@
-import { contains } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T } from '../../syntax/estree.js';
-import { isHandler, isLoop } from '../../syntax/node-kinds.js';
-import { isParameter } from '../../syntax/variables.js';
-import { nodesIn } from '../../syntax/walk.js';
+import { contains } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T } from '../../support/syntax/estree.js';
+import { isHandler, isLoop } from '../../support/syntax/node-kinds.js';
+import { isParameter } from '../../support/syntax/variables.js';
+import { nodesIn } from '../../support/syntax/walk.js';
 import { limited, type FixContext, type Unnamed } from '../candidate.js';
 import { attemptOf } from '../preconditions/handlers.js';
 import { withoutSecondCall } from './failed-call.js';

@@ -1,8 +1,8 @@
-import { contains, enclosingFunction, enclosingTry } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { alwaysLeaves } from '../../syntax/exits.js';
-import { unwrapped } from '../../syntax/unwrapped.js';
-import { globalPathOf } from '../../syntax/variables.js';
+import { contains, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { alwaysLeaves } from '../../support/syntax/exits.js';
+import { unwrapped } from '../../support/syntax/unwrapped.js';
+import { globalPathOf } from '../../support/syntax/variables.js';
 import { SAFE, STILL_OPEN } from '../applicability.js';
 import { limited, type Candidate, type FixContext } from '../candidate.js';
 import { guardOf, hasAbortMethod } from '../editing/abort-guard.js';

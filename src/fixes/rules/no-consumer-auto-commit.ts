@@ -1,7 +1,7 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import type { Finding } from '../../analysis/result.js';
 import type { ClientId } from '../../clients/index.js';
-import { isDeclaredAsExport, resolved, variableOf } from '../../syntax/variables.js';
+import { isDeclaredAsExport, resolved, variableOf } from '../../support/syntax/variables.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { replaced } from '../editing/change.js';
 import { appendedProperty, propertyNamed } from '../editing/properties.js';

@@ -1,10 +1,10 @@
 import { membersOf, type ErrorVariant } from '../../clients/index.js';
-import { variantsIn, variantTable } from '../../domain/variants.js';
-import { isAlternative } from '../../syntax/alternatives.js';
-import { closeNames } from '../../syntax/close-names.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { lastNameOf, memberName } from '../../syntax/static-name.js';
-import { variableOf } from '../../syntax/variables.js';
+import { variantsIn, variantTable } from '../../analysis/domain/variants.js';
+import { isAlternative } from '../../support/syntax/alternatives.js';
+import { closeNames } from '../../support/syntax/close-names.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { lastNameOf, memberName } from '../../support/syntax/static-name.js';
+import { variableOf } from '../../support/syntax/variables.js';
 import { isRowId, rowByProtocolCode, rowByProtocolName, type RowId } from '../../taxonomy/index.js';
 import { weakest } from '../applicability.js';
 import { safetyForOtherFiles } from '../preconditions/callers.js';

@@ -1,15 +1,15 @@
-import { enclosingCatch, enclosingFunction, enclosingTry } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { isFunction } from '../../syntax/node-kinds.js';
+import { enclosingCatch, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { isFunction } from '../../support/syntax/node-kinds.js';
 import {
   chainEnd,
   discardOf,
   isChainCall,
   nextInChain,
   rejectionHandlerOf,
-} from '../../syntax/promise-chain.js';
-import { calledMethod } from '../../syntax/static-name.js';
-import { isGlobalName } from '../../syntax/variables.js';
+} from '../../support/syntax/promise-chain.js';
+import { calledMethod } from '../../support/syntax/static-name.js';
+import { isGlobalName } from '../../support/syntax/variables.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { guarded } from '../editing/abort-guard.js';
 import { inserted, replaced, type Change } from '../editing/change.js';

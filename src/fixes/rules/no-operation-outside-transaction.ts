@@ -1,9 +1,9 @@
-import { AST_NODE_TYPES as T } from '../../syntax/estree.js';
+import { AST_NODE_TYPES as T } from '../../support/syntax/estree.js';
 import { methodsOf } from '../../clients/index.js';
-import { memberName } from '../../syntax/static-name.js';
-import { unwrapped } from '../../syntax/unwrapped.js';
-import { assigneeOf } from '../../syntax/usage.js';
-import { variableNamed, variableOf } from '../../syntax/variables.js';
+import { memberName } from '../../support/syntax/static-name.js';
+import { unwrapped } from '../../support/syntax/unwrapped.js';
+import { assigneeOf } from '../../support/syntax/usage.js';
+import { variableNamed, variableOf } from '../../support/syntax/variables.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { replaced } from '../editing/change.js';
 

@@ -1,5 +1,5 @@
-import { AST_NODE_TYPES as T } from '../../syntax/estree.js';
-import { globalPathOf } from '../../syntax/variables.js';
+import { AST_NODE_TYPES as T } from '../../support/syntax/estree.js';
+import { globalPathOf } from '../../support/syntax/variables.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { inTurn } from '../editing/in-turn.js';
 import { awaitingStatement } from '../editing/statements.js';

@@ -1,5 +1,5 @@
-import { enclosingCatch } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T } from '../../syntax/estree.js';
+import { enclosingCatch } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T } from '../../support/syntax/estree.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { guarded } from '../editing/abort-guard.js';
 import { awaitingStatement } from '../editing/statements.js';

@@ -1,9 +1,9 @@
-import { enclosingFunction } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T } from '../../syntax/estree.js';
-import { isAbsentValue, isFunction, type FunctionNode } from '../../syntax/node-kinds.js';
-import { parametersOf } from '../../syntax/parameters.js';
-import { chainEnd, discardOf, rejectionHandlerOf } from '../../syntax/promise-chain.js';
-import { isGlobalName, variableOf } from '../../syntax/variables.js';
+import { enclosingFunction } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T } from '../../support/syntax/estree.js';
+import { isAbsentValue, isFunction, type FunctionNode } from '../../support/syntax/node-kinds.js';
+import { parametersOf } from '../../support/syntax/parameters.js';
+import { chainEnd, discardOf, rejectionHandlerOf } from '../../support/syntax/promise-chain.js';
+import { isGlobalName, variableOf } from '../../support/syntax/variables.js';
 import { alternatives, named, type Candidate, type FixContext } from '../candidate.js';
 import { inserted, replaced } from '../editing/change.js';
 import { endingWith, rethrown } from '../editing/rethrow.js';

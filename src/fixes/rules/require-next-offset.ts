@@ -1,14 +1,20 @@
 import { profileOf } from '../../clients/index.js';
-import { constantOf } from '../../syntax/constants.js';
-import { contains, enclosingCatch } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { referencesTo } from '../../syntax/function-references.js';
-import { isFunction } from '../../syntax/node-kinds.js';
-import { parametersOf } from '../../syntax/parameters.js';
-import { calledMethod, lastNameOf, memberName } from '../../syntax/static-name.js';
-import { unwrapped } from '../../syntax/unwrapped.js';
-import { isCalled } from '../../syntax/usage.js';
-import { initialiserOf, isGlobalName, isReassigned, resolved, variableOf } from '../../syntax/variables.js';
+import { constantOf } from '../../support/syntax/constants.js';
+import { contains, enclosingCatch } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { referencesTo } from '../../support/syntax/function-references.js';
+import { isFunction } from '../../support/syntax/node-kinds.js';
+import { parametersOf } from '../../support/syntax/parameters.js';
+import { calledMethod, lastNameOf, memberName } from '../../support/syntax/static-name.js';
+import { unwrapped } from '../../support/syntax/unwrapped.js';
+import { isCalled } from '../../support/syntax/usage.js';
+import {
+  initialiserOf,
+  isGlobalName,
+  isReassigned,
+  resolved,
+  variableOf,
+} from '../../support/syntax/variables.js';
 import { MAY_BE_NEXT, SAFE } from '../applicability.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { inserted, replaced, type Piece } from '../editing/change.js';

@@ -1,10 +1,10 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { profileOf } from '../../clients/index.js';
-import { contains, enclosingCatch, enclosingFunction, enclosingTry } from '../../syntax/enclosing.js';
-import { exitsOf, type Exit } from '../../syntax/exits.js';
-import { unwrapped } from '../../syntax/unwrapped.js';
-import { variableOf } from '../../syntax/variables.js';
-import { walk } from '../../syntax/walk.js';
+import { contains, enclosingCatch, enclosingFunction, enclosingTry } from '../../support/syntax/enclosing.js';
+import { exitsOf, type Exit } from '../../support/syntax/exits.js';
+import { unwrapped } from '../../support/syntax/unwrapped.js';
+import { variableOf } from '../../support/syntax/variables.js';
+import { walk } from '../../support/syntax/walk.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { guardOf, hasAbortMethod } from '../editing/abort-guard.js';
 import { inserted, replaced, type Change } from '../editing/change.js';

@@ -1,6 +1,6 @@
-import { AST_NODE_TYPES as T } from '../../syntax/estree.js';
+import { AST_NODE_TYPES as T } from '../../support/syntax/estree.js';
 import { methodsOf, typeOf } from '../../clients/index.js';
-import { unwrapped } from '../../syntax/unwrapped.js';
+import { unwrapped } from '../../support/syntax/unwrapped.js';
 import type { Candidate, FixContext } from '../candidate.js';
 import { replaced } from '../editing/change.js';
 

@@ -1,9 +1,9 @@
-import { constantOf } from '../../syntax/constants.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { isAbsentValue } from '../../syntax/node-kinds.js';
-import { lastNameOf } from '../../syntax/static-name.js';
-import { isParameter, resolved, variableOf } from '../../syntax/variables.js';
-import { someNode } from '../../syntax/walk.js';
+import { constantOf } from '../../support/syntax/constants.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { isAbsentValue } from '../../support/syntax/node-kinds.js';
+import { lastNameOf } from '../../support/syntax/static-name.js';
+import { isParameter, resolved, variableOf } from '../../support/syntax/variables.js';
+import { someNode } from '../../support/syntax/walk.js';
 import type { Candidate, FixContext, Source } from '../candidate.js';
 import { replaced } from '../editing/change.js';
 import { appendedProperty, propertyNamed } from '../editing/properties.js';

@@ -1,6 +1,6 @@
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { alwaysLeaves, exitsOf, isJump } from '../../syntax/exits.js';
-import { isHandler } from '../../syntax/node-kinds.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { alwaysLeaves, exitsOf, isJump } from '../../support/syntax/exits.js';
+import { isHandler } from '../../support/syntax/node-kinds.js';
 import type { FixContext } from '../candidate.js';
 import { siblingsAfter, statementsBefore } from '../editing/statements.js';
 import { doesOnly, mayDo } from '../effects.js';

@@ -1,4 +1,4 @@
-import type { TSESTree } from '../../syntax/estree.js';
+import type { TSESTree } from '../../support/syntax/estree.js';
 import type { FixContext, Source } from '../candidate.js';
 import {
   ChangedText,

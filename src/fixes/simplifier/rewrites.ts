@@ -1,13 +1,13 @@
 /* The steps of the simplifier. Each keeps the meaning of the program, and needs only its tree and scopes. */
-import { constantOf } from '../../syntax/constants.js';
-import { enclosingFunction } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { alwaysLeaves, exitsOf, isJump } from '../../syntax/exits.js';
-import { isBoolean, isEmptyBlock, isFunction, isHandler, isLoop } from '../../syntax/node-kinds.js';
-import { discardOf, isChainCall } from '../../syntax/promise-chain.js';
-import { isWritten } from '../../syntax/usage.js';
-import { globalPathOf, usesOf } from '../../syntax/variables.js';
-import { nodesIn } from '../../syntax/walk.js';
+import { constantOf } from '../../support/syntax/constants.js';
+import { enclosingFunction } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { alwaysLeaves, exitsOf, isJump } from '../../support/syntax/exits.js';
+import { isBoolean, isEmptyBlock, isFunction, isHandler, isLoop } from '../../support/syntax/node-kinds.js';
+import { discardOf, isChainCall } from '../../support/syntax/promise-chain.js';
+import { isWritten } from '../../support/syntax/usage.js';
+import { globalPathOf, usesOf } from '../../support/syntax/variables.js';
+import { nodesIn } from '../../support/syntax/walk.js';
 import type { Source } from '../candidate.js';
 import { inserted, removed, replaced, spanOf, type Change, type Piece } from '../editing/change.js';
 import { decided, isTested, withoutItem, withoutTest, type IsPure } from '../editing/dead-branch.js';

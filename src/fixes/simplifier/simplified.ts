@@ -2,10 +2,10 @@
  * Cleans up after an edit, by applying rewrites until none applies. A rewrite that was already possible before the edit is
  * skipped, so unrelated code stays as its author wrote it.
  */
-import { contains, enclosingFunction, topLevelOf } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { isBoolean, isEmptyBlock, isLoop } from '../../syntax/node-kinds.js';
-import { nodesIn } from '../../syntax/walk.js';
+import { contains, enclosingFunction, topLevelOf } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { isBoolean, isEmptyBlock, isLoop } from '../../support/syntax/node-kinds.js';
+import { nodesIn } from '../../support/syntax/walk.js';
 import type { FixContext } from '../candidate.js';
 import { removed, spanOf, type Change } from '../editing/change.js';
 import { isTested } from '../editing/dead-branch.js';

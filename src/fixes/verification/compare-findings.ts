@@ -1,8 +1,8 @@
 /* Compares the findings before and after a change. */
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { Analysis, Finding } from '../../analysis/result.js';
-import { oncePer } from '../../cache/memoize.js';
-import type { FindingKind } from '../../checks/finding-kind.js';
+import { oncePer } from '../../support/memoize.js';
+import type { FindingKind } from '../../analysis/checks/finding-kind.js';
 import type { ChangedText, ToOld } from '../editing/change.js';
 
 interface Comparison {

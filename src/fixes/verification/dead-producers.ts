@@ -1,11 +1,11 @@
 /* If a fix removes the last report about a broken producer that the program keeps, it becomes an editor fix that says so. */
 import type { Analysis, EntryPoint, Finding } from '../../analysis/result.js';
-import type { FindingKind } from '../../checks/finding-kind.js';
+import type { FindingKind } from '../../analysis/checks/finding-kind.js';
 import { breaksOnFailedEnd } from '../../clients/possible-clients.js';
-import { contains, enclosingClass } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { lastNameOf } from '../../syntax/static-name.js';
-import { someNode } from '../../syntax/walk.js';
+import { contains, enclosingClass } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { lastNameOf } from '../../support/syntax/static-name.js';
+import { someNode } from '../../support/syntax/walk.js';
 import { KEPT_PRODUCER, SAFE, type Applicability } from '../applicability.js';
 import type { Source } from '../candidate.js';
 import { isConsumerCallback } from '../preconditions/consumers.js';

@@ -1,10 +1,10 @@
 /* Compares what becomes of a producer that an error has broken, before and after a change. */
 import type { Analysis, EntryPoint, ErrorOutcome, Fate, Finding } from '../../analysis/result.js';
-import { oncePer } from '../../cache/memoize.js';
+import { oncePer } from '../../support/memoize.js';
 import { profileOf } from '../../clients/index.js';
 import { breaksOnFailedEnd, breaksOnFailedSend } from '../../clients/possible-clients.js';
-import { firstIndexWhere } from '../../first-index.js';
-import type { TSESTree } from '../../syntax/estree.js';
+import { firstIndexWhere } from '../../support/first-index.js';
+import type { TSESTree } from '../../support/syntax/estree.js';
 import { categoryOf, isCanonicalName } from '../../taxonomy/index.js';
 import {
   CALLERS_PRODUCER,

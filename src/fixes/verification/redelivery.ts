@@ -4,8 +4,8 @@
  */
 import type { EntryPoint, Finding } from '../../analysis/result.js';
 import { breaksOnFailedSend } from '../../clients/possible-clients.js';
-import { enclosingTry } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T } from '../../syntax/estree.js';
+import { enclosingTry } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T } from '../../support/syntax/estree.js';
 import { DOUBLES_RECORD, safeIf, type Applicability } from '../applicability.js';
 import type { Source } from '../candidate.js';
 import type { ToOld } from '../editing/change.js';

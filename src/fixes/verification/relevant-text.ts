@@ -1,10 +1,10 @@
 import type { Analysis } from '../../analysis/result.js';
-import { oncePer } from '../../cache/memoize.js';
-import { topLevelOf } from '../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../syntax/estree.js';
-import { isFunction } from '../../syntax/node-kinds.js';
-import { isAddedTo } from '../../syntax/usage.js';
-import { reachableFrom } from '../../work-list.js';
+import { oncePer } from '../../support/memoize.js';
+import { topLevelOf } from '../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
+import { isFunction } from '../../support/syntax/node-kinds.js';
+import { isAddedTo } from '../../support/syntax/usage.js';
+import { reachableFrom } from '../../support/work-list.js';
 import type { Source } from '../candidate.js';
 import { ChangedText, namesWrittenBy, replaced, type Change } from '../editing/change.js';
 

@@ -1,8 +1,8 @@
 import { extname } from 'node:path';
 import type { TSESLint } from '@typescript-eslint/utils';
-import { linterClasses } from '../../modules/linter.js';
-import { typescriptParser } from '../../modules/typescript-parser.js';
-import { childrenOf, walk } from '../../syntax/walk.js';
+import { linterClasses } from '../../analysis/project/linter.js';
+import { typescriptParser } from '../../analysis/project/typescript-parser.js';
+import { childrenOf, walk } from '../../support/syntax/walk.js';
 import type { Context, Source } from '../candidate.js';
 
 /** Parser options that refer to a project on disk. A changed text belongs to none. */

@@ -4,9 +4,9 @@
  */
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { Analysis, EntryPoint } from '../../analysis/result.js';
-import { oncePer } from '../../cache/memoize.js';
-import type { FindingKind } from '../../checks/finding-kind.js';
-import { reachableFrom } from '../../work-list.js';
+import { oncePer } from '../../support/memoize.js';
+import type { FindingKind } from '../../analysis/checks/finding-kind.js';
+import { reachableFrom } from '../../support/work-list.js';
 import type { Proposal, Source } from '../candidate.js';
 
 /** The part of a file that is analysed again. */

@@ -1,9 +1,9 @@
 /* Checks of a changed text that need no analysis. */
-import { AST_NODE_TYPES as T } from '../../syntax/estree.js';
-import { oncePer } from '../../cache/memoize.js';
-import { topLevelOf } from '../../syntax/enclosing.js';
-import { alwaysLeaves } from '../../syntax/exits.js';
-import { walk } from '../../syntax/walk.js';
+import { AST_NODE_TYPES as T } from '../../support/syntax/estree.js';
+import { oncePer } from '../../support/memoize.js';
+import { topLevelOf } from '../../support/syntax/enclosing.js';
+import { alwaysLeaves } from '../../support/syntax/exits.js';
+import { walk } from '../../support/syntax/walk.js';
 import type { Source } from '../candidate.js';
 import type { ChangedText } from '../editing/change.js';
 import { isFirstOnLine, lineStart } from '../editing/layout.js';

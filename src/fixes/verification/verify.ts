@@ -3,8 +3,8 @@
  */
 import { analyse, usesTypes } from '../../analysis/index.js';
 import type { Analysis, EntryPoint } from '../../analysis/result.js';
-import { oncePer } from '../../cache/memoize.js';
-import type { FindingKind } from '../../checks/finding-kind.js';
+import { oncePer } from '../../support/memoize.js';
+import type { FindingKind } from '../../analysis/checks/finding-kind.js';
 import {
   NEEDS_REVIEW,
   SAFE,

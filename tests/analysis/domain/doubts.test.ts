@@ -7,8 +7,8 @@ import {
   subsumes,
   withDoubt,
   type Doubt,
-} from '../../src/domain/doubts.js';
-import type { Site } from '../../src/domain/sites.js';
+} from '../../../src/analysis/domain/doubts.js';
+import type { Site } from '../../../src/analysis/domain/sites.js';
 import { newSite } from './new-site.js';
 
 const [a, b] = [newSite(), newSite()];

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Reason, withDoubt } from '../../src/domain/doubts.js';
+import { Reason, withDoubt } from '../../../src/analysis/domain/doubts.js';
 import {
   joinErrors,
   newError,
@@ -8,8 +8,8 @@ import {
   type ErrorRecord,
   type Fault,
   type Reaction,
-} from '../../src/domain/errors.js';
-import { Values } from '../../src/domain/values.js';
+} from '../../../src/analysis/domain/errors.js';
+import { Values } from '../../../src/analysis/domain/values.js';
 import { newSite } from './new-site.js';
 
 const [site, test] = [newSite(), newSite()];

@@ -1,8 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { cell, heapObject, withField } from '../../src/domain/heap.js';
-import { collectGarbage, digest, reachable, sharedAddresses } from '../../src/domain/reachability.js';
-import { State } from '../../src/domain/state.js';
-import { Values, type Value } from '../../src/domain/values.js';
+import { cell, heapObject, withField } from '../../../src/analysis/domain/heap.js';
+import {
+  collectGarbage,
+  digest,
+  reachable,
+  sharedAddresses,
+} from '../../../src/analysis/domain/reachability.js';
+import { State } from '../../../src/analysis/domain/state.js';
+import { Values, type Value } from '../../../src/analysis/domain/values.js';
 import { newSite } from './new-site.js';
 
 const values = new Values();

@@ -1,13 +1,13 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { analyse } from '../../src/analysis/index.js';
-import { newError, OWN_ERROR, type ErrorRecord } from '../../src/domain/errors.js';
-import { assertValidState } from '../../src/domain/invariants.js';
-import { newSession, type Session } from '../../src/domain/sessions.js';
-import { State } from '../../src/domain/state.js';
-import { Values } from '../../src/domain/values.js';
-import { variantTable } from '../../src/domain/variants.js';
-import { KAFKA_MODULE } from '../modules/project.js';
-import { sourceOf } from '../source-of.js';
+import { analyse } from '../../../src/analysis/index.js';
+import { newError, OWN_ERROR, type ErrorRecord } from '../../../src/analysis/domain/errors.js';
+import { assertValidState } from '../../../src/analysis/domain/invariants.js';
+import { newSession, type Session } from '../../../src/analysis/domain/sessions.js';
+import { State } from '../../../src/analysis/domain/state.js';
+import { Values } from '../../../src/analysis/domain/values.js';
+import { variantTable } from '../../../src/analysis/domain/variants.js';
+import { KAFKA_MODULE } from '../project/project.js';
+import { sourceOf } from '../../source-of.js';
 import { newSite } from './new-site.js';
 
 const site = newSite();

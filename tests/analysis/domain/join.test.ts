@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { Reason, withDoubt } from '../../src/domain/doubts.js';
-import { OWN_ERROR } from '../../src/domain/errors.js';
-import { heapObject } from '../../src/domain/heap.js';
-import { StateSet } from '../../src/domain/join.js';
-import { newSession, type Session } from '../../src/domain/sessions.js';
-import { State } from '../../src/domain/state.js';
-import { Values, type Value } from '../../src/domain/values.js';
+import { Reason, withDoubt } from '../../../src/analysis/domain/doubts.js';
+import { OWN_ERROR } from '../../../src/analysis/domain/errors.js';
+import { heapObject } from '../../../src/analysis/domain/heap.js';
+import { StateSet } from '../../../src/analysis/domain/join.js';
+import { newSession, type Session } from '../../../src/analysis/domain/sessions.js';
+import { State } from '../../../src/analysis/domain/state.js';
+import { Values, type Value } from '../../../src/analysis/domain/values.js';
 import { newSite } from './new-site.js';
 
 const values = new Values();

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
-import type { IrModule } from '../../src/ir/instructions.js';
-import { lowerModule } from '../../src/ir/lower.js';
-import { printFunction, printModule } from '../../src/ir/print.js';
-import { sourceOf } from '../source-of.js';
+import type { IrModule } from '../../../src/analysis/ir/instructions.js';
+import { lowerModule } from '../../../src/analysis/ir/lower.js';
+import { printFunction, printModule } from '../../../src/analysis/ir/print.js';
+import { sourceOf } from '../../source-of.js';
 
 const lowered = (text: string): IrModule =>
   lowerModule({ file: 'text.ts', text, ast: sourceOf(text, 'text.ts').ast });
 
-/** The IR of the functions of a text, without its top level. Update the snapshots with `npx vitest run tests/ir -u`. */
+/** The IR of the functions of a text, without its top level. Update the snapshots with `npx vitest run tests/analysis/ir -u`. */
 function irOf(text: string): string {
   const module = lowered(text);
   return module.functions

@@ -1,8 +1,8 @@
 /* Services behind a container, a context or a base class: each mistake is reported in its file, or else named as unchecked. */
 import { describe, expect, it } from 'vitest';
-import { checked } from '../cli/checked.js';
-import { project } from '../cli/project.js';
-import { ATOMICALLY, KAFKA_MODULE, MANIFEST, NEW_PRODUCER } from '../modules/project.js';
+import { checked } from '../../cli/checked.js';
+import { project } from '../../cli/project.js';
+import { ATOMICALLY, KAFKA_MODULE, MANIFEST, NEW_PRODUCER } from '../project/project.js';
 
 async function results(files: Record<string, string>): Promise<string[]> {
   const { reports, notes, errors } = await checked(

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../analysis/twins.js';
-import { MANIFEST, TestProject } from '../modules/project.js';
+import { HERE, itTellsApart, KAFKAJS, transaction, twins } from '../twins.js';
+import { MANIFEST, TestProject } from '../project/project.js';
 
 const SERVICE = `${KAFKAJS}
 import express from 'express';

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ESLint } from 'eslint';
 import { describe, expect, it } from 'vitest';
-import plugin from '../../src/index.js';
-import { blocksUnder } from '../rule-documents.js';
+import plugin from '../../../src/index.js';
+import { blocksUnder } from '../../rule-documents.js';
 import { ATOMICALLY, caller, KAFKA_MODULE, TestProject } from './project.js';
 
 const HELPER = `import { producer } from './kafka.js'; export ${ATOMICALLY}`;
@@ -49,11 +49,11 @@ describe('fingerprint()', () => {
 });
 
 describe('--cache, after a helper has changed', () => {
-  const page = readFileSync(join(import.meta.dirname, '../../docs/integrations.md'), 'utf8');
+  const page = readFileSync(join(import.meta.dirname, '../../../docs/integrations.md'), 'utf8');
   const recipe = (blocksUnder(page, 'The cache')[0]?.code ?? '')
     .replace(
       "'eslint-plugin-kafka-transactions'",
-      JSON.stringify(pathToFileURL(join(import.meta.dirname, '../../src/index.ts'))),
+      JSON.stringify(pathToFileURL(join(import.meta.dirname, '../../../src/index.ts'))),
     )
     .replace("'eslint/config'", JSON.stringify(import.meta.resolve('eslint/config')));
 

@@ -4,9 +4,9 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { ESLint } from 'eslint';
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import plugin from '../../src/index.js';
-import { noteLint, observed, refresh } from '../../src/modules/epoch.js';
-import { invoked } from '../cli/invoked.js';
+import plugin from '../../../src/index.js';
+import { noteLint, observed, refresh } from '../../../src/analysis/project/epoch.js';
+import { invoked } from '../../cli/invoked.js';
 import { ATOMICALLY, caller, FLOATING, KAFKA_MODULE, MANIFEST, TestProject, type Files } from './project.js';
 
 const json = JSON.stringify;

@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { ATOMICALLY, caller, KAFKA_MODULE, mistake, TestProject } from './project.js';
 
 const require = createRequire(import.meta.url);
-const commonJs = require.resolve('../../dist/index.cjs');
+const commonJs = require.resolve('../../../dist/index.cjs');
 const esModule = pathToFileURL(join(dirname(commonJs), 'index.js')).href;
 const binOf = (name: string, file: string): string =>
   join(dirname(require.resolve(`${name}/package.json`)), 'bin', file);

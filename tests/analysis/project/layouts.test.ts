@@ -2,12 +2,12 @@ import { mkdirSync, symlinkSync } from 'node:fs';
 import { dirname, relative, sep } from 'node:path';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
-import { lowerModule } from '../../src/ir/lower.js';
-import { refresh } from '../../src/modules/epoch.js';
-import { projectRootOf } from '../../src/modules/project-root.js';
-import { unresolvedImportsOf } from '../../src/modules/project.js';
-import { resolveSpecifier } from '../../src/modules/resolver.js';
-import { sourceOf } from '../source-of.js';
+import { lowerModule } from '../../../src/analysis/ir/lower.js';
+import { refresh } from '../../../src/analysis/project/epoch.js';
+import { projectRootOf } from '../../../src/analysis/project/project-root.js';
+import { unresolvedImportsOf } from '../../../src/analysis/project/project.js';
+import { resolveSpecifier } from '../../../src/analysis/project/resolver.js';
+import { sourceOf } from '../../source-of.js';
 import { TestProject } from './project.js';
 
 /** An object is written as JSON, and `-> path` is a symbolic link. */

@@ -4,8 +4,8 @@ import { dirname, join } from 'node:path';
 import * as parser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { onTestFinished } from 'vitest';
-import plugin from '../../src/index.js';
-import type { KafkaTransactionsSettings } from '../../src/settings.js';
+import plugin from '../../../src/index.js';
+import type { KafkaTransactionsSettings } from '../../../src/settings.js';
 
 export type Files = Readonly<Record<string, string | Uint8Array>>;
 

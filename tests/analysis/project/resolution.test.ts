@@ -134,7 +134,7 @@ describe('an imported producer is found through', () => {
     ],
     [
       'a tsconfig baseUrl',
-      from('src/kafka'),
+      from('src/analysis/kafka'),
       { ...KAFKA, 'tsconfig.json': json({ compilerOptions: { baseUrl: '.' } }) },
     ],
     [

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { codeOf } from '../../src/modules/scan.js';
+import { codeOf } from '../../../src/analysis/project/scan.js';
 
 describe('the code of a text', () => {
   it.each([

@@ -2,9 +2,9 @@
 import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { expect, it } from 'vitest';
-import { asOneRun } from '../../src/modules/epoch.js';
-import { labelledPrograms } from '../labelled-programs.js';
-import { ATOMICALLY, KAFKA_MODULE, TestProject } from '../modules/project.js';
+import { asOneRun } from '../../../src/analysis/project/epoch.js';
+import { labelledPrograms } from '../../labelled-programs.js';
+import { ATOMICALLY, KAFKA_MODULE, TestProject } from '../project/project.js';
 import { lostFindings } from './lost-findings.js';
 
 function lostIn(cwd: string): Promise<string[]> {
@@ -26,7 +26,7 @@ it('the labelled programs lose no finding', async () => {
 it.each(['order-service', 'enrichment-pipeline', 'monorepo'])(
   'the example %s loses no finding',
   async (name) => {
-    expect(await lostIn(join(import.meta.dirname, '../../examples', name))).toEqual([]);
+    expect(await lostIn(join(import.meta.dirname, '../../../examples', name))).toEqual([]);
   },
 );
 

@@ -1,16 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { parseForESLint } from '@typescript-eslint/parser';
-import { analyseSource } from '../../src/analysis/analyse.js';
-import { analysisOf, skipReasonOf } from '../../src/analysis/index.js';
-import type { Analysis } from '../../src/analysis/result.js';
-import { importersOf } from '../../src/modules/package-index.js';
-import type { Parser } from '../../src/modules/parse.js';
-import { projectRootOf } from '../../src/modules/project-root.js';
-import type { SkipReason } from '../../src/selection/plan.js';
-import { reachesKafka } from '../../src/selection/roots.js';
-import { NO_SETTINGS } from '../../src/settings.js';
-import { reachableFrom } from '../../src/work-list.js';
-import { sourceOf } from '../source-of.js';
+import { analyseSource } from '../../../src/analysis/analyse.js';
+import { analysisOf, skipReasonOf } from '../../../src/analysis/index.js';
+import type { Analysis } from '../../../src/analysis/result.js';
+import { importersOf } from '../../../src/analysis/project/package-index.js';
+import type { Parser } from '../../../src/analysis/project/parse.js';
+import { projectRootOf } from '../../../src/analysis/project/project-root.js';
+import type { SkipReason } from '../../../src/analysis/selection/plan.js';
+import { reachesKafka } from '../../../src/analysis/selection/roots.js';
+import { NO_SETTINGS } from '../../../src/settings.js';
+import { reachableFrom } from '../../../src/support/work-list.js';
+import { sourceOf } from '../../source-of.js';
 
 const parser = { parseForESLint } as Parser;
 

@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs';
 import type { TSESLint } from '@typescript-eslint/utils';
 import { Linter } from 'eslint';
 import { describe, expect, it } from 'vitest';
-import { SKIP_REASONS } from '../../src/selection/plan.js';
-import { runnerSource } from '../runner/runners.js';
-import { skipReasonOf } from '../../src/analysis/index.js';
-import type { KafkaTransactionsSettings } from '../../src/settings.js';
-import { ATOMICALLY, caller, KAFKA_MODULE, mistake, MISTAKE, TestProject } from '../modules/project.js';
+import { SKIP_REASONS } from '../../../src/analysis/selection/plan.js';
+import { runnerSource } from '../../runner/runners.js';
+import { skipReasonOf } from '../../../src/analysis/index.js';
+import type { KafkaTransactionsSettings } from '../../../src/settings.js';
+import { ATOMICALLY, caller, KAFKA_MODULE, mistake, MISTAKE, TestProject } from '../project/project.js';
 
 const WRONG = mistake(KAFKA_MODULE);
 

@@ -1,9 +1,9 @@
 /* Files that send, and begin no transaction themselves. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { skipReasonOf } from '../../src/analysis/index.js';
-import { ATOMICALLY, KAFKA_MODULE, MANIFEST, TestProject, type Files } from '../modules/project.js';
-import { sourceOf } from '../source-of.js';
+import { skipReasonOf } from '../../../src/analysis/index.js';
+import { ATOMICALLY, KAFKA_MODULE, MANIFEST, TestProject, type Files } from '../project/project.js';
+import { sourceOf } from '../../source-of.js';
 import { lostFindings } from './lost-findings.js';
 
 const RETRY = ['no-transactional-send-retry'];

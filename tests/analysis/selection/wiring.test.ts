@@ -1,8 +1,8 @@
 /* Code that is handed its publisher is checked in its own file. */
 import { describe, expect, it } from 'vitest';
 import { rmSync } from 'node:fs';
-import { refresh } from '../../src/modules/epoch.js';
-import { fingerprint } from '../../src/selection/fingerprint.js';
+import { refresh } from '../../../src/analysis/project/epoch.js';
+import { fingerprint } from '../../../src/analysis/selection/fingerprint.js';
 import {
   ATOMICALLY,
   FLOATING,
@@ -10,7 +10,7 @@ import {
   NEW_PRODUCER,
   TestProject,
   type Files,
-} from '../modules/project.js';
+} from '../project/project.js';
 
 const RETRY = ['no-transactional-send-retry'];
 const ADAPTER = `${KAFKA_MODULE}\nexport ${ATOMICALLY}`;

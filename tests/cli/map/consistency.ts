@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
-import type { HandlingMap, MapReport } from '../../src/map/handling-map.js';
-import { isAboutHandling } from '../../src/map/reports.js';
-import { rules } from '../../src/rules/index.js';
-import type { Report } from '../lint.js';
+import type { HandlingMap, MapReport } from '../../../src/cli/map/handling-map.js';
+import { isAboutHandling } from '../../../src/cli/map/reports.js';
+import { rules } from '../../../src/rules/index.js';
+import type { Report } from '../../lint.js';
 
 const handlingRules = new Set<string>(
   Object.values(rules)

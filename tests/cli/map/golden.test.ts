@@ -1,19 +1,19 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { terminalText } from '../../src/map/terminal.js';
+import { terminalText } from '../../../src/cli/map/terminal.js';
 import { expectConsistent } from './consistency.js';
 import { lintedAndMapped } from './map-of.js';
 
-const root = path.resolve(import.meta.dirname, '../..');
+const root = path.resolve(import.meta.dirname, '../../..');
 
-/** Each folder of programs, and the folder of their expected maps. Update those with `npx vitest run tests/map/golden.test.ts -u`. */
+/** Each folder of programs, and the folder of their expected maps. Update those with `npx vitest run tests/cli/map/golden.test.ts -u`. */
 const FOLDERS = {
   'examples/order-service/src/correct': 'order-service/correct',
   'examples/order-service/src/mistakes': 'order-service/mistakes',
   'examples/enrichment-pipeline/src/correct': 'enrichment-pipeline/correct',
   'examples/enrichment-pipeline/src/mistakes': 'enrichment-pipeline/mistakes',
-  'tests/map/programs': 'programs',
+  'tests/cli/map/programs': 'programs',
 };
 
 // The programs of this folder end in .txt, which keeps them out of the project's own type check and lint.

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import type { HandlingMap } from '../../src/map/handling-map.js';
-import { handlingMapOf } from '../../src/map/handling-map-of.js';
-import { SETTINGS_KEY, type KafkaTransactionsSettings } from '../../src/settings.js';
-import { lastSource, lint, type Report } from '../lint.js';
+import type { HandlingMap } from '../../../src/cli/map/handling-map.js';
+import { handlingMapOf } from '../../../src/cli/map/handling-map-of.js';
+import { SETTINGS_KEY, type KafkaTransactionsSettings } from '../../../src/settings.js';
+import { lastSource, lint, type Report } from '../../lint.js';
 
-const root = path.resolve(import.meta.dirname, '../..');
+const root = path.resolve(import.meta.dirname, '../../..');
 
 /** The reports of a program and its map, from one parse. */
 export function lintedAndMapped(

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { mapPages } from '../../scripts/docs/map-pictures.js';
-import { OPERATIONS } from '../../src/taxonomy/index.js';
-import { stepWords, STEP_KINDS } from '../../src/map/words.js';
+import { mapPages } from '../../../scripts/docs/map-pictures.js';
+import { OPERATIONS } from '../../../src/taxonomy/index.js';
+import { stepWords, STEP_KINDS } from '../../../src/cli/map/words.js';
 
-const root = path.resolve(import.meta.dirname, '../..');
+const root = path.resolve(import.meta.dirname, '../../..');
 const imageOf = (name: string): string => readFileSync(path.join(root, 'docs/images', name), 'utf8');
 
 describe('the pictures of the map (run npm run docs:pictures to update them)', () => {

@@ -1,5 +1,5 @@
 import type { CallStyle, ClientId, ErrorVariant } from '../../../src/clients/index.js';
-import { variantTable } from '../../../src/domain/variants.js';
+import { variantTable } from '../../../src/analysis/domain/variants.js';
 import type { Operation } from '../../../src/taxonomy/index.js';
 import { errorOf } from '../fakes/error-of.js';
 import { effectOf, type Effect } from '../invariants.js';

@@ -1,4 +1,4 @@
-import { onceByKey } from '../../../src/cache/memoize.js';
+import { onceByKey } from '../../../src/support/memoize.js';
 import type { BackEnd } from '../back-end.js';
 import { endStorages } from '../storage.js';
 import { fakeConfluent } from './confluent.js';

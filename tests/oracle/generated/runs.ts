@@ -1,5 +1,5 @@
 /* The runs of a generated program: every combination of its inputs, with every error that it can distinguish. */
-import { variantTable } from '../../../src/domain/variants.js';
+import { variantTable } from '../../../src/analysis/domain/variants.js';
 import { explore, type Exploration, type Plan } from '../comparison/explore.js';
 import { byEffect, groupsOf, RAISING, type Groups } from '../comparison/groups.js';
 import { reactionTo } from '../fakes/reaction.js';

@@ -1,4 +1,4 @@
-import type { FindingKind } from '../../../src/checks/finding-kind.js';
+import type { FindingKind } from '../../../src/analysis/checks/finding-kind.js';
 import type { Invariant } from '../invariants.js';
 
 /** What a suggestion leaves to the author. */

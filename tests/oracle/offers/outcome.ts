@@ -1,6 +1,6 @@
 import { diffChars } from 'diff';
 import type { Analysis, Finding } from '../../../src/analysis/result.js';
-import type { FindingKind } from '../../../src/checks/finding-kind.js';
+import type { FindingKind } from '../../../src/analysis/checks/finding-kind.js';
 import { rules } from '../../../src/rules/index.js';
 import type { Offer } from './offers.js';
 

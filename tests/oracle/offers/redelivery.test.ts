@@ -1,7 +1,7 @@
 /* Consumers whose callback is called again when it throws. No change may make one commit its output twice. */
 import { describe, expect, it } from 'vitest';
 import type { ErrorVariant } from '../../../src/clients/index.js';
-import { variantTable } from '../../../src/domain/variants.js';
+import { variantTable } from '../../../src/analysis/domain/variants.js';
 import { messagesOf } from '../../lint.js';
 import { fakes } from '../fakes/index.js';
 import { dialectOf } from '../generated/dialects/index.js';

@@ -1,10 +1,10 @@
 /* Leaves the commit where it is, so that the handler still gets its errors, and makes the abort depend on a condition. */
 import type { Finding } from '../../../analysis/result.js';
-import { contains, enclosingCatch, enclosingTry } from '../../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../../syntax/estree.js';
-import { alwaysLeaves, exitsOf } from '../../../syntax/exits.js';
-import { chainEnd, discardOf, rejectionHandlerOf } from '../../../syntax/promise-chain.js';
-import { lastNameOf } from '../../../syntax/static-name.js';
+import { contains, enclosingCatch, enclosingTry } from '../../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estree.js';
+import { alwaysLeaves, exitsOf } from '../../../support/syntax/exits.js';
+import { chainEnd, discardOf, rejectionHandlerOf } from '../../../support/syntax/promise-chain.js';
+import { lastNameOf } from '../../../support/syntax/static-name.js';
 import { ASSUMES_ABORT, LOGS_ABORT_ERROR, SAFE } from '../../applicability.js';
 import { limited, type Candidate, type FixContext, type Source } from '../../candidate.js';
 import { guarded } from '../../editing/abort-guard.js';

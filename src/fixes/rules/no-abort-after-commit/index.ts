@@ -1,9 +1,14 @@
 import { profileOf } from '../../../clients/index.js';
-import { contains, enclosingCatch, enclosingFunction, enclosingTry } from '../../../syntax/enclosing.js';
-import { AST_NODE_TYPES as T, type TSESTree } from '../../../syntax/estree.js';
-import { isFunction, isHandler } from '../../../syntax/node-kinds.js';
-import { discardOf, nextInChain, rejectionHandlerOf } from '../../../syntax/promise-chain.js';
-import { lastNameOf } from '../../../syntax/static-name.js';
+import {
+  contains,
+  enclosingCatch,
+  enclosingFunction,
+  enclosingTry,
+} from '../../../support/syntax/enclosing.js';
+import { AST_NODE_TYPES as T, type TSESTree } from '../../../support/syntax/estree.js';
+import { isFunction, isHandler } from '../../../support/syntax/node-kinds.js';
+import { discardOf, nextInChain, rejectionHandlerOf } from '../../../support/syntax/promise-chain.js';
+import { lastNameOf } from '../../../support/syntax/static-name.js';
 import {
   DOUBLES_RECORD,
   IN_DOUBT,

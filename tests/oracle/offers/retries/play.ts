@@ -1,6 +1,6 @@
 /* Runs a generated retry, and lists what it does. */
 import { promisify } from 'node:util';
-import { variantTable } from '../../../../src/domain/variants.js';
+import { variantTable } from '../../../../src/analysis/domain/variants.js';
 import type { Operation } from '../../../../src/taxonomy/index.js';
 import { errorOf } from '../../fakes/error-of.js';
 import { fakes } from '../../fakes/index.js';

@@ -2,7 +2,7 @@
 import path from 'node:path';
 import type { CheckResult } from '../../../../src/cli/check/result.js';
 import { invoked } from '../../../cli/invoked.js';
-import { TestProject } from '../../../modules/project.js';
+import { TestProject } from '../../../analysis/project/project.js';
 import type { Service } from './grammar.js';
 import type { Tier } from './promises.js';
 

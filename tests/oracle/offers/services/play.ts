@@ -1,5 +1,5 @@
 /* Runs a service through a scenario, under a supervisor that restarts it unless it has a successor. */
-import { onceByKey } from '../../../../src/cache/memoize.js';
+import { onceByKey } from '../../../../src/support/memoize.js';
 import type { BackEnd } from '../../back-end.js';
 import { REAL } from '../../fakes/error-of.js';
 import { isReadAgain } from '../../fakes/kafkajs.js';

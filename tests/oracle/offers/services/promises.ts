@@ -1,5 +1,5 @@
 /* Holds a change to the promise of its tier, by comparing two runs of each scenario. */
-import { oncePer } from '../../../../src/cache/memoize.js';
+import { oncePer } from '../../../../src/support/memoize.js';
 import type { Service } from './grammar.js';
 import { play, type Answer, type Result } from './play.js';
 import { scenariosFor, type Scenario } from './scenarios.js';
