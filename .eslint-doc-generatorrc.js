@@ -1,6 +1,7 @@
 import '@oxc-node/core/register';
 import { format, resolveConfig } from 'prettier';
 
+const { withErrorTable } = await import('./scripts/docs/mistake-errors.js');
 const { withRecipeLinks } = await import('./scripts/docs/recipe-links.js');
 
 /** @type {import('eslint-doc-generator').GenerateOptions} */
@@ -16,7 +17,7 @@ export default {
     'recommended-type-checked-legacy',
   ],
   postprocess: async (content, path) =>
-    format(withRecipeLinks(content), {
+    format(withErrorTable(withRecipeLinks(content), path), {
       ...(await resolveConfig(path)),
       parser: 'markdown',
     }),

@@ -67,7 +67,7 @@ describe.each(all)('the rule %s', (name, rule) => {
           'fixes/exit',
           'analysis/never-true',
           'analysis/late-calls',
-          'models/races',
+          'analysis/models/races',
         ].map((file) => path.join(root, `tests/${file}.test.ts`)),
       )
       .filter((file) => existsSync(file))

@@ -1,5 +1,5 @@
 /* Where a client's error does not take the category of its row. Everywhere else the taxonomy decides. */
-import type { Category, RowId } from '../taxonomy/index.js';
+import { categoryOf, type Category, type Operation, type RowId } from '../taxonomy/index.js';
 import { LIBRDKAFKA_CODES } from './codes/librdkafka.js';
 import type { ClientId, ErrorVariant } from './profile.js';
 
@@ -68,3 +68,8 @@ export const overrideOf = (client: ClientId, { row, layers }: ErrorVariant): Cat
       (rows?.some((id) => id === row) ?? true) &&
       (field === undefined || layers[0].fields[field[0]] === field[1]),
   );
+
+/** The category of an error that a client raises: that of its row, unless the client has an override. */
+export const categoryOfError = (client: ClientId, variant: ErrorVariant, operation: Operation): Category =>
+  overrideOf(client, variant)?.category ??
+  categoryOf(variant.row === 'local' ? 'unknown' : variant.row, operation);

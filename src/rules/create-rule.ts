@@ -1,11 +1,12 @@
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 import { analysisOf, isWithoutClient, reportedFindings, switchOn } from '../analysis/index.js';
-import type { Finding } from '../analysis/result.js';
+import type { Finding, NamedError } from '../analysis/result.js';
 import type { FindingKind } from '../analysis/checks/finding-kind.js';
 import { documentationUrl } from '../documentation-url.js';
 import type { Candidate, FixContext } from '../fixes/candidate.js';
 import { offersFor, type Offer } from '../fixes/offers.js';
-import { wordsOf } from './wording.js';
+import type { Category } from '../taxonomy/index.js';
+import { exampleOf, wordsOf } from './wording.js';
 
 /** What a rule says of itself in its documentation. */
 export interface RuleDocs {
@@ -26,6 +27,8 @@ const filledIn = (template: string, data: Readonly<Record<string, string>> = {})
 /** A finding in a rule's words. */
 export interface Message<MessageIds extends string> {
   readonly messageId: MessageIds;
+  /** The categories from which `{{error}}` takes its example, if the finding has such an error. */
+  readonly about?: readonly Category[] | undefined;
   /** Placeholders beside those of {@link wordsOf}, or in their place. */
   readonly data?: Readonly<Record<string, string>>;
 }
@@ -49,6 +52,8 @@ export type Rule = TSESLint.RuleModule<string, readonly [], RuleDocs> & {
   readonly kinds: readonly FindingKind[];
   /** The message of a finding of these kinds, with its words filled in. */
   readonly text: (finding: Finding) => string;
+  /** The error that this message names, if it names one. */
+  readonly namedError: (finding: Finding) => NamedError | undefined;
   /** What the report of a finding has offered. ESLint's messages do not carry the tiers. */
   readonly offerFor?: (finding: Finding) => Offer<string> | undefined;
   /** What the autofix of a finding does, in the words of a suggestion. */
@@ -67,10 +72,13 @@ export function createRule<MessageIds extends string>({
   candidates,
 }: RuleParts<MessageIds>): Rule {
   const templates = { ...meta.messages, remote: REMOTE };
-  const messageOf = (finding: Finding): Required<Message<MessageIds | 'remote'>> => {
+  const ownMessageOf = (finding: Finding): Message<MessageIds> => {
     const id = finding.detail.replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
-    const { messageId, data: own } = message(finding, id in meta.messages ? (id as MessageIds) : undefined);
-    const data = { ...wordsOf(finding), ...own };
+    return message(finding, id in meta.messages ? (id as MessageIds) : undefined);
+  };
+  const messageOf = (finding: Finding): Required<Omit<Message<MessageIds | 'remote'>, 'about'>> => {
+    const { messageId, about, data: own } = ownMessageOf(finding);
+    const data = { ...wordsOf(finding, about), ...own };
     if (!finding.remote) return { messageId, data };
     const { file, line } = finding.remote;
     const text = filledIn(templates[messageId], data);
@@ -115,6 +123,10 @@ export function createRule<MessageIds extends string>({
       };
     },
     kinds,
+    namedError(finding) {
+      const { messageId, about } = ownMessageOf(finding);
+      return templates[messageId].includes('{{error}}') ? exampleOf(finding, about)?.error : undefined;
+    },
     offerFor: (finding) => made.get(finding),
     fixText: (finding) => {
       const description = made.get(finding)?.description;

@@ -2,8 +2,8 @@ import type { Finding } from '../analysis/result.js';
 import { profileOf } from '../clients/index.js';
 import { breaksOnFailedEnd } from '../clients/possible-clients.js';
 import { abortHandling } from '../fixes/rules/no-abortable-handling-around-abort.js';
+import { leavesProducerUsable, REPEATED_ABORT } from '../taxonomy/index.js';
 import { createRule } from './create-rule.js';
-import { wordsOf } from './wording.js';
 
 function messageIdOf({
   kind,
@@ -25,10 +25,8 @@ export const noAbortableHandlingAroundAbort = createRule({
     },
     fixable: 'code',
     messages: {
-      abortableTest:
-        'This checks the error from {{call}} for `{{spelling}}`, but KIP-1050 rules out producer-abortable errors from an abort. Remove the branch and {{recover}}.',
-      sharedTest:
-        'This passes the error from {{call}} to a check for `{{spelling}}`, but KIP-1050 rules out producer-abortable errors from an abort. {{Recover}} instead.',
+      abortableTest: `This checks the error from {{call}} for \`{{spelling}}\`, but KIP-1050 rules out ${REPEATED_ABORT.neverRaised} errors from an abort. Remove the branch and {{recover}}.`,
+      sharedTest: `This passes the error from {{call}} to a check for \`{{spelling}}\`, but KIP-1050 rules out ${REPEATED_ABORT.neverRaised} errors from an abort. {{Recover}} instead.`,
       again:
         'This repeats {{call}} even after {{error}}. Retry an abort only after a timeout; otherwise {{recover}}.',
       anyClient: 'This repeats {{call}} even after {{error}}. Abort once, and {{recover}} if that fails.',
@@ -43,13 +41,9 @@ export const noAbortableHandlingAroundAbort = createRule({
   kinds: ['abortable-test', 'abort-loop'],
   message(finding) {
     const messageId = messageIdOf(finding);
-    return {
-      messageId,
-      data: wordsOf(
-        finding,
-        messageId === 'again' || messageId === 'anyClient' ? 'application-recoverable' : undefined,
-      ),
-    };
+    // The example shows best why a second abort is useless if it is an error that no abort can repair.
+    const about = REPEATED_ABORT.categories.filter((category) => !leavesProducerUsable(category));
+    return messageId === 'again' || messageId === 'anyClient' ? { messageId, about } : { messageId };
   },
   candidates: abortHandling,
 });

@@ -24,12 +24,12 @@ export const noDefunctProducerReuse = createRule({
   },
   kinds: ['defunct-reuse'],
   message(finding) {
-    const words = wordsOf(finding, 'application-recoverable');
+    const about = ['application-recoverable'] as const;
     if (finding.detail === 'factory') return { messageId: 'factory' };
-    if (finding.detail === 'failed-abort') return { messageId: 'failedAbort', data: words };
+    if (finding.detail === 'failed-abort') return { messageId: 'failedAbort' };
     if (finding.detail !== 'next-call')
-      return { messageId: finding.detail === 'pooled' ? 'pooled' : 'reused', data: words };
+      return { messageId: finding.detail === 'pooled' ? 'pooled' : 'reused', about };
     // The message of a remote finding already ends with a place in that file.
-    return { messageId: 'nextCall', data: finding.remote ? { ...words, call: words.method } : words };
+    return { messageId: 'nextCall', about, data: finding.remote ? { call: wordsOf(finding).method } : {} };
   },
 });

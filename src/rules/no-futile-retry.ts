@@ -1,5 +1,5 @@
 import { createRule } from './create-rule.js';
-import { restartAdvice, wordsOf } from './wording.js';
+import { restartAdvice } from './wording.js';
 
 export const noFutileRetry = createRule({
   name: 'no-futile-retry',
@@ -17,8 +17,8 @@ export const noFutileRetry = createRule({
   kinds: ['futile-retry'],
   message: (finding) => ({
     messageId: finding.detail === 'endless' ? 'endless' : 'sameWork',
+    about: finding.detail === 'endless' ? undefined : ['application-recoverable'],
     data: {
-      ...wordsOf(finding, finding.detail === 'endless' ? undefined : 'application-recoverable'),
       advice: finding.isInConsumer
         ? restartAdvice(finding)
         : `${finding.recreatesProducer ? 'Retry' : 'Exit, or retry'} errors from before the commit with a new producer.`,

@@ -1,6 +1,7 @@
 import type { Finding } from '../analysis/result.js';
 import { breaksOnFailedEnd, breaksOnFailedSend } from '../clients/possible-clients.js';
 import { singleSend } from '../fixes/rules/no-transactional-send-retry.js';
+import { RESEND } from '../taxonomy/index.js';
 import { createRule } from './create-rule.js';
 import { wordsOf } from './wording.js';
 
@@ -40,6 +41,7 @@ export const noTransactionalSendRetry = createRule({
   kinds: ['resend'],
   message: (finding, ofDetail) => ({
     messageId: ofDetail ?? 'handler',
+    about: RESEND.categories,
     data: { advice: adviceFor(finding) },
   }),
   candidates: singleSend,

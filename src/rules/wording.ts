@@ -1,7 +1,7 @@
 /* The phrases that fill the placeholders of the rules' messages. */
 import type { Finding, NamedError, RemoteLocation } from '../analysis/result.js';
 import { methodsOf, profileOf, type ErrorVariant } from '../clients/index.js';
-import { categoryOfVariant } from '../analysis/domain/variants.js';
+import { categoryOfError } from '../clients/overrides.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../support/syntax/estree.js';
 import { lastNameOf } from '../support/syntax/static-name.js';
 import type { Category, RowId } from '../taxonomy/index.js';
@@ -15,44 +15,40 @@ const FAMILIAR: readonly RowId[] = [
   'TransactionAbortableException',
 ];
 
-/**
- * Names a category, and one of its errors if the client has a name for it: "a producer-retriable error such as ERR__TIMED_OUT".
- *
- * @param about - The category to prefer.
- */
-export function errorPhrase(
-  { rows, variants, client, operation }: Pick<Finding, 'rows' | 'variants' | 'client' | 'operation'>,
-  about?: Category,
-): string {
-  // A client may give an error another category than that of its row.
-  const categoryIn = (variant: ErrorVariant): Category =>
-    categoryOfVariant(profileOf(client), variant, operation);
+/** The error that a message gives as its example. It has no name if the client has none for any error of the finding. */
+interface Example {
+  readonly category: Category;
+  readonly error: NamedError | undefined;
+}
+
+type Errors = Pick<Finding, 'rows' | 'variants' | 'client' | 'operation'>;
+
+/** @param about - The categories to prefer. */
+export function exampleOf(
+  { rows, variants, client, operation }: Errors,
+  about: readonly Category[] = [],
+): Example | undefined {
+  const categoryIn = (variant: ErrorVariant): Category => categoryOfError(client, variant, operation);
   const familiar = [...FAMILIAR, ...rows].flatMap((row) => [...variants].filter((one) => one.row === row));
-  const candidates = [...familiar.filter((one) => categoryIn(one) === about), ...familiar];
-  const nameOf = (variant: ErrorVariant): string | undefined => {
+  const candidates = [...familiar.filter((one) => about.includes(categoryIn(one))), ...familiar];
+  const named = (variant: ErrorVariant): NamedError | undefined => {
     const { row } = variant;
     if (row === 'unknown' || row === 'local') return undefined;
     const alike = [...variants].filter((one) => one.row === row && categoryIn(one) === categoryIn(variant));
-    return errorNameAmong(alike, row, client, operation);
+    const name = errorNameAmong(alike, row, client, operation);
+    return name === undefined ? undefined : { row, name };
   };
-  const example = candidates.find(nameOf) ?? candidates[0];
-  if (example === undefined) return 'an error';
-  const [category, name] = [categoryIn(example), nameOf(example)];
-  const phrase = `${/^[aeiou]/.test(category) ? 'an' : 'a'} ${category} error`;
-  return name === undefined ? phrase : `${phrase} such as ${name}`;
+  const example = candidates.find(named) ?? candidates[0];
+  return example && { category: categoryIn(example), error: named(example) };
 }
 
-/** The error that {@link errorPhrase} has named in a message about a finding. */
-export function errorNamedIn(
-  message: string,
-  { rows, variants, client, operation }: Finding,
-): NamedError | undefined {
-  const name = / error such as (\w+)/.exec(message)?.[1];
-  const row = [...FAMILIAR, ...rows].find(
-    (one) =>
-      name !== undefined && one !== 'unknown' && errorNameAmong(variants, one, client, operation) === name,
-  );
-  return name === undefined || row === undefined || row === 'unknown' ? undefined : { row, name };
+/** Names a category, and one of its errors if the client has a name for it: "a producer-retriable error such as ERR__TIMED_OUT". */
+export function errorPhrase(errors: Errors, about?: readonly Category[]): string {
+  const example = exampleOf(errors, about);
+  if (!example) return 'an error';
+  const { category, error } = example;
+  const phrase = `${/^[aeiou]/.test(category) ? 'an' : 'a'} ${category} error`;
+  return error ? `${phrase} such as ${error.name}` : phrase;
 }
 
 /** The name by which the code calls an operation, which may be an alias such as a promisified method. Otherwise the client's own. */
@@ -99,9 +95,9 @@ export interface Words extends Record<string, string> {
 /**
  * The placeholders of a finding's message.
  *
- * @param about - The category of errors that the message is about.
+ * @param about - The categories of errors that the message is about.
  */
-export function wordsOf(finding: Finding, about?: Category): Words {
+export function wordsOf(finding: Finding, about?: readonly Category[]): Words {
   const method = `\`${methodOf(finding)}()\``;
   const { label } = profileOf(finding.client);
   const remote = finding.remoteRelated ?? (finding.related ? undefined : finding.remoteCall);

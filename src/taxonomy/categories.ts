@@ -12,6 +12,9 @@ export const CATEGORIES = [
 
 export type Category = (typeof CATEGORIES)[number];
 
+/** The categories that the producer retries by itself. */
+export const RETRIABLE_CATEGORIES: readonly Category[] = ['producer-retriable', 'producer-refresh-retriable'];
+
 export interface CategoryDoc {
   /** The KIP's heading for the category. */
   readonly title: string;

@@ -1,12 +1,13 @@
-import { CATEGORY_DOCS, type Category, type CategoryDoc } from './categories.js';
+import { CATEGORY_DOCS, RETRIABLE_CATEGORIES, type Category, type CategoryDoc } from './categories.js';
 import { BASE_EXCEPTIONS, type BaseException } from './hierarchy.js';
 import { KNOWN_ISSUES, type KnownIssue } from './known-issues.js';
 import { apiOf, type Api, type Operation } from './operations.js';
 import { ROWS, type Row, type RowId } from './rows.js';
 
-export { CATEGORIES, type Category, type CategoryDoc } from './categories.js';
+export { CATEGORIES, RETRIABLE_CATEGORIES, type Category, type CategoryDoc } from './categories.js';
 export type { BaseException } from './hierarchy.js';
 export type { KnownIssue } from './known-issues.js';
+export { REPEATED_ABORT, RESEND, SKIPPED_RECOVERY, type Mistake } from './mistakes.js';
 export { apiOf, OPERATIONS, type Api, type Operation } from './operations.js';
 export type { Row, RowId } from './rows.js';
 
@@ -101,5 +102,5 @@ export function leavesProducerUsable(category: Category): boolean {
 
 /** Whether the producer itself retries errors of that category. */
 export function isRetriable(category: Category): boolean {
-  return category === 'producer-retriable' || category === 'producer-refresh-retriable';
+  return RETRIABLE_CATEGORIES.includes(category);
 }

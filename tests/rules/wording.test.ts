@@ -13,12 +13,12 @@ describe('errorPhrase', () => {
         operation,
         rows,
         variants: new Set(
-          (['promise', 'callback'] as const).flatMap((style) =>
-            profileOf(client).variantsOf(operation, style),
-          ),
+          (['promise', 'callback'] as const)
+            .flatMap((style) => profileOf(client).variantsOf(operation, style))
+            .filter(({ row }) => row !== 'local' && rows.has(row)),
         ),
       },
-      about,
+      about && [about],
     );
   const only = (...rows: (RowId | 'unknown')[]): Finding['rows'] => new Set(rows);
 

@@ -3,7 +3,7 @@
 import { createRequire } from 'node:module';
 import { describe, expect, it } from 'vitest';
 import { profileOf, type ErrorVariant } from '../../src/clients/index.js';
-import { categoryOfVariant } from '../../src/analysis/domain/variants.js';
+import { categoryOfError } from '../../src/clients/overrides.js';
 import { categoryOf, type Operation } from '../../src/taxonomy/index.js';
 import { errorOf } from '../oracle/fakes/error-of.js';
 import { fakes } from '../oracle/fakes/index.js';
@@ -260,7 +260,7 @@ describe.each(RUNNER_CLIENTS)('the runner for %s', async (client) => {
         const allowed: string[] = variants
           .filter((other) => looksOf(other) === looksOf(variant))
           .flatMap((other) => [
-            categoryOfVariant(profile, other, operation),
+            categoryOfError(profile.id, other, operation),
             categoryOf(other.row === 'local' ? 'unknown' : other.row, operation),
           ]);
         // Neither a missing coordinator nor denied access can be assumed.

@@ -9,7 +9,7 @@ export const commitAfterFailedSend: Check = (context) => {
   /** Whether a test that could not be evaluated may select only errors after which a commit is right: a full queue, or one of the application's own. */
   const mayBeRight = ({ doubt, call, handler }: Fault): boolean =>
     doubt !== undefined &&
-    ((call !== undefined && maskOf(call.table, 'before-send') !== 0n) ||
+    ((call !== undefined && call.table.beforeSend !== 0n) ||
       (handler !== undefined && context.m.ownErrorHandlers.has(handler)));
   return {
     operation(event) {
@@ -22,7 +22,7 @@ export const commitAfterFailedSend: Check = (context) => {
           relationOf(error, event) !== 'continuation'
         )
           continue;
-        const sent = table.raised & ~maskOf(table, 'before-send');
+        const sent = table.raised & ~table.beforeSend;
         if (!error.abort)
           for (const fault of certainFaults(error, sent, Reason.ErrorTest))
             reportFault(context, fault, {
@@ -35,7 +35,7 @@ export const commitAfterFailedSend: Check = (context) => {
             });
         // After an abort the commit only fails, with an error that hides the first one.
         else if (!has(error, Status.Surfaced))
-          for (const fault of certainFaults(error, table.raised & maskOf(table, 'recoverable')))
+          for (const fault of certainFaults(error, table.raised & maskOf(table, 'application-recoverable')))
             if (fault.reactions.length === 0)
               reportFault(context, fault, { kind: 'swallowed', site: fault.handler ?? site });
       }

@@ -2,7 +2,7 @@
 import type { Fault } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
-import { maskOf, type VariantTable } from '../domain/variants.js';
+import { type VariantTable } from '../domain/variants.js';
 import { finalAbortVariants, unknownVariants } from '../kafka/effects.js';
 import type { Observer, OperationEvent } from '../kafka/events.js';
 import { isResent } from '../kafka/records.js';
@@ -46,7 +46,7 @@ const repeatedBy = (event: OperationEvent): Fault[] =>
 
 /** The errors after which it is right to make the same call again. */
 const repeatableVariants = (table: VariantTable): bigint =>
-  table.operation === 'abort' ? table.raised & ~finalAbortVariants(table) : maskOf(table, 'before-send');
+  table.operation === 'abort' ? table.raised & ~finalAbortVariants(table) : table.beforeSend;
 
 /** Fills `branches`. */
 export function deadBranches(branches: DeadBranch[]): Observer {

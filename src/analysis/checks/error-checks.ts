@@ -9,7 +9,7 @@ import type { Location } from '../ir/instructions.js';
 import { readsProperty } from '../ir/property-reads.js';
 import type { ErrorTests } from '../kafka/error-tests.js';
 import type { Observer } from '../kafka/events.js';
-import { isCanonicalName } from '../../taxonomy/index.js';
+import { isCanonicalName, REPEATED_ABORT } from '../../taxonomy/index.js';
 import type { CheckContext } from './check.js';
 import { callFrom, userSite } from './places.js';
 import {
@@ -209,7 +209,10 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
       record.canBeTrue ||= question.names !== 'missing' && canHold(tests, state, test, error);
       record.entries.add(m.entry);
       for (const fault of error.faults) record.faults.set(fault.site, fault);
-      if (!asksForAbortable(question) && tests.declaredCategory(question.expected) !== 'producer-abortable') {
+      if (
+        !asksForAbortable(question) &&
+        tests.declaredCategory(question.expected) !== REPEATED_ABORT.neverRaised
+      ) {
         if (
           error.table.operation === 'abort' &&
           isAboutKafka(question) &&

@@ -21,7 +21,7 @@ function endlessVariants(error: ErrorRecord, table: VariantTable, site: Site): b
   if (table.operation === 'init' || table.operation === 'begin') return table.raised;
   return certainFaults(error, defunctVariants(table)).length > 0
     ? 0n
-    : table.raised & maskOf(table, 'configuration');
+    : table.raised & maskOf(table, 'invalid-configuration');
 }
 
 export const futileRetry: Check = (context) => ({

@@ -14,7 +14,9 @@ function needsAbort(error: ErrorRecord): boolean {
   const { table } = error;
   if (has(error, Status.Recovered) || table?.operation === 'abort' || table?.operation === 'commit')
     return false;
-  return certainFaults(error, table ? table.raised & ~maskOf(table, 'recoverable') : -1n).length > 0;
+  return (
+    certainFaults(error, table ? table.raised & ~maskOf(table, 'application-recoverable') : -1n).length > 0
+  );
 }
 
 export const leftOpen: Check = ({ m, report }) => {

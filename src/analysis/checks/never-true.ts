@@ -16,12 +16,12 @@ import type { Location } from '../ir/instructions.js';
 import { unknownVariants } from '../kafka/effects.js';
 import type { AssumedPasses } from '../kafka/error-tests.js';
 import type { Observer } from '../kafka/events.js';
-import { isCanonicalName } from '../../taxonomy/index.js';
+import { isCanonicalName, isRetriable, RETRIABLE_CATEGORIES } from '../../taxonomy/index.js';
 import type { CheckContext } from './check.js';
 import { userSite } from './places.js';
 import {
   alternativesOf,
-  effectAskedFor,
+  categoryAskedFor,
   isAboutKafka,
   isOwnField,
   questionOf,
@@ -115,17 +115,21 @@ export function errorBranches({ m, tests }: CheckContext, branches: Map<string, 
 
 /** Of the variants in `mask`, those that a condition may be meant for. The unknown error is never among them. */
 function intendedVariants(condition: Term, table: VariantTable, mask: bigint): bigint {
-  const named = mask & table.raised & ~unknownVariants(table) & ~maskOf(table, 'before-send');
+  const named = mask & table.raised & ~unknownVariants(table) & ~table.beforeSend;
   return alternativesOf(condition).reduce((all, test) => {
-    const effect = effectAskedFor(test, table.operation);
-    const ofEffect = effect ? named & maskOf(table, effect) : 0n;
+    const category = categoryAskedFor(test, table.operation);
     // Once the test is corrected, it is right to wait for a full queue, or to resume an abort that has timed out.
-    const isRightIfCorrected =
-      effect === 'before-send' ||
-      (effect === 'retriable' &&
-        table.operation === 'abort' &&
-        profileOf(table.client).behaviour.resumesAbort);
-    return isRightIfCorrected ? all : all | (ofEffect || named);
+    if (category === 'before-send') return all;
+    if (!category) return all | named;
+    if (
+      isRetriable(category) &&
+      table.operation === 'abort' &&
+      profileOf(table.client).behaviour.resumesAbort
+    )
+      return all;
+    return (
+      all | (named & maskOf(table, ...(isRetriable(category) ? RETRIABLE_CATEGORIES : [category])) || named)
+    );
   }, 0n);
 }
 

@@ -2,21 +2,17 @@
 import { LIBRDKAFKA_CODES } from '../../clients/codes/librdkafka.js';
 import { isFlag } from '../../clients/index.js';
 import { fieldNameOf, isErrorPath, nameIn, shapeOf, type Term, type Value } from '../domain/values.js';
-import {
-  effectOfCategory,
-  maskOf,
-  variantsIn,
-  variantTable,
-  type Effect,
-  type VariantTable,
-} from '../domain/variants.js';
+import { maskOf, variantsIn, variantTable, type VariantTable } from '../domain/variants.js';
 import type { Machine } from '../engine/machine.js';
 import { classNameOf } from '../kafka/evaluation.js';
 import {
   categoryOf,
   isRowId,
+  REPEATED_ABORT,
+  RETRIABLE_CATEGORIES,
   rowByProtocolCode,
   rowByProtocolName,
+  type Category,
   type Operation,
   type RowId,
 } from '../../taxonomy/index.js';
@@ -88,19 +84,19 @@ export function wordsIn(test: Value): string {
   return test.kind === 'term' ? [classNameOf(test) ?? '', ...test.args.map(wordsIn)].join(' ') : '';
 }
 
-const EFFECT_WORDS: readonly (readonly [RegExp, Effect])[] = [
+const CATEGORY_WORDS: readonly (readonly [RegExp, Category | 'before-send'])[] = [
   [/queue.?full/i, 'before-send'],
-  [/abort/i, 'abortable'],
-  [/fenc|fatal/i, 'recoverable'],
-  [/timed?.?out|(?<!non.?)retr[iy]/i, 'retriable'],
+  [/abort/i, 'producer-abortable'],
+  [/fenc|fatal/i, 'application-recoverable'],
+  [/timed?.?out|(?<!non.?)retr[iy]/i, 'producer-retriable'],
 ];
 
 /** The kind of error that a test asks for, judging by its words. */
-export function effectAskedFor(test: Term, operation: Operation): Effect | undefined {
+export function categoryAskedFor(test: Term, operation: Operation): Category | 'before-send' | undefined {
   const row = rowNamedBy(questionOf(test)?.expected);
-  if (row) return effectOfCategory[categoryOf(row, operation)];
+  if (row) return categoryOf(row, operation);
   const words = wordsIn(test);
-  return EFFECT_WORDS.find(([pattern]) => pattern.test(words))?.[1];
+  return CATEGORY_WORDS.find(([pattern]) => pattern.test(words))?.[1];
 }
 
 /** How programs spell the flags of Kafka's errors, rightly or not. */
@@ -139,7 +135,7 @@ export function asksForFailedSend({ property, expected }: Question, abort: Varia
     variantsIn(table, mask).some(({ layers }) => layers.some(({ fields }) => fields[property] === expected));
   return (
     expected !== undefined &&
-    isAmong(send, maskOf(send, 'retriable') | maskOf(send, 'abortable')) &&
+    isAmong(send, maskOf(send, ...RETRIABLE_CATEGORIES, 'producer-abortable')) &&
     !isAmong(abort, abort.all)
   );
 }
@@ -148,5 +144,5 @@ export function asksForAbortable({ property, expected }: Question): boolean {
   if (expected === undefined || expected === true)
     return property === 'isTxnRequiresAbort' || property === 'abortable';
   const row = rowNamedBy(expected);
-  return row !== undefined && categoryOf(row, 'abort') === 'producer-abortable';
+  return row !== undefined && categoryOf(row, 'abort') === REPEATED_ABORT.neverRaised;
 }

@@ -2,12 +2,13 @@
  * A retriable error of a send, of sendOffsets or of a commit, or a timer that wins a race against a send, leads to the same records being sent
  * again in the same transaction. Misses resends of a failed subset.
  */
+import { RESEND } from '../../taxonomy/index.js';
 import { Reason } from '../domain/doubts.js';
 import { has, newStatus, variantsOf, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { Flag, hasFlag, PROGRESS } from '../domain/values.js';
-import { maskOf, type VariantTable } from '../domain/variants.js';
+import { type VariantTable } from '../domain/variants.js';
 import { errorsWhere, mark } from '../engine/error-flow.js';
-import { retriableVariants } from '../kafka/effects.js';
+import { retriableStateVariants, variantsOfMistake } from '../kafka/effects.js';
 import type { OperationEvent } from '../kafka/events.js';
 import { hasAdvanced, isResent, repeatsOverdueSend } from '../kafka/records.js';
 import { relationOf } from '../kafka/transitions.js';
@@ -17,15 +18,16 @@ import { divergence, outsideHelper, repetitionOf } from './places.js';
 /** The attempt after a failed sendOffsets or commit has tested a counter, flag or collection, which may record what was already sent. */
 const MAY_RESUME = newStatus();
 
+const resentVariants = (table: VariantTable): bigint =>
+  variantsOfMistake(table, RESEND) | retriableStateVariants(table);
+
 /** The faults of a failed send whose records are sent again. */
 function failedSends(event: OperationEvent, error: ErrorRecord, table: VariantTable): Fault[] {
   if (relationOf(error, event) !== 'retry') return [];
   // Whatever a test selects, a resend is wrong, unless it may select a full queue.
   const harmless =
-    Reason.SharedFlag |
-    Reason.Progress |
-    (variantsOf(error) & maskOf(table, 'before-send') ? 0 : Reason.ErrorTest);
-  return certainOrAssumedFaults(error, retriableVariants(table), harmless).filter((fault) =>
+    Reason.SharedFlag | Reason.Progress | (variantsOf(error) & table.beforeSend ? 0 : Reason.ErrorTest);
+  return certainOrAssumedFaults(error, resentVariants(table), harmless).filter((fault) =>
     isResent(event, error, fault),
   );
 }
@@ -37,13 +39,13 @@ function failedLaterCalls(event: OperationEvent, error: ErrorRecord, table: Vari
   // An index may go on where it was, and the next input may give an equal record.
   const mayBeNew = hasFlag(payload, Flag.Counter) || (hasAdvanced(error) && payload.roots.length === 0);
   if (mayBeNew || has(error, MAY_RESUME)) return [];
-  return certainOrAssumedFaults(error, retriableVariants(table), Reason.ErrorTest).filter((fault) =>
+  return certainOrAssumedFaults(error, resentVariants(table), Reason.ErrorTest).filter((fault) =>
     isResent(event, error, fault),
   );
 }
 
 const isLaterCall = (table: VariantTable | undefined): boolean =>
-  table?.operation === 'sendOffsets' || table?.operation === 'commit';
+  RESEND.operations.some((operation) => operation !== 'send' && operation === table?.operation);
 
 export const resend: Check = (context) => ({
   branched(state, test, { loopExit }) {

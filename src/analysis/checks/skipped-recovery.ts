@@ -3,19 +3,20 @@
  * the handler replaces the producer for the listed errors. If it only closes it or exits, the program must be known to begin again.
  */
 import { profileOf } from '../../clients/index.js';
+import { SKIPPED_RECOVERY } from '../../taxonomy/index.js';
 import { Reason } from '../domain/doubts.js';
 import { has, Status, type Choice, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { contentsOf } from '../domain/heap.js';
 import { contains, isWithin, rootOf, type Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import { union, type Value } from '../domain/values.js';
-import { maskOf, type VariantTable } from '../domain/variants.js';
+import { type VariantTable } from '../domain/variants.js';
 import { traitsOf } from '../engine/entry-kinds.js';
 import { isArgument } from '../engine/invoke.js';
 import type { Exit, Machine } from '../engine/machine.js';
 import { reactionsTo } from '../engine/reactions.js';
 import { STOPPED } from '../engine/second-call.js';
-import { shapelessVariants, unknownVariants } from '../kafka/effects.js';
+import { shapelessVariants, unknownVariants, variantsOfMistake } from '../kafka/effects.js';
 import { isOnProducer } from '../kafka/transitions.js';
 import { isModelCode } from '../project/project.js';
 import { certainFaults, reportFault, type Check } from './check.js';
@@ -76,13 +77,14 @@ const mayRecoverUnseen = (m: Machine, { fault, isReused, recovered }: Suspect): 
  */
 function skippedBy({ error, fault, table, recovered }: Suspect, kept: bigint): Recovery[] {
   // To recover from all errors of the client, and not from the application's own, is no list.
-  if (!(kept & table.raised & maskOf(table, 'recoverable') & ~shapelessVariants(table))) return [];
+  if (!(kept & variantsOfMistake(table, SKIPPED_RECOVERY) & ~shapelessVariants(table))) return [];
   const recoveries = [...recovered.bySite.values()];
   const own = recoveries.filter(({ mask }) => (fault.mask & ~mask) === 0n);
   const isConditional = own.some(({ site, handler }) => fault.doubt !== undefined || isWithin(site, handler));
   if (isConditional && !has(error, Status.Counted)) return [];
   // An exit for a configuration error is no recovery.
-  const listed = table.raised & ~fault.mask & (maskOf(table, 'recoverable') | recovered.replaced);
+  const listed =
+    table.raised & ~fault.mask & (variantsOfMistake(table, SKIPPED_RECOVERY) | recovered.replaced);
   return recoveries.filter((one) =>
     own.includes(one)
       ? one.handler === fault.handler && one.mask & listed & ~kept
@@ -129,7 +131,7 @@ export const skippedRecovery: Check = (context) => {
     const choices = decidingChoices(fault, recovery);
     const offender = divergence(choices.at(-1)?.site ?? handler, site);
     // The fatal errors that the list leaves out take the same path.
-    const mask = certainFaults(error, maskOf(table, 'recoverable') & table.raised & ~recovery.mask)
+    const mask = certainFaults(error, variantsOfMistake(table, SKIPPED_RECOVERY) & ~recovery.mask)
       .filter((other) => other.site === fault.site)
       .reduce((all, other) => all | other.mask, fault.mask);
     reportFault(

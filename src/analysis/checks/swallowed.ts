@@ -3,6 +3,7 @@
  * entry point or starts other work. The error of an abort that cleans up after another error may be logged, unless the
  * producer then goes on to other work.
  */
+import { SKIPPED_RECOVERY } from '../../taxonomy/index.js';
 import { Reason } from '../domain/doubts.js';
 import { has, Status, variantsOf, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { contentsOf } from '../domain/heap.js';
@@ -10,11 +11,10 @@ import { sharedContents } from '../domain/reachability.js';
 import { contains, isWithin, rootOf, type Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
 import { Flag, hasFlag, PROGRESS } from '../domain/values.js';
-import { maskOf } from '../domain/variants.js';
 import type { Exit, Frame } from '../engine/machine.js';
 import { reactionsTo } from '../engine/reactions.js';
 import type { Location } from '../ir/instructions.js';
-import { lastingVariants } from '../kafka/effects.js';
+import { lastingVariants, variantsOfMistake } from '../kafka/effects.js';
 import { certainFaults, reportFault, type Check } from './check.js';
 import { surfacedAtExit } from './exits.js';
 import { divergence, userSite } from './places.js';
@@ -31,7 +31,7 @@ const mayAlwaysFollow = ({ facts }: State, { handler }: Fault): boolean =>
 
 const fatalFaults = (error: ErrorRecord): Fault[] =>
   error.table
-    ? certainFaults(error, maskOf(error.table, 'recoverable') & error.table.raised, Reason.SharedFlag)
+    ? certainFaults(error, variantsOfMistake(error.table, SKIPPED_RECOVERY), Reason.SharedFlag)
     : [];
 
 const isDropped = (error: ErrorRecord): boolean =>

@@ -25,7 +25,7 @@ export const unabortedCommit: Check = (context) => {
   const left = new Set<ErrorRecord>();
   const report = (error: ErrorRecord, { site, producer, runner }: OperationEvent): void => {
     if (!error.table || runner || !isOnProducer(error, producer)) return;
-    for (const fault of certainFaults(error, maskOf(error.table, 'abortable') & error.table.raised))
+    for (const fault of certainFaults(error, maskOf(error.table, 'producer-abortable') & error.table.raised))
       reportFault(context, fault, {
         kind: 'left-open',
         detail: 'refused-commit',

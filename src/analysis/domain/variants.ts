@@ -1,32 +1,17 @@
 /* The errors that an operation can raise with a client. A set of them is a bit mask over the operation's table. */
-import {
-  profileOf,
-  type CallStyle,
-  type ClientId,
-  type ClientProfile,
-  type ErrorVariant,
-} from '../../clients/index.js';
-import { overrideOf } from '../../clients/overrides.js';
-import { categoryOf, rowOf, type Category, type Operation, type RowId } from '../../taxonomy/index.js';
+import { profileOf, type CallStyle, type ClientId, type ErrorVariant } from '../../clients/index.js';
+import { categoryOfError } from '../../clients/overrides.js';
+import { rowOf, type Category, type Operation, type RowId } from '../../taxonomy/index.js';
 
-/** What an error means for the transaction and the producer. `before-send`: back-pressure, nothing was sent. */
-export type Effect = 'retriable' | 'abortable' | 'recoverable' | 'configuration' | 'before-send';
-
-export const effectOfCategory: Readonly<Record<Category, Effect>> = {
-  'producer-retriable': 'retriable',
-  'producer-refresh-retriable': 'retriable',
-  'producer-abortable': 'abortable',
-  'application-recoverable': 'recoverable',
-  'invalid-configuration': 'configuration',
-};
-
-/** The variants of an operation's errors, and the bits of those with the same effect. */
+/** The variants of an operation's errors, and the bits of those in each category. */
 export interface VariantTable {
   readonly client: ClientId;
   readonly operation: Operation;
   readonly style: CallStyle;
   readonly variants: readonly ErrorVariant[];
-  readonly masks: ReadonlyMap<Effect, bigint>;
+  readonly masks: ReadonlyMap<Category, bigint>;
+  /** Back-pressure, such as a full queue. Nothing was sent, so these variants are in no category. */
+  readonly beforeSend: bigint;
   /** The variants that belong to a row or are unknown, without the client's own state errors. */
   readonly raised: bigint;
   readonly all: bigint;
@@ -47,15 +32,6 @@ function distinguishable(variants: readonly ErrorVariant[]): readonly ErrorVaria
   );
 }
 
-/** The category that an error is handled by: the row's, unless the client has an override. */
-export const categoryOfVariant = (
-  profile: ClientProfile,
-  variant: ErrorVariant,
-  operation: Operation,
-): Category =>
-  overrideOf(profile.id, variant)?.category ??
-  categoryOf(variant.row === 'local' ? 'unknown' : variant.row, operation);
-
 const tables = new Map<string, VariantTable>();
 
 /** The variants of an operation's errors in a client, without those of the `excluded` ranges of releases. */
@@ -72,17 +48,25 @@ export function variantTable(
   const variants = distinguishable(
     profile.variantsOf(operation, style).filter(({ releases = '' }) => !excluded.includes(releases)),
   );
-  const masks = new Map<Effect, bigint>();
-  let raised = 0n;
+  const masks = new Map<Category, bigint>();
+  let [raised, beforeSend] = [0n, 0n];
   for (const [index, variant] of variants.entries()) {
     const bit = 1n << BigInt(index);
     if (variant.row !== 'local') raised |= bit;
-    const effect = variant.beforeSend
-      ? 'before-send'
-      : effectOfCategory[categoryOfVariant(profile, variant, operation)];
-    masks.set(effect, (masks.get(effect) ?? 0n) | bit);
+    const category = categoryOfError(client, variant, operation);
+    if (variant.beforeSend) beforeSend |= bit;
+    else masks.set(category, (masks.get(category) ?? 0n) | bit);
   }
-  table = { client, operation, style, variants, masks, raised, all: (1n << BigInt(variants.length)) - 1n };
+  table = {
+    client,
+    operation,
+    style,
+    variants,
+    masks,
+    beforeSend,
+    raised,
+    all: (1n << BigInt(variants.length)) - 1n,
+  };
   tables.set(key, table);
   return table;
 }
@@ -95,5 +79,6 @@ export const variantsIn = (table: VariantTable, mask: bigint): readonly ErrorVar
 export const rowsIn = (table: VariantTable, mask: bigint): ReadonlySet<RowId | 'unknown'> =>
   new Set(variantsIn(table, mask).flatMap(({ row }) => (row === 'local' ? [] : row)));
 
-/** The bits of an effect. */
-export const maskOf = (table: VariantTable, effect: Effect): bigint => table.masks.get(effect) ?? 0n;
+/** The variants of some categories. */
+export const maskOf = (table: VariantTable, ...categories: readonly Category[]): bigint =>
+  categories.reduce((mask, category) => mask | (table.masks.get(category) ?? 0n), 0n);

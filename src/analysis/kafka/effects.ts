@@ -4,6 +4,7 @@ import { LIBRDKAFKA_CODES } from '../../clients/codes/librdkafka.js';
 import { isShapeless } from '../../clients/error-shapes.js';
 import { profileOf } from '../../clients/index.js';
 import type { ErrorLayer, ErrorVariant } from '../../clients/profile.js';
+import { REPEATED_ABORT, RETRIABLE_CATEGORIES, type Mistake } from '../../taxonomy/index.js';
 import { maskOf, type VariantTable } from '../domain/variants.js';
 
 const variantsWhere = (table: VariantTable, test: (variant: ErrorVariant) => boolean): bigint =>
@@ -16,7 +17,7 @@ const variantsWith = (table: VariantTable, test: (fields: ErrorLayer['fields']) 
 /** The errors that are application-recoverable because no table names them. */
 export const unknownVariants = oncePer(
   (table: VariantTable): bigint =>
-    variantsWhere(table, ({ row }) => row === 'unknown') & maskOf(table, 'recoverable'),
+    variantsWhere(table, ({ row }) => row === 'unknown') & maskOf(table, 'application-recoverable'),
 );
 
 /** The errors that a program cannot tell from its own. */
@@ -24,10 +25,17 @@ export const shapelessVariants = oncePer((table: VariantTable): bigint =>
   variantsWhere(table, ({ layers }) => isShapeless(layers[0])),
 );
 
+/** The errors of an operation that one of the three main mistakes is about. */
+export const variantsOfMistake = (table: VariantTable, { operations, categories }: Mistake): bigint =>
+  operations.includes(table.operation) ? maskOf(table, ...categories) & table.raised : 0n;
+
+/** The errors of the client's own state, which have no row, that it flags as retriable. */
+export const retriableStateVariants = (table: VariantTable): bigint =>
+  variantsWith(table, (fields) => fields['retriable'] === true) & ~table.raised;
+
 /** The retriable errors, and those of the client's own state that it flags as retriable. */
 export const retriableVariants = (table: VariantTable): bigint =>
-  (maskOf(table, 'retriable') & table.raised) |
-  (variantsWith(table, (fields) => fields['retriable'] === true) & ~table.raised);
+  (maskOf(table, ...RETRIABLE_CATEGORIES) & table.raised) | retriableStateVariants(table);
 
 /** The errors after which the producer is unusable. */
 export function defunctVariants(table: VariantTable): bigint {
@@ -36,7 +44,7 @@ export function defunctVariants(table: VariantTable): bigint {
     table.raised &
     (isEnd && profileOf(table.client).behaviour.stuckAfterFailedEnd
       ? table.all
-      : maskOf(table, 'recoverable'))
+      : maskOf(table, 'application-recoverable'))
   );
 }
 
@@ -45,13 +53,15 @@ export function inDoubtVariants(table: VariantTable): bigint {
   const { abortsAfterFailedCommit } = profileOf(table.client).behaviour;
   return (
     table.raised &
-    (abortsAfterFailedCommit ? maskOf(table, 'retriable') | maskOf(table, 'recoverable') : table.all)
+    (abortsAfterFailedCommit ? maskOf(table, ...RETRIABLE_CATEGORIES, 'application-recoverable') : table.all)
   );
 }
 
 /** The errors of an abort after which another abort is of no use. */
 export function finalAbortVariants(table: VariantTable): bigint {
-  return table.raised & ~(profileOf(table.client).behaviour.resumesAbort ? maskOf(table, 'retriable') : 0n);
+  return profileOf(table.client).behaviour.resumesAbort
+    ? variantsOfMistake(table, REPEATED_ABORT)
+    : table.raised;
 }
 
 /** The errors of a send after which the producer's next batch can be lost or refused, even after an abort. */

@@ -1,6 +1,7 @@
 /* Evaluates a condition on an error for one variant of that error. */
 import { isShapeless } from '../../clients/error-shapes.js';
-import { profileOf, type ErrorLayer, type ErrorVariant } from '../../clients/index.js';
+import { type ErrorLayer, type ErrorVariant } from '../../clients/index.js';
+import { categoryOfError } from '../../clients/overrides.js';
 import {
   fieldNameOf,
   isErrorPath,
@@ -11,7 +12,7 @@ import {
   type Term,
   type Value,
 } from '../domain/values.js';
-import { categoryOfVariant, type VariantTable } from '../domain/variants.js';
+import { type VariantTable } from '../domain/variants.js';
 import type { Primitive } from '../ir/instructions.js';
 import { categoryOfCode, type Settings } from '../../settings.js';
 import { isCanonicalName, isRowId, supersOf } from '../../taxonomy/index.js';
@@ -94,7 +95,7 @@ export class Evaluation {
   #isDeclaredAs(category: string | undefined): boolean {
     const { variant, table } = this;
     if (category === undefined || javaNamesOf(variant).length === 0 || variant.beforeSend) return false;
-    return category === categoryOfVariant(profileOf(table.client), variant, table.operation);
+    return category === categoryOfError(table.client, variant, table.operation);
   }
 
   #field(object: Concrete, name: string): Concrete {

@@ -31,7 +31,8 @@ export function decisionsOf(
       test,
       side,
       isConstant: both[side ? 1 : 0].size === 0,
-      divertsRecoverable: (others & ~own & maskOf(table, 'recoverable')) !== 0n && (own & ~others) !== 0n,
+      divertsRecoverable:
+        (others & ~own & maskOf(table, 'application-recoverable')) !== 0n && (own & ~others) !== 0n,
     };
   });
 }

@@ -173,7 +173,7 @@ class Transactions {
     const covered = [
       cover(own, leftOpenVariants(own)),
       ...[...calls.values()].map((call) =>
-        cover(call, leftOpenVariants(call) & ~maskOf(call.table, 'recoverable')),
+        cover(call, leftOpenVariants(call) & ~maskOf(call.table, 'application-recoverable')),
       ),
     ];
     const needsNoError = [...this.recorder.leftOpen].some((site) => siteKey(site) === siteKey(begin.site));

@@ -4,7 +4,6 @@ import type { Finding } from '../../analysis/result.js';
 import { readSource, realPathOf } from '../../analysis/project/file-system.js';
 import type { Rule } from '../../rules/create-rule.js';
 import { rules, type RuleName } from '../../rules/index.js';
-import { errorNamedIn } from '../../rules/wording.js';
 import { nameOf } from '../paths.js';
 import type { LintedFile, SourceFile } from '../source-file.js';
 import { recipePointerFor } from './recipe-pointer.js';
@@ -25,22 +24,15 @@ function findingOf(
   );
 }
 
-function traceOf(
-  reported: Linter.LintMessage,
-  finding: Finding,
-  file: SourceFile,
-  { sourceCode }: LintedFile,
-): Step[] {
-  return finding
-    .traceOf(errorNamedIn(reported.message, finding))
-    .map(({ file: path, line, column, length, message }) => {
-      const isOwn = path === realPathOf(file.path);
-      const source =
-        (isOwn ? sourceCode.lines : readSource(path)?.split(/\r\n|[\r\n\u2028\u2029]/))?.[line - 1] ?? '';
-      const endColumn = Math.min(column + length, source.length + 1);
-      const shown = isOwn ? file.name : nameOf(path, realPathOf(file.configuration.cwd));
-      return { file: shown, line, column, endColumn, message, source };
-    });
+function traceOf(rule: Rule, finding: Finding, file: SourceFile, { sourceCode }: LintedFile): Step[] {
+  return finding.traceOf(rule.namedError(finding)).map(({ file: path, line, column, length, message }) => {
+    const isOwn = path === realPathOf(file.path);
+    const source =
+      (isOwn ? sourceCode.lines : readSource(path)?.split(/\r\n|[\r\n\u2028\u2029]/))?.[line - 1] ?? '';
+    const endColumn = Math.min(column + length, source.length + 1);
+    const shown = isOwn ? file.name : nameOf(path, realPathOf(file.configuration.cwd));
+    return { file: shown, line, column, endColumn, message, source };
+  });
 }
 
 /** @param invocation - The start of the command that prints a recipe. */
@@ -66,7 +58,7 @@ export function reportOf(
     severity: message.severity === 2 ? 'error' : 'warning',
     message: message.message,
     source: linted.sourceCode.lines[line - 1] ?? '',
-    trace: finding ? traceOf(message, finding, file, linted) : [],
+    trace: finding ? traceOf(own, finding, file, linted) : [],
     ...(finding && recipePointerFor(finding, file, invocation)),
     ...(fix && { fix: { ...fix, description: (finding && own.fixText?.(finding)) ?? '' } }),
     suggestions: suggestions.map((suggestion, index) => ({

@@ -7,8 +7,8 @@ import type {
   RecordedCall,
   RecordedTransaction,
 } from '../../analysis/timeline-result.js';
-import { profileOf } from '../../clients/index.js';
-import { categoryOfVariant, type VariantTable } from '../../analysis/domain/variants.js';
+import { type VariantTable } from '../../analysis/domain/variants.js';
+import { categoryOfError } from '../../clients/overrides.js';
 import { CATEGORIES, OPERATIONS, type Category } from '../../taxonomy/index.js';
 import { functionNameAt } from './function-name.js';
 import type { Failure } from './handled.js';
@@ -100,11 +100,7 @@ function rowsIn({ client, operation, variants }: VariantTable, category: Categor
   const rows = new Map<ErrorName, bigint>();
   for (const [index, variant] of variants.entries()) {
     const { row, beforeSend } = variant;
-    if (
-      row !== 'local' &&
-      !beforeSend &&
-      categoryOfVariant(profileOf(client), variant, operation) === category
-    )
+    if (row !== 'local' && !beforeSend && categoryOfError(client, variant, operation) === category)
       rows.set(row, (rows.get(row) ?? 0n) | (1n << BigInt(index)));
   }
   return rows;
