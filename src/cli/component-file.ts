@@ -3,8 +3,8 @@ import type { Linter } from 'eslint';
 import { NAMESPACE } from '../presets.js';
 import { readSource } from '../analysis/project/file-system.js';
 import { typescriptParser } from '../analysis/project/typescript-parser.js';
+import { relativePath } from '../support/relative-path.js';
 import type { Configuration } from './configuration.js';
-import { nameOf } from './paths.js';
 import type { SourceFile } from './source-file.js';
 
 /** Astro's front matter, or a script element. */
@@ -26,7 +26,7 @@ export function scriptsOf(path: string, configuration: Configuration): SourceFil
     const [start = 0, end = 0] = indices?.[1] ?? indices?.[2] ?? [];
     return {
       path: `${path}.ts`,
-      name: nameOf(path, configuration.cwd),
+      name: relativePath(path, configuration.cwd),
       text: text.slice(0, start).replaceAll(/[^\n]/g, '') + text.slice(start, end),
       isUtf8: true,
       config,

@@ -7,7 +7,7 @@ import { NAMESPACE } from '../presets.js';
 import { installedESLint, linterClasses } from '../analysis/project/linter.js';
 import { typescriptParser } from '../analysis/project/typescript-parser.js';
 import { SETTINGS_KEY, settingsOf } from '../settings.js';
-import { nameOf } from './paths.js';
+import { relativePath } from '../support/relative-path.js';
 import { reasonOf, UsageError } from './usage-error.js';
 
 /** The options of every command that reads source files. */
@@ -163,9 +163,9 @@ export async function loadConfiguration(options: ConfigurationOptions): Promise<
     try {
       const source = await eslint?.findConfigFile(file);
       if (needsRules && source === undefined)
-        throw new Error(`${NO_FLAT_CONFIG} None applies to ${nameOf(file, cwd)}.`);
+        throw new Error(`${NO_FLAT_CONFIG} None applies to ${relativePath(file, cwd)}.`);
       const found = eslint ? ((await eslint.calculateConfigForFile(file)) as unknown) : defaultsOf(file);
-      if (source !== undefined) sources.add(nameOf(source, cwd));
+      if (source !== undefined) sources.add(relativePath(source, cwd));
       const own = found ? fileConfigOf(found, settings) : undefined;
       return needsRules && Object.keys(own?.severities ?? {}).length === 0 ? undefined : own;
     } catch (error) {

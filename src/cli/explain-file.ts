@@ -1,10 +1,10 @@
 /* Gathers what `explain` prints about a file, or about one of its lines. */
-import { relative, sep } from 'node:path';
 import type { TSESTree } from '@typescript-eslint/utils';
 import type { ExplainedTransaction, Explanation, FileLine } from '../analysis/explanation.js';
 import type { SkipReason } from '../analysis/selection/plan.js';
 import { analysisOf, explanationOf, skipReasonOf } from '../analysis/index.js';
 import type { Finding } from '../analysis/result.js';
+import { relativePath } from '../support/relative-path.js';
 import type { MapLimit, MapReport, UnresolvedCall } from './map/handling-map.js';
 import { mapLimitOf } from './map/limits.js';
 import { reportOf } from './map/reports.js';
@@ -54,8 +54,7 @@ function explain(
   withIr: boolean,
 ): ExplainedFile {
   const [realFile, realCwd] = [realPathOf(file.path), realPathOf(file.configuration.cwd)];
-  const nameOf = (path: string): string =>
-    path === realFile ? file.name : relative(realCwd, path).split(sep).join('/');
+  const nameOf = (path: string): string => (path === realFile ? file.name : relativePath(path, realCwd));
   const analysis = analysisOf(sourceCode, context);
   const explanation = explanationOf(sourceCode, context);
   const findings = (analysis?.findings ?? []).toSorted((a, b) => a.node.range[0] - b.node.range[0]);

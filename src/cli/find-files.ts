@@ -1,12 +1,13 @@
 /* Finds the source files that the arguments of a command name. */
 import { readdirSync } from 'node:fs';
-import { join, parse, resolve, sep } from 'node:path';
+import { join, parse, resolve } from 'node:path';
 import { Minimatch } from 'minimatch';
 import { realPathOf } from '../analysis/project/file-system.js';
 import { isIgnored, listOf, type Ignored } from '../analysis/project/ignore-lists.js';
+import { relativePath, withForwardSlashes } from '../support/relative-path.js';
 import { isComponent } from './component-file.js';
 import { ignoredIn } from './ignored-paths.js';
-import { argumentPathOf, nameOf, statOf } from './paths.js';
+import { argumentPathOf, statOf } from './paths.js';
 import { reasonOf, UsageError } from './usage-error.js';
 
 const SOURCE_FILE = /\.(?:[cm]?[jt]s|[jt]sx)$/;
@@ -40,7 +41,7 @@ function distinct(paths: readonly string[]): string[] {
 /** The longest start of a glob that exists as it is written, such as `app/[id]`, and a test for the paths below it. */
 function globOf(pattern: string, cwd: string): { folder: string; glob: Minimatch } {
   const { root } = parse(pattern);
-  const parts = pattern.slice(root.length).split(sep).join('/').split('/');
+  const parts = withForwardSlashes(pattern.slice(root.length)).split('/');
   const first = parts.findIndex((_, index) => !statOf(resolve(cwd, root, ...parts.slice(0, index + 1))));
   const fixed = first < 0 ? parts.length - 1 : first;
   return {
@@ -82,7 +83,7 @@ export function findFiles(
         return isSource && (entry.isFile() || statOf(path)?.isFile()) ? path : [];
       });
     } catch (error) {
-      errors.push(`${nameOf(folder, cwd) || '.'}: Cannot read the folder: ${reasonOf(error)}`);
+      errors.push(`${relativePath(folder, cwd) || '.'}: Cannot read the folder: ${reasonOf(error)}`);
       return [];
     }
   }
@@ -97,7 +98,7 @@ export function findFiles(
       return isIgnored(path, false, exclusions) ? [] : [path];
     }
     const { folder, glob } = stats ? { folder: path, glob: undefined } : globOf(argument, cwd);
-    const isWanted: IsWanted = (one, isFolder) => glob?.match(nameOf(one, folder), isFolder) ?? true;
+    const isWanted: IsWanted = (one, isFolder) => glob?.match(relativePath(one, folder), isFolder) ?? true;
     const errorsBefore = errors.length;
     const files = statOf(folder)?.isDirectory() ? filesIn(folder, isWanted) : [];
     if (!mayBeEmpty && files.length === 0 && errors.length === errorsBefore)

@@ -3,11 +3,11 @@
  * the package is not installed, npx would fetch whichever package has that name in the registry.
  */
 import { createRequire } from 'node:module';
-import { basename, dirname, join, sep } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import manifest from '../../package.json' with { type: 'json' };
 import { foldersUpTo, isFile, isInside, realPathOf } from '../analysis/project/file-system.js';
 import { manifestIn } from '../analysis/project/manifest.js';
-import { nameOf } from './paths.js';
+import { relativePath, withForwardSlashes } from '../support/relative-path.js';
 
 export const PROGRAM = 'kafka-transactions';
 
@@ -44,5 +44,5 @@ export function invocationOf(cwd: string, folder: string = packageFolder()): str
   // `--no` forbids an install. Without `--`, npm would take the options that follow for its own.
   if (isInstalledAbove(cwd, folder)) return `npx --no -- ${PROGRAM}`;
   const script = join(folder, manifest.bin[PROGRAM]);
-  return `node ${quoted(isInside(cwd, script) ? nameOf(script, cwd) : script.split(sep).join('/'))}`;
+  return `node ${quoted(isInside(cwd, script) ? relativePath(script, cwd) : withForwardSlashes(script))}`;
 }

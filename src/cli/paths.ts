@@ -1,9 +1,6 @@
 import { existsSync, statSync, type Stats } from 'node:fs';
-import { join, relative, resolve, sep } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import { foldersUpTo, isInside, realPathOf } from '../analysis/project/file-system.js';
-
-/** A path relative to a folder, with forward slashes. */
-export const nameOf = (path: string, folder: string): string => relative(folder, path).split(sep).join('/');
 
 /** The path of an argument. One that reaches the working directory through a link, as `$PWD` can, is spelled from that directory. */
 export function argumentPathOf(argument: string, cwd: string): string {

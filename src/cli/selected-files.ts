@@ -1,6 +1,7 @@
 /* Reads all the files that the arguments of a command name. */
 import { MAX_SCANNED_BYTES } from '../analysis/project/file-scan.js';
 import { readSource } from '../analysis/project/file-system.js';
+import { mentionsKafkaApi } from '../clients/looks-like-kafka.js';
 import type { Configuration } from './configuration.js';
 import { findFiles } from './find-files.js';
 import type { Progress } from './progress.js';
@@ -20,7 +21,7 @@ export interface Selection {
 
 function mayConcernKafka(path: string): boolean {
   const text = readSource(path, MAX_SCANNED_BYTES);
-  return text === undefined || /kafka|sendOffsets|initTransactions|transactional\W?id/i.test(text);
+  return text === undefined || mentionsKafkaApi(text);
 }
 
 /**

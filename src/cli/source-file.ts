@@ -4,7 +4,7 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { readFileSync, statSync } from 'node:fs';
-import { dirname, extname } from 'node:path';
+import { dirname } from 'node:path';
 import type { TSESLint } from '@typescript-eslint/utils';
 import type { Linter, Rule } from 'eslint';
 import { SKIP_REASONS, type SkipReason } from '../analysis/selection/plan.js';
@@ -13,8 +13,8 @@ import { skipReasonOf, usesTypes, type FileContext } from '../analysis/index.js'
 import { ConfigurationError } from '../configuration-error.js';
 import { isInside } from '../analysis/project/file-system.js';
 import { typescriptParser } from '../analysis/project/typescript-parser.js';
+import { relativePath } from '../support/relative-path.js';
 import type { Configuration, FileConfig } from './configuration.js';
-import { nameOf } from './paths.js';
 import { reasonOf, UsageError } from './usage-error.js';
 
 export interface SourceFile {
@@ -89,7 +89,7 @@ export async function readSourceFile(
   path: string,
   configuration: Configuration,
 ): Promise<SourceFile | SkippedFile | Failure> {
-  const name = nameOf(path, configuration.cwd);
+  const name = relativePath(path, configuration.cwd);
   const config = await configuration.configOf(path);
   const ignored = configuration.needsRules
     ? "The ESLint configuration turns on none of the plugin's rules for the file."

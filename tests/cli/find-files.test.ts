@@ -3,14 +3,14 @@ import { existsSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { findFiles } from '../../src/cli/find-files.js';
-import { nameOf } from '../../src/cli/paths.js';
+import { relativePath } from '../../src/support/relative-path.js';
 import { project } from './project.js';
 
 const empty = (...names: string[]): Record<string, string> =>
   Object.fromEntries(names.map((name) => [name, '']));
 
 const found = (args: string[], cwd: string, excluded?: string[]): string[] =>
-  findFiles(args, cwd, excluded).files.map((file) => nameOf(file, cwd));
+  findFiles(args, cwd, excluded).files.map((file) => relativePath(file, cwd));
 
 const env = { ...process.env };
 const git = (cwd: string, ...args: string[]): string =>

@@ -3,6 +3,7 @@
  * evidence of a client, the module is run again with that client's shape on the receivers of those calls.
  */
 import type { ClientId } from '../../clients/index.js';
+import { DATABASE_METHODS } from '../../clients/looks-like-kafka.js';
 import { digest } from '../domain/reachability.js';
 import {
   fieldNameOf,
@@ -25,7 +26,8 @@ export type Assumptions = ReadonlyMap<Location, Shape>;
 
 const BOUNDARIES = ['beginTransaction', 'commitTransaction', 'abortTransaction'];
 const ONLY_KAFKA = ['initTransactions', 'sendOffsetsToTransaction'];
-const ONLY_DATABASES = ['startTransaction', 'rollbackTransaction', 'rollback', 'commit', 'query'];
+/** A producer that has `beginTransaction` calls its commit `commitTransaction`. A SQL connection calls it `commit`. */
+const ONLY_DATABASES = [...DATABASE_METHODS, 'commit'];
 /** The fields that the argument of each method of a kafkajs transaction has. */
 const KAFKAJS_ARGUMENTS: Readonly<Record<string, readonly string[] | undefined>> = {
   send: ['topic', 'messages'],

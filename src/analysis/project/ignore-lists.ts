@@ -1,6 +1,7 @@
 /* Applies .gitignore files without asking git. */
-import { join, relative, sep } from 'node:path';
+import { join } from 'node:path';
 import type { Ignore } from 'ignore';
+import { relativePath } from '../../support/relative-path.js';
 import { foldersUpTo, entriesIn, readSource } from './file-system.js';
 import { loadLibrary } from './load-library.js';
 
@@ -18,8 +19,6 @@ export const listOf = (folder: string, patterns: Parameters<Ignore['add']>[0]): 
   patterns: loadLibrary('ignore')({ ignorecase: false, allowRelativePaths: true }).add(patterns),
 });
 
-const nameOf = (path: string, folder: string): string => relative(folder, path).replaceAll(sep, '/');
-
 const listsIn = (folder: string): IgnoreList[] =>
   ['.git/info/exclude', '.gitignore']
     .filter((name) => entriesIn(folder).includes(name.replace('info/exclude', '')))
@@ -29,7 +28,7 @@ const listsIn = (folder: string): IgnoreList[] =>
 export function isIgnored(path: string, isFolder: boolean, lists: Ignored): boolean {
   if (lists instanceof Set) return lists.has(path);
   for (const { folder, patterns } of lists.toReversed()) {
-    const { ignored, unignored } = patterns.test(nameOf(path, folder) + (isFolder ? '/' : ''));
+    const { ignored, unignored } = patterns.test(relativePath(path, folder) + (isFolder ? '/' : ''));
     if (ignored || unignored) return ignored;
   }
   return false;
@@ -37,7 +36,7 @@ export function isIgnored(path: string, isFolder: boolean, lists: Ignored): bool
 
 /** A list for use inside a folder that a later list has brought back. Without this, it would still ignore all that is in there. */
 function listInside(folder: string, list: IgnoreList): IgnoreList {
-  const name = `${nameOf(folder, list.folder)}/`;
+  const name = `${relativePath(folder, list.folder)}/`;
   return list.patterns.ignores(name)
     ? listOf(list.folder, [list.patterns, `!/${name.replaceAll(/[\\*?[]/g, '\\$&')}`])
     : list;

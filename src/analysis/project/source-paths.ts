@@ -1,5 +1,6 @@
 /* Finds the source file behind a path that an import or a manifest names. */
 import { extname, join, relative, sep } from 'node:path';
+import { relativePath } from '../../support/relative-path.js';
 import { stringsOf } from './config-file.js';
 import { perEpoch } from './epoch.js';
 import { isFile, isFolder, isInside, realPathOf } from './file-system.js';
@@ -59,7 +60,7 @@ export function findUnbuilt(path: string, folder: string, root: string): string 
       .filter((out) => out !== folder && isInside(out, stem))
       .flatMap((out) => sourceDirs.map((sources) => join(sources, relative(out, stem)))),
   );
-  const inPackage = relative(folder, stem).replaceAll(sep, '/');
+  const inPackage = relativePath(stem, folder);
   const built = BUILD_FOLDER.test(inPackage) ? [inPackage.replace(BUILD_FOLDER, '')] : [];
   const conventional = built
     .flatMap((rest) => [rest, rest.replace(FORMAT_FOLDER, '')])

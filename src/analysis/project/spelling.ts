@@ -1,4 +1,5 @@
 /* The one test of a text for the clients' APIs. It only picks candidates: a false positive costs time, and the engine decides what a call is. */
+import { hasKafkaWords } from '../../clients/looks-like-kafka.js';
 
 /** No client has `db.transaction(callback)`, or a builder as in `db.transaction().execute(callback)`. */
 const BEGIN =
@@ -40,10 +41,7 @@ export function spellingOf(code: string): Spelling {
   const derivesType = code.includes('ReturnType') && DERIVED_TYPE.test(code);
   return {
     hasBoundary,
-    isKafkaLike:
-      isDeclaration ||
-      code.includes('.sendOffsets') ||
-      (begins && (sends || /kafka|producer|\btopic|\babort/i.test(code))),
+    isKafkaLike: isDeclaration || code.includes('.sendOffsets') || (begins && (sends || hasKafkaWords(code))),
     begins,
     identifiesClient:
       hasBoundary &&

@@ -2,8 +2,9 @@
  * Turns the checks' reports into findings of the linted file. A report inside a library model is placed at the user's call. One in another
  * file belongs to a dependency if it also arises there alone; otherwise it is placed at the last call in the linted file.
  */
-import { dirname, relative, sep } from 'node:path';
+import { dirname } from 'node:path';
 import type { TSESTree } from '@typescript-eslint/utils';
+import { relativePath } from '../../support/relative-path.js';
 import type { Report } from '../checks/check.js';
 import { assumedBranchOf } from '../checks/never-true.js';
 import { callFrom, userSite } from '../checks/places.js';
@@ -35,7 +36,7 @@ export function remoteLocationOf(
   linted: string,
   { file, line }: Pick<Location, 'file' | 'line'>,
 ): RemoteLocation | undefined {
-  return file === linted ? undefined : { file: relative(dirname(linted), file).split(sep).join('/'), line };
+  return file === linted ? undefined : { file: relativePath(file, dirname(linted)), line };
 }
 
 /** Reports that are one finding are merged: the variants of their errors add up. */

@@ -1,6 +1,7 @@
 /* Hashes the files on which the findings of other files can depend. */
 import { readdirSync } from 'node:fs';
-import { join, relative, resolve, sep } from 'node:path';
+import { join, resolve } from 'node:path';
+import { relativePath } from '../../support/relative-path.js';
 import { refresh } from '../project/epoch.js';
 import { readSource, realPathOf, versionOf } from '../project/file-system.js';
 import { projectRootOf } from '../project/project-root.js';
@@ -32,7 +33,7 @@ export function fingerprint(folder = '.'): string {
     const root = projectRootOf(file, start);
     if (!byRoot.get(root)?.push(file)) byRoot.set(root, [file]);
   }
-  const nameOf = (file: string): string => relative(start, file).split(sep).join('/');
+  const nameOf = (file: string): string => relativePath(file, start);
   // Not imported: loading it would add to every start.
   const hash = process.getBuiltinModule('node:crypto').createHash('sha256');
   for (const [root, files] of byRoot)

@@ -2,6 +2,7 @@
  * Finds the functions that may lead to an operation, by the names that they use: a client's method, or the name of such a function. It only
  * decides what is worth executing; what a name stands for is decided by the engine.
  */
+import { mentionsProducer } from '../../clients/looks-like-kafka.js';
 import { oncePer } from '../../support/memoize.js';
 import { ALL_MEMBERS } from '../../clients/index.js';
 import type { IrFunction, IrModule } from '../ir/instructions.js';
@@ -51,9 +52,7 @@ const callsIn = oncePer(({ functions }: IrModule) => instructionsOf(functions, '
 export function mayUseOnProducer(module: IrModule, method: string, producer: string | undefined): boolean {
   if (!module.main.names.has(usedNameOf(method))) return false;
   const receivers = callsIn(module).flatMap(({ path }) => (path.at(-1) === method ? path.slice(-2, -1) : []));
-  return (
-    receivers.length === 0 || receivers.some((name) => name === producer || /producer|kafka/i.test(name))
-  );
+  return receivers.length === 0 || receivers.some((name) => name === producer || mentionsProducer(name));
 }
 
 export interface Relevance {

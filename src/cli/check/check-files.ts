@@ -7,9 +7,9 @@ import { realPathOf } from '../../analysis/project/file-system.js';
 import { runnerCommentIn } from '../../analysis/project/runner-comment.js';
 import { runnerFaultIn } from '../../analysis/project/runner-faults.js';
 import { isTestFile } from '../../analysis/project/test-files.js';
+import { relativePath } from '../../support/relative-path.js';
 import { scriptsOf } from '../component-file.js';
 import type { Configuration } from '../configuration.js';
-import { nameOf } from '../paths.js';
 import type { Progress } from '../progress.js';
 import { selectedFiles, type Selection } from '../selected-files.js';
 import {
@@ -151,7 +151,9 @@ export async function checkFiles(
   const coverage = coverageOf(analyses, unchecked.lost);
   const analysed = [...checked.values()].flatMap(({ source }) => (source ? realPathOf(source.path) : []));
   for (const [manifest, reason] of invalidManifestsAbove(analysed, realPathOf(configuration.cwd)))
-    errors.push(`${nameOf(manifest, configuration.cwd)}: Cannot read the package's dependencies: ${reason}`);
+    errors.push(
+      `${relativePath(manifest, configuration.cwd)}: Cannot read the package's dependencies: ${reason}`,
+    );
   const result = {
     preset: options.preset,
     reports,

@@ -1,10 +1,11 @@
 import { presets } from '../../presets.js';
+import { relativePath } from '../../support/relative-path.js';
 import { counted } from '../map/words.js';
 import { CONFIGURATION_OPTIONS, loadConfiguration } from '../configuration.js';
 import { CHECK_HELP } from '../help.js';
 import { choice, parsed } from '../options.js';
 import { writeMessages } from '../output.js';
-import { argumentPathOf, nameOf } from '../paths.js';
+import { argumentPathOf } from '../paths.js';
 import { progressOn } from '../progress.js';
 import { ruleNamed } from '../rule-pages.js';
 import type { Io } from '../terminal-io.js';
@@ -112,7 +113,10 @@ export async function checkCommand(args: readonly string[], io: Io): Promise<num
   const root = values.diff ? patchRootOf(run.changes, io.cwd) : io.cwd;
   const patch = values.diff ? await patchOf(run.changes, root) : '';
   if (root !== io.cwd)
-    writeMessages([`Some files are outside this folder. Apply the patch in '${nameOf(root, io.cwd)}'.`], io);
+    writeMessages(
+      [`Some files are outside this folder. Apply the patch in '${relativePath(root, io.cwd)}'.`],
+      io,
+    );
   printResult({ ...result, reports, hiddenWarnings }, { ...values, format, patch }, io);
   const warnings = countOf(result.reports, 'warning');
   if (warnings > maxWarnings)

@@ -10,7 +10,8 @@ import { NAMESPACE } from '../../presets.js';
 import { foldersUpTo, namesIn, readSource } from '../../analysis/project/file-system.js';
 import { manifestIn } from '../../analysis/project/manifest.js';
 import { installedFolderOf } from '../../analysis/project/packages.js';
-import { nameOf, repositoryOf } from '../paths.js';
+import { relativePath } from '../../support/relative-path.js';
+import { repositoryOf } from '../paths.js';
 import { scopesOf } from './config-scopes.js';
 import { severitiesOfPreset, type Severities } from './severities.js';
 
@@ -102,7 +103,7 @@ export function eslintSetUpOf(cwd: string): ESLintSetUp | undefined {
   const appliesTo =
     file.pattern === FLAT_CONFIG ? scopesOf(text) : () => (text.includes('overrides') ? undefined : true);
   const severitiesOf = (name: string): Severities | undefined => {
-    const relative = nameOf(resolve(cwd, name), dirname(file.path));
+    const relative = relativePath(resolve(cwd, name), dirname(file.path));
     return isComplete ? severitiesIn(text, (offset) => appliesTo(offset, relative)) : undefined;
   };
   const hasTypes = presetsIn(text).some(({ isTypeChecked }) => isTypeChecked);
@@ -110,7 +111,7 @@ export function eslintSetUpOf(cwd: string): ESLintSetUp | undefined {
     ? Object.keys(severities).length > 0
     : text.includes(NAMESPACE) || installedFolderOf(manifest.name, cwd) !== undefined;
   return {
-    name: nameOf(file.path, cwd),
+    name: relativePath(file.path, cwd),
     canBePreset: file.pattern === FLAT_CONFIG && mayHavePlugin,
     severitiesIn: onceByKey(severitiesOf),
     mayHaveSettings: !isComplete || hasTypes || SETTINGS.test(text),

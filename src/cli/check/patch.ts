@@ -1,7 +1,8 @@
+import { relativePath } from '../../support/relative-path.js';
 import { withVisibleControls } from '../map/control-characters.js';
 import type { Paint } from '../map/terminal.js';
 import { foldersUpTo, isInside } from '../../analysis/project/file-system.js';
-import { nameOf, repositoryOf } from '../paths.js';
+import { repositoryOf } from '../paths.js';
 import type { FileChange } from './fix-files.js';
 
 /**
@@ -18,7 +19,7 @@ export async function patchOf(changes: readonly FileChange[], root: string): Pro
   const { createTwoFilesPatch, FILE_HEADERS_ONLY } = await import('diff');
   const options = { context: 3, headerOptions: FILE_HEADERS_ONLY };
   const patches = changes.map(({ file, text }) => {
-    const name = withVisibleControls(nameOf(file.path, root));
+    const name = withVisibleControls(relativePath(file.path, root));
     // An empty header puts a tab after the name. Without it, `patch` ends the name at its first space.
     const header = name.includes(' ') ? '' : undefined;
     return createTwoFilesPatch(`a/${name}`, `b/${name}`, file.text, text, header, header, options);

@@ -1,7 +1,8 @@
 import { resolve } from 'node:path';
 import manifest from '../../../package.json' with { type: 'json' };
+import { relativePath } from '../../support/relative-path.js';
 import { textOf, writeMessages, writeResult } from '../output.js';
-import { nameOf, repositoryOf } from '../paths.js';
+import { repositoryOf } from '../paths.js';
 import { painter, wantsColor, widthOf, type Io } from '../terminal-io.js';
 import { githubText } from './github.js';
 import { gitlabIssues } from './gitlab.js';
@@ -31,7 +32,7 @@ export function printResult(all: CheckResult, { format, patch, output, color }: 
   );
   const result = { ...all, notes };
   const root = repositoryOf(io.cwd) ?? io.cwd;
-  const pathOf = (file: string): string => nameOf(resolve(io.cwd, file), root);
+  const pathOf = (file: string): string => relativePath(resolve(io.cwd, file), root);
   const isPrinted = output === undefined;
   const paint = painter(isPrinted && wantsColor(color, io));
   const text = {

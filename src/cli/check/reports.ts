@@ -4,7 +4,7 @@ import type { Finding } from '../../analysis/result.js';
 import { readSource, realPathOf } from '../../analysis/project/file-system.js';
 import type { Rule } from '../../rules/create-rule.js';
 import { rules, type RuleName } from '../../rules/index.js';
-import { nameOf } from '../paths.js';
+import { relativePath } from '../../support/relative-path.js';
 import type { LintedFile, SourceFile } from '../source-file.js';
 import { recipePointerFor } from './recipe-pointer.js';
 import type { Report, Step } from './result.js';
@@ -30,7 +30,7 @@ function traceOf(rule: Rule, finding: Finding, file: SourceFile, { sourceCode }:
     const source =
       (isOwn ? sourceCode.lines : readSource(path)?.split(/\r\n|[\r\n\u2028\u2029]/))?.[line - 1] ?? '';
     const endColumn = Math.min(column + length, source.length + 1);
-    const shown = isOwn ? file.name : nameOf(path, realPathOf(file.configuration.cwd));
+    const shown = isOwn ? file.name : relativePath(path, realPathOf(file.configuration.cwd));
     return { file: shown, line, column, endColumn, message, source };
   });
 }

@@ -1,10 +1,11 @@
-import { relative, resolve, sep } from 'node:path';
+import { resolve } from 'node:path';
 import type { TSESLint } from '@typescript-eslint/utils';
 import { analyse, isWithoutClient, usesTypes, type FileContext } from '../../analysis/index.js';
 import type { Position } from '../../analysis/timeline-result.js';
 import { realPathOf } from '../../analysis/project/file-system.js';
 import { hasClientDependency } from '../../analysis/project/packages.js';
 import { projectRootOf } from '../../analysis/project/project-root.js';
+import { relativePath } from '../../support/relative-path.js';
 import type { HandlingMap, Place } from './handling-map.js';
 import { hasLostPath } from './layout.js';
 import { mapLimitOf } from './limits.js';
@@ -17,7 +18,7 @@ import { unresolvedCalls } from './unresolved-calls.js';
 export function handlingMapOf(sourceCode: Readonly<TSESLint.SourceCode>, context: FileContext): HandlingMap {
   const path = resolve(context.cwd, context.filename);
   const [realFile, realCwd] = [realPathOf(path), realPathOf(resolve(context.cwd))];
-  const nameOf = (file: string, from = realCwd): string => relative(from, file).split(sep).join('/');
+  const nameOf = (file: string): string => relativePath(file, realCwd);
   const placeAt = ({ file, line, column }: Position): Place =>
     file === undefined ? { line, column } : { file: nameOf(file), line, column };
 
@@ -38,7 +39,7 @@ export function handlingMapOf(sourceCode: Readonly<TSESLint.SourceCode>, context
   const unresolved = unresolvedCalls(sourceCode, analysis, isKafkaProject);
   const cells = tables.flatMap(({ operations }) => operations.flatMap((line) => line.cells));
   return {
-    file: nameOf(path, context.cwd),
+    file: relativePath(path, context.cwd),
     tables: tables.sort((a, b) => lineOf(a) - lineOf(b)),
     others: others.sort((a, b) => a.node.range[0] - b.node.range[0]).map(reportOf),
     limits,

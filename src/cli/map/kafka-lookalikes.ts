@@ -1,4 +1,10 @@
 /* Judges by spelling alone whether a call belongs to a Kafka transaction. Databases spell theirs alike, so some sign of Kafka is required. */
+import {
+  DATABASE_METHODS,
+  isProducerName,
+  mentionsKafka,
+  mentionsProducer,
+} from '../../clients/looks-like-kafka.js';
 import { enclosingFunction } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type Source, type TSESTree } from '../../support/syntax/estree.js';
 import { importedFrom } from '../../support/syntax/imported-from.js';
@@ -10,9 +16,6 @@ import { walk } from '../../support/syntax/walk.js';
 
 const BEGINS: readonly string[] = ['transaction', 'beginTransaction'];
 const SENDS: readonly string[] = ['send', 'sendBatch', 'sendOffsets', 'sendOffsetsToTransaction', 'produce'];
-const ONLY_DATABASES: readonly string[] = ['rollback', 'rollbackTransaction', 'query'];
-const KAFKA = /kafka/i;
-const PRODUCER_NAME = /(?:producer|kafka(?:client|service)?)\d*$/i;
 
 /** The name of a variable or a member, or of the function that gives a value. */
 export function spelledName(expression: TSESTree.Node): string {
@@ -37,7 +40,8 @@ function methodsAround(source: Source, call: TSESTree.CallExpression, receiver: 
 
 export const mayHaveUntracedBegin = (text: string, isKafkaProject: boolean): boolean =>
   /\.\s*(?:transaction|beginTransaction)\b/.test(text) &&
-  (KAFKA.test(text) || (isKafkaProject && /producer|\.\s*(?:send|produce)/i.test(text)));
+  (mentionsKafka(text) ||
+    (isKafkaProject && (mentionsProducer(text) || /\.\s*(?:send|produce)/i.test(text))));
 
 export function looksLikeBegin(source: Source, call: TSESTree.CallExpression): boolean {
   const method = calledMethod(call);
@@ -47,9 +51,9 @@ export function looksLikeBegin(source: Source, call: TSESTree.CallExpression): b
   // A client's `transaction()` takes no arguments. A database's takes its work as a callback, and so may a wrapper's.
   const hasWork = method.name === 'transaction' && call.arguments.length > 0;
   const isNamedSo =
-    /^[^.].*kafka|^kafka/i.test(specifier ?? '') ||
-    (!hasWork && PRODUCER_NAME.test(spelledName(method.receiver)));
-  const isDatabase = methods.some((name) => ONLY_DATABASES.includes(name));
+    (specifier !== undefined && !specifier.startsWith('.') && mentionsKafka(specifier)) ||
+    (!hasWork && isProducerName(spelledName(method.receiver)));
+  const isDatabase = methods.some((name) => DATABASE_METHODS.includes(name));
   return !isDatabase && (isNamedSo || methods.some((name) => SENDS.includes(name)));
 }
 
