@@ -53,7 +53,7 @@ export type Rule = TSESLint.RuleModule<string, readonly [], RuleDocs> & {
   /** The message of a finding of these kinds, with its words filled in. */
   readonly text: (finding: Finding) => string;
   /** The error that this message names, if it names one. */
-  readonly namedError: (finding: Finding) => NamedError | undefined;
+  readonly namedError?: (finding: Finding) => NamedError | undefined;
   /** What the report of a finding has offered. ESLint's messages do not carry the tiers. */
   readonly offerFor?: (finding: Finding) => Offer<string> | undefined;
   /** What the autofix of a finding does, in the words of a suggestion. */

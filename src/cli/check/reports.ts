@@ -25,7 +25,7 @@ function findingOf(
 }
 
 function traceOf(rule: Rule, finding: Finding, file: SourceFile, { sourceCode }: LintedFile): Step[] {
-  return finding.traceOf(rule.namedError(finding)).map(({ file: path, line, column, length, message }) => {
+  return finding.traceOf(rule.namedError?.(finding)).map(({ file: path, line, column, length, message }) => {
     const isOwn = path === realPathOf(file.path);
     const source =
       (isOwn ? sourceCode.lines : readSource(path)?.split(/\r\n|[\r\n\u2028\u2029]/))?.[line - 1] ?? '';
