@@ -1,4 +1,7 @@
-/* An abort follows a commit that has succeeded or is in doubt. It is excused if every path then rethrows the error and gives up the producer. */
+/*
+ * Reports an abort after a commit that has succeeded or is in doubt. It is not reported if every path then rethrows the error
+ * and closes or replaces the producer.
+ */
 import type { ErrorRecord } from '../domain/errors.js';
 import { inDoubtVariants } from '../kafka/effects.js';
 import { relationOf } from '../kafka/transitions.js';

@@ -1,4 +1,7 @@
-/* An abort is repeated after an error that does not let it resume. A clean-up abort may follow a deliberate one. */
+/*
+ * Reports an abort that is retried after an error from which it cannot resume. A second abort elsewhere that only cleans up is
+ * allowed.
+ */
 import { Reason } from '../domain/doubts.js';
 import type { ErrorRecord, Fault } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
@@ -17,7 +20,7 @@ export const abortLoop: Check = (context) => {
       for (const error of event.state.errors) {
         if (!error.table || relationOf(error, event) !== 'retry') continue;
         const final = finalAbortVariants(error.table);
-        // Whatever a test selects, a second abort is wrong, unless it may select an abort that can be resumed.
+        // If no error of this abort can be resumed, a second abort is wrong whichever errors an undecided test lets through.
         for (const fault of certainOrAssumedFaults(
           error,
           final,

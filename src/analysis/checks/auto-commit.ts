@@ -1,4 +1,7 @@
-/* A consumer whose offsets go into a transaction also commits them by itself. Silent unless all of its settings are known. */
+/*
+ * Reports a consumer that has auto-commit on although its offsets are sent in a transaction. Reports nothing unless all of its
+ * settings are known.
+ */
 import type { ClientId } from '../../clients/index.js';
 import { reachable } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
@@ -9,10 +12,10 @@ import type { Check } from './check.js';
 
 interface Consumer {
   readonly client: ClientId;
-  /** What its own settings say, and where they stand. */
+  /** The auto-commit value in the settings that the consumer was created with. `site` is where they are written. */
   readonly setting: ReturnType<typeof autoCommitIn>;
   readonly site: Site;
-  /** Whether librdkafka's own key is given. */
+  /** Whether the settings turn it on with librdkafka's key, `enable.auto.commit`. */
   readonly isNative: boolean;
   readonly group: Value | undefined;
 }
@@ -23,7 +26,10 @@ export const autoCommit: Check = ({ m, report }) => {
   const enabled = new Map<Value, Site | undefined>();
   /** The call that sends the offsets of each consumer or group. */
   const sent = new Map<Value, Site>();
-  /** The consumers that may have nothing to commit, because they store offsets only on request and this file makes none. */
+  /**
+   * The consumers that may have nothing to auto-commit: automatic offset storing may be off, and this file never calls the
+   * method that stores one.
+   */
   const withoutOffsets = new Set<Value>();
   const note = (consumer: Value, setting: Consumer['setting'], site: Site): void => {
     const isOn =
@@ -33,7 +39,8 @@ export const autoCommit: Check = ({ m, report }) => {
   return {
     createdConsumer({ client, state, site, created, settings, at }) {
       const { method, keys = [], store } = AUTO_COMMIT[client] ?? {};
-      // The settings that all clients of a `Kafka` object share count only if they can be seen.
+      // The first entry is the consumer's own settings. The rest are shared by all clients of a `Kafka` object, and are ignored
+      // if unknown.
       const known = settings.filter((part, index) => index === 0 || part.kind !== 'term');
       const setting = autoCommitIn(m, state, known, keys);
       if (

@@ -20,16 +20,19 @@ export interface Report {
   readonly call: Site;
   readonly offender?: Site | undefined;
   readonly related?: Site | undefined;
-  /** The error that leads here, with the variants that do. */
+  /** The error that leads to the mistake, narrowed to the variants that do. */
   readonly fault?: Fault | undefined;
-  /** The error before it, or one of the application's own. It only shows in the trace. */
+  /** An error that came before `fault`, or one that the application threw itself. It is only shown in the trace. */
   readonly earlier?: Fault | undefined;
   /** Identifies the producer, for a mistake that is reported once for each. */
   readonly producer?: string;
   readonly quoted?: Readonly<Record<string, string>>;
-  /** Only the imported file that has the code can tell whether it holds. Here it is inherited or dropped. */
+  /**
+   * The finding is in imported code, and only the analysis of that file can confirm it. Here it counts as inherited if that
+   * analysis has it too, and is dropped otherwise.
+   */
   readonly needsOwner?: boolean;
-  /** Withdraws the report. It is asked once all entry points have run. */
+  /** Withdraws the report if it returns true. It is called once all entry points have run. */
   readonly unless?: () => boolean;
 }
 
@@ -42,14 +45,20 @@ export interface CheckContext {
 
 export type Check = (context: CheckContext) => Observer;
 
-/** The faults of an error that have no doubt but for the `harmless` reasons, narrowed to the variants in `mask`. */
+/**
+ * The faults of an error that are certain to get here, narrowed to the variants in `mask`. A fault is certain if its path has
+ * passed no undecided branch, except for the reasons in the bit set `harmless`.
+ */
 export function certainFaults(error: ErrorRecord, mask = -1n, harmless = 0): Fault[] {
   return error.faults
     .filter((fault) => ((fault.doubt?.reasons ?? 0) & ~harmless) === 0 && (fault.mask & mask) !== 0n)
     .map((fault) => ({ ...fault, mask: fault.mask & mask }));
 }
 
-/** The same, and the faults that are assumed to have passed a test that is never true. Their variants are only stand-ins, so any will do. */
+/**
+ * The result of {@link certainFaults}, plus the faults that were let through a test that is never true (see never-true.ts). The
+ * variants of those are only placeholders, so `mask` does not apply to them.
+ */
 export const certainOrAssumedFaults = (error: ErrorRecord, mask: bigint, harmless: number): Fault[] => [
   ...certainFaults(error, mask, harmless),
   ...certainFaults(error, -1n, harmless | Reason.NeverTrue).filter(
@@ -57,7 +66,7 @@ export const certainOrAssumedFaults = (error: ErrorRecord, mask: bigint, harmles
   ),
 ];
 
-/** The parts of a report that is about a call, and is placed there. */
+/** The common fields of a report that is placed at the client call which it describes. */
 export const about = ({ client, operation, site }: Pick<Report, 'client' | 'operation' | 'site'>) =>
   ({ client, operation, site, call: site }) as const;
 

@@ -1,4 +1,7 @@
-/* Tells the aborts that only clean up: on every path the error is rethrown afterwards, and the producer is given up. */
+/*
+ * Identifies the aborts that only clean up, as in `catch (error) { await tx.abort(); await producer.disconnect(); throw error;
+ * }`. Such an abort is not reported.
+ */
 import { profileOf } from '../../clients/index.js';
 import { has, Status, variantsOf, type ErrorRecord } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
@@ -6,7 +9,10 @@ import type { Exit, Machine } from '../engine/machine.js';
 import { timeOuts } from '../kafka/effects.js';
 import { surfacedAtExit } from './exits.js';
 
-/** A client whose errors do not say that they are abortable needs the abort after any error of a commit but a time-out. */
+/**
+ * Whether the handler of a failed commit has to abort. That is so after any error but a timeout, if the client keeps the
+ * transaction open and does not mark errors as abortable.
+ */
 function needsAbort(error: ErrorRecord): boolean {
   if (error.table?.operation !== 'commit') return false;
   const { alwaysFalse, ongoingAfterFailedCommit } = profileOf(error.table.client).behaviour;
@@ -20,12 +26,16 @@ function needsAbort(error: ErrorRecord): boolean {
 export class CleanUpAborts {
   readonly #verdicts = new Map<Site, boolean>();
 
-  /** Notes what has become of some errors of a path that ends. */
+  /**
+   * Records, for the abort that followed each of `errors`, whether this path has handled the error properly by the time it
+   * exits.
+   */
   note(m: Machine, exit: Exit, errors: readonly ErrorRecord[]): void {
     for (const error of errors) {
       if (!error.abort) continue;
       const isRecovered = has(error, Status.Recovered);
-      // What the callers then do with the error does not matter for a producer that is gone.
+      // Once the producer is closed or replaced, it is enough that the error has reached a handler or unknown code, even if it
+      // goes no further.
       const isHandled =
         surfacedAtExit(m, exit) & error.bit
           ? isRecovered || needsAbort(error)

@@ -6,7 +6,10 @@ import { relationOf } from '../kafka/transitions.js';
 import { certainFaults, reportFault, type Check } from './check.js';
 
 export const commitAfterFailedSend: Check = (context) => {
-  /** Whether a test that could not be evaluated may select only errors after which a commit is right: a full queue, or one of the application's own. */
+  /**
+   * Whether an undecided test may let through only errors after which a commit is correct: a full local queue, or an error that
+   * the application threw itself.
+   */
   const mayBeRight = ({ doubt, call, handler }: Fault): boolean =>
     doubt !== undefined &&
     ((call !== undefined && call.table.beforeSend !== 0n) ||
@@ -33,7 +36,7 @@ export const commitAfterFailedSend: Check = (context) => {
               related: site,
               unless: () => mayBeRight(fault),
             });
-        // After an abort the commit only fails, with an error that hides the first one.
+        // The handler has aborted, so the commit commits nothing. It fails with a new error, which hides the original one.
         else if (!has(error, Status.Surfaced))
           for (const fault of certainFaults(error, table.raised & maskOf(table, 'application-recoverable')))
             if (fault.reactions.length === 0)

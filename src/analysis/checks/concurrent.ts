@@ -1,7 +1,7 @@
 /*
- * A transaction begins on a producer that overlapping invocations share: requests, ticks, partitions consumed in parallel, two consumers, or
- * calls whose promises are not awaited in turn. Producers with one transactional id count as one. Silent if the path has passed anything
- * that may serialise them.
+ * Reports a transaction that begins on a producer shared by overlapping invocations: requests, timer ticks, partitions consumed
+ * in parallel, two consumers, or calls whose promises are not awaited in turn. Producers with the same transactional id count as
+ * one. Reports nothing if the path has passed anything that may serialise the invocations.
  */
 import { contentsOf } from '../domain/heap.js';
 import { reachable, sharedAddresses } from '../domain/reachability.js';
@@ -49,7 +49,7 @@ const CONSUMING = newMark();
 class Consumers {
   readonly #ofHandler = new Map<Value | undefined, readonly Value[]>();
   readonly #ofProducer = new Map<Value, readonly Value[]>();
-  /** Those that were started while another one ran. */
+  /** The consumers that were started while another one was running. */
   readonly #later = new Set<Value>();
 
   start({
@@ -66,7 +66,7 @@ class Consumers {
       this.#ofHandler.set(handler, union(this.#ofHandler.get(handler) ?? [], [receiver]));
   }
 
-  /** Notes that a handler uses a producer, and says whether that of another consumer does too. */
+  /** Records that a handler uses a producer, and returns whether the handler of another running consumer uses it too. */
   share(handler: Value | undefined, producer: Value): boolean {
     const own = this.#ofHandler.get(handler);
     if (!own) return false;

@@ -1,4 +1,7 @@
-/* In a run that lets errors pass the tests that are never true, finds out what the branch behind each test would do. */
+/*
+ * Finds out what the branch behind a never-true test would do if an error reached it. This observes the second run of
+ * never-true.ts, which lets errors pass such tests.
+ */
 import type { Fault } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
 import type { State } from '../domain/state.js';
@@ -13,17 +16,23 @@ import { soleError } from './recoveries.js';
 export interface DeadBranch {
   /** The site of its condition. */
   readonly site: Site;
-  /** It sends or aborts again, or it recovers although the unknown error gets no recovery. */
+  /**
+   * `repeats`: the branch sends or aborts again. `recovers`: it closes or replaces the producer or exits, which no branch does
+   * for the unknown error.
+   */
   readonly action: 'repeats' | 'recovers';
   readonly fault: Fault;
-  /** A full queue, or an abort that can be resumed, leads to the same retry, which therefore has to stay. */
+  /**
+   * Whether the same retry is also reached where it is correct, after a full queue or an abort that can be resumed. A fix must
+   * then keep it.
+   */
   readonly hasValidUse: boolean;
 }
 
-/** The errors that reach an action. */
+/** The errors that reach a retry or a recovery. `assumed` are those that were let through a never-true test. */
 interface Arrivals {
   readonly assumed: Fault[];
-  /** For each failed operation, the variants that get there without an assumption. */
+  /** For each failed operation, the variants that reach it without passing a never-true test. */
   readonly real: Map<Site, bigint>;
 }
 
@@ -34,7 +43,10 @@ function add({ assumed, real }: Arrivals, fault: Fault): void {
   else real.set(fault.site, fault.mask | (real.get(fault.site) ?? 0n));
 }
 
-/** The faults whose abort, or whose records, an operation repeats in the same transaction. */
+/**
+ * The faults of the calls that this operation retries in the same transaction: a failed abort, or a failed call whose records
+ * are sent again.
+ */
 const repeatedBy = (event: OperationEvent): Fault[] =>
   event.state.errors.flatMap((error) => {
     const relation = error.table ? relationOf(error, event) : 'unrelated';
@@ -48,7 +60,7 @@ const repeatedBy = (event: OperationEvent): Fault[] =>
 const repeatableVariants = (table: VariantTable): bigint =>
   table.operation === 'abort' ? table.raised & ~finalAbortVariants(table) : table.beforeSend;
 
-/** Fills `branches`. */
+/** Returns an observer that adds its results to `branches` when the run ends. */
 export function deadBranches(branches: DeadBranch[]): Observer {
   const repeats = new Map<Site, Arrivals>();
   const recoveries = newArrivals();
@@ -59,9 +71,9 @@ export function deadBranches(branches: DeadBranch[]): Observer {
     for (const fault of assumed) {
       const [site, table] = [assumedBranchOf(fault), fault.call?.table];
       const others = real.get(fault.site) ?? 0n;
-      // A test that only chooses a log line lets no further error reach the action.
+      // Skip a test that makes no difference to which errors reach the action, such as one that only chooses a log message.
       if (!site || !table || (fault.mask & ~others) === 0n) continue;
-      // A recovery is not the only one if the unknown error has one too.
+      // If the unknown error is recovered from too, the program does not depend on this branch for its recovery.
       if (action === 'recovers' && others & unknownVariants(table)) continue;
       branches.push({ site, action, fault, hasValidUse: (others & repeatableVariants(table)) !== 0n });
     }

@@ -1,4 +1,4 @@
-/* A producer that an error has made unusable does other work, or goes back into a pool. */
+/* Reports a producer that is used for other records, or returned to a pool, after an error has made it unusable. */
 import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { reachable } from '../domain/reachability.js';
 import { isWithin, type Site } from '../domain/sites.js';
@@ -7,13 +7,13 @@ import { isOnProducer, relationOf } from '../kafka/transitions.js';
 import { certainFaults, reportFault, type Check } from './check.js';
 import { callFrom } from './places.js';
 
-/** The call in the handler, or in the loop that has gone on, that leads to the operation. */
+/** Where to report: the call that leads to the operation, in the handler or else in the loop that continued after the error. */
 const placeOf = ({ loop }: ErrorRecord, { handler }: Fault, site: Site): Site =>
   callFrom(handler && isWithin(site, handler) ? handler : loop, site);
 
 export const defunctReuse: Check = (context) => {
   const report = (error: ErrorRecord, site: Site, detail: string, effect = unusableVariants): void => {
-    // An abort that fails while it cleans up is the lesser error.
+    // Errors of an abort are skipped: the error that led to the abort is the one to report.
     if (
       !error.table ||
       error.table.operation === 'abort' ||

@@ -1,4 +1,4 @@
-/* Tests of errors that are never true, and tests of an abort's error for abortable errors. */
+/* Reports two mistakes in tests on errors: a test that is never true, and a test for abortable errors on the error of an abort. */
 import { neverOccurs } from '../../clients/index.js';
 import { variantsOf, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { contains, type Site } from '../domain/sites.js';
@@ -27,15 +27,15 @@ export interface TestRecord extends Question {
   readonly site: Site;
   readonly faults: Map<Site, Fault>;
   readonly entries: Set<Entry | undefined>;
-  /** It reads the runner's error itself, or its cause. */
+  /** Set if the test reads the error that the transaction runner throws (`error`), or its `cause`. */
   readonly ofRunner: 'error' | 'cause' | undefined;
   canBeTrue: boolean;
   seesOtherErrors: boolean;
 }
 
 /**
- * Whether a test is false for every error that reaches it. Unless `seesAll`, errors of other operations may reach it too, so it must
- * be false for every error of the client.
+ * Whether a test is false for every error that reaches it. If `seesAll` is false, errors that the analysis did not follow may
+ * reach it too, so it must be false for every error of the client.
  */
 function isDead(record: TestRecord, seesAll: boolean): boolean {
   const { property, expected, canBeTrue, seesOtherErrors, faults } = record;
@@ -71,15 +71,21 @@ const quote = ({ property, expected, names }: Question): Record<string, string> 
 /** The tests for abortable errors, in their calling contexts, and the operations whose errors reach each. */
 type AbortableTests = Map<Site, { readonly question: Question; readonly faults: Map<string, Fault> }>;
 
-/** What else the handlers do with the errors of aborts. */
+/** What the handlers do with the errors of aborts, apart from testing for abortable ones. */
 interface AbortTests {
-  /** The calls that have tested the error of an abort which was then repeated. The rounds of a recursion count as one call. */
+  /**
+   * The calls of functions that tested an abort's error before the abort was retried. They are keyed by location, so all levels
+   * of a recursion count as one call.
+   */
   readonly beforeResume: Set<Location | undefined>;
-  /** The calls from a handler that also ask for other kinds of errors than abortable ones. */
+  /** The calls from a handler to a classifier, that is, to code that also tests for Kafka errors other than abortable ones. */
   readonly classifiers: Set<Site>;
 }
 
-/** Reports each test for abortable errors that only the errors of an abort reach. One in a classifier that other operations share must lead to a second abort. */
+/**
+ * Reports each test for abortable errors that only the errors of an abort reach. If the test is in a classifier that also serves
+ * other operations, it is reported only if it leads to a second abort.
+ */
 function reportAbortableTests(
   { m, report }: CheckContext,
   abortable: AbortableTests,
@@ -92,7 +98,8 @@ function reportAbortableTests(
       ({ call }) => call?.table.operation !== 'abort',
     );
     if (!fault?.call || faults.size > 1) continue;
-    // A second abort that real errors reach is there to resume the first.
+    // A shared classifier is fine if there is no second abort, or if errors that really occur reach the second abort, which then
+    // resumes the first.
     if (
       isShared &&
       classifiers.has(callFrom(fault.handler, site)) &&
@@ -114,7 +121,7 @@ function reportAbortableTests(
   }
 }
 
-/** Reports each test that is never true. `withEscapes` are the entry points that give a transaction to unknown code. */
+/** Reports each test that is never true. `withEscapes` are the entry points that pass a transaction to unknown code. */
 function reportDeadTests(
   { m, tests, report }: CheckContext,
   records: ReadonlyMap<Location, TestRecord>,
@@ -122,12 +129,12 @@ function reportDeadTests(
 ): void {
   for (const record of records.values()) {
     const [fault] = record.faults.values();
-    // A classifier in another file, and unknown code that gets the transaction, may bring the errors of other operations.
+    // Errors of other operations may reach the test unseen if it is in another file, or if unknown code gets the transaction.
     const seesAll =
       record.ofRunner === 'error' ||
       (record.ofRunner !== 'cause' &&
         record.site.at.file === m.project.linted.file &&
-        // A search through nested errors is not followed to its end.
+        // The analysis does not follow a search through nested errors (`error.errors`) to its end.
         !readsProperty(m.project.linted.functions, 'errors') &&
         ![...record.entries].some((entry) => withEscapes.has(entry)));
     record.seesOtherErrors ||= [...record.faults.values()].some(
@@ -168,7 +175,11 @@ function newRecord(question: Question, test: Term, site: Site): TestRecord {
   };
 }
 
-/** Whether a test holds for some variant that reaches it. A flag is often tested once more than needed, and an error is often identified by two of its fields. */
+/**
+ * Whether a test can be true for some variant that reaches it. Harmless redundant tests are judged against all variants of the
+ * operation instead: a test of a flag such as `error.retriable`, and one that repeats an earlier test through another field,
+ * such as `type` after `code`.
+ */
 function canHold(tests: ErrorTests, { facts }: State, test: Term, error: ErrorRecord): boolean {
   const { yes, no } = tests.answers(test, error);
   const isSynonym = ({ term }: Fact): boolean =>
@@ -180,7 +191,10 @@ function canHold(tests: ErrorTests, { facts }: State, test: Term, error: ErrorRe
   return (variants & ~no) !== 0n;
 }
 
-/** Fills `records` with every test of an operation's error, by its place. */
+/**
+ * Returns an observer that records every test of an operation's error in `records`, by location, and reports the wrong ones at
+ * the end.
+ */
 export function errorChecks(context: CheckContext, records: Map<Location, TestRecord>): Observer {
   const { m, tests } = context;
   const abortable: AbortableTests = new Map();
@@ -228,7 +242,7 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
     },
     finish() {
       reportAbortableTests(context, abortable, records, ofAborts);
-      // After a limit, an error that makes a test true may not have been followed to it.
+      // If the analysis hit a limit, it may have missed the error that makes a test true.
       if (m.limits.length === 0) reportDeadTests(context, records, withEscapes);
     },
   };

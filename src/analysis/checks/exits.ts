@@ -1,4 +1,4 @@
-/* What leaves an entry point. */
+/* Queries about the state at an entry point's exit: which errors and values other code can see, and what became of the producer. */
 import { oncePer } from '../../support/memoize.js';
 import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { contentsOf } from '../domain/heap.js';
@@ -10,7 +10,10 @@ import { isArgument } from '../engine/invoke.js';
 import type { Exit, Machine } from '../engine/machine.js';
 import { reactionsTo } from '../engine/reactions.js';
 
-/** The errors that are surfaced: those in the result, and those that were passed on before. */
+/**
+ * The bit set of the errors that other code gets to see: those in the returned or thrown value, and those that were surfaced
+ * earlier.
+ */
 export function surfacedAtExit(m: Machine, { state, value }: Exit): number {
   return errorsWhere(state, (error) => has(error, Status.Surfaced)) | errorsIn(m, state, [value], 'all');
 }
@@ -24,7 +27,7 @@ export function outliving(m: Machine, { state, value, entry, kind }: Exit): Read
   return reachable(m.values, state, kind === 'side' ? roots : [value, ...roots], 'all');
 }
 
-/** The values that the linted module's exports hold. Ask only once all entry points have run. */
+/** The values that are reachable from the linted module's exports. Call it only after all entry points have run. */
 export const exportedBy = oncePer((m: Machine): ReadonlySet<Value> =>
   reachable(m.values, new State(m.shared), m.exported, 'data'),
 );
@@ -32,15 +35,24 @@ export const exportedBy = oncePer((m: Machine): ReadonlySet<Value> =>
 export const isHandedOut = (m: Machine, value: Value): boolean =>
   exportedBy(m).has(value) || m.returned.has(value);
 
-/** Whether an error leads to unknown code. An answer to the request, such as `response.sendStatus(503)` or `next(error)`, does not stop the server. */
+/**
+ * Whether unknown code is called in reaction to an error, and so may end the process. Calls on the entry point's arguments, such
+ * as `response.sendStatus(503)` or `next(error)`, do not count: they only answer the request.
+ */
 export const mayEndProcess = (m: Machine, fault: Fault): boolean =>
   reactionsTo(m, fault).some(({ kind, callee }) => kind === 'call' && !isArgument(callee));
 
-/** Whether the path has emptied a shared variable or field, as code does that creates its producer on demand. */
+/**
+ * Whether a shared variable or field that the path has written is null or undefined, as after `this.producer = null` in code
+ * that creates its producer on demand.
+ */
 const hasClearedShared = (state: State): boolean =>
   sharedAddresses(state).some((address) => contentsOf(state.heap.get(address)).some(isNullish));
 
-/** How a path has given up the producer of an error. One that is only closed can be connected again, which does not make it new. */
+/**
+ * Whether a path has replaced the producer of an error, or only closed it. The difference matters because reconnecting a closed
+ * producer does not make it a new one.
+ */
 export function recoveryOf(state: State, error: ErrorRecord): 'closed' | 'replaced' | undefined {
   if (!has(error, Status.Recovered)) return undefined;
   if (has(error, Status.Replaced)) return 'replaced';

@@ -1,6 +1,6 @@
 /*
- * librdkafka refuses the abort of a producer that has had a fatal error. A program that exits or stops whenever its
- * abort fails therefore never goes on with a dead one.
+ * Finds the aborts whose failure always ends the program. librdkafka refuses to abort after a fatal error, so a program that
+ * exits or stops whenever its abort fails never continues with an unusable producer.
  */
 import { profileOf } from '../../clients/index.js';
 import type { ErrorRecord } from '../domain/errors.js';
@@ -17,7 +17,8 @@ export class FatalAborts implements Observer {
     for (const error of errors) {
       const { table } = error;
       if (table?.operation !== 'abort' || !profileOf(table.client).behaviour.refusesAbortWhenFatal) continue;
-      // A path with a doubt may not be real, as with the guard of a shutdown that has already begun.
+      // A path that continues counts only if it is certain. One behind an undecided test, such as `if (isShuttingDown) return`,
+      // may be infeasible.
       for (const { site } of isOver ? error.faults : certainFaults(error))
         this.#isFatal.set(site, isOver && this.#isFatal.get(site) !== false);
     }
@@ -31,7 +32,10 @@ export class FatalAborts implements Observer {
     if (operation === 'begin') this.#note(state.errors, false);
   };
 
-  /** Whether an error that a path has after this abort has left the producer usable. Final once all entry points have run. */
+  /**
+   * Whether every failure of this abort ends the program, so that a path which gets past it has a usable producer. The answer is
+   * final once all entry points have run.
+   */
   has(abort: Site | undefined): boolean {
     return abort !== undefined && this.#isFatal.get(abort) === true;
   }

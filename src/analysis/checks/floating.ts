@@ -1,4 +1,4 @@
-/* The promise of an operation is not awaited before its transaction ends, or at all. */
+/* Reports the promise of an operation that is not awaited before its transaction ends, or is never awaited. */
 import { profileOf } from '../../clients/index.js';
 import { has, Status } from '../domain/errors.js';
 import { contains, isWithin, type Site } from '../domain/sites.js';
@@ -23,7 +23,10 @@ const isWholeTransaction = (pending: Pending): boolean =>
     isWithin(pending.call.begin, pending.site) ||
     pending.call.table.operation === 'init');
 
-/** Whether a callback of the promise counts something down. The program may wait for zero instead of the promise. */
+/**
+ * Whether a callback of the promise decrements a counter, as in `send(record).then(() => pending--)`. The program may then wait
+ * for the counter instead of the promise.
+ */
 function isCountedDown({ project }: Machine, { site }: Pending): boolean {
   const { at } = userSite(site);
   return (project.moduleOf(at.file)?.functions ?? []).some(
@@ -37,10 +40,10 @@ function isDropped(m: Machine, { state, kind, entry }: Exit, pending: Pending): 
   const held = promise.kind === 'promise' && promise.isRejected ? errorsIn(m, state, [promise]) : 0;
   // An unhandled rejection of a program's main function ends the process.
   const isMain = entry.kind === 'module' && site.chain.length === 1;
-  // Another module's function that runs a whole transaction may be meant to be started and left alone.
+  // A whole transaction that is run by another module's function may be fire-and-forget on purpose.
   if (isWholeTransaction(pending) && (isMain || userSite(call.site).at.file !== userSite(site).at.file))
     return false;
-  // A path that throws for another reason leaves early, and need not wait for its sends.
+  // A path that throws because of another error need not wait for its sends.
   if (kind === 'throw' && call.table.operation !== 'abort' && state.errors.some(({ bit }) => !(bit & held)))
     return false;
   return state.errors.some(
@@ -73,7 +76,10 @@ export const floating: Check = ({ m, report }) => {
     });
   };
 
-  /** The producers whose sends a commit does not wait for, although their client flushes. */
+  /**
+   * The producers with a setting that delays their sends. Their commit does not wait for pending sends, although that client's
+   * commit normally does.
+   */
   const delaying = new Set<Value>();
   const overtaken = new Map<Site, { readonly pending: Pending; readonly close: Site }>();
   return {
@@ -83,7 +89,7 @@ export const floating: Check = ({ m, report }) => {
         delaying.add(created);
     },
     calledUnknown(callee, { state, receiver }) {
-      // The promise of a begin is taken for the transaction.
+      // A missing `await`: the promise is used as the transaction, as in `producer.transaction().send(record)`.
       const pending = state.pending.find(({ promise }) => promise === receiver);
       if (pending?.call.table.operation === 'begin' && CLIENT_METHODS.includes(fieldNameOf(callee) ?? ''))
         note(pending, 'never-awaited', pending.call.site);
@@ -116,7 +122,7 @@ export const floating: Check = ({ m, report }) => {
         if (isDropped(m, exit, pending) && !outliving(m, exit).has(pending.promise))
           note(pending, isDirect(pending) ? 'never-awaited' : 'dropped', pending.call.site);
     },
-    // Last, so that a commit whose promise is dropped is reported as such.
+    // These are reported last, so that a commit that is also never awaited gets that message instead.
     finish() {
       for (const { pending, close } of overtaken.values()) note(pending, 'before-close', close);
     },

@@ -1,4 +1,7 @@
-/* An error that no retry cures is retried on the same producer, or one that may last is retried without a bound. */
+/*
+ * Reports two kinds of retry on the same producer: of an error that a retry cannot fix, and without a limit of an error that may
+ * persist.
+ */
 import { profileOf } from '../../clients/index.js';
 import { has, Status, type ErrorRecord } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
@@ -14,7 +17,10 @@ function incurableVariants(error: ErrorRecord, table: VariantTable): bigint {
   return isBlocked && !has(error, Status.Cancelled) ? table.raised : defunctVariants(table);
 }
 
-/** The errors that may last, if nothing bounds their retry and it is not futile anyway. */
+/**
+ * The errors that may persist and are retried without a limit. After a send, commit or abort, none are returned if the retry is
+ * already reported as futile.
+ */
 function endlessVariants(error: ErrorRecord, table: VariantTable, site: Site): bigint {
   const isRepeated = error.loop !== undefined || error.faults.some((fault) => fault.site.at === site.at);
   if (!isRepeated || has(error, Status.Bounded)) return 0n;
@@ -31,7 +37,7 @@ export const futileRetry: Check = (context) => ({
       const { table } = error;
       const relation = relationOf(error, event);
       if (!table || operation === 'abort' || (relation !== 'retry' && relation !== 'same-work')) continue;
-      // An abort that fails while it cleans up is the lesser error.
+      // If an abort failed while cleaning up after another error, report only that other error.
       if (table.operation === 'abort' && state.errors.length > 1) continue;
       if (has(error, Status.Recovered) || !isOnProducer(error, producer)) continue;
       const endless = endlessVariants(error, table, site);

@@ -8,10 +8,13 @@ import { isRequestBody } from '../models/request-bodies.js';
 import type { Project } from '../selection/project.js';
 import { divergence, isBefore } from './places.js';
 
-/** The path has passed something that may serialise invocations. */
+/** A mark on a path that has passed something that may serialise invocations. */
 export const GUARDED = newMark();
 
-/** Whether a value is a promise that is unsettled, or comes from unknown code of the project. */
+/**
+ * Whether awaiting a value may wait for a lock: it is a promise that other code settles, or an unknown value from the project's
+ * own code.
+ */
 const isUnknownWait = (state: State, value: Value): boolean =>
   !isRequestBody(value) &&
   (value.kind === 'term'
@@ -24,7 +27,8 @@ const isAfterOwnBegin = ({ sessions, pending }: State, wait: Site): boolean =>
     ({ begin, phase }) =>
       begin &&
       isBefore(begin, wait) &&
-      // The entry point may take a lock between two of its transactions.
+      // A wait after a transaction has ended does not count if it is in the entry point itself, which may take a lock between
+      // two transactions.
       (phase === 'open' || divergence(begin, wait).chain.length > 1) &&
       !pending.some(({ site }) => isWithin(begin, site) && !isWithin(wait, site)),
   );
@@ -35,15 +39,21 @@ const isLockLike = (state: State, value: Value): boolean =>
   (value.kind === 'constant' && value.value === true) ||
   state.get(value)?.kind === 'deferred';
 
-/** The library's object that has a function, `async-sema:Sema()` for `async-sema:Sema().acquire`; for an export, its package. */
+/** The part of a library function's name that names its object or package: `async-sema:Sema().` for `async-sema:Sema().acquire`. */
 const ownerOf = (name: string): string => name.replace(/[^.:]*$/, '');
 
-/** Whether a call may undo an earlier one: it is a call on that one's result, or of another function of the same object. */
+/**
+ * Whether a call may release what an earlier call acquired: it calls the earlier result, as `release()` does after `release =
+ * await mutex.acquire()`, or another function of the same object.
+ */
 const mayRelease = (later: string, earlier: string): boolean =>
   later.startsWith(`${earlier}()`) || (later !== earlier && ownerOf(later) === ownerOf(earlier));
 
 export class Guards {
-  /** The values of shared locations that are assigned again. A promise among them is the tail of a queue. */
+  /**
+   * The values read from shared locations that are reassigned. Awaiting one may be a promise queue, as in `tail =
+   * tail.then(task)`.
+   */
   readonly #replaced = new Set<Value>();
   /** The library functions that each entry point calls before a transaction, and after it. */
   readonly #calls = new Map<Site, Record<'before' | 'after', Set<string>>>();
@@ -78,7 +88,10 @@ export class Guards {
     },
   };
 
-  /** Whether an entry point waits for a library's function before its transaction, and may release what it got afterwards. */
+  /**
+   * Whether an entry point seems to hold a library's lock: it awaits a library function before its transaction, and makes a call
+   * that may release it afterwards.
+   */
   hasLock(entry: Site): boolean {
     const { before = [], after = [] } = this.#calls.get(entry) ?? {};
     return [...before].some(

@@ -1,4 +1,4 @@
-/* A call that the client does not have, or understands otherwise than it is meant. */
+/* Reports a call of a method that the client does not have, or with arguments or a calling style that it does not support. */
 import { oncePer } from '../../support/memoize.js';
 import {
   methodsOf,
@@ -18,7 +18,7 @@ import { isModelCode } from '../project/project.js';
 import type { Operation } from '../../taxonomy/index.js';
 import { about, type Check, type Report } from './check.js';
 
-/** Whether a value is certainly not what a method wants. An unknown value is believed. */
+/** Whether an argument certainly does not have the shape that a method expects. An unknown value is assumed to be correct. */
 function isMismatch(state: State, value: Value, shape: ArgumentShape): boolean {
   if (value.kind === 'term') {
     const kind = kindOf(value);
@@ -89,7 +89,7 @@ function wrongArgument({
   };
 }
 
-/** What this client has instead of another client's method. */
+/** The sentence that tells the user what to call in this client instead of another client's method. */
 function adviceFor(client: ClientId, type: string, operation: Operation): string {
   const all = methodsOf(client, operation);
   const own = all.filter(({ on }) => on === typeOf(client, type).kind);
@@ -121,7 +121,10 @@ const transactionGettersOf = oncePer(({ members }: ApiType): string[] =>
   ),
 );
 
-/** Reports a group id that is written, but is `undefined` on every path. One such path among others may be infeasible. */
+/**
+ * Reports a `consumerGroupId` that is given, but is null or undefined on every path. If that is so only on some paths, those may
+ * be infeasible.
+ */
 export const undefinedGroup: Check = ({ report }) => {
   const withGroup = new Set<Location>();
   return {
@@ -152,7 +155,7 @@ export const invalidCall: Check = ({ m, report }) => ({
     const usesGetter = transactionGettersOf(typeOf(client, type)).some((name) => names.has(name));
     const detail = detailOf(event, usesGetter);
     const wrong = detail === undefined ? wrongArgument(event) : undefined;
-    // Promisifying a method that takes no callback is the same mistake, made in the library.
+    // Skip this inside a library model, such as that of `promisify`, which calls the method on the user's behalf.
     if (detail !== undefined && !(detail === 'no-promise' && isModelCode(site.at)))
       report({ kind: 'invalid-call', detail, site, client, operation, call: site });
     else if (wrong)

@@ -1,4 +1,7 @@
-/* An operation that the producer's known state refuses. Every path without an error must find that state, or one must go from the end of a transaction straight to its use. */
+/*
+ * Reports an operation that the client rejects in the producer's current state. Either every error-free path must reach it in
+ * such a state, or one path must use a transaction after its end with no undecided branch in between.
+ */
 import { profileOf } from '../../clients/index.js';
 import { hasEnded } from '../domain/sessions.js';
 import type { Site } from '../domain/sites.js';
@@ -17,7 +20,7 @@ type Refusal =
   | 'ended'
   | 'ended-before';
 
-/** What is missing of the producer's set-up. */
+/** Why an operation fails, if the producer is not connected, not initialised, or initialised twice. */
 function setupRefusal({ operation, session: { setup }, client }: OperationEvent): Refusal | undefined {
   const { initialisedBy, needsConnect } = profileOf(client).behaviour;
   if (setup === 'new' && operation === needsConnect) return 'not-connected';
@@ -25,7 +28,7 @@ function setupRefusal({ operation, session: { setup }, client }: OperationEvent)
   return setup && operation === 'begin' && initialisedBy === 'init' ? 'not-initialised' : undefined;
 }
 
-/** An earlier call with a callback has not completed yet. */
+/** Why an operation fails, if an earlier connect, init or begin that takes a callback has not completed yet. */
 function unfinishedRefusal({
   operation,
   state: { unfinished },
@@ -37,7 +40,10 @@ function unfinishedRefusal({
   return unfinished.step === 'begin' ? 'not-begun' : undefined;
 }
 
-/** There is no open transaction. An abort after a commit has a rule of its own, and a second abort is clean-up. */
+/**
+ * Why an operation fails, if no transaction is open. Aborts are left out: one after a commit has its own rule, and a second
+ * abort is harmless clean-up.
+ */
 function phaseRefusal({ operation, session, client }: OperationEvent): Refusal | undefined {
   if (operation !== 'send' && operation !== 'sendOffsets' && operation !== 'commit') return undefined;
   if (hasEnded(session))
@@ -50,7 +56,10 @@ function refusalOf(event: OperationEvent): Refusal | undefined {
   return unfinishedRefusal(event) ?? setupRefusal(event) ?? phaseRefusal(event);
 }
 
-/** The path may not be a real one: a test that was not decided has followed the end of its transaction, or a count has led to it. */
+/**
+ * A mark on a path that may be infeasible: it has passed an undecided test since its transaction ended, or it ended the
+ * transaction depending on a counter, a flag or a loop.
+ */
 const UNCERTAIN = newMark();
 
 const dependsOnProgress = ({ facts }: State): boolean =>

@@ -1,4 +1,7 @@
-/* A producer that begins transactions was made without a stable transactional id, or without the settings that transactions need. */
+/*
+ * Reports a producer that begins transactions but was created without a stable transactional id, or without the settings that
+ * transactions need.
+ */
 import { profileOf, profiles } from '../../clients/index.js';
 import type { Site } from '../domain/sites.js';
 import type { Value } from '../domain/values.js';
@@ -75,7 +78,7 @@ function judge(m: Machine, creation: Creation): Verdict {
       : [],
   );
   const unset = Object.entries(toReuseId).filter(([key]) => read([key]) === 'absent');
-  // A random id has never been used before.
+  // The settings for reusing an id are not needed with a random id, which has never been used before.
   if (unset.length > 0 && problems.length === 0) {
     const quoted = { settings: unset.map(([key, value]) => `${key}: ${value}`).join(', ') };
     problems.push({ detail: 'fenced-on-restart', at, quoted });
@@ -93,7 +96,7 @@ function judge(m: Machine, creation: Creation): Verdict {
       });
   }
   const last = missing.at(-1);
-  // The message has one setting and one value; the earlier ones are written into the name of the last.
+  // The message shows `setting: value`. To list several, all but the last value go into `setting`, such as `a: 1, b`.
   const setting = missing
     .map((one) => (one === last ? one.path.join('.') : `${one.path.join('.')}: ${String(one.value)}`))
     .join(', ');
@@ -106,7 +109,10 @@ export const invalidProducer: Check = ({ m, report }) => {
   /** The verdict of each path on which a producer is made. */
   const made = new Map<Value, { readonly creation: Creation; readonly verdicts: Verdict[] }>();
   const begins = new Map<Value, Site>();
-  /** Producers whose init or begin gets options, which take the place of the settings for reusing an id. */
+  /**
+   * The producers whose init or begin call may be given the options for reusing an id, so that their settings need not have
+   * them.
+   */
   const initialisedWithOptions = new Set<Value>();
   return {
     created(creation) {
@@ -131,7 +137,8 @@ export const invalidProducer: Check = ({ m, report }) => {
       if (isStart && !begins.has(producer)) begins.set(producer, site);
     },
     finish() {
-      // A class may serve a transactional producer in one instance and a plain one in another.
+      // One class may wrap a transactional producer in one instance and a non-transactional one in another, so its begin proves
+      // nothing about either.
       const isSharedBegin = (producer: Value, { at }: Site): boolean =>
         [...begins].some(
           ([other, site]) =>
@@ -147,13 +154,14 @@ export const invalidProducer: Check = ({ m, report }) => {
         },
       ] of made) {
         const begin = begins.get(producer);
-        // A producer with an id that the module hands out is there for transactions, wherever they begin.
+        // A producer that has a transactional id and is exported or returned is meant for transactions, even if they begin in
+        // another file.
         const isOffered = site.at.file === m.project.linted.file && isHandedOut(m, producer);
         const withId = verdicts.filter(({ hasId }) => hasId);
         const relevant =
           withId.length > 0 ? withId : begin && !isSharedBegin(producer, begin) ? verdicts : [];
         for (const { detail, at, quoted = {} } of begin || isOffered ? (relevant[0]?.problems ?? []) : []) {
-          // A test wants a new id for each run.
+          // In a test file, a new id for each run is intended.
           if (detail === 'random-id' && hasTestName(site.at.file)) continue;
           if (detail === 'fenced-on-restart' && initialisedWithOptions.has(producer)) continue;
           if (!relevant.every(({ problems }) => problems.some((other) => other.detail === detail))) continue;

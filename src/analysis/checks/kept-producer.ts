@@ -1,6 +1,7 @@
 /*
- * An entry point that runs again keeps a producer that an error has made unusable, so that the next request, message or tick gets it.
- * Silent if the handler calls unknown code of the project, which may end the process. Misses a failed begin.
+ * Reports an entry point that runs repeatedly and keeps a producer that an error has made unusable, so that the next request,
+ * message or tick gets it. Reports nothing if the handler calls unknown code of the project, which may end the process. A failed
+ * begin is not detected.
  */
 import type { ErrorRecord, Fault } from '../domain/errors.js';
 import type { Site } from '../domain/sites.js';
@@ -13,7 +14,7 @@ import { certainFaults, reportFault, type Check } from './check.js';
 import { mayEndProcess, recoveryOf } from './exits.js';
 import { mayRecoverFromTask } from './task-callers.js';
 
-/** Equal for the producers that one place in the code makes. */
+/** A key that is equal for all producers created at the same place in the code. */
 const originOf = (producer: Value): string =>
   producer.kind === 'term' && producer.site
     ? `${producer.site.at.file}:${producer.site.at.start}`
@@ -22,9 +23,12 @@ const originOf = (producer: Value): string =>
 export const keptProducer: Check = (context) => {
   const { m } = context;
   const suspects: { readonly fault: Fault; readonly begin: Site; readonly error: ErrorRecord }[] = [];
-  /** Where each runner is made whose factory returns a producer that it has not created. */
+  /**
+   * The producers that a runner's factory returns without creating them, as in `() => sharedProducer`, each with the place where
+   * that runner is created.
+   */
   const runners = new Map<Value, Site>();
-  /** The errors after which the producer is given up on every path on which nothing else fails. */
+  /** For each failed operation, whether every path on which nothing else fails replaces the producer or exits. */
   const isGivenUp = new Map<Site, boolean>();
   return {
     exit({ state, kind }) {
@@ -55,7 +59,7 @@ export const keptProducer: Check = (context) => {
         });
     },
     nextCall({ operation, producer, runner, session, site }, errors) {
-      // A runner replaces its producer, and the caller may pass another one.
+      // Skip a runner, which replaces its own producer, and a producer that is an argument, since the next call may get another.
       if (operation !== 'begin' || runner || isArgument(producer, errors[0]?.faults[0]?.site)) return;
       if (traitsOf(m.entry).passesErrorsOn && mayRecoverFromTask(m.project.linted)) return;
       for (const error of session.isClosed ? [] : errors)

@@ -9,7 +9,10 @@ import { about, certainFaults, type Check, type Report } from './check.js';
 import { isHandedOut, outliving } from './exits.js';
 import { Transactions } from './places.js';
 
-/** Whether an error leaves a transaction that needs an abort. After the others there is nothing to abort, or nothing is certain. */
+/**
+ * Whether an error leaves a transaction that must be aborted. It does not after a fatal error or a recovery, and the outcome of
+ * a failed commit or abort is uncertain.
+ */
 function needsAbort(error: ErrorRecord): boolean {
   const { table } = error;
   if (has(error, Status.Recovered) || table?.operation === 'abort' || table?.operation === 'commit')
@@ -23,11 +26,17 @@ export const leftOpen: Check = ({ m, report }) => {
   const transactions = new Transactions();
   const reports: Report[] = [];
 
-  /** The reports that stand only if no other code can end the transaction through its producer. */
+  /**
+   * Reports for clients that have no transaction object. They are dropped if other code can reach the producer and end the
+   * transaction.
+   */
   const onProducers: { readonly report: Report; readonly producer: Value; readonly hasFailed: boolean }[] =
     [];
   const endedElsewhere = new Map<Value, Set<string>>();
-  /** The begins whose result is used as a handle, as with kafkajs. A method that closes the producer is not meant to end these. */
+  /**
+   * The begins whose result is used as a transaction object, as with kafkajs. A method that closes the producer is not meant to
+   * end these.
+   */
   const withHandle = new Set<Site>();
   const isOpen = (state: State, session: Session): boolean =>
     session.phase === 'open' &&

@@ -1,7 +1,7 @@
 /*
- * A transaction sends what it derives from a consumed record, and is committed without any offsets. Silent if some path sends offsets in it,
- * if unknown code gets the transaction, or if the consumers have other brokers.
- * A send that only follows an error is taken for a dead letter.
+ * Reports a transaction that sends data derived from a consumed record, and is committed without any offsets. Reports nothing if
+ * some path sends offsets in it, if unknown code gets the transaction, or if the consumers use other brokers. A send that only
+ * happens after an error is assumed to be a dead letter.
  */
 import { reachable } from '../domain/reachability.js';
 import type { Site } from '../domain/sites.js';
@@ -19,7 +19,7 @@ export const missingOffsets: Check = ({ m, report }) => {
   const withOffsets = new Set<Site | Value>();
   const producers = new Map<Value, Creation>();
   const consumers = new Map<Value, Creation>();
-  /** A transaction cannot commit the offsets of another cluster. */
+  /** Whether all consumers read from another cluster than the producer writes to. A transaction cannot commit their offsets then. */
   const isMirror = (producer: Creation | undefined): boolean => {
     const target = producer && clusterOf(m, producer);
     const sources = [...consumers.values()].map((consumer) => clusterOf(m, consumer));
@@ -31,7 +31,7 @@ export const missingOffsets: Check = ({ m, report }) => {
     created: (creation) => producers.set(creation.created, { ...creation, state: creation.state.fork() }),
     createdConsumer: (creation) =>
       consumers.set(creation.created, { ...creation, state: creation.state.fork() }),
-    // A function that is not executed may pass on the transaction that it captures.
+    // A callback passed to unknown code is not executed. If it captures the transaction, it may send the offsets.
     calledUnknown(_, { state, args }) {
       if (!state.isBusy || !args.some(({ kind }) => kind === 'closure')) return;
       const given = reachable(m.values, state, args, 'all');
@@ -53,7 +53,7 @@ export const missingOffsets: Check = ({ m, report }) => {
         sends.set(begin, event);
     },
     finish() {
-      // After a limit, the path that sends the offsets may not have been followed.
+      // If the analysis hit a limit, it may have missed the path that sends the offsets.
       if (m.limits.length > 0) return;
       for (const [begin, { site, client, producer }] of sends)
         if (

@@ -1,7 +1,7 @@
 /*
- * After an error, a transaction that carries consumed offsets is aborted and the next record is taken, so that the next commit skips the
- * aborted input. If `resolveOffset` has passed that input, the next record is taken even after a throw.
- * Silent if the handler moves or stops the consumer, sends a dead letter that is not aborted, or calls unknown code.
+ * Reports a consumer that aborts a transaction with offsets and goes on to the next record, so that the next commit skips the
+ * aborted input. If `resolveOffset` was already called for that input, it is skipped even when the handler throws. Reports
+ * nothing if the handler seeks or stops the consumer, sends a dead letter that is not aborted, or calls unknown code.
  */
 import { has, newStatus, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { hasEnded, isActive } from '../domain/sessions.js';
@@ -40,10 +40,10 @@ const READ_ONLY: ReadonlySet<string> = new Set([
   'resume',
 ]);
 
-/** The faults of an error that was followed by an abort, and by nothing that may rewind the consumer or end its work. */
+/** The faults of an error that was followed by an abort, and by nothing that may rewind or stop the consumer. */
 function abortedFaults(state: State, error: ErrorRecord): Fault[] {
   const { abort } = error;
-  // A new producer does not move the consumer back, but one that is only closed consumes nothing more.
+  // Replacing the producer does not rewind the consumer. But a program that has only closed its producers is shutting down.
   const isShutDown =
     (state.marks & STOPPED) !== 0 ||
     (has(error, Status.Recovered) && !isInRunner(abort) && state.sessions.every(({ isClosed }) => isClosed));
@@ -56,13 +56,19 @@ export const missingRewind: Check = ({ m, report }) => {
   /** The call that sends offsets in the transaction of each begin. */
   const offsets = new Map<Site | undefined, OperationEvent>();
   const suspects: { readonly fault: Fault; readonly abort: Site }[] = [];
-  /** The first call of `resolveOffset` in the transaction of each begin, or outside of any under each entry point. */
+  /**
+   * The first call of `resolveOffset` in each transaction, keyed by its begin. A call outside any transaction is keyed by its
+   * entry point.
+   */
   const resolves = new Map<Site, ClientCall>();
-  /** The faults with which a handler ends after such a call. */
+  /** The faults with which a batch handler returns or throws after it has called `resolveOffset` and then aborted. */
   const passed: Fault[] = [];
-  /** The begin under each entry point, if it has one that runs once. */
+  /** For each entry point, its begin, if it has only one and that is not in a loop. */
   const onlyBegins = new Map<Site, Site | undefined>();
-  /** An offset that is resolved before the begin is the transaction's only if that is for the whole batch. */
+  /**
+   * The `resolveOffset` call for the input of a failed transaction. A call before the begin counts only if one transaction
+   * covers the whole batch.
+   */
   const resolveBefore = ({ begin }: Fault): ClientCall | undefined =>
     begin &&
     (resolves.get(begin) ??
@@ -71,7 +77,10 @@ export const missingRewind: Check = ({ m, report }) => {
         : undefined));
   /** The handlers that send a record of their own, presumably a dead letter. */
   const sending = new Set<Site | undefined>();
-  /** The variants of each origin after which some path rewinds. A path that does not may have found nothing to rewind. */
+  /**
+   * For each failed operation, the variants after which some path rewinds. One path is enough, since the others may have had
+   * nothing to rewind.
+   */
   const rewound = new Map<Site, bigint>();
   const rewind = (state: State, at: Site, isSeek = false): void => {
     mark(state, caughtErrors(state), REWOUND);
@@ -90,7 +99,7 @@ export const missingRewind: Check = ({ m, report }) => {
     reactionsTo(m, fault).length === 0;
   const resolve = (call: ClientCall): void => {
     const { state, site } = call.invocation;
-    // In a handler it skips the record on purpose.
+    // After an error, `resolveOffset` skips the record on purpose, which is as good as a rewind.
     if (state.errors.length > 0) rewind(state, site);
     else if (isBatchHandler(m.entry) && !state.sessions.some(hasEnded)) {
       state.marks |= RESOLVED;
@@ -98,7 +107,10 @@ export const missingRewind: Check = ({ m, report }) => {
       if (!resolves.has(scope)) resolves.set(scope, call);
     }
   };
-  /** For each begin, the fault whose handler has sent a dead letter in that transaction. The send ends an error of the application's own. */
+  /**
+   * For each begin, the fault whose handler has sent a dead letter in that same transaction. It is kept here because the send
+   * removes an error of the application's own from the state.
+   */
   const letters = new Map<Site | undefined, Fault>();
   let discarded: (typeof suspects)[number] | undefined;
   const followLetter = ({ operation, state, site, session }: OperationEvent): void => {
@@ -131,7 +143,7 @@ export const missingRewind: Check = ({ m, report }) => {
       const { method, name, receiver } = call;
       const { state, site } = call.invocation;
       if (method.role === 'resolve-offset') resolve(call);
-      // Whatever a handler does to the consumer but read on may be the rewind: a seek, a new assignment or stream.
+      // Any call on the consumer that does more than read may be the rewind, such as a seek, a new assignment or a new stream.
       if (kindOf(receiver) === 'consumer' && method.record === undefined && !READ_ONLY.has(name))
         rewind(state, site, name === 'seek');
       if (method.operation !== 'send' && method.role !== 'outside-send') return;

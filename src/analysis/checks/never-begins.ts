@@ -5,13 +5,16 @@ import { idsOf } from '../kafka/creations.js';
 import { about, type Check } from './check.js';
 import { isHandedOut } from './exits.js';
 
-/** Whether a setting is certainly there, as opposed to a variable that may be unset. */
+/**
+ * Whether a value is certainly set, because it is a literal, a template or a concatenation. A variable such as `process.env.ID`
+ * may be undefined.
+ */
 const isText = (value: Value): boolean =>
   value.kind === 'constant' || (value.kind === 'term' && (value.op === 'template' || value.op === '+'));
 
 export const neverBegins: Check = ({ m, report }) => {
   const { linted } = m.project;
-  /** The transactional producers on which no path has begun a transaction, and which no other code has got. */
+  /** The transactional producers on which no path has begun a transaction, and which have not escaped to unknown code. */
   const idle = new Set<Value>();
   const isInPublicField = (producer: Value): boolean =>
     [...m.shared.values()].some(

@@ -1,4 +1,7 @@
-/* A route uses a producer of its module that nothing connects. invalid-order.ts covers a use on the path that has made the producer. */
+/*
+ * Reports an HTTP route that uses a module-level producer which nothing connects. invalid-order.ts covers a use on the same path
+ * that created the producer.
+ */
 import { profileOf } from '../../clients/index.js';
 import type { Value } from '../domain/values.js';
 import { about, type Check, type Report } from './check.js';
@@ -18,7 +21,8 @@ export const neverConnected: Check = ({ m, report }) => {
     operation(event) {
       const { producer, operation, client, session } = event;
       const site = session.begin ?? event.site;
-      // Code that is only exported may be an excerpt. A route belongs to a whole program.
+      // Only routes count, because they show that this is a whole program. An exported function may rely on code that is not
+      // seen to connect.
       const isFirstUse = m.entry?.kind === 'request' && producers.has(producer) && !producers.get(producer);
       if (isFirstUse && !session.setup && operation === profileOf(client).behaviour.needsConnect)
         producers.set(producer, { ...about(event), kind: 'invalid-order', detail: 'not-connected', site });

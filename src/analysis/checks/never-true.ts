@@ -1,9 +1,11 @@
 /*
- * Finds the branches that test for an error by a name which the client does not use there, such as `error.type === 'REQUEST_TIMED_OUT'` after a
- * kafkajs send. A second run lets some errors pass these tests, and so sees what their authors meant to happen.
+ * Finds the branches that test for an error by a name which the client does not use there, such as `error.type ===
+ * 'REQUEST_TIMED_OUT'` after a kafkajs send. A second run lets some errors pass these tests, to see what their authors meant to
+ * happen.
  *
- * The errors of a send are judged in each calling context, because clients wrap them: a classifier may work for a commit, and never for a send.
- * After another operation, a test that works elsewhere is taken to be meant for those other errors.
+ * The errors of a send are judged in each calling context, because clients wrap them: a classifier may work for a commit, and
+ * never for a send. After any other operation, a test that can be true in some other context is assumed to be meant for that
+ * context.
  */
 import { profileOf } from '../../clients/index.js';
 import { Reason } from '../domain/doubts.js';
@@ -30,9 +32,9 @@ import {
 
 /** A branch on the error of an operation, in one calling context. */
 export interface ErrorBranch {
-  /** The comparisons and flags of its condition. They may be in a classifier or a list. */
+  /** The locations of the comparisons and flag reads that make up its condition. They may be in a classifier function or a list. */
   readonly tests: ReadonlySet<Location>;
-  /** It asks for an error of Kafka's, and no error passes it. */
+  /** Whether it tests for a Kafka error, but no error that reaches it can pass. */
   readonly isNeverTrue: boolean;
 }
 
@@ -49,10 +51,14 @@ export const branchKey = (site: Site): string =>
   [rootOf(site), ...site.chain].map(({ at }) => `${at.file}:${at.start}-${at.end}`).join(' ');
 
 const KAFKA_WORDS = /fenc|abortable|requires?_?abort|epoch/i;
-/** Databases and HTTP clients use these too. */
+/** Words that also occur in tests for the errors of databases and HTTP clients. */
 const GENERAL_WORDS = /timed?.?out|retr[iy]able|fatal/i;
 
-/** @param seesOtherErrors - The errors of other code reach the test too, and it may be meant for those. */
+/**
+ * Whether a test seems to be written for a Kafka error, judging by the names in it.
+ *
+ * @param seesOtherErrors - The errors of other code reach the test too, and it may be meant for those.
+ */
 function isMeantForKafka(m: Machine, test: Term, seesOtherErrors: boolean): boolean {
   const question = questionOf(test);
   if (test.args.some(({ kind }) => kind === 'closure') || isCanonicalName(String(question?.expected)))
@@ -96,7 +102,7 @@ export function errorBranches({ m, tests }: CheckContext, branches: Map<string, 
       }
     },
     finish() {
-      // After a limit, an error that passes a test may not have been followed to it.
+      // If the analysis hit a limit, it may have missed the error that passes a test.
       if (m.limits.length > 0) return;
       const live = new Set([...records.values()].flatMap((one) => (one.canBeTrue ? [...one.tests] : [])));
       for (const [site, { condition, tests: places, handlers, canBeTrue, followsSend }] of records) {
@@ -133,13 +139,13 @@ function intendedVariants(condition: Term, table: VariantTable, mask: bigint): b
   }, 0n);
 }
 
-/** The branch whose test an error has passed only because it was assumed to. */
+/** The never-true branch that a fault was let through in the second run, if any. */
 export const assumedBranchOf = ({ doubt }: Fault): Site | undefined =>
   doubt?.reason === Reason.NeverTrue ? doubt.site : undefined;
 
 /**
- * Lets errors pass the branches that an earlier run has found to be never true. That run has not reached the second test of
- * `error.retriable && error.code === 7`, so the errors that have passed the first are assumed to pass it too.
+ * Lets errors pass the branches that the first run found to be never true. In `error.retriable && error.code === 7`, the first
+ * run never reached the second test, so errors that are let through the first are let through the second too.
  */
 export function assumedPasses(isNeverTrue: ReadonlyMap<string, boolean>): AssumedPasses {
   return (condition, site, fault) => {

@@ -1,4 +1,4 @@
-/* While a transaction is open, a record is sent past it or offsets are committed through the consumer. */
+/* Reports two calls that bypass an open transaction: a send that is not part of it, and an offset commit through the consumer. */
 import type { Site } from '../domain/sites.js';
 import { about, type Check, type Report } from './check.js';
 import { Transactions } from './places.js';

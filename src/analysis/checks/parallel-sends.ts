@@ -22,7 +22,10 @@ function losesParallelSends(client: ClientId, file: string): boolean {
   return !hasRelease(file, parallelSends.package, parallelSends.safeSince);
 }
 
-/** A promise that also covers a begin is that of another transaction. */
+/**
+ * Whether a pending promise is a send in the same transaction as `event`. A promise that also covers the begin belongs to
+ * another transaction.
+ */
 const isSendBeside = ({ promise, site, call }: Pending, event: OperationEvent): boolean =>
   promise.kind === 'promise' &&
   call.table.operation === 'send' &&
@@ -34,7 +37,7 @@ const isSendBeside = ({ promise, site, call }: Pending, event: OperationEvent): 
 const isInvariant = (value: Value): boolean =>
   value.kind === 'term' ? value.roots.length === 0 : value.kind !== 'object';
 
-/** Whether a promise that a call awaits may stand for the sends that others have started. */
+/** Whether an awaited value may be a queue, that is, a promise that settles when the sends of other calls are done. */
 function mayBeQueue(state: State, value: Value, call: Site | undefined): boolean {
   if (value.kind === 'term') return value.op !== 'resource' && !isCallResult(value);
   if (value.kind === 'object') return state.get(value)?.kind === 'deferred';
@@ -70,7 +73,7 @@ export const parallelSends: Check = ({ m, report }) => {
         operation,
         call: earlier.call.site,
         offender: site,
-        // All sends that overlap with one send are one mistake.
+        // Keyed by the earlier send, so that all sends that overlap with it give one report.
         producer: `${start.at.file}:${start.at.start}`,
         unless: () => calls.some((call) => queued.has(call) || isLibraryModel(call.at)),
       });

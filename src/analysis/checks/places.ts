@@ -9,20 +9,21 @@ import { isModelCode } from '../project/project.js';
 export const userSite = (site: Site): Site =>
   isModelCode(site.at) && site.caller ? userSite(site.caller) : site;
 
-/** The call at which the path to `site` leaves the path to `origin`. */
+/** The first call in the call chain of `site` that is not in the chain of `origin`; `site` itself if there is none. */
 export function divergence(origin: Site, site: Site): Site {
   const before = origin.chain;
   return site.chain.find((step, depth) => step !== before[depth]) ?? site;
 }
 
-/** Whether a place comes before another in the code of the function where their calls part. */
+/** Whether `a` comes before `b` in the source of the function where their call chains diverge. */
 export const isBefore = (a: Site, b: Site): boolean => divergence(b, a).at.start < divergence(a, b).at.start;
 
 /** The call that leads from a handler to `site`, or `site` itself if it is in the handler or not under it. */
 export function callFrom(handler: Site | undefined, site: Site): Site {
   if (!handler || !isWithin(site, handler)) return site;
   const { chain } = site;
-  // The site of a callback is that of its activation.
+  // A handler that is a callback is in the call chain itself. For a `catch` block, use the call of the function that contains
+  // it.
   const activation = chain.includes(handler) ? handler : handler.caller;
   return chain.find((step) => step.caller === activation) ?? site;
 }
@@ -35,7 +36,10 @@ export function functionAround(m: Machine, at: Location): Location | undefined {
     ?.functions.findLast((fn) => fn.depth > 0 && fn.at !== at && contains(fn.at, at))?.at;
 }
 
-/** Whether a site is in a file that imports its caller's, as an override or a plug-in does. Such code is no helper. */
+/**
+ * Whether a site's file imports its caller's file, as a subclass or a plug-in does. Such code is application logic, not a
+ * general helper.
+ */
 function isCalledBack({ project }: Machine, { at }: Site, caller: Site): boolean {
   return [...(project.moduleOf(at.file)?.imports.values() ?? [])].some(({ specifier }) => {
     const target = project.resolve(specifier, at.file);
@@ -43,7 +47,11 @@ function isCalledBack({ project }: Machine, { at }: Site, caller: Site): boolean
   });
 }
 
-/** `step` on the path to `site`, or the call of its function if that is a helper which runs a function that its caller has written. */
+/**
+ * Moves a report out of a general helper. If `step`, on the path to `site`, is in a function that runs its caller's callback,
+ * this returns the call of that function: for the loop in `retry`, the call `retry(() => tx.send(record))`. Otherwise it returns
+ * `step`.
+ */
 export function outsideHelper(m: Machine, step: Site, site: Site): Site {
   const outer = step.chain.slice(0, -1);
   const below = site.chain
@@ -53,12 +61,12 @@ export function outsideHelper(m: Machine, step: Site, site: Site): Site {
     const around = functionAround(m, at);
     return around && !contains(around, step.at) && below.some((inner) => contains(around, inner.at));
   });
-  // An imported function that calls its caller's code, and wraps what it gives it, is not where that code is changed.
+  // Keep `step` if the caller is itself library-like code: its file was entered after the file of `step`, or is imported by it.
   const depthOf = ({ at: { file } }: Site): number => step.chain.findIndex(({ at }) => at.file === file);
   return caller && depthOf(caller) <= depthOf(step) && !isCalledBack(m, step, caller) ? caller : step;
 }
 
-/** What makes an operation run again after a fault: a loop, a call that leads back, or the second call itself. */
+/** The code that makes an operation run again after a fault: a loop, a call that leads back to it, or the second call itself. */
 export function repetitionOf(m: Machine, error: ErrorRecord, fault: Fault, site: Site): Site {
   const isInHandler = fault.handler && isWithin(site, fault.handler);
   // The loop of `records.map(send)` has ended before a later statement sends a record again.
@@ -71,7 +79,7 @@ export function repetitionOf(m: Machine, error: ErrorRecord, fault: Fault, site:
   );
 }
 
-/** Remembers the operations of each transaction, to tell which function works on it. */
+/** Records the operations of each transaction, to find the function that runs the transaction as a whole. */
 export class Transactions {
   readonly #operations = new Map<Site | undefined, Set<Site>>();
 

@@ -1,4 +1,7 @@
-/* Reads a test of an error as a question: which field is compared with what, and whether that can only concern a Kafka producer. */
+/*
+ * Describes a test on an error, such as `error.code === 7`, as a `Question`: which field is compared with which value. Also
+ * decides whether the test can only be meant for a Kafka producer's errors.
+ */
 import { LIBRDKAFKA_CODES } from '../../clients/codes/librdkafka.js';
 import { isFlag } from '../../clients/index.js';
 import { fieldNameOf, isErrorPath, nameIn, shapeOf, type Term, type Value } from '../domain/values.js';
@@ -19,10 +22,13 @@ import {
 
 /** What a test asks of an error. */
 export interface Question {
-  /** The field, or `instanceof`; `throws` if the test reads a table that does not exist. */
+  /**
+   * The field that is tested, or `instanceof`. It is `throws` if the test itself throws, because it reads a constant from an
+   * object that the client does not export.
+   */
   readonly property: string;
   readonly expected: string | number | boolean | undefined;
-  /** It compares with a constant or a class of the client, or with one that the client lacks. */
+  /** `client` if the test names a class that the client exports; `missing` if it names a constant that the client does not have. */
   readonly names?: 'client' | 'missing';
 }
 
@@ -58,7 +64,10 @@ export function questionOf(test: Term): Question | undefined {
   };
 }
 
-/** The tests of which a condition needs one to be true: those of `list.includes(error.code)`, or else the condition itself. */
+/**
+ * Splits a condition into its alternatives: one comparison for each element in `list.includes(error.code)`. Any other condition
+ * is its own only alternative.
+ */
 export const alternativesOf = (condition: Term): Term[] =>
   condition.op === 'any' ? condition.args.filter((test) => test.kind === 'term') : [condition];
 
@@ -75,7 +84,7 @@ function rowNamedBy(expected: Question['expected']): RowId | undefined {
   return isRowId(expected) ? expected : rowByProtocolName(expected.replace(/^ERR_/, ''))?.id;
 }
 
-/** The fields, classes, texts and patterns that a test mentions. A known code stands for its name. */
+/** The field names, class names, strings and patterns in a test, joined by spaces. A known error code is replaced by its name. */
 export function wordsIn(test: Value): string {
   if (test.kind === 'constant') {
     const local = Object.entries(LIBRDKAFKA_CODES).find(([, code]) => code === test.value)?.[0];
@@ -103,11 +112,11 @@ export function categoryAskedFor(test: Term, operation: Operation): Category | '
 const FLAG_LIKE = /^(?:is)?(?:retr[iy]able|fatal|abortable|fenced|txnrequiresabort)$/i;
 const NAME_LIKE = /^(?:KafkaJS|LibrdKafka|PLT_KFK_|ERR__)/;
 const TYPE_LIKE = /KAFKA|BROKER|PRODUCER|TRANSACTION|TXN|FENC|EPOCH|COORDINATOR|LEADER|GROUP_/;
-/** The codes below it are also gRPC's. */
+/** The lowest protocol code that identifies a Kafka error. A lower number may be another library's code, such as a gRPC status. */
 const FIRST_TELLING_CODE = 40;
-/** librdkafka's own codes are below it. */
+/** librdkafka's local error codes are at or below this number. */
 const LAST_LOCAL_CODE = -100;
-/** A consumer's calls raise these in the same handlers. */
+/** Errors that a consumer raises. A handler that tests for them may be handling the consumer's calls, not the producer's. */
 const OF_CONSUMERS =
   /REBALANCE_IN_PROGRESS|UNKNOWN_MEMBER_ID|ILLEGAL_GENERATION|NOT_COORDINATOR_FOR_GROUP|GROUP_AUTHORIZATION_FAILED|GROUP_MAX_SIZE_REACHED|INCONSISTENT_GROUP_PROTOCOL|OFFSET_OUT_OF_RANGE/;
 
@@ -128,7 +137,7 @@ export function isAboutKafka({ property, expected, names }: Question): boolean {
   );
 }
 
-/** Whether a test names an error that a send raises, that an abort cures, and that the abort itself never raises. */
+/** Whether a test names a retriable or abortable error that a send can raise and an abort cannot. */
 export function asksForFailedSend({ property, expected }: Question, abort: VariantTable): boolean {
   const send = variantTable(abort.client, 'send', abort.style);
   const isAmong = (table: VariantTable, mask: bigint): boolean =>

@@ -1,4 +1,7 @@
-/* The offset of a consumed record is sent as the group's position, which is the offset of the next one. */
+/*
+ * Reports `sendOffsets` with the offset of a consumed record. Kafka expects the offset of the next record to read, which is one
+ * more.
+ */
 import { profileOf, typeOf } from '../../clients/index.js';
 import type { State } from '../domain/state.js';
 import { fieldNameOf, nameIn, shapeOf, type Term, type Value, type Values } from '../domain/values.js';
@@ -19,9 +22,12 @@ const isField = (value: Value | undefined, name: string): boolean =>
   value?.kind === 'term' &&
   (value.op === 'typed' ? isField(value.args[0], name) : fieldNameOf(value) === name);
 
-/** Tells consumed records and their offsets by their types, by the fields of the clients' payloads, or by the use of a key or a value. */
+/**
+ * Recognises consumed records and their offsets: by their types, by the field names of the clients' payloads (`message`,
+ * `messages`), or because the code reads their `key` or `value`.
+ */
 class Consumed {
-  /** Without `values`, the use of a key or a value does not count. */
+  /** Without `values`, a read of `key` or `value` does not identify a record. */
   constructor(private readonly values?: Values) {}
 
   isList(value: Value | undefined): boolean {
@@ -38,7 +44,7 @@ class Consumed {
   }
 
   #hasContent(value: Value): boolean {
-    // A value with a type of the project's own is what that type says.
+    // If the value has a declared type, that decides, and its fields are no evidence.
     return !shapeOf(value) && ['value', 'key'].some((name) => this.values?.isFieldRead(value, name));
   }
 
@@ -53,13 +59,16 @@ class Consumed {
       : isField(value, 'message');
   }
 
-  /** `asText` only if the offset is not converted to a number. */
+  /**
+   * Whether a value is the unchanged offset of a consumed record. With `asText`, an offset that was converted to a number does
+   * not count.
+   */
   isOffset(value: Value | undefined, asText = false): boolean {
     if (value?.kind !== 'term') return false;
     const { op, args } = value;
     if (op === 'template' ? args.length === 1 : isConversion(value) || nameIn(value, 'data') === '')
       return !(asText && TO_NUMBER.has(value.name)) && args.some((arg) => this.isOffset(arg, asText));
-    // `offset + ''`
+    // `offset + ''` only converts the offset to a string.
     if (op === '+') return args.some(isEmptyText) && args.some((arg) => this.isOffset(arg, asText));
     if (op === 'call')
       return (

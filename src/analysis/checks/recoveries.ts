@@ -1,4 +1,7 @@
-/* Records where handlers give up a producer, and for which errors of each operation: they replace or close it, or stop the program. */
+/*
+ * Records where handlers recover, by replacing or closing the producer or stopping the program, and which errors of each
+ * operation get there.
+ */
 import { profileOf } from '../../clients/index.js';
 import {
   has,
@@ -18,7 +21,7 @@ import { recoveryOf } from './exits.js';
 
 export interface Recovery {
   readonly handler: Site;
-  /** The close, creation, assignment or exit. */
+  /** Where the recovery starts: the close, the creation or assignment of a new producer, or the exit. */
   readonly site: Site;
   /** The variants that reach it. */
   readonly mask: bigint;
@@ -30,7 +33,10 @@ export interface Recovered {
   readonly bySite: Map<Site, Recovery>;
   /** The variants after which some path replaces the producer. */
   replaced: bigint;
-  /** The keys of the reactions on the paths that replace the producer or exit. These reactions are not the recovery. */
+  /**
+   * The keys of the reactions (unknown calls and shared stores) on paths that also replace the producer or exit. Since those
+   * paths recover by other means, these reactions are not the recovery.
+   */
   readonly incidental: Set<string>;
 }
 
@@ -42,7 +48,10 @@ export function soleError({ errors }: State): ErrorRecord | undefined {
 
 export class Recoveries {
   readonly byOperation = new Map<Site, Recovered>();
-  /** The aborts that the client refuses if an unknown error was fatal, and after whose failure the producer is replaced. */
+  /**
+   * The aborts that serve as a test for a fatal error: the client refuses them after one, and the program replaces the producer
+   * when they fail.
+   */
   readonly probingAborts = new Set<Site | undefined>();
 
   #of({ site }: Fault): Recovered {
@@ -107,7 +116,7 @@ export class Recoveries {
     },
   } satisfies Observer;
 
-  /** The next call has made a new producer after this error, because a handler has set a flag. */
+  /** Records a delayed recovery: the handler only set a flag, and the next call of the entry point created a new producer. */
   addDeferred(error: ErrorRecord): void {
     for (const fault of error.faults) {
       this.#of(fault).replaced |= fault.mask;

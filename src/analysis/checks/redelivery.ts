@@ -1,7 +1,7 @@
 /*
- * A consumer's callback throws after a commit has timed out, and the next delivery of the same records gets a new producer. The consumer
- * delivers from its own position, so it repeats a commit that has succeeded. Silent if the program may read the committed offsets again,
- * or may tell the consumer not to retry.
+ * Reports a consumer callback that throws after a commit has timed out, if the redelivered records then get a new producer. The
+ * consumer redelivers from its in-memory position, so the records are written twice if the commit did succeed. Reports nothing
+ * if the program may read the committed offsets again, or may tell the consumer not to retry.
  */
 import type { ErrorRecord, Fault } from '../domain/errors.js';
 import { rootOf, type Site } from '../domain/sites.js';
@@ -19,7 +19,10 @@ import { recoveryOf } from './exits.js';
 /** The methods and the class with which code reads the committed offsets, moves the consumer, or marks an error as final. */
 const PRECAUTIONS: readonly string[] = ['fetchOffsets', 'committed', 'seek', 'KafkaJSNonRetriableError'];
 
-/** The producer was replaced, or belongs to a runner, or was made by this call of the entry point. */
+/**
+ * Whether the next delivery gets a new producer: this one was replaced, belongs to a runner, or was created and closed by this
+ * call of the entry point.
+ */
 function isFollowedByNewProducer(state: State, error: ErrorRecord, entry: Site): boolean {
   const { producer, faults } = error;
   const made = producer.kind === 'term' && producer.op === 'resource' ? producer.site : undefined;

@@ -1,6 +1,6 @@
 /*
- * A retriable error of a send, of sendOffsets or of a commit, or a timer that wins a race against a send, leads to the same records being sent
- * again in the same transaction. Misses resends of a failed subset.
+ * Reports records that are sent again in the same transaction, after a retriable error of a send, sendOffsets or commit, or
+ * after a timer has won a race against a send. Resending only the failed part of a batch is not detected.
  */
 import { RESEND } from '../../taxonomy/index.js';
 import { Reason } from '../domain/doubts.js';
@@ -15,7 +15,10 @@ import { relationOf } from '../kafka/transitions.js';
 import { about, certainOrAssumedFaults, reportFault, type Check } from './check.js';
 import { divergence, outsideHelper, repetitionOf } from './places.js';
 
-/** The attempt after a failed sendOffsets or commit has tested a counter, flag or collection, which may record what was already sent. */
+/**
+ * An error status: the retry after a failed sendOffsets or commit has tested a counter, flag or collection, and so may skip the
+ * records that were already sent.
+ */
 const MAY_RESUME = newStatus();
 
 const resentVariants = (table: VariantTable): bigint =>
@@ -24,7 +27,8 @@ const resentVariants = (table: VariantTable): bigint =>
 /** The faults of a failed send whose records are sent again. */
 function failedSends(event: OperationEvent, error: ErrorRecord, table: VariantTable): Fault[] {
   if (relationOf(error, event) !== 'retry') return [];
-  // Whatever a test selects, a resend is wrong, unless it may select a full queue.
+  // A resend is wrong whichever errors an undecided test lets through, unless one of them may be a full local queue, where
+  // nothing was sent.
   const harmless =
     Reason.SharedFlag | Reason.Progress | (variantsOf(error) & table.beforeSend ? 0 : Reason.ErrorTest);
   return certainOrAssumedFaults(error, resentVariants(table), harmless).filter((fault) =>
@@ -36,7 +40,7 @@ function failedSends(event: OperationEvent, error: ErrorRecord, table: VariantTa
 function failedLaterCalls(event: OperationEvent, error: ErrorRecord, table: VariantTable): Fault[] {
   const { payload } = event;
   if (!payload || relationOf(error, event) !== 'continuation') return [];
-  // An index may go on where it was, and the next input may give an equal record.
+  // The records may be new: an index may continue where it stopped, or the next input may produce a record that looks the same.
   const mayBeNew = hasFlag(payload, Flag.Counter) || (hasAdvanced(error) && payload.roots.length === 0);
   if (mayBeNew || has(error, MAY_RESUME)) return [];
   return certainOrAssumedFaults(error, resentVariants(table), Reason.ErrorTest).filter((fault) =>

@@ -19,7 +19,7 @@ const isRunner = (value: Value | undefined): value is Runner =>
   value.shape?.is === 'runner' &&
   value.site !== undefined;
 
-/** Equal for producers that fence each other; undefined if the id is not a constant. */
+/** A key made of the cluster and the transactional id, equal for producers that fence each other; undefined if either is unknown. */
 function identityOf(m: Machine, creation: Creation): string | undefined {
   const id = textOf(idsOf(m, creation).find((setting) => typeof setting === 'object')?.value);
   const { state, settings, clientSettings = settings[0] } = creation;
@@ -27,16 +27,19 @@ function identityOf(m: Machine, creation: Creation): string | undefined {
   return id === undefined || !cluster ? undefined : `${cluster.id} ${id}`;
 }
 
-/** The outermost call that makes a runner and not its rival, as one function may make both. */
+/** Where to report: the outermost call that creates this runner but not its rival. One factory function may create both. */
 const placeOf = ({ site }: Runner, rival: Runner): Site =>
   site.chain.find(({ at }, index) => at !== rival.site.chain[index]?.at) ?? site;
 
 export const rivalRunners: Check = ({ m, report }) => {
-  /** By producer, by the factory that has made it as an entry point, and by runner. */
+  /** The results of `identityOf`, keyed by producer, by runner, and by factory function if that was run as an entry point. */
   const identities = new Map<Value | undefined, string | undefined>();
-  /** A producer stands for one call of `run`. It has no runner here if paths bring different ones to that call. */
+  /**
+   * The runner of each producer. Each call of `run` has its own abstract producer; the entry is undefined if different runners
+   * reach that call.
+   */
   const runnerOf = new Map<Value, Runner | undefined>();
-  /** Each run, with the producer of an earlier run on its path. */
+  /** Each call of `run` that follows a run of another runner on the same path, with the producer of that earlier run. */
   const sequences: { readonly earlier: Value; readonly runner: Runner }[] = [];
   const firstRuns = new Map<Runner, Site>();
   /** The entry points that close each runner. */

@@ -1,6 +1,7 @@
 /*
- * A handler recovers from the errors that it lists, and an unknown error passes it with the producer still in use. A rethrow is no excuse if
- * the handler replaces the producer for the listed errors. If it only closes it or exits, the program must be known to begin again.
+ * Reports a handler that recovers only from the errors that it lists, so that an unknown error leaves the producer in use. If
+ * the handler replaces the producer for the listed errors, it is reported even if it rethrows the others. If it only closes the
+ * producer or exits, it is reported only when another transaction is seen to begin on that producer.
  */
 import { profileOf } from '../../clients/index.js';
 import { SKIPPED_RECOVERY } from '../../taxonomy/index.js';
@@ -38,7 +39,10 @@ interface Skip extends Suspect {
   readonly recovery: Recovery;
 }
 
-/** An imported abort is not made to fail, so only its own file knows whether it is a probing or a fatal one. */
+/**
+ * Whether the handler is imported and an abort followed the error. The analysis does not make an imported abort fail, so only
+ * the analysis of its own file can tell whether that failure replaces the producer or ends the program.
+ */
 const hasImportedAbort = (m: Machine, { error: { abort }, table, recovery }: Skip): boolean =>
   abort !== undefined &&
   recovery.handler.at.file !== m.project.linted.file &&
@@ -47,7 +51,10 @@ const hasImportedAbort = (m: Machine, { error: { abort }, table, recovery }: Ski
 const isInMap = ({ heap }: State, producer: Value): boolean =>
   [...heap.values()].some((object) => object.kind === 'map' && contentsOf(object).includes(producer));
 
-/** Whether the program may go on after an exit, with a producer that outlives the call and is not the caller's. */
+/**
+ * Whether the program may continue after this exit with the same producer. A producer that was passed as an argument is the
+ * caller's responsibility, and does not count.
+ */
 function keepsProducer(m: Machine, exit: Exit, { producer, table }: ErrorRecord): boolean {
   const { kind, entry, state, site } = exit;
   const { isDetached, repeats } = traitsOf(entry);
@@ -56,7 +63,7 @@ function keepsProducer(m: Machine, exit: Exit, { producer, table }: ErrorRecord)
     return false;
   const made = producer.kind === 'term' ? producer.site : undefined;
   if (!made || rootOf(made) !== rootOf(site)) return true;
-  // A function that starts by making its producer makes another one next time, unless it looks in a cache first.
+  // A function that creates its producer creates another one on its next call, unless it looks in a cache first.
   const mayBeFoundAgain = repeats !== undefined || table?.operation === 'init' || isInMap(state, producer);
   return mayBeFoundAgain && outliving(m, exit).has(producer);
 }
@@ -70,19 +77,20 @@ const mayRecoverUnseen = (m: Machine, { fault, isReused, recovered }: Suspect): 
   );
 
 /**
- * The recoveries that listed errors get and the suspect does not. If handlers also recover from the unknown error on some paths, only a limit
- * on failures shows that the other paths are real.
+ * The recoveries that the listed errors reach and the suspect does not. If the unknown error also reaches a recovery on some
+ * paths, the other paths count only if they compare a counter, as in `if (++failures > 3)`, which shows that they are feasible.
  *
  * @param kept - The variants of the operation after which some path keeps the producer.
  */
 function skippedBy({ error, fault, table, recovered }: Suspect, kept: bigint): Recovery[] {
-  // To recover from all errors of the client, and not from the application's own, is no list.
+  // A handler that recovers from every recognisable client error, and skips only what looks like the application's own, omits
+  // none.
   if (!(kept & variantsOfMistake(table, SKIPPED_RECOVERY) & ~shapelessVariants(table))) return [];
   const recoveries = [...recovered.bySite.values()];
   const own = recoveries.filter(({ mask }) => (fault.mask & ~mask) === 0n);
   const isConditional = own.some(({ site, handler }) => fault.doubt !== undefined || isWithin(site, handler));
   if (isConditional && !has(error, Status.Counted)) return [];
-  // An exit for a configuration error is no recovery.
+  // Only errors that need a new producer, or get one, count as listed. Exiting on a configuration error is not a recovery.
   const listed =
     table.raised & ~fault.mask & (variantsOfMistake(table, SKIPPED_RECOVERY) | recovered.replaced);
   return recoveries.filter((one) =>
@@ -92,7 +100,7 @@ function skippedBy({ error, fault, table, recovered }: Suspect, kept: bigint): R
   );
 }
 
-/** The tests at which the unknown error has left the path to a recovery. */
+/** The tests at which the unknown error took one side and the errors that reach the recovery took the other. */
 const decidingChoices = (fault: Fault, { choices }: Recovery): Choice[] =>
   fault.choices.filter(
     ({ site, side, mask }) =>
@@ -101,7 +109,7 @@ const decidingChoices = (fault: Fault, { choices }: Recovery): Choice[] =>
       choices.some((other) => other.site === site && other.side === !side && fault.mask & ~other.mask),
   );
 
-/** The handler, or the function that decides for it if it is a callback that passes its error on. */
+/** Where to report: the handler, or, if it is a callback that passes its error on, the function that tests the error. */
 function placeOf(m: Machine, handler: Site, call: Site): Site {
   const isCallback = m.project.moduleOf(handler.at.file)?.functions.some(({ at }) => at === handler.at);
   if (!isCallback || contains(handler.at, call.at) || !isWithin(call, handler)) return handler;
@@ -113,7 +121,7 @@ export const skippedRecovery: Check = (context) => {
   const recoveries = new Recoveries();
   /** The errors after which a path keeps the producer, and whether it is seen to be used again. */
   const kept = new Map<ErrorRecord, boolean>();
-  /** For each operation, the handlers in which the path of its unknown error has passed a branch. */
+  /** For each operation, the handlers that branch while they hold its unknown error. */
   const branching = new Map<Site, Set<Site | undefined>>();
   const suspectsOf = ([error, isReused]: [ErrorRecord, boolean]): Suspect[] => {
     const { table } = error;
@@ -130,7 +138,7 @@ export const skippedRecovery: Check = (context) => {
     const { handler, site } = recovery;
     const choices = decidingChoices(fault, recovery);
     const offender = divergence(choices.at(-1)?.site ?? handler, site);
-    // The fatal errors that the list leaves out take the same path.
+    // Add to the report the fatal errors that the handler's list omits, which take the same path as the unknown error.
     const mask = certainFaults(error, variantsOfMistake(table, SKIPPED_RECOVERY) & ~recovery.mask)
       .filter((other) => other.site === fault.site)
       .reduce((all, other) => all | other.mask, fault.mask);
@@ -194,7 +202,7 @@ export const skippedRecovery: Check = (context) => {
         ({ table, isReused, recovered, recovery }) =>
           table.operation !== 'init' && (isReused || recovery.mask & recovered.replaced),
       );
-      // The other errors that pass such a handler belong to the same mistake.
+      // Once a handler is certain to be wrong, also report the less certain errors that it skips, as part of the same mistake.
       for (const handler of new Set(certain.map(({ recovery }) => recovery.handler))) {
         const isHere = ({ recovery }: Skip): boolean => recovery.handler === handler;
         const needsOwner = certain.filter(isHere).every((skip) => hasImportedAbort(m, skip));

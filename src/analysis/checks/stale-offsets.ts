@@ -11,14 +11,17 @@ import { about, type Check } from './check.js';
 
 /** The path has resolved an offset, or has passed the batch to unknown code that may do so. */
 const RESOLVED = newMark();
-/** It had done so when it last read the offsets. */
+/** The path had already resolved an offset when it called `uncommittedOffsets()`. */
 const READ_RESOLVED = newMark();
 
 export const staleOffsets: Check = ({ m, report }) => {
   const stale = new Map<Site, OperationEvent>();
-  /** The calls that some path reaches with resolved offsets. Another path may only have had an empty batch. */
+  /**
+   * The sendOffsets calls that some path reaches with resolved offsets. One path is enough, since the others may have had an
+   * empty batch.
+   */
   const current = new Set<Site>();
-  /** The entry points that are seen to resolve an offset, if only too late. */
+  /** The entry points that call `resolveOffset` on some path, even if too late. */
   const resolving = new Set<Site>();
   /** Whether code that was not executed may resolve the offsets. */
   const mayResolveUnseen = (site: Site): boolean =>

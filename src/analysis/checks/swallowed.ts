@@ -1,7 +1,7 @@
 /*
- * An application-recoverable error ends in a handler that goes on as if nothing had happened. The verdict falls when the path leaves its
- * entry point or starts other work. The error of an abort that cleans up after another error may be logged, unless the
- * producer then goes on to other work.
+ * Reports a handler that catches an application-recoverable error and continues as if nothing had happened. This is decided when
+ * the path leaves its entry point or starts on other records. If an abort fails while cleaning up after another error, it is
+ * enough to log that failure, unless the same producer is then used for other records.
  */
 import { SKIPPED_RECOVERY } from '../../taxonomy/index.js';
 import { Reason } from '../domain/doubts.js';
@@ -20,8 +20,9 @@ import { surfacedAtExit } from './exits.js';
 import { divergence, userSite } from './places.js';
 
 /**
- * Whether the path has passed a test that may always lead here after a failure: one of the work's progress, or in the handler one of a shared
- * flag such as `isStopping`. Any other test excuses nothing: an error that is swallowed on one side of it is swallowed.
+ * Whether the path depends on a test that may have this outcome after every failure: a test of a counter or local flag that
+ * tracks progress, or, in the handler, of a shared flag such as `isStopping`. The other side may then be infeasible. With any
+ * other test, an error that is swallowed on one side is reported.
  */
 const mayAlwaysFollow = ({ facts }: State, { handler }: Fault): boolean =>
   facts.some(
@@ -38,7 +39,10 @@ const isDropped = (error: ErrorRecord): boolean =>
   has(error, Status.Caught) &&
   !has(error, Status.Surfaced | Status.Recovered | Status.Returned | Status.Reused);
 
-/** Whether a producer has failed to start in the function that made it, and the error has left that function before anything stored it. */
+/**
+ * Whether a producer failed to connect or initialise in the function that created it, and the error left that function before
+ * the producer was stored anywhere.
+ */
 function wasNeverKept({ heap }: State, { producer, table }: ErrorRecord, { site, handler }: Fault): boolean {
   const made = producer.kind === 'term' && producer.op === 'resource' ? producer.site : undefined;
   if (table?.operation !== 'init' || !made || !handler) return false;
@@ -48,7 +52,10 @@ function wasNeverKept({ heap }: State, { producer, table }: ErrorRecord, { site,
   );
 }
 
-/** With callbacks, a handler passes its error on to a function that tests it and starts the next round. That function has swallowed it. */
+/**
+ * Blames the right function in callback code. If the handler passes its error to a function that tests it and starts the next
+ * iteration, that function becomes the fault's handler.
+ */
 function withDecidingHandler(fault: Fault, frame: Frame | undefined): Fault {
   const { handler, choices } = fault;
   const test = choices.at(-1)?.site;
@@ -58,27 +65,30 @@ function withDecidingHandler(fault: Fault, frame: Frame | undefined): Fault {
   return fault;
 }
 
-/** Whether the last handler has tested which error it is. */
+/** Whether the handler that last caught the error has tested which error it is. */
 const isListed = ({ choices, handler }: Fault): boolean => choices.some((one) => one.handler === handler);
 
 interface Suspect {
   readonly fault: Fault;
   /** The abort that has followed the error. */
   readonly abort: Site | undefined;
-  /** What its path has left in shared state, if it has ended. */
+  /** The contents of shared state when the path returned; undefined if the path went on to other records instead. */
   readonly left?: readonly string[] | undefined;
-  /** It is the error of an abort, and nothing else is wrong with the producer that the path goes on with. */
+  /**
+   * Whether this is the failure of a clean-up abort and the earlier errors left the producer usable, so that only this error
+   * makes it wrong to continue.
+   */
   readonly isOnlyFatal: boolean;
 }
 
 export const swallowed: Check = (context) => {
   const cleanUps = new Set<Location>();
   const suspects: Suspect[] = [];
-  /** The activation of the last operation. */
+  /** The call frame in which the last operation ran. */
   let frame: Frame | undefined;
-  /** What every path of an entry point that has committed leaves in shared state. */
+  /** For each entry point, the contents of shared state that are common to all paths that commit and return without an error. */
   const afterSuccess = new Map<Site, readonly string[]>();
-  /** The variants of each operation that a path surfaces or recovers from, if that path may be the only real one. */
+  /** For each operation, the variants that some path surfaces or recovers from, where that path may be the only feasible one. */
   const handled = new Map<Site, bigint>();
   const judge = (
     state: State,
@@ -86,10 +96,11 @@ export const swallowed: Check = (context) => {
     error: ErrorRecord,
     left?: readonly string[],
   ): void => {
-    // A known caller goes on with the transaction that it has passed, and its own run judges the outcome.
+    // This entry point was passed an open transaction by a known caller. The analysis of that caller decides whether the error
+    // is swallowed.
     if (context.m.entry?.isInTransaction) return;
     const others = errors.filter((other) => other !== error);
-    // What is said of an abort's failure speaks for the error that led to it.
+    // If the abort failed too, report only the abort's error.
     if (!isDropped(error) || others.some(({ table }) => table?.operation === 'abort')) return;
     const isOnlyFatal =
       !left &&
@@ -117,7 +128,10 @@ export const swallowed: Check = (context) => {
       afterSuccess.get(rootOf(site))?.filter((one) => left.includes(one)) ?? left,
     );
   };
-  /** A store does not report the failure if a success stores the same. */
+  /**
+   * Whether unknown code or a store may report the failure. A store does not count if a successful call leaves the same value,
+   * as with `finally { busy = false }`.
+   */
   const isReactedTo = ({ fault, left }: Suspect): boolean => {
     const isAsAfterSuccess =
       left?.every((one) => afterSuccess.get(rootOf(fault.site))?.includes(one)) === true;
@@ -143,7 +157,8 @@ export const swallowed: Check = (context) => {
       for (const error of exit.state.errors)
         if (exit.state.errors.length === 1 && (surfaced & error.bit || has(error, Status.Recovered)))
           for (const fault of error.faults)
-            // An optional callback that is not given is the caller's choice, and so is the error that `??=` keeps.
+            // One path that surfaces the error is enough. The others may only lack the callback in `onError?.(error)`, or keep
+            // an earlier error in `first ??= error`.
             if (has(error, Status.Surfaced) || mayAlwaysFollow(exit.state, fault))
               handled.set(fault.site, (handled.get(fault.site) ?? 0n) | fault.mask);
       if (exit.kind !== 'return') return;

@@ -1,4 +1,7 @@
-/* A queue passes its worker's error to the code that has added the task. That path is not executed, so this reads it from the code. */
+/*
+ * A task queue passes its worker's error to the code that added the task. The engine does not follow that path, so this file
+ * inspects the IR instead.
+ */
 import { oncePer } from '../../support/memoize.js';
 import { contains } from '../domain/sites.js';
 import type { Call, IrFunction, IrModule } from '../ir/instructions.js';
@@ -7,7 +10,7 @@ import { relevanceOf } from '../selection/relevance.js';
 
 const ADDING: readonly string[] = ['push', 'pushAsync', 'unshift', 'unshiftAsync'];
 
-/** The names with which code ends the process or the queue, or closes or makes a producer. */
+/** The names of the calls that end the process or the queue, or that close or create a producer. */
 const RECOVERING: readonly string[] = [
   'exit',
   'kill',
@@ -20,14 +23,15 @@ const RECOVERING: readonly string[] = [
 
 const nameOf = ({ path }: Call): string => path.at(-1) ?? '';
 
-/** Whether a function of the module may get the error of a task, and give up a producer or the process. */
+/** Whether some function of the module may receive the error of a task and then close or replace a producer, or end the process. */
 export const mayRecoverFromTask = oncePer((module: IrModule): boolean => {
   const withCallers = (names: readonly string[]): Set<string> =>
     new Set([...names, ...relevanceOf(module, names).names]);
   const [adding, recovering] = [withCallers(ADDING), withCallers(RECOVERING)];
   const calls = instructionsOf(module.functions, 'call');
   const additions = calls.filter((call) => adding.has(nameOf(call)));
-  // The calls whose callbacks get the error: an addition, a promise chain on one, and `queue.error()`.
+  // The calls whose callbacks receive the error: `queue.push(task, callback)`, `queue.push(task).catch(callback)` and
+  // `queue.error(callback)`.
   const listening = calls.filter(
     (call) => nameOf(call) === 'error' || additions.some(({ at }) => at.start === call.at.start),
   );

@@ -21,7 +21,7 @@ function isUnaborted(state: State, error: ErrorRecord): boolean {
 }
 
 export const unabortedCommit: Check = (context) => {
-  /** The errors of such commits that a call has left for the next one. */
+  /** The errors of commits that were still not aborted when their entry point ended. */
   const left = new Set<ErrorRecord>();
   const report = (error: ErrorRecord, { site, producer, runner }: OperationEvent): void => {
     if (!error.table || runner || !isOnProducer(error, producer)) return;
@@ -46,7 +46,7 @@ export const unabortedCommit: Check = (context) => {
         if (isUnaborted(state, error) && !isArgument(error.producer, site)) left.add(error);
     },
     nextCall(event, errors) {
-      // An abort or a close before the begin cleans up after the earlier call.
+      // Only the first operation of the next call matters: if it is an abort or a close, it cleans up after the earlier call.
       for (const error of errors) if (left.delete(error) && event.operation === 'begin') report(error, event);
     },
   };

@@ -18,17 +18,23 @@ const UNFINISHED = newMark();
 
 interface Loop {
   readonly site: Site;
-  /** The loop sends records itself, or else adds to a collection. Any other only searches. */
+  /**
+   * Whether the loop sends records, and whether it adds to a collection. A loop that does neither only searches, and may be left
+   * early.
+   */
   sends: boolean;
   collects: boolean;
   /** Its entry point has another loop over the batch, which may do the rest. */
   hasOther: boolean;
-  /** The sendOffsets of the last offset, and the commit, that follow an early exit. */
+  /** The sendOffsets call with the batch's last offset, and the commit, that follow an early exit from the loop. */
   offsets?: OperationEvent;
   commit?: Site;
 }
 
-/** A transaction that sends nothing skips to the end on purpose, and one that also reads its records' offsets may choose between the two. */
+/**
+ * Whether a transaction that has sent records commits the high watermark. One that sends nothing skips to the end on purpose,
+ * and an offset that also derives from the batch may be a choice between the two.
+ */
 const sendsWatermark = ({ m, operation, session, invocation }: OperationEvent): boolean =>
   operation === 'sendOffsets' &&
   session.payloads.length > 0 &&
@@ -47,9 +53,10 @@ export const unfinishedBatch: Check = ({ m, report }) => {
       if (derivesFrom(m, invocation, isEndOfBatch)) loop.offsets = event;
       else state.marks &= ~UNFINISHED;
     }
-    // A send after a loop that sends may forward the rest of the batch.
+    // If the loop sends records, a send after it may forward the rest of the batch.
     if (operation === 'send' && loop.sends) state.marks &= ~UNFINISHED;
-    // A failed operation has a rule of its own. A failure before the begin may be why the batch is given up.
+    // Skip paths with a failed operation, which other rules cover. If the loop only collects, skip paths with any error: it may
+    // be why the batch is abandoned.
     const isOrdinary = loop.sends ? state.errors.every(({ table }) => !table) : state.isRoutine;
     if (operation === 'commit' && isOrdinary && loop.offsets?.session.begin === event.session.begin)
       loop.commit = site;

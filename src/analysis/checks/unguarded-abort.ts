@@ -1,6 +1,6 @@
 /*
- * The failure of an abort takes the place of the error that led to it: it arrives where that error would have arrived had the abort
- * succeeded, and that error does not.
+ * Reports an abort whose failure hides the error that led to it, as in `catch (error) { await tx.abort(); throw error; }`. The
+ * code that would have received the original error receives the abort's error instead.
  */
 import { has, Status, type ErrorRecord, type Fault } from '../domain/errors.js';
 import { isWithin, type Site } from '../domain/sites.js';
@@ -8,11 +8,11 @@ import { errorsIn } from '../engine/error-flow.js';
 import { certainFaults, reportFault, type Check } from './check.js';
 import { callFrom } from './places.js';
 
-/** A handler or an unknown call; `caller` for whoever has called the entry point. */
+/** Where an error ends up: a handler, an unknown call, or `caller` for the caller of the entry point. */
 type Sink = Site | 'caller';
 
 export const unguardedAbort: Check = ({ m, report }) => {
-  /** Where the original error arrives after each abort has succeeded. */
+  /** For each abort, where the original error ends up if the abort succeeds. */
   const destinations = new Map<Site, Set<Sink>>();
   const handlers = new Map<Site, Site | undefined>();
   const suspects: {
@@ -47,7 +47,7 @@ export const unguardedAbort: Check = ({ m, report }) => {
     finish() {
       for (const { abort, sink, fault, original } of suspects) {
         if (!destinations.get(abort)?.has(sink)) continue;
-        // A callback of the abort that passes on the wrong error is itself the place to change.
+        // If the abort's own callback passes on the wrong error, report the abort call, since that callback has to change.
         const site =
           sink !== 'caller' && isWithin(sink, abort) ? abort : callFrom(handlers.get(abort), abort);
         const earlier = { ...original, handler: handlers.get(abort), choices: [] };

@@ -1,4 +1,7 @@
-/* No error of an abort is abortable, so what a handler would do with one is never executed. This reads it from the code instead. */
+/*
+ * An abort never raises an abortable error, so the engine never executes a handler's branch for one. This file inspects the IR
+ * of the handler instead.
+ */
 import type { Fault } from '../domain/errors.js';
 import { contains, type Site } from '../domain/sites.js';
 import type { Machine } from '../engine/machine.js';
@@ -7,7 +10,10 @@ import { codeOf } from '../ir/uses.js';
 
 const ABORTS: readonly string[] = ['abort', 'abortTransaction'];
 
-/** Whether the handler of an abort's error, on its way to a test, spells a second abort or is in a loop that would repeat the first. */
+/**
+ * Whether the handler of an abort's error may abort again: it or a function on the way to `test` has an abort call, or it is in
+ * a loop that repeats the abort but not the begin.
+ */
 export function hasSecondAbort(
   { project }: Machine,
   { site: abort, handler, begin }: Fault,

@@ -16,13 +16,13 @@ import { dependenciesOf, isCandidate, mayExpose } from './roots.js';
 import { perScope, type ProjectScope } from './scope.js';
 import { hasTransactionType, isFromClient } from './transaction-types.js';
 
-/** The value is or holds a transaction. */
+/** A flow fact: the value is a transaction or contains one. */
 const HOLDS = 1;
-/** It is a function that returns such a value. */
+/** A flow fact: the value is a function that returns a transaction, or something that contains one. */
 const RETURNS = 2;
 
 const CHAINING: ReadonlySet<string | undefined> = new Set(['then', 'catch', 'finally', 'bind']);
-/** Those of collections and of `AsyncLocalStorage`, and `Object.assign`. */
+/** The methods that store an argument: those of collections and of `AsyncLocalStorage`, and `Object.assign`. */
 const KEEPING = new Set([...STORING_METHODS, 'run', 'enterWith', 'assign']);
 
 /** Whether a transaction may outlive the call that has it: in a property or an outer variable, or in another file. */
@@ -38,7 +38,8 @@ function keepsTransaction(module: IrModule, scope: ProjectScope): boolean {
     const specifier = imports.get(path[0] ?? '')?.specifier;
     const isImported =
       specifier !== undefined && resolveSpecifier(specifier, file, scope.root).kind === 'file';
-    // A function that is written in the call is work, as in `retry(() => tx.send(record))`.
+    // An inline callback, as in `retry(() => tx.send(record))`, is assumed to be run and not stored, so it does not pass the
+    // transaction on.
     const given = args.some(({ value }) => flow.of(value) & HOLDS && flow.makerOf(value)?.op !== 'closure')
       ? HOLDS
       : 0;
@@ -85,7 +86,10 @@ function keepsTransaction(module: IrModule, scope: ProjectScope): boolean {
   return isKept;
 }
 
-/** Whether the type of a transaction is in one of its types, in a field, in a result, or in a parameter of a wrapper's send. */
+/**
+ * Whether a module's types expose a transaction: a client's `Transaction` type is re-exported, or occurs in a type declaration,
+ * a field, a result, or a parameter of a send method.
+ */
 function declaresTransaction(module: IrModule, scope: ProjectScope): boolean {
   const { types, functions, imports, exports, reexports } = module;
   const { names } = reachOf(module.file, scope);
@@ -110,7 +114,10 @@ function declaresTransaction(module: IrModule, scope: ProjectScope): boolean {
   );
 }
 
-/** With librdkafka, every send of a transactional producer belongs to a transaction. */
+/**
+ * Whether a file imports a client that has no transaction object, such as node-rdkafka. There, every send of a transactional
+ * producer belongs to a transaction.
+ */
 const importsClientWithoutHandles = (file: string, root: string): boolean =>
   scanFile(file).imports.some(({ specifier }) => {
     const target = resolveSpecifier(specifier, file, root);
@@ -125,7 +132,8 @@ export const exposesTransaction = perScope((scope) => {
   const lacksHandles = reachability(next, (file) => importsClientWithoutHandles(file, root));
   return reachability(next, (file) => {
     if (!mayExpose(file, root) && !runsTransaction(scope)(file)) return false;
-    // A transactional id may be an option that nobody sets, so some code must use transactions too.
+    // Importing such a client is not enough, since the producer may not be transactional. The file or an importer must also seem
+    // to use transactions.
     if (lacksHandles(file) && [file, ...importersOf(file, root)].some((one) => isCandidate(one, root)))
       return true;
     const module = loadModule(file, parser);

@@ -19,8 +19,8 @@ function* sourcesIn(folder: string): Generator<string> {
 }
 
 /**
- * A hash of the project's files that code with transactions imports, directly or indirectly, or gets its publisher from. As the setting `fingerprint` it empties
- * ESLint's cache when one of them changes.
+ * A hash of the project's files that transactional code imports, directly or indirectly, or that inject its publisher. Used as
+ * the setting `fingerprint`, it invalidates ESLint's cache when one of them changes.
  *
  * @param folder - The folder with the linted files. The default is the working directory.
  * @throws Error when the folder cannot be read.
@@ -34,7 +34,7 @@ export function fingerprint(folder = '.'): string {
     if (!byRoot.get(root)?.push(file)) byRoot.set(root, [file]);
   }
   const nameOf = (file: string): string => relativePath(file, start);
-  // Not imported: loading it would add to every start.
+  // Loaded here, because a top-level import of `node:crypto` would slow down every start of the plugin.
   const hash = process.getBuiltinModule('node:crypto').createHash('sha256');
   for (const [root, files] of byRoot)
     for (const file of [...inputsOf(files, root)].sort())

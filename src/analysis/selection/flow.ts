@@ -1,6 +1,7 @@
 /*
- * A field-based flow analysis of one module: all properties of one name are one place, and the order of statements does not matter.
- * Facts are bit sets that only grow. It follows copies itself; the meaning of other instructions is its user's.
+ * A field-based, flow-insensitive analysis of one module: all properties with the same name share their facts, and the order of
+ * statements does not matter. Facts are bit sets that only grow. `Flow` propagates them through reads, writes and moves; the
+ * caller of `solve` supplies the transfer function for everything else.
  */
 import {
   REST,
@@ -17,7 +18,7 @@ import { codeOf } from '../ir/uses.js';
 
 export type Code = Instruction | Terminator;
 
-/** What has facts: a variable, a function, all parameters of a function, or a property's name. */
+/** Something that facts are attached to: a variable, a function, all parameters of a function together, or a property name. */
 type Place = Variable | IrFunction | IrFunction['parameters'] | string;
 
 /** The name of a key, unless it is computed or an index. */
@@ -38,11 +39,11 @@ function placeReadBy(code: Code | undefined): Exclude<Place, unknown[]> | undefi
 
 export class Flow {
   readonly facts = new Map<Place, number>();
-  /** The facts of each register of the current function, and the instruction that has made its value. */
+  /** For each register of the current function, its facts and the instruction that produced its value. */
   #values: number[] = [];
   #makers: (Code | undefined)[] = [];
   #current: IrFunction | undefined;
-  /** The functions that have read each place, and those that must be read again. */
+  /** The functions that have read each place, and the worklist of functions to visit again because such a place has changed. */
   readonly #readers = new Map<Place, IrFunction[]>();
   readonly #work = new Set<IrFunction>();
 
@@ -86,7 +87,7 @@ export class Flow {
     return placeReadBy(this.makerOf(operand));
   }
 
-  /** Gives facts to the parameters of the module's functions that an operand, or a method's key, may name. */
+  /** Adds facts to the parameters of each function of the module that `callee` may refer to, directly or by name. */
   passTo(callee: Operand, facts: number): void {
     const origin = facts === 0 ? undefined : (keyName(callee) ?? this.originOf(callee));
     if (origin === undefined) return;
@@ -98,7 +99,7 @@ export class Flow {
   #copiedBy(code: Code): number {
     switch (code.op) {
       case 'move':
-        // The sides of a conditional expression move to one register.
+        // Both branches of `a ? b : c` move their value to the same register, so keep the facts of the first.
         return this.of(code.from) | (this.makerOf(code.to)?.op === 'move' ? this.of(code.to) : 0);
       case 'await':
       case 'hasType':
@@ -111,9 +112,12 @@ export class Flow {
     }
   }
 
-  /** Runs to a fixpoint. `transfer` gives the further facts of an instruction's result. Code is read in source order, because statements reuse registers. */
+  /**
+   * Runs to a fixpoint. `transfer` returns the facts of an instruction's result, in addition to the copied ones. Instructions
+   * are visited in source order, because statements reuse registers.
+   */
   solve(transfer: (code: Code, fn: IrFunction) => number): void {
-    // Inner functions first: their parents name them.
+    // Visit inner functions first, because the enclosing functions read their facts.
     for (const fn of this.module.functions.toReversed()) this.#work.add(fn);
     for (const fn of this.#work) {
       this.#work.delete(fn);

@@ -1,4 +1,7 @@
-/* An interface or an abstract class stands for its one implementation that uses Kafka. Others, such as one in memory, do not matter. */
+/*
+ * Resolves an interface or abstract class to its only implementation that uses Kafka. Other implementations, such as an
+ * in-memory one, are ignored.
+ */
 import { perProject } from '../project/epoch.js';
 import { scanFile } from '../project/file-scan.js';
 import { importersOf } from '../project/package-index.js';
@@ -11,7 +14,7 @@ export interface Implementation {
   readonly name: string;
 }
 
-/** A type with more classes than this is a family, such as the handlers of commands, and stands for none of them. */
+/** A type with more implementations than this, such as an interface for command handlers, is not resolved to any of them. */
 const MAX_ALTERNATIVES = 4;
 
 /** The implementation of each exported type of a file that has one, by the type's name. */
@@ -20,13 +23,13 @@ export const implementationsIn = perProject((port, root): ReadonlyMap<string, Im
   const classes = (types.length > 0 ? [port, ...importersOf(port, root)] : []).flatMap((file) =>
     scanFile(file).derivedClasses.map((one) => ({ ...one, file })),
   );
-  /** What the port imports says nothing about one of its implementations. */
+  /** Do not follow imports through the interface's own file: every implementation imports it, so it cannot tell them apart. */
   const uses = ({ file }: Implementation, test: (used: string) => boolean): boolean =>
     [...reachableFrom([file], (at) => providersFor(at, root).filter((next) => next !== port))].some(test);
   const narrowings: ((one: (typeof classes)[number]) => boolean)[] = [
     (one) => uses(one, (used) => importsClient(used, root)),
     (one) => uses(one, (used) => scanFile(used).spelling.isKafkaLike),
-    // Of the classes in one file, only their own code tells.
+    // Classes in the same file have the same imports, so prefer those whose own code looks like Kafka's.
     (one) => one.isKafkaLike || !classes.some(({ file, isKafkaLike }) => isKafkaLike && file === one.file),
   ];
   return new Map(

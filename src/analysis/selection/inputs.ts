@@ -6,13 +6,16 @@ import { reachability, reachableFrom } from '../../support/work-list.js';
 import { dependenciesOf, reachesCandidate, reachesExposure, reachesKafka } from './roots.js';
 import { surroundingsOf } from './surroundings.js';
 
-/** The files that the analysis may read from a file, barrels included. */
+/** The files that the analysis may load because a file imports them, including index files that only re-export. */
 export const filesUsedBy = (file: string, root: string): string[] => [
   ...importedFiles(file, root),
   ...dependenciesOf(file, root),
 ];
 
-/** The files that may wire a file, and its imports if it may have a transaction. */
+/**
+ * The files that may inject dependencies into a file, and the files that it imports. Empty if the file cannot be involved in a
+ * transaction.
+ */
 function directInputsOf(file: string, root: string): string[] {
   const { importers } = surroundingsOf(file, readSource(file) ?? '', root);
   const { usesTransaction, operates } = scanFile(file).spelling;
@@ -21,14 +24,17 @@ function directInputsOf(file: string, root: string): string[] {
   return mayTransact ? [...importers, ...filesUsedBy(file, root)] : [];
 }
 
-/** Nothing is parsed, so the result may have too many. */
+/** All files that can affect the findings of `files`. This is an over-approximation, since nothing is parsed. */
 export const inputsOf = (files: readonly string[], root: string): Set<string> =>
   reachableFrom(
     files.flatMap((file) => directInputsOf(file, root)),
     (file) => filesUsedBy(file, root),
   );
 
-/** A test of whether a file imports one of some files, directly or indirectly, or is handed something from one by its wiring. Without `wiring`, any importer may be that. */
+/**
+ * Returns a test of whether a file depends on one of the `changed` files: it imports one, directly or indirectly, or is injected
+ * with a value from one. `wiring` lists the files that inject into it; without that, any importer is assumed to.
+ */
 export function dependenceOn(
   changed: ReadonlySet<string>,
   root: string,

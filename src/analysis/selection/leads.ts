@@ -1,49 +1,61 @@
-/* Follows the functions that transact through one module, to the names under which other code gets them. */
+/*
+ * Computes which of a module's exports and properties give other code access to a transaction, by following the functions that
+ * begin or end one through the module.
+ */
 import type { Call, Import, InstructionOf, IrFunction, IrModule, Operand } from '../ir/instructions.js';
 import { Flow, keyName, methodOf, STORING_METHODS, type Code } from './flow.js';
 
-/** How a value leads to a transaction, as a bit set. */
+/** How a value gives access to a transaction, as a bit set. Zero means that it gives none. */
 export const Lead = {
-  /** Through a member that has a lead under its own name. A function that makes such an object counts too. */
+  /**
+   * Through a named member, as with `bus` in `bus.publish()`. The member's own access is recorded under its name. A function
+   * that returns such an object counts too.
+   */
   Member: 1,
-  /** When it is called. */
+  /** By being called, as with `publish` in `publish()`. */
   Call: 2,
-  /** In a way that was not followed: through any member, element or result. */
+  /** In a way that the analysis lost track of, so that any member, element or result may reach the transaction. */
   Unknown: 4,
 } as const;
 
 export const DIRECT = Lead.Call | Lead.Unknown;
 
-/** The leads that a module gets from outside. */
+/** The access that comes into a module from other files. */
 export interface Seeds {
-  /** Those of properties, parameters and globals. */
+  /** The access of properties, parameters and globals, by name. */
   readonly names: ReadonlyMap<string, number>;
   readonly ofImport: (imported: Import) => number;
-  /** Whether some name of an imported module has one. */
+  /** Whether any name in an imported module gives access to a transaction. */
   readonly hasLeads: (specifier: string) => boolean;
 }
 
 export interface Leads {
-  /** Those of the module's named exports, and of the properties that it writes. */
+  /** The access of the module's named exports, and of the properties that it writes. */
   readonly names: ReadonlyMap<string, number>;
-  /** That of its default export or `module.exports`, which has another name in each importer. */
+  /** The access of its default export or `module.exports`, which each importer names differently. */
   readonly whole: number;
-  /** Whether one of its named ES exports has a lead. */
+  /** Whether one of its named ES exports gives access to a transaction. */
   readonly hasExport: boolean;
-  /** Whether its own code may run a transaction, or pass on what does. */
+  /** Whether its own code may run a transaction, or pass on a value that does. */
   readonly transacts: boolean;
-  /** The names of the variables from which it passes such a function as an argument, and the imports that get one. */
+  /**
+   * Where it passes a transacting function as an argument: the names of the variables that hold the function, and the imports
+   * that receive it.
+   */
   readonly passed: ReadonlySet<string | Import>;
-  /** The functions that do so, or that make or store what does. */
+  /** The functions that may run a transaction, or that create, store or pass on a value that does. */
   readonly functions: readonly IrFunction[];
 }
 
-/** The keys that every class or module has. They name no member, so a lead passes through them. */
+/** Keys that every class or module has. They are not treated as members: `X.prototype` has the same access as `X`. */
 const TRANSPARENT_KEYS: ReadonlySet<string> = new Set(['prototype', 'constructor', 'default', 'exports']);
 
 const unknownIf = (lead: number): number => (lead === 0 ? 0 : Lead.Unknown);
 
-/** The lead of what contains or returns a value without giving it a name. */
+/**
+ * The access of a value that contains or returns another one under no known name. `Member` is kept, and anything else becomes
+ * `Unknown`.
+ */
 const enclosing = (lead: number): number => (lead & Lead.Member) | unknownIf(lead & DIRECT);
 
 class LeadFlow extends Flow {
@@ -69,7 +81,7 @@ class LeadFlow extends Flow {
     return this.#named(name) | (isBegin ? this.#named('transaction()') : 0) | (owner & Lead.Unknown);
   }
 
-  /** Puts a value under a key, and gives what that adds to the lead of the object. */
+  /** Records that a value is stored under a key, and returns the access that the object gains by it. */
   #put(key: Operand, lead: number): number {
     if (lead === 0) return 0;
     const name = keyName(key);
@@ -80,7 +92,8 @@ class LeadFlow extends Flow {
   }
 
   #addToObject(object: Operand, lead: number): void {
-    // The methods of a class are known by their names. Its instances are passed around too much to count.
+    // A class does not get `Member`, because its instances are passed around so widely that too many files would be selected.
+    // Its methods are still found by name.
     const isClass = this.makerOf(object)?.op === 'closure';
     this.add(this.originOf(object), isClass ? lead & DIRECT : lead);
   }
@@ -99,19 +112,21 @@ class LeadFlow extends Flow {
   #call(call: Call, fn: IrFunction): number {
     const callee = call.isMethod ? this.#member(call.receiver, call.callee, fn) : this.of(call.callee);
     const args = this.ofArguments(call);
-    // `publish.bind(bus)`, `import('./bus').then(use)`
+    // The receiver's access carries over in `publish.bind(bus)` and `import('./bus').then(use)`.
     const receiver = this.of(call.receiver) & (methodOf(call) === 'then' ? ~0 : DIRECT);
     this.add(fn, (callee & Lead.Member) | ((callee & DIRECT) | args | receiver ? Lead.Call : 0));
     if (args & DIRECT) this.#notePassed(call);
     if (receiver) for (const { value } of call.args) this.passTo(value, receiver);
     if (STORING_METHODS.has(methodOf(call))) this.#addToObject(call.receiver, unknownIf(args));
-    // Set-up code keeps its arguments. A helper that runs work is not followed, or all its users would seem to transact.
+    // Follow arguments only into calls that look like set-up and may store them, such as `new Service(publish)` or
+    // `register(publish)`. Following `await retry(publish)` would make every user of `retry` seem to run a transaction.
     if (!call.isAwaited && (call.isDiscarded || call.form === 'new' || fn.depth === 0)) {
       this.passTo(call.callee, args);
       if (call.isDiscarded && call.path[0] === 'Object' && call.args[0])
         this.#addToObject(call.args[0].value, unknownIf(args));
     }
-    // A function waits for the outcome of work, and not for a wrapper around it.
+    // An awaited call in a function, such as `await retry(publish)`, returns the callback's result. Any other call may return a
+    // wrapper around the callback.
     const wrapped = call.isAwaited && fn.depth > 0 ? (args | receiver) & ~Lead.Call : args | receiver;
     return (callee & ~Lead.Call) | unknownIf(wrapped);
   }
@@ -129,7 +144,8 @@ class LeadFlow extends Flow {
   #transfer(code: Code, fn: IrFunction): number {
     switch (code.op) {
       case 'import':
-        // What a function loads on demand may be an instance, whose methods alone have leads.
+        // A module that is loaded inside a function may export an instance, where only the methods give access and the import
+        // itself shows none.
         if (this.#isOnDemand(code, fn) && this.seeds.hasLeads(code.specifier)) this.add(fn, Lead.Member);
         return this.seeds.ofImport({ specifier: code.specifier, name: code.name });
       case 'global':
@@ -146,7 +162,7 @@ class LeadFlow extends Flow {
       case 'store': {
         const lead = this.#put(code.key, this.of(code.from));
         this.#addToObject(code.object, lead);
-        // A constructor gives the object that it fills.
+        // A constructor returns the object that it assigns to, so it gets the full access of the stored value.
         this.add(fn, fn.kind === 'constructor' ? lead : lead & Lead.Member);
         return 0;
       }

@@ -1,4 +1,7 @@
-/* The last step of the selection: whether a file needs the engine, or else why not. Most files are turned away without parsing anything. */
+/*
+ * The last step of the selection: decides whether a file needs the engine, and gives the reason if not. Most files are rejected
+ * without parsing anything.
+ */
 import { CLIENT_PACKAGES } from '../../clients/packages.js';
 import { lazy } from '../../support/memoize.js';
 import { isCompiled } from '../project/compiled-code.js';
@@ -63,7 +66,7 @@ function mentionsWrapper(text: string, { modules }: Settings): boolean {
   });
 }
 
-/** Why neither the code of a file nor that around it is a reason to analyse it. */
+/** Why a file can be skipped, judging by its code, its imports and its importers; undefined if it must be analysed. */
 function reasonInCode(source: Source, file: string, scope: Scope, core: () => Core): SkipReason | undefined {
   const { settings } = scope;
   const code = codeOf(source.text);
@@ -94,13 +97,13 @@ function reasonInCode(source: Source, file: string, scope: Scope, core: () => Co
     reachesCandidate(other, root) && core().reachesRoot(scope)(other);
   const transacting = providers.filter(reachesRoot);
   if (transacting.length > 0) {
-    // It may override a method that its base class calls in one.
+    // The file may override a method that its base class calls inside a transaction.
     const bases = derivedClassesIn(code).flatMap((one) => one.bases);
     const inherited = imports.filter(({ names }) => bases.some((base) => names?.includes(base) ?? true));
     if (
       hasBoundary ||
       namesTransaction ||
-      // The settings may declare a transaction that no source shows.
+      // The setting `modules` may declare a wrapper's transaction that is not visible in any source.
       (operates && settings.modules.length > 0) ||
       core().mayUse(subject(), imports, transacting, scope) ||
       providersOf(inherited, file, root).some((base) => core().reachOf(base, scope).transacts) ||

@@ -1,4 +1,4 @@
-/* Judges which of the modules and functions that one analysis consults are worth executing. */
+/* Decides which of the modules and functions that one analysis loads are worth executing. */
 import type { IrFunction, IrModule } from '../ir/instructions.js';
 import { isModelCode, ProjectModules } from '../project/project.js';
 import { implementationsIn, type Implementation } from './implementations.js';
@@ -20,7 +20,7 @@ interface ProjectOptions extends Scope {
 }
 
 export class Project extends ProjectModules {
-  /** The names of the transacting methods that each file has been handed. */
+  /** For each file, the names of the transacting methods on the values that have been passed to it. */
   readonly #received = new Map<string, Set<string>>();
   readonly #relevant = new Map<string, Relevance>();
   readonly #transacting = new Map<string, Relevance>();
@@ -42,19 +42,19 @@ export class Project extends ProjectModules {
     return (exporters.length > 0 ? exporters : [file]).some(reachesAny);
   }
 
-  /** The class that a type of a file stands for. */
+  /** The class that implements an exported interface or abstract class of a file with Kafka, if there is exactly one. */
   implementationOf(file: string, type: string): Implementation | undefined {
     const { root } = this.options;
     const found = root === undefined ? undefined : implementationsIn(file, root).get(type);
     return found && this.reachesClient(found.file) ? found : undefined;
   }
 
-  /** The names of the transacting functions that a file exports or hands out. */
+  /** The names of the exports and members through which a file's importers can reach a transaction. */
   transactionalNamesOf(file: string): readonly string[] {
     return isInProject(this.options) ? [...reachOf(file, this.options).names.keys()] : [];
   }
 
-  /** Notes that a file has been handed a value that reaches a transaction through methods with these names. */
+  /** Records that a file has been passed a value whose methods with these names reach a transaction. */
   receive(file: string, names: readonly string[]): void {
     const known = this.#received.get(file) ?? new Set<string>();
     this.#received.set(file, known);
@@ -91,12 +91,15 @@ export class Project extends ProjectModules {
     return known.get(file)?.functions.has(fn) ?? false;
   }
 
-  /** Whether a function may begin or end a transaction, judging by its names. */
+  /** Whether a function may begin or end a transaction, judging by the names that it uses. */
   mayTransact(fn: IrFunction): boolean {
     return this.#leadsTo(fn, TRANSACTION_METHODS, this.#transacting);
   }
 
-  /** The same, in a file that has something to do with Kafka. */
+  /**
+   * Like {@link mayTransact}, but only in the linted file, a file that was passed a transacting value, or one that reaches a
+   * client.
+   */
   isTransacting(fn: IrFunction): boolean {
     const { file } = fn.at;
     const hasKafka =

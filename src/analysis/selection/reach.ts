@@ -17,7 +17,7 @@ import { namesBegin, TRANSACTION_METHODS } from './relevance.js';
 import { dependenciesOf, isCandidate, reachesCandidate } from './roots.js';
 import { perScope, type ProjectScope, type Subject } from './scope.js';
 
-/** The names include those of the file's dependencies, since it may hand out what it imports. */
+/** What a file offers to its importers. `names` includes those of its dependencies, since it may pass on what it imports. */
 type Reach = Omit<Leads, 'functions'>;
 type Names = Reach['names'];
 
@@ -31,7 +31,10 @@ const NOTHING: Leads = {
 };
 const METHODS: Names = new Map(TRANSACTION_METHODS.map((name) => [name, Lead.Call]));
 
-/** If one of the maps has all, it is the result, so that a chain of importers shares one. */
+/**
+ * Merges maps of names. If the largest already contains the others, it is returned itself, so that a chain of importers shares
+ * one map.
+ */
 function unionOf(all: readonly Names[]): Names {
   const [largest = NOTHING.names, ...others] = [...new Set(all)].sort((a, b) => b.size - a.size);
   let union: Map<string, number> | undefined;
@@ -87,7 +90,7 @@ const importsLead = (imports: readonly ScannedImport[], file: string, scope: Pro
     names.some((name) => leadOfImport({ specifier, name }, file, scope) !== 0),
   );
 
-/** The leads of the names that a text may use. */
+/** The combined access of those `names` that a source text may use. */
 function leadsNamedIn(code: string, names: Names): number {
   let found = 0;
   for (const [name, lead] of names)
@@ -95,7 +98,7 @@ function leadsNamedIn(code: string, names: Names): number {
   return found;
 }
 
-/** Whether a file may run a transaction of some of its imports. `providers` are their files. */
+/** Whether a file may run a transaction through one of `imports`. `providers` are the files that these resolve to. */
 export function mayUse(
   { file, text, lower }: Subject,
   imports: readonly ScannedImport[],
@@ -109,7 +112,10 @@ export function mayUse(
   return !module || importedLeads(scope)(module).transacts;
 }
 
-/** Whether a file has a transaction or names an imported one, as opposed to passing on an object that offers one. */
+/**
+ * Whether a file has its own transaction or uses an imported transacting function, as opposed to only passing on an object that
+ * has one.
+ */
 export const runsTransaction = perScope((scope) =>
   onceByKey((file: string): boolean => {
     if (!reachOf(file, scope).transacts) return false;
@@ -122,7 +128,7 @@ export const runsTransaction = perScope((scope) =>
   }),
 );
 
-/** The reach of a file, given what is known of its dependencies so far. */
+/** One step of the fixpoint: recomputes the reach of a file from the current results for its dependencies. */
 function nextReachOf(file: string, scope: ProjectScope): Reach {
   const text = readSource(file);
   // Any export of a file that is too large to parse may lead to a transaction.

@@ -1,4 +1,7 @@
-/* Decides whether a send, commit or abort may be that of a transaction which its file does not begin, by where its receiver comes from. */
+/*
+ * Decides whether a send, commit or abort may belong to a transaction that another file has begun, by tracing where its receiver
+ * (the `tx` in `tx.send()`) comes from.
+ */
 import type { Import, IrModule } from '../ir/instructions.js';
 import type { TypeExpression } from '../ir/type-expression.js';
 import { instructionsOf } from '../ir/uses.js';
@@ -11,7 +14,10 @@ import { importOf, partsOf } from './transaction-types.js';
 
 const OPERATIONS: ReadonlySet<string | undefined> = new Set([...SEND_METHODS, ...TRANSACTION_METHODS]);
 
-/** Whether an operation is read from a value that derives, by any steps or by its type, from one of some imports. */
+/**
+ * Whether the module uses a method such as `send` or `commit` on a value that derives, through data flow or its declared type,
+ * from an import that `isSource` accepts.
+ */
 function operatesOn(module: IrModule, isSource: (imported: Import) => boolean): boolean {
   const flow = new Flow(module);
   const ofType = (type: TypeExpression): number =>
@@ -41,7 +47,7 @@ function operatesOn(module: IrModule, isSource: (imported: Import) => boolean): 
       case 'object':
         for (const [name, type] of code.types ?? []) flow.add(name, ofType(type));
         for (const { key, value } of code.properties) flow.add(keyName(key), flow.of(value));
-        // An instance has what its base class holds.
+        // `this` in a subclass has the fields of its base class.
         flow.add('this', flow.of(code.prototype));
         return flow.ofOperands(code);
       case 'call': {
@@ -60,7 +66,7 @@ function operatesOn(module: IrModule, isSource: (imported: Import) => boolean): 
   return operates;
 }
 
-/** Whether a file may operate on a transaction that one of its imports exposes. `providers` are their files. */
+/** Whether a file may operate on a transaction that one of its imports exposes. `providers` are the imported files to consider. */
 export function mayOperateOnImport(
   { file, lower }: Subject,
   providers: readonly string[],
@@ -74,6 +80,9 @@ export function mayOperateOnImport(
   );
 }
 
-/** Whether the type checker has found a client's value in a file that is lowered with it. */
+/**
+ * Whether the type checker has found a value with a Kafka client's type in the file. The subject must have been lowered with
+ * type information.
+ */
 export const hasClientType = ({ lower }: Subject): boolean =>
   instructionsOf(lower()?.functions ?? [], 'hasType').some(({ type }) => type.is === 'client');

@@ -1,4 +1,7 @@
-/* What a file may hand to its imports, and what they may do with it. Nothing is executed. */
+/*
+ * Dependency injection, judged without executing anything: which transacting values a file may pass to the modules that it
+ * imports (its recipients), and what those may do with them.
+ */
 import { onceByKey, oncePer } from '../../support/memoize.js';
 import type { IrModule } from '../ir/instructions.js';
 import { instructionsOf } from '../ir/uses.js';
@@ -24,11 +27,11 @@ interface Recipient {
   readonly file: string;
   readonly methods: readonly string[];
   readonly functions: readonly string[];
-  /** Whether its default export or `module.exports` is such a function. */
+  /** Whether its default export or `module.exports` is itself a function that would run a transaction. */
   readonly isFunction: boolean;
 }
 
-/** The imports of a file that would transact if it handed them what it has. */
+/** The imported files that would run a transaction if this file passed them its transacting values. */
 const recipientsOf = perScope((scope) =>
   onceByKey((file: string): readonly Recipient[] => {
     const { names } = reachOf(file, scope);
@@ -51,7 +54,7 @@ const recipientsOf = perScope((scope) =>
   }),
 );
 
-/** The names by which a module calls their functions. */
+/** The names under which a module can call the transacting functions of its recipients, including local names of imports. */
 export const recipientFunctionsIn = ({ file, imports }: IrModule, scope: ProjectScope): string[] =>
   recipientsOf(scope)(file).flatMap(({ file: other, functions, isFunction }) => [
     ...functions,
@@ -62,7 +65,10 @@ export const recipientFunctionsIn = ({ file, imports }: IrModule, scope: Project
     }),
   ]);
 
-/** Their methods, and the transacting functions that the file imports, provides or passes on. */
+/**
+ * The names of the transacting functions that a file could inject elsewhere: those that it imports, defines or passes as
+ * arguments, and the methods of its recipients.
+ */
 export const namesAtHand = perScope((scope) =>
   onceByKey((file: string): readonly string[] => [
     ...directNames(reachOf(file, scope).names),
@@ -71,14 +77,17 @@ export const namesAtHand = perScope((scope) =>
   ]),
 );
 
-/** Whether a file may call a function, or handle the errors of a service, to which it hands the publisher. */
+/** Whether a file may call a function to which it passes a publisher, or catch the errors of a service that it has given one. */
 export const mayUseRecipient = (file: string, code: string, scope: ProjectScope): boolean =>
   recipientsOf(scope)(file).some(
     ({ functions, isFunction }) => isFunction || functions.some((name) => mayCall(code, name)),
   ) ||
   (code.includes('catch') && namesAtHand(scope)(file).some((name) => mayCall(code, name)));
 
-/** Whether a file may get an object that offers a transaction from another, and use it otherwise than by its other members. */
+/**
+ * Whether the subject may get an object with a transacting member from `other`, and call that member or pass the object on.
+ * Using only its other members does not count.
+ */
 export function mayPassOn(other: string, { text, lower }: Subject, scope: ProjectScope): boolean {
   const { names } = reachOf(other, scope);
   const module = [...names].some(([name, lead]) => lead === Lead.Member && mayCall(text, name))
@@ -87,14 +96,17 @@ export function mayPassOn(other: string, { text, lower }: Subject, scope: Projec
   return module !== undefined && leadsIfHanded(module, names).transacts;
 }
 
-/** Whether an import of a file runs a transaction of another, which it imports or is handed. */
+/**
+ * Whether one of a file's imports runs a transaction that is defined elsewhere, which that import either imports itself or gets
+ * injected.
+ */
 const wiresTransaction = (file: string, scope: ProjectScope): boolean =>
   recipientsOf(scope)(file).length > 0 ||
   dependenciesOf(file, scope.root).some(
     (one) => !isCandidate(one, scope.root) && runsTransaction(scope)(one),
   );
 
-/** A response is sent without a topic, and nobody waits for it. */
+/** Tells `producer.send` from `res.send`: requires a topic, `.produce` or an awaited send. */
 const maySendRecords = oncePer(
   ({ text, lower }: Subject): boolean =>
     /\btopic|\.produce\b/i.test(text) ||
@@ -103,7 +115,10 @@ const maySendRecords = oncePer(
     ),
 );
 
-/** Whether a file may have a transaction for one that sends. That it imports a wrapper which could begin one is not enough. */
+/**
+ * Whether `other` may pass an open transaction to the subject, a file that calls `send` or the like. It is not enough that
+ * `other` imports a wrapper which could begin one.
+ */
 export function mayPassTransaction(other: string, subject: Subject, scope: ProjectScope): boolean {
   const { root } = scope;
   const direct = importersOf(subject.file, root);

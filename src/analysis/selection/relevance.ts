@@ -1,6 +1,6 @@
 /*
- * Finds the functions that may lead to an operation, by the names that they use: a client's method, or the name of such a function. It only
- * decides what is worth executing; what a name stands for is decided by the engine.
+ * Finds the functions that may lead to an operation, by the names that they use: a client's method, or the name of another such
+ * function. This only decides what is worth executing; the engine decides what each name really refers to.
  */
 import { mentionsProducer } from '../../clients/looks-like-kafka.js';
 import { oncePer } from '../../support/memoize.js';
@@ -10,7 +10,7 @@ import { instructionsOf } from '../ir/uses.js';
 import type { Operation } from '../../taxonomy/index.js';
 import { reachableFrom } from '../../support/work-list.js';
 
-/** Much else is named `transaction`, so that only a call without arguments counts. */
+/** Many other APIs have a `transaction`, so only a call without arguments, `transaction()`, counts. */
 const usedNameOf = (method: string): string => (method === 'transaction' ? 'transaction()' : method);
 
 function methodNames(operations: readonly Operation[]): string[] {
@@ -41,14 +41,17 @@ export const CLIENT_METHODS: readonly string[] = [
 
 export const namesBegin = ({ names }: IrFunction): boolean => BEGIN_METHODS.some((name) => names.has(name));
 
-/** Whether a module ends its transactions as a database's are ended: it rolls back, and never aborts. */
+/** Whether a module's transactions look like a database's: it calls `rollback` and never an abort method. */
 export const rollsBack = (module: IrModule): boolean =>
   !methodNames(['abort']).some((name) => module.main.names.has(name)) &&
   callsIn(module).some(({ isMethod, path }) => isMethod && /^rollback/i.test(path.at(-1) ?? ''));
 
 const callsIn = oncePer(({ functions }: IrModule) => instructionsOf(functions, 'call'));
 
-/** Whether a module may use a method on the producer that has some name, and not just on a database. */
+/**
+ * Whether a module may call `method` on a Kafka producer and not just on a database, judging by the receiver's name. `producer`
+ * is the name that the producer is known to have, if any.
+ */
 export function mayUseOnProducer(module: IrModule, method: string, producer: string | undefined): boolean {
   if (!module.main.names.has(usedNameOf(method))) return false;
   const receivers = callsIn(module).flatMap(({ path }) => (path.at(-1) === method ? path.slice(-2, -1) : []));
@@ -57,11 +60,14 @@ export function mayUseOnProducer(module: IrModule, method: string, producer: str
 
 export interface Relevance {
   readonly functions: ReadonlySet<IrFunction>;
-  /** The seeds, and the names under which other code can call the functions. */
+  /** The names in `seeds`, and the names under which other code can call the relevant functions. */
   readonly names: ReadonlySet<string>;
 }
 
-/** The functions that use one of some names, those that are `known` to be relevant with the functions around them, and all their callers. */
+/**
+ * The relevant functions of a module: those that use a name in `seeds`, those in `known` with their enclosing functions, and all
+ * their callers.
+ */
 export function relevanceOf(
   module: IrModule,
   seeds: readonly string[],

@@ -5,22 +5,22 @@ import { importsClient, namesClient, providersFor } from '../project/source-file
 import { reachability } from '../../support/work-list.js';
 import { implementationsIn } from './implementations.js';
 
-/** A file's imports, and the classes that its interfaces stand for. */
+/** The files that a file imports, and the files that implement its exported interfaces. */
 export const dependenciesOf = perProject((file, root): readonly string[] => [
   ...providersFor(file, root),
   ...Array.from(implementationsIn(file, root).values(), (implementation) => implementation.file),
 ]);
 
 /**
- * Whether a file may be a root, by its text. Without a client, a commit or an abort is not enough: too many other APIs have them, and a
- * helper that only ends a transaction is entered when it is handed one.
+ * Whether a file's text suggests that it begins or ends a Kafka transaction. Without a client import, a commit or an abort is
+ * not enough: too many other APIs have them, and a helper that only ends a transaction is executed anyway when it is passed one.
  */
 export function isCandidate(file: string, root: string): boolean {
   const { isKafkaLike, hasBoundary, begins } = scanFile(file).spelling;
   return isKafkaLike || (hasBoundary && importsClient(file, root)) || (begins && reachesClient(file, root));
 }
 
-/** Whether other code may get a transaction from a file, by its text. exposure.ts decides. */
+/** Whether a file's text suggests that other code can get a transaction from it. This is a quick filter; exposure.ts decides. */
 export function mayExpose(file: string, root: string): boolean {
   const { spelling, imports, stars, forwarded } = scanFile(file);
   const withType = imports.filter(

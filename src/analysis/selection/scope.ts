@@ -4,7 +4,7 @@ import { perProject } from '../project/epoch.js';
 import type { Parser } from '../project/parse.js';
 import type { Settings } from '../../settings.js';
 
-/** What the results for a file depend on, apart from the files. */
+/** Everything besides the files' contents that the results for a file depend on. */
 export interface Scope {
   readonly settings: Settings;
   readonly cwd: string;
@@ -19,7 +19,10 @@ export const isInProject = (scope: Scope): scope is ProjectScope => scope.root !
 
 const NO_PARSER = {};
 
-/** Computes a value once for each scope and epoch. `compute` gets nothing but the scope's own fields. */
+/**
+ * Caches a value for each scope until the project's files change. `compute` receives only the fields of `Scope`, so it cannot
+ * depend on anything outside the cache key.
+ */
 export function perScope<V>(compute: (scope: ProjectScope) => V): (scope: ProjectScope) => V {
   const inProject = perProject((cwd, root) =>
     oncePer((settings: Settings) =>
@@ -29,7 +32,7 @@ export function perScope<V>(compute: (scope: ProjectScope) => V): (scope: Projec
   return ({ settings, cwd, root, parser }) => inProject(cwd, root)(settings)(parser ?? NO_PARSER, parser);
 }
 
-/** A file as it is linted, which need not be as it is on disk. */
+/** The file being linted. Its text may differ from the copy on disk, as in an editor with unsaved changes. */
 export interface Subject {
   readonly file: string;
   readonly text: string;

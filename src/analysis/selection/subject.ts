@@ -4,7 +4,10 @@ import { loadModule } from '../project/parse.js';
 import { withinStack } from '../../support/syntax/within-stack.js';
 import type { Scope, Subject } from './scope.js';
 
-/** A text without a tree is the one on disk. */
+/**
+ * Creates a `Subject` that is lowered on first use. Without `ast`, the text must be the one on disk, and the file is loaded from
+ * there.
+ */
 export const subjectOf = (
   { text, ast }: Pick<Source, 'text'> & Partial<Pick<Source, 'ast'>>,
   file: string,

@@ -1,4 +1,4 @@
-/* The files from which a text can get a producer or a publisher. Nothing is parsed. */
+/* Finds the files from which a file can get a producer or a publisher, by import or by injection. Nothing is parsed. */
 import { scanFile } from '../project/file-scan.js';
 import { readSource } from '../project/file-system.js';
 import { importsIn, type ScannedImport } from '../project/import-scan.js';
@@ -7,10 +7,13 @@ import { codeOf, mentions } from '../project/scan.js';
 import { providersOf } from '../project/source-files.js';
 import { reachesKafka } from './roots.js';
 
-/** A value is followed through this many files on its way to the one that uses it. */
+/** How many levels of importers are searched for the code that injects a value. */
 const MAX_DISTANCE = 3;
 
-/** Code that neither waits, nor catches, nor has what may be an error-first callback has no mistake of its own to make with a publisher. */
+/**
+ * Matches code that awaits, catches, throws or may have an error-first callback. Other code cannot mishandle an injected
+ * publisher, so its importers are not searched.
+ */
 const WAITS_OR_CATCHES =
   /\b(?:await|catch|then|throw)\b|,\s*(?:function\b|(?:[\w$]+|\([^()]+\)(?:: \w+)?)\s*=>)|\bif\s*\(!?[\w$]+\)/;
 
@@ -18,13 +21,16 @@ export interface Surroundings {
   readonly imports: readonly ScannedImport[];
   /** The files that provide what it imports. */
   readonly providers: readonly string[];
-  /** The files that attach to a framework, or register in a container, something that it names. */
+  /** The files that attach something to a framework, or register it in a container, under a name that this file mentions. */
   readonly decorators: readonly string[];
-  /** Those, and the files that import it or them, if they have to do with Kafka. The outermost come first, since values are handed inwards. */
+  /**
+   * The files that may inject into it: the `decorators`, and the importers of this file or of those, if they reach Kafka code.
+   * The most distant come first, since values are passed from there towards the file.
+   */
   readonly importers: readonly string[];
 }
 
-/** The text takes the place of the file's copy on disk. */
+/** The surroundings of a file, using `text` instead of its copy on disk. */
 export function surroundingsOf(file: string, text: string, root: string): Surroundings {
   const code = codeOf(text);
   const { imports } = readSource(file) === text ? scanFile(file) : importsIn(text);

@@ -1,4 +1,7 @@
-/* Finds the files that hand a file its producer or publisher. Names say which are worth running, and their runs decide; see engine/wiring.ts. */
+/*
+ * Finds the files that inject a producer or publisher into a file. Names select the candidates, and executing them decides; see
+ * engine/wiring.ts.
+ */
 import { lazy, onceByKey } from '../../support/memoize.js';
 import type { IrModule } from '../ir/instructions.js';
 import { readSource } from '../project/file-system.js';
@@ -13,7 +16,7 @@ import { dependenciesOf, reachesCandidate } from './roots.js';
 import type { ProjectScope, Subject } from './scope.js';
 import { surroundingsOf } from './surroundings.js';
 
-/** What a file hands to others. */
+/** The dependencies that a file injects into other files. */
 export interface Handovers {
   /** The files that get a dependency as an argument, each with the places of those calls. */
   readonly recipients: ReadonlyMap<string, ReadonlySet<string>>;
@@ -21,7 +24,10 @@ export interface Handovers {
   readonly decorations: readonly string[];
 }
 
-/** Whether another file uses a function that only the unsaved text has. Its run with the copy on disk then says nothing. */
+/**
+ * Whether `other` uses a function that exists only in the subject's unsaved text. The analysis of `other` read the copy on disk,
+ * so it cannot show what that function is passed.
+ */
 function usesUnsaved(other: string, { file, text, lower }: Subject, { parser }: ProjectScope): boolean {
   if (readSource(file) === text) return false;
   const namesOf = (module: IrModule | undefined): string[] => [
@@ -48,7 +54,7 @@ export function selectWiring(
   const { hasBoundary, operates, isKafkaLike } = spellingOf(code);
   const uses = (name: string): boolean => lower()?.main.names.has(name) ?? false;
   const calls = onceByKey((name: string) => mayCall(code, name) && uses(name));
-  // An imported helper may need the producer that the file is handed.
+  // The file may pass an injected producer on to an imported helper that runs the transaction.
   const usesHelper = lazy(
     () =>
       providers.some((one) => reachOf(one, scope).whole & DIRECT) &&
@@ -71,7 +77,7 @@ export function selectWiring(
   const seen = new Set<string>();
   return importers.filter(mayWire).filter((other) => {
     const { recipients, decorations = [] } = handoversOf(other) ?? {};
-    // Many files may lead to the same calls, and one of them is enough.
+    // Several importers may lead to the same injecting calls. Keep only those that add a new one.
     const added = [...(recipients?.get(file) ?? [])].filter((call) => !seen.has(call));
     for (const call of added) seen.add(call);
     return (
