@@ -28,7 +28,7 @@ function isPerInvocation(value: Value, root: Site): boolean {
 }
 
 /** Whether the path has started another transaction on the producer, and has not awaited it. */
-function isUnderWay({ producer, state: { pending } }: OperationEvent): boolean {
+function hasUnawaitedTransaction({ producer, state: { pending } }: OperationEvent): boolean {
   const made = producer.kind === 'term' ? producer.site : undefined;
   if (rootsOf(producer).length > 0 || (made && pending.some(({ site }) => isWithin(made, site))))
     return false;
@@ -93,7 +93,7 @@ export const concurrent: Check = ({ m, report }) => {
   const overlapOf = (event: OperationEvent): string | undefined => {
     const { producer, state, site, runner } = event;
     const { overlap } = traitsOf(m.entry);
-    if (!runner && isUnderWay(event)) return 'calls';
+    if (!runner && hasUnawaitedTransaction(event)) return 'calls';
     if (!isPerInvocation(runner ?? producer, rootOf(site)))
       return runner
         ? undefined

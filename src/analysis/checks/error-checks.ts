@@ -40,8 +40,8 @@ export interface TestRecord extends Question {
 function isDead(record: TestRecord, seesAll: boolean): boolean {
   const { property, expected, canBeTrue, seesOtherErrors, faults } = record;
   if (canBeTrue || (typeof expected === 'string' && isCanonicalName(expected))) return false;
-  const isPlainComparison = property !== 'instanceof' && expected !== undefined && NAMING.has(property);
-  if (!isAboutKafka(record) && (seesOtherErrors || !isPlainComparison)) return false;
+  const isIdentityComparison = property !== 'instanceof' && expected !== undefined && NAMING.has(property);
+  if (!isAboutKafka(record) && (seesOtherErrors || !isIdentityComparison)) return false;
 
   return (
     seesAll ||
@@ -53,7 +53,7 @@ function isDead(record: TestRecord, seesAll: boolean): boolean {
 }
 
 /** Whether the function around a test may also be called by code that has nothing to do with transactions. */
-function isCalledUnseen({ project }: Machine, { at }: Site): boolean {
+function mayHaveOtherCallers({ project }: Machine, { at }: Site): boolean {
   const module = project.moduleOf(at.file);
   const name = module?.functions.findLast((fn) => fn.name !== undefined && contains(fn.at, at))?.name;
   if (module !== project.linted || name === undefined || module.exports.has(name)) return true;
@@ -218,7 +218,9 @@ export function errorChecks(context: CheckContext, records: Map<Location, TestRe
       const error = state.errors.find(({ bit }) => bit === test.taint);
       const [first] = error?.faults ?? [];
       record.seesOtherErrors ||=
-        !error?.table || !first?.handler || (!contains(first.handler.at, site.at) && isCalledUnseen(m, site));
+        !error?.table ||
+        !first?.handler ||
+        (!contains(first.handler.at, site.at) && mayHaveOtherCallers(m, site));
       if (!error?.table || !first) return;
       record.canBeTrue ||= question.names !== 'missing' && canHold(tests, state, test, error);
       record.entries.add(m.entry);

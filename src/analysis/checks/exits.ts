@@ -32,7 +32,7 @@ export const exportedBy = oncePer((m: Machine): ReadonlySet<Value> =>
   reachable(m.values, new State(m.shared), m.exported, 'data'),
 );
 
-export const isHandedOut = (m: Machine, value: Value): boolean =>
+export const isExportedOrReturned = (m: Machine, value: Value): boolean =>
   exportedBy(m).has(value) || m.returned.has(value);
 
 /**

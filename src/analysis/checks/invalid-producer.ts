@@ -13,7 +13,7 @@ import { firstSetting, settingIn, type Setting } from '../kafka/settings-reader.
 import { durationOf, LONGEST_TRANSACTION } from '../models/events.js';
 import { hasTestName } from '../project/test-files.js';
 import type { Check } from './check.js';
-import { isHandedOut } from './exits.js';
+import { isExportedOrReturned } from './exits.js';
 
 interface Problem {
   readonly detail:
@@ -51,7 +51,7 @@ function longTimeouts(
   });
 }
 
-function judge(m: Machine, creation: Creation): Verdict {
+function verdictOf(m: Machine, creation: Creation): Verdict {
   const { client, state, settings, path, at } = creation;
   const {
     idKeys,
@@ -117,7 +117,7 @@ export const invalidProducer: Check = ({ m, report }) => {
   return {
     created(creation) {
       const entry = made.get(creation.created) ?? { creation, verdicts: [] };
-      entry.verdicts.push(judge(m, creation));
+      entry.verdicts.push(verdictOf(m, creation));
       made.set(creation.created, entry);
     },
     called({ method, client, producer, invocation: { site, state, args } }) {
@@ -156,7 +156,7 @@ export const invalidProducer: Check = ({ m, report }) => {
         const begin = begins.get(producer);
         // A producer that has a transactional id and is exported or returned is meant for transactions, even if they begin in
         // another file.
-        const isOffered = site.at.file === m.project.linted.file && isHandedOut(m, producer);
+        const isOffered = site.at.file === m.project.linted.file && isExportedOrReturned(m, producer);
         const withId = verdicts.filter(({ hasId }) => hasId);
         const relevant =
           withId.length > 0 ? withId : begin && !isSharedBegin(producer, begin) ? verdicts : [];

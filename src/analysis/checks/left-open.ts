@@ -6,7 +6,7 @@ import type { State } from '../domain/state.js';
 import type { Value } from '../domain/values.js';
 import { maskOf } from '../domain/variants.js';
 import { about, certainFaults, type Check, type Report } from './check.js';
-import { isHandedOut, outliving } from './exits.js';
+import { isExportedOrReturned, outliving } from './exits.js';
 import { Transactions } from './places.js';
 
 /**
@@ -102,7 +102,7 @@ export const leftOpen: Check = ({ m, report }) => {
           producer.site?.at.file === m.project.linted.file;
         const hasHolder =
           !isMadeHere ||
-          isHandedOut(m, producer) ||
+          isExportedOrReturned(m, producer) ||
           (others?.has('close') === true && !withHandle.has(found.call)) ||
           ['abort', hasFailed ? 'own abort' : 'commit'].some((end) => others?.has(end));
         if (!hasHolder) reports.push(found);

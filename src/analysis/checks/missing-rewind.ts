@@ -111,10 +111,10 @@ export const missingRewind: Check = ({ m, report }) => {
    * For each begin, the fault whose handler has sent a dead letter in that same transaction. It is kept here because the send
    * removes an error of the application's own from the state.
    */
-  const letters = new Map<Site | undefined, Fault>();
+  const deadLetters = new Map<Site | undefined, Fault>();
   let discarded: (typeof suspects)[number] | undefined;
-  const followLetter = ({ operation, state, site, session }: OperationEvent): void => {
-    const fault = letters.get(session.begin);
+  const trackDeadLetter = ({ operation, state, site, session }: OperationEvent): void => {
+    const fault = deadLetters.get(session.begin);
     if (operation !== 'abort' || state.errors.length > 0 || !fault?.handler || !isWithin(site, fault.handler))
       return;
     state.marks |= DISCARDED;
@@ -122,7 +122,7 @@ export const missingRewind: Check = ({ m, report }) => {
   };
   return {
     operation(event) {
-      followLetter(event);
+      trackDeadLetter(event);
       const { operation, session, state, site, invocation } = event;
       if (operation === 'sendOffsets' && session.begin) offsets.set(session.begin, event);
       if (operation !== 'begin') return;
@@ -150,7 +150,7 @@ export const missingRewind: Check = ({ m, report }) => {
       const open = method.membership === 'join' ? state.sessionOf(call.producer)?.begin : undefined;
       for (const { loop, abort, faults } of state.errors)
         for (const fault of loop ? [] : faults)
-          if (open && open === fault.begin && !abort) letters.set(open, fault);
+          if (open && open === fault.begin && !abort) deadLetters.set(open, fault);
           else sending.add(fault.handler);
     },
     abandoned(state, error) {
@@ -175,7 +175,7 @@ export const missingRewind: Check = ({ m, report }) => {
         report({
           ...about(sent),
           kind: 'missing-rewind',
-          detail: letters.get(fault.begin)?.handler === fault.handler ? 'dead-letter' : '',
+          detail: deadLetters.get(fault.begin)?.handler === fault.handler ? 'dead-letter' : '',
           site: fault.handler,
           offender: abort,
           related: abort,

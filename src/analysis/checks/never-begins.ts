@@ -3,13 +3,13 @@ import { profileOf } from '../../clients/index.js';
 import type { Value } from '../domain/values.js';
 import { idsOf } from '../kafka/creations.js';
 import { about, type Check } from './check.js';
-import { isHandedOut } from './exits.js';
+import { isExportedOrReturned } from './exits.js';
 
 /**
  * Whether a value is certainly set, because it is a literal, a template or a concatenation. A variable such as `process.env.ID`
  * may be undefined.
  */
-const isText = (value: Value): boolean =>
+const isCertainlySet = (value: Value): boolean =>
   value.kind === 'constant' || (value.kind === 'term' && (value.op === 'template' || value.op === '+'));
 
 export const neverBegins: Check = ({ m, report }) => {
@@ -26,7 +26,8 @@ export const neverBegins: Check = ({ m, report }) => {
     created(creation) {
       const { client, site, created } = creation;
       if (profileOf(client).behaviour.operationsOn !== 'producer' || site.at.file !== linted.file) return;
-      if (idsOf(m, creation).some((id) => typeof id === 'object' && isText(id.value))) idle.add(created);
+      if (idsOf(m, creation).some((id) => typeof id === 'object' && isCertainlySet(id.value)))
+        idle.add(created);
     },
     operation(event) {
       const { operation, producer } = event;
@@ -34,7 +35,7 @@ export const neverBegins: Check = ({ m, report }) => {
       const unless = (): boolean =>
         !idle.has(producer) ||
         m.project.mayTransact(linted.main) ||
-        isHandedOut(m, producer) ||
+        isExportedOrReturned(m, producer) ||
         isInPublicField(producer);
       if (operation === 'send' && idle.has(producer))
         report({ ...about(event), kind: 'invalid-order', detail: 'no-transaction', unless });

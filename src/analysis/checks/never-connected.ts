@@ -5,7 +5,7 @@
 import { profileOf } from '../../clients/index.js';
 import type { Value } from '../domain/values.js';
 import { about, type Check, type Report } from './check.js';
-import { isHandedOut } from './exits.js';
+import { isExportedOrReturned } from './exits.js';
 
 export const neverConnected: Check = ({ m, report }) => {
   /** The producers that the top level makes and unknown code never gets, each with its first use that needs a connection. */
@@ -30,7 +30,8 @@ export const neverConnected: Check = ({ m, report }) => {
     finish() {
       const { project } = m;
       if (project.files.some((file) => project.moduleOf(file)?.main.names.has('connect'))) return;
-      for (const [producer, found] of producers) if (found && !isHandedOut(m, producer)) report(found);
+      for (const [producer, found] of producers)
+        if (found && !isExportedOrReturned(m, producer)) report(found);
     },
   };
 };

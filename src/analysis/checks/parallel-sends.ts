@@ -16,7 +16,7 @@ import { hasRelease } from '../project/releases.js';
 import type { Check } from './check.js';
 import { userSite } from './places.js';
 
-function losesParallelSends(client: ClientId, file: string): boolean {
+function hasUnsafeParallelSends(client: ClientId, file: string): boolean {
   const { parallelSends } = profileOf(client).behaviour;
   if (typeof parallelSends === 'string') return parallelSends === 'unsafe';
   return !hasRelease(file, parallelSends.package, parallelSends.safeSince);
@@ -26,7 +26,7 @@ function losesParallelSends(client: ClientId, file: string): boolean {
  * Whether a pending promise is a send in the same transaction as `event`. A promise that also covers the begin belongs to
  * another transaction.
  */
-const isSendBeside = ({ promise, site, call }: Pending, event: OperationEvent): boolean =>
+const isSendInSameTransaction = ({ promise, site, call }: Pending, event: OperationEvent): boolean =>
   promise.kind === 'promise' &&
   call.table.operation === 'send' &&
   call.producer === event.producer &&
@@ -59,8 +59,8 @@ export const parallelSends: Check = ({ m, report }) => {
     operation(event) {
       const { operation, state, site, client } = event;
       if (operation !== 'send' || state.errors.length > 0 || reported.has(site)) return;
-      const earlier = state.pending.find((one) => isSendBeside(one, event));
-      if (!earlier || !losesParallelSends(client, m.project.linted.file)) return;
+      const earlier = state.pending.find((one) => isSendInSameTransaction(one, event));
+      if (!earlier || !hasUnsafeParallelSends(client, m.project.linted.file)) return;
       // The runner starts each send after the one before.
       if (isInRunner(event.call.begin)) return;
       const start = userSite(earlier.site);

@@ -40,7 +40,7 @@ export function functionAround(m: Machine, at: Location): Location | undefined {
  * Whether a site's file imports its caller's file, as a subclass or a plug-in does. Such code is application logic, not a
  * general helper.
  */
-function isCalledBack({ project }: Machine, { at }: Site, caller: Site): boolean {
+function isImporterOfCaller({ project }: Machine, { at }: Site, caller: Site): boolean {
   return [...(project.moduleOf(at.file)?.imports.values() ?? [])].some(({ specifier }) => {
     const target = project.resolve(specifier, at.file);
     return target.kind === 'file' && target.file === caller.at.file;
@@ -63,7 +63,7 @@ export function outsideHelper(m: Machine, step: Site, site: Site): Site {
   });
   // Keep `step` if the caller is itself library-like code: its file was entered after the file of `step`, or is imported by it.
   const depthOf = ({ at: { file } }: Site): number => step.chain.findIndex(({ at }) => at.file === file);
-  return caller && depthOf(caller) <= depthOf(step) && !isCalledBack(m, step, caller) ? caller : step;
+  return caller && depthOf(caller) <= depthOf(step) && !isImporterOfCaller(m, step, caller) ? caller : step;
 }
 
 /** The code that makes an operation run again after a fault: a loop, a call that leads back to it, or the second call itself. */

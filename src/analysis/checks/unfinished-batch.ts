@@ -35,7 +35,7 @@ interface Loop {
  * Whether a transaction that has sent records commits the high watermark. One that sends nothing skips to the end on purpose,
  * and an offset that also derives from the batch may be a choice between the two.
  */
-const sendsWatermark = ({ m, operation, session, invocation }: OperationEvent): boolean =>
+const isSendingHighWatermark = ({ m, operation, session, invocation }: OperationEvent): boolean =>
   operation === 'sendOffsets' &&
   session.payloads.length > 0 &&
   derivesFrom(m, invocation, isHighWatermark) &&
@@ -83,7 +83,8 @@ export const unfinishedBatch: Check = ({ m, report }) => {
     },
     operation(event) {
       const { operation, state, site } = event;
-      if (sendsWatermark(event)) report({ ...about(event), kind: 'unfinished-batch', detail: 'watermark' });
+      if (isSendingHighWatermark(event))
+        report({ ...about(event), kind: 'unfinished-batch', detail: 'watermark' });
       const loop = unfinishedLoop(state, site);
       if (!loop) return;
       if (operation === 'abort') state.marks &= ~UNFINISHED;

@@ -6,7 +6,7 @@ import type { Call, Import, InstructionOf, IrFunction, IrModule, Operand } from 
 import { Flow, keyName, methodOf, STORING_METHODS, type Code } from './flow.js';
 
 /** How a value gives access to a transaction, as a bit set. Zero means that it gives none. */
-export const Lead = {
+export const Access = {
   /**
    * Through a named member, as with `bus` in `bus.publish()`. The member's own access is recorded under its name. A function
    * that returns such an object counts too.
@@ -18,7 +18,7 @@ export const Lead = {
   Unknown: 4,
 } as const;
 
-export const DIRECT = Lead.Call | Lead.Unknown;
+export const DIRECT = Access.Call | Access.Unknown;
 
 /** The access that comes into a module from other files. */
 export interface Seeds {
@@ -26,10 +26,10 @@ export interface Seeds {
   readonly names: ReadonlyMap<string, number>;
   readonly ofImport: (imported: Import) => number;
   /** Whether any name in an imported module gives access to a transaction. */
-  readonly hasLeads: (specifier: string) => boolean;
+  readonly hasAccess: (specifier: string) => boolean;
 }
 
-export interface Leads {
+export interface ModuleAccess {
   /** The access of the module's named exports, and of the properties that it writes. */
   readonly names: ReadonlyMap<string, number>;
   /** The access of its default export or `module.exports`, which each importer names differently. */
@@ -50,15 +50,15 @@ export interface Leads {
 /** Keys that every class or module has. They are not treated as members: `X.prototype` has the same access as `X`. */
 const TRANSPARENT_KEYS: ReadonlySet<string> = new Set(['prototype', 'constructor', 'default', 'exports']);
 
-const unknownIf = (lead: number): number => (lead === 0 ? 0 : Lead.Unknown);
+const unknownIf = (access: number): number => (access === 0 ? 0 : Access.Unknown);
 
 /**
  * The access of a value that contains or returns another one under no known name. `Member` is kept, and anything else becomes
  * `Unknown`.
  */
-const enclosing = (lead: number): number => (lead & Lead.Member) | unknownIf(lead & DIRECT);
+const enclosing = (access: number): number => (access & Access.Member) | unknownIf(access & DIRECT);
 
-class LeadFlow extends Flow {
+class AccessFlow extends Flow {
   readonly passed = new Set<string | Import>();
 
   constructor(
@@ -78,24 +78,24 @@ class LeadFlow extends Flow {
     if (name === undefined) return unknownIf(owner);
     if (TRANSPARENT_KEYS.has(name)) return owner;
     const isBegin = name === 'transaction' && fn.names.has('transaction()');
-    return this.#named(name) | (isBegin ? this.#named('transaction()') : 0) | (owner & Lead.Unknown);
+    return this.#named(name) | (isBegin ? this.#named('transaction()') : 0) | (owner & Access.Unknown);
   }
 
   /** Records that a value is stored under a key, and returns the access that the object gains by it. */
-  #put(key: Operand, lead: number): number {
-    if (lead === 0) return 0;
+  #put(key: Operand, access: number): number {
+    if (access === 0) return 0;
     const name = keyName(key);
-    if (name === undefined) return enclosing(lead);
-    if (TRANSPARENT_KEYS.has(name)) return lead;
-    this.add(name, lead);
-    return Lead.Member;
+    if (name === undefined) return enclosing(access);
+    if (TRANSPARENT_KEYS.has(name)) return access;
+    this.add(name, access);
+    return Access.Member;
   }
 
-  #addToObject(object: Operand, lead: number): void {
+  #addToObject(object: Operand, access: number): void {
     // A class does not get `Member`, because its instances are passed around so widely that too many files would be selected.
     // Its methods are still found by name.
     const isClass = this.makerOf(object)?.op === 'closure';
-    this.add(this.originOf(object), isClass ? lead & DIRECT : lead);
+    this.add(this.originOf(object), isClass ? access & DIRECT : access);
   }
 
   #notePassed({ args, path: [callee = ''] }: Call): void {
@@ -105,7 +105,7 @@ class LeadFlow extends Flow {
       if (!maker || maker.op === 'closure') continue;
       const recipient = imports.get(callee);
       if (recipient) this.passed.add(recipient);
-      if (maker.op === 'read' && this.of(value) & Lead.Call) this.passed.add(maker.variable.name);
+      if (maker.op === 'read' && this.of(value) & Access.Call) this.passed.add(maker.variable.name);
     }
   }
 
@@ -114,7 +114,7 @@ class LeadFlow extends Flow {
     const args = this.ofArguments(call);
     // The receiver's access carries over in `publish.bind(bus)` and `import('./bus').then(use)`.
     const receiver = this.of(call.receiver) & (methodOf(call) === 'then' ? ~0 : DIRECT);
-    this.add(fn, (callee & Lead.Member) | ((callee & DIRECT) | args | receiver ? Lead.Call : 0));
+    this.add(fn, (callee & Access.Member) | ((callee & DIRECT) | args | receiver ? Access.Call : 0));
     if (args & DIRECT) this.#notePassed(call);
     if (receiver) for (const { value } of call.args) this.passTo(value, receiver);
     if (STORING_METHODS.has(methodOf(call))) this.#addToObject(call.receiver, unknownIf(args));
@@ -127,8 +127,8 @@ class LeadFlow extends Flow {
     }
     // An awaited call in a function, such as `await retry(publish)`, returns the callback's result. Any other call may return a
     // wrapper around the callback.
-    const wrapped = call.isAwaited && fn.depth > 0 ? (args | receiver) & ~Lead.Call : args | receiver;
-    return (callee & ~Lead.Call) | unknownIf(wrapped);
+    const wrapped = call.isAwaited && fn.depth > 0 ? (args | receiver) & ~Access.Call : args | receiver;
+    return (callee & ~Access.Call) | unknownIf(wrapped);
   }
 
   #isOnDemand({ specifier, name }: InstructionOf<'import'>, fn: IrFunction): boolean {
@@ -146,7 +146,7 @@ class LeadFlow extends Flow {
       case 'import':
         // A module that is loaded inside a function may export an instance, where only the methods give access and the import
         // itself shows none.
-        if (this.#isOnDemand(code, fn) && this.seeds.hasLeads(code.specifier)) this.add(fn, Lead.Member);
+        if (this.#isOnDemand(code, fn) && this.seeds.hasAccess(code.specifier)) this.add(fn, Access.Member);
         return this.seeds.ofImport({ specifier: code.specifier, name: code.name });
       case 'global':
         return this.#named(code.name);
@@ -154,22 +154,22 @@ class LeadFlow extends Flow {
         const { variable, from } = code;
         if (fn.parameterNames.includes(variable.name))
           this.add(variable, this.seeds.names.get(variable.name) ?? 0);
-        if (variable.depth < fn.depth && this.of(from)) this.add(fn, Lead.Member);
+        if (variable.depth < fn.depth && this.of(from)) this.add(fn, Access.Member);
         return 0;
       }
       case 'load':
         return this.#member(code.object, code.key, fn);
       case 'store': {
-        const lead = this.#put(code.key, this.of(code.from));
-        this.#addToObject(code.object, lead);
+        const access = this.#put(code.key, this.of(code.from));
+        this.#addToObject(code.object, access);
         // A constructor returns the object that it assigns to, so it gets the full access of the stored value.
-        this.add(fn, fn.kind === 'constructor' ? lead : lead & Lead.Member);
+        this.add(fn, fn.kind === 'constructor' ? access : access & Access.Member);
         return 0;
       }
       case 'object':
         return code.properties.reduce(
-          (lead, { key, value }) =>
-            lead | (key === undefined ? this.of(value) : this.#put(key, this.of(value))),
+          (access, { key, value }) =>
+            access | (key === undefined ? this.of(value) : this.#put(key, this.of(value))),
           0,
         );
       case 'list':
@@ -189,23 +189,23 @@ class LeadFlow extends Flow {
   }
 }
 
-export function leadsIn(module: IrModule, seeds: Seeds): Leads {
-  const flow = new LeadFlow(module, seeds);
-  const leadOf = (binding: string | Import | undefined): number => {
+export function accessIn(module: IrModule, seeds: Seeds): ModuleAccess {
+  const flow = new AccessFlow(module, seeds);
+  const accessOf = (binding: string | Import | undefined): number => {
     if (typeof binding !== 'string') return binding ? seeds.ofImport(binding) : 0;
     const variable = module.variables.get(binding);
-    return variable ? flow.at(variable) : leadOf(module.imports.get(binding));
+    return variable ? flow.at(variable) : accessOf(module.imports.get(binding));
   };
   const names = new Map<string, number>();
-  for (const [place, lead] of flow.facts)
-    if (typeof place === 'string' && !TRANSPARENT_KEYS.has(place)) names.set(place, lead);
-  let whole = leadOf('module') | leadOf('exports') | flow.at('exports');
+  for (const [place, access] of flow.facts)
+    if (typeof place === 'string' && !TRANSPARENT_KEYS.has(place)) names.set(place, access);
+  let whole = accessOf('module') | accessOf('exports') | flow.at('exports');
   let hasExport = false;
   for (const [name, binding] of module.exports) {
-    const lead = leadOf(binding);
-    if (name === 'default') whole |= lead;
-    else if (lead !== 0) {
-      names.set(name, lead | flow.at(name));
+    const access = accessOf(binding);
+    if (name === 'default') whole |= access;
+    else if (access !== 0) {
+      names.set(name, access | flow.at(name));
       hasExport = true;
     }
   }
@@ -216,6 +216,6 @@ export function leadsIn(module: IrModule, seeds: Seeds): Leads {
     hasExport,
     functions,
     passed: flow.passed,
-    transacts: functions.some((fn) => flow.at(fn) & Lead.Call),
+    transacts: functions.some((fn) => flow.at(fn) & Access.Call),
   };
 }

@@ -9,7 +9,7 @@ import { loadModule } from '../project/parse.js';
 import { resolveSpecifier } from '../project/resolver.js';
 import { reachability } from '../../support/work-list.js';
 import { Flow, keyName, methodOf, STORING_METHODS } from './flow.js';
-import { DIRECT } from './leads.js';
+import { DIRECT } from './access.js';
 import { reachOf, runsTransaction } from './reach.js';
 import { BEGIN_METHODS, SEND_METHODS } from './relevance.js';
 import { dependenciesOf, isCandidate, mayExpose } from './roots.js';
@@ -26,7 +26,7 @@ const CHAINING: ReadonlySet<string | undefined> = new Set(['then', 'catch', 'fin
 const KEEPING = new Set([...STORING_METHODS, 'run', 'enterWith', 'assign']);
 
 /** Whether a transaction may outlive the call that has it: in a property or an outer variable, or in another file. */
-function keepsTransaction(module: IrModule, scope: ProjectScope): boolean {
+function mayKeepTransaction(module: IrModule, scope: ProjectScope): boolean {
   const { file, functions, imports } = module;
   const { names } = reachOf(file, scope);
   const flow = new Flow(module);
@@ -137,6 +137,6 @@ export const exposesTransaction = perScope((scope) => {
     if (lacksHandles(file) && [file, ...importersOf(file, root)].some((one) => isCandidate(one, root)))
       return true;
     const module = loadModule(file, parser);
-    return !module || declaresTransaction(module, scope) || keepsTransaction(module, scope);
+    return !module || declaresTransaction(module, scope) || mayKeepTransaction(module, scope);
   });
 });

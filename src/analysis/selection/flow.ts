@@ -45,7 +45,7 @@ export class Flow {
   #current: IrFunction | undefined;
   /** The functions that have read each place, and the worklist of functions to visit again because such a place has changed. */
   readonly #readers = new Map<Place, IrFunction[]>();
-  readonly #work = new Set<IrFunction>();
+  readonly #worklist = new Set<IrFunction>();
 
   constructor(protected readonly module: IrModule) {}
 
@@ -62,7 +62,7 @@ export class Flow {
     const known = this.facts.get(place) ?? 0;
     if ((facts & ~known) === 0) return;
     this.facts.set(place, known | facts);
-    for (const reader of this.#readers.get(place) ?? []) this.#work.add(reader);
+    for (const reader of this.#readers.get(place) ?? []) this.#worklist.add(reader);
     this.#readers.delete(place);
   }
 
@@ -118,9 +118,9 @@ export class Flow {
    */
   solve(transfer: (code: Code, fn: IrFunction) => number): void {
     // Visit inner functions first, because the enclosing functions read their facts.
-    for (const fn of this.module.functions.toReversed()) this.#work.add(fn);
-    for (const fn of this.#work) {
-      this.#work.delete(fn);
+    for (const fn of this.module.functions.toReversed()) this.#worklist.add(fn);
+    for (const fn of this.#worklist) {
+      this.#worklist.delete(fn);
       this.#current = fn;
       this.#values = [];
       this.#makers = [];

@@ -44,11 +44,11 @@ export function dependenceOn(
     (file) =>
       [file, ...importedFiles(file, root), ...barrelsBehind(file, root)].some((one) => changed.has(one)),
   );
-  const handsChanged = (file: string): boolean =>
+  const mayInjectChanged = (file: string): boolean =>
     changed.has(file) ||
     dependenciesOf(file, root).some((one) => reachesKafka(one, root) && importsChanged(one));
   return (file, wiring) =>
     importsChanged(file) ||
-    (surroundingsOf(file, readSource(file) ?? '', root).importers.some(handsChanged) &&
-      (wiring?.().some(handsChanged) ?? true));
+    (surroundingsOf(file, readSource(file) ?? '', root).importers.some(mayInjectChanged) &&
+      (wiring?.().some(mayInjectChanged) ?? true));
 }

@@ -2,7 +2,7 @@
 import type { IrFunction, IrModule } from '../ir/instructions.js';
 import { isModelCode, ProjectModules } from '../project/project.js';
 import { implementationsIn, type Implementation } from './implementations.js';
-import { importedLeads, reachOf } from './reach.js';
+import { importedAccess, reachOf } from './reach.js';
 import { recipientFunctionsIn } from './recipients.js';
 import {
   CLIENT_METHODS,
@@ -72,13 +72,13 @@ export class Project extends ProjectModules {
         ...Object.keys('class' in setting ? setting.class.members : {}),
       ]),
     );
-    const imported = isInProject(options) ? importedLeads(options)(module) : undefined;
-    const handed =
+    const imported = isInProject(options) ? importedAccess(options)(module) : undefined;
+    const ofRecipients =
       isInProject(options) && module === this.linted ? recipientFunctionsIn(module, options) : [];
     const received = this.#received.get(module.file) ?? [];
     return relevanceOf(
       module,
-      [...methods, ...wrappers, ...handed, ...received, ...(imported?.names.keys() ?? [])],
+      [...methods, ...wrappers, ...ofRecipients, ...received, ...(imported?.names.keys() ?? [])],
       imported?.functions ?? [],
     );
   }

@@ -12,16 +12,16 @@ import { importsOf } from '../project/project.js';
 import { codeOf, mayCall, mentions } from '../project/scan.js';
 import { isBarrel, providersOf, providersOfImport } from '../project/source-files.js';
 import { reachableFrom } from '../../support/work-list.js';
-import { DIRECT, Lead, leadsIn, type Leads } from './leads.js';
+import { DIRECT, Access, accessIn, type ModuleAccess } from './access.js';
 import { namesBegin, TRANSACTION_METHODS } from './relevance.js';
 import { dependenciesOf, isCandidate, reachesCandidate } from './roots.js';
 import { perScope, type ProjectScope, type Subject } from './scope.js';
 
 /** What a file offers to its importers. `names` includes those of its dependencies, since it may pass on what it imports. */
-type Reach = Omit<Leads, 'functions'>;
+type Reach = Omit<ModuleAccess, 'functions'>;
 type Names = Reach['names'];
 
-const NOTHING: Leads = {
+const NOTHING: ModuleAccess = {
   names: new Map(),
   whole: 0,
   hasExport: false,
@@ -29,7 +29,7 @@ const NOTHING: Leads = {
   functions: [],
   passed: new Set(),
 };
-const METHODS: Names = new Map(TRANSACTION_METHODS.map((name) => [name, Lead.Call]));
+const METHODS: Names = new Map(TRANSACTION_METHODS.map((name) => [name, Access.Call]));
 
 /**
  * Merges maps of names. If the largest already contains the others, it is returned itself, so that a chain of importers shares
@@ -39,9 +39,9 @@ function unionOf(all: readonly Names[]): Names {
   const [largest = NOTHING.names, ...others] = [...new Set(all)].sort((a, b) => b.size - a.size);
   let union: Map<string, number> | undefined;
   for (const names of others)
-    for (const [name, lead] of names) {
+    for (const [name, access] of names) {
       const known = (union ?? largest).get(name) ?? 0;
-      if (lead & ~known) (union ??= new Map(largest)).set(name, known | lead);
+      if (access & ~known) (union ??= new Map(largest)).set(name, known | access);
     }
   return union ?? largest;
 }
@@ -52,49 +52,52 @@ const namesIn = (files: readonly string[], scope: ProjectScope): Names =>
 const reachesOf = (imported: Import, file: string, scope: ProjectScope): Reach[] =>
   providersOfImport(imported, file, scope.root).map((one) => reachOf(one, scope));
 
-function leadOfExport({ names, whole, hasExport }: Reach, name: string | undefined): number {
-  if (name === undefined) return whole | (hasExport ? Lead.Member : 0);
-  return name === 'default' ? whole : (names.get(name) ?? 0) | (whole & Lead.Unknown);
+function accessOfExport({ names, whole, hasExport }: Reach, name: string | undefined): number {
+  if (name === undefined) return whole | (hasExport ? Access.Member : 0);
+  return name === 'default' ? whole : (names.get(name) ?? 0) | (whole & Access.Unknown);
 }
 
-const leadOfImport = (imported: Import, file: string, scope: ProjectScope): number =>
-  reachesOf(imported, file, scope).reduce((lead, reach) => lead | leadOfExport(reach, imported.name), 0);
+const accessOfImport = (imported: Import, file: string, scope: ProjectScope): number =>
+  reachesOf(imported, file, scope).reduce(
+    (access, reach) => access | accessOfExport(reach, imported.name),
+    0,
+  );
 
-function leadsWith(module: IrModule, names: Names, scope: ProjectScope): Leads {
+function accessWith(module: IrModule, names: Names, scope: ProjectScope): ModuleAccess {
   const { file } = module;
   const from = onceByKey((specifier: string) =>
-    onceByKey((name: string | undefined) => leadOfImport({ specifier, name }, file, scope)),
+    onceByKey((name: string | undefined) => accessOfImport({ specifier, name }, file, scope)),
   );
-  return leadsIn(module, {
+  return accessIn(module, {
     names,
     ofImport: ({ specifier, name }) => from(specifier)(name),
-    hasLeads: (specifier) =>
+    hasAccess: (specifier) =>
       reachesOf({ specifier, name: undefined }, file, scope).some((one) => one.names.size > 0),
   });
 }
 
 /** The names by which a module can reach a transaction through its imports, and its functions that may reach one. */
-export const importedLeads = perScope((scope) =>
-  oncePer((module: IrModule): Pick<Leads, 'names' | 'functions' | 'transacts'> => {
+export const importedAccess = perScope((scope) =>
+  oncePer((module: IrModule): Pick<ModuleAccess, 'names' | 'functions' | 'transacts'> => {
     const { file, main } = module;
     const imports = importsOf(module);
     const names = namesIn(providersOf(imports, file, scope.root), scope);
     const seeds = namesBegin(main) ? unionOf([METHODS, names]) : names;
-    const mayLead = seeds.size > 0 || importsLead(imports, file, scope);
-    return { ...(mayLead ? leadsWith(module, seeds, scope) : NOTHING), names };
+    const mayHaveAccess = seeds.size > 0 || hasImportWithAccess(imports, file, scope);
+    return { ...(mayHaveAccess ? accessWith(module, seeds, scope) : NOTHING), names };
   }),
 );
 
-const importsLead = (imports: readonly ScannedImport[], file: string, scope: ProjectScope): boolean =>
+const hasImportWithAccess = (imports: readonly ScannedImport[], file: string, scope: ProjectScope): boolean =>
   imports.some(({ specifier, names = [undefined] }) =>
-    names.some((name) => leadOfImport({ specifier, name }, file, scope) !== 0),
+    names.some((name) => accessOfImport({ specifier, name }, file, scope) !== 0),
   );
 
 /** The combined access of those `names` that a source text may use. */
-function leadsNamedIn(code: string, names: Names): number {
+function accessNamedIn(code: string, names: Names): number {
   let found = 0;
-  for (const [name, lead] of names)
-    if (lead & ~found && (lead & Lead.Unknown ? mentions : mayCall)(code, name)) found |= lead;
+  for (const [name, access] of names)
+    if (access & ~found && (access & Access.Unknown ? mentions : mayCall)(code, name)) found |= access;
   return found;
 }
 
@@ -105,11 +108,11 @@ export function mayUse(
   providers: readonly string[],
   scope: ProjectScope,
 ): boolean {
-  const named = leadsNamedIn(codeOf(text), namesIn(providers, scope));
-  if (named & Lead.Call) return true;
-  if (named === 0 && !importsLead(imports, file, scope)) return false;
+  const named = accessNamedIn(codeOf(text), namesIn(providers, scope));
+  if (named & Access.Call) return true;
+  if (named === 0 && !hasImportWithAccess(imports, file, scope)) return false;
   const module = lower();
-  return !module || importedLeads(scope)(module).transacts;
+  return !module || importedAccess(scope)(module).transacts;
 }
 
 /**
@@ -123,7 +126,7 @@ export const runsTransaction = perScope((scope) =>
     return (
       isCandidate(file, scope.root) ||
       dependencies.some((one) => reachOf(one, scope).whole & DIRECT) ||
-      (leadsNamedIn(codeOf(readSource(file) ?? ''), namesIn(dependencies, scope)) & DIRECT) !== 0
+      (accessNamedIn(codeOf(readSource(file) ?? ''), namesIn(dependencies, scope)) & DIRECT) !== 0
     );
   }),
 );
@@ -132,19 +135,19 @@ export const runsTransaction = perScope((scope) =>
 function nextReachOf(file: string, scope: ProjectScope): Reach {
   const text = readSource(file);
   // Any export of a file that is too large to parse may lead to a transaction.
-  if (text === undefined) return { ...NOTHING, whole: Lead.Unknown };
+  if (text === undefined) return { ...NOTHING, whole: Access.Unknown };
   const dependencies = dependenciesOf(file, scope.root);
   const imported = namesIn(dependencies, scope);
   const { imports, stars } = scanFile(file);
   const isOwner = isCandidate(file, scope.root);
-  const mayLead =
+  const mayHaveAccess =
     isOwner ||
     (imported.size > 0 && text.includes('import(')) ||
-    leadsNamedIn(codeOf(text), imported) !== 0 ||
-    (imports.length > stars.length && importsLead(imports, file, scope));
-  const module = mayLead ? loadModule(file, scope.parser) : undefined;
+    accessNamedIn(codeOf(text), imported) !== 0 ||
+    (imports.length > stars.length && hasImportWithAccess(imports, file, scope));
+  const module = mayHaveAccess ? loadModule(file, scope.parser) : undefined;
   const { names, whole, hasExport, transacts, passed } = module
-    ? leadsWith(module, isOwner ? unionOf([METHODS, imported]) : imported, scope)
+    ? accessWith(module, isOwner ? unionOf([METHODS, imported]) : imported, scope)
     : NOTHING;
   const forwards = isBarrel(file) && dependencies.some((one) => reachOf(one, scope).hasExport);
   return { names: unionOf([imported, names]), whole, hasExport: hasExport || forwards, transacts, passed };
@@ -168,12 +171,12 @@ export function reachOf(file: string, scope: ProjectScope): Reach {
     return dependencies;
   });
   for (const one of open) solved.set(one, NOTHING);
-  const work = new Set([...open].reverse());
-  for (const one of work) {
-    work.delete(one);
+  const worklist = new Set([...open].reverse());
+  for (const one of worklist) {
+    worklist.delete(one);
     const [before = NOTHING, after] = [solved.get(one), nextReachOf(one, scope)];
     solved.set(one, after);
-    if (hasGrown(before, after)) for (const importer of importers.get(one) ?? []) work.add(importer);
+    if (hasGrown(before, after)) for (const importer of importers.get(one) ?? []) worklist.add(importer);
   }
   return solved.get(file) ?? NOTHING;
 }

@@ -11,17 +11,17 @@ import { loadModule } from '../project/parse.js';
 import { codeOf, mayCall } from '../project/scan.js';
 import { providersOfImport } from '../project/source-files.js';
 import { exposesTransaction } from './exposure.js';
-import { DIRECT, Lead, leadsIn, type Leads } from './leads.js';
+import { DIRECT, Access, accessIn, type ModuleAccess } from './access.js';
 import { reachOf, runsTransaction } from './reach.js';
 import { SEND_METHODS } from './relevance.js';
 import { dependenciesOf, isCandidate, reachesCandidate } from './roots.js';
 import { perScope, type ProjectScope, type Subject } from './scope.js';
 
-const leadsIfHanded = (module: IrModule, names: Leads['names']): Leads =>
-  leadsIn(module, { names, ofImport: () => 0, hasLeads: () => false });
+const accessIfInjected = (module: IrModule, names: ModuleAccess['names']): ModuleAccess =>
+  accessIn(module, { names, ofImport: () => 0, hasAccess: () => false });
 
-const directNames = (names: Leads['names']): string[] =>
-  [...names].flatMap(([name, lead]) => (lead & DIRECT ? name : []));
+const directNames = (names: ModuleAccess['names']): string[] =>
+  [...names].flatMap(([name, access]) => (access & DIRECT ? name : []));
 
 interface Recipient {
   readonly file: string;
@@ -40,15 +40,15 @@ const recipientsOf = perScope((scope) =>
       const code =
         called.length === 0 || reachesCandidate(other, scope.root) ? '' : codeOf(readSource(other) ?? '');
       const module = called.some((name) => mayCall(code, name)) ? loadModule(other, scope.parser) : undefined;
-      const leads = module && leadsIfHanded(module, names);
-      if (!module || !leads?.transacts) return [];
-      const all = directNames(leads.names);
+      const access = module && accessIfInjected(module, names);
+      if (!module || !access?.transacts) return [];
+      const all = directNames(access.names);
       const methods = all.filter((name) => !module.variables.has(name));
       return {
         file: other,
         methods,
         functions: all.filter((name) => !methods.includes(name)),
-        isFunction: (leads.whole & DIRECT) !== 0,
+        isFunction: (access.whole & DIRECT) !== 0,
       };
     });
   }),
@@ -69,7 +69,7 @@ export const recipientFunctionsIn = ({ file, imports }: IrModule, scope: Project
  * The names of the transacting functions that a file could inject elsewhere: those that it imports, defines or passes as
  * arguments, and the methods of its recipients.
  */
-export const namesAtHand = perScope((scope) =>
+export const injectableNames = perScope((scope) =>
   onceByKey((file: string): readonly string[] => [
     ...directNames(reachOf(file, scope).names),
     ...[...reachOf(file, scope).passed].filter((one) => typeof one === 'string'),
@@ -82,7 +82,7 @@ export const mayUseRecipient = (file: string, code: string, scope: ProjectScope)
   recipientsOf(scope)(file).some(
     ({ functions, isFunction }) => isFunction || functions.some((name) => mayCall(code, name)),
   ) ||
-  (code.includes('catch') && namesAtHand(scope)(file).some((name) => mayCall(code, name)));
+  (code.includes('catch') && injectableNames(scope)(file).some((name) => mayCall(code, name)));
 
 /**
  * Whether the subject may get an object with a transacting member from `other`, and call that member or pass the object on.
@@ -90,17 +90,17 @@ export const mayUseRecipient = (file: string, code: string, scope: ProjectScope)
  */
 export function mayPassOn(other: string, { text, lower }: Subject, scope: ProjectScope): boolean {
   const { names } = reachOf(other, scope);
-  const module = [...names].some(([name, lead]) => lead === Lead.Member && mayCall(text, name))
+  const module = [...names].some(([name, access]) => access === Access.Member && mayCall(text, name))
     ? lower()
     : undefined;
-  return module !== undefined && leadsIfHanded(module, names).transacts;
+  return module !== undefined && accessIfInjected(module, names).transacts;
 }
 
 /**
  * Whether one of a file's imports runs a transaction that is defined elsewhere, which that import either imports itself or gets
  * injected.
  */
-const wiresTransaction = (file: string, scope: ProjectScope): boolean =>
+const hasTransactingImport = (file: string, scope: ProjectScope): boolean =>
   recipientsOf(scope)(file).length > 0 ||
   dependenciesOf(file, scope.root).some(
     (one) => !isCandidate(one, scope.root) && runsTransaction(scope)(one),
@@ -123,13 +123,13 @@ export function mayPassTransaction(other: string, subject: Subject, scope: Proje
   const { root } = scope;
   const direct = importersOf(subject.file, root);
   const transacts = runsTransaction(scope)(other);
-  const isHandedPublisher = (one: string): boolean =>
+  const mayReceivePublisher = (one: string): boolean =>
     !reachesCandidate(one, root) &&
-    namesAtHand(scope)(other).some((name) => mayCall(codeOf(readSource(one) ?? ''), name));
+    injectableNames(scope)(other).some((name) => mayCall(codeOf(readSource(one) ?? ''), name));
   return (
     (transacts && direct.includes(other)) ||
-    direct.some(isHandedPublisher) ||
-    ((transacts || exposesTransaction(scope)(other) || wiresTransaction(other, scope)) &&
+    direct.some(mayReceivePublisher) ||
+    ((transacts || exposesTransaction(scope)(other) || hasTransactingImport(other, scope)) &&
       maySendRecords(subject))
   );
 }

@@ -9,9 +9,9 @@ import { loadModule } from '../project/parse.js';
 import { codeOf, mayCall, mentions } from '../project/scan.js';
 import { providersOfImport } from '../project/source-files.js';
 import { spellingOf } from '../project/spelling.js';
-import { DIRECT } from './leads.js';
+import { DIRECT } from './access.js';
 import { mayUse, reachOf } from './reach.js';
-import { mayPassOn, mayPassTransaction, namesAtHand } from './recipients.js';
+import { mayPassOn, mayPassTransaction, injectableNames } from './recipients.js';
 import { dependenciesOf, reachesCandidate } from './roots.js';
 import type { ProjectScope, Subject } from './scope.js';
 import { surroundingsOf } from './surroundings.js';
@@ -28,7 +28,11 @@ export interface Handovers {
  * Whether `other` uses a function that exists only in the subject's unsaved text. The analysis of `other` read the copy on disk,
  * so it cannot show what that function is passed.
  */
-function usesUnsaved(other: string, { file, text, lower }: Subject, { parser }: ProjectScope): boolean {
+function isUsingUnsavedFunction(
+  other: string,
+  { file, text, lower }: Subject,
+  { parser }: ProjectScope,
+): boolean {
   if (readSource(file) === text) return false;
   const namesOf = (module: IrModule | undefined): string[] => [
     ...(module?.exports.keys() ?? []),
@@ -69,7 +73,7 @@ export function selectWiring(
     decorators.some((one) => one === other || dependenciesOf(other, root).includes(one)) ||
     (reachesCandidate(other, root) &&
       (hasBoundary ||
-        namesAtHand(scope)(other).some(calls) ||
+        injectableNames(scope)(other).some(calls) ||
         usesHelper() ||
         passesHelper(other) ||
         mayPassOn(other, subject, scope) ||
@@ -83,7 +87,7 @@ export function selectWiring(
     return (
       added.length > 0 ||
       decorations.some((name) => mentions(code, name)) ||
-      usesUnsaved(other, subject, scope)
+      isUsingUnsavedFunction(other, subject, scope)
     );
   });
 }
