@@ -1,4 +1,7 @@
-/* What a server's application or router runs around all of its routes: the middleware of `app.use()`, and its error handlers. */
+/*
+ * Records the middleware (`app.use()`) and the error handlers of a server's application or router, and finds those that apply to
+ * a route.
+ */
 import { oncePer } from '../../support/memoize.js';
 import { reachable } from '../domain/reachability.js';
 import { fieldNameOf, isFunction, libraryNameOf, ownersOf, textOf, type Value } from '../domain/values.js';
@@ -8,7 +11,7 @@ import { publish } from './shared-state.js';
 /** An argument of `use()`, or an error handler. */
 interface Layer {
   readonly application: Value;
-  /** The path under which it applies; empty for all, or if that is not known. */
+  /** The path prefix to which it applies. Empty if it applies to all paths, or if the prefix is unknown. */
   readonly prefix: string;
   readonly value: Value;
   /** It was registered with Fastify's `setErrorHandler()` or Hono's `onError()`. */
@@ -36,7 +39,7 @@ export function routeOf(m: Machine, callee: Value, { args }: Invocation): Route 
   return application && { application, path: textOf(args[0]), position: layersOf(m).length };
 }
 
-/** Notes what a call of unknown code adds to an application, if it is such a call. */
+/** If an unknown call registers middleware or an error handler, as `app.use(auth)` does, adds it to the application's layers. */
 export function noteLayers(m: Machine, callee: Value, { state, args }: Invocation): void {
   const method = fieldNameOf(callee);
   const isErrorHandler = method === 'setErrorHandler' || method === 'onError';
@@ -49,7 +52,7 @@ export function noteLayers(m: Machine, callee: Value, { state, args }: Invocatio
     textOf(args[0])
       ?.replace(/[*:{].*/, '')
       .replace(/\/$/, '') ?? '';
-  // A router, or the options of a framework's own middleware, are not entered.
+  // An argument can be an array or an object of functions. Library values, such as a router, are recorded whole.
   const values = args.flatMap((arg) =>
     arg.kind === 'object' ? [...reachable(m.values, state, [arg], 'data')] : [arg],
   );
@@ -63,7 +66,10 @@ export function noteLayers(m: Machine, callee: Value, { state, args }: Invocatio
   }
 }
 
-/** The layers of a route's application and of those in which that is mounted, innermost first. Each is registered before the route, or after it. */
+/**
+ * The layers of a route's application and of the applications that mount it, innermost first. `isBefore` says whether a layer
+ * was registered before the route.
+ */
 export function layersAround(m: Machine, route: Route): (Layer & { readonly isBefore: boolean })[] {
   const layers = layersOf(m);
   const routes = new Map([[route.application, route]]);

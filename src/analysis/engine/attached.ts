@@ -1,11 +1,17 @@
-/* What an application attaches to its framework by name, and its handlers read from their arguments: Fastify's decorations and Express's `locals`. */
+/*
+ * Values that an application stores on its framework and that its handlers read back from their arguments, as in
+ * `fastify.decorate('publisher', p)` or Express's `app.locals.publisher = p`.
+ */
 import { returning, type State } from '../domain/state.js';
 import { fieldNameOf, libraryNameOf, textOf, type Term, type Value } from '../domain/values.js';
 import { transactingMembersOf } from './dependencies.js';
 import type { Machine, Native } from './machine.js';
 import { publish } from './shared-state.js';
 
-/** Makes a publisher a member of every unknown value that passes a test. */
+/**
+ * If `value` reaches a client or a transaction, reading `owner[name]` gives it from now on, for every unknown owner that passes
+ * `isOwner`.
+ */
 export function attach(
   m: Machine,
   state: State,
@@ -13,7 +19,7 @@ export function attach(
   value: Value,
   isOwner: (owner: Term) => boolean,
 ): void {
-  // An open transaction, or a replacement after an error, belongs to one path.
+  // A value stored during a transaction or after an error holds only on this path, so it must not be visible to all handlers.
   if (state.isBusy) m.attached.delete(name);
   const members = state.isBusy ? undefined : transactingMembersOf(m, state, value);
   if (!members) return;
@@ -26,7 +32,10 @@ export const isLocals = (value: Value | undefined): boolean =>
   value?.kind === 'term' &&
   (value.op === 'typed' ? isLocals(value.args[0]) : fieldNameOf(value) === 'locals');
 
-/** Plugins and routes get their instance and their request as arguments, often without a type. */
+/**
+ * Fastify passes its instance and the request as arguments, often without a type, so any untyped value that is not an error may
+ * be one.
+ */
 const mayBeFastify = (value: Term): boolean =>
   value.shape ? libraryNameOf(value)?.startsWith('fastify') === true : value.taint === 0;
 

@@ -1,4 +1,7 @@
-/* Executes a branch, and notes what taking it means for the errors being handled: a bound on a retry, or a doubt. */
+/*
+ * Executes a branch, and records what it means for the errors being handled: it may limit a retry, or make a finding uncertain
+ * (a doubt).
+ */
 import { Reason, withDoubt } from '../domain/doubts.js';
 import { has, hasAged, Status, type ErrorRecord } from '../domain/errors.js';
 import { isJoined } from '../domain/join.js';
@@ -14,14 +17,20 @@ import type { Machine, Position } from './machine.js';
 const isNumeric = (test: Value): boolean =>
   hasFlag(test, Flag.Counter | Flag.Numeric) || (test.kind === 'constant' && typeof test.value === 'number');
 
-/** After its handler, a loop needs a counter or the clock to limit attempts. Any other number is about the work, such as a batch's size. */
+/**
+ * Whether a numeric test may limit the number of attempts. In a loop, outside the error's handler, it must read a counter or the
+ * clock. A test such as `batch.length > 100` is about the data.
+ */
 const mayCountAttempts = ({ errors }: State, test: Value, { site, isInLoop }: Position): boolean =>
   !isInLoop ||
   isModelCode(site.at) ||
   hasFlag(test, Flag.Counter | Flag.Volatile) ||
   errors.some(({ faults }) => faults.some(({ handler }) => handler && isWithin(site, handler)));
 
-/** Whether a test compares with a constant that a join has given up, as in `flag ? 1 : n`. On this path the loop may run only once. */
+/**
+ * Whether a `<` test has a bound that was a constant until paths were joined, as in `i < (flag ? 1 : n)`. On this path the loop
+ * may run only once.
+ */
 function hasForgottenBound(test: Value | undefined): boolean {
   if (test?.kind !== 'term') return false;
   if (test.op === '!') return hasForgottenBound(test.args[0]);
@@ -31,7 +40,7 @@ function hasForgottenBound(test: Value | undefined): boolean {
   );
 }
 
-/** The test of a loop that could not be decided. */
+/** Chooses the sides to follow when the test of a loop could be either true or false. */
 function atLoopTest(code: Branch, test: Value, [yes, no]: readonly [State, State], site: Site): Split {
   const staying = code.no === code.loopExit ? yes : code.yes === code.loopExit ? no : undefined;
   if (!staying) return [yes, no];
@@ -41,7 +50,8 @@ function atLoopTest(code: Branch, test: Value, [yes, no]: readonly [State, State
       if (session.phase === 'committed')
         staying.putSession({ ...session, doubt: withDoubt(session.doubt, site, Reason.Progress) });
   }
-  // A loop is taken to run at least once. A handler that compares the counter is taken to recognise the last attempt.
+  // A loop is assumed to run at least once. If the handler has compared the counter, as in `if (attempt === max) throw error`,
+  // it is assumed to deal with the last attempt, so the loop does not end by its own test.
   const isLastAttemptHandled =
     hasFlag(test, Flag.Counter) && staying.errors.some((error) => has(error, Status.Counted));
   if (!staying.isEnteringLoop && hasFailedAlone(staying, site))
@@ -52,7 +62,8 @@ function atLoopTest(code: Branch, test: Value, [yes, no]: readonly [State, State
 
 /** Whether a test reads a counter that has changed since the error: it counts attempts, not progress. */
 function countsAttempts(error: ErrorRecord, test: Value, site: Site): boolean {
-  // After the handler of a send, with the transaction still open, a count of failures decides between commit and abort.
+  // If a send has failed and the transaction is still open, a later test such as `if (failures > 0)` chooses between commit and
+  // abort. It does not count attempts.
   const mayDecideTheEnd =
     error.table?.operation === 'send' &&
     !error.abort &&
@@ -60,17 +71,23 @@ function countsAttempts(error: ErrorRecord, test: Value, site: Site): boolean {
   return !mayDecideTheEnd && rootsOf(test).some((root) => root.op === 'counter' && hasAged(error, root));
 }
 
-/** A test of the program's own state may tell whether something has failed, so that only one side is real after an error. */
+/**
+ * A test of the program's own state, such as `if (sent < total)`, may detect the failure. Only one side may then be feasible, so
+ * the caught errors get a doubt on both.
+ */
 function doubtErrors(state: State, test: Value, side: boolean, { site, isInLoop }: Position): void {
   if (hasFlag(test, Flag.Countdown)) doubt(state, caughtErrors(state), site, Reason.Progress, side);
-  // Inside of a loop, each side is taken in some iteration.
+  // A test inside a loop adds no doubt, because each side is assumed to be taken in some iteration.
   else if (!isInLoop && hasFlag(test, PROGRESS | Flag.Shared)) {
     const errors = caughtErrors(state) & ~errorsWhere(state, (error) => countsAttempts(error, test, site));
     doubt(state, errors, site, hasFlag(test, PROGRESS) ? Reason.Progress : Reason.SharedFlag, side);
   }
 }
 
-/** A counter may also tell which callback is the last one, and ends the transaction. */
+/**
+ * A counter may select the last callback, as in `if (--remaining === 0) commit()`. It is then uncertain whether the transaction
+ * stays open.
+ */
 function doubtTransactions(state: State, test: Value, side: boolean, site: Site): void {
   const countsWork = hasFlag(test, Flag.Counter) && caughtErrors(state) === 0;
   if (!countsWork && !hasFlag(test, Flag.Countdown)) return;
@@ -89,7 +106,7 @@ export function branch(m: Machine, state: State, code: Branch, test: Value, posi
   const [yes, no] = assume(m, state, test, position.site);
   if (yes) m.coverage.branched(code.at, yes, true);
   if (no) m.coverage.branched(code.at, no, false);
-  // The host has noted the doubts of a test on an error.
+  // For a test on an error, `host.split` has already recorded the doubts.
   if (!yes || !no || isOnError) return [yes, no];
   for (const path of [yes, no]) {
     markBounded(path);

@@ -1,10 +1,16 @@
-/* The work that the analysis of one file may do, counted in steps: executed instructions, and the states, heaps and faults that joins compare. */
+/*
+ * Limits the cost of analysing one file. It is counted in steps: executed instructions, and the states, heaps and faults that
+ * joins compare.
+ */
 import type { IrModule } from '../ir/instructions.js';
 
 /** The steps of a file: a base, and a share for each of its instructions, up to a maximum. */
 const STEPS = { base: 300_000, perInstruction: 200, maximum: 1_000_000 };
 
-/** In a file that begins no transaction itself, an entry point must reach one within these steps to get the rest of its grant. */
+/**
+ * In a file that begins no transaction itself, an entry point must reach one within this many steps to get the rest of its share
+ * of the budget.
+ */
 export const STEPS_TO_TRANSACTION = 12_000;
 
 /** What an entry point gets even after others have used up the budget. */

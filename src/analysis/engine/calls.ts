@@ -35,8 +35,9 @@ import {
 } from './unknown-calls.js';
 
 /**
- * Whether a call passes a function that its model would never call: after the model's parameters, like the handler of Bluebird's
- * `catch(TypeError, handler)`, or as an option that the model does not read and that may change something.
+ * Whether a call passes a function that the library's model would never call. That is either an extra argument, like `handler`
+ * in Bluebird's `catch(TypeError, handler)`, or an option that the model does not read and that may perform an operation or
+ * change state.
  */
 function hasUnknownArgument(
   m: Machine,
@@ -53,7 +54,7 @@ function hasUnknownArgument(
   return args.some((arg, index) =>
     index >= fn.parameters.length
       ? fn.restIndex === undefined && isFunction(arg)
-      : // Options are a pattern, or have a default.
+      : // An options parameter is destructured or has a default, so it has no simple name.
         fn.parameterNames[index] === undefined && [...(state.get(arg)?.fields ?? [])].some(isUnknownHook),
   );
 }
@@ -61,7 +62,7 @@ function hasUnknownArgument(
 function callModel(m: Machine, model: Model, written: Invocation): Outcome[] {
   if (typeof model === 'function') return model(m, written);
   const closure = m.variable(written.state, model.module, model.name);
-  // Options and policies are often imported.
+  // Resolve imported arguments first, because a model must read its options and retry policies, which are often imported.
   const call = { ...written, args: written.args.map((arg) => m.force(written.state, arg)) };
   if (closure?.kind === 'closure' && hasUnknownArgument(m, model.module, closure, call))
     return callUnknown(m, m.values.term('unknown'), call, true);
@@ -69,8 +70,9 @@ function callModel(m: Machine, model: Model, written: Invocation): Outcome[] {
 }
 
 /**
- * Whether an imported function makes a value whose identity matters to the open transaction: the error in `throw new Invalid()`, or a part of
- * a record such as `newId()`, which would otherwise count as other data in each attempt.
+ * Whether an imported function must be resolved because the transaction depends on its result. That is the error in `throw new
+ * Invalid()`, or a part of a record such as `newId()`. Left unresolved, the latter would count as different data in each
+ * attempt.
  */
 function makesTransactionValue(
   m: Machine,
@@ -107,7 +109,8 @@ function callTerm(m: Machine, callee: Term, call: Invocation): Outcome[] {
   const isLogger =
     m.models.isLogger(path, library) ||
     (!m.models.isSurfacing(path) && m.models.isLogger(pathOfTerm(callee), library));
-  // A span or a timer that wraps an operation does more than record.
+  // A call such as `tracer.startActiveSpan('publish', () => producer.send(record))` looks like logging, but it runs an
+  // operation.
   if (isLogger && !wrapsOperation(m, call)) return callLogger(m, callee, call);
 
   const resolved = m.isLazy(callee) && isWorthResolving(m, callee, call) ? m.force(state, callee) : callee;
@@ -121,7 +124,10 @@ function callTerm(m: Machine, callee: Term, call: Invocation): Outcome[] {
   return [...afterNext(m, callee, call, callUnknown(m, callee, call, library === undefined)), ...failures];
 }
 
-/** The names that spell a function that is passed as a value or called through an alias, as far as its term has them. */
+/**
+ * Recovers a path such as `['logger', 'error']` from a function's term. It is needed when the function is passed as a value or
+ * called through an alias.
+ */
 function pathOfTerm(term: Value | undefined): readonly string[] {
   if (term?.kind !== 'term') return [];
   if (term.op === 'typed') return pathOfTerm(term.args[0]);
@@ -197,7 +203,7 @@ export function callMethod(m: Machine, key: Value, original: Invocation): Outcom
   }
   return outcomesOf(call.state, load(m, call.state, receiver, key, call)).flatMap((loaded) => {
     if (loaded.isThrow) return [loaded];
-    // The library's object may have more methods than that of its model.
+    // A model implements only some methods of the library's object. Calling any other is an unknown call.
     if (isNullish(loaded.value) && isModelObject(loaded.state, receiver) && !isModelCode(call.site.at))
       return callUnknown(m, m.values.field(receiver, name), { ...call, state: loaded.state }, true);
     // A method that the object is not known to have is inherited from a built-in class, or from one that is unknown.

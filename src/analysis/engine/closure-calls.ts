@@ -26,7 +26,10 @@ import {
   wrapsOperation,
 } from './unknown-calls.js';
 
-/** A function that has nothing to do with transactions is entered for the values that it makes, if it is this small and this shallow. */
+/**
+ * A function that is unrelated to transactions is executed only if it has at most `size` instructions and is nested at most
+ * `depth` such calls deep. While an error is handled, only `depthInHandler` applies.
+ */
 const PLAIN = { size: 120, depth: 2, depthInHandler: 4 };
 
 /** Whether a function of the project is a logger. One from another file is a logger whether or not its module has been loaded. */
@@ -55,14 +58,20 @@ function markAsHandler(m: Machine, { fn }: Closure, { state, site, args }: Invoc
   setHandler(state, errorsIn(m, state, given) & caughtErrors(state), site.child(fn.blocks, fn.at));
 }
 
-/** How many activations in a row have nothing to do with transactions, this one included. Zero for a function that is needed. */
+/**
+ * The number of consecutive calls on the stack that are unrelated to transactions, including this one. Zero if this one is
+ * relevant.
+ */
 function plainDepthOf(m: Machine, { fn }: Closure, call: Invocation): number {
   const { frame } = call;
   const isNeeded = fn.kind === 'constructor' || m.project.isRelevant(fn) || m.wiring?.has(fn) === true;
   return !frame || isNeeded || getsTracked(m, call) ? 0 : frame.plainDepth + 1;
 }
 
-/** A path ends at a recursive call that may lead to an operation: what follows that call cannot be known without it. */
+/**
+ * Stops following a recursion. If it may reach an operation, the path ends, because the state after the call is unknown.
+ * Otherwise it is an unknown call.
+ */
 function cutRecursion(m: Machine, closure: Closure, call: Invocation): Outcome[] {
   const reached = reachable(m.values, call.state, [closure, ...call.args], 'all');
   return [...reached].some((value) => isRelevant(m, value))
@@ -70,7 +79,10 @@ function cutRecursion(m: Machine, closure: Closure, call: Invocation): Outcome[]
     : callUnknown(m, closure, call, false);
 }
 
-/** The outcomes of a call of the project's own code that is not executed. Undefined if it is. */
+/**
+ * Decides whether to skip a call of the project's own code. Returns the outcomes of the skipped call, or undefined if it must be
+ * executed.
+ */
 function passOver(m: Machine, closure: Closure, call: Invocation, plainDepth: number): Outcome[] | undefined {
   const { fn } = closure;
   const { state, site, frame } = call;
@@ -112,7 +124,7 @@ function enter(m: Machine, closure: Closure, call: Invocation, plainDepth: numbe
   return outcomes;
 }
 
-/** A call of a decorated method passes through its decorator, so that what the wrapper does wrong can be reported there. */
+/** Adds the decorator to the call chain of a decorated method, so that a mistake in the wrapper can be reported at the decorator. */
 function throughDecorator(m: Machine, closure: Closure, call: Invocation): Invocation {
   const decorator = m.decorated.get(closure);
   return decorator ? { ...call, site: call.site.child(decorator, decorator.at) } : call;

@@ -11,12 +11,12 @@ import { age, hasFailedAlone, markBounded, rejuvenate } from './error-flow.js';
 import type { Machine } from './machine.js';
 import { itemShape } from './shapes.js';
 
-/** A list with more untracked elements than this is summarised by one of them. */
+/** A list keeps at most this many items that the analysis does not track. Further ones are represented by one unknown element. */
 const MAX_PLAIN_ITEMS = 24;
 
 const MAX_UNROLLED = 48;
 
-/** The path goes through a known list element by element. */
+/** Marks a path that is unrolling a loop over a list whose elements are all known. */
 export const UNROLLING = newMark();
 
 /** Any element of an unknown collection. */
@@ -27,7 +27,7 @@ export function elementOf(m: Machine, source: Value, shape = shapeOf(source)): T
 export interface Elements {
   readonly items: readonly Value[];
   readonly isExact: boolean;
-  /** The roots that tell one element of a summary from the next. */
+  /** For a list that is not exact, the terms that take a new value in each iteration. */
   readonly roots: readonly Term[];
   readonly digest: Value;
 }
@@ -123,7 +123,8 @@ export function sizeOf(m: Machine, state: State, address: Value, list: HeapObjec
   const count = list.kind === 'map' ? list.fields.size : list.items.length;
   if (list.isExact || (count === 0 && !list.isOpen)) return m.values.constant(count);
   const site = address.kind === 'object' ? address.site : undefined;
-  // The size of the input does not measure the transaction's progress.
+  // The size of an input list says nothing about how far the transaction has got, unlike that of a list such as `sent`, which
+  // the code fills as it goes.
   const isInput = !list.isProgress && !state.shared.has(address);
   // A counter's first argument is its minimum.
   if (list.isNonEmpty)
@@ -138,12 +139,12 @@ export interface Step {
   readonly next?: { readonly item: Value; readonly iterator: Value };
 }
 
-/** Advances an iterator. A collection of unknown size is taken to have an element. */
+/** Advances an iterator. A collection of unknown size is assumed to have at least one element. */
 export function advance(m: Machine, state: State, iterator: Value, site: Site): Step[] {
   if (iterator.kind !== 'cursor') return [{ state }];
   const { index, source } = iterator;
   const all = elementsOf(m, state, source);
-  // A long table is not gone through entry by entry.
+  // A long list of untracked data is not unrolled. One unknown element represents all of them.
   const isLong = all.items.length > MAX_UNROLLED && !all.items.some((item) => isTracked(item));
   const element = isLong ? elementOf(m, source) : undefined;
   const { items, isExact, roots } = element ? { items: [element], isExact: false, roots: [element] } : all;

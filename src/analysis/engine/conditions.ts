@@ -8,7 +8,7 @@ import { isMissing, isTruthy } from './operators.js';
 /** The states in which a condition is true and false. */
 export type Split = readonly [State | undefined, State | undefined];
 
-/** What the path condition says of a term. */
+/** The truth value of a term according to the path condition, or undefined if that does not decide it. */
 function recall({ facts }: State, term: Term): boolean | undefined {
   const [subject, expected] = term.args;
   for (const { term: known, holds } of facts) {

@@ -8,9 +8,9 @@ import type { IrFunction, Location } from '../ir/instructions.js';
 export interface Reach {
   /** The functions that it executes. */
   readonly calls: Set<IrFunction>;
-  /** The entry points that it queues. */
+  /** The other entry points that it registers, such as callbacks and routes. */
   readonly registers: Set<IrFunction>;
-  /** The code whose failure makes it throw after a commit. */
+  /** The sites whose failure makes it throw after a successful commit. */
   readonly lateFailures: Set<Site>;
   steps: number;
 }
@@ -47,7 +47,10 @@ export class Coverage {
     return true;
   }
 
-  /** A function that runs muted leaves values for every entry point, as the top level does. */
+  /**
+   * Records an executed function. A muted call is attributed to the top level, because every entry point can use the values that
+   * it computes.
+   */
   called(fn: IrFunction, isMuted: boolean): void {
     this.#reachOf(isMuted ? this.main : this.#current).calls.add(fn);
   }

@@ -1,6 +1,6 @@
 /*
- * Relevance follows values. A function that is handed a publisher is worth executing whatever its file imports, and so is every function
- * of that file that names one of the publisher's methods.
+ * Follows dependency injection. A function that receives a publisher is executed whatever its file imports, and so is every
+ * function of that file that mentions one of the publisher's methods.
  */
 import { capturedCells } from '../domain/reachability.js';
 import type { State } from '../domain/state.js';
@@ -9,15 +9,21 @@ import { isModelCode } from '../project/project.js';
 import { reachableFrom } from '../../support/work-list.js';
 import type { Invocation, Machine } from './machine.js';
 
-/** A search through a value looks at no more parts than this. */
+/** The most fields, items and captured variables that one search visits. */
 const MAX_PARTS = 200;
 
 const CLIENT_SHAPES: ReadonlySet<string | undefined> = new Set(['client', 'member', 'runner']);
 
-/** Whether naming a member means using it. The methods of an object or a client have names of their own. */
+/**
+ * Whether a value may be called under its own name, as in `publish()`. An object or a client is used through the names of its
+ * methods instead.
+ */
 const isCalled = (value: Value): boolean => value.kind !== 'object' && shapeOf(value)?.is !== 'client';
 
-/** What a value holds. The members of an object have names. Of a function, only the variables of enclosing functions count. */
+/**
+ * The values that a value holds, each with its field name if it has one. A closure holds the variables that it captures from
+ * enclosing functions, but not those of its module.
+ */
 function partsOf(m: Machine, state: State, value: Value): (readonly [string | undefined, Value])[] {
   const unnamed = (parts: readonly Value[]): (readonly [undefined, Value])[] =>
     parts.map((part) => [undefined, part]);
@@ -34,7 +40,7 @@ function partsOf(m: Machine, state: State, value: Value): (readonly [string | un
   ];
 }
 
-/** The transacting functions of a value that is a whole module, as `import * as publisher` gives. */
+/** If a value is a whole module, as in `import * as publisher`, the names of its exports that reach a transaction. */
 function exportsOf(m: Machine, value: Value): readonly string[] {
   const file = value.kind === 'term' && value.op === 'module' ? textOf(value.args[0]) : undefined;
   return file === undefined ? [] : m.project.transactionalNamesOf(file);
@@ -67,7 +73,10 @@ export function transactingMembersOf(m: Machine, state: State, root: Value): str
   return [...names];
 }
 
-/** A function that its caller writes for one call, as in `retry(() => publish(record))`, is work. What becomes of it is the caller's matter. */
+/**
+ * Whether an argument is an anonymous function from the caller's own file, as in `retry(() => publish(record))`. It is not an
+ * injected dependency: it is analysed as part of the caller.
+ */
 const isWork = (value: Value, { site, isNew }: Invocation): boolean =>
   value.kind === 'closure' && value.fn.at.file === site.at.file && value.fn.name === undefined && !isNew;
 
@@ -75,7 +84,10 @@ const isWork = (value: Value, { site, isNew }: Invocation): boolean =>
 export const passesDependency = (m: Machine, call: Invocation): boolean =>
   call.args.some((arg) => !isWork(arg, call) && transactingMembersOf(m, call.state, arg));
 
-/** Tells the project what a call hands to another file. True if the wiring must follow it there, whatever that function names. */
+/**
+ * If a call passes a producer or a publisher to another file, tells the project, so that the functions which use it become
+ * relevant. Returns true if the wiring files are running, since the callee must then be executed.
+ */
 export function handOver(m: Machine, callee: Closure, call: Invocation): boolean {
   const { fn } = callee;
   const isAcrossFiles = call.frame && fn.at.file !== call.site.at.file && !isModelCode(call.site.at);

@@ -3,11 +3,14 @@
 interface Traits {
   /** Its caller discards the result. */
   readonly isDetached?: true;
-  /** When it is known to be called again. After a call that throws, nothing is called unless a framework catches the error. */
+  /**
+   * Whether it is known to be called again: only after a call that returned, or also after one that threw, because a framework
+   * catches the error.
+   */
   readonly repeats?: 'after-return' | 'always';
   /** What makes its calls overlap. */
   readonly overlap?: 'requests' | 'partitions' | 'ticks';
-  /** A client goes on to the next record when it resolves. */
+  /** It is a consumer's handler: when it resolves, the client moves on to the next record. */
   readonly consumes?: true;
   /** Its errors go to other code of the program, where they are not followed. */
   readonly passesErrorsOn?: true;
@@ -18,7 +21,7 @@ const KINDS = {
   exported: {},
   /** A function that unknown code has received. */
   callback: {},
-  /** A time-out, or the listener of an event that comes once. */
+  /** A `setTimeout` callback, or the listener of an event that fires once. */
   detached: { isDetached: true },
   listener: { isDetached: true, repeats: 'after-return' },
   interval: { isDetached: true, repeats: 'after-return', overlap: 'ticks' },

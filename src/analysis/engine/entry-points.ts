@@ -20,7 +20,7 @@ import { isRelevant } from './unknown-calls.js';
 import { cellOf, closureIn } from './variables.js';
 import type { Wiring } from './wiring.js';
 
-/** How often one function is entered with different captured values. */
+/** The most times that one function is queued as an entry point, with different captured values or receivers. */
 const MAX_ACTIVATIONS = 3;
 
 const closureOf = (value: Value): Closure | undefined =>
@@ -31,9 +31,12 @@ export class EntryPoints {
   /** How each function was last queued. */
   readonly #kinds = new Map<Value, EntryKind>();
   readonly #activations = new Map<IrFunction, number>();
-  /** The methods that are entered only if nothing calls them. */
+  /** Methods that become entry points only if no analysed code calls them. */
   readonly #reserve: Entry[] = [];
-  /** The transacting functions of imported base classes that call a method which this module overrides. They count as its own. */
+  /**
+   * Template methods: functions of imported base classes that reach a transaction and call a method that this module overrides.
+   * They are treated as this module's functions.
+   */
   readonly #templates = new Set<IrFunction>();
 
   constructor(
@@ -49,7 +52,7 @@ export class EntryPoints {
     return closure && (this.m.decorated.get(closure)?.method ?? closure.fn);
   }
 
-  /** Runs code on its share of the budget. */
+  /** Runs `run` with one entry point's share of the step budget, and charges the steps that it takes. */
   #withFuel(run: () => void): void {
     const { m, budget } = this;
     const { grant } = budget;
@@ -78,7 +81,7 @@ export class EntryPoints {
     );
   }
 
-  /** What the other methods of its class do with a method's errors counts. */
+  /** Whether another method of the class mentions this one. It is then analysed through that caller, which may handle its errors. */
   #isCalledMethod({ receiver }: Entry, fn: IrFunction): boolean {
     return (
       receiver !== undefined &&
@@ -89,7 +92,10 @@ export class EntryPoints {
     );
   }
 
-  /** A method as a framework calls it, if its decorators say so. One of the project's own, or an interceptor, may do anything before. */
+  /**
+   * If a method has a framework's decorator, such as `@Post()`, the entry point as that framework calls it. An unknown decorator
+   * or an interceptor may run any code first, so it counts as unknown middleware.
+   */
   #decorated(entry: Entry, { decorators, at }: IrFunction): Entry | undefined {
     const { models, values } = this.m;
     const [kind] = decorators.flatMap(
@@ -128,7 +134,8 @@ export class EntryPoints {
     const { m } = this;
     m.wiring?.exposed(state, value);
     if (m.isMuted || m.previous || value.kind === 'constant' || value.kind === 'term') return;
-    // How a handler is called is known only here, so one from another file is entered too.
+    // A handler from another file is an entry point too if this file registers it, because only this file shows that it is
+    // called repeatedly.
     if (
       at?.file === this.module.file &&
       traitsOf(registration).repeats &&
@@ -167,7 +174,10 @@ export class EntryPoints {
     visit(value, undefined);
   }
 
-  /** The place of the override that a base class's function calls. What goes wrong in the base class only with that override is reported there. */
+  /**
+   * The location of the override that a template method calls. A mistake in the base class that arises only with that override
+   * is reported there.
+   */
   #overrideCalledBy(state: State, template: Value, receiver: Value | undefined): Pick<Entry, 'at'> {
     if (template.kind !== 'closure' || !this.#templates.has(template.fn)) return {};
     for (let at = receiver && state.get(receiver); at; at = at.prototype && state.get(at.prototype))
@@ -288,7 +298,7 @@ export class EntryPoints {
     }
   }
 
-  /** Enters the functions that nothing has reached, callers first. */
+  /** Runs the relevant top-level functions that no entry point has reached, callers before their callees. */
   #enterRest(): void {
     const { m, module } = this;
     const rest = module.functions.filter(

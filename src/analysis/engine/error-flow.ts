@@ -16,7 +16,7 @@ import { throwing, type Outcome, type State } from '../domain/state.js';
 import type { Term, Value } from '../domain/values.js';
 import type { Machine } from './machine.js';
 
-/** The errors that the values hold. */
+/** The bit set of the errors that the values hold. */
 export const errorsIn = (
   m: Machine,
   state: State,
@@ -35,7 +35,7 @@ export function mark(state: State, taint: number, status: number): void {
   if (taint !== 0) state.updateErrors((error) => (error.bit & taint ? withStatus(error, status) : error));
 }
 
-/** The code at a site drops the producer of these errors, or makes a new one. */
+/** Records that the code at `site` discards or replaces the producer that raised these errors. */
 export function markReplaced(m: Machine, state: State, taint: number, site: Site): void {
   if (taint !== 0) m.events.replacing(state, site);
   mark(state, taint, Status.Recovered | Status.Replaced);
@@ -46,7 +46,10 @@ export function updateFaults(state: State, taint: number, change: (fault: Fault)
   state.updateErrors((one) => (one.bit & taint ? { ...one, faults: one.faults.map(changed) } : one));
 }
 
-/** The path has passed something that may end a retry. Once the retry has begun, nothing counts any more. */
+/**
+ * Records on the caught errors that the path has passed a test that may stop a retry. An error whose retry has already begun is
+ * left unchanged.
+ */
 export function markBounded(state: State, status: number = Status.Bounded): void {
   state.updateErrors((error) =>
     has(error, Status.Caught) && !has(error, Status.Restarted) ? withStatus(error, status) : error,
@@ -61,7 +64,7 @@ export function doubt(state: State, taint: number, site: Site, reason: Reason, s
 const withSink = (error: ErrorRecord, sink: Site): ErrorRecord =>
   error.abort || error.table?.operation === 'abort' ? { ...error, sink } : error;
 
-/** Unknown code, or the caller of an entry point, has received these errors. */
+/** Marks these errors as surfaced: unknown code, or the caller of an entry point, has received them. */
 export function surface(state: State, taint: number, sink: Site): void {
   if (taint !== 0)
     state.updateErrors((error) =>
@@ -69,7 +72,7 @@ export function surface(state: State, taint: number, sink: Site): void {
     );
 }
 
-/** An error of the application's own is tracked only if it interrupts a transaction, or follows its commit. */
+/** Records an error that does not come from Kafka. It is tracked only if it interrupts a transaction or follows a commit. */
 function trackOwnError(state: State, site: Site, carrier: Value | undefined): void {
   const session = state.sessions.find(isActive) ?? state.sessions.find(({ phase }) => phase === 'committed');
   if (!session) return;
@@ -94,7 +97,10 @@ export function throwOwnError(m: Machine, state: State, site: Site): Outcome {
   return throwing(state, m.values.term('error', [], { taint: OWN_ERROR }));
 }
 
-/** A value is thrown, or a promise is rejected with it. If it holds no error, it replaces those being handled. */
+/**
+ * Handles a `throw` or a rejection. If the value holds no tracked error, as in `catch { throw new Error('failed'); }`, it
+ * carries the caught errors from now on.
+ */
 export function onThrow(m: Machine, state: State, value: Value, site: Site): void {
   let taint = errorsIn(m, state, [value]);
   if (taint === 0) {
@@ -121,14 +127,17 @@ export function onCatch(m: Machine, state: State, value: Value, handler: Site, i
   if (!isFinally) state.updateErrors((error) => (error.bit & taint ? withSink(error, handler) : error));
 }
 
-/** A root takes a new value: what the state knows of the old one no longer applies. A loop passes a `mark` of its own, to take it back. */
+/**
+ * Records that a root, such as a loop's element, takes a new value, and forgets what the state knew about the old one. A loop
+ * passes a separate `mark`, so that `rejuvenate` can remove it when the loop ends.
+ */
 export function age(state: State, root: Term, mark: Term = root): void {
   const isDerived = (value: Value): boolean => value.kind === 'term' && value.roots.includes(root);
   if (state.facts.some(({ term }) => isDerived(term)))
     state.facts = state.facts.filter(({ term }) => !isDerived(term));
   if (state.sessions.some(({ producer }) => isDerived(producer)))
     state.sessions = state.sessions.filter(({ producer }) => !isDerived(producer));
-  // What an earlier iteration has committed is not what this one sends.
+  // The records that an earlier iteration committed are not those that this iteration sends.
   for (const session of state.sessions)
     if (session.phase === 'committed' && session.payloads.some(isDerived))
       state.putSession({ ...session, payloads: session.payloads.filter((sent) => !isDerived(sent)) });
@@ -140,7 +149,7 @@ export function age(state: State, root: Term, mark: Term = root): void {
   );
 }
 
-/** A loop has ended: its element stands for any of the elements again. */
+/** Undoes `age` when a loop ends. After the loop, its element represents any of the elements again. */
 export function rejuvenate(state: State, roots: readonly Term[]): void {
   state.updateErrors((error) =>
     error.aged.some((root) => roots.includes(root))
@@ -149,15 +158,19 @@ export function rejuvenate(state: State, roots: readonly Term[]): void {
   );
 }
 
-/** Whether an error is that of a whole transaction, or of a producer's set-up, in an earlier iteration of the loop at a site. */
+/**
+ * Whether an error arose in an earlier iteration of the loop at `site`, either in a transaction that began in that iteration or
+ * while a producer was initialised.
+ */
 function isFromIteration({ loop, table, faults }: ErrorRecord, site: Site): boolean {
   if (!loop || loop.caller !== site.caller || !isWithin(site, loop)) return false;
   return table?.operation === 'init' || faults.every(({ begin }) => begin && isWithin(begin, loop));
 }
 
 /**
- * Whether an iteration has failed in a way that cannot affect the later ones, which would only repeat what the paths without an error show.
- * That is so if the failure has not been awaited yet, or if an array's callback has replaced the producer.
+ * Whether an iteration has failed in a way that cannot affect later ones, so the loop need not be followed further. That holds
+ * if the error has not been caught (its promise is not awaited yet), or if the callback of an array method has already replaced
+ * the producer.
  */
 export const hasFailedAlone = ({ errors }: State, site: Site, isOverCallbacks = false): boolean =>
   errors.some(

@@ -32,7 +32,7 @@ import { transfer, valueOf } from './transfer.js';
 
 /** In a function with more instructions, paths without an open transaction or an error are joined at once. */
 const LONG_FUNCTION = 150;
-/** How many states with one typestate and error status are kept apart by their constants. */
+/** How many states that differ only in their constants are kept apart before they are joined. */
 const PRECISE_STATES = { many: 8, few: 2 };
 const RESULT = [EXCEPTION];
 
@@ -77,7 +77,7 @@ class Execution {
 
   #newSet(site: Site, live: readonly number[], [first]: readonly State[]): StateSet {
     const { m, frame } = this;
-    // An import's own file has looked for the mistakes in its transactions.
+    // An imported transaction has already been checked in its own file, so fewer states need to be kept apart here.
     const isChecked = first !== undefined && isUnderContract(m, first, frame);
     return new StateSet(m.values, site, live, {
       busy: isChecked ? PRECISE_STATES.few : PRECISE_STATES.many,
@@ -151,11 +151,12 @@ class Execution {
     let code: Instruction | undefined;
     const at = (): Position => this.#position(block, code ?? frame.closure.fn);
     for (let index = start; (code = instructions[index]); index++) {
-      // A call takes time for each promise that is still pending.
+      // A call costs one more step for each pending promise, because the engine searches that list.
       m.fuel -= code.op === 'call' ? 1 + state.pending.length : 1;
       const before = code.op === 'call' && isTopLevel && state.errors.length === 0 ? state.fork() : undefined;
       const result = transfer(m, state, code, frame, at);
-      // The top level of a service may never get past the call that starts it. What it declares afterwards still exists.
+      // A top-level call such as `await runForever()` may never return normally. Continue from the state before it, so that
+      // later declarations are still analysed.
       if (
         before &&
         Array.isArray(result) &&

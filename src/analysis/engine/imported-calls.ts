@@ -1,6 +1,7 @@
 /*
- * Calls into other files. A transaction that its own file has analysed is one operation to the linted file: it succeeds, or one of its
- * calls fails. What else can go wrong around it (a failed abort, an exception of the application's, a dropped promise) is checked there.
+ * Calls into other files. If an imported transaction has been analysed in its own file, the linted file follows only its success
+ * and the failures of its Kafka calls. Other problems, such as a failed abort, an application error or a dropped promise, are
+ * checked in that file.
  */
 import { oncePer } from '../../support/memoize.js';
 import { hasEnded, isActive } from '../domain/sessions.js';
@@ -10,7 +11,7 @@ import type { Closure } from '../domain/values.js';
 import { isModelCode } from '../project/project.js';
 import type { Frame, Invocation, Machine } from './machine.js';
 
-/** How a new activation relates to the linted file. */
+/** Computes `Frame.origin` for a new call. */
 export function originOf(m: Machine, { fn }: Closure, { frame, state, code }: Invocation): Frame['origin'] {
   if (fn.at.file === m.project.linted.file) return 'linted';
   if (!frame || frame.origin === 'linted')
@@ -22,7 +23,10 @@ export function originOf(m: Machine, { fn }: Closure, { frame, state, code }: In
 /** The sites of the detached calls that a path without an error has executed. */
 const detachedCalls = oncePer<Machine, [], Set<Site>>(() => new Set());
 
-/** Whether a call is one that imported code starts and drops, and that another path has already run. It can show nothing more. */
+/**
+ * Whether imported code starts this async call without awaiting it, and a path without an error has already executed it.
+ * Executing it again would find nothing new.
+ */
 export function isDetachedAgain(m: Machine, closure: Closure, call: Invocation): boolean {
   if (call.frame?.origin !== 'imported' || originOf(m, closure, call) !== 'detached') return false;
   const isKnown = detachedCalls(m).has(call.site);
@@ -37,7 +41,10 @@ export function isUnderContract(m: Machine, { sessions }: State, frame: Frame | 
   return begun.length > 0 && begun.every(({ begin }) => begin && m.hasContract(begin));
 }
 
-/** Reduces a state that leaves an imported function to what its caller can observe: the failure of Kafka, or else the last commit. */
+/**
+ * Simplifies a state that leaves an imported function to what the caller needs. Drops the application errors thrown inside it
+ * after a commit, and the ended transactions other than the last one and those with an error.
+ */
 export function applyContract(m: Machine, state: State, frame: Frame): void {
   if (state.sessions.some(({ phase }) => phase === 'open') || !isUnderContract(m, state, frame)) return;
   const isInside = (site: Site | undefined): boolean =>

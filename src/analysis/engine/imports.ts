@@ -19,7 +19,10 @@ const scopes = oncePer<Machine, [], Map<IrModule, Site>>(() => new Map());
 /** The file that each lazy reference names. */
 const lazyFiles = oncePer<Machine, [], Map<Value, string>>(() => new Map());
 
-/** Runs a module's top level and shares what it leaves. The top level of a service may never return, so that a failing path counts too. */
+/**
+ * Runs a module's top level and copies the resulting objects to the shared heap. If no path completes without an error, as in a
+ * service that loops for ever, a failing path is used.
+ */
 export function runModule(m: Machine, module: IrModule): { site: Site; outcomes: Outcome[] } {
   const site = new Site(module.main.at);
   scopes(m).set(module, site);
@@ -105,7 +108,7 @@ function lazyFileOf(m: Machine, value: Value | undefined): string | undefined {
   );
 }
 
-/** The export of a lazy module that a value is read from. */
+/** For a value such as `module.a.b` of an unresolved module, the name of the export (`a`). */
 function exportNameOf(m: Machine, value: Value | undefined): string | undefined {
   if (value?.kind !== 'term') return undefined;
   const [owner] = value.args;

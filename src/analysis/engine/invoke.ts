@@ -10,7 +10,10 @@ export interface Result extends Outcome {
   readonly isRejection?: boolean;
 }
 
-/** Whether a value is, or was read or computed from, an argument of an entry point: any, or the one under which a site is reached. */
+/**
+ * Whether a value is an argument of an entry point, or is derived from one. If `entry` is given, it must be the entry point that
+ * reaches that site.
+ */
 export const isArgument = (value: Value | undefined, entry?: Site): boolean =>
   value?.kind === 'term' &&
   value.op !== 'this' &&
@@ -46,7 +49,7 @@ export function invoke(
   );
 }
 
-/** Runs code only for the values that it leaves. */
+/** Runs code to compute its values only. No operation fails and nothing is reported. */
 export function muted<T>(m: Machine, run: () => T): T {
   const { isMuted, previous } = m;
   [m.isMuted, m.previous] = [true, undefined];

@@ -26,7 +26,10 @@ export const setterField = (name: string): string => `[set ${name}]`;
 export const fieldFor = (key: Value, value: Value): string =>
   value.kind === 'closure' && value.fn.kind === 'setter' ? setterField(nameOf(key)) : nameOf(key);
 
-/** A table indexed by a field of an error selects each entry for the errors that have its key. */
+/**
+ * Reads `table[error.code]`. The path forks for each entry, with the errors that match its key, and once more for the errors
+ * that match none.
+ */
 export function lookUpByError(
   m: Machine,
   state: State,
@@ -50,10 +53,13 @@ export function lookUpByError(
 export const hasConstantKeys = (object: HeapObject): boolean =>
   !object.isOpen && ![...object.fields.keys()].some(isComputed);
 
-/** A table of handlers with more entries than this is read as data. */
+/** A look-up with an unknown key forks for each entry only if the table has at most this many. */
 const MAX_DISPATCH = 8;
 
-/** An unknown key selects each entry of a small table of objects or functions on a path of its own. Of other data it reads a term. */
+/**
+ * Reads `object[key]` with an unknown key. For a small table of objects or functions, the path forks for each entry. Otherwise
+ * the result is a symbolic value.
+ */
 export function loadComputed(
   m: Machine,
   state: State,
@@ -71,7 +77,7 @@ export function loadComputed(
     return m.values.term('index', [address, key], {
       shape: object.shape?.is === 'list' ? object.shape.item() : undefined,
     });
-  // An element chosen by a counter is another one each time.
+  // With a counter as the key, as in `records[i]`, each iteration reads a different element.
   const indexed = choices.map((choice) =>
     choice.kind === 'term' && choice.taint === 0 && !choice.shape
       ? m.values.term('index', [choice, key])

@@ -1,6 +1,7 @@
 /*
- * A loop that survives failures takes each of them into its next round, where each call can fail again. Paths that leave their errors behind at
- * one place, with the same typestate and shared state, are joined for that purpose: only the first repeats the failures that are known.
+ * Limits the number of paths in a loop that continues after a failure, where every call can fail again in the next iteration.
+ * Among the paths that drop their errors at the same site, with the same typestate and shared state, only the first explores
+ * failures that were already explored.
  */
 import { oncePer } from '../../support/memoize.js';
 import type { ErrorRecord } from '../domain/errors.js';
@@ -12,7 +13,10 @@ import type { Machine } from './machine.js';
 const continuations = oncePer<Machine, [], Set<string>>(() => new Set());
 const failedCalls = oncePer<Machine, [], Set<Site>>(() => new Set());
 
-/** A path has gone on to other work at a site, and no longer has these errors. */
+/**
+ * Called when a path moves on at `site` and stops tracking the `abandoned` errors. If an equivalent path has done so before,
+ * this one skips known failures.
+ */
 export function joinContinuation(
   m: Machine,
   state: State,
@@ -26,7 +30,7 @@ export function joinContinuation(
   continuations(m).add(key);
 }
 
-/** Whether a path follows the failure of the call at a site. From then on, that failure is known. */
+/** Whether this path should explore the failure of the call at `site`. If so, the failure is recorded as known. */
 export function followsFailure(m: Machine, state: State, site: Site): boolean {
   if (state.errors.length > 0) return true;
   if (state.skipsKnownFailures && failedCalls(m).has(site)) return false;

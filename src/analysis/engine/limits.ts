@@ -1,4 +1,4 @@
-/* Notes that the engine gives up a path. */
+/* Records the paths that the engine abandons, and why. */
 import type { Site } from '../domain/sites.js';
 import type { Outcome, State } from '../domain/state.js';
 import type { IrFunction } from '../ir/instructions.js';
@@ -11,9 +11,9 @@ export const MAX_CALL_DEPTH = 64;
 
 /** @param fn - The function that the path would have executed. */
 export function noteLimit(m: Machine, kind: Limit['kind'], site: Site, state: State, fn: IrFunction): void {
-  // The wiring files report their limits in their own runs.
+  // A limit in a wiring file is reported when that file is linted itself.
   if (m.wiring) return;
-  // While steps are in reserve, no transaction has begun.
+  // The reserve is released at the first transaction, so a non-zero reserve means that none has begun.
   const isBusy = state.isBusy && m.reserve === 0;
   m.limits.push({
     kind,

@@ -7,11 +7,11 @@ import { caughtErrors, surface } from './error-flow.js';
 import type { Invocation, Machine } from './machine.js';
 import { LOGGER, uninterpreted, wrapsOperation } from './unknown-calls.js';
 
-/** The names that spell the callee, if the project's own code calls it. */
+/** The callee as it is written, such as `['logger', 'error']`. Undefined for a call inside a library model. */
 export const writtenPath = ({ code, site }: Invocation): readonly string[] | undefined =>
   isModelCode(site.at) ? undefined : code?.path;
 
-/** A function that the settings list under `surface` passes on the errors being handled. */
+/** If the `surface` setting lists the function, marks the caught errors as surfaced. */
 export function applySurfaceSetting(m: Machine, { state, site }: Invocation, path: readonly string[]): void {
   if (!m.models.isSurfacing(path)) return;
   surface(state, caughtErrors(state), site);

@@ -24,11 +24,12 @@ export interface Frame {
   /** The heap at the call. */
   readonly inherited: Heap;
   readonly depth: number;
-  /** How many of the activations on the stack in a row have nothing to do with transactions. */
+  /** The number of consecutive calls on the stack, up to this one, that are unrelated to transactions. */
   readonly plainDepth: number;
   /**
-   * `imported`: it is part of a call into another file that has started outside of any transaction, and has not come back to the linted file.
-   * `detached`: imported code has also dropped its promise.
+   * `imported`: the frame belongs to a call from the linted file into another file, made outside any transaction. `detached`: in
+   * addition, imported code has started it without awaiting it. `linted`: any other frame, including a callback into the linted
+   * file.
    */
   readonly origin: 'linted' | 'imported' | 'detached';
   /** Whether a caller is inside a `try` block, or a loop. */
@@ -56,12 +57,12 @@ export interface Invocation extends Position {
   readonly state: State;
   readonly receiver: Value;
   readonly args: readonly Value[];
-  /** Stands for the arguments after `args`, if their number is unknown. */
+  /** Represents the arguments after `args`, if their number is unknown. */
   readonly rest?: Value | undefined;
   /** The instruction, unless the engine or a model makes the call. */
   readonly code?: Call | undefined;
   readonly isNew?: boolean;
-  /** A container makes the call, to pass a service its dependencies. */
+  /** Whether a dependency injection container makes the call. */
   readonly isInjection?: boolean;
   /** The name of the built-in method that is called. */
   readonly method?: string;
@@ -99,9 +100,9 @@ export interface Entry {
   readonly shapes?: readonly (Shape | undefined)[];
   /** Those of its arguments that a wiring file is known to pass. */
   readonly args?: readonly (Value | undefined)[] | undefined;
-  /** One of these is an open transaction. */
+  /** Whether one of those arguments is an open transaction. */
   readonly isInTransaction?: boolean;
-  /** Where a function of another file is registered. */
+  /** Where the linted file registers the function, which may be defined in another file. */
   readonly at?: Location;
   /** The middleware that runs before it. An unknown value stands for code that cannot be seen. */
   readonly middleware?: readonly Value[];
@@ -132,11 +133,11 @@ export interface Limit {
 /** Why a path is not followed to an exit. */
 export type PathEnd =
   | 'recursion'
-  /** It reads a property of `null` or `undefined`, or calls one, and is taken to be infeasible. */
+  /** The path reads a property of `null` or `undefined`, or calls one, so it is assumed to be infeasible. */
   | 'nullish'
   /** It reads a name that only the preceding `try` block declares. */
   | 'out-of-scope'
-  /** The client refuses the call, or understands it otherwise than it is meant. */
+  /** The client rejects the call, or would not do what the call intends. */
   | 'refused'
 
   /** A library's model does not say what happens next. */
@@ -146,13 +147,13 @@ export type PathEnd =
 export interface EngineEvents {
   /** The producer of an error is about to be dropped or replaced. */
   replacing(state: State, site: Site): void;
-  /** A test of an error is computed, or decides a branch. */
+  /** Called when a test on an error is evaluated (`isBranch` is false), and when one decides a branch (true). */
   tested(state: State, test: Term, site: Site, isBranch: boolean): void;
   branched(state: State, test: Value, code: Branch, site: Site): void;
   /** The loop at a site takes an element of `source`, or finds that there is none left. */
   iterated(state: State, source: Value, site: Site, isDone: boolean): void;
   awaited(state: State, value: Value, position: Position): void;
-  /** Unknown code is called. `isWrapper` if it is taken to run its callback. */
+  /** Unknown code is called. `isWrapper` is true if it is assumed to run its callback. */
   calledUnknown(callee: Value, call: Invocation, isWrapper: boolean): void;
   /** Unknown code has received these values. */
   escaped(state: State, values: ReadonlySet<Value>, site: Site): void;
@@ -163,7 +164,10 @@ export interface EngineEvents {
   /** A value was added to a collection or assigned to a field. */
   retained(state: State, value: Value, target: Value, site: Site): void;
   ended(state: State, site: Site, reason: PathEnd): void;
-  /** Something has happened to the errors in `taint`. */
+  /**
+   * The errors in `taint` were thrown, returned, stored or passed to other code. `unseen` is a call of unknown code that may
+   * react to them.
+   */
   step(
     state: State,
     taint: number,
@@ -175,9 +179,9 @@ export interface EngineEvents {
 /** What the engine asks of, and tells, the layer that knows the clients. */
 export interface Host {
   readonly events: EngineEvents;
-  /** Grows whenever a client is called or a path ends. */
+  /** A counter that increases whenever a client is called or a path ends. Summaries compare it before and after a call. */
   uses: number;
-  /** A module that the host knows. */
+  /** The value of an imported module if the host knows it, such as `kafkajs`. */
   importModule(specifier: string, file: string): Value | undefined;
   /** A type that such a module exports. */
   importType(specifier: string, path: readonly string[], file: string): Shape | undefined;
@@ -188,7 +192,7 @@ export interface Host {
 
   /** Calls a function of a client or of the transaction runner; undefined for any other function. */
   call(callee: Term | Closure, call: Invocation): Outcome[] | undefined;
-  /** The outcome of an unknown function that gets an open transaction, and fails in a send. None for any other call. */
+  /** If an unknown function receives an open transaction, the outcomes in which a send inside it fails. Empty for any other call. */
   failInSend(call: Invocation): Outcome[];
   /** The states in which a condition on an error is true and false. */
   split(state: State, condition: Term, site: Site): readonly [State | undefined, State | undefined];
@@ -197,7 +201,7 @@ export interface Host {
   resolved(site: Site, callee: Value, kind: 'function' | 'library' | 'logger' | 'unknown'): void;
   /** A value was removed from, or overwritten in, a shared location. */
   released(state: State, value: Value, site: Site): void;
-  /** Whether an error that a path has at its end may affect the next call. */
+  /** Whether an error that remains when an entry point ends can affect the next call of that entry point. */
   outlastsCall(state: State, error: ErrorRecord): boolean;
   exit(exit: Exit): void;
 }
@@ -208,15 +212,15 @@ export interface Models {
   find(name: string): Model | undefined;
   /** How a framework calls the functions that one of its functions or decorators registers; undefined for any other. */
   entryKindOf(name: string, file: string): EntryKind | undefined;
-  /** The same for a method that gets a path and a handler, on an application of unknown origin. */
+  /** The same for a call such as `app.post('/orders', handler)`, where the origin of `app` is unknown. */
   routeKindOf(method: string, file: string): EntryKind | undefined;
-  /** Whether a library's function is middleware that never makes a request wait for another. */
+  /** Whether a library's middleware is known never to make one request wait for another, as a lock or a queue would. */
   isPlainMiddleware(name: string): boolean;
-  /** Whether a place is in the model of a package that may run functions in turn. */
+  /** Whether a location is in the model of a package, which may run functions one at a time. */
   isLibraryModel(at: Location): boolean;
   /** The one instance that a container makes of a class, if it does. */
   singletonOf(m: Machine, constructor: Closure): Value | undefined;
-  /** Has the containers make the services that the linted file defines or names. */
+  /** Makes the dependency injection containers create the services that the linted file defines or mentions. */
   resolveServices(m: Machine): void;
   /** Whether an undeclared name is a built-in. */
   isGlobal(name: string): boolean;
@@ -235,7 +239,10 @@ export interface Machine {
   readonly events: EngineEvents;
   readonly models: Models;
   readonly shared: Map<Value, HeapObject>;
-  /** What paths without an error have done. The same on a path with an error is not a reaction to it. */
+  /**
+   * The keys of the calls, stores and returns seen on paths without an error. The same effect on a path with an error is not a
+   * reaction to that error.
+   */
   readonly routine: Set<string>;
   readonly summaries: Summaries;
   /** The handlers that have caught an error of the application's own. */
@@ -255,23 +262,29 @@ export interface Machine {
   readonly limits: Limit[];
   /** The entry point that is running. */
   entry: Entry | undefined;
-  /** The steps that it may still take. */
+  /** The steps that the running entry point may still take. */
   fuel: number;
   /** Further steps, which the entry point gets when it reaches a transaction. */
   reserve: number;
-  /** True while code runs only for the values that it leaves. */
+  /** True while code runs only to compute values. No operation fails and nothing is reported. */
   isMuted: boolean;
   /** Set while the wiring files run. */
   wiring: Wiring | undefined;
-  /** The members that a framework or a container gives to unknown values, by name. Each gives undefined for a value that does not have it. */
+  /**
+   * Properties that a framework or a container adds to unknown values, by name. Each function returns the property's value, or
+   * undefined if this owner lacks it.
+   */
   readonly attached: Map<string, (owner: Term, state: State, site: Site) => Value | undefined>;
-  /** The functions that the project's decorators have put in the place of methods, each with the place of its decorator. */
+  /** For each wrapper that one of the project's decorators has installed, the decorator's location and the original method. */
   readonly decorated: Map<Value, { readonly at: Location; readonly method: IrFunction }>;
-  /** While an entry point runs for the second time: the errors that its first call has left behind. Nothing fails then. */
+  /**
+   * Set while an entry point runs for the second time, to the errors that remained after its first call. No operation fails in
+   * that run.
+   */
   previous: readonly ErrorRecord[] | undefined;
-  /** Whether the contract of an imported file has the transaction of a begin. */
+  /** Whether the transaction that begins at this site has been checked in its own, imported file. */
   readonly hasContract: (begin: Site) => boolean;
-  /** The run records the handling map, which also has a row for the abort of such a transaction. */
+  /** Whether the run records the handling map. The map also needs the failed aborts of imported transactions. */
   readonly isMapping: boolean;
   call(callee: Value, call: Invocation): Outcome[];
   callMethod(key: Value, call: Invocation): Outcome[];
@@ -285,7 +298,7 @@ export interface Machine {
   isEager(value: Value): boolean;
   /** The value of a module's top-level variable. */
   variable(state: State, module: IrModule, name: string): Value | undefined;
-  /** Runs a function on unknown arguments without findings, and gives the states at its end. */
+  /** Runs a function on unknown arguments, without failures or findings, and returns its outcomes. */
   probe(callee: Value, receiver: Value | undefined, isNew?: boolean): Outcome[];
   /** Queues the functions in a value as entry points. */
   expose(state: State, value: Value, registration: Registration): void;

@@ -1,4 +1,7 @@
-/* Runs what a framework runs around a route: its middleware, for the marks that it sets before it calls `next`, and its error handlers. */
+/*
+ * Runs a route's middleware and error handlers. From the middleware, only the marks that the state has when it calls `next` are
+ * kept.
+ */
 import { onceByKey, oncePer } from '../../support/memoize.js';
 import { cell } from '../domain/heap.js';
 import { Site } from '../domain/sites.js';
@@ -12,7 +15,10 @@ import { outerCall, type Entry, type Invocation, type Machine } from './machine.
 import { awaitValue } from './promises.js';
 import { publish } from './shared-state.js';
 
-/** The function that a value stands for. Middleware is often made by a call of an imported factory, which was not followed when it ran. */
+/**
+ * Resolves a middleware value to its function. In `app.use(createAuth())` the imported factory was not executed at the call, so
+ * it is executed now.
+ */
 function resolved(m: Machine, state: State, value: Value): Value {
   if (value.kind !== 'term' || value.op !== 'call' || !value.args[0]) return m.force(state, value);
   const factory = resolved(m, state, value.args[0]);
@@ -34,14 +40,17 @@ const mayWaitForEnd = ({ names, blocks }: IrFunction): boolean =>
   ['on', 'once', 'addListener', 'finally'].some((name) => names.has(name)) ||
   blocks.some(({ terminator }) => terminator.op === 'resume');
 
-/** A router that is mounted before a route serves other routes. */
+/** Whether a value is an Express or Hono router. One that is mounted before a route serves other routes, so it is ignored. */
 const isRouter = (value: Value): boolean =>
   /^(?:express[\w-]*|hono):\w*\(\)/.test(libraryNameOf(value) ?? '');
 
 const isExpressErrorHandler = (value: Value): boolean =>
   value.kind === 'closure' && value.fn.parameters.length === 4;
 
-/** The state in which a middleware calls `next`; undefined if it is not seen to. */
+/**
+ * The state with the marks that a middleware sets before it calls `next`. Undefined if the analysis cannot follow it to that
+ * call, or if it may hold a lock.
+ */
 function stateAtNext(m: Machine, middleware: Value, site: Site): State | undefined {
   const { values } = m;
   const state = new State(m.shared);
@@ -84,7 +93,7 @@ interface ErrorHandler {
   readonly isAroundNext: boolean;
 }
 
-/** All are registered by the time that a route runs. */
+/** The error handlers of a route. They can be cached, because all are registered before any route runs. */
 const errorHandlersOf = oncePer((route: Route, m: Machine): ErrorHandler[] => {
   return layersAround(m, route).flatMap(({ application, value, isBefore, isErrorHandler }) => {
     const callee = resolverOf(m)(value);
@@ -99,7 +108,7 @@ const errorHandlersOf = oncePer((route: Route, m: Machine): ErrorHandler[] => {
   });
 });
 
-/** The states after an error handler. A path on which it ends the process has none. */
+/** The states after an error handler has run. Paths on which it exits the process are left out. */
 function statesAfter(
   m: Machine,
   { callee, isAroundNext }: ErrorHandler,
@@ -120,7 +129,7 @@ function statesAfter(
     .map((outcome) => outcome.state);
 }
 
-/** The outcomes after all error handlers of a route have got an error. They may replace the producer or end the process. */
+/** Runs all error handlers of a route on an error. They may replace the producer or exit the process. */
 function handled<T extends Outcome>(m: Machine, route: Route, outcome: T, error: Value, site: Site): T[] {
   return errorHandlersOf(route, m)
     .reduce(
@@ -130,7 +139,10 @@ function handled<T extends Outcome>(m: Machine, route: Route, outcome: T, error:
     .map((state) => ({ ...outcome, state }));
 }
 
-/** Passes each failure of a route that its framework catches to the error handlers. It stays a failure of the route. */
+/**
+ * Runs the error handlers for each outcome in which a route throws and its framework catches the error. The outcome remains a
+ * throw.
+ */
 export function afterErrorHandlers(
   m: Machine,
   { kind, route }: Entry,

@@ -39,7 +39,10 @@ export const spreadsOf = (object: HeapObject): Value[] =>
 
 const isModule = (value: Value | undefined): boolean => value?.kind === 'term' && value.op === 'module';
 
-/** The spread that a missing field is read from. In a barrel such as `{ ...require('./a'), ...require('./b') }`, the last that exports it. */
+/**
+ * Chooses the spread value from which to read a field that the literal does not list. In a barrel such as `{ ...require('./a'),
+ * ...require('./b') }`, it is the last module that exports the name.
+ */
 export function spreadWith(m: Machine, state: State, object: HeapObject, name: string): Value | undefined {
   const spreads = spreadsOf(object);
   const exportsName = (module: Value): boolean => {

@@ -26,7 +26,10 @@ import { closureIn, forkOver, onSharedStore } from './variables.js';
 
 const instances = oncePer<Machine, [], Map<Value, Value>>(() => new Map());
 
-/** A value whose declared type is a class of the project stands for an instance made from unknown arguments. */
+/**
+ * If a value's declared type is a class of the project, returns an instance of that class: its singleton, or one constructed
+ * with unknown arguments.
+ */
 function instantiate(m: Machine, state: State, value: Term): Value {
   const { shape } = value;
   if (shape?.is !== 'instance') return value;
@@ -73,7 +76,7 @@ function declaredShape(state: State, object: HeapObject, name: string): ReturnTy
   return undefined;
 }
 
-/** An unknown value that was assigned to a field is of the client's type that the field declares. */
+/** Gives an unknown value the client type that its field declares, as in `private producer: Producer`. */
 function withDeclaredClient(m: Machine, state: State, address: Value, name: string, value: Value): Value {
   const object = value.kind === 'term' ? state.get(address) : undefined;
   const shape = object && declaredShape(state, object, name);
@@ -109,7 +112,7 @@ function methodAround(m: Machine, state: State, address: Value, fn: IrFunction):
       )
         return value;
   }
-  // Not a method: a function that names the object by a variable.
+  // No method contains it, so it is a function that refers to the object through a variable.
   let scopes = address.kind === 'closure' ? address.scopes : [];
   if (address.kind === 'object' && address.site.caller && !address.site.caller.caller)
     scopes = [address.site.caller];
@@ -134,7 +137,7 @@ function loadFromList(
       });
 }
 
-/** A named field of a heap object, with what the object and its class say of it. */
+/** A field of a heap object, with its value and declared type. */
 interface Field extends ReturnType<typeof lookUp> {
   readonly address: Value;
   readonly object: HeapObject;
@@ -143,7 +146,10 @@ interface Field extends ReturnType<typeof lookUp> {
   readonly isShared: boolean;
 }
 
-/** An earlier call may have assigned the field of a shared object, so it starts with any value that its writers or its type allow. */
+/**
+ * Reads a field of a shared object. An earlier call may have assigned it, so the path forks for each value that its writers or
+ * its type allow.
+ */
 function loadShared(
   m: Machine,
   state: State,
@@ -194,7 +200,7 @@ export function hasProperty(m: Machine, state: State, key: Value, address: Value
   const name = nameOf(key);
   if (state.shared.has(address) && m.project.propertyWriters(name).length > 0) return undefined;
   const value = object.fields.get(name);
-  // `delete` stores undefined.
+  // `delete` is modelled as storing `undefined`, so that value does not show whether the key exists.
   return value === m.values.undefined || isBuiltInMember(address, object, name) ? undefined : !!value;
 }
 
@@ -266,7 +272,7 @@ export function load(
   return m.values.field(object, nameOf(key));
 }
 
-/** Continues with each value of a result that may have forked. */
+/** Normalises a result, which is one value or the outcomes of a forked path, to a list of outcomes. */
 export const outcomesOf = (state: State, result: Value | Outcome[]): Outcome[] =>
   Array.isArray(result) ? result : [returning(state, result)];
 
@@ -274,7 +280,10 @@ export function patch(state: State, address: Value, name: string, value: Value):
   state.set(address, withField(state.heap.get(address) ?? heapObject('patch'), name, value));
 }
 
-/** What a store replaces. Under a computed key that the path has not assigned, it may be anything that was read from the object. */
+/**
+ * The value that a store overwrites. For a computed key that this path has not assigned, returns the object itself, which
+ * represents any of its values.
+ */
 const overwritten = (state: State, address: Value, name: string): Value | undefined =>
   state.heap.get(address)?.fields.get(name) ??
   state.get(address)?.fields.get(name) ??
@@ -290,7 +299,7 @@ export function assignProperty(
   position: Position,
 ): Outcome[] | undefined {
   const receiver = resolveObject(m, state, target);
-  // The static accessors of a class are defined by stores.
+  // A class's static getters and setters are lowered to stores. Such a store defines the accessor, and must not call the setter.
   const isAccessor = value.kind === 'closure' && (value.fn.kind === 'getter' || value.fn.kind === 'setter');
   const setter = isAccessor ? undefined : lookUp(state, receiver, setterField(nameOf(key))).value;
   if (setter) return m.call(setter, { ...position, state, receiver, args: [value] });

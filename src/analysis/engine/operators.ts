@@ -35,7 +35,10 @@ export function isObject(value: Value): boolean {
   );
 }
 
-/** Whether a value is a constant or a property that a library lacks: it is undefined, and remembers its name. */
+/**
+ * Whether a value is a constant or a property that the library does not have, such as a misspelled error code. It behaves as
+ * `undefined`, but keeps its name for the report.
+ */
 export const isMissing = (value: Value): boolean =>
   value.kind === 'term' && (value.op === 'missing' || value.op === 'absent');
 
@@ -56,7 +59,7 @@ export function isNullishTest(m: Machine, value: Value, op = 'nullish'): Value {
     : m.values.term('nullish', [value]);
 }
 
-/** The value that a counter is known to have at least: it has only been increased from there. */
+/** The lower bound of a counter that has only been increased. */
 const minimumOf = (value: Value): number | undefined =>
   value.kind === 'term' && value.op === 'counter' ? numberOf(value.args[0]) : undefined;
 
@@ -64,7 +67,10 @@ const minimumOf = (value: Value): number | undefined =>
 export const isTruthy = (value: Value): boolean =>
   isObject(value) || (value.kind === 'term' && value.op === 'volatile') || (minimumOf(value) ?? 0) > 0;
 
-/** A size is compared with zero by its truthiness, so that the path condition relates all spellings of that test. */
+/**
+ * Whether a value is a length or a size. `n === 0`, `n > 0` and `n < 1` are reduced to the truthiness of `n`, so that the path
+ * condition treats them as one test.
+ */
 const isSize = (value: Value): boolean =>
   value.kind === 'term' && (value.op === 'size' || fieldNameOf(value) === 'length');
 
@@ -97,7 +103,10 @@ function isLess(m: Machine, a: Value, b: Value): Value {
   return m.values.term('<', [a, b], { flags: Flag.Numeric });
 }
 
-/** The class that a value is tested for. That of a library is the class in its model, and an import is resolved if it can decide the test. */
+/**
+ * Resolves the right side of `instanceof`. A library's class is taken from its model. An import is resolved only if the left
+ * side is a known object.
+ */
 function classOf(m: Machine, state: State, value: Value, constructor: Value): Value {
   const model = m.models.find(libraryNameOf(constructor) ?? '');
   if (typeof model === 'object') return m.variable(state, model.module, model.name) ?? constructor;
@@ -122,8 +131,8 @@ function isInstance(m: Machine, state: State, value: Value, constructor: Value):
 }
 
 /**
- * Whether an object is of a class that is not the project's. `prototype` is its first one that is not the project's either; a literal has
- * none. Undefined if the class is `Object` or `Array`, for example, or if either is unknown.
+ * Decides `instanceof` for a class from outside the project. `prototype` is the first one in the object's chain that is also
+ * from outside; a literal has none. Undefined if the result is uncertain, as for `Object`, `Array` or an unknown class.
  */
 function extendsClass(prototype: Value | undefined, constructor: Value): boolean | undefined {
   const [base, name] = [libraryNameOf(prototype), libraryNameOf(constructor)];
@@ -153,7 +162,7 @@ function concatenate(m: Machine, operator: '+' | 'template', args: readonly Valu
   return text !== undefined && text.length < 80 ? m.values.constant(text) : m.values.term(operator, args);
 }
 
-/** Masks are folded: unlike sums they cannot grow without end. */
+/** Bitwise operations on constants are folded. Unlike sums, they have finitely many results, so loops still converge. */
 function bitwise(m: Machine, operator: '&' | '|', a: Value, b: Value): Value {
   const [left, right] = [numberOf(a), numberOf(b)];
   if (left === undefined || right === undefined)
@@ -161,7 +170,10 @@ function bitwise(m: Machine, operator: '&' | '|', a: Value, b: Value): Value {
   return m.values.constant(operator === '&' ? left & right : left | right);
 }
 
-/** An imported constant is resolved only if it is compared with an error, or with what a classifier may have made of one. */
+/**
+ * Resolves an imported operand of a comparison, but only if the other operand is an error or may be the result of classifying
+ * one, as in `classify(error) === Kind.Fatal`.
+ */
 function forced(m: Machine, state: State, value: Value, other: Value): Value {
   if (other.taint !== 0) return m.force(state, value);
   const isClassified = state.errors.some(({ faults }) => faults.some(({ choices }) => choices.length > 0));
@@ -213,7 +225,8 @@ export function evaluate(
     case 'absent':
       return isNullishTest(m, a, operator);
     case 'missing':
-      // An optional chain on an unknown value is taken to go on: the other path does less, and shows nothing new.
+      // In `value?.a`, an unknown value is assumed not to be nullish. The other path would only skip code, and so find nothing
+      // new.
       return a.kind === 'term' && a.taint === 0 ? values.constant(false) : isNullishTest(m, a);
     case 'unmatched':
       return values.constant(a.kind !== 'term' || a.taint !== 0);
@@ -256,7 +269,7 @@ export function evaluate(
   }
 }
 
-/** The next value of a counter. A step that undoes the first one gives the initial value back. */
+/** The value of a counter after an update such as `n += 1`. `n++` followed by `n--` restores the initial constant. */
 export function step(m: Machine, state: State, from: Value, operator: string, by: Value, site: Site): Value {
   if (operator === '&' || operator === '|') return bitwise(m, operator, from, by);
   const { values } = m;

@@ -18,7 +18,10 @@ export function observe(state: State, promise: Value): OperationCall | undefined
   return pending?.call;
 }
 
-/** The promise of an outcome. It is pending if it depends on an operation. A returned promise is adopted. */
+/**
+ * Wraps an outcome in a promise, or adopts the promise that it returns. One that depends on an operation is listed as pending
+ * until it is awaited.
+ */
 export function toPromise(
   m: Machine,
   { state, value, isThrow }: Outcome,
@@ -53,7 +56,10 @@ export function runAsync(m: Machine, state: State, site: Site, run: () => Outcom
   });
 }
 
-/** Whether an exception of unknown code is worth following. Only one failure is followed on a path. */
+/**
+ * Whether to fork a path on which unknown code throws. That is done only in a `try`, in a transaction or in a loop after a
+ * commit, and only if the path has no error yet.
+ */
 export function mayThrow(m: Machine, state: State, { isInTry, isInLoop, frame, site }: Position): boolean {
   return (
     !m.previous &&
@@ -67,7 +73,7 @@ export function mayThrow(m: Machine, state: State, { isInTry, isInLoop, frame, s
 export const isCallResult = (value: Value | undefined): value is Term =>
   value?.kind === 'term' && (value.op === 'call' || (value.op === 'typed' && isCallResult(value.args[0])));
 
-/** What an unknown promise gives: a fresh value, or an error of the application's own. */
+/** Awaits an unknown promise. It gives a fresh value, or rejects with an application error. */
 function awaitUnknown(
   m: Machine,
   state: State,
@@ -88,7 +94,10 @@ function awaitUnknown(
   return [returning(state, value), ...failure];
 }
 
-/** Once the user's code has waited for an operation's promise, the chains on it that are fulfilled no longer count as pending. */
+/**
+ * Once the user's code has awaited an operation's promise, other promises for that operation, such as `promise.then(log)`, are
+ * no longer pending unless they are rejected.
+ */
 export function settleChains(m: Machine, state: State, promise: Value): void {
   const call = m.operationOf.get(promise);
   if (!call) return;
@@ -112,14 +121,14 @@ export function awaitValue(m: Machine, state: State, value: Value, position: Pos
   const object = value.kind === 'object' ? state.get(value) : undefined;
   if (object?.kind === 'deferred') {
     if (object.items[0]) return awaitValue(m, state, object.items[0], position);
-    // It may never settle, if the error was what should have settled it.
+    // The promise may never settle, if the handler of a caught error should have rejected it and did not.
     if (object.isOpen) doubt(state, caughtErrors(state), position.site, Reason.Unsettled);
     const outcomes = awaitUnknown(m, state, value, position, !object.isExact);
     const failures = outcomes.filter(({ isThrow }) => isThrow);
-    // A path that follows no further failure must still go on.
+    // If this path explores no further failure, keep the fulfilled outcome, so that the path does not end here.
     return object.fields.has(ONLY_REJECTS) && failures.length > 0 ? failures : outcomes;
   }
-  // A model's thenable has the promise that it stands for in this field.
+  // A thenable in a library model keeps its underlying promise in this field.
   const wrapped = object?.fields.get('$promise');
   if (wrapped) return awaitValue(m, state, wrapped, position);
   if (isCallResult(value)) return awaitUnknown(m, state, value, position);

@@ -1,6 +1,6 @@
 /*
- * Effects that others can see: an unknown call, an assignment to shared state, a returned value. One that only paths with an error have may
- * be the recovery, or may report the failure.
+ * Records effects that other code can observe: an unknown call, an assignment to shared state, a returned value. An effect that
+ * occurs only on paths with an error is a reaction: it may recover from the failure or report it.
  */
 import { oncePer } from '../../support/memoize.js';
 import { joinReactions, MAX_REACTIONS, type Fault, type Reaction } from '../domain/errors.js';
@@ -23,7 +23,10 @@ function literalsOf(value: Value, depth: number): string {
     : '';
 }
 
-/** Notes an effect. Effects look the same if they have the same callee, or else the same site, and the same constants in `parts`. */
+/**
+ * Records an effect. Two effects are the same if they have the same callee (or the same site, without a callee) and the same
+ * constants in `parts`.
+ */
 export function noteEffect(
   m: Machine,
   state: State,

@@ -1,13 +1,13 @@
-/* Tells recursion from a second use of a wrapper. */
+/* Distinguishes recursion from nested uses of one wrapper with different callbacks, as in `retry(() => retry(send))`. */
 import { capturedCells } from '../domain/reachability.js';
 import type { Heap } from '../domain/state.js';
 import { fieldNameOf, shapeOf, type Closure, type Value } from '../domain/values.js';
 import type { Frame, Invocation, Machine } from './machine.js';
 
-/** How far the callbacks inside of callbacks are compared. */
+/** How many levels of captured callbacks are compared. */
 const DEPTH = 2;
 
-/** Equal for values that run the same code: the functions among them, and those that these have captured. */
+/** A key that is equal for values that run the same code. It identifies a function and the functions that it has captured. */
 function codeIn(m: Machine, heap: Heap, value: Value, depth: number): string {
   if (value.kind === 'bound')
     return [value.target, ...value.args].map((part) => codeIn(m, heap, part, depth)).join('');
@@ -23,8 +23,8 @@ function codeIn(m: Machine, heap: Heap, value: Value, depth: number): string {
 }
 
 /**
- * Whether a function is already running twice with the same callbacks. Following recursion once shows what it repeats, and no arithmetic is
- * folded, so that the inner call takes every branch.
+ * Whether a function is already on the stack twice with the same callbacks. One recursive call is enough to show what is
+ * repeated: arithmetic is not folded, so the inner call takes every branch.
  */
 export function isRecursive(m: Machine, closure: Closure, { frame, state, args }: Invocation): boolean {
   const running: Frame[] = [];

@@ -23,7 +23,10 @@ const isOnRoute = (callee: Value): boolean =>
       isPath(owner.args[1]),
   );
 
-/** A call on an application of unknown origin is a route if it has a path. An HTTP client's call has one too, but its callback gets an error. */
+/**
+ * Recognises a route by its path, as in `app.post('/orders', handler)`, when the origin of `app` is unknown. An HTTP client's
+ * call has a path too, so a callback that tests its first parameter (an error) is excluded.
+ */
 function kindByShape(
   m: Machine,
   callee: Value,
@@ -41,7 +44,10 @@ export interface Registered {
   readonly registration: Registration;
 }
 
-/** The handler of a call: its last function, or the `handler` of its options. What else it gets after the path is middleware. */
+/**
+ * The handler that a call registers: the `handler` of its options, or else its last function. The other arguments after the path
+ * are middleware.
+ */
 export function registeredBy(m: Machine, callee: Value, call: Invocation): Registered | undefined {
   const { state, site, args } = call;
   const last = args.at(-1);

@@ -9,13 +9,16 @@ import { caughtErrors, errorsIn, errorsWhere, mark, setHandler, updateFaults } f
 import type { Frame, Machine } from './machine.js';
 import { noteEffect } from './reactions.js';
 
-/** A number that stands for a class of errors. Comparing it is no test of an attempt counter. */
+/** Flags a number as an error class, so that comparing it is not mistaken for a test of an attempt counter. */
 export const asErrorClass = (m: Machine, value: Value): Value =>
   value.kind === 'constant' && typeof value.value === 'number'
     ? m.values.constant(value.value, Flag.ErrorClass)
     : value;
 
-/** The result of a function. One that has tested an error of its caller's and returns a constant has classified that error. */
+/**
+ * Detects a classifier: a function that tests its caller's error and returns a constant, as in `return error.retriable ? RETRY :
+ * FAIL`. Records that choice on the error, and returns the result.
+ */
 export function classified(m: Machine, state: State, result: Value, site: Site): Value {
   if (state.errors.length === 0 || result.kind !== 'constant' || isNullish(result) || isModelCode(site.at))
     return result;
@@ -35,19 +38,24 @@ const handledBy = (state: State, test: (handler: Site) => boolean): number =>
 const isFinally = ({ closure }: Frame, { at }: Site): boolean =>
   instructionsOf([closure.fn], 'catch').some((one) => one.isFinally && one.at === at);
 
-/** A handler that returns a status tells its caller of the failure. One that returns the error leaves it to the caller. */
+/**
+ * Records what a `return` does with the caught errors. Returning a status such as `false` from a handler reports the failure to
+ * the caller. Returning the error itself makes the caller its handler.
+ */
 export function noteResult(m: Machine, state: State, frame: Frame, result: Value, site: Site): void {
   const value = result.kind === 'promise' ? result.value : result;
   if (value === m.values.undefined || (result.kind === 'promise' && result.isRejected)) return;
   const held = errorsIn(m, state, [value]) & caughtErrors(state);
   if (held !== 0 && frame.parent) {
-    // The caller decides what becomes of an error that is returned to it: the abort before has had its effect.
+    // The error is returned in an object, as in `return { ok: false, error }`. The caller now decides what to do, so the earlier
+    // abort is no longer linked to the error.
     if (value.kind === 'object' && !isModelCode(site.at) && !state.get(value)?.prototype)
       state.updateErrors((error) => (error.bit & held ? { ...error, abort: undefined } : error));
     setHandler(state, held & handledBy(state, (handler) => handler.chain.includes(frame.site)), frame.site);
   }
   if (isModelCode(site.at) || (value.kind !== 'constant' && value.kind !== 'object')) return;
-  // A return that discards a thrown error does not report the failure. Nor does one that paths without an error also take.
+  // A `return` in a `finally` block discards the error, so it does not report the failure. Nor does a `return` that paths
+  // without an error also reach.
   if (handledBy(state, (handler) => isWithin(site, handler) && isFinally(frame, handler)) !== 0) return;
   const key = `return ${site.id}`;
   if (state.isRoutine) m.routine.add(key);

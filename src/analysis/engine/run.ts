@@ -10,7 +10,10 @@ import type { Host, Machine } from './machine.js';
 import { Summaries } from './summaries.js';
 import { Wiring } from './wiring.js';
 
-/** A function that is run for a field's value may make an object whose field needs the same again. */
+/**
+ * Limits nested probes. A function that is run to learn a field's value may create an object whose own field needs another
+ * probe.
+ */
 const MAX_NESTED_PROBES = 4;
 
 export interface Setup extends Pick<
@@ -18,9 +21,9 @@ export interface Setup extends Pick<
   'project' | 'models' | 'coverage' | 'hasContract' | 'isMapping'
 > {
   readonly budget: Budget;
-  /** The files that hand the linted one its dependencies, outermost first. */
+  /** The files that pass dependencies to the linted file, outermost first. */
   readonly wiringFiles: readonly string[];
-  /** Only those files run, to learn what they hand to whom. */
+  /** Whether to run only those files, to learn which files receive dependencies from them. */
   readonly isSearch: boolean;
   readonly createHost: (machine: Machine) => Host;
 }

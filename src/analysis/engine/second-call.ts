@@ -23,7 +23,7 @@ function sharedKey(state: State): string {
   return [...sharedContents(state).sort(), ...closed].join(' ');
 }
 
-/** Whether a call has ended a transaction that other code has begun, and whose handle the next call may get again. */
+/** Whether a call has ended a transaction that began elsewhere. The next call may get the same, ended transaction object. */
 const isSharedHandleEnded = ({ phase, begin, handle, producer }: Session): boolean =>
   (phase === 'committed' || phase === 'aborted') &&
   !begin &&
@@ -54,7 +54,7 @@ export function callAgain(m: Machine, entry: Entry, first: Site, outcomes: reado
       (session) => session.isClosed || (errors.length === 0 && isSharedHandleEnded(session)),
     );
     m.previous = errors;
-    // With the same arguments, it finds the producer of the same partition or tenant.
+    // Reuse the first call's arguments, so that a look-up such as `producers.get(partition)` finds the same producer.
     invoke(m, entry, site, { state, argumentsAt: first });
     m.previous = undefined;
   }

@@ -33,7 +33,7 @@ const resolvedTypes = oncePer<Machine, [], Map<TypeExpression, Shape | undefined
 export function resolveType(m: Machine, module: IrModule, type: TypeExpression): Shape | undefined {
   const known = resolvedTypes(m);
   if (known.has(type)) return known.get(type);
-  // A type that refers to itself finds nothing meanwhile.
+  // Store undefined first, so that a recursive type does not resolve for ever.
   known.set(type, undefined);
   const shape = resolve(m, module, type);
   known.set(type, shape);
@@ -84,7 +84,10 @@ export const awaitedShape = (shape: Shape | undefined): Shape | undefined =>
 export const itemShape = (m: Machine, shape: Shape | undefined): Shape | undefined =>
   shape?.is === 'list' ? shape.item() : shape?.is === 'client' ? m.host.itemShape(shape) : undefined;
 
-/** Of the parts of a union or an intersection, a client's type counts, and of a producer and its transaction the latter. Other combinations are unknown. */
+/**
+ * The shape of a union or an intersection. A client's type wins, and `Producer | Transaction` counts as the transaction; other
+ * mixes of client types are unknown. Without a client's type, object types are merged, or else the first part is used.
+ */
 function combine(parts: readonly Shape[]): Shape | undefined {
   const clients = parts.filter((part) => part.is === 'client');
   const client = clients.find(({ isInTransaction }) => isInTransaction) ?? clients[0];

@@ -1,6 +1,7 @@
 /*
- * State that outlives an entry point. Module top levels and constructors leave it in the shared heap. A location that other functions
- * assign starts unknown if it holds a primitive; if it starts empty, those functions are run to learn what it can hold.
+ * State that outlives an entry point. Module top levels and constructors put it in the shared heap. If other functions assign a
+ * location, a primitive in it is treated as unknown. If it starts as `null` or `undefined`, those functions are run to learn
+ * what it can hold.
  */
 import { oncePer } from '../../support/memoize.js';
 import { cell, isEmptyCollection, opened, type HeapObject } from '../domain/heap.js';
@@ -13,7 +14,10 @@ import type { Entry, Machine } from './machine.js';
 /** The entry point that has published each object. */
 const publishers = oncePer<Machine, [], Map<Value, Entry | undefined>>(() => new Map());
 
-/** The content of a location that two paths leave. A conditional producer is a producer. Undefined if both paths leave one of their own. */
+/**
+ * Joins the values that two paths leave in a shared location. A tracked value wins, so `enabled ? producer : undefined` gives
+ * the producer. Undefined if the paths leave different tracked values.
+ */
 function either(
   m: Machine,
   state: State,
@@ -30,7 +34,10 @@ function either(
   return m.values.term('either', [address, m.values.constant(name)]);
 }
 
-/** An object as two paths of one entry point leave it. It stays as the first has left it if they have made different producers. */
+/**
+ * Joins the versions of an object that two paths of one entry point leave. If they hold different tracked values, such as two
+ * producers, the first version is kept.
+ */
 function joinPublished(m: Machine, state: State, address: Value, a: HeapObject, b: HeapObject): HeapObject {
   const { undefined: absent } = m.values;
   if (a.kind === 'cell') {
@@ -47,7 +54,10 @@ function joinPublished(m: Machine, state: State, address: Value, a: HeapObject, 
   return { ...a, fields };
 }
 
-/** Moves the objects that a path has allocated into the shared heap. Other code may add to an empty collection. */
+/**
+ * Copies the objects that `roots` reach into the shared heap. An empty collection gets unknown contents, because other code may
+ * add to it.
+ */
 export function publish(m: Machine, state: State, roots: Iterable<Value>): void {
   for (const address of reachable(m.values, state, roots, 'local')) {
     const object = state.heap.get(address);
@@ -71,7 +81,7 @@ export interface SharedLocation {
   readonly initial: Value | undefined;
   readonly writers: readonly Writer[];
   readonly shape: Shape | undefined;
-  /** Makes a function of the location's scope callable. */
+  /** Returns a closure for one of the writers, so that it can be run. */
   readonly closureOf: (fn: IrFunction) => Value | undefined;
 }
 
@@ -118,7 +128,7 @@ const candidates = oncePer<Machine, [], Map<Value, readonly Value[]>>(() => new 
 export function initialValues(m: Machine, location: SharedLocation): readonly Value[] {
   const { address, field, initial = m.values.undefined, writers, shape } = location;
   if (writers.length === 0 && location.initial && !(isNullish(initial) && shape)) return [initial];
-  // A function that others replace is a default for a hook.
+  // A function that other code reassigns, as in `let onError = () => {}`, is only a default, so its value is unknown.
   const isHook = initial.kind === 'closure' && !m.project.isRelevant(initial.fn);
   const isReplaceable =
     initial.kind === 'constant' ||
@@ -130,7 +140,7 @@ export function initialValues(m: Machine, location: SharedLocation): readonly Va
   const known = candidates(m);
   let values = known.get(unknown);
   if (!values) {
-    // While the writers run, they find the location as it is at first.
+    // The writers may read this location themselves. While they run, it has its initial value.
     known.set(unknown, [initial]);
     const assigned = assignedValues(m, location);
     known.set(

@@ -41,7 +41,10 @@ export function hasWrites(m: Machine, closure: Closure): boolean {
   return variables.includes(true) || fields.length > 0;
 }
 
-/** The functions that a closure has captured, and the methods and setters that it names of the objects that it has captured or is given. */
+/**
+ * The functions that a closure may call: those that it has captured or is given, and the methods and setters that it mentions on
+ * such objects.
+ */
 function calleesOf(m: Machine, state: State, closure: Closure, given: readonly Value[]): Closure[] {
   const captured = capturedCells(m.values, closure).flatMap((address) => state.get(address)?.items ?? []);
   const setters = writesIn(m, closure).fields.map(setterField);
@@ -53,7 +56,7 @@ function calleesOf(m: Machine, state: State, closure: Closure, given: readonly V
   return found.filter((value) => value.kind === 'closure');
 }
 
-/** Whether a value is data that can be given up: a constant, or an object that holds nothing else. */
+/** Whether a value can safely be made unknown: a constant, or an object that holds no tracked value. */
 const isData = (m: Machine, state: State, value: Value | undefined): boolean =>
   value?.kind === 'constant' ||
   (value?.kind === 'object' &&
@@ -63,7 +66,7 @@ const isData = (m: Machine, state: State, value: Value | undefined): boolean =>
 const unknownAt = (m: Machine, address: Value, name = ''): Value =>
   m.values.term('shared', [address], { name, flags: Flag.Shared });
 
-/** Makes the fields of an object unknown that hold data and pass a test. */
+/** Makes an object's fields unknown if their names pass `test` and they hold only untracked data. */
 export function forgetFields(
   m: Machine,
   state: State,
@@ -76,7 +79,10 @@ export function forgetFields(
   }
 }
 
-/** Lets an object have fields that it lacks so far. A literal is only opened, so that it still counts as the same data. */
+/**
+ * Records that an object may have gained these fields. A literal is only marked as open, because adding a field would make it
+ * count as a different record.
+ */
 function allowFields(m: Machine, state: State, address: Value, names: Iterable<string>): void {
   for (const name of names) {
     const object = address.kind === 'object' ? state.heap.get(address) : undefined;
@@ -106,7 +112,7 @@ export function forgetWrites(m: Machine, state: State, callee: Value, given: rea
         state.set(address, { ...cell, items: [unknownAt(m, address)] });
       else if (value?.kind === 'object') {
         roots.push(value);
-        // There are many ways to fill an empty collection.
+        // A captured empty collection may be filled in ways that `writesOf` does not detect, so its contents become unknown.
         const object = state.heap.get(value);
         if (object && !object.isOpen && isEmptyCollection(object)) state.set(value, opened(object));
       }

@@ -1,4 +1,4 @@
-/* Computes, when a check or a model needs it, the value of an import or of a call that the path has passed over. */
+/* Computes the value of an unresolved import or of a skipped call on demand, when a check or a model needs it. */
 import { Site } from '../domain/sites.js';
 import type { Outcome, State } from '../domain/state.js';
 import { Flag, libraryNameOf, nameIn, type Term, type Value } from '../domain/values.js';
@@ -8,7 +8,10 @@ import type { Machine } from './machine.js';
 /** Helpers that call helpers are followed this far. */
 const MAX_DEPTH = 4;
 
-/** The function in a term for a call. That of a function inside of another has been replaced by a digest, and is not found. */
+/**
+ * Executes the call that a term represents, and returns its normal outcomes. There are none for a nested function, because the
+ * term holds only a digest of it.
+ */
 function resultsOfCall(m: Machine, state: State, call: Term): Outcome[] {
   const [first, ...args] = call.args;
   // A call with constant arguments is wrapped in a second term.
@@ -26,7 +29,10 @@ function resultsOfCall(m: Machine, state: State, call: Term): Outcome[] {
 export const skippedResults = (m: Machine, state: State, value: Value): Outcome[] =>
   value.kind === 'term' && nameIn(value, 'call') !== undefined ? resultsOfCall(m, state, value) : [];
 
-/** Whether a value is made from the time, a random value or the process id, in this file or by an imported constant or helper. */
+/**
+ * Whether a value differs each time the process starts, because it is derived from the time, a random value or the process id.
+ * Imported constants and helpers are followed.
+ */
 export function changesAtStart(m: Machine, state: State, given: Value, depth = MAX_DEPTH): boolean {
   const value = m.force(state, given);
   if (value.flags & Flag.Volatile || /^process[.:]p?pid$/.test(libraryNameOf(value) ?? '')) return true;

@@ -20,7 +20,7 @@ import type { Outcome, State } from '../domain/state.js';
 import { union, type Closure, type Value } from '../domain/values.js';
 import type { Invocation, Machine } from './machine.js';
 
-/** The statuses that a call can give an error which it does not receive. */
+/** The statuses that a call can set on an error even if it does not receive that error. */
 const INCIDENTAL = Status.Bounded | Status.Counted;
 
 interface Summary {
@@ -48,8 +48,8 @@ const isDerivedFrom = (inputs: ReadonlySet<Value>, value: Value): boolean =>
   (value.kind === 'term' && value.args.some((arg) => arg.kind !== 'constant' && isDerivedFrom(inputs, arg)));
 
 /**
- * Equal for the calls at one site that have the same arguments, reach the same tracked values and constants, and know the same of them.
- * Undefined for a call that reaches an error.
+ * The key of a summary. It is equal for calls at one site with the same arguments, the same reachable tracked values and
+ * constants, and the same facts about them. Undefined if the call can reach an error.
  */
 function inputsOf(
   m: Machine,
@@ -63,7 +63,8 @@ function inputsOf(
   const parts = state.facts.flatMap(({ term, holds }) =>
     isDerivedFrom(found, term) ? `${term.id}=${holds}` : [],
   );
-  // Callbacks, because V8 takes long to optimise nested loops over iterators, and does so again for each new kind of value.
+  // `forEach` is used for speed: V8 is slow to optimise nested loops over iterators, and does so again for each new kind of
+  // value.
   found.forEach((value) => {
     const isPending = state.pending.some(({ promise }) => promise === value);
     if (isPending || (value.kind !== 'promise' && isTrackedIn(state, value))) parts.push(String(value.id));
@@ -87,7 +88,7 @@ function inputsOf(
   ].join(' ');
 }
 
-/** Whether a call has left an error as it was, but for what merely running code does to it. */
+/** Whether a call has left an error unchanged, apart from the incidental statuses and new reactions. */
 function isUntouched(before: ErrorRecord, after: ErrorRecord | undefined): boolean {
   const isKept = ({ site, handler, doubt, mask }: Fault): boolean =>
     before.faults.some(
@@ -120,7 +121,7 @@ function isClosed(before: State, exits: readonly Outcome[], usesClient: boolean)
   );
 }
 
-/** An object with the changes that lead from `before` to `after`. */
+/** Applies the changes between `before` and `after` to `object`. */
 function changed(
   object: HeapObject | undefined,
   before: HeapObject | undefined,
@@ -134,7 +135,7 @@ function changed(
   };
 }
 
-/** Gives an error what the call has done to the errors with which it was recorded. */
+/** Applies to an error the changes that the recorded call made to the errors of its own state. */
 function afterCall(error: ErrorRecord, before: State, after: State): ErrorRecord {
   const added = <T>(read: (error: ErrorRecord) => readonly T[]): T[] => {
     const known = before.errors.flatMap(read);
@@ -157,7 +158,7 @@ function applyExit({ state: current, site }: Invocation, before: State, exit: Ou
   for (const [address, object] of after.heap)
     if (object !== before.heap.get(address))
       state.set(address, changed(state.heap.get(address), before.heap.get(address), object));
-  // What was known of the results of an earlier call at this site does not hold for this one.
+  // Drop the facts about the results of an earlier call at this site. They do not hold for this call.
   state.facts = [
     ...state.facts.filter(({ term }) => !term.roots.some((root) => root.site && isWithin(root.site, site))),
     ...after.facts.filter((fact) => !before.facts.includes(fact)),
@@ -183,7 +184,10 @@ function applyExit({ state: current, site }: Invocation, before: State, exit: Ou
   return { ...exit, state };
 }
 
-/** The exits of a call: those of its summary, or else those that `run` gives. */
+/**
+ * The exits of a call. Uses a matching summary if there is one. Otherwise calls `run`, and records a summary if the call was
+ * costly and closed.
+ */
 export function summarised(m: Machine, closure: Closure, call: Invocation, run: () => Outcome[]): Outcome[] {
   const { state, site } = call;
   const { summaries } = m;

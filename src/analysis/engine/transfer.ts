@@ -43,7 +43,10 @@ function invocationOf(m: Machine, state: State, code: Call, position: Position):
   return { site, frame, isInTry, isInLoop, state, receiver, args, rest, code, isNew: code.form === 'new' };
 }
 
-/** `super()` of a class that is not the project's: an error keeps its arguments, and a client becomes the object's prototype. */
+/**
+ * Executes `super()`. If the base class is from outside the project, copies the fields of its result to `this`: an error keeps
+ * its message and cause, and a subclass of a client gets the client's methods.
+ */
 function callBase(m: Machine, base: Value, call: Invocation): Outcome[] {
   const constructor = m.force(call.state, base);
   if (constructor.kind === 'closure') return m.call(constructor, call);

@@ -32,10 +32,10 @@ import { resultShape } from './shapes.js';
 import { publish } from './shared-state.js';
 import { forgetWrites } from './skipped-effects.js';
 
-/** The shape of what a logger gives. */
+/** The shape of a logger's result and of a tracer's span. Calls on such a value count as logging. */
 export const LOGGER: Shape = { is: 'library', name: 'console()' };
 
-/** Marks everything that the values hold as escaped, and gives the errors among it. */
+/** Marks everything that the values hold as having escaped to unknown code. Returns the bit set of the errors among it. */
 export function escape(m: Machine, state: State, values: readonly Value[], site: Site): number {
   const found = reachable(m.values, state, values, 'data');
   for (const value of found) {
@@ -60,7 +60,7 @@ export function escape(m: Machine, state: State, values: readonly Value[], site:
   return taint;
 }
 
-/** The result of a function that only computes: equal arguments give equal results. */
+/** A symbolic result for a call that is treated as a pure function: equal arguments give equal results. */
 export function uninterpreted(
   m: Machine,
   callee: Value,
@@ -72,10 +72,13 @@ export function uninterpreted(
   return m.values.term(op, parts, options);
 }
 
-/** The results of the calls that paths without an error have not followed. */
+/** The symbolic results of the calls that were skipped on paths without an error. */
 const skippedCalls = oncePer<Machine, [], Set<Value>>(() => new Set());
 
-/** Whether a path with an error repeats a computation that was not followed before. Following it now would give the same data another identity. */
+/**
+ * Whether a path with an error repeats a call that was skipped before. It must be skipped again: otherwise `encode(order)` would
+ * give different values in two attempts, and hide a resend.
+ */
 export const wasSkipped = (m: Machine, callee: Value, call: Invocation): boolean =>
   call.state.errors.length > 0 &&
   call.code?.isDiscarded === false &&
@@ -87,7 +90,10 @@ export const wasSkipped = (m: Machine, callee: Value, call: Invocation): boolean
 const routineKey = ({ site, args }: Invocation): string =>
   `call ${site.id} ${args.map(({ kind, id }) => (kind === 'constant' ? id : '')).join()}`;
 
-/** Whether a call may be a reaction to an error: the paths without one have not passed over the same call. */
+/**
+ * Whether a call may be a reaction to an error: the path has an error, and either the call receives it or no path without an
+ * error has skipped the same call.
+ */
 export const mayReact = (m: Machine, call: Invocation): boolean =>
   call.state.errors.length > 0 &&
   (!m.routine.has(routineKey(call)) || errorsIn(m, call.state, call.args, 'local') !== 0);
@@ -109,7 +115,7 @@ export function getsTracked(m: Machine, { state, args }: Pick<Invocation, 'state
   return false;
 }
 
-/** Whether a call is given a function that may perform an operation, or the promise of one. */
+/** Whether a call receives a function that may perform an operation, or the pending promise of an operation. */
 export const wrapsOperation = (m: Machine, { state, args }: Invocation): boolean =>
   args.some((arg) => isRelevant(m, arg) || state.pending.some(({ promise }) => promise === arg));
 
@@ -124,8 +130,10 @@ function callbackInvocation(m: Machine, callback: Value, call: Invocation, shape
 }
 
 /**
- * Whether unknown code is taken to run its one callback once and pass the outcome on, as a tracer's span does. A caller that keeps the result
- * may expect a failure there, and a callback with parameters outside of a transaction may be a listener.
+ * Whether an unknown function is assumed to run its only callback once and pass on its outcome, as in `return withSpan(() =>
+ * send())`. Unless it is a tracer, the caller must pass the result on, since a stored result may hold the failure as a value.
+ * Outside a transaction the call must also be awaited and the callback must have no parameters, since it could otherwise be a
+ * listener.
  */
 export function isTransparent(
   m: Machine,
@@ -140,7 +148,7 @@ export function isTransparent(
   return isOutcome && (state.isBusy || (code.isAwaited && takesNothing));
 }
 
-/** Calls such a function. A tracer passes its span, which only records. */
+/** Calls a function that `isTransparent` accepts, by running its callback. A tracer passes a span, which is treated as a logger. */
 export function callThrough(m: Machine, callee: Value, call: Invocation, isTracer: boolean): Outcome[] {
   const { state, args, site } = call;
   const callback = args.find(isFunction) ?? m.values.undefined;
@@ -152,7 +160,7 @@ export function callThrough(m: Machine, callee: Value, call: Invocation, isTrace
   return m.call(callback, callbackInvocation(m, callback, call, isTracer ? LOGGER : undefined));
 }
 
-/** Runs the functions that unknown code receives, if they can affect what is under way. The others become entry points. */
+/** Runs the callbacks of an unknown call now if they can affect the current transaction or error. The others become entry points. */
 function runCallbacks(m: Machine, call: Invocation, registered: Registered | undefined): Outcome[] {
   const { state, site } = call;
   let outcomes = [returning(state, m.values.undefined)];
@@ -174,10 +182,10 @@ function runCallbacks(m: Machine, call: Invocation, registered: Registered | und
       const results = m
         .call(arg, { ...inner, state: before.state })
         .flatMap((after) => (after.isThrow ? [after] : awaitValue(m, after.state, after.value, inner)));
-      // What the unknown code makes of a failure inside of the function is not known.
+      // It is unknown how the callee handles a failure inside the callback.
       for (const after of results) {
         doubt(after.state, ~known, site, Reason.UnknownHandler);
-        // It may also keep the function for later, or never call it.
+        // The callee may also call the callback later or never, so a commit or abort inside it is not certain.
         for (const session of after.state.sessions)
           if (session.end && isWithin(session.end, inner.site))
             after.state.putSession({ ...session, isEscaped: true });
@@ -189,15 +197,15 @@ function runCallbacks(m: Machine, call: Invocation, registered: Registered | und
 }
 
 /**
- * Calls unknown code. `isOpaque` code of the project may do anything, and so may be the recovery from an error. A function of an installed
- * package affects only what it is given.
+ * Calls unknown code. If `isOpaque` is set, it may be the project's own code and do anything, including recover from an error.
+ * Otherwise, as for an installed package, it affects only its arguments.
  */
 export function callUnknown(m: Machine, callee: Value, call: Invocation, isOpaque: boolean): Outcome[] {
   const { site, args, receiver, code } = call;
   const shape = resultShape(m, shapeOf(callee));
   const runsOperations = call.state.isBusy && wrapsOperation(m, call);
   const computed = uninterpreted(m, callee, call, call.isNew ? 'new' : 'call', { shape });
-  // The call that gave a failed producer may give a new one.
+  // Repeating the call that returned a failed producer, such as `getProducer(id)`, may return a new one.
   const mayRecreate = call.state.errors.some(({ producer }) => ownersOf(producer).includes(computed));
   const isFresh = !call.isNew && (mayRecreate || args.every(({ kind }) => kind === 'constant'));
   if (callee.kind === 'closure') forgetWrites(m, call.state, callee, [receiver, ...args]);
@@ -209,10 +217,10 @@ export function callUnknown(m: Machine, callee: Value, call: Invocation, isOpaqu
   return runCallbacks(m, call, registeredBy(m, callee, call)).flatMap(({ state, value, isThrow }) => {
     const given = [...args, ...(call.rest ? [call.rest] : []), ...(isOpaque ? [receiver] : []), value];
     const taint = escape(m, state, given, site);
-    // An error-first callback receives a failure as its first argument.
+    // A call such as `callback(null, result)` signals success, so its arguments are ignored when effects are compared.
     if (isOpaque && !code?.isOperand)
       noteEffect(m, state, 'call', site, args[0] && isNullish(args[0]) ? [] : args, callee);
-    // It may pass on a failure of what it was given, or keep it.
+    // If a callback has thrown or an argument is a rejected promise, the callee may propagate that failure or swallow it.
     const failure = isThrow
       ? value
       : [...reachable(m.values, state, given, 'local')].find(
@@ -222,7 +230,7 @@ export function callUnknown(m: Machine, callee: Value, call: Invocation, isOpaqu
       doubt(state, ~caughtErrors(state), site, Reason.UnknownHandler);
       return [returning(state, failure.kind === 'promise' ? failure : m.values.settled(site, true, failure))];
     }
-    // The failures of the function that it has run stand for its own.
+    // The callee wraps an operation whose failures are already followed, so no separate path is forked on which it throws.
     if (runsOperations) return [returning(state, m.values.term('result', [], { site, taint }))];
     const result =
       isFresh || taint !== 0 || call.isNew

@@ -14,7 +14,7 @@ import { initialValues, publish } from './shared-state.js';
 export const cellOf = (m: Machine, scope: Site, variable: Variable): Value =>
   m.values.ref(scope.child(variable, scope.at));
 
-/** The closure of the function around `fn` that is declared directly in the innermost of `scopes`. */
+/** A closure for the function that is declared directly in the innermost of `scopes` and that is, or contains, `inner`. */
 export function closureIn(m: Machine, scopes: readonly Site[], inner: IrFunction): Value | undefined {
   let fn: IrFunction | undefined = inner;
   while (fn && fn.depth > scopes.length) fn = fn.parent;
@@ -22,14 +22,20 @@ export function closureIn(m: Machine, scopes: readonly Site[], inner: IrFunction
   return fn && scope && m.values.closure(fn, scopes, scope.child(fn, fn.at));
 }
 
-/** Whether a value decides which code a closure runs. One that an iteration has made does not count, so that their number is finite. */
+/**
+ * Whether a captured value decides which code a closure runs: a function, a client's method or a string. Closures made by an
+ * unrolled iteration are excluded, so that the number of closures stays finite.
+ */
 function selectsCode(value: Value): boolean {
   if (value.kind === 'bound') return value.target.kind !== 'bound' && selectsCode(value.target);
   if (value.kind === 'closure') return !value.scopes.some((scope) => scope instanceof Iteration);
   return textOf(value) !== undefined || shapeOf(value)?.is === 'member';
 }
 
-/** Makes a closure. In a loop over a known list, it keeps the names and functions that it has captured when the next iteration rebinds them. */
+/**
+ * Creates a closure. In an unrolled loop such as `for (const name of ['a', 'b']) on(name, () => handlers[name]())`, each closure
+ * gets its own copy of the strings and functions that it captures, so the next iteration does not overwrite them.
+ */
 export function newClosure(
   m: Machine,
   state: State,
@@ -123,7 +129,8 @@ export function onSharedStore(
   const taint = errorsIn(m, state, [value]);
   surface(state, taint, site);
   m.events.step(state, taint, 'stores', site);
-  // A client's value is tracked separately, and a timestamp does not report a failure.
+  // Storing a client's value or a timestamp is not a reaction to an error. The former is tracked separately, and the latter does
+  // not report the failure.
   if (!(value.flags & Flag.Volatile) && shapeOf(value)?.is !== 'client')
     noteEffect(m, state, 'store', site, [value]);
 }
@@ -143,6 +150,6 @@ export function writeVariable(
   if (isForeign && (variable.depth === 0 || state.shared.has(address)))
     onSharedStore(m, state, state.get(address)?.items[0], value, site);
   state.set(address, cell(value));
-  // A handler that was registered earlier also runs after this assignment.
+  // Update the shared heap too, because a handler that was registered earlier can run after this assignment.
   if (!isForeign && variable.writeCount > 1 && state.shared.has(address)) publish(m, state, [address]);
 }

@@ -1,6 +1,7 @@
 /*
- * Runs the files that wire a service, without failures or findings, to learn what they hand to others. A function of the linted file
- * that gets a producer or a publisher there becomes an entry point with that argument, so that its mistakes are found in its own file.
+ * Follows dependency injection. Runs the files that construct a service (the wiring files), without failures or findings, to
+ * learn which values they pass to other files. A function of the linted file that receives a producer or a publisher becomes an
+ * entry point with that argument, so that its mistakes are reported in its own file.
  */
 import { isActive } from '../domain/sessions.js';
 import type { State } from '../domain/state.js';
@@ -14,7 +15,7 @@ import { closureIn } from './variables.js';
 
 /** The steps that one wiring file may take. */
 const MAX_STEPS = 15_000;
-/** With how many different dependencies one function is entered. */
+/** The most sets of dependencies with which one function becomes an entry point. */
 const MAX_ENTRIES = 2;
 
 export class Wiring {
@@ -54,7 +55,7 @@ export class Wiring {
     this.#callbacks.add(value);
   }
 
-  /** A call passes `args`, of which only those that reach a transaction are given, to another file. */
+  /** Records a call that passes dependencies to another file. In `args`, the arguments that reach no transaction are undefined. */
   note(
     callee: Closure,
     { state, site, receiver: self }: Invocation,
@@ -105,7 +106,7 @@ export class Wiring {
     }
   }
 
-  /** Gives the steps that it has taken. */
+  /** Runs all wiring files, and returns the number of steps taken. */
   run(): number {
     const { m } = this;
     let steps = 0;
