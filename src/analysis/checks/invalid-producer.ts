@@ -6,7 +6,7 @@ import { profileOf, profiles } from '../../clients/index.js';
 import type { Site } from '../domain/sites.js';
 import type { Value } from '../domain/values.js';
 import type { Machine } from '../engine/machine.js';
-import { changesAtStart } from '../engine/skipped-results.js';
+import { differsPerProcess } from '../engine/skipped-results.js';
 import type { Location } from '../ir/instructions.js';
 import type { Creation } from '../kafka/events.js';
 import { firstSetting, settingIn, type Setting } from '../kafka/settings-reader.js';
@@ -73,7 +73,7 @@ function verdictOf(m: Machine, creation: Creation): Verdict {
   if (isAbsent)
     return { hasId: false, problems: [{ detail: randomByDefault ? 'random-by-default' : 'no-id', at }] };
   const problems = ids.flatMap((id): Problem[] =>
-    typeof id === 'object' && changesAtStart(m, state, id.value)
+    typeof id === 'object' && differsPerProcess(m, state, id.value)
       ? [{ detail: 'random-id', at: id.written ?? at }]
       : [],
   );

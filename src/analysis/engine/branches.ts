@@ -11,7 +11,7 @@ import { Flag, hasFlag, PROGRESS, rootsOf, type Value } from '../domain/values.j
 import type { Branch } from '../ir/instructions.js';
 import { isModelCode } from '../project/project.js';
 import { assume, type Split } from './conditions.js';
-import { caughtErrors, doubt, errorsWhere, hasFailedAlone, markBounded } from './error-flow.js';
+import { caughtErrors, doubt, errorsWhere, hasIsolatedFailure, markBounded } from './error-flow.js';
 import type { Machine, Position } from './machine.js';
 
 const isNumeric = (test: Value): boolean =>
@@ -31,9 +31,9 @@ const mayCountAttempts = ({ errors }: State, test: Value, { site, isInLoop }: Po
  * Whether a `<` test has a bound that was a constant until paths were joined, as in `i < (flag ? 1 : n)`. On this path the loop
  * may run only once.
  */
-function hasForgottenBound(test: Value | undefined): boolean {
+function hasJoinedBound(test: Value | undefined): boolean {
   if (test?.kind !== 'term') return false;
-  if (test.op === '!') return hasForgottenBound(test.args[0]);
+  if (test.op === '!') return hasJoinedBound(test.args[0]);
   return (
     test.op === '<' &&
     test.args.some((arg) => isJoined(arg) && hasFlag(arg, Flag.Local) && !hasFlag(arg, Flag.Counter))
@@ -44,7 +44,7 @@ function hasForgottenBound(test: Value | undefined): boolean {
 function atLoopTest(code: Branch, test: Value, [yes, no]: readonly [State, State], site: Site): Split {
   const staying = code.no === code.loopExit ? yes : code.yes === code.loopExit ? no : undefined;
   if (!staying) return [yes, no];
-  if (hasForgottenBound(test)) {
+  if (hasJoinedBound(test)) {
     doubt(staying, caughtErrors(staying), site, Reason.Progress);
     for (const session of staying.sessions)
       if (session.phase === 'committed')
@@ -54,7 +54,7 @@ function atLoopTest(code: Branch, test: Value, [yes, no]: readonly [State, State
   // it is assumed to deal with the last attempt, so the loop does not end by its own test.
   const isLastAttemptHandled =
     hasFlag(test, Flag.Counter) && staying.errors.some((error) => has(error, Status.Counted));
-  if (!staying.isEnteringLoop && hasFailedAlone(staying, site))
+  if (!staying.isEnteringLoop && hasIsolatedFailure(staying, site))
     return staying === yes ? [undefined, no] : [yes, undefined];
   if (!staying.isEnteringLoop && !isLastAttemptHandled) return [yes, no];
   return staying === yes ? [yes, undefined] : [undefined, no];

@@ -26,7 +26,7 @@ import { hasWrites } from './skipped-effects.js';
 import {
   callThrough,
   callUnknown,
-  getsTracked,
+  receivesTrackedValue,
   isRelevant,
   isTransparent,
   mayReact,
@@ -90,7 +90,7 @@ function makesTransactionValue(
 
 const isWorthResolving = (m: Machine, callee: Term, call: Invocation): boolean =>
   (mayReact(m, call) && !wasSkipped(m, callee, call)) ||
-  getsTracked(m, call) ||
+  receivesTrackedValue(m, call) ||
   passesDependency(m, call) ||
   (makesTransactionValue(m, callee, call) && !wasSkipped(m, callee, call));
 
@@ -191,7 +191,8 @@ const LOOK_UP = /^(?:has|get|includes|indexOf|test|some|every|find)$/;
 
 export function callMethod(m: Machine, key: Value, original: Invocation): Outcome[] {
   const name = nameOf(key);
-  const isErrorLookUp = original.state.errors.length > 0 && LOOK_UP.test(name) && getsTracked(m, original);
+  const isErrorLookUp =
+    original.state.errors.length > 0 && LOOK_UP.test(name) && receivesTrackedValue(m, original);
   const written = isErrorLookUp ? m.force(original.state, original.receiver) : original.receiver;
   const receiver = resolveObject(m, original.state, written);
   if (isNullish(receiver)) return endPath(m, original, 'nullish');

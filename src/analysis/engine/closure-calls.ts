@@ -6,7 +6,7 @@ import { returning, type Outcome, type State } from '../domain/state.js';
 import type { Closure } from '../domain/values.js';
 import { isModelCode } from '../project/project.js';
 import { allocate, UNROLLING } from './collections.js';
-import { handOver } from './dependencies.js';
+import { notePassedDependencies } from './dependencies.js';
 import { caughtErrors, errorsIn, setHandler } from './error-flow.js';
 import { execute } from './execute.js';
 import { isDetachedAgain } from './imported-calls.js';
@@ -19,7 +19,7 @@ import { isRecursive } from './recursion.js';
 import { summarised } from './summaries.js';
 import {
   callUnknown,
-  getsTracked,
+  receivesTrackedValue,
   isRelevant,
   mayReact,
   wasSkipped,
@@ -30,7 +30,7 @@ import {
  * A function that is unrelated to transactions is executed only if it has at most `size` instructions and is nested at most
  * `depth` such calls deep. While an error is handled, only `depthInHandler` applies.
  */
-const PLAIN = { size: 120, depth: 2, depthInHandler: 4 };
+const UNRELATED_LIMITS = { size: 120, depth: 2, depthInHandler: 4 };
 
 /** Whether a function of the project is a logger. One from another file is a logger whether or not its module has been loaded. */
 function isProjectLogger(m: Machine, { fn }: Closure, call: Invocation, path: readonly string[]): boolean {
@@ -43,11 +43,16 @@ function isProjectLogger(m: Machine, { fn }: Closure, call: Invocation, path: re
 }
 
 /** Whether a function that has nothing to do with transactions is executed. In a handler it may classify or report the error. */
-function isWorthEntering({ fn }: Closure, state: State, plainDepth: number, isReaction: boolean): boolean {
-  if (isReaction) return plainDepth <= PLAIN.depthInHandler;
+function isWorthEntering(
+  { fn }: Closure,
+  state: State,
+  unrelatedDepth: number,
+  isReaction: boolean,
+): boolean {
+  if (isReaction) return unrelatedDepth <= UNRELATED_LIMITS.depthInHandler;
   return (
-    plainDepth <= PLAIN.depth &&
-    fn.instructionCount <= PLAIN.size &&
+    unrelatedDepth <= UNRELATED_LIMITS.depth &&
+    fn.instructionCount <= UNRELATED_LIMITS.size &&
     (!fn.isAsync || state.sessions.some(isActive))
   );
 }
@@ -62,10 +67,10 @@ function markAsHandler(m: Machine, { fn }: Closure, { state, site, args }: Invoc
  * The number of consecutive calls on the stack that are unrelated to transactions, including this one. Zero if this one is
  * relevant.
  */
-function plainDepthOf(m: Machine, { fn }: Closure, call: Invocation): number {
+function unrelatedDepthOf(m: Machine, { fn }: Closure, call: Invocation): number {
   const { frame } = call;
   const isNeeded = fn.kind === 'constructor' || m.project.isRelevant(fn) || m.wiring?.has(fn) === true;
-  return !frame || isNeeded || getsTracked(m, call) ? 0 : frame.plainDepth + 1;
+  return !frame || isNeeded || receivesTrackedValue(m, call) ? 0 : frame.unrelatedDepth + 1;
 }
 
 /**
@@ -83,7 +88,12 @@ function cutRecursion(m: Machine, closure: Closure, call: Invocation): Outcome[]
  * Decides whether to skip a call of the project's own code. Returns the outcomes of the skipped call, or undefined if it must be
  * executed.
  */
-function passOver(m: Machine, closure: Closure, call: Invocation, plainDepth: number): Outcome[] | undefined {
+function outcomesIfSkipped(
+  m: Machine,
+  closure: Closure,
+  call: Invocation,
+  unrelatedDepth: number,
+): Outcome[] | undefined {
   const { fn } = closure;
   const { state, site, frame } = call;
   const isFailing = state.errors.length > 0;
@@ -93,18 +103,18 @@ function passOver(m: Machine, closure: Closure, call: Invocation, plainDepth: nu
     if (isProjectLogger(m, closure, call, path)) return callLogger(m, closure, call);
   }
   m.host.resolved(site, closure, 'function');
-  if (plainDepth > 0 && wasSkipped(m, closure, call)) return callUnknown(m, closure, call, false);
+  if (unrelatedDepth > 0 && wasSkipped(m, closure, call)) return callUnknown(m, closure, call, false);
   if (fn.isGenerator && frame) {
     m.expose(state, m.values.bound(closure, call.receiver, call.args), { kind: 'exported' });
     return callUnknown(m, closure, call, false);
   }
-  if (plainDepth > 0 && !isWorthEntering(closure, state, plainDepth, mayReact(m, call)))
+  if (unrelatedDepth > 0 && !isWorthEntering(closure, state, unrelatedDepth, mayReact(m, call)))
     return callUnknown(m, closure, call, mayReact(m, call));
   if (isDetachedAgain(m, closure, call)) return callUnknown(m, closure, call, false);
   return isRecursive(m, closure, call) ? cutRecursion(m, closure, call) : undefined;
 }
 
-function enter(m: Machine, closure: Closure, call: Invocation, plainDepth: number): Outcome[] {
+function enter(m: Machine, closure: Closure, call: Invocation, unrelatedDepth: number): Outcome[] {
   const { fn } = closure;
   const { state, site, frame } = call;
   if ((frame?.depth ?? 0) >= MAX_CALL_DEPTH) {
@@ -115,7 +125,7 @@ function enter(m: Machine, closure: Closure, call: Invocation, plainDepth: numbe
   m.wiring?.entered(fn);
   m.coverage.called(fn, m.isMuted);
   if (!isModelCode(fn.at) && isModelCode(site.at)) markAsHandler(m, closure, call);
-  const run = (): Outcome[] => summarised(m, closure, call, () => execute(m, closure, call, plainDepth));
+  const run = (): Outcome[] => summarised(m, closure, call, () => execute(m, closure, call, unrelatedDepth));
   if (fn.isAsync) return runAsync(m, state, site, run);
   const outcomes = run();
   for (const { state: after, value } of outcomes)
@@ -147,12 +157,12 @@ function perClass(closure: Closure, call: Invocation): Invocation {
 
 export function callClosure(m: Machine, closure: Closure, written: Invocation): Outcome[] {
   const call = perClass(closure, throughDecorator(m, closure, written));
-  if (isModelCode(closure.fn.at)) return enter(m, closure, call, call.frame?.plainDepth ?? 0);
-  const plainDepth = handOver(m, closure, call) ? 0 : plainDepthOf(m, closure, call);
+  if (isModelCode(closure.fn.at)) return enter(m, closure, call, call.frame?.unrelatedDepth ?? 0);
+  const unrelatedDepth = notePassedDependencies(m, closure, call) ? 0 : unrelatedDepthOf(m, closure, call);
   return (
     m.host.call(closure, call) ??
-    passOver(m, closure, call, plainDepth) ??
-    enter(m, closure, call, plainDepth)
+    outcomesIfSkipped(m, closure, call, unrelatedDepth) ??
+    enter(m, closure, call, unrelatedDepth)
   );
 }
 

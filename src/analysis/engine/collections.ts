@@ -7,12 +7,12 @@ import { MAX_FACTS, newMark, type State } from '../domain/state.js';
 import { Flag, rootsOf, shapeOf, union, type Ref, type Term, type Value } from '../domain/values.js';
 import type { Location } from '../ir/instructions.js';
 import { isModelCode } from '../project/project.js';
-import { age, hasFailedAlone, markBounded, rejuvenate } from './error-flow.js';
+import { age, hasIsolatedFailure, markBounded, undoAging } from './error-flow.js';
 import type { Machine } from './machine.js';
 import { itemShape } from './shapes.js';
 
 /** A list keeps at most this many items that the analysis does not track. Further ones are represented by one unknown element. */
-const MAX_PLAIN_ITEMS = 24;
+const MAX_UNTRACKED_ITEMS = 24;
 
 const MAX_UNROLLED = 48;
 
@@ -78,7 +78,7 @@ export function elementsOf(m: Machine, state: State, source: Value): Elements {
 export function append(list: HeapObject, value: Value): HeapObject {
   if (list.items.includes(value) && !(list.isExact && value.kind === 'constant' && list.items.length < 4))
     return { ...list, isExact: false, isNonEmpty: true };
-  if (list.items.length >= MAX_PLAIN_ITEMS && value.kind !== 'promise' && value.taint === 0)
+  if (list.items.length >= MAX_UNTRACKED_ITEMS && value.kind !== 'promise' && value.taint === 0)
     return { ...list, isExact: false, isOpen: true, isNonEmpty: true };
   return { ...list, items: [...list.items, value], isNonEmpty: true };
 }
@@ -161,10 +161,11 @@ export function advance(m: Machine, state: State, iterator: Value, site: Site): 
   if (isExact && items.length > 1)
     state.marks = index < items.length ? state.marks | UNROLLING : state.marks & ~UNROLLING;
   if (index < items.length) return at(state, index);
-  if (isExact || items.length === 0 || hasFailedAlone(state, site, isModelCode(site.at))) return [{ state }];
+  if (isExact || items.length === 0 || hasIsolatedFailure(state, site, isModelCode(site.at)))
+    return [{ state }];
   const again = state.fork();
   const aging = roots.map((root) => m.values.term('advanced', [root], { site }));
   for (const [index, root] of roots.entries()) age(again, root, aging[index]);
-  rejuvenate(state, aging);
+  undoAging(state, aging);
   return [{ state }, ...at(again, 0)];
 }

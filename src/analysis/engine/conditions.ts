@@ -9,7 +9,7 @@ import { isMissing, isTruthy } from './operators.js';
 export type Split = readonly [State | undefined, State | undefined];
 
 /** The truth value of a term according to the path condition, or undefined if that does not decide it. */
-function recall({ facts }: State, term: Term): boolean | undefined {
+function knownTruthOf({ facts }: State, term: Term): boolean | undefined {
   const [subject, expected] = term.args;
   for (const { term: known, holds } of facts) {
     if (known === term) return holds;
@@ -40,7 +40,7 @@ export function assume(m: Machine, state: State, condition: Value, site: Site): 
     const [yes, no] = assume(m, state, operand, site);
     return [no, yes];
   }
-  const known = recall(state, condition);
+  const known = knownTruthOf(state, condition);
   if (known !== undefined) return known ? [state, undefined] : [undefined, state];
   const [yes, no] = state.errors.some(({ bit }) => bit & condition.taint)
     ? m.host.split(state, condition, site)

@@ -18,7 +18,8 @@ const CLIENT_SHAPES: ReadonlySet<string | undefined> = new Set(['client', 'membe
  * Whether a value may be called under its own name, as in `publish()`. An object or a client is used through the names of its
  * methods instead.
  */
-const isCalled = (value: Value): boolean => value.kind !== 'object' && shapeOf(value)?.is !== 'client';
+const mayBeCalledDirectly = (value: Value): boolean =>
+  value.kind !== 'object' && shapeOf(value)?.is !== 'client';
 
 /**
  * The values that a value holds, each with its field name if it has one. A closure holds the variables that it captures from
@@ -69,7 +70,7 @@ export function transactingMembersOf(m: Machine, state: State, root: Value): str
   if (found.length === 0) return undefined;
   for (const value of reachableFrom(found, (part) => holders.get(part)?.map(({ holder }) => holder) ?? []))
     for (const { name } of holders.get(value) ?? [])
-      if (name !== undefined && name !== 'constructor' && isCalled(value)) names.add(name);
+      if (name !== undefined && name !== 'constructor' && mayBeCalledDirectly(value)) names.add(name);
   return [...names];
 }
 
@@ -77,24 +78,24 @@ export function transactingMembersOf(m: Machine, state: State, root: Value): str
  * Whether an argument is an anonymous function from the caller's own file, as in `retry(() => publish(record))`. It is not an
  * injected dependency: it is analysed as part of the caller.
  */
-const isWork = (value: Value, { site, isNew }: Invocation): boolean =>
+const isInlineCallback = (value: Value, { site, isNew }: Invocation): boolean =>
   value.kind === 'closure' && value.fn.at.file === site.at.file && value.fn.name === undefined && !isNew;
 
 /** Whether a call passes something that reaches a transaction. */
 export const passesDependency = (m: Machine, call: Invocation): boolean =>
-  call.args.some((arg) => !isWork(arg, call) && transactingMembersOf(m, call.state, arg));
+  call.args.some((arg) => !isInlineCallback(arg, call) && transactingMembersOf(m, call.state, arg));
 
 /**
  * If a call passes a producer or a publisher to another file, tells the project, so that the functions which use it become
  * relevant. Returns true if the wiring files are running, since the callee must then be executed.
  */
-export function handOver(m: Machine, callee: Closure, call: Invocation): boolean {
+export function notePassedDependencies(m: Machine, callee: Closure, call: Invocation): boolean {
   const { fn } = callee;
   const isAcrossFiles = call.frame && fn.at.file !== call.site.at.file && !isModelCode(call.site.at);
   if (!isAcrossFiles && !call.isInjection) return false;
   const dependencies = call.args.map((arg, index) => {
-    const members = isWork(arg, call) ? undefined : transactingMembersOf(m, call.state, arg);
-    const parameter = isCalled(arg) ? fn.parameterNames[index] : undefined;
+    const members = isInlineCallback(arg, call) ? undefined : transactingMembersOf(m, call.state, arg);
+    const parameter = mayBeCalledDirectly(arg) ? fn.parameterNames[index] : undefined;
     if (members) m.project.receive(fn.at.file, [...members, ...(parameter === undefined ? [] : [parameter])]);
     return members && arg;
   });

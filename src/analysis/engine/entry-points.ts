@@ -102,7 +102,7 @@ export class EntryPoints {
       ({ specifier, name = '' }) => models.entryKindOf(`${specifier}:${name}`, at.file) ?? [],
     );
     const isWrapped = decorators.some(
-      ({ specifier, name = '' }) => !models.isPlainMiddleware(`${specifier}:${name}`),
+      ({ specifier, name = '' }) => !models.isNonBlockingMiddleware(`${specifier}:${name}`),
     );
     return kind && { ...entry, kind, middleware: isWrapped ? [values.term('unknown')] : [] };
   }

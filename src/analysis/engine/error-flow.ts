@@ -129,7 +129,7 @@ export function onCatch(m: Machine, state: State, value: Value, handler: Site, i
 
 /**
  * Records that a root, such as a loop's element, takes a new value, and forgets what the state knew about the old one. A loop
- * passes a separate `mark`, so that `rejuvenate` can remove it when the loop ends.
+ * passes a separate `mark`, so that `undoAging` can remove it when the loop ends.
  */
 export function age(state: State, root: Term, mark: Term = root): void {
   const isDerived = (value: Value): boolean => value.kind === 'term' && value.roots.includes(root);
@@ -150,7 +150,7 @@ export function age(state: State, root: Term, mark: Term = root): void {
 }
 
 /** Undoes `age` when a loop ends. After the loop, its element represents any of the elements again. */
-export function rejuvenate(state: State, roots: readonly Term[]): void {
+export function undoAging(state: State, roots: readonly Term[]): void {
   state.updateErrors((error) =>
     error.aged.some((root) => roots.includes(root))
       ? { ...error, aged: error.aged.filter((root) => !roots.includes(root)) }
@@ -172,7 +172,7 @@ function isFromIteration({ loop, table, faults }: ErrorRecord, site: Site): bool
  * if the error has not been caught (its promise is not awaited yet), or if the callback of an array method has already replaced
  * the producer.
  */
-export const hasFailedAlone = ({ errors }: State, site: Site, isOverCallbacks = false): boolean =>
+export const hasIsolatedFailure = ({ errors }: State, site: Site, isOverCallbacks = false): boolean =>
   errors.some(
     (error) =>
       (!has(error, Status.Caught) || (has(error, Status.Recovered) && isOverCallbacks)) &&

@@ -27,7 +27,7 @@ import { onBackEdge, onThrow } from './error-flow.js';
 import { applyContract, isUnderContract, originOf } from './imported-calls.js';
 import { MAX_STATES, noteLimit } from './limits.js';
 import type { Frame, Invocation, Machine, Position } from './machine.js';
-import { classified, noteResult } from './results.js';
+import { noteClassification, noteResult } from './results.js';
 import { transfer, valueOf } from './transfer.js';
 
 /** In a function with more instructions, paths without an open transaction or an error are joined at once. */
@@ -188,7 +188,7 @@ class Execution {
     const { m, frame } = this;
     if (!isModelCode(site.at)) state.lastReturn = site.at === frame.closure.fn.at ? undefined : site;
     noteResult(m, state, frame, value, site);
-    state.registers[EXCEPTION] = classified(m, state, value, site);
+    state.registers[EXCEPTION] = noteClassification(m, state, value, site);
     this.#returns.push(state);
   }
 
@@ -247,7 +247,7 @@ class Execution {
   }
 }
 
-export function execute(m: Machine, closure: Closure, call: Invocation, plainDepth: number): Outcome[] {
+export function execute(m: Machine, closure: Closure, call: Invocation, unrelatedDepth: number): Outcome[] {
   const { fn } = closure;
   const { state, site, args, rest, frame: parent, isInTry, isInLoop } = call;
   const frame: Frame = {
@@ -258,7 +258,7 @@ export function execute(m: Machine, closure: Closure, call: Invocation, plainDep
     args,
     inherited: state.snapshot(),
     depth: (parent?.depth ?? 0) + 1,
-    plainDepth,
+    unrelatedDepth,
     origin: originOf(m, closure, call),
     isInTry,
     isInLoop,

@@ -25,7 +25,7 @@ export interface Frame {
   readonly inherited: Heap;
   readonly depth: number;
   /** The number of consecutive calls on the stack, up to this one, that are unrelated to transactions. */
-  readonly plainDepth: number;
+  readonly unrelatedDepth: number;
   /**
    * `imported`: the frame belongs to a call from the linted file into another file, made outside any transaction. `detached`: in
    * addition, imported code has started it without awaiting it. `linted`: any other frame, including a callback into the linted
@@ -215,7 +215,7 @@ export interface Models {
   /** The same for a call such as `app.post('/orders', handler)`, where the origin of `app` is unknown. */
   routeKindOf(method: string, file: string): EntryKind | undefined;
   /** Whether a library's middleware is known never to make one request wait for another, as a lock or a queue would. */
-  isPlainMiddleware(name: string): boolean;
+  isNonBlockingMiddleware(name: string): boolean;
   /** Whether a location is in the model of a package, which may run functions one at a time. */
   isLibraryModel(at: Location): boolean;
   /** The one instance that a container makes of a class, if it does. */

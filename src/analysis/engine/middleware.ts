@@ -19,9 +19,9 @@ import { publish } from './shared-state.js';
  * Resolves a middleware value to its function. In `app.use(createAuth())` the imported factory was not executed at the call, so
  * it is executed now.
  */
-function resolved(m: Machine, state: State, value: Value): Value {
+function resolveMiddleware(m: Machine, state: State, value: Value): Value {
   if (value.kind !== 'term' || value.op !== 'call' || !value.args[0]) return m.force(state, value);
-  const factory = resolved(m, state, value.args[0]);
+  const factory = resolveMiddleware(m, state, value.args[0]);
   // A call with constant arguments is wrapped in a second term.
   if (value.site) return factory;
   const made =
@@ -32,7 +32,7 @@ function resolved(m: Machine, state: State, value: Value): Value {
 
 /** The middleware of an application is resolved once for all of its routes. */
 const resolverOf = oncePer((m: Machine) =>
-  onceByKey((value: Value) => resolved(m, new State(m.shared), value)),
+  onceByKey((value: Value) => resolveMiddleware(m, new State(m.shared), value)),
 );
 
 /** Whether a middleware may detect the end of the request, as it must to release a lock: it listens to an event, or has a `finally` block. */
@@ -54,7 +54,7 @@ const isExpressErrorHandler = (value: Value): boolean =>
 function stateAtNext(m: Machine, middleware: Value, site: Site): State | undefined {
   const { values } = m;
   const state = new State(m.shared);
-  if (m.models.isPlainMiddleware(libraryNameOf(middleware) ?? '')) return state;
+  if (m.models.isNonBlockingMiddleware(libraryNameOf(middleware) ?? '')) return state;
   const callee = resolverOf(m)(middleware);
   if (isRouter(callee) || isExpressErrorHandler(callee)) return state;
   if (callee.kind !== 'closure' || mayWaitForEnd(callee.fn)) return undefined;
@@ -130,7 +130,13 @@ function statesAfter(
 }
 
 /** Runs all error handlers of a route on an error. They may replace the producer or exit the process. */
-function handled<T extends Outcome>(m: Machine, route: Route, outcome: T, error: Value, site: Site): T[] {
+function runErrorHandlers<T extends Outcome>(
+  m: Machine,
+  route: Route,
+  outcome: T,
+  error: Value,
+  site: Site,
+): T[] {
   return errorHandlersOf(route, m)
     .reduce(
       (states, handler) => states.flatMap((state) => statesAfter(m, handler, state, error, site)),
@@ -150,7 +156,7 @@ export function afterErrorHandlers(
   outcomes: Result[],
 ): Result[] {
   return route && kind === 'request'
-    ? outcomes.flatMap((one) => (one.isThrow ? handled(m, route, one, one.value, site) : [one]))
+    ? outcomes.flatMap((one) => (one.isThrow ? runErrorHandlers(m, route, one, one.value, site) : [one]))
     : outcomes;
 }
 
@@ -165,7 +171,7 @@ export function afterNext(
   if (!route || !error || handler?.kind !== 'closure' || m.isMuted || !isArgument(callee)) return outcomes;
   return nameIn(callee, 'parameter') === (handler.fn.parameterNames[2] ?? '2')
     ? outcomes.flatMap((one) =>
-        one.isThrow || one.state.errors.length === 0 ? [one] : handled(m, route, one, error, site),
+        one.isThrow || one.state.errors.length === 0 ? [one] : runErrorHandlers(m, route, one, error, site),
       )
     : outcomes;
 }

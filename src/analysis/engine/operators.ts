@@ -174,7 +174,7 @@ function bitwise(m: Machine, operator: '&' | '|', a: Value, b: Value): Value {
  * Resolves an imported operand of a comparison, but only if the other operand is an error or may be the result of classifying
  * one, as in `classify(error) === Kind.Fatal`.
  */
-function forced(m: Machine, state: State, value: Value, other: Value): Value {
+function resolveOperand(m: Machine, state: State, value: Value, other: Value): Value {
   if (other.taint !== 0) return m.force(state, value);
   const isClassified = state.errors.some(({ faults }) => faults.some(({ choices }) => choices.length > 0));
   if (!isClassified || !isImportedConstant(value)) return value;
@@ -198,7 +198,7 @@ function looselyEquals(m: Machine, left: Value, right: Value): Value {
 }
 
 function compare(m: Machine, state: State, operator: string, left: Value, right: Value, site: Site): Value {
-  const [a, b] = [forced(m, state, left, right), forced(m, state, right, left)];
+  const [a, b] = [resolveOperand(m, state, left, right), resolveOperand(m, state, right, left)];
   const test =
     operator === 'instanceof'
       ? isInstance(m, state, a, classOf(m, state, a, b))

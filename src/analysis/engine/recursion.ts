@@ -8,9 +8,9 @@ import type { Frame, Invocation, Machine } from './machine.js';
 const DEPTH = 2;
 
 /** A key that is equal for values that run the same code. It identifies a function and the functions that it has captured. */
-function codeIn(m: Machine, heap: Heap, value: Value, depth: number): string {
+function functionKeyOf(m: Machine, heap: Heap, value: Value, depth: number): string {
   if (value.kind === 'bound')
-    return [value.target, ...value.args].map((part) => codeIn(m, heap, part, depth)).join('');
+    return [value.target, ...value.args].map((part) => functionKeyOf(m, heap, part, depth)).join('');
   if (value.kind !== 'closure') return shapeOf(value)?.is === 'member' ? `${fieldNameOf(value) ?? ''} ` : '';
   const { fn } = value;
   const variables = [...fn.captures];
@@ -18,7 +18,7 @@ function codeIn(m: Machine, heap: Heap, value: Value, depth: number): string {
     depth > 0 ? capturedCells(m.values, value).filter((_, index) => variables[index]?.depth !== 0) : [];
   const inner = cells
     .flatMap((address) => heap.get(address)?.items ?? [])
-    .map((item) => codeIn(m, heap, item, depth - 1));
+    .map((item) => functionKeyOf(m, heap, item, depth - 1));
   return `${fn.at.start}(${inner.join('')})`;
 }
 
@@ -30,8 +30,9 @@ export function isRecursive(m: Machine, closure: Closure, { frame, state, args }
   const running: Frame[] = [];
   for (let at = frame; at; at = at.parent) if (at.closure.fn === closure.fn) running.push(at);
   if (running.length < 2) return false;
-  const codeOf = (heap: Heap, callee: Closure, given: readonly Value[]): string =>
-    codeIn(m, heap, callee, DEPTH) + given.map((arg) => codeIn(m, heap, arg, DEPTH - 1)).join('');
-  const code = codeOf(state.heap, closure, args);
-  return running.filter((at) => codeOf(at.inherited, at.closure, at.args) === code).length >= 2;
+  const callKeyOf = (heap: Heap, callee: Closure, given: readonly Value[]): string =>
+    functionKeyOf(m, heap, callee, DEPTH) +
+    given.map((arg) => functionKeyOf(m, heap, arg, DEPTH - 1)).join('');
+  const code = callKeyOf(state.heap, closure, args);
+  return running.filter((at) => callKeyOf(at.inherited, at.closure, at.args) === code).length >= 2;
 }

@@ -19,7 +19,7 @@ export const asErrorClass = (m: Machine, value: Value): Value =>
  * Detects a classifier: a function that tests its caller's error and returns a constant, as in `return error.retriable ? RETRY :
  * FAIL`. Records that choice on the error, and returns the result.
  */
-export function classified(m: Machine, state: State, result: Value, site: Site): Value {
+export function noteClassification(m: Machine, state: State, result: Value, site: Site): Value {
   if (state.errors.length === 0 || result.kind !== 'constant' || isNullish(result) || isModelCode(site.at))
     return result;
   const isClassified = ({ choices, handler }: Fault): boolean =>

@@ -18,7 +18,7 @@ const publishers = oncePer<Machine, [], Map<Value, Entry | undefined>>(() => new
  * Joins the values that two paths leave in a shared location. A tracked value wins, so `enabled ? producer : undefined` gives
  * the producer. Undefined if the paths leave different tracked values.
  */
-function either(
+function joinSharedValues(
   m: Machine,
   state: State,
   address: Value,
@@ -27,7 +27,7 @@ function either(
   b: Value,
 ): Value | undefined {
   if (a === b) return a;
-  const [isLeftKnown, isRightKnown] = [a, b].map((value) => isInformative(m, state, value));
+  const [isLeftKnown, isRightKnown] = [a, b].map((value) => holdsTrackedValue(m, state, value));
   if (isLeftKnown || isRightKnown) return isLeftKnown && isRightKnown ? undefined : isLeftKnown ? a : b;
   if (a.kind !== 'constant' && b.kind !== 'constant') return a;
   if (a.kind === 'object' || b.kind === 'object') return a.kind === 'object' ? a : b;
@@ -41,13 +41,20 @@ function either(
 function joinPublished(m: Machine, state: State, address: Value, a: HeapObject, b: HeapObject): HeapObject {
   const { undefined: absent } = m.values;
   if (a.kind === 'cell') {
-    const item = either(m, state, address, '', a.items[0] ?? absent, b.items[0] ?? absent);
+    const item = joinSharedValues(m, state, address, '', a.items[0] ?? absent, b.items[0] ?? absent);
     return item ? cell(item) : a;
   }
   if (a.kind !== 'record' || a.fields === b.fields) return a;
   const fields = new Map<string, Value>();
   for (const name of new Set([...a.fields.keys(), ...b.fields.keys()])) {
-    const value = either(m, state, address, name, a.fields.get(name) ?? absent, b.fields.get(name) ?? absent);
+    const value = joinSharedValues(
+      m,
+      state,
+      address,
+      name,
+      a.fields.get(name) ?? absent,
+      b.fields.get(name) ?? absent,
+    );
     if (!value) return a;
     fields.set(name, value);
   }
@@ -91,7 +98,7 @@ const MAX_CANDIDATES = 2;
 const contentOf = (object: HeapObject | undefined, field: string | undefined): Value | undefined =>
   field === undefined ? object?.items[0] : object?.fields.get(field);
 
-const isInformative = (m: Machine, state: State, value: Value): boolean =>
+const holdsTrackedValue = (m: Machine, state: State, value: Value): boolean =>
   value.taint === 0 &&
   [...reachable(m.values, state, [value], 'data')].some((part) => part.kind !== 'promise' && isTracked(part));
 
@@ -114,7 +121,7 @@ function assignedValues(m: Machine, { address, field, writers, closureOf }: Shar
     if (found.size > 0) break;
     for (const { state } of outcomesOfWriter(m, writer, field === undefined ? undefined : address)) {
       const value = contentOf(state.heap.get(address), field);
-      if (!value || state.errors.length > 0 || !isInformative(m, state, value)) continue;
+      if (!value || state.errors.length > 0 || !holdsTrackedValue(m, state, value)) continue;
       publish(m, state, [value]);
       found.add(value);
     }

@@ -33,12 +33,12 @@ export const skippedResults = (m: Machine, state: State, value: Value): Outcome[
  * Whether a value differs each time the process starts, because it is derived from the time, a random value or the process id.
  * Imported constants and helpers are followed.
  */
-export function changesAtStart(m: Machine, state: State, given: Value, depth = MAX_DEPTH): boolean {
+export function differsPerProcess(m: Machine, state: State, given: Value, depth = MAX_DEPTH): boolean {
   const value = m.force(state, given);
   if (value.flags & Flag.Volatile || /^process[.:]p?pid$/.test(libraryNameOf(value) ?? '')) return true;
   if (value.kind !== 'term') return false;
   const results = depth > 0 ? skippedResults(m, state, value) : [];
   return results.length > 0
-    ? results.every((result) => changesAtStart(m, result.state, result.value, depth - 1))
-    : value.args.some((arg) => changesAtStart(m, state, arg, depth));
+    ? results.every((result) => differsPerProcess(m, result.state, result.value, depth - 1))
+    : value.args.some((arg) => differsPerProcess(m, state, arg, depth));
 }

@@ -122,7 +122,7 @@ function isClosed(before: State, exits: readonly Outcome[], usesClient: boolean)
 }
 
 /** Applies the changes between `before` and `after` to `object`. */
-function changed(
+function applyChanges(
   object: HeapObject | undefined,
   before: HeapObject | undefined,
   after: HeapObject,
@@ -157,7 +157,7 @@ function applyExit({ state: current, site }: Invocation, before: State, exit: Ou
   const state = current.fork();
   for (const [address, object] of after.heap)
     if (object !== before.heap.get(address))
-      state.set(address, changed(state.heap.get(address), before.heap.get(address), object));
+      state.set(address, applyChanges(state.heap.get(address), before.heap.get(address), object));
   // Drop the facts about the results of an earlier call at this site. They do not hold for this call.
   state.facts = [
     ...state.facts.filter(({ term }) => !term.roots.some((root) => root.site && isWithin(root.site, site))),

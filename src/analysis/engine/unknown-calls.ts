@@ -106,7 +106,10 @@ export function isRelevant(m: Machine, value: Value): boolean {
 }
 
 /** Whether the arguments of a call hold an error, a client's value, a promise, or a function that may lead to an operation. */
-export function getsTracked(m: Machine, { state, args }: Pick<Invocation, 'state' | 'args'>): boolean {
+export function receivesTrackedValue(
+  m: Machine,
+  { state, args }: Pick<Invocation, 'state' | 'args'>,
+): boolean {
   for (const value of reachable(m.values, state, args, 'local'))
     if (
       value.kind === 'closure' ? state.errors.length > 0 || isRelevant(m, value) : isTrackedIn(state, value)

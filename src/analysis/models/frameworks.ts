@@ -44,5 +44,5 @@ const PLAIN_MIDDLEWARE =
   /^(?:express|body-parser|cookie-parser|cookie-session|compression|cors|helmet|hpp|morgan|multer|passport|pino-http|response-time|serve-(?:favicon|static)|swagger-ui-express|express-(?:fileupload|jwt|pino-logger|prom-bundle|rate-limit|session|validator|winston)|koa-(?:body|bodyparser|compress|helmet|json|jwt|logger|pino-logger|router|static)|hono\/[^:]+|@(?:hono|koa|nestjs|sentry)\/[^:]+):/;
 
 /** Whether a library's middleware or decorator never makes a request wait for another. */
-export const isPlainMiddleware = (name: string): boolean =>
+export const isNonBlockingMiddleware = (name: string): boolean =>
   PLAIN_MIDDLEWARE.test(name) && name !== '@nestjs/common:UseInterceptors';

@@ -15,7 +15,7 @@ import { COLLECTION_METHODS } from './collections.js';
 import { findContainerMethod } from './containers.js';
 import { decorateMethod } from './decorators.js';
 import { EVENT_NATIVES } from './events.js';
-import { entryKindOf, isPlainMiddleware, routeKindOf } from './frameworks.js';
+import { entryKindOf, isNonBlockingMiddleware, routeKindOf } from './frameworks.js';
 import { INTRINSICS } from './intrinsics.js';
 import { isLogger } from './loggers.js';
 import { LIBRARIES } from './libraries/index.js';
@@ -69,7 +69,7 @@ export const modelsFor = (settings: Settings): Models => ({
   resolveServices,
   entryKindOf,
   routeKindOf,
-  isPlainMiddleware,
+  isNonBlockingMiddleware,
   isLibraryModel,
   isLogger: (path, library) => isLogger(path, library, settings),
   isDeclaredLogger: (path) => isNamed(path, settings.log),
