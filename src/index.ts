@@ -1,6 +1,6 @@
 import type { ESLint, Linter, Rule } from 'eslint';
 import manifest from '../package.json' with { type: 'json' };
-import { isWithoutClient } from './analysis/index.js';
+import { isFileSkipped } from './analysis/index.js';
 import { NAMESPACE, presets, typeCheckedPresets, type PresetName } from './presets.js';
 import { ConfigurationError } from './configuration-error.js';
 import { documentationUrl } from './documentation-url.js';
@@ -31,13 +31,11 @@ const deferredRule = (name: RuleName): Pick<OwnRule, 'name' | 'create'> & { read
   create(context) {
     if (!(context as Partial<typeof context>).sourceCode)
       throw new ConfigurationError(
-        `${manifest.name} needs ESLint 8.57 or later. With an older one, run \`npx kafka-transactions check\` instead.`,
+        `${manifest.name} needs ESLint 8.57 or later. With an older one, run \`npx --no -- kafka-transactions check\` instead.`,
       );
     const { sourceCode } = context;
     const isSkipped =
-      name === 'no-outdated-runner'
-        ? !runnerCommentIn(sourceCode.text)
-        : isWithoutClient(sourceCode, context);
+      name === 'no-outdated-runner' ? !runnerCommentIn(sourceCode.text) : isFileSkipped(sourceCode, context);
     return isSkipped ? {} : loadRules().rules[name].create(context);
   },
 });

@@ -89,7 +89,7 @@ function lintOf(sourceCode: Source, context: FileContext): Lint {
  *
  * @throws Error when the settings are wrong, or ask for types that the parser does not give.
  */
-export const isWithoutClient = (sourceCode: Source, context: FileContext): boolean =>
+export const isFileSkipped = (sourceCode: Source, context: FileContext): boolean =>
   lintOf(sourceCode, context).skipped !== undefined;
 
 /** Why a file is not analysed; undefined if it is. `SKIP_REASONS` has a sentence for each reason. */

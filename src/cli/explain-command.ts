@@ -17,7 +17,7 @@ const OPTIONS = {
 } as const;
 
 /** Splits `FILE:LINE`. A column is allowed, so that the place of a report can be pasted. */
-function targetOf(argument: string, cwd: string): { path: string; line: number | undefined } {
+function parseLocation(argument: string, cwd: string): { path: string; line: number | undefined } {
   const match = existsSync(resolve(cwd, argument)) ? null : /^(.+?):(\d+)(?::\d+)?$/s.exec(argument);
   const name = match?.[1] ?? argument;
   const path = argumentPathOf(name, cwd);
@@ -32,7 +32,7 @@ export async function explainCommand(args: readonly string[], io: Io): Promise<n
   const [argument] = positionals;
   if (argument === undefined || positionals.length > 1)
     throw new UsageError('Name one file, as FILE or FILE:LINE.');
-  const { path, line } = targetOf(argument, io.cwd);
+  const { path, line } = parseLocation(argument, io.cwd);
   const configuration = await loadConfiguration({ ...values, cwd: io.cwd });
   const file = await readSourceFile(path, configuration);
   writeMessages([...configuration.warnings], io);

@@ -48,7 +48,7 @@ const staticCodeOf = (name: Exclude<PlatformaticClass, 'GenericError'>): string 
 };
 
 /** The code of instances: TimeoutError passes NetworkError's code to its superclass. */
-function codeOf(name: Exclude<PlatformaticClass, 'GenericError'>): string {
+function instanceCodeOf(name: Exclude<PlatformaticClass, 'GenericError'>): string {
   return staticCodeOf(name === 'TimeoutError' ? 'NetworkError' : name);
 }
 
@@ -60,11 +60,14 @@ function genericError(
   name: Exclude<PlatformaticClass, 'GenericError' | 'MultipleErrors' | 'ResponseError'>,
   fields: ErrorLayer['fields'],
 ): ErrorLayer {
-  return { classes: CHAINS[name] ?? [name], fields: { name: 'Error', code: codeOf(name), ...fields } };
+  return {
+    classes: CHAINS[name] ?? [name],
+    fields: { name: 'Error', code: instanceCodeOf(name), ...fields },
+  };
 }
 
 function aggregate(name: 'MultipleErrors' | 'ResponseError'): ErrorLayer {
-  return { classes: CHAINS[name] ?? [name], fields: { name: 'AggregateError', code: codeOf(name) } };
+  return { classes: CHAINS[name] ?? [name], fields: { name: 'AggregateError', code: instanceCodeOf(name) } };
 }
 
 const STALE_METADATA = [

@@ -8,7 +8,7 @@ import { contains } from '../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../support/syntax/estree.js';
 import { isFunction } from '../support/syntax/node-kinds.js';
 import { calledMethod } from '../support/syntax/static-name.js';
-import { assigneeOf, isAddedTo, isWritten } from '../support/syntax/usage.js';
+import { assigneeOf, isMutated, isWritten } from '../support/syntax/usage.js';
 import { variableOf } from '../support/syntax/variables.js';
 import { childrenOf, nodesIn } from '../support/syntax/walk.js';
 import type { FixContext } from './candidate.js';
@@ -53,7 +53,7 @@ export function isSafeDeletion(
     if (deadCode.some((branch) => contains(node, branch)))
       return childrenOf(node, sourceCode.visitorKeys).every(mayDelete);
     const changed = nodesIn(sourceCode, node).filter(
-      (one) => (isWritten(one) || isAddedTo(one)) && one !== assigneeOf(repeatedCall),
+      (one) => (isWritten(one) || isMutated(one)) && one !== assigneeOf(repeatedCall),
     );
     const repeated = contains(node, repeatedCall) ? [finding.operation] : [];
     return doesOnly(context, node, 'log', 'sleep', 'assign', ...repeated) && changed.every(isDeletedVariable);

@@ -11,7 +11,7 @@ import { parametersOf } from '../support/syntax/parameters.js';
 import { discardOf, rejectionHandlerOf } from '../support/syntax/promise-chain.js';
 import { calledMethod, lastNameOf } from '../support/syntax/static-name.js';
 import { unwrapped, wrapped } from '../support/syntax/unwrapped.js';
-import { isAddedTo, isAwaited } from '../support/syntax/usage.js';
+import { isMutated, isAwaited } from '../support/syntax/usage.js';
 import { globalPathOf, resolved, variableOf } from '../support/syntax/variables.js';
 import { childrenOf } from '../support/syntax/walk.js';
 import type { Operation } from '../taxonomy/index.js';
@@ -175,7 +175,7 @@ export function effectsOf(
     if (callees.length > 0 && callees.every(({ kind }) => kind === 'logger') && !CLEAN_UP_METHODS.test(name))
       return ['record'];
     if (!receiver) return ['unknown'];
-    if (isAddedTo(receiver) && resolved(frame.source, receiver).type === T.ArrayExpression)
+    if (isMutated(receiver) && resolved(frame.source, receiver).type === T.ArrayExpression)
       return effectsOfWrite(receiver, frame);
     if (!PURE_METHODS.test(name) || isAwaited(call) || discardOf(wrapped(call))) return ['unknown'];
     return isBuiltInValue(receiver, frame) ? [] : ['compute'];

@@ -37,7 +37,7 @@ import { inOrder, inserted, spanOf, textOf, type Change } from './editing/change
 import { withoutUnused } from './editing/unused.js';
 import { outdatesComment } from './preconditions/comments.js';
 import { propagationFrom } from './preconditions/rejection.js';
-import { isImportedFile, targetOf } from './target.js';
+import { isImportedFile, compileTargetOf } from './target.js';
 import { reparsed } from './verification/reparsed.js';
 import { bareVerdict, expectedCost, isArithmetic, verify, type Verdict } from './verification/verify.js';
 
@@ -187,7 +187,7 @@ export function offersFor<Ids extends string>(
   const { analysis } = file;
   const shared = {
     ...file,
-    target: targetOf(context),
+    target: compileTargetOf(context),
     parse: (text: string) => reparsed(text, context),
     isImported: lazy(() => isImportedFile(context)),
   };
@@ -265,7 +265,7 @@ function offerAmong<Ids extends string>(
       ? OTHER_FILE
       : finding.kind === 'abort-after-commit' &&
           finding.client === 'kafkajs-like' &&
-          !targetOf(context).client
+          !compileTargetOf(context).client
         ? UNKNOWN_CLIENT
         : OTHER_SHAPE);
   const [description, fix = null] = chosen ?? [];

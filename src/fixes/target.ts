@@ -22,7 +22,7 @@ export interface Target {
 const ES5 = 2009;
 
 /** The target of a file: the older of ESLint's `ecmaVersion` and the `target` and `lib` of its tsconfig. */
-export function targetOf({ cwd, filename, languageOptions: { ecmaVersion } }: Context): Target {
+export function compileTargetOf({ cwd, filename, languageOptions: { ecmaVersion } }: Context): Target {
   const linted = typeof ecmaVersion === 'number' ? yearOf(`es${ecmaVersion}`) : Infinity;
   const file = realPathOf(resolve(cwd, filename));
   const root = projectRootOf(file, realPathOf(resolve(cwd)));

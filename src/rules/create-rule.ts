@@ -1,5 +1,5 @@
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
-import { analysisOf, isWithoutClient, reportedFindings, switchOn } from '../analysis/index.js';
+import { analysisOf, isFileSkipped, reportedFindings, switchOn } from '../analysis/index.js';
 import type { Finding, NamedError } from '../analysis/result.js';
 import type { FindingKind } from '../analysis/checks/finding-kind.js';
 import { documentationUrl } from '../documentation-url.js';
@@ -97,7 +97,7 @@ export function createRule<MessageIds extends string>({
       docs: { ...meta.docs, url: documentationUrl(name) },
     },
     create(context) {
-      if (isWithoutClient(context.sourceCode, context)) return {};
+      if (isFileSkipped(context.sourceCode, context)) return {};
       switchOn(kinds, context.sourceCode, context);
       return {
         'Program:exit'() {

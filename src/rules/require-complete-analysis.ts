@@ -1,4 +1,4 @@
-import { analysisOf, isWithoutClient } from '../analysis/index.js';
+import { analysisOf, isFileSkipped } from '../analysis/index.js';
 import { documentationUrl } from '../documentation-url.js';
 import { AST_NODE_TYPES as T } from '../support/syntax/estree.js';
 import { headOf, type Rule } from './create-rule.js';
@@ -31,7 +31,7 @@ export const requireCompleteAnalysis: Rule = {
     },
   },
   create: (context) =>
-    isWithoutClient(context.sourceCode, context)
+    isFileSkipped(context.sourceCode, context)
       ? {}
       : {
           'Program:exit'() {

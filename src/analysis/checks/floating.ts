@@ -7,7 +7,7 @@ import { fieldNameOf, type Value } from '../domain/values.js';
 import { traitsOf } from '../engine/entry-kinds.js';
 import { errorsIn } from '../engine/error-flow.js';
 import type { Exit, Machine } from '../engine/machine.js';
-import { codeOf, instructionsOf } from '../ir/uses.js';
+import { allInstructionsOf, instructionsOf } from '../ir/uses.js';
 import { firstSetting } from '../kafka/settings-reader.js';
 import { CLIENT_METHODS } from '../selection/relevance.js';
 import { about, certainFaults, type Check } from './check.js';
@@ -30,7 +30,9 @@ const isWholeTransaction = (pending: Pending): boolean =>
 function isCountedDown({ project }: Machine, { site }: Pending): boolean {
   const { at } = userSite(site);
   return (project.moduleOf(at.file)?.functions ?? []).some(
-    (fn) => contains(at, fn.at) && codeOf(fn).some((code) => code.op === 'step' && code.operator === '-'),
+    (fn) =>
+      contains(at, fn.at) &&
+      allInstructionsOf(fn).some((code) => code.op === 'step' && code.operator === '-'),
   );
 }
 

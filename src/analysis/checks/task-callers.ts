@@ -5,7 +5,7 @@
 import { oncePer } from '../../support/memoize.js';
 import { contains } from '../domain/sites.js';
 import type { Call, IrFunction, IrModule } from '../ir/instructions.js';
-import { codeOf, instructionsOf } from '../ir/uses.js';
+import { allInstructionsOf, instructionsOf } from '../ir/uses.js';
 import { relevanceOf } from '../selection/relevance.js';
 
 const ADDING: readonly string[] = ['push', 'pushAsync', 'unshift', 'unshiftAsync'];
@@ -37,7 +37,7 @@ export const mayRecoverFromTask = oncePer((module: IrModule): boolean => {
   );
   const getsError = (fn: IrFunction): boolean =>
     listening.some(({ at }) => contains(at, fn.at)) ||
-    additions.some((call) => call.isAwaited && codeOf(fn).includes(call));
+    additions.some((call) => call.isAwaited && allInstructionsOf(fn).includes(call));
   const recovers = (fn: IrFunction): boolean =>
     instructionsOf([fn], 'call')
       .map(nameOf)

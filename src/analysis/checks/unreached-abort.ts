@@ -6,7 +6,7 @@ import type { Fault } from '../domain/errors.js';
 import { contains, type Site } from '../domain/sites.js';
 import type { Machine } from '../engine/machine.js';
 import type { Location } from '../ir/instructions.js';
-import { codeOf } from '../ir/uses.js';
+import { allInstructionsOf } from '../ir/uses.js';
 
 const ABORTS: readonly string[] = ['abort', 'abortTransaction'];
 
@@ -23,7 +23,7 @@ export function hasSecondAbort(
   if (!handler || !functions) return false;
   const code = functions
     .filter(({ at }) => contains(at, handler.at) || contains(handler.at, at))
-    .flatMap(codeOf);
+    .flatMap(allInstructionsOf);
   const leadsTo = (site: Site | undefined, place: Location): boolean =>
     site?.chain.some(({ at }) => at !== place && contains(place, at)) === true;
   const calls = code.filter((one) => one.op === 'call');

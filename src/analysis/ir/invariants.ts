@@ -1,7 +1,7 @@
 /* What the engine assumes of every lowered function. */
 import { failInvariant } from '../../support/invariant.js';
 import { EXCEPTION, RECEIVER, REST, type Block, type IrFunction, type IrModule } from './instructions.js';
-import { liveRegisters, operandsOf, successorsOf, targetOf } from './liveness.js';
+import { liveRegisters, operandsOf, successorsOf, assignedRegisterOf } from './liveness.js';
 
 function problemInEdges(block: Block, { blocks }: IrFunction): string | undefined {
   const { index, terminator, handler } = block;
@@ -21,7 +21,7 @@ function problemInEdges(block: Block, { blocks }: IrFunction): string | undefine
 
 function problemInCode({ instructions, terminator }: Block, fn: IrFunction): string | undefined {
   for (const code of [...instructions, terminator]) {
-    for (const register of [...operandsOf(code), targetOf(code)])
+    for (const register of [...operandsOf(code), assignedRegisterOf(code)])
       if (typeof register === 'number' && (register < 0 || register >= fn.registerCount))
         return 'uses a register that is out of range';
     if ((code.op === 'call' || code.op === 'await') && code !== instructions.at(-1))

@@ -52,7 +52,7 @@ export function operandsOf(code: Instruction | Terminator): readonly (Operand | 
   }
 }
 
-export function targetOf(code: Instruction | Terminator): Register | undefined {
+export function assignedRegisterOf(code: Instruction | Terminator): Register | undefined {
   if (code.op === 'write') return code.variable.isCaptured ? undefined : code.variable.register;
   return 'to' in code ? code.to : undefined;
 }
@@ -81,7 +81,7 @@ const liveSets = oncePer(({ blocks }: IrFunction): readonly bigint[] => {
     for (const code of [...block.instructions, block.terminator]) {
       for (const operand of operandsOf(code))
         if (typeof operand === 'number') used |= (1n << BigInt(operand)) & ~defined;
-      const target = targetOf(code);
+      const target = assignedRegisterOf(code);
       if (target !== undefined) defined |= 1n << BigInt(target);
     }
     return { block, used, kept: ~defined, successors: successorsOf(block) };

@@ -4,7 +4,7 @@
  */
 import { reachableFrom } from '../../support/work-list.js';
 import type { Block, Instruction, IrFunction, IrModule, Operand, Terminator } from './instructions.js';
-import { operandsOf, successorsOf, targetOf } from './liveness.js';
+import { operandsOf, successorsOf, assignedRegisterOf } from './liveness.js';
 
 type Code = Instruction | Terminator;
 
@@ -41,7 +41,7 @@ function detailOf(code: Code, fn: IrFunction, module: IrModule): string {
 function printBlock(block: Block, fn: IrFunction, module: IrModule): string[] {
   const { instructions, terminator, handler, isLoopHeader } = block;
   const lines = [...instructions, terminator].map((code) => {
-    const target = targetOf(code);
+    const target = assignedRegisterOf(code);
     const operands = operandsOf(code).flatMap((one) => (one === undefined ? [] : printOperand(one)));
     const successors = code === terminator ? successorsOf(block).map(label) : [];
     const parts = [code.op, detailOf(code, fn, module), [...operands, ...successors].join(', ')];

@@ -1,12 +1,12 @@
 import type { IrFunction } from './instructions.js';
-import { codeOf } from './uses.js';
+import { allInstructionsOf } from './uses.js';
 
 /** Whether some of the functions read a property of that name. A variable of that name does not count. */
 export const readsProperty = (functions: readonly IrFunction[], name: string): boolean =>
   functions.some(
     (fn) =>
       fn.names.has(name) &&
-      codeOf(fn).some(
+      allInstructionsOf(fn).some(
         (code) => code.op === 'load' && typeof code.key === 'object' && code.key.constant === name,
       ),
   );

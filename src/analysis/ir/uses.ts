@@ -10,11 +10,11 @@ import type {
   Register,
   Terminator,
 } from './instructions.js';
-import { operandsOf, targetOf } from './liveness.js';
+import { operandsOf, assignedRegisterOf } from './liveness.js';
 
 type Code = Instruction | Terminator;
 
-export const codeOf = oncePer(({ blocks }: IrFunction): readonly Code[] =>
+export const allInstructionsOf = oncePer(({ blocks }: IrFunction): readonly Code[] =>
   blocks.flatMap(({ instructions, terminator }) => [...instructions, terminator]),
 );
 
@@ -30,14 +30,14 @@ function endsOf(
   fn: IrFunction,
   passesOn: (code: Code) => boolean,
 ): Code[] {
-  const all = codeOf(fn);
+  const all = allInstructionsOf(fn);
   const ends = new Set<Code>([origin]);
   const holders = new Map<Register, Code>([[origin.to, origin]]);
   for (const code of all.slice(all.indexOf(origin) + 1)) {
     const sources = operandsOf(code).flatMap((one) =>
       typeof one === 'number' ? (holders.get(one) ?? []) : [],
     );
-    const target = targetOf(code);
+    const target = assignedRegisterOf(code);
     for (const source of sources) ends.delete(source);
     if (sources.length > 0) ends.add(code);
     if (target === undefined) continue;
@@ -88,14 +88,16 @@ function accessedName(code: Code): Primitive {
 /** Whether what is assigned at a place may decide a branch: some function tests or returns a variable or property of that name. */
 export const mayBeTested = oncePer((at: Location, functions: readonly IrFunction[]): boolean => {
   const assignment = functions
-    .flatMap(codeOf)
+    .flatMap(allInstructionsOf)
     .find((code) => (code.op === 'write' || code.op === 'store') && code.at === at);
   const name = assignment && accessedName(assignment);
   const isTested = (code: Code, fn: IrFunction): boolean =>
     (code.op === 'read' || code.op === 'load') &&
     accessedName(code) === name &&
     endsOf(code, fn, isCalculation).some(({ op }) => op === 'branch' || op === 'return');
-  return name === undefined || functions.some((fn) => codeOf(fn).some((code) => isTested(code, fn)));
+  return (
+    name === undefined || functions.some((fn) => allInstructionsOf(fn).some((code) => isTested(code, fn)))
+  );
 });
 
 /** The instructions of one kind in some functions. */
@@ -103,4 +105,4 @@ export const instructionsOf = <Op extends Instruction['op']>(
   functions: readonly IrFunction[],
   op: Op,
 ): InstructionOf<Op>[] =>
-  functions.flatMap((fn) => codeOf(fn).filter((one): one is InstructionOf<Op> => one.op === op));
+  functions.flatMap((fn) => allInstructionsOf(fn).filter((one): one is InstructionOf<Op> => one.op === op));

@@ -18,22 +18,22 @@ function flatMap(callback) {
   return map.call(this, callback).flat();
 }
 function filter(callback) {
-  if (isPlain(this, callback)) return this.slice(callback);
+  if (isUntracked(this, callback)) return this.slice(callback);
   const results = [];
   for (const item of this) if (callback(item, indexOf(item))) append(results, item);
   return results;
 }
 function find(callback) {
-  if (isPlain(this, callback)) return this.at(callback);
+  if (isUntracked(this, callback)) return this.at(callback);
   for (const item of this) if (callback(item, indexOf(item))) return item;
 }
 function some(callback) {
-  if (isPlain(this, callback)) return this.includes(callback);
+  if (isUntracked(this, callback)) return this.includes(callback);
   for (const item of this) if (callback(item, indexOf(item))) return true;
   return false;
 }
 function every(callback) {
-  if (isPlain(this, callback)) return this.indexOf(callback);
+  if (isUntracked(this, callback)) return this.indexOf(callback);
   for (const item of this) if (!callback(item, indexOf(item))) return false;
   return true;
 }

@@ -149,15 +149,15 @@ export const INTRINSICS: ReadonlyMap<string, Native> = new Map<string, Native>([
   ],
   // Whether neither a collection nor a callback has anything to do with errors or transactions.
   [
-    'isPlain',
+    'isUntracked',
     computing((m, { state }, items, callback) => {
-      const isPlain =
+      const isUntracked =
         items.taint === 0 &&
         !isRelevant(m, callback) &&
         ![...reachable(m.values, state, [items, callback], 'all')].some(
           (part) => part.kind !== 'closure' && isTracked(part),
         );
-      return m.values.constant(isPlain && items.kind === 'term');
+      return m.values.constant(isUntracked && items.kind === 'term');
     }),
   ],
 ]);

@@ -6,7 +6,7 @@ import { perEpoch } from './epoch.js';
 import { readSource, versionOf } from './file-system.js';
 import { importsIn, type ScannedImports } from './import-scan.js';
 import { runnerIn } from './installed-runner.js';
-import { codeOf, declaredExportsIn, decorationsIn, exportedTypesIn } from './scan.js';
+import { withoutComments, declaredExportsIn, decorationsIn, exportedTypesIn } from './scan.js';
 
 /** A dependency that is larger than this is not even scanned. */
 export const MAX_SCANNED_BYTES = 20_000_000;
@@ -23,7 +23,7 @@ interface Scan extends ScannedImports {
 }
 
 function scanText(text: string, file: string): Scan {
-  const code = codeOf(text);
+  const code = withoutComments(text);
   return {
     ...importsIn(text),
     spelling: spellingOf(code),
@@ -48,5 +48,8 @@ export const scanFile = perEpoch((file): Scan => {
 
 /** A text that has the name of each export that a file gives itself. */
 export const declaredExportsOf = perEpoch((file): string =>
-  [declaredExportsIn(codeOf(readSource(file, MAX_SCANNED_BYTES) ?? '')), ...scanFile(file).renamed].join(' '),
+  [
+    declaredExportsIn(withoutComments(readSource(file, MAX_SCANNED_BYTES) ?? '')),
+    ...scanFile(file).renamed,
+  ].join(' '),
 );

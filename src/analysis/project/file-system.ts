@@ -42,20 +42,20 @@ const entryOf = observed(
   (entry) => entry && entry.kind + entry.stamp,
 );
 
-function targetOf(path: string): FileEntry | PathEntry | undefined {
+function linkedEntryOf(path: string): FileEntry | PathEntry | undefined {
   const entry = entryOf(path);
   return entry?.kind === 'link' ? entryOf(entry.stamp) : entry;
 }
 
 /** What identifies the content of a file. Undefined if it is not a regular file. */
 export function versionOf(file: string): FileEntry | undefined {
-  const entry = targetOf(file);
+  const entry = linkedEntryOf(file);
   return entry?.kind === 'file' ? entry : undefined;
 }
 
 export const exists = (path: string): boolean => entryOf(path) !== undefined;
-export const isFile = (path: string): boolean => targetOf(path)?.kind === 'file';
-export const isFolder = (path: string): boolean => targetOf(path)?.kind === 'folder';
+export const isFile = (path: string): boolean => linkedEntryOf(path)?.kind === 'file';
+export const isFolder = (path: string): boolean => linkedEntryOf(path)?.kind === 'folder';
 
 /** A path without symbolic links. The part of it that does not exist stays as it is. */
 export const realPathOf = perEpoch((path): string => {

@@ -42,7 +42,7 @@ export function resolveByName(specifier: string): Target {
   return splitSpecifier(name) ? { kind: 'package', name } : NOT_FOUND;
 }
 
-function targetOf(file: string | undefined, specifier: string, root: string): Target {
+function resolvedAs(file: string | undefined, specifier: string, root: string): Target {
   if (file === undefined) return NOT_FOUND;
   if (isOwnPath(file, root))
     return SOURCE_FILE.test(file) ? { kind: 'file', file } : { kind: 'unresolved', reason: 'asset' };
@@ -67,7 +67,7 @@ function resolveRelative(specifier: string, from: string, root: string): Target 
     if (own !== undefined)
       file = findFirst(rootDirs, (other) => findPath(join(other, relative(own, path)) + suffix, root));
   }
-  return targetOf(file, specifier, root);
+  return resolvedAs(file, specifier, root);
 }
 
 /** The conditions that an `exports` or `imports` map uses. */
@@ -131,7 +131,7 @@ function resolvePackage(specifier: string, scope: Scope): Target {
   const found = findPackage(parts.name, scope.folder, scope.root);
   if (found.kind === 'missing') return NOT_FOUND;
   if (found.kind === 'own')
-    return targetOf(findExported(found.folder, parts.subpath, scope), specifier, scope.root);
+    return resolvedAs(findExported(found.folder, parts.subpath, scope), specifier, scope.root);
   const file = findRunnerEntry(parts.name, parts.subpath, scope);
   return file === undefined
     ? { kind: 'package', name: found.name + specifier.slice(parts.name.length) }
@@ -147,7 +147,7 @@ function resolveImported(specifier: string, scope: Scope): Target {
   const file = preferCode(paths.map((path) => findInPackage(join(folder, path), folder, root)));
   return file === undefined && bare !== undefined
     ? resolvePackage(bare, scope)
-    : targetOf(file, specifier, root);
+    : resolvedAs(file, specifier, root);
 }
 
 /** Whether a specifier that names no file is meant as an alias, though it has the form of a package's name. */
@@ -168,13 +168,13 @@ function resolveBare(specifier: string, scope: Scope): Target {
   const paths =
     aliased.length === 0 && tsconfig?.baseUrl !== undefined ? [join(tsconfig.baseUrl, specifier)] : aliased;
   const file = findFirst(paths, (path) => findPath(path + (specifier.endsWith('/') ? sep : ''), root));
-  if (file !== undefined && isOwnPath(file, root)) return targetOf(file, specifier, root);
+  if (file !== undefined && isOwnPath(file, root)) return resolvedAs(file, specifier, root);
   const installed = aliased[0]?.split(`${sep}node_modules${sep}`)[1]?.replaceAll(sep, '/');
   if (installed !== undefined && isClientPackage(installed)) return resolveByName(installed);
   if (specifier.startsWith('#')) return resolveImported(specifier, scope);
   const target = resolvePackage(specifier, scope);
   if (target.kind === 'file') return target;
-  if (file !== undefined) return targetOf(file, specifier, root);
+  if (file !== undefined) return resolvedAs(file, specifier, root);
   return isBrokenAlias(specifier, scope) ? NOT_FOUND : target;
 }
 

@@ -35,7 +35,7 @@ function commentOffsetsIn(text: string): Set<number> {
 }
 
 /** A text without most of its comments. Those that give a type stay. The lexer runs only if dropping one could drop code. */
-export function codeOf(text: string): string {
+export function withoutComments(text: string): string {
   let offsets: Set<number> | undefined;
   return text.replace(COMMENT, (comment: string, start: number) => {
     const isCode =

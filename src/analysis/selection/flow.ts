@@ -14,7 +14,7 @@ import {
   type Variable,
 } from '../ir/instructions.js';
 import { operandsOf } from '../ir/liveness.js';
-import { codeOf } from '../ir/uses.js';
+import { allInstructionsOf } from '../ir/uses.js';
 
 export type Code = Instruction | Terminator;
 
@@ -125,7 +125,7 @@ export class Flow {
       this.#values = [];
       this.#makers = [];
       for (const register of [REST, ...fn.parameters]) this.#values[register] = this.at(fn.parameters);
-      for (const code of codeOf(fn)) {
+      for (const code of allInstructionsOf(fn)) {
         if (code.op === 'jump') continue;
         const facts = this.#copiedBy(code) | transfer(code, fn);
         if (!('to' in code)) continue;

@@ -9,7 +9,7 @@ import { derivedClassesIn } from '../project/derived-classes.js';
 import { generatedKindOf, MAX_SOURCE_BYTES } from '../project/generated-code.js';
 import { hasClientDependency } from '../project/packages.js';
 import { isUncheckedRunner } from '../project/runner-comment.js';
-import { codeOf } from '../project/scan.js';
+import { withoutComments } from '../project/scan.js';
 import { importsClient, namesClient, providersOf } from '../project/source-files.js';
 import { spellingOf } from '../project/spelling.js';
 import { isTestFile } from '../project/test-files.js';
@@ -69,7 +69,7 @@ function mentionsWrapper(text: string, { modules }: Settings): boolean {
 /** Why a file can be skipped, judging by its code, its imports and its importers; undefined if it must be analysed. */
 function reasonInCode(source: Source, file: string, scope: Scope, core: () => Core): SkipReason | undefined {
   const { settings } = scope;
-  const code = codeOf(source.text);
+  const code = withoutComments(source.text);
   const { identifiesClient, hasBoundary, usesTransaction, namesTransaction, isKafkaLike, operates } =
     spellingOf(code);
   const types = settings.types ? core().checkedTypesOf(source) : undefined;

@@ -9,7 +9,7 @@ import { readSource } from '../project/file-system.js';
 import type { ScannedImport } from '../project/import-scan.js';
 import { loadModule } from '../project/parse.js';
 import { importsOf } from '../project/project.js';
-import { codeOf, mayCall, mentions } from '../project/scan.js';
+import { withoutComments, mayCall, mentions } from '../project/scan.js';
 import { isBarrel, providersOf, providersOfImport } from '../project/source-files.js';
 import { reachableFrom } from '../../support/work-list.js';
 import { DIRECT, Access, accessIn, type ModuleAccess } from './access.js';
@@ -108,7 +108,7 @@ export function mayUse(
   providers: readonly string[],
   scope: ProjectScope,
 ): boolean {
-  const named = accessNamedIn(codeOf(text), namesIn(providers, scope));
+  const named = accessNamedIn(withoutComments(text), namesIn(providers, scope));
   if (named & Access.Call) return true;
   if (named === 0 && !hasImportWithAccess(imports, file, scope)) return false;
   const module = lower();
@@ -126,7 +126,7 @@ export const runsTransaction = perScope((scope) =>
     return (
       isCandidate(file, scope.root) ||
       dependencies.some((one) => reachOf(one, scope).whole & DIRECT) ||
-      (accessNamedIn(codeOf(readSource(file) ?? ''), namesIn(dependencies, scope)) & DIRECT) !== 0
+      (accessNamedIn(withoutComments(readSource(file) ?? ''), namesIn(dependencies, scope)) & DIRECT) !== 0
     );
   }),
 );
@@ -143,7 +143,7 @@ function nextReachOf(file: string, scope: ProjectScope): Reach {
   const mayHaveAccess =
     isOwner ||
     (imported.size > 0 && text.includes('import(')) ||
-    accessNamedIn(codeOf(text), imported) !== 0 ||
+    accessNamedIn(withoutComments(text), imported) !== 0 ||
     (imports.length > stars.length && hasImportWithAccess(imports, file, scope));
   const module = mayHaveAccess ? loadModule(file, scope.parser) : undefined;
   const { names, whole, hasExport, transacts, passed } = module

@@ -8,7 +8,7 @@ import { instructionsOf } from '../ir/uses.js';
 import { readSource } from '../project/file-system.js';
 import { importersOf } from '../project/package-index.js';
 import { loadModule } from '../project/parse.js';
-import { codeOf, mayCall } from '../project/scan.js';
+import { withoutComments, mayCall } from '../project/scan.js';
 import { providersOfImport } from '../project/source-files.js';
 import { exposesTransaction } from './exposure.js';
 import { DIRECT, Access, accessIn, type ModuleAccess } from './access.js';
@@ -38,7 +38,9 @@ const recipientsOf = perScope((scope) =>
     const called = directNames(names);
     return dependenciesOf(file, scope.root).flatMap((other) => {
       const code =
-        called.length === 0 || reachesCandidate(other, scope.root) ? '' : codeOf(readSource(other) ?? '');
+        called.length === 0 || reachesCandidate(other, scope.root)
+          ? ''
+          : withoutComments(readSource(other) ?? '');
       const module = called.some((name) => mayCall(code, name)) ? loadModule(other, scope.parser) : undefined;
       const access = module && accessIfInjected(module, names);
       if (!module || !access?.transacts) return [];
@@ -125,7 +127,7 @@ export function mayPassTransaction(other: string, subject: Subject, scope: Proje
   const transacts = runsTransaction(scope)(other);
   const mayReceivePublisher = (one: string): boolean =>
     !reachesCandidate(one, root) &&
-    injectableNames(scope)(other).some((name) => mayCall(codeOf(readSource(one) ?? ''), name));
+    injectableNames(scope)(other).some((name) => mayCall(withoutComments(readSource(one) ?? ''), name));
   return (
     (transacts && direct.includes(other)) ||
     direct.some(mayReceivePublisher) ||

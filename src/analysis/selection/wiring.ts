@@ -6,7 +6,7 @@ import { lazy, onceByKey } from '../../support/memoize.js';
 import type { IrModule } from '../ir/instructions.js';
 import { readSource } from '../project/file-system.js';
 import { loadModule } from '../project/parse.js';
-import { codeOf, mayCall, mentions } from '../project/scan.js';
+import { withoutComments, mayCall, mentions } from '../project/scan.js';
 import { providersOfImport } from '../project/source-files.js';
 import { spellingOf } from '../project/spelling.js';
 import { DIRECT } from './access.js';
@@ -53,7 +53,7 @@ export function selectWiring(
 ): string[] {
   const { file, text, lower } = subject;
   const { root } = scope;
-  const code = codeOf(text);
+  const code = withoutComments(text);
   const { imports, providers, importers, decorators } = surroundingsOf(file, text, root);
   const { hasBoundary, operates, isKafkaLike } = spellingOf(code);
   const uses = (name: string): boolean => lower()?.main.names.has(name) ?? false;

@@ -4,7 +4,7 @@ import { isInside } from '../../analysis/project/file-system.js';
 import { projectRootOf } from '../../analysis/project/project-root.js';
 
 /** The file that a path leads to. A path outside of the working directory's project is judged by its own project. */
-function targetOf(path: string, cwd: string): string {
+function writablePathOf(path: string, cwd: string): string {
   const own = projectRootOf(join(cwd, 'package.json'), cwd);
   const root = isInside(own, path) ? own : projectRootOf(path, cwd);
   const target = fs.realpathSync(path);
@@ -31,7 +31,7 @@ function copyPermissions({ uid, gid, mode }: fs.Stats, file: string): void {
  */
 export function replaceFile(path: string, before: string | undefined, after: string, cwd: string): void {
   const stats = fs.statSync(path, { throwIfNoEntry: false });
-  const target = stats ? targetOf(path, cwd) : path;
+  const target = stats ? writablePathOf(path, cwd) : path;
   const temporary = join(dirname(target), `.${crypto.randomUUID()}.tmp`);
   try {
     fs.writeFileSync(temporary, after, { flag: 'wx', mode: stats?.mode, flush: true });

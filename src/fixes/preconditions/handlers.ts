@@ -11,7 +11,7 @@ import { alwaysLeaves, exitsOf, type Exit } from '../../support/syntax/exits.js'
 import type { Handler } from '../../support/syntax/node-kinds.js';
 import { parametersOf } from '../../support/syntax/parameters.js';
 import { lastNameOf } from '../../support/syntax/static-name.js';
-import { isAddedTo, isAwaited } from '../../support/syntax/usage.js';
+import { isMutated, isAwaited } from '../../support/syntax/usage.js';
 import { isParameter, resolved, variableOf } from '../../support/syntax/variables.js';
 import { someNode } from '../../support/syntax/walk.js';
 import {
@@ -81,7 +81,7 @@ export function safetyOfReaching(context: FixContext, code: readonly TSESTree.No
 /** Whether a handler gives data other than its error to unknown code, a collection or a send, or calls a method of a parameter. */
 export function passesWorkOn(context: FixContext, handler: Handler): boolean {
   const { sourceCode } = context;
-  const isWork = (node: TSESTree.Node): boolean => {
+  const isOuterVariable = (node: TSESTree.Node): boolean => {
     const name = variableOf(sourceCode, node)?.defs[0]?.name;
     return name !== undefined && !contains(handler, name) && enclosingFunction(name) !== undefined;
   };
@@ -90,9 +90,13 @@ export function passesWorkOn(context: FixContext, handler: Handler): boolean {
     const operations = context.analysis.operationsAt(call);
     if (operations.size > 0) return operations.has('send');
     const takesWork =
-      call.arguments.some((argument) => someNode(argument, sourceCode.visitorKeys, isWork)) ||
-      someNode(call.callee, sourceCode.visitorKeys, (node) => isWork(node) && isParameter(sourceCode, node));
-    return takesWork && (mayDo(context, call, 'unknown') || reaches(context, call, isAddedTo));
+      call.arguments.some((argument) => someNode(argument, sourceCode.visitorKeys, isOuterVariable)) ||
+      someNode(
+        call.callee,
+        sourceCode.visitorKeys,
+        (node) => isOuterVariable(node) && isParameter(sourceCode, node),
+      );
+    return takesWork && (mayDo(context, call, 'unknown') || reaches(context, call, isMutated));
   });
 }
 

@@ -6,7 +6,7 @@ import { alwaysLeaves, exitsOf } from '../../support/syntax/exits.js';
 import { isHandler, isText, type Handler } from '../../support/syntax/node-kinds.js';
 import { lastNameOf } from '../../support/syntax/static-name.js';
 import { wrapped } from '../../support/syntax/unwrapped.js';
-import { isAddedTo } from '../../support/syntax/usage.js';
+import { isMutated } from '../../support/syntax/usage.js';
 import { resolved, usesOf } from '../../support/syntax/variables.js';
 import { nodesIn } from '../../support/syntax/walk.js';
 import {
@@ -232,7 +232,7 @@ function safetyAsDefault(
   const isInDoubt = operationsIn(context, attempt).includes('commit') && reaching === RUNS_RECOVERY;
   if (
     isInDoubt &&
-    code.some((one) => nodesIn(context.sourceCode, one).some(isAddedTo) && passesWorkOn(context, handler))
+    code.some((one) => nodesIn(context.sourceCode, one).some(isMutated) && passesWorkOn(context, handler))
   )
     return PASSES_WORK_ON;
   const closes = code.some((one) => operationsIn(context, one).includes('close'));

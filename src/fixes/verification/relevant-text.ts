@@ -3,7 +3,7 @@ import { oncePer } from '../../support/memoize.js';
 import { topLevelOf } from '../../support/syntax/enclosing.js';
 import { AST_NODE_TYPES as T, type TSESTree } from '../../support/syntax/estree.js';
 import { isFunction } from '../../support/syntax/node-kinds.js';
-import { isAddedTo } from '../../support/syntax/usage.js';
+import { isMutated } from '../../support/syntax/usage.js';
 import { reachableFrom } from '../../support/work-list.js';
 import type { Source } from '../candidate.js';
 import { ChangedText, namesWrittenBy, replaced, type Change } from '../editing/change.js';
@@ -101,7 +101,7 @@ const dependenciesIn = oncePer((source: Source): { uses: Graph; users: Graph } =
       // `module.exports = { a, b }` does not count as a use of `b`. Otherwise no exported function could be left out.
       if (scope.block.type !== T.Program || !isCommonJsExport(source, from)) uses.add(from, to);
       const { identifier } = reference;
-      if (reference.isWrite() || isAddedTo(identifier) || isConnected(identifier)) uses.add(to, from);
+      if (reference.isWrite() || isMutated(identifier) || isConnected(identifier)) uses.add(to, from);
     }
   }
   return { uses, users };

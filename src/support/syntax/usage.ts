@@ -29,7 +29,7 @@ export function isWritten(written: TSESTree.Node): boolean {
 const MUTATORS = new Set(['push', 'unshift', 'add', 'set', 'splice', 'delete', 'clear', 'pop', 'shift']);
 
 /** Whether the value of an expression is mutated there: `x.push(...)`, `x.y.z = ...`, `x[y]++`, `delete x.y`. */
-export function isAddedTo(expression: TSESTree.Node): boolean {
+export function isMutated(expression: TSESTree.Node): boolean {
   let access: TSESTree.Node = expression;
   for (
     let at = wrapped(access);
