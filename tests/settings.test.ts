@@ -609,8 +609,10 @@ export async function record(tx: Transaction, value: string) {
   });
 
   it('a code that no client has is no dead check when it is named', () => {
-    expect(lint(code("error.code === 'E_FENCED'"), {})).toEqual(['9 no-dead-error-check']);
-    expect(lint(code("error.code === 'E_FENCED'"), settings)).not.toContain('9 no-dead-error-check');
+    const logging = code('').replace('if (!())', "if (error.code === 'E_FENCED') console.warn(error);");
+
+    expect(lint(logging, {})).toContain('9 no-dead-error-check');
+    expect(lint(logging, settings)).not.toContain('9 no-dead-error-check');
   });
 
   it('a code of a category that the operation does not raise is no dead check either', () => {

@@ -13,7 +13,7 @@ export const noDefunctProducerReuse = createRule({
       reused:
         'This reuses a producer left unusable by {{error}} from {{call}}. {{Recover}}; an abort is not enough.',
       nextCall:
-        'The next call gets this producer, left unusable by {{error}} from {{call}}. {{Recover}} after such an error.',
+        'The next call gets this producer, left unusable by {{error}} from {{call}}. {{Recover}} by default.',
       failedAbort:
         'The next call gets this unusable producer if {{call}} fails and the abort {{at}} fails too. Catch the error of the abort, so that the recovery after it runs.',
       pooled:

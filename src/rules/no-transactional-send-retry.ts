@@ -30,8 +30,8 @@ export const noTransactionalSendRetry = createRule({
       offsets:
         'This repeats the send {{at}} in the same transaction after {{error}} from {{call}}, which duplicates its records. Repeat only {{method}}.',
       commit:
-        'This repeats the send {{at}} without an abort after {{error}} from {{call}}, which may have committed its records. {{advice}}',
-      race: 'This resends the records of {{call}} after a timer has won the race. That call is still pending, so this can duplicate them. {{advice}}',
+        'This repeats the send {{at}}, but {{call}} may have committed it despite {{error}}. {{advice}}',
+      race: 'This resends the records of {{call}} after a timer has won the race, while that call can still write them. {{advice}}',
       neverTrue:
         '{{client}} raises no error from {{call}} that passes the check, so its retry never runs. Remove the retry instead of correcting the check: a resend can duplicate records.',
       removeBranch: 'Remove the check and its branch.{{remaining}}',

@@ -81,6 +81,7 @@ describe('the mistakes of enrichment-pipeline', () => {
         'no-dead-error-check',
         'no-floating-transaction-call',
         'no-replay-after-commit',
+        'require-application-recoverable-path',
       ],
       'start.js': ['no-futile-retry', 'valid-transactional-producer'],
     });

@@ -81,6 +81,14 @@ const payment = { id: 'p1', orderId: 'o1', cents: 100 };
 const order = { id: 'o1', customer: 'c1', lines: [{ sku: 's1', quantity: 2 }] };
 const payload = { topic: 'orders.paid', partition: 0, message: { key: 'k', value: 'v', offset: '41' } };
 
+// The fixed code logs the abort that these tests make fail.
+beforeAll(() => {
+  const logging = vi.spyOn(console, 'error').mockReturnValue();
+  return () => {
+    logging.mockRestore();
+  };
+});
+
 describe.each(['before', 'after', 'correct'] as const)('the order service, %s --unsafe-fixes', (version) => {
   const isFixed = version !== 'before';
   // Some mistakes have no change, or one that only the editor offers.

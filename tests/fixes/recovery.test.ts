@@ -210,7 +210,8 @@ describe('a dead check', () => {
       'Replace with INVALID_PRODUCER_EPOCH. Check that your recovery code suits the errors that now reach it.',
     ]);
     expect(messagesOf(program(handler), 'program.ts').map(({ message }) => message)).toEqual([
-      "kafkajs never sets `type` to 'INVALID_PRODUCER_EPOC' here. Check for 'INVALID_PRODUCER_EPOCH'.",
+      expect.stringMatching(/^This handler recovers only from the errors that it lists/),
+      "kafkajs never sets `type` to 'INVALID_PRODUCER_EPOC' here. Recover by default, not only from the errors that a check lists.",
     ]);
   });
 

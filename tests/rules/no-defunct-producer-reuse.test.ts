@@ -398,7 +398,7 @@ ruleTester.run('no-defunct-producer-reuse in the next call', noDefunctProducerRe
         {
           messageId: 'nextCall',
           message:
-            'The next call gets this producer, left unusable by an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 4). Exit the process after such an error.',
+            'The next call gets this producer, left unusable by an application-recoverable error such as INVALID_PRODUCER_EPOCH from `send()` (line 4). Exit the process by default.',
           line: 3,
         },
       ],

@@ -65,7 +65,8 @@ function isMeantForKafka(m: Machine, test: Term, seesOtherErrors: boolean): bool
     return false;
   if (question && isOwnField(m, question)) return false;
   if (question && isAboutKafka(question)) return true;
-  // `error.abortable === undefined` and `error.fenced ?? false` ask whether a field is missing.
+  // A test that names no error counts only if it is a method call or `instanceof`. Others, such as `error.abortable === undefined`, check
+  // on purpose whether a field is missing.
   if (!question && !['method', 'instanceof'].includes(test.op)) return false;
   const words = wordsIn(test);
   return KAFKA_WORDS.test(words) || (!seesOtherErrors && GENERAL_WORDS.test(words));

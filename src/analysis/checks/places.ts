@@ -69,7 +69,7 @@ export function outsideHelper(m: Machine, step: Site, site: Site): Site {
 /** The code that makes an operation run again after a fault: a loop, a call that leads back to it, or the second call itself. */
 export function repetitionOf(m: Machine, error: ErrorRecord, fault: Fault, site: Site): Site {
   const isInHandler = fault.handler && isWithin(site, fault.handler);
-  // The loop of `records.map(send)` has ended before a later statement sends a record again.
+  // In `records.map(send)`, the loop is inside our model of `map`. If the resend comes after that call, it is not an iteration of that loop.
   const loop =
     error.loop && isModelCode(error.loop.at) && !isWithin(site, error.loop) ? undefined : error.loop;
   return outsideHelper(

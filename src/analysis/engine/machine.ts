@@ -126,7 +126,7 @@ export interface Exit {
 export interface Limit {
   readonly kind: 'states' | 'depth' | 'steps';
   readonly site: Site;
-  /** A path was given up during a transaction or a failure, or in a function of the linted file that may begin one. */
+  /** The path that reached the limit had an open transaction or an error in flight, or was in a function of the linted file that may begin a transaction. */
   readonly mayHideMistake: boolean;
 }
 

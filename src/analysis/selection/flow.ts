@@ -38,8 +38,9 @@ function placeReadBy(code: Code | undefined): Exclude<Place, unknown[]> | undefi
 }
 
 export class Flow {
+  /** What may flow into each place, as a bit set. The user of this class defines the bits, such as "may begin a transaction". */
   readonly facts = new Map<Place, number>();
-  /** For each register of the current function, its facts and the instruction that produced its value. */
+  /** For each register of the current function, the same bit set, and the instruction that produced its value. */
   #values: number[] = [];
   #makers: (Code | undefined)[] = [];
   #current: IrFunction | undefined;

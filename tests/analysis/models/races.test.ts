@@ -83,7 +83,7 @@ describe('a race', () => {
     ).toContain('race');
     expect(works.flatMap(reportsIn).map(({ message }) => message)).toEqual([
       'If the timer wins the race, `send()` (line 14) is still pending at the commit on line 15. Treat the timeout as a failure, and do not commit.',
-      'This resends the records of `send()` (line 14) after a timer has won the race. That call is still pending, so this can duplicate them. Abort; retry only failed sends with a new producer.',
+      'This resends the records of `send()` (line 14) after a timer has won the race, while that call can still write them. Abort; retry only failed sends with a new producer.',
     ]);
   });
 

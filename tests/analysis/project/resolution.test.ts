@@ -134,7 +134,7 @@ describe('an imported producer is found through', () => {
     ],
     [
       'a tsconfig baseUrl',
-      from('src/analysis/kafka'),
+      from('src/kafka'),
       { ...KAFKA, 'tsconfig.json': json({ compilerOptions: { baseUrl: '.' } }) },
     ],
     [

@@ -104,7 +104,8 @@ function flagged(
 function resumed(context: FixContext, commit: TSESTree.Node): Change | undefined {
   const { sourceCode, target } = context;
   const tests = COMMIT_ERROR_TESTS[clientOf(context)];
-  if (!tests) return undefined;
+  // A consumer must exit after a failed commit. Resuming it would be a detour that the user has to delete again.
+  if (!tests || context.finding.isInConsumer) return undefined;
   const receiver = calledMethod(commit)?.receiver;
   const { newline, indent, semicolon, quote } = layoutOf(sourceCode);
   const name = receiver ? sourceCode.getText(receiver) : '';
